@@ -22,7 +22,7 @@ for folder in test/*/; do
   # What needs more than Node, or longer, has a command of its own: npm run test:interop,
   # test:processes, test:mutations.
   case ${folder#test/} in
-    dist | interop | differential | third-party | process | mutations) continue ;;
+    admission | dist | interop | differential | third-party | process | mutations) continue ;;
   esac
   [ -n "$(find "$folder" -name '*.test.ts' -print -quit)" ] || continue
   part "$folder" node scripts/run-tests.mjs "$folder" "test/dist/${folder#test/}" 1
