@@ -2,6 +2,9 @@
  * The suites of the admission table, which the tests and the recorder iterate over.
  */
 
+import { ADMIN_PORT } from './admin-port.ts';
+import { CLIENT_CERTIFICATES } from './client-certificates.ts';
+import { MEMBER_CERTIFICATES } from './member-certificates.ts';
 import type { Suite } from './suite.ts';
 
-export const SUITES: readonly Suite[] = [];
+export const SUITES: readonly Suite[] = [CLIENT_CERTIFICATES, MEMBER_CERTIFICATES, ADMIN_PORT];

@@ -196,6 +196,7 @@ write_apache_pom() {
     dependency org.eclipse.jetty jetty-server 12.1.15
     dependency org.eclipse.jetty.ee10 jetty-ee10-servlet 12.1.15
     dependency io.netty netty-handler 4.1.138.Final
+    dependency io.netty netty-transport-classes-epoll 4.1.138.Final
   fi
   pom_tail
 }

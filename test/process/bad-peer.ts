@@ -19,9 +19,9 @@ export function refusedBytes(): Uint8Array[] {
 }
 
 /** INIT of a server with that sid, as it dials the election port. */
-export function initOf(sid: number): Uint8Array {
+export function initOf(sid: number, ownPort = 9): Uint8Array {
   const w = new JuteWriter();
-  writeInit(w, sid, [{ host: '127.0.0.1', port: 9 }], false);
+  writeInit(w, sid, [{ host: '127.0.0.1', port: ownPort }], false);
   return w.toBytes();
 }
 

@@ -29,7 +29,7 @@ const FLOOR_2 = ['server/tree', 'server/zab', 'server/log'];
 const MACHINE = ['protocol', ...FLOOR_2, 'server/ops', 'server/peer'];
 
 /** Of keystores, revoked certificates and Kerberos. */
-const SECURITY_PACKAGES = ['koffi', 'node-forge', 'pkijs'];
+const SECURITY_PACKAGES = ['koffi', 'node-forge'];
 
 /** From the ground up; the door of a package stands above its rooms. */
 export const ROOMS: ReadonlyMap<string, Room> = new Map([

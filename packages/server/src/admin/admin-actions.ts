@@ -6,17 +6,22 @@
 
 import fs from 'node:fs';
 import type http from 'node:http';
+import type net from 'node:net';
 import path from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { javaHost, zxidToHex } from '@zabra/protocol';
+import { type Id, javaHost, zxidToHex } from '@zabra/protocol';
+import type { TlsTrust } from '../config/tls-settings.ts';
 import { FileReader } from '../io/file-reader.ts';
 import { snapshotName } from '../log/file-names.ts';
 import { SnapshotReader } from '../log/snapshot-reader.ts';
 import { SnapshotSource } from '../log/snapshot-source.ts';
 import type { StateLoad } from '../ops/whole-state.ts';
-import type { AdminDoor, Asker } from '../peer/admin-door.ts';
+import { X509_SCHEME } from '../ops/x509-provider.ts';
+import type { AdminDoor } from '../peer/admin-door.ts';
 import type { Json } from '../peer/view/json-text.ts';
+import { x509Identities } from './admin-identity.ts';
+import { allowUpload } from './bounded-server.ts';
 
 /** What leaves: an answer in JSON, or the file of a snapshot. */
 export interface ActionAnswer {
@@ -35,6 +40,8 @@ export interface ActionOptions {
   readonly snapshotIntervalMs: number;
   readonly takesRestores: boolean;
   readonly restoreIntervalMs: number;
+  readonly clientTrust: TlsTrust | null;
+  readonly warn: (message: string) => void;
 }
 
 /** What is restored, as long as it is read. */
@@ -61,7 +68,6 @@ export class AdminActions {
     name: string,
     request: http.IncomingMessage,
     parameters: ReadonlyMap<string, string>,
-    proven: Asker['proven'],
   ): Promise<ActionAnswer | null> {
     const action = ACTIONS.get(name);
     if (action === undefined) return null;
@@ -69,18 +75,17 @@ export class AdminActions {
       const error = `It is asked by ${action.isPost ? 'POST' : 'GET'}`;
       return { status: 405, json: { command: action.name, error } };
     }
-    const refusal = this.#refusal(name, request, proven);
+    const refusal = await this.#refusal(name, request);
     if (refusal !== null) return refusal;
     if (action.name === 'snapshot') return await this.#snapshot(parameters);
     if (action.name === 'restore') return await this.#restore(request);
     return this.#shed(await bodyOf(request));
   }
 
-  #refusal(
+  async #refusal(
     name: string,
     { headers, socket }: http.IncomingMessage,
-    proven: Asker['proven'],
-  ): ActionAnswer | null {
+  ): Promise<ActionAnswer | null> {
     const refuse = (status: number, error: string): ActionAnswer => {
       return { status, json: { command: name, error } };
     };
@@ -89,10 +94,19 @@ export class AdminActions {
     if (authorization === undefined) return refuse(401, 'Auth info is missing for the command');
     const [scheme = '', data = null, ...more] = authorization.split(' ');
     const host = javaHost(socket.remoteAddress ?? '');
+    const proven = scheme === X509_SCHEME ? await this.#x509Identities(socket, host) : [];
     const judgement =
       more.length > 0 ? 'unknown' : this.#door.judge({ host, proven, scheme, data });
     if (judgement === 'unknown') return refuse(401, 'Not authenticated');
     return judgement === 'forbidden' ? refuse(403, 'Not authorized') : null;
+  }
+
+  #x509Identities(socket: net.Socket, host: string): Promise<readonly Id[]> {
+    const { clientTrust, warn } = this.#options;
+    return x509Identities(socket, clientTrust).catch(({ message }: Error) => {
+      warn(`Cannot authenticate ${host} by x509: ${message}`);
+      return [];
+    });
   }
 
   async #snapshot(parameters: ReadonlyMap<string, string>): Promise<ActionAnswer> {
@@ -138,6 +152,7 @@ export class AdminActions {
     }
     const file = path.join(directory, RESTORED_FILE);
     try {
+      allowUpload(request);
       await pipeline(request, fs.createWriteStream(file));
       const zxid = await readInto(load, directory);
       await new Promise<void>((resolve) => this.#door.restore(load, zxid, resolve));

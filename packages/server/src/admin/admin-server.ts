@@ -4,25 +4,20 @@
  * each turn, so that a list of a million watches holds up nobody.
  */
 
-import { once } from 'node:events';
 import type http from 'node:http';
 import net from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { type AdminSettings, exposureWarning } from '../config/admin-settings.ts';
 import { listenAt } from '../io/listening.ts';
 import type { Preface } from '../io/net.ts';
 import type { SocketGate } from '../io/socket-gate.ts';
-import type { AdminDoor, Asker } from '../peer/admin-door.ts';
+import type { AdminDoor } from '../peer/admin-door.ts';
 import { ADMIN_COMMANDS, type AdminWorld } from '../peer/view/admin-commands.ts';
 import { type Json, jsonText } from '../peer/view/json-text.ts';
 import { ACTION_NAMES, type ActionOptions, AdminActions, sendFile } from './admin-actions.ts';
 import { boundedServer } from './bounded-server.ts';
 
-export interface AdminOptions extends ActionOptions {
-  readonly host: string;
-  readonly port: number;
-  /** Before the name of a command: `/commands`. */
-  readonly url: string;
-  readonly idleMsMax: number;
+export interface AdminOptions extends ActionOptions, AdminSettings {
   /** Takes TLS, or both; null is plain HTTP. */
   readonly preface: Preface | null;
   readonly gate: SocketGate;
@@ -33,14 +28,13 @@ const PIECES_PER_TURN = 4000;
 /** Characters written together; an answer that is shorter has a Content-Length, as with Jetty. */
 const CHUNK_LENGTH = 32_768;
 const REQUEST_MS_MAX = 30_000;
+const SERVING_POLL_MS = 1000;
 
 const ALLOWED = 'GET, HEAD, POST, TRACE, OPTIONS';
 
 export class AdminServer {
   readonly #door: AdminDoor;
   readonly #actions: AdminActions;
-  /** What the certificates of connections prove. */
-  readonly #proven = new WeakMap<net.Socket, Asker['proven']>();
   readonly #world: AdminWorld;
   readonly #options: AdminOptions;
   readonly #http: http.Server;
@@ -52,19 +46,18 @@ export class AdminServer {
     this.#actions = new AdminActions(door, options);
     this.#world = world;
     this.#options = options;
-    const limits = { requestMsMax: REQUEST_MS_MAX, stillMsMax: options.idleMsMax };
-    this.#http = boundedServer(limits, (request, response) => {
-      this.#answer(request, response).catch(() => response.destroy());
-    });
-    const { preface, gate } = options;
+    const { preface, gate, idleMsMax, warn } = options;
+    const limits = { requestMsMax: REQUEST_MS_MAX, stillMsMax: idleMsMax, onError: warn };
+    this.#http = boundedServer(limits, (request, response) => this.#answer(request, response));
     this.#listener = net.createServer((socket) => {
       socket.on('error', () => socket.destroy());
       if (!gate.admits(socket, 'member')) return;
-      const take: Parameters<Preface>[3] = (stream, proven) => {
-        this.#proven.set(stream, proven);
+      const take = (stream: net.Socket): void => {
         this.#http.emit('connection', stream);
+        // A unified port has paused the socket after its first bytes.
+        stream.resume();
       };
-      if (preface === null) take(socket, null);
+      if (preface === null) take(socket);
       else preface('client', 'accepted', socket, take, socket.remoteAddress ?? '');
     });
   }
@@ -72,7 +65,19 @@ export class AdminServer {
   /** Resolves to the port; rejects when it cannot be had. */
   async start(): Promise<number> {
     const { host, port } = this.#options;
-    return (await listenAt(this.#listener, { host, port })).port;
+    const bound = await listenAt(this.#listener, { host, port });
+    this.#warnOfExposure();
+    return bound.port;
+  }
+
+  /** The ACL of the root is known only when the server serves. */
+  #warnOfExposure(): void {
+    if (!this.#door.isServing) {
+      setTimeout(() => this.#warnOfExposure(), SERVING_POLL_MS).unref();
+      return;
+    }
+    const warning = this.#door.isOpenToAnyone ? exposureWarning(this.#options) : null;
+    if (warning !== null) this.#options.warn(warning);
   }
 
   close(): void {
@@ -82,7 +87,11 @@ export class AdminServer {
 
   async #answer(request: http.IncomingMessage, response: http.ServerResponse): Promise<void> {
     const { url } = this.#options;
-    const asked = new URL(request.url ?? '/', 'http://admin');
+    const asked = parsedTarget(request.url ?? '/');
+    if (asked === null) {
+      await respond(response, 400, { error: 'The URL is malformed' });
+      return;
+    }
     const refusal = refusalOf(request.method ?? '');
     if (refusal !== null) {
       response.writeHead(refusal.status, refusal.headers).end();
@@ -102,8 +111,7 @@ export class AdminServer {
   }
 
   async #command(name: string, { request, response, parameters }: Exchange): Promise<void> {
-    const proven = this.#proven.get(request.socket) ?? null;
-    const action = await this.#actions.answer(name, request, parameters, proven);
+    const action = await this.#actions.answer(name, request, parameters);
     if (action !== null) {
       const { status, json, headers = {}, file } = action;
       for (const [key, value] of Object.entries(headers)) response.setHeader(key, value ?? '');
@@ -128,6 +136,17 @@ interface Exchange {
   readonly parameters: ReadonlyMap<string, string>;
 }
 
+/** Null unless the URL is valid, including its percent escapes. */
+function parsedTarget(target: string): URL | null {
+  try {
+    const url = new URL(target, 'http://admin');
+    decodeURIComponent(url.pathname);
+    return url;
+  } catch {
+    return null;
+  }
+}
+
 function refusalOf(method: string): { status: number; headers: http.OutgoingHttpHeaders } | null {
   if (method === 'GET' || method === 'HEAD' || method === 'POST') return null;
   if (method === 'OPTIONS') return { status: 200, headers: { Allow: ALLOWED } };
@@ -146,6 +165,17 @@ function listText(): string {
     .join('');
 }
 
+/** Resolves when the response takes more, or has closed. */
+function drained(response: http.ServerResponse): Promise<void> {
+  return new Promise((resolve) => {
+    const done = (): void => {
+      response.off('drain', done).off('close', done);
+      resolve();
+    };
+    response.on('drain', done).on('close', done);
+  });
+}
+
 async function respond(response: http.ServerResponse, status: number, answer: Json): Promise<void> {
   response.statusCode = status;
   response.setHeader('Content-Type', 'application/json');
@@ -156,8 +186,7 @@ async function respond(response: http.ServerResponse, status: number, answer: Js
     if (++pieceCount % PIECES_PER_TURN === 0) await nextTurn();
     if (text.length < CHUNK_LENGTH) continue;
     if (response.destroyed) return;
-    if (!response.write(text))
-      await Promise.race([once(response, 'drain'), once(response, 'close')]);
+    if (!response.write(text)) await drained(response);
     text = '';
   }
   if (!response.headersSent) response.setHeader('Content-Length', Buffer.byteLength(text));

@@ -12,6 +12,7 @@ import type { Preface } from '../io/net.ts';
 import { TlsFront } from '../io/tls-front.ts';
 import { snapshotName } from '../log/file-names.ts';
 import type { AdminWorld } from '../peer/view/admin-commands.ts';
+import type { TlsStats } from '../peer/view/server-stats.ts';
 
 /** Handshakes under way at once. */
 const HANDSHAKES_MAX = 64;
@@ -31,7 +32,11 @@ export function adminWorld({ peer, edge }: ServerSettings): AdminWorld {
 }
 
 /** Null for plain HTTP alone. Throws ConfigError when the files cannot be used. */
-export function adminPreface({ tls, takesPlain }: AdminSettings, log: LogSink): Preface | null {
+export function adminPreface(
+  { tls, takesPlain }: AdminSettings,
+  log: LogSink,
+  { expiries }: TlsStats,
+): Preface | null {
   if (tls === null) return null;
   const settings = {
     ...tls,
@@ -41,8 +46,10 @@ export function adminPreface({ tls, takesPlain }: AdminSettings, log: LogSink): 
     closesOldest: true,
     silenceMs: SILENCE_MS_MAX,
   };
-  const { secure, unified } = new TlsFront(settings, (level, message) =>
-    log([{ level, thread: 'main', source: 'JettyAdminServer', message }]),
+  const { secure, unified } = new TlsFront(
+    settings,
+    (level, message) => log([{ level, thread: 'main', source: 'JettyAdminServer', message }]),
+    { expiries },
   );
   return takesPlain ? unified : secure;
 }

@@ -8,28 +8,89 @@ import type { Socket } from 'node:net';
 
 /** Those who ask are few; more connections than this are somebody else's mistake. */
 const CONNECTIONS_MAX = 256;
-const CHECK_INTERVAL_MS = 1000;
 
 export interface BoundedOptions {
-  /** From the connection to the last byte of its request. */
+  /** From the connection, or the previous response, to the last byte of a request. */
   readonly requestMsMax: number;
   /** How long a connection may make no progress. */
   readonly stillMsMax: number;
+  /** Reports a request that failed with an exception. The caller gets status 500. */
+  readonly onError: (message: string) => void;
+}
+
+type Handler = (request: http.IncomingMessage, response: http.ServerResponse) => Promise<void>;
+
+const uploads = new WeakSet<http.IncomingMessage>();
+
+/** Lets an authorized request send its body for as long as it makes progress. */
+export function allowUpload(request: http.IncomingMessage): void {
+  uploads.add(request);
 }
 
 export function boundedServer(
-  { requestMsMax, stillMsMax }: BoundedOptions,
-  onRequest: http.RequestListener,
+  { requestMsMax, stillMsMax, onError }: BoundedOptions,
+  handle: Handler,
 ): http.Server {
-  // Node's own limits are a minute and more, looked at twice a minute.
-  const limits = {
-    headersTimeout: requestMsMax,
-    requestTimeout: requestMsMax,
-    connectionsCheckingInterval: CHECK_INTERVAL_MS,
-  };
-  const server = http.createServer(limits, onRequest);
+  const server = http.createServer((request, response) => {
+    handle(request, response).catch((error: unknown) => {
+      // A caller that hangs up is not an error of the server.
+      if (response.destroyed) return;
+      onError(`Cannot answer an HTTP request: ${String(error)}`);
+      if (response.headersSent) response.destroy();
+      else {
+        const text = 'The request failed; the log of the server has the cause\n';
+        response.writeHead(500, { 'Content-Type': 'text/plain', 'Content-Length': text.length });
+        response.end(text);
+      }
+    });
+  });
+  boundRequests(server, requestMsMax);
   boundConnections(server, stillMsMax);
   return server;
+}
+
+/**
+ * Closes connections whose request is not complete in time. Node's own limits apply only to a
+ * server that listens itself, and cannot exempt an upload.
+ */
+function boundRequests(server: http.Server, requestMsMax: number): void {
+  interface Progress {
+    readonly timer: NodeJS.Timeout;
+    /** The request that is being answered. */
+    request: http.IncomingMessage | null;
+    /** Bytes read when the connection last became idle. */
+    idleBytes: number;
+  }
+  const connections = new WeakMap<Socket, Progress>();
+  server.on('connection', (socket: Socket) => {
+    const onDeadline = (): void => {
+      const { request, idleBytes, timer } = progress;
+      const isInTime =
+        request === null
+          ? socket.bytesRead === idleBytes
+          : request.complete || uploads.has(request);
+      if (isInTime) timer.refresh();
+      else socket.destroy();
+    };
+    const timer = setTimeout(onDeadline, requestMsMax).unref();
+    const progress: Progress = { timer, request: null, idleBytes: -1 };
+    connections.set(socket, progress);
+    socket.once('close', () => clearTimeout(timer));
+  });
+  server.on('request', (request, response) => {
+    const { socket } = request;
+    const progress = connections.get(socket);
+    if (progress === undefined) return;
+    progress.request = request;
+    response.once('close', () => {
+      if (progress.request !== request || socket.destroyed) return;
+      progress.request = null;
+      // The unread body of a refused request gets no more time.
+      if (!request.complete) return;
+      progress.idleBytes = socket.bytesRead;
+      progress.timer.refresh();
+    });
+  });
 }
 
 /**

@@ -21,6 +21,7 @@ interface HealthOptions {
   /** Of `/metrics`; those of ZooKeeper 3.9 if it is not said. */
   readonly names?: MetricNames;
   readonly gate: SocketGate;
+  readonly onError?: (message: string) => void;
 }
 
 /** From the connection to the last byte of its request. */
@@ -47,10 +48,9 @@ export class HealthServer {
   constructor(source: HealthSource, options: HealthOptions) {
     this.#source = source;
     this.#options = options;
-    const limits = { requestMsMax: REQUEST_MS_MAX, stillMsMax: STILL_MS_MAX };
-    this.#server = boundedServer(limits, (request, response) => {
-      this.#answer(request, response).catch(() => response.destroy());
-    });
+    const { onError = () => {} } = options;
+    const limits = { requestMsMax: REQUEST_MS_MAX, stillMsMax: STILL_MS_MAX, onError };
+    this.#server = boundedServer(limits, (request, response) => this.#answer(request, response));
     this.#server.prependListener('connection', (socket) => options.gate.admits(socket, 'member'));
   }
 

@@ -60,6 +60,7 @@ export class ServerProcess {
   readonly #health: HealthServer | null;
   /** The port for Prometheus and the AdminServer: what goes wrong with them ends no server. */
   readonly #extras: readonly Extra[];
+  readonly #onHttpError = (message: string): void => this.#say('warn', 'HealthServer', message);
 
   /** `onExit` is called once, when the machine has ended and its output has left. */
   constructor(settings: ServerSettings, fences: Fences, log: LogSink, onExit: LoopParts['onExit']) {
@@ -96,12 +97,12 @@ export class ServerProcess {
               forget: (lane, id) => this.#kerberos?.forget(lane, id),
             },
       clock: systemClock,
-      network: { ...edge, gate, prefaces: serverPrefaces(edge, log, this.#peer.handshakes) },
+      network: { ...edge, gate, prefaces: serverPrefaces(edge, log, this.#peer.tlsStats) },
       onEvents: log,
       onExit,
     });
     const { health, memoryBytes, metricNames } = edge;
-    const shown = { memoryBytes, names: metricNames };
+    const shown = { memoryBytes, names: metricNames, onError: this.#onHttpError };
     this.#health =
       health === null ? null : new HealthServer(this.#peer, { ...health, ...shown, gate });
     this.#extras = this.#makeExtras(gate);
@@ -166,17 +167,19 @@ export class ServerProcess {
         memoryBytes,
         names: metricNames,
         gate,
+        onError: this.#onHttpError,
       });
       extras.push({ name: 'metrics', place: metrics, server });
     }
     if (admin !== null) {
-      const preface = adminPreface(admin, this.#log);
+      const preface = adminPreface(admin, this.#log, this.#peer.tlsStats);
       const world = adminWorld(this.#settings);
       const server = new AdminServer(this.#peer.admin, world, {
         ...admin,
         directory,
         preface,
         gate,
+        warn: (message) => this.#say('warn', 'JettyAdminServer', message),
       });
       extras.push({ name: 'AdminServer', place: admin, server });
     }

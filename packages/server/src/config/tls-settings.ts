@@ -34,19 +34,23 @@ export interface StorePassword {
   readonly file: string;
 }
 
-/** What this server shows, and whom it believes. */
-export interface TlsIdentity {
-  /** Of the keys that say so, for messages. */
+/** Whose certificates a server accepts. */
+export interface TlsTrust {
+  /** Of the configuration keys, for messages. */
   readonly prefix: string;
-  /** Of the private key and the certificate chain: PEM, JKS or PKCS12, as its bytes say. */
-  readonly keyFile: string;
-  readonly keyPassword: StorePassword;
-  /** Of authorities; empty when nobody is asked for a certificate. */
+  /** The truststore; empty when peers are not asked for a certificate. */
   readonly trustFile: string;
   readonly trustPassword: StorePassword;
-  readonly clientAuth: KeyValue<'ssl.clientAuth'>;
-  /** `lists`: of those that authorities have called back; `services`: which know it, too. */
+  /** `lists`: by CRL; `services`: by OCSP, with CRLs as the fallback. */
   readonly revocation: 'unchecked' | 'lists' | 'services';
+}
+
+/** What a server presents, and whom it trusts. */
+export interface TlsIdentity extends TlsTrust {
+  /** The private key and its certificate chain: PEM, JKS or PKCS12, recognized by content. */
+  readonly keyFile: string;
+  readonly keyPassword: StorePassword;
+  readonly clientAuth: KeyValue<'ssl.clientAuth'>;
   readonly minVersion: TlsVersion;
   readonly maxVersion: TlsVersion;
   /** Names parted by colons; empty is what the runtime thinks best. */
@@ -159,6 +163,14 @@ export function tlsIdentity(values: ConfigValues, prefix: TlsPrefix): TlsIdentit
     ciphers: cipherList(values, prefix),
     revocation: revocationOf(values, prefix),
   };
+}
+
+/** The truststore that `x509` identities in ACLs rest on; null if none is configured. */
+export function clientTrust(values: ConfigValues): TlsTrust | null {
+  const trustFile = values.get('ssl.trustStore.location');
+  if (trustFile === '') return null;
+  const trustPassword = storePassword(values, 'ssl.trustStore');
+  return { prefix: 'ssl.', trustFile, trustPassword, revocation: revocationOf(values, 'ssl.') };
 }
 
 function revocationOf(values: ConfigValues, prefix: TlsPrefix): TlsIdentity['revocation'] {

@@ -7,7 +7,7 @@ import fs from 'node:fs';
 import { createSecureContext } from 'node:tls';
 import { describe, it } from 'node:test';
 import { Prng } from '@zabra/protocol';
-import { isKeyStore, readKeyStore } from './key-store.ts';
+import { isKeyStore, readKeyEntry, readTrustedEntries } from './key-store.ts';
 
 const STORES = new URL('../../../../test/golden/keystores/', import.meta.url);
 const PASSWORD = 'secret1';
@@ -15,22 +15,27 @@ const DAMAGES = 60;
 
 const names = fs.readdirSync(STORES).filter((name) => !name.endsWith('.md'));
 
-describe('readKeyStore', () => {
+describe('a Java keystore', () => {
   for (const name of names) {
     const bytes = fs.readFileSync(new URL(name, STORES));
+    const [read, other] = name.includes('trust')
+      ? [readTrustedEntries, readKeyEntry]
+      : [readKeyEntry, readTrustedEntries];
 
     it(`reads ${name}`, () => {
       assert.ok(isKeyStore(bytes));
-      const { key, certificates } = readKeyStore(bytes, PASSWORD);
-      assert.equal(key === null, name.includes('trust'));
-      assert.match(certificates, /^-----BEGIN CERTIFICATE-----/);
+      const found = read(bytes, PASSWORD);
+      assert.match(typeof found === 'string' ? found : found.cert, /^-----BEGIN CERTIFICATE-----/);
       // Throws unless the certificate is that of the key.
-      if (key !== null) createSecureContext({ key, cert: certificates });
-      else createSecureContext({ ca: certificates });
+      createSecureContext(typeof found === 'string' ? { ca: found } : found);
+    });
+
+    it(`does not take the entry of ${name} for the other kind`, () => {
+      assert.throws(() => other(bytes, PASSWORD), /no private key|no trusted certificate entry/);
     });
 
     it(`names a wrong password of ${name}`, () => {
-      assert.throws(() => readKeyStore(bytes, 'secret2'), /^Error: the password is wrong/);
+      assert.throws(() => read(bytes, 'secret2'), /^Error: the password is wrong/);
     });
   }
 
@@ -38,6 +43,7 @@ describe('readKeyStore', () => {
     const prng = new Prng(1);
     for (const name of ['EC.jks', 'EC-openssl.p12', 'EC-trust.jks']) {
       const whole = fs.readFileSync(new URL(name, STORES));
+      const read = name.includes('trust') ? readTrustedEntries : readKeyEntry;
       for (let count = 0; count < DAMAGES; count++) {
         const bytes = Buffer.from(whole.subarray(0, 4 + prng.below(whole.length - 3)));
         if (bytes.length === whole.length || prng.chance(1, 2)) {
@@ -45,7 +51,7 @@ describe('readKeyStore', () => {
           if (at < bytes.length) bytes[at] = (bytes[at] as number) ^ (1 + prng.below(255));
         }
         if (bytes.equals(whole)) continue;
-        assert.throws(() => readKeyStore(bytes, PASSWORD), Error);
+        assert.throws(() => read(bytes, PASSWORD), Error);
       }
     }
   });

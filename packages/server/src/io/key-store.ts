@@ -1,53 +1,73 @@
 /**
- * Keystores as Java keeps them, read into PEM: JKS and PKCS12, whatever the file is called, since
- * `keytool` writes PKCS12 into files named `.jks`. A truststore is the same without a key.
+ * Java keystores, converted to PEM: JKS and PKCS12, recognized by content, since `keytool` writes
+ * PKCS12 into files named `.jks`. A file has key entries and trusted certificate entries. As in
+ * Java, only the latter are trust anchors: the chain of a key is not.
  *
- * JKS is that of `sun.security.provider.JavaKeyStore` and `KeyProtector`; no library that is kept
- * reads its keys of elliptic curves.
+ * JKS follows `sun.security.provider.JavaKeyStore` and `KeyProtector`; no maintained library reads
+ * its elliptic curve keys.
  */
 
 import { createHash, createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { createRequire } from 'node:module';
 import type Forge from 'node-forge';
+import { isIssuedBy } from './certificate-path.ts';
+import { Der, Tag } from './der.ts';
 
-export interface KeyStore {
-  /** Null for a truststore. */
-  readonly key: string | null;
-  /** That of the key comes first, then whoever issued it. */
-  readonly certificates: string;
+export interface KeyEntry {
+  readonly key: string;
+  /** The certificate of the key, then its issuers. */
+  readonly cert: string;
 }
 
 interface Contents {
-  /** PKCS8. */
-  readonly keys: readonly Uint8Array[];
-  readonly certificates: readonly Uint8Array[];
+  /** PKCS8; decrypted on demand, because a truststore's password need not open its keys. */
+  readonly keys: readonly (() => Buffer)[];
+  readonly certificates: readonly Buffer[];
+  readonly trusted: readonly Buffer[];
 }
 
+/** The attribute by which Java marks a trusted certificate entry in PKCS12. */
+const TRUSTED_KEY_USAGE = '2.16.840.1.113894.746875.1.1';
 const JKS_MAGIC = 0xfeedfeed;
 const JKS_VERSION = 2;
-const DER_SEQUENCE = 0x30;
+const JKS_KEY_ENTRY = 1;
 const DIGEST_BYTES = 20;
 const WRONG_PASSWORD = 'the password is wrong, or the file is damaged';
 
 /** Whether it is one of Java's, and not PEM. */
 export function isKeyStore(bytes: Buffer): boolean {
   if (bytes.length < 4) return false;
-  return bytes.readUInt32BE(0) === JKS_MAGIC || bytes[0] === DER_SEQUENCE;
+  return bytes.readUInt32BE(0) === JKS_MAGIC || bytes[0] === Tag.SEQUENCE;
 }
 
-/** Throws an Error that says what is wrong and shows nothing of the contents. */
-export function readKeyStore(bytes: Buffer, password: string): KeyStore {
-  const isJks = bytes.readUInt32BE(0) === JKS_MAGIC;
-  const { keys, certificates } = isJks ? readJks(bytes, password) : readPkcs12(bytes, password);
-  if (certificates.length === 0) throw new Error('it holds no certificate');
-  const chain = certificates.map((der) => new X509Certificate(der));
-  const [der] = keys;
-  if (der === undefined) return { key: null, certificates: textOf(chain) };
-  const key = createPrivateKey({ key: Buffer.from(der), format: 'der', type: 'pkcs8' });
+/** The first key entry. Errors never show the file's contents. */
+export function readKeyEntry(bytes: Buffer, password: string): KeyEntry {
+  const { keys, certificates } = readContents(bytes, password);
+  const [first] = keys;
+  if (first === undefined) throw new Error('it holds no private key');
+  const key = createPrivateKey({ key: first(), format: 'der', type: 'pkcs8' });
+  const all = certificates.map((der) => new X509Certificate(der));
   return {
     key: key.export({ type: 'pkcs8', format: 'pem' }) as string,
-    certificates: textOf(chainOf(key, chain)),
+    cert: textOf(chainOf(key, all)),
   };
+}
+
+/** The trusted certificate entries. */
+export function readTrustedEntries(bytes: Buffer, password: string): string {
+  const { trusted } = readContents(bytes, password);
+  if (trusted.length === 0) {
+    throw new Error(
+      'it has no trusted certificate entry, and the chain of a private key is not trusted. ' +
+        'Add the CA certificate with "keytool -importcert", or use a PEM file',
+    );
+  }
+  return textOf(trusted.map((der) => new X509Certificate(der)));
+}
+
+function readContents(bytes: Buffer, password: string): Contents {
+  const isJks = bytes.readUInt32BE(0) === JKS_MAGIC;
+  return isJks ? readJks(bytes, password) : readPkcs12(bytes, password);
 }
 
 function textOf(certificates: readonly X509Certificate[]): string {
@@ -60,7 +80,7 @@ function chainOf(key: KeyObject, all: readonly X509Certificate[]): X509Certifica
   if (own === undefined) throw new Error('it holds no certificate of its key');
   const chain = [own];
   for (let last = own; !last.checkIssued(last); ) {
-    const issuer = all.find((other) => !chain.includes(other) && last.checkIssued(other));
+    const issuer = all.find((other) => !chain.includes(other) && isIssuedBy(last, other));
     if (issuer === undefined) break;
     chain.push(issuer);
     last = issuer;
@@ -73,6 +93,8 @@ function readPkcs12(bytes: Buffer, password: string): Contents {
   const forge = createRequire(import.meta.url)('node-forge') as typeof Forge;
   const { asn1, pkcs12, pki } = forge;
   const der = (node: Forge.asn1.Asn1): Buffer => Buffer.from(asn1.toDer(node).getBytes(), 'binary');
+  // The library drops the attributes for which it has no name.
+  pki.oids[TRUSTED_KEY_USAGE] = 'trustedKeyUsage';
   let store: Forge.pkcs12.Pkcs12Pfx;
   try {
     store = pkcs12.pkcs12FromAsn1(asn1.fromDer(bytes.toString('binary')), false, password);
@@ -85,14 +107,19 @@ function readPkcs12(bytes: Buffer, password: string): Contents {
     return store.getBags({ bagType })[bagType] ?? [];
   };
   const keys = [...bagsOf('pkcs8ShroudedKeyBag'), ...bagsOf('keyBag')];
+  // The library parses only RSA keys and certificates, and returns the others as they are.
+  const certificateOf = ({ cert, asn1: raw }: Forge.pkcs12.Bag): Buffer =>
+    der(cert ? pki.certificateToAsn1(cert) : raw);
+  const bags = bagsOf('certBag');
+  const marked = bags.filter(({ attributes }) => 'trustedKeyUsage' in attributes);
+  // `openssl pkcs12 -export -nokeys` marks nothing, but such a file can only be a truststore.
+  const isUnmarkedTruststore = marked.length === 0 && keys.length === 0;
   return {
-    // Of elliptic curves it knows no keys and certificates, and hands them out as they are.
-    keys: keys.map(({ key, asn1: raw }) =>
-      der(key ? pki.wrapRsaPrivateKey(pki.privateKeyToAsn1(key)) : raw),
-    ),
-    certificates: bagsOf('certBag').map(({ cert, asn1: raw }) =>
-      der(cert ? pki.certificateToAsn1(cert) : raw),
-    ),
+    keys: keys.map(({ key, asn1: raw }) => {
+      return () => der(key ? pki.wrapRsaPrivateKey(pki.privateKeyToAsn1(key)) : raw);
+    }),
+    certificates: bags.map(certificateOf),
+    trusted: (isUnmarkedTruststore ? bags : marked).map(certificateOf),
   };
 }
 
@@ -113,47 +140,41 @@ function readJks(bytes: Buffer, password: string): Contents {
   };
   const text = (): Buffer => take(take(2).readUInt16BE(0));
   const version = int();
-  const keys: Buffer[] = [];
-  const certificates: Buffer[] = [];
-  const certificate = (): void => {
+  const keys: (() => Buffer)[] = [];
+  const chains: Buffer[] = [];
+  const trusted: Buffer[] = [];
+  const certificate = (): Buffer => {
     if (version === JKS_VERSION) text();
-    certificates.push(take(int()));
+    return take(int());
   };
   for (let rest = int(); rest > 0; rest--) {
-    const isKey = int() === 1;
-    // Its name, and when it was made.
+    const isKey = int() === JKS_KEY_ENTRY;
+    // The alias and the creation time.
     text();
     take(8);
-    if (isKey) keys.push(unprotected(take(int()), secret));
-    for (let left = isKey ? int() : 1; left > 0; left--) certificate();
+    if (isKey) {
+      const info = take(int());
+      keys.push(() => unprotected(info, secret));
+      for (let left = int(); left > 0; left--) chains.push(certificate());
+    } else trusted.push(certificate());
   }
-  return { keys, certificates };
+  return { keys, certificates: [...chains, ...trusted], trusted };
 }
 
 /**
- * EncryptedPrivateKeyInfo: behind its algorithm an octet string of salt, key and digest. The key is
- * masked by digests, each of the password and the one before; the first stands behind the salt.
+ * EncryptedPrivateKeyInfo: after its algorithm, an octet string of salt, key and digest. The key is
+ * masked by digests, each of the password and the one before; the salt comes before the first.
  */
 function unprotected(info: Buffer, secret: Buffer): Buffer {
-  const algorithm = derContents(info, derContents(info, 0).start);
-  const { start, end } = derContents(info, algorithm.end);
-  const key = Buffer.from(info.subarray(start + DIGEST_BYTES, end - DIGEST_BYTES));
-  let mask = info.subarray(start, start + DIGEST_BYTES);
+  const data = Der.parse(info).at(1).content(Tag.OCTET_STRING);
+  const key = Buffer.from(data.subarray(DIGEST_BYTES, -DIGEST_BYTES));
+  let mask = data.subarray(0, DIGEST_BYTES);
   for (let index = 0; index < key.length; index++) {
     if (index % DIGEST_BYTES === 0) mask = sha1(secret, mask);
     key[index] = (key[index] as number) ^ (mask[index % DIGEST_BYTES] as number);
   }
-  if (sha1(secret, key).equals(info.subarray(end - DIGEST_BYTES, end))) return key;
+  if (sha1(secret, key).equals(data.subarray(-DIGEST_BYTES))) return key;
   throw new Error('the password of the key is not that of the store');
-}
-
-/** Where the value that begins at `at` has its contents. */
-function derContents(bytes: Buffer, at: number): { start: number; end: number } {
-  const first = bytes.readUInt8(at + 1);
-  const lengthBytes = first < 0x80 ? 0 : first - 0x80;
-  const start = at + 2 + lengthBytes;
-  const length = lengthBytes === 0 ? first : bytes.readUIntBE(at + 2, lengthBytes);
-  return { start, end: start + length };
 }
 
 function sha1(...parts: readonly Uint8Array[]): Buffer {

@@ -7,18 +7,21 @@
 
 import { X509Certificate } from 'node:crypto';
 import fs from 'node:fs';
-import { createSecureContext, type SecureContextOptions } from 'node:tls';
+import { createSecureContext, DEFAULT_CIPHERS, type SecureContextOptions } from 'node:tls';
 import { attempt } from '../config/attempt.ts';
 import { ConfigError, EXIT_UNEXPECTED } from '../config/config-error.ts';
 import type { StorePassword, TlsIdentity } from '../config/tls-settings.ts';
-import { isKeyStore, type KeyStore, readKeyStore } from './key-store.ts';
+import { certificatesIn, subjectOf } from './certificate-path.ts';
+import { isKeyStore, readKeyEntry, readTrustedEntries } from './key-store.ts';
 
 /** How often the files are looked at. */
 const POLL_MS = 2000;
 /** Several files may change one behind the other, and one may be half written. */
 const SETTLE_MS = 300;
 const ENCRYPTED = /-----BEGIN ENCRYPTED PRIVATE KEY-----|^Proc-Type: 4,ENCRYPTED/m;
-const CERTIFICATE = /-----BEGIN (?:TRUSTED )?CERTIFICATE-----/;
+const CERTIFICATE = /-----BEGIN (?:TRUSTED |X509 )?CERTIFICATE-----/g;
+/** Keys of 1024 bits and more, as in Java. Node 20 has this level by default, Node 24 a higher. */
+const SECURITY_LEVEL = '@SECLEVEL=1';
 
 export interface PemListener {
   /** What the changed files hold has been found good. */
@@ -45,7 +48,8 @@ export class PemFiles {
       ...own,
       minVersion,
       maxVersion,
-      ...(ciphers === '' ? {} : { ciphers, honorCipherOrder: true }),
+      ciphers: withSecurityLevel(ciphers === '' ? DEFAULT_CIPHERS : ciphers),
+      ...(ciphers === '' ? {} : { honorCipherOrder: true }),
       ...(trustFile === '' ? {} : readAuthorities(trustFile, `${prefix}trustStore`, trustPassword)),
     };
     try {
@@ -59,17 +63,27 @@ export class PemFiles {
 
   /** Subject and end of the own certificate, for the log. */
   describe(context: SecureContextOptions): string {
-    const { subject, validTo } = new X509Certificate(String(context.cert));
-    return `certificate of "${subject.replaceAll('\n', ', ')}", valid until ${validTo}`;
+    const own = new X509Certificate(String(context.cert));
+    return `certificate of ${subjectOf(own)}, valid until ${own.validTo}`;
+  }
+
+  /** Says which part of a PEM truststore OpenSSL skips; null if it reads all of it. */
+  damage({ ca = '' }: SecureContextOptions): string | null {
+    const readCount = certificatesIn(String(ca)).length;
+    if (readCount === (String(ca).match(CERTIFICATE)?.length ?? 0)) return null;
+    const { trustFile, prefix } = this.#settings;
+    const what = `Certificate ${readCount + 1} in "${trustFile}" (${prefix}trustStore.location)`;
+    return `${what} is damaged: it and the certificates after it are not trusted`;
   }
 
   /** Why the own certificate is good for nobody at this time; null when it is. */
   staleness({ cert }: SecureContextOptions): string | null {
-    const { subject, validFrom, validTo } = new X509Certificate(String(cert));
+    const own = new X509Certificate(String(cert));
+    const { validFrom, validTo } = own;
     const isEarly = Date.parse(validFrom) > Date.now();
     if (!isEarly && Date.parse(validTo) >= Date.now()) return null;
     const what = isEarly ? `is good only from ${validFrom} on` : `expired on ${validTo}`;
-    const reason = `the certificate of "${subject.replaceAll('\n', ', ')}" ${what}`;
+    const reason = `the certificate of ${subjectOf(own)} ${what}`;
     const { keyFile, prefix } = this.#settings;
     return unusable(keyFile, `${prefix}keyStore.location`, reason).message;
   }
@@ -99,9 +113,9 @@ export class PemFiles {
         listener.onUnusable((error as Error).message);
         return;
       }
-      const staleness = this.staleness(context);
-      if (staleness === null) listener.onChanged(context);
-      else listener.onUnusable(staleness);
+      const fault = this.staleness(context) ?? this.damage(context);
+      if (fault === null) listener.onChanged(context);
+      else listener.onUnusable(fault);
     }, SETTLE_MS);
     this.#timer.unref();
   }
@@ -115,7 +129,8 @@ interface OwnIdentity {
 
 interface Authorities {
   readonly ca: string;
-  readonly allowPartialTrustChain?: true;
+  /** As in Java, every certificate is a trust anchor, also one that is not self-signed. */
+  readonly allowPartialTrustChain: true;
 }
 
 /** The private key and its certificates, as OpenSSL wants them. */
@@ -123,36 +138,49 @@ export function readOwn(file: string, store: string, password: StorePassword): O
   const bytes = readBytes(file, `${store}.location`);
   const secret = readPassword(password, store);
   if (!isKeyStore(bytes)) {
-    const text = bytes.toString();
+    const text = pemText(bytes);
     return { key: text, cert: text, ...(secret === '' ? {} : { passphrase: secret }) };
   }
-  const { key, certificates } = openStore(bytes, file, store, secret);
-  if (key === null) throw unusable(file, `${store}.location`, 'it holds no private key');
-  return { key, cert: certificates };
+  return fromStore(file, store, () => readKeyEntry(bytes, secret));
 }
 
-/** Whom to believe. */
+/** The trust anchors. */
 export function readAuthorities(file: string, store: string, password: StorePassword): Authorities {
   const bytes = readBytes(file, `${store}.location`);
   if (isKeyStore(bytes)) {
-    const { certificates } = openStore(bytes, file, store, readPassword(password, store));
-    // Java believes each certificate of a truststore, also one that another has issued.
-    return { ca: certificates, allowPartialTrustChain: true };
+    const secret = readPassword(password, store);
+    const ca = fromStore(file, store, () => readTrustedEntries(bytes, secret));
+    return { ca, allowPartialTrustChain: true };
   }
-  const text = bytes.toString();
-  // Without this, nobody's certificate would be good, and nobody would know why.
-  if (!CERTIFICATE.test(text)) throw unusable(file, `${store}.location`, 'no certificate');
-  try {
-    createSecureContext({ ca: text });
-  } catch (error) {
-    throw unusable(file, `${store}.location`, reasonOf(error as Error, text));
+  const ca = pemText(bytes);
+  // OpenSSL would accept the file, and then refuse every peer.
+  if (certificatesIn(ca).length === 0) {
+    throw unusable(file, `${store}.location`, 'no certificate in PEM, JKS or PKCS12 form');
   }
-  return { ca: text };
+  return { ca, allowPartialTrustChain: true };
 }
 
-function openStore(bytes: Buffer, file: string, store: string, password: string): KeyStore {
+/** Without the byte order marks and indentation that editors and templates leave. */
+function pemText(bytes: Buffer): string {
+  const isUtf16 = bytes[0] === 0xff && bytes[1] === 0xfe;
+  return bytes
+    .toString(isUtf16 ? 'utf16le' : 'utf8')
+    .replaceAll('\uFEFF', '')
+    .replaceAll(/(-----END [A-Z0-9 ]+-----)(?=-----BEGIN)/g, '$1\n')
+    .split('\n')
+    .map((line) => line.trim())
+    .join('\n');
+}
+
+function withSecurityLevel(ciphers: string): string {
+  const isTls13Only = ciphers.split(':').every((name) => name.startsWith('TLS_'));
+  if (ciphers.includes('@SECLEVEL')) return ciphers;
+  return isTls13Only ? ciphers : `${ciphers}:${SECURITY_LEVEL}`;
+}
+
+function fromStore<T>(file: string, store: string, read: () => T): T {
   try {
-    return readKeyStore(bytes, password);
+    return read();
   } catch (error) {
     throw unusable(file, `${store}.location`, (error as Error).message);
   }

@@ -13,8 +13,9 @@ import { canonicalHost, formatHostPort, javaHost } from '@zabra/protocol';
 import type { EdgeSettings } from '../config/settings.ts';
 import type { QuorumTlsSettings } from '../config/tls-settings.ts';
 import type { LogLevel } from '../peer/ready.ts';
-import type { HandshakeCounts } from '../peer/view/server-stats.ts';
+import type { TlsStats } from '../peer/view/server-stats.ts';
 import { acceptedObjection, dialedObjection } from './certificate-hosts.ts';
+import { peerCertificate } from './certificate-path.ts';
 import type { LogSink } from './log-lines.ts';
 import { NameResolver } from './name-resolver.ts';
 import type { NetworkOptions, Preface } from './net.ts';
@@ -33,12 +34,14 @@ const LOOKUP_MS_MAX = 5000;
 export function serverPrefaces(
   { tls, quorumTls }: Pick<EdgeSettings, 'tls' | 'quorumTls'>,
   log: LogSink,
-  counts?: HandshakeCounts,
+  stats?: TlsStats,
 ): NetworkOptions['prefaces'] {
-  const prefaces = tlsPrefaces(tls, log, counts);
+  const prefaces = tlsPrefaces(tls, log, stats);
   if (quorumTls === null) return prefaces;
-  const { preface } = new QuorumTls(quorumTls, (level, message) =>
-    log([{ level, thread: 'main', source: 'QuorumX509Util', message }]),
+  const { preface } = new QuorumTls(
+    quorumTls,
+    (level, message) => log([{ level, thread: 'main', source: 'QuorumX509Util', message }]),
+    stats?.expiries,
   );
   return { ...prefaces, election: preface, quorum: preface, observerMaster: preface };
 }
@@ -54,13 +57,17 @@ export class QuorumTls {
   readonly #tolerated = new Set<string>();
 
   /** Throws ConfigError when the files cannot be used. */
-  constructor(settings: QuorumTlsSettings, log: (level: LogLevel, message: string) => void) {
+  constructor(
+    settings: QuorumTlsSettings,
+    log: (level: LogLevel, message: string) => void,
+    expiries?: TlsStats['expiries'],
+  ) {
     this.#settings = settings;
     this.#log = log;
     // Hosts of who connects are judged here: that takes a question to the resolver.
     const bounds = { handshakesMax: HANDSHAKES_MAX, closesOldest: true };
     const front = { ...settings, ...bounds, checksClientAddress: false };
-    this.#front = new TlsFront(front, log);
+    this.#front = new TlsFront(front, log, expiries === undefined ? {} : { expiries });
   }
 
   readonly preface: Preface = (kind, direction, socket, onReady, host) => {
@@ -86,7 +93,7 @@ export class QuorumTls {
         else refuse(stream, 'it does not speak TLS, and portUnification is off');
         return;
       }
-      const certificate = (stream as TLSSocket).getPeerX509Certificate();
+      const certificate = peerCertificate(stream as TLSSocket);
       if (certificate === undefined || acceptedHostCheck === 'none') {
         onReady(stream, null);
         return;
@@ -154,14 +161,10 @@ export class QuorumTls {
     };
     stream.once('secureConnect', () => {
       clearTimeout(timer);
-      const { revocation } = this.#front;
-      if (revocation === null) begin();
-      else {
-        revocation.judge(stream, (objection) => {
-          if (objection === null) begin();
-          else stream.destroy(new Error(objection));
-        });
-      }
+      this.#front.trust.checkRevocation(stream, (objection) => {
+        if (objection === null) begin();
+        else stream.destroy(new Error(objection));
+      });
     });
   }
 

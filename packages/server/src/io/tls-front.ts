@@ -2,25 +2,25 @@
  * TlsFront: what stands before the protocol on ports that take TLS: the handshake, the judgement of
  * the other side's certificate, and on a unified port the choice between TLS and plain by the first
  * byte. The machine behind it learns nothing but the identity that the certificate proves.
- *
- * Sessions are not resumed: a resumed one would not be judged by the authorities of now, and
- * connections of ZooKeeper's clients last.
  */
 
-import { constants, type X509Certificate } from 'node:crypto';
+import type { X509Certificate } from 'node:crypto';
 import type net from 'node:net';
-import { type SecureContextOptions, Server, type TLSSocket } from 'node:tls';
+import type { SecureContextOptions, TLSSocket } from 'node:tls';
 import { foreignProtocolIn, formatHostPort, javaHost } from '@zabra/protocol';
 import type { TlsIdentity, TlsSettings } from '../config/tls-settings.ts';
 import type { LogLevel } from '../peer/ready.ts';
 import { Strangers } from '../peer/strangers.ts';
-import type { HandshakeCounts } from '../peer/view/server-stats.ts';
+import type { HandshakeCounts, TlsStats } from '../peer/view/server-stats.ts';
+import { ExpiryWatch, firstExpiry } from './certificate-expiry.ts';
 import { isNamed } from './certificate-hosts.ts';
+import { peerCertificate } from './certificate-path.ts';
 import { certificateSubject, identitiesOf } from './certificate-subject.ts';
 import type { LogSink } from './log-lines.ts';
 import type { NetworkOptions, Preface } from './net.ts';
+import { PeerTrust } from './peer-trust.ts';
 import { PemFiles } from './pem-files.ts';
-import { Revocation } from './revocation.ts';
+import { TlsServer } from './tls-server.ts';
 
 /** From the connection to the end of its handshake; as long as for a session behind it. */
 const HANDSHAKE_MS_MAX = 10_000;
@@ -33,13 +33,13 @@ const TLS_FIRST_BYTE = 0x16;
 export function tlsPrefaces(
   tls: TlsSettings | null,
   log: LogSink,
-  counts?: HandshakeCounts,
+  stats?: TlsStats,
 ): NetworkOptions['prefaces'] {
   if (tls === null) return {};
   const settings = { ...tls, silenceMs: HANDSHAKE_MS_MAX, closesOldest: false };
   const say: Log = (level, message) =>
     log([{ level, thread: 'main', source: 'X509Util', message }]);
-  const { secure, unified } = new TlsFront(settings, say, counts);
+  const { secure, unified } = new TlsFront(settings, say, stats);
   return { secureClient: secure, ...(tls.isClientPortUnified ? { client: unified } : {}) };
 }
 
@@ -67,29 +67,24 @@ interface Newcomer {
 export class TlsFront {
   readonly #settings: TlsFrontSettings;
   readonly #files: PemFiles;
-  readonly #server: Server;
+  readonly #server: TlsServer;
   readonly #log: Log;
   readonly #strangers: Strangers;
   readonly #counts: HandshakeCounts;
-  /** Null where nobody asks for it. */
-  readonly revocation: Revocation | null;
+  readonly #expiries: TlsStats['expiries'] | undefined;
+  readonly #expiryWatch: ExpiryWatch;
+  readonly trust: PeerTrust;
   #context: SecureContextOptions;
   /** Whose handshake is not over, by both ends of the connection; the oldest comes first. */
   readonly #newcomers = new Map<string, Newcomer>();
 
   /** Throws ConfigError when the files cannot be used. */
-  constructor(
-    settings: TlsFrontSettings,
-    log: Log,
-    counts: HandshakeCounts = { outstanding: 0, failed: 0, refused: 0 },
-  ) {
-    this.#counts = counts;
+  constructor(settings: TlsFrontSettings, log: Log, stats: Partial<TlsStats> = {}) {
+    this.#counts = stats.handshakes ?? { outstanding: 0, failed: 0, refused: 0 };
+    this.#expiries = stats.expiries;
     this.#settings = settings;
     this.#log = log;
-    this.revocation =
-      settings.revocation === 'unchecked'
-        ? null
-        : new Revocation(settings.revocation === 'services');
+    this.trust = new PeerTrust(settings.revocation);
     this.#strangers = new Strangers({
       nowMs: () => performance.now(),
       log: (level, _source, message) => log(level, message),
@@ -97,19 +92,22 @@ export class TlsFront {
     this.#files = new PemFiles(settings);
     const context = this.#files.read();
     this.#context = context;
-    this.#server = new Server({
-      ...context,
-      secureOptions: constants.SSL_OP_NO_TICKET,
+    this.#server = new TlsServer(context, {
       handshakeTimeout: HANDSHAKE_MS_MAX,
       requestCert: settings.clientAuth !== 'none',
-      // Judged here, so that the log says what is wrong.
-      rejectUnauthorized: false,
     });
     this.#server.on('secureConnection', (socket) => this.#onSecure(socket));
     this.#server.on('tlsClientError', (error, socket) => this.#onFailed(error, socket));
     log('info', `Serving TLS with the ${this.#files.describe(context)}`);
     const staleness = this.#files.staleness(context);
     if (staleness !== null) log('warn', `Whoever checks refuses this server: ${staleness}`);
+    const damage = this.#files.damage(context);
+    if (damage !== null) log('warn', damage);
+    this.#expiryWatch = new ExpiryWatch((message, hasExpired) => {
+      const remedy = `Renew it${settings.reloadsFiles ? '' : ' and restart the server'}`;
+      log(hasExpired ? 'error' : 'warn', `${message} (${settings.prefix}*Store). ${remedy}`);
+    });
+    this.#onLoaded(context);
     if (settings.reloadsFiles) this.#watch();
   }
 
@@ -135,6 +133,14 @@ export class TlsFront {
 
   close(): void {
     this.#files.close();
+    this.#expiryWatch.close();
+  }
+
+  #onLoaded(context: SecureContextOptions): void {
+    this.trust.setAnchors(String(context.ca ?? ''));
+    const expiry = firstExpiry(context);
+    this.#expiries?.set(this, expiry.atMs);
+    this.#expiryWatch.watch(expiry);
   }
 
   /** Who begins with something else than TLS is left to `onPlain`. */
@@ -191,7 +197,7 @@ export class TlsFront {
       socket.destroy();
       return;
     }
-    const certificate = socket.getPeerX509Certificate();
+    const certificate = peerCertificate(socket);
     const objection = this.#objection(socket, certificate);
     if (objection !== null) {
       this.#refuse(socket, objection);
@@ -201,9 +207,9 @@ export class TlsFront {
       socket.allowHalfOpen = true;
       onReady(socket, certificate === undefined ? [] : identitiesOf(certificate));
     };
-    if (this.revocation === null || certificate === undefined) admit();
+    if (certificate === undefined) admit();
     else {
-      this.revocation.judge(socket, (revocation) => {
+      this.trust.checkRevocation(socket, (revocation) => {
         if (revocation === null) admit();
         else this.#refuse(socket, revocation);
       });
@@ -256,11 +262,9 @@ export class TlsFront {
     this.#files.watch({
       onChanged: (context: SecureContextOptions) => {
         this.#context = context;
-        this.#server.setSecureContext({
-          ...context,
-          secureOptions: constants.SSL_OP_NO_TICKET,
-        });
+        this.#server.setSecureContext(context);
         this.#log('info', `New connections get the ${this.#files.describe(context)}`);
+        this.#onLoaded(context);
       },
       onUnusable: (reason) =>
         this.#log('error', `Changed certificates are not used, the present ones stay: ${reason}`),

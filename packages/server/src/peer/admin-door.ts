@@ -5,6 +5,7 @@
  */
 
 import { type Id, Perms, utf8Encode } from '@zabra/protocol';
+import type { Database } from '../ops/database.ts';
 import type { StateLoad } from '../ops/whole-state.ts';
 import type { ServerContext } from './server-context.ts';
 import type { SnapshotKeeper } from './snapshot-keeper.ts';
@@ -16,8 +17,8 @@ import type { ServerStats } from './view/server-stats.ts';
 /** Who asks: by what it says, and by what is known of its connection. */
 export interface Asker {
   readonly host: string;
-  /** By its certificate; null without TLS. */
-  readonly proven: readonly Id[] | null;
+  /** By its certificate. */
+  readonly proven: readonly Id[];
   readonly scheme: string;
   readonly data: string | null;
 }
@@ -26,6 +27,12 @@ export type Judgement = 'permitted' | 'unknown' | 'forbidden';
 
 const PERMISSIONS = [Perms.READ, Perms.WRITE, Perms.CREATE, Perms.DELETE, Perms.ADMIN] as const;
 const PERCENT = 100;
+
+/** Whether these identities have every permission on the root, as the protected commands require. */
+export function controlsRoot(database: Database, identities: readonly Id[]): boolean {
+  const acl = database.aclOf(database.tree.nodes.root) ?? [];
+  return PERMISSIONS.every((permission) => database.permits(acl, permission, identities));
+}
 
 /** Who ends one role and begins the next. */
 interface Restorer {
@@ -67,10 +74,12 @@ export class AdminDoor {
   judge(asker: Asker): Judgement {
     const identities = this.#identitiesOf(asker);
     if (identities.length === 0) return 'unknown';
-    const { database } = this.#server.state;
-    const acl = database.aclOf(database.tree.nodes.root) ?? [];
-    const hasAll = PERMISSIONS.every((wanted) => database.permits(acl, wanted, identities));
-    return hasAll ? 'permitted' : 'forbidden';
+    return controlsRoot(this.#server.state.database, identities) ? 'permitted' : 'forbidden';
+  }
+
+  /** Whether a caller without credentials may use the protected commands. */
+  get isOpenToAnyone(): boolean {
+    return controlsRoot(this.#server.state.database, []);
   }
 
   /** `whenOver` gets the zxid of a snapshot of the present state, -1 where nobody serves now. */
@@ -101,8 +110,11 @@ export class AdminDoor {
   }
 
   #identitiesOf({ host, proven, scheme, data }: Asker): readonly Id[] {
-    const known: readonly Id[] = [{ scheme: 'ip', id: host }, ...(proven ?? [])];
-    if (scheme !== 'digest') return known.filter((identity) => identity.scheme === scheme);
+    const known: readonly Id[] = [{ scheme: 'ip', id: host }, ...proven];
+    if (scheme !== 'digest') {
+      const { providers } = this.#server.state.database;
+      return known.filter((one) => one.scheme === scheme).flatMap((one) => providers.earned(one));
+    }
     const bytes = data === null ? null : utf8Encode(data);
     return this.#server.state.authenticate(scheme, bytes, []).add;
   }

@@ -20,7 +20,7 @@ import { foreignAddressHint } from './foreign-address.ts';
 import { judgeLoneStart } from './lone-start.ts';
 import type { StateLoad } from '../ops/whole-state.ts';
 import type { MetricRow } from './view/metrics.ts';
-import type { HandshakeCounts } from './view/server-stats.ts';
+import type { TlsStats } from './view/server-stats.ts';
 import { ServerContext, type PeerSeed } from './server-context.ts';
 import type { PeerStatus } from './peer-status.ts';
 import { PeerView } from './view/peer-view.ts';
@@ -184,9 +184,9 @@ export class Peer {
     this.#member?.onLinkClosed(id, reason);
   }
 
-  /** For whoever counts them. */
-  get handshakes(): HandshakeCounts {
-    return this.#server.stats.handshakes;
+  /** For the TLS listeners to update. */
+  get tlsStats(): TlsStats {
+    return this.#server.stats;
   }
 
   /** Of the whole process, for whoever asks for metrics; -1 is unknown. */

@@ -49,3 +49,15 @@ spec:
         severity: critical
       annotations:
         summary: The tree of {{ $labels.pod }} is not the leader's
+    - alert: ZooKeeperCertificateExpiring
+      expr: (zabra_certificate_expiry_timestamp_seconds{job="zk-hs"} > 0) - time() < 30 * 86400
+      labels:
+        severity: warning
+      annotations:
+        summary: A TLS certificate of {{ $labels.pod }} expires in less than 30 days
+    - alert: ZooKeeperCertificateExpiryImminent
+      expr: (zabra_certificate_expiry_timestamp_seconds{job="zk-hs"} > 0) - time() < 3 * 86400
+      labels:
+        severity: critical
+      annotations:
+        summary: A TLS certificate of {{ $labels.pod }} expires in less than 3 days

@@ -6,6 +6,8 @@
 
 import path from 'node:path';
 import type { ReplicatedState } from '../../ops/replicated-state.ts';
+import { exposureWarning } from '../../config/admin-settings.ts';
+import { controlsRoot } from '../../peer/admin-door.ts';
 import { judgeLoneStart } from '../../peer/lone-start.ts';
 import { offlineOptions } from '../offline/offline-store.ts';
 import { type ExaminedConfig, examineConfig } from './config-examination.ts';
@@ -60,7 +62,7 @@ class Examination {
     const findings = this.#findings;
     const ports = settings === null ? [] : await host.examinePorts(settings, isRunning, findings);
     if (settings !== null) {
-      examineTls(settings, findings);
+      await examineTls(settings, findings);
       await host.examineNames(settings.peer.ensemble, findings);
     }
     const data = await this.#examineData(isRunning);
@@ -111,10 +113,17 @@ class Examination {
     const { facts, state } = history;
     if (state === null) return { ...NO_DATA, history: facts };
     this.#examineLoneStart(history.voters, state);
+    this.#examineAdminServer(state);
     const tree = examineTree(state, peer, findings);
     host.examineDiskSpace(directories, tree.treeBytes, peer.preAllocBytes, findings);
     const memory = host.examineMemory(tree.treeBytes, edge.memoryBytes, findings);
     return { history: facts, tree, memory };
+  }
+
+  #examineAdminServer({ database }: ReplicatedState): void {
+    const admin = this.#config.settings?.edge.admin ?? null;
+    const warning = admin !== null && controlsRoot(database, []) ? exposureWarning(admin) : null;
+    if (warning !== null) this.#findings.add('ADMIN-OPEN', warning);
   }
 
   /** As the server will judge it. */

@@ -78,6 +78,18 @@ export const FINDING_KINDS = {
     'keys or certificates cannot be used',
     'correct the file, or the key that names it',
   ),
+  'TLS-EXPIRY': warning(
+    'a certificate or its CA expires within 30 days',
+    'renew it; after the expiry, new connections and the next election fail',
+  ),
+  'TLS-TRUST': warning(
+    'members with the same truststore would refuse the certificate of this one',
+    'add its CA or itself to the truststore; allow it for serverAuth and clientAuth',
+  ),
+  'ADMIN-OPEN': warning(
+    'anyone who reaches the AdminServer may use its snapshot and restore commands',
+    'restrict the ACL of the root, or the address of the AdminServer',
+  ),
   'TLS-NAMES': warning(
     'the certificate for other servers does not name the host in the line of this one',
     'issue one that does; ssl.quorum.hostnameVerification=true has the others refuse this one',

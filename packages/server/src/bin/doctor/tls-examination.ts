@@ -2,30 +2,44 @@
 
 import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
+import type { SecureContextOptions } from 'node:tls';
 import { canonicalHost } from '@zabra/protocol';
+import { tried } from '../../config/attempt.ts';
 import { ConfigError } from '../../config/config-error.ts';
 import type { ServerSettings } from '../../config/settings.ts';
+import type { TlsIdentity } from '../../config/tls-settings.ts';
+import { expiryWarning, firstExpiry } from '../../io/certificate-expiry.ts';
 import { isNamed } from '../../io/certificate-hosts.ts';
 import { PemFiles } from '../../io/pem-files.ts';
 import { memberOf } from '../../zab/ensemble-config.ts';
 import type { Findings } from './findings.ts';
+import { selfTest } from './tls-self-test.ts';
 
 /** Keys and certificates, as the server would read them; it would not start without. */
-export function examineTls(settings: ServerSettings, findings: Findings): void {
+export async function examineTls(settings: ServerSettings, findings: Findings): Promise<void> {
   const { tls, quorumTls } = settings.edge;
-  for (const identity of [tls, quorumTls]) {
-    try {
-      if (identity === null) continue;
-      const files = new PemFiles(identity);
-      const context = files.read();
-      const staleness = files.staleness(context);
-      if (staleness !== null) findings.add('TLS-FILES', staleness);
-      if (identity === quorumTls) examineOwnName(String(context.cert), settings, findings);
-    } catch (error) {
-      if (!(error instanceof ConfigError)) throw error;
-      findings.add('TLS-FILES', error.message);
-    }
-  }
+  if (tls !== null) examineFiles(tls, findings);
+  const context = quorumTls === null ? null : examineFiles(quorumTls, findings);
+  if (quorumTls === null || context === null) return;
+  examineOwnName(String(context.cert), settings, findings);
+  const refusal = await selfTest(context, quorumTls.clientAuth !== 'none');
+  if (refusal === null) return;
+  const files = `The truststore "${quorumTls.trustFile}" refuses "${quorumTls.keyFile}"`;
+  findings.add('TLS-TRUST', `${files} ${refusal}`);
+}
+
+/** Null when they cannot be used. */
+function examineFiles(identity: TlsIdentity, findings: Findings): SecureContextOptions | null {
+  const files = new PemFiles(identity);
+  const context = tried(() => files.read());
+  const fault = context instanceof ConfigError ? context.message : files.staleness(context);
+  if (fault !== null) findings.add('TLS-FILES', fault);
+  if (fault !== null || context instanceof ConfigError) return null;
+  const damage = files.damage(context);
+  if (damage !== null) findings.add('CONFIG-WARNING', damage);
+  const expiry = expiryWarning(firstExpiry(context), Date.now());
+  if (expiry !== null) findings.add('TLS-EXPIRY', `${expiry} (${identity.prefix}*Store)`);
+  return context;
 }
 
 /** Whether the others find the host in our certificate by which they know us. */

@@ -7,14 +7,14 @@ import path from 'node:path';
 import { afterEach, beforeEach, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { ConfigError } from '../../config/config-error.ts';
-import { readKeyStore } from '../../io/key-store.ts';
+import { readTrustedEntries } from '../../io/key-store.ts';
 import { clientSecurity } from './client-configuration.ts';
 
 /** A truststore of Java's, and the same as PEM. */
 const TRUST = fileURLToPath(
   new URL('../../../../../test/golden/keystores/RSA-trust.jks', import.meta.url),
 );
-const AUTHORITIES = readKeyStore(fs.readFileSync(TRUST), 'secret1').certificates;
+const AUTHORITIES = readTrustedEntries(fs.readFileSync(TRUST), 'secret1');
 
 let directory = '';
 beforeEach(() => {

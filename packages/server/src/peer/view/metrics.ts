@@ -165,6 +165,11 @@ const OWN_METRICS: readonly MetricSpec[] = [
   gauge('zabra_epoch', 'Epoch of the present reign', (v) => v.epoch),
   gauge('zabra_unsynced_log_bytes', 'Log bytes not yet on disk', (v) => v.unsyncedLogBytes),
   gauge('zabra_disk_free_bytes', 'Room where the server writes', (v) => v.diskFreeBytes),
+  gauge(
+    'zabra_certificate_expiry_timestamp_seconds',
+    'Unix time at which the first loaded TLS certificate expires, 0 without TLS',
+    ({ stats: { expiries } }) => (expiries.size === 0 ? 0 : Math.min(...expiries.values()) / 1000),
+  ),
   only(
     'ensemble',
     gauge('zabra_zxids_left', 'Transactions until a new epoch must begin', (v) => v.zxidsLeft),

@@ -17,6 +17,13 @@ export interface HandshakeCounts {
   refused: number;
 }
 
+/** What the TLS code outside the machine reports. */
+export interface TlsStats {
+  readonly handshakes: HandshakeCounts;
+  /** For each TLS listener, the wall-clock time at which its certificates stop working. */
+  readonly expiries: Map<object, number>;
+}
+
 export class ServerStats {
   packetsReceived = 0;
   packetsSent = 0;
@@ -98,6 +105,7 @@ export class ServerStats {
   slowReaderCount = 0;
   tlsConnectionCount = 0;
   readonly handshakes: HandshakeCounts = { outstanding: 0, failed: 0, refused: 0 };
+  readonly expiries: TlsStats['expiries'] = new Map();
   /** Servers that were refused at the quorum and election ports for want of SASL. */
   quorumAuthFailureCount = 0;
   /** Deletions that this server has ordered by itself. */

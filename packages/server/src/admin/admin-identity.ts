@@ -1,0 +1,36 @@
+/**
+ * The `x509` identity of a caller of the AdminServer. Its port uses the quorum's truststore, but
+ * the subjects in ACLs and `X509AuthenticationProvider.superUser` are those of clients. So the
+ * certificate must also be valid for the clients' truststore, as in Apache: otherwise the quorum's
+ * CA could issue any client's name.
+ */
+
+import type net from 'node:net';
+import { TLSSocket } from 'node:tls';
+import type { Id } from '@zabra/protocol';
+import type { TlsTrust } from '../config/tls-settings.ts';
+import { presentedChain } from '../io/certificate-path.ts';
+import { identitiesOf } from '../io/certificate-subject.ts';
+import { PeerTrust } from '../io/peer-trust.ts';
+import { readAuthorities } from '../io/pem-files.ts';
+
+/** Rejects with the reason when the caller has none. `clientTrust` is null if none is configured. */
+export async function x509Identities(
+  socket: net.Socket,
+  clientTrust: TlsTrust | null,
+): Promise<readonly Id[]> {
+  const chain = socket instanceof TLSSocket && socket.authorized ? presentedChain(socket) : [];
+  const [certificate] = chain;
+  if (certificate === undefined) {
+    throw new Error('it presented no certificate; that needs HTTPS and admin.needClientAuth=true');
+  }
+  if (clientTrust !== null) {
+    const { prefix, trustFile, trustPassword, revocation } = clientTrust;
+    const trust = new PeerTrust(revocation);
+    // These commands are rare, so the file is read each time and is never out of date.
+    trust.setAnchors(readAuthorities(trustFile, `${prefix}trustStore`, trustPassword).ca);
+    const objection = await trust.objection(chain);
+    if (objection !== null) throw new Error(`${objection} (${prefix}trustStore.location)`);
+  }
+  return identitiesOf(certificate);
+}

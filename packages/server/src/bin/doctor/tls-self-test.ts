@@ -1,0 +1,29 @@
+/**
+ * A TLS handshake of a member with itself, in memory: OpenSSL then validates its certificate
+ * against its own truststore in both roles, as the other members will if they have the same store.
+ */
+
+import { duplexPair } from 'node:stream';
+import { connect, type SecureContextOptions } from 'node:tls';
+import { TlsServer } from '../../io/tls-server.ts';
+
+/** Why the certificate is refused, or null. */
+export function selfTest(
+  context: SecureContextOptions,
+  requestCert: boolean,
+): Promise<string | null> {
+  const [near, far] = duplexPair();
+  return new Promise<string | null>((resolve) => {
+    const server = new TlsServer(context, { requestCert });
+    server.on('tlsClientError', ({ message }) => resolve(message));
+    server.on('secureConnection', ({ authorized, authorizationError }) => {
+      resolve(authorized || !requestCert ? null : `as a client certificate: ${authorizationError}`);
+    });
+    server.emit('connection', far);
+    const client = connect({ ...context, socket: near, checkServerIdentity: () => undefined });
+    client.on('error', ({ message }) => resolve(`as a server certificate: ${message}`));
+  }).finally(() => {
+    near.destroy();
+    far.destroy();
+  });
+}

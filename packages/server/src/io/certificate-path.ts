@@ -1,0 +1,94 @@
+/**
+ * The path from a peer's certificate to a trust anchor. OpenSSL validates that path during the
+ * handshake, but Node does not expose it: it only has the certificates that the peer sent. So the
+ * path is rebuilt here, with every signature verified, for the checks after the handshake.
+ */
+
+import { X509Certificate } from 'node:crypto';
+import type { PeerCertificate, TLSSocket } from 'node:tls';
+
+/** Java's limit for a TLS chain. */
+const CHAIN_LENGTH_MAX = 10;
+const PEM_CERTIFICATE = /-----BEGIN ((?:TRUSTED |X509 )?CERTIFICATE)-----[^-]*-----END \1-----/g;
+
+export interface Link {
+  readonly certificate: X509Certificate;
+  readonly issuer: X509Certificate;
+}
+
+/** Before Node 24, `getPeerX509Certificate` returns the issuers only on its first call. */
+const chains = new WeakMap<TLSSocket, readonly X509Certificate[]>();
+
+/** Undefined if the peer presented none. Does not disturb `presentedChain`. */
+export function peerCertificate(socket: TLSSocket): X509Certificate | undefined {
+  const found: Partial<PeerCertificate> | null = socket.getPeerCertificate();
+  return found?.raw === undefined ? undefined : new X509Certificate(found.raw);
+}
+
+/**
+ * The certificates that the peer sent, its own first. `getPeerCertificate(true)` cannot be used:
+ * it drops issuers that are out of order.
+ */
+export function presentedChain(socket: TLSSocket): readonly X509Certificate[] {
+  const known = chains.get(socket);
+  if (known !== undefined) return known;
+  const chain: X509Certificate[] = [];
+  let next = socket.getPeerX509Certificate();
+  while (next !== undefined && chain.length < CHAIN_LENGTH_MAX) {
+    chain.push(next);
+    next = next.issuerCertificate;
+  }
+  chains.set(socket, chain);
+  return chain;
+}
+
+/**
+ * The links from the first certificate up to an anchor. Empty if that certificate is an anchor
+ * itself, null if there is no such path.
+ */
+export function pathToAnchor(
+  [first, ...issuers]: readonly X509Certificate[],
+  anchors: readonly X509Certificate[],
+): Link[] | null {
+  if (first === undefined) return null;
+  if (anchors.some(({ raw }) => raw.equals(first.raw))) return [];
+  const links: Link[] = [];
+  for (let certificate = first; links.length < CHAIN_LENGTH_MAX; ) {
+    const hasIssued = (issuer: X509Certificate) =>
+      isInValidity(issuer) && isIssuedBy(certificate, issuer);
+    const anchor = anchors.find(hasIssued);
+    if (anchor !== undefined) return [...links, { certificate, issuer: anchor }];
+    const issuer = issuers.find((other) => other !== certificate && other.ca && hasIssued(other));
+    if (issuer === undefined) return null;
+    links.push({ certificate, issuer });
+    certificate = issuer;
+  }
+  return null;
+}
+
+export function isIssuedBy(certificate: X509Certificate, issuer: X509Certificate): boolean {
+  return certificate.checkIssued(issuer) && certificate.verify(issuer.publicKey);
+}
+
+export function isInValidity({ validFrom, validTo }: X509Certificate): boolean {
+  return Date.parse(validFrom) <= Date.now() && Date.now() <= Date.parse(validTo);
+}
+
+/** The certificates of a PEM text, up to the first damaged one, where OpenSSL stops as well. */
+export function certificatesIn(pem: string): X509Certificate[] {
+  const certificates: X509Certificate[] = [];
+  for (const [block] of pem.matchAll(PEM_CERTIFICATE)) {
+    try {
+      certificates.push(new X509Certificate(block));
+    } catch {
+      break;
+    }
+  }
+  return certificates;
+}
+
+/** For messages. */
+export function subjectOf({ subject }: X509Certificate): string {
+  // Node has no text for an empty subject.
+  return `"${(subject ?? '').replaceAll('\n', ', ')}"`;
+}

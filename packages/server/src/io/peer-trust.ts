@@ -1,0 +1,54 @@
+/**
+ * PeerTrust: the checks of a certificate chain that follow OpenSSL's validation in the handshake,
+ * against the trust anchors that are loaded now.
+ */
+
+import type { X509Certificate } from 'node:crypto';
+import type { TLSSocket } from 'node:tls';
+import type { TlsTrust } from '../config/tls-settings.ts';
+import { certificatesIn, pathToAnchor, presentedChain } from './certificate-path.ts';
+import { Revocation } from './revocation.ts';
+
+export class PeerTrust {
+  readonly #revocation: Revocation | null;
+  #anchors: readonly X509Certificate[] = [];
+
+  constructor(revocation: TlsTrust['revocation']) {
+    this.#revocation =
+      revocation === 'unchecked' ? null : new Revocation(revocation === 'services');
+  }
+
+  setAnchors(pem: string): void {
+    this.#anchors = certificatesIn(pem);
+  }
+
+  /** Why that chain must be refused, or null. Never rejects. */
+  async objection(chain: readonly X509Certificate[]): Promise<string | null> {
+    try {
+      const path = pathToAnchor(chain, this.#anchors);
+      if (path === null) return 'its certificate has no valid path to a trusted certificate';
+      return (await this.#revocation?.objection(path)) ?? null;
+    } catch (error) {
+      return `cannot check its certificate: ${(error as Error).message}`;
+    }
+  }
+
+  /**
+   * For a chain that OpenSSL has validated against these anchors. Calls back at once if revocation
+   * is not checked, and never if the socket closes first.
+   */
+  checkRevocation(socket: TLSSocket, onChecked: (objection: string | null) => void): void {
+    if (this.#revocation === null) {
+      onChecked(null);
+      return;
+    }
+    const onError = (): void => void socket.destroy();
+    socket.on('error', onError);
+    const onDone = (objection: string | null): void => {
+      if (socket.destroyed) return;
+      socket.off('error', onError);
+      onChecked(objection);
+    };
+    void this.objection(presentedChain(socket)).then(onDone);
+  }
+}

@@ -1,0 +1,28 @@
+/**
+ * Node's TLS server with Java's trust rule: every certificate of the truststore is a trust anchor,
+ * not only the self-signed ones. Sessions are not resumed, because a resumed session would not be
+ * validated against the current truststore.
+ */
+
+import { constants } from 'node:crypto';
+import { type SecureContextOptions, Server, type TlsOptions } from 'node:tls';
+
+interface WithNativeContext {
+  readonly _sharedCreds: { readonly context: { setAllowPartialTrustChain(): void } };
+}
+
+export class TlsServer extends Server {
+  /** The caller must check `authorized`, so that it can log why a certificate is refused. */
+  constructor(context: SecureContextOptions, options: TlsOptions) {
+    super({ ...context, ...options, rejectUnauthorized: false });
+  }
+
+  /** Node's constructor calls this as well. */
+  override setSecureContext(context: SecureContextOptions): void {
+    super.setSecureContext({ ...context, secureOptions: constants.SSL_OP_NO_TICKET });
+    // `tls.Server` drops this option, and has no public way to take a prepared context.
+    if (context.allowPartialTrustChain === true) {
+      (this as unknown as WithNativeContext)._sharedCreds.context.setAllowPartialTrustChain();
+    }
+  }
+}

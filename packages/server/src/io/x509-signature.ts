@@ -1,0 +1,61 @@
+/**
+ * Verifies the signature of a revocation list or an OCSP response, with OpenSSL. MD2 and MD5 are
+ * not accepted, as in Java.
+ */
+
+import { constants, type KeyObject, verify } from 'node:crypto';
+import { type Der, Tag } from './der.ts';
+
+/** By OID. The key decides between RSA, ECDSA and DSA; EdDSA has no separate hash. */
+const SIGNATURE_HASHES: ReadonlyMap<string, string | null> = new Map([
+  ['1.2.840.113549.1.1.5', 'sha1'],
+  ['1.2.840.113549.1.1.14', 'sha224'],
+  ['1.2.840.113549.1.1.11', 'sha256'],
+  ['1.2.840.113549.1.1.12', 'sha384'],
+  ['1.2.840.113549.1.1.13', 'sha512'],
+  ['1.2.840.10045.4.1', 'sha1'],
+  ['1.2.840.10045.4.3.1', 'sha224'],
+  ['1.2.840.10045.4.3.2', 'sha256'],
+  ['1.2.840.10045.4.3.3', 'sha384'],
+  ['1.2.840.10045.4.3.4', 'sha512'],
+  ['1.2.840.10040.4.3', 'sha1'],
+  ['2.16.840.1.101.3.4.3.1', 'sha224'],
+  ['2.16.840.1.101.3.4.3.2', 'sha256'],
+  ['1.3.101.112', null],
+  ['1.3.101.113', null],
+]);
+const RSA_PSS = '1.2.840.113549.1.1.10';
+
+export const SHA1 = '1.3.14.3.2.26';
+export const HASHES: ReadonlyMap<string, string> = new Map([
+  [SHA1, 'sha1'],
+  ['2.16.840.1.101.3.4.2.4', 'sha224'],
+  ['2.16.840.1.101.3.4.2.1', 'sha256'],
+  ['2.16.840.1.101.3.4.2.2', 'sha384'],
+  ['2.16.840.1.101.3.4.2.3', 'sha512'],
+]);
+
+export interface Signed {
+  readonly body: Buffer;
+  readonly algorithm: Der;
+  readonly signature: Der;
+}
+
+/** Throws when the algorithm is not accepted. */
+export function isSignedBy({ body, algorithm, signature }: Signed, key: KeyObject): boolean {
+  const oid = algorithm.at(0).oid();
+  const isPss = oid === RSA_PSS;
+  const hash = isPss ? pssHash(algorithm.at(1)) : SIGNATURE_HASHES.get(oid);
+  if (hash === undefined) throw new Error(`its signature algorithm ${oid} is not accepted`);
+  const padding = isPss ? { padding: constants.RSA_PKCS1_PSS_PADDING } : {};
+  try {
+    return verify(hash, body, { key, ...padding }, signature.bits());
+  } catch {
+    // OpenSSL reports an error when the key is of another type than the algorithm.
+    return false;
+  }
+}
+
+function pssHash(parameters: Der): string | undefined {
+  return HASHES.get(parameters.find(Tag.FIELD)?.at(0).at(0).oid() ?? SHA1);
+}
