@@ -14,6 +14,7 @@ export * from './base/int64.ts';
 export * from './base/limits.ts';
 export * from './base/near-name.ts';
 export * from './base/path.ts';
+export * from './base/printable.ts';
 export * from './base/prng.ts';
 export * from './base/ring.ts';
 export * from './base/session-password.ts';
