@@ -24,8 +24,11 @@ export interface QuotaNumbers {
 }
 
 const LONG_SPAN = 2 ** 63;
+/** The text is parsed for each write below its quota. All four limits take 125 bytes at most. */
+const QUOTA_BYTES_MAX = 256;
 
 export function isQuotaText(data: Uint8Array, start: number, end: number): boolean {
+  if (end - start > QUOTA_BYTES_MAX) return false;
   return pairsOf(utf8Decode(data, start, end)).every((pair) => readPair(pair) !== null);
 }
 
@@ -55,13 +58,20 @@ function othersText(found: ReadonlyMap<string, number>): string {
 
 /** As Java splits: empty parts at the end do not count. */
 function pairsOf(text: string): string[] {
-  const end = text.search(/[,;]*$/);
-  return end === 0 ? [] : text.slice(0, end).split(/[,;]+/);
+  const pairs = withoutTrailing(text, ',;');
+  return pairs === '' ? [] : pairs.split(/[,;]+/);
+}
+
+/** Not a regular expression, which would take quadratic time on a long run in the middle. */
+function withoutTrailing(text: string, characters: string): string {
+  let end = text.length;
+  while (end > 0 && characters.includes(text.charAt(end - 1))) end--;
+  return text.slice(0, end);
 }
 
 /** Null when it makes no sense. As Java splits: `count=` has no value, `count==5` an empty one. */
 function readPair(pair: string): readonly [key: string, number: number] | null {
-  const [key = '', value] = pair.replace(/=*$/, '').split('=');
+  const [key = '', value] = withoutTrailing(pair, '=').split('=');
   if (key === '' || value === undefined) return null;
   const number = value === '' ? QUOTA_NONE : parseNumber(value);
   return Number.isNaN(number) ? null : [key, number];
