@@ -51,6 +51,17 @@ describe('judgeReconfig', () => {
     ['looks at the version first', { joining: 'some thing', fromVersion: 1 }, 'BADVERSION'],
     ['refuses what is no server line', { joining: 'some thing' }, 'BADARGUMENTS'],
     ['refuses a line that is wrong', { joining: 'server.9=h9:1' }, 'BADARGUMENTS'],
+    ['accepts an IPv6 zone', { joining: 'server.9=[fe80::1%eth0]:1:2:observer;3' }, 'OK'],
+    [
+      'refuses control characters in an IPv6 zone',
+      { joining: 'server.9=[fe80::1%\x1bc]:1:2:observer;3' },
+      'BADARGUMENTS',
+    ],
+    [
+      'refuses a host that is longer than any DNS name',
+      { joining: `server.9=h9:1:2:observer;${'h'.repeat(256)}:3` },
+      'BADARGUMENTS',
+    ],
     ['wants a client port', { joining: 'server.9=h9:1:2:observer' }, 'BADARGUMENTS'],
     ['takes what joins twice as it came last', { joining: `${OBSERVER},${OBSERVER}` }, 'OK'],
     ['takes any word before the id', { joining: '9=h9:1:2:observer;3' }, 'OK'],

@@ -6,7 +6,7 @@
  * refusal has a sentence for the log.
  */
 
-import { ErrorCode, zxidToHex } from '@zabra/protocol';
+import { ErrorCode, printable, zxidToHex } from '@zabra/protocol';
 import type { ReconfigCode } from '../../ops/reconfig.ts';
 import type { ReconfigRequest, ReconfigVerdict } from '../../ops/state-options.ts';
 import type { EnsembleConfig, Member } from '../../zab/ensemble-config.ts';
@@ -22,6 +22,8 @@ import { conflictOf } from './member-conflicts.ts';
 import type { Membership } from './membership.ts';
 
 const ANY_VERSION = -1;
+/** That of a DNS name. */
+const HOST_LENGTH_MAX = 255;
 const NUMBER = /^[+-]?\d+$/;
 
 export interface ReconfigContext {
@@ -171,6 +173,11 @@ function joinerOf(entry: string): Member | ReconfigVerdict {
 
 /** Why members may not be as they are; null when they may. */
 function forbiddenOf(members: readonly Member[], context: ReconfigContext): string | null {
+  const invalid = members.find(hasInvalidHost);
+  if (invalid !== undefined) {
+    const fault = `control characters or more than ${HOST_LENGTH_MAX} characters`;
+    return `a host of server ${invalid.sid} has ${fault}`;
+  }
   const { committed } = context.membership;
   const secure = members.find(({ secureClient }) => secureClient !== null);
   if (
@@ -184,6 +191,12 @@ function forbiddenOf(members: readonly Member[], context: ReconfigContext): stri
   const several = members.find(({ addresses }) => addresses.length > 1);
   if (several === undefined) return null;
   return `server ${several.sid} has several addresses, and multiAddress.enabled is not true`;
+}
+
+/** The zone of an IPv6 address is free text, and is written to every member's files and reports. */
+function hasInvalidHost({ addresses, client, secureClient }: Member): boolean {
+  const isValid = (text: string): boolean => printable(text, HOST_LENGTH_MAX) === text;
+  return ![...addresses, client, secureClient].every((address) => isValid(address?.host ?? ''));
 }
 
 function listOf(text: string | null): string[] {
