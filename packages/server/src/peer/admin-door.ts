@@ -9,7 +9,7 @@ import type { StateLoad } from '../ops/whole-state.ts';
 import type { ServerContext } from './server-context.ts';
 import type { SnapshotKeeper } from './snapshot-keeper.ts';
 import { type AdminWorld, answerCommand, type Parameters } from './view/admin-commands.ts';
-import type { Json } from './view/json-text.ts';
+import { type Json, Monitored } from './view/json-text.ts';
 import type { PeerView } from './view/peer-view.ts';
 import type { ServerStats } from './view/server-stats.ts';
 
@@ -59,9 +59,11 @@ export class AdminDoor {
     return this.#view.serving;
   }
 
-  /** Null for a command that does not exist. */
+  /** Null for a command that does not exist. A failure, now or while it is printed, is logged. */
   answer(name: string, parameters: Parameters, world: AdminWorld): Json | null {
-    return answerCommand(name, parameters, this.#view, world);
+    const { guard } = this.#view;
+    const json = guard.run(name, () => answerCommand(name, parameters, this.#view, world));
+    return json === null ? null : new Monitored(json, (error) => guard.onFailure(name, error));
   }
 
   judge(asker: Asker): Judgement {

@@ -246,11 +246,11 @@ export class Peer {
   }
 
   status(): PeerStatus {
-    return this.#view.status();
+    return this.#view.guard.run('status', () => this.#view.status());
   }
 
   metrics(): MetricRow[] {
-    return this.#view.metrics();
+    return this.#view.guard.run('metrics', () => this.#view.metrics());
   }
 
   /** From Restorer: its history is its own affair. */

@@ -4,7 +4,15 @@
  * disk again; who wants that, and when, is not its affair.
  */
 
-import { assert, epochOf, int64Decimal, Prng, ZXID_NONE, zxidToHex } from '@zabra/protocol';
+import {
+  assert,
+  epochOf,
+  int64Decimal,
+  Prng,
+  truncated,
+  ZXID_NONE,
+  zxidToHex,
+} from '@zabra/protocol';
 import { snapshotName } from '../log/file-names.ts';
 import type { DiskReader, DiskRequest } from '../log/disk.ts';
 import { txnTimeMs, txnType } from '../log/log-entry.ts';
@@ -20,6 +28,7 @@ import type { PeerConfig } from './peer-config.ts';
 import { type LogLevel, Ready } from './ready.ts';
 import { ServerStats } from './view/server-stats.ts';
 import { StateRecovery } from './state-recovery.ts';
+import { MESSAGE_LENGTH_MAX } from './text-limits.ts';
 
 /** No ensemble of Apache's has more. */
 const SIDS = 256;
@@ -45,7 +54,7 @@ export interface PeerSeed {
 export class ServerContext {
   readonly config: PeerConfig;
   readonly ready = new Ready();
-  readonly stats = new ServerStats();
+  readonly stats = new ServerStats((path) => this.state.database.tree.nodes.find(path) !== 0);
   readonly room = new DiskRoom((...event) => this.log(...event));
   readonly state: ReplicatedState;
   readonly disk: Storage;
@@ -119,7 +128,12 @@ export class ServerContext {
   }
 
   log(level: LogLevel, source: string, message: string): void {
-    this.ready.log(level, this.#thread, source, message);
+    this.ready.log(level, this.#thread, source, truncated(message, MESSAGE_LENGTH_MAX));
+  }
+
+  /** For a line whose fields are bounded one by one: its last field must not be cut off. */
+  logWhole(level: LogLevel, source: string, line: string): void {
+    this.ready.log(level, this.#thread, source, line);
   }
 
   /** Applies what is committed. The result is good until the next call. */

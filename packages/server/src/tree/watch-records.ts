@@ -119,11 +119,12 @@ export class WatchRecords implements PathHolder {
     return bytesEqual(this.#slab(ref), from, from + length, buffer, start, end);
   }
 
-  path(ref: number): string {
+  /** Of a long path only the first `bytesMax` bytes are decoded. */
+  path(ref: number, bytesMax: number = Number.POSITIVE_INFINITY): string {
     const length = this.#pathField(ref);
     if (length === LONG_PATH) {
       const extent = this.#extents.get(this.#get(ref, LONG_PATH_EXTENT));
-      return utf8Decode(extent, 0, extent.length);
+      return utf8Decode(extent, 0, Math.min(extent.length, bytesMax));
     }
     const from = offsetOf(ref) + PATH;
     return utf8Decode(this.#slab(ref), from, from + length);

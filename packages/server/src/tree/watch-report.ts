@@ -2,6 +2,7 @@
  * WatchReport: the data table of the watches, as the four-letter words `wchs`, `wchc` and `wchp`
  * show it (operations.md 1.4; ZooKeeper's `WatchManager`). Watches are many, so it is read in
  * parts, between which the table may change: what comes or goes meanwhile is shown or not.
+ * A watched path may be a megabyte long; `pathBytesMax` limits how much of it is decoded.
  */
 
 import { PATH_INDEX_PARTS } from './path-index.ts';
@@ -50,14 +51,14 @@ export class WatchReport {
   }
 
   /** What a watcher watches, a path at a time; null for what is not there any more, or child's. */
-  *pathsOf(watcherId: number): Generator<string | null> {
+  *pathsOf(watcherId: number, pathBytesMax?: number): Generator<string | null> {
     const entry = this.#entries.get(watcherId);
     if (entry === undefined) return;
     const records = this.#records;
     for (const edge of entry.edges.copySlots()) {
       if (this.#entries.get(watcherId) !== entry) return;
       const isThere = edge !== 0 && entry.edges.has(edge) && this.#isData(edge);
-      yield isThere ? records.path(records.pathOf(edge)) : null;
+      yield isThere ? records.path(records.pathOf(edge), pathBytesMax) : null;
     }
   }
 
@@ -81,7 +82,9 @@ export class WatchReport {
   }
 
   /** Who watches each path, a part at a time. */
-  *watchedPaths(): Generator<WatchPart & { readonly paths: readonly WatchedPath[] }> {
+  *watchedPaths(
+    pathBytesMax?: number,
+  ): Generator<WatchPart & { readonly paths: readonly WatchedPath[] }> {
     const records = this.#records;
     for (let part = 0; part < PATH_INDEX_PARTS; part++) {
       let seen = 0;
@@ -89,7 +92,8 @@ export class WatchReport {
       records.forEachPathIn(part, (path) => {
         seen++;
         const watcherIds = this.#watchersOf(path);
-        if (watcherIds.length > 0) paths.push({ path: records.path(path), watcherIds });
+        if (watcherIds.length > 0)
+          paths.push({ path: records.path(path, pathBytesMax), watcherIds });
       });
       yield { seen, count: paths.length, paths };
     }

@@ -1,7 +1,8 @@
 /**
  * AuditLog: who changed what, a line for each change that a client of this server asked for
  * (operations.md 6.3; ZooKeeper's `AuditHelper`). Keys, their order and the tabs between them are
- * ZooKeeper's, since its readers parse them.
+ * ZooKeeper's, since its readers parse them. Values are escaped and bounded, so that a client
+ * cannot forge a field or a line.
  */
 
 import {
@@ -11,13 +12,16 @@ import {
   JuteReader,
   OpCode,
   Perms,
+  printable,
   readCreateRequest,
   readMultiRequest,
   readPathRequest,
   readSetACLRequest,
+  truncated,
 } from '@zabra/protocol';
 import type { ApplyResult } from '../../ops/apply-result.ts';
 import type { ServerContext } from '../server-context.ts';
+import { REPEATED_USER_LENGTH_MAX, VALUE_LENGTH_MAX } from '../text-limits.ts';
 import type { PendingRequest } from './client-connection.ts';
 
 export const AUDIT_SOURCE = 'Slf4jAuditLogger';
@@ -54,7 +58,7 @@ export function auditServer(
   operation: 'serverStart' | 'serverStop',
   result: 'success' | 'failure' | 'invoked',
 ): string {
-  return `user=${user}\toperation=${operation}\tresult=${result}`;
+  return `user=${printable(user)}\toperation=${operation}\tresult=${result}`;
 }
 
 export class AuditLog {
@@ -75,22 +79,29 @@ export class AuditLog {
     }
   }
 
-  /** A write was done, or has failed with `code`. */
-  onAnswered(pending: PendingRequest, result: ApplyResult, code: number): void {
+  /** A write was done, or has failed. */
+  onApplied(pending: PendingRequest, result: ApplyResult): void {
     if (!this.isOn) return;
-    const { connection, identities } = pending;
+    const { connection, identities, sessionHi, sessionLo } = pending;
     const { providers } = this.#server.state.database;
-    const who = {
-      session: connection.session?.name,
-      user: identities.map((identity) => providers.userName(identity)).join(','),
-      ip: connection.remoteHost,
-    };
-    const isDone = code === ErrorCode.OK;
-    const changes = pending.opcode === OpCode.multi ? this.#ofMulti(pending, result) : null;
-    for (const change of changes ?? this.#ofOne(pending, isDone ? result.path : null)) {
-      const isSuccess = isDone && change.operation !== 'multiOperation';
-      this.#write({ ...who, ...change }, isSuccess);
+    const who = { session: `0x${int64Hex(sessionHi, sessionLo)}`, ip: connection.remoteHost };
+    let user = identities.map((identity) => providers.userName(identity)).join(',');
+    const isDone = result.code === ErrorCode.OK;
+    for (const [index, change] of this.#changes(pending, result).entries()) {
+      // A multi has tens of thousands of lines at most, and each would repeat all identities.
+      if (index === 1) user = truncated(printable(user), REPEATED_USER_LENGTH_MAX);
+      this.#write({ ...who, user, ...change }, isDone);
     }
+  }
+
+  #changes(pending: PendingRequest, result: ApplyResult): Change[] {
+    const isMulti = pending.opcode === OpCode.multi;
+    if (result.code !== ErrorCode.OK) {
+      return isMulti ? [{ operation: 'multiOperation' }] : this.#ofOne(pending, null);
+    }
+    // Keeper's operations may be logged as a multi, too.
+    if (result.type !== OpCode.multi) return this.#ofOne(pending, result.path);
+    return this.#ofParts(pending, result);
   }
 
   /** A session ended, and its ephemeral went with it. */
@@ -105,6 +116,7 @@ export class AuditLog {
       case OpCode.create:
       case OpCode.create2:
       case OpCode.createContainer:
+      case OpCode.createIfNotExists:
       case OpCode.createTTL: {
         const request = readCreateRequest(r);
         const type = ZNODE_TYPES[request.flags];
@@ -112,6 +124,7 @@ export class AuditLog {
       }
       case OpCode.delete:
       case OpCode.deleteContainer:
+      case OpCode.removeRecursive:
         return [{ operation: 'delete', znode: readPathRequest(r).path }];
       case OpCode.setData:
         return [{ operation: 'setData', znode: readPathRequest(r).path }];
@@ -126,18 +139,21 @@ export class AuditLog {
     }
   }
 
-  /** A line for each change; one for all of them when none was made. */
-  #ofMulti({ opcode, buffer, start, end }: PendingRequest, { subResults }: ApplyResult): Change[] {
-    if (subResults.some(({ code }) => code !== ErrorCode.OK)) {
-      return [{ operation: 'multiOperation' }];
-    }
-    const ops = readMultiRequest(this.#reader.reset(buffer, start, end), opcode) ?? [];
-    const flags = ops.flatMap(({ request }) => ('flags' in request ? [request.flags] : []));
+  /** A line for each change that a multi has made. */
+  #ofParts({ opcode, buffer, start, end }: PendingRequest, { subResults }: ApplyResult): Change[] {
+    const r = this.#reader.reset(buffer, start, end);
+    const ops = opcode === OpCode.multi ? (readMultiRequest(r, opcode) ?? []) : [];
+    const creates = ops.flatMap(({ type, request }) =>
+      'flags' in request ? [{ ...request, isOptional: type === OpCode.createIfNotExists }] : [],
+    );
+    let at = 0;
     return subResults.flatMap(({ type, path: znode }): Change[] => {
       if (type === OpCode.delete) return [{ operation: 'delete', znode }];
       if (type === OpCode.setData) return [{ operation: 'setData', znode }];
       if (type === OpCode.check) return [];
-      return [{ operation: 'create', znode, znode_type: ZNODE_TYPES[flags.shift() ?? 0] }];
+      // A createIfNotExists that found its znode has created nothing.
+      while (creates[at]?.isOptional === true && creates[at]?.path !== znode) at++;
+      return [{ operation: 'create', znode, znode_type: ZNODE_TYPES[creates[at++]?.flags ?? 0] }];
     });
   }
 
@@ -145,16 +161,13 @@ export class AuditLog {
     const order = ['session', 'user', 'ip', 'operation', 'znode', 'znode_type', 'acl'];
     const parts = order.flatMap((key) => {
       const value = entry[key];
-      return value === undefined || value === null ? [] : [`${key}=${oneField(String(value))}`];
+      return value === undefined || value === null
+        ? []
+        : [`${key}=${printable(String(value), VALUE_LENGTH_MAX)}`];
     });
     const text = [...parts, `result=${isDone ? 'success' : 'failure'}`].join('\t');
-    this.#server.log(isDone ? 'info' : 'error', AUDIT_SOURCE, text);
+    this.#server.logWhole(isDone ? 'info' : 'error', AUDIT_SOURCE, text);
   }
-}
-
-/** A path may hold anything, and must not look like another field. */
-function oneField(text: string): string {
-  return text.replaceAll('\t', '\\t');
 }
 
 function aclText({ perms, scheme, id }: Acl): string {

@@ -50,7 +50,7 @@ export class Replies {
       const frame = connection.beginReply(request.cxid);
       const code = state.read(request, connection, connection.bytes);
       if (code === ErrorCode.MARSHALLINGERROR) stats.malformedRequestCount++;
-      if (READS_OF_PATHS.has(opcode)) {
+      if (code === ErrorCode.OK && READS_OF_PATHS.has(opcode)) {
         const bytes = connection.bytes.position - frame;
         stats.readBytes.add(request.buffer, request.start, request.end, bytes);
       }

@@ -11,6 +11,7 @@ import {
   JuteReader,
   opName,
   OpCode,
+  printable,
   readAuthPacket,
   Xid,
   ZXID_NONE,
@@ -21,6 +22,7 @@ import type { PeerCode } from '../../ops/peer-operations.ts';
 import { CurrentRequest, type OpRequest } from '../../ops/request.ts';
 import { RequestKind } from '../../ops/table.ts';
 import type { ServerContext } from '../server-context.ts';
+import { SCHEME_LENGTH_MAX } from '../text-limits.ts';
 import { Admission } from './admission.ts';
 import { AuditLog } from './audit-log.ts';
 import type { SaslAnswer as WorldAnswer } from '../ready.ts';
@@ -192,6 +194,8 @@ export class Requests implements OrderClient {
       else connection.closeNow();
       return;
     }
+    // Also when its client has disconnected: the change was made.
+    this.#audit.onApplied(pending, result);
     if (!isAwaited(connection)) return;
     if (result.code === ErrorCode.SESSIONMOVED) {
       // Never a code on the wire: the session lives elsewhere now (trap 6).
@@ -205,7 +209,6 @@ export class Requests implements OrderClient {
     const code = isLocalRefusal
       ? pending.err
       : state.reply(result, pending.opcode, pending, connection.bytes);
-    this.#audit.onAnswered(pending, result, code);
     this.#replies.finish(pending, frame, code);
   }
 
@@ -393,7 +396,9 @@ export class Requests implements OrderClient {
       this.#connections.fault(connection, message);
       return false;
     }
-    const code = this.#authentication.onAuth(connection, scheme, auth);
+    // An unknown scheme is logged. No known one is changed by this.
+    const name = scheme === null ? null : printable(scheme, SCHEME_LENGTH_MAX);
+    const code = this.#authentication.onAuth(connection, name, auth);
     if (code === ErrorCode.CONNECTIONLOSS) {
       connection.closeNow();
       return false;

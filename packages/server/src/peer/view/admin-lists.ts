@@ -4,8 +4,9 @@
  * are printed, since each may have a million lines.
  */
 
-import { int64Decimal } from '@zabra/protocol';
+import { int64Decimal, truncated } from '@zabra/protocol';
 import type { ClientConnection } from '../clients/client-connection.ts';
+import { VALUE_BYTES_MAX, VALUE_LENGTH_MAX } from '../text-limits.ts';
 import { Elements, Entries, type Entry, type Members, NumberText } from './json-text.ts';
 import type { LongWordView } from './long-words.ts';
 
@@ -87,30 +88,36 @@ function* expiries({ sessionTracker }: LongWordView): Generator<Entry> {
 
 function* ephemerals({ tree }: LongWordView): Generator<Entry> {
   for (const [hi, lo] of tree.ephemeralOwners()) {
-    yield [int64Decimal(hi, lo), new Elements(tree.ephemeralsOf(hi, lo))];
+    yield [int64Decimal(hi, lo), new Elements(boundedPaths(tree.ephemeralsOf(hi, lo)))];
   }
+}
+
+/** Null becomes a pause. */
+function* boundedPaths(paths: Iterable<string | null>): Generator<string | undefined> {
+  for (const path of paths) yield path === null ? undefined : truncated(path, VALUE_LENGTH_MAX);
 }
 
 export function watches(view: LongWordView): Members {
   const report = view.watchReport();
+  const pathsOf = (id: number) => boundedPaths(report.pathsOf(id, VALUE_BYTES_MAX));
   function* sessions(): Generator<Entry> {
     for (const id of report.watcherIds()) {
       if (report.isWatcher(id)) yield [idOf(view.connection(id)).text, new Elements(pathsOf(id))];
       else yield undefined;
     }
   }
-  function* pathsOf(id: number): Generator<string | undefined> {
-    for (const path of report.pathsOf(id)) yield path ?? undefined;
-  }
   return { session_id_to_watched_paths: new Entries(sessions()) };
 }
 
 export function watchesByPath(view: LongWordView): Members {
   function* paths(): Generator<Entry> {
-    for (const part of view.watchReport().watchedPaths()) {
+    for (const part of view.watchReport().watchedPaths(VALUE_BYTES_MAX)) {
       yield undefined;
       for (const { path, watcherIds } of part.paths) {
-        yield [path, watcherIds.map((id) => idOf(view.connection(id)))];
+        yield [
+          truncated(path, VALUE_LENGTH_MAX),
+          watcherIds.map((id) => idOf(view.connection(id))),
+        ];
       }
     }
   }

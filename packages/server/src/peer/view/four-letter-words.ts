@@ -4,7 +4,7 @@
  * Which words are answered at all is configured; `srvr` always is.
  */
 
-import { int64Decimal, JuteReader, zxidToHex } from '@zabra/protocol';
+import { int64Decimal, JuteReader, printable, zxidToHex } from '@zabra/protocol';
 import { LEADERSHIP_WORDS, type LeadershipView } from './leadership-words.ts';
 import {
   briefConnections,
@@ -18,7 +18,9 @@ import {
 } from './long-words.ts';
 import type { MetricRow } from './metrics.ts';
 import type { PeerConfig } from '../peer-config.ts';
+import { VALUE_LENGTH_MAX } from '../text-limits.ts';
 import type { SummaryView } from './metric-spec.ts';
+import type { ReportGuard } from './report-guard.ts';
 import type { ServerStats } from './server-stats.ts';
 import type { WordAnswer } from './word-writer.ts';
 
@@ -55,6 +57,7 @@ export interface WordView extends LeadershipView {
   readonly connectionCount: number;
   readonly lists: LongWordView;
   readonly traceMask: TraceMask;
+  readonly guard: Pick<ReportGuard, 'word'>;
   /** Bytes of the files in the two directories. */
   directoryBytes(directory: 'snap' | 'log'): number;
   readonly clientPort: number;
@@ -111,7 +114,9 @@ export function answerWord(word: string, view: WordView, tail: Uint8Array): Word
     return `${word} is not executed because it is not in the whitelist.\n`;
   }
   const isServing = view.serving || view.isReadOnly;
-  if (always !== undefined || isServing) return answer(view, tail);
+  // These change the role of the server: they are not reports, and their failure is not harmless.
+  if (ofLead !== undefined && isServing) return ofLead(view, tail);
+  if (always !== undefined || isServing) return view.guard.word(word, () => answer(view, tail));
   // The one word of ZooKeeper that leaves out the end of the line.
   return word === 'hash' ? NOT_SERVING.trimEnd() : NOT_SERVING;
 }
@@ -188,13 +193,15 @@ const PERCENTILES = [
   [0.999, 'p999'],
 ] as const;
 
-function mntr(view: WordView): string {
-  let text = `zk_version\t${view.config.versionText}\nzk_server_state\t${view.mode}\n`;
-  if (view.peerState !== null) text += `zk_peer_state\t${view.peerState}\n`;
+function* mntr(view: WordView): Pieces {
+  yield `zk_version\t${view.config.versionText}\nzk_server_state\t${view.mode}\n`;
+  if (view.peerState !== null) yield `zk_peer_state\t${view.peerState}\n`;
   const { observerMasterSid } = view;
-  if (observerMasterSid !== null) text += `zk_observer_master_id\t${observerMasterSid}\n`;
-  for (const [name, value] of monitorEntries(view)) text += `zk_${name}\t${value}\n`;
-  return text;
+  if (observerMasterSid !== null) yield `zk_observer_master_id\t${observerMasterSid}\n`;
+  for (const [name, value] of monitorEntries(view)) {
+    // Many readers split a line at any white space, and a namespace may contain some.
+    yield `zk_${name.replace(/\s/g, encodeURIComponent)}\t${value}\n`;
+  }
 }
 
 /** What `mntr` and the AdminServer's `monitor` tell of each metric, name by name. */
@@ -255,7 +262,9 @@ function conf(view: WordView): string {
     `electionPort=${view.electionPort}\n` +
     `quorumPort=${view.quorumPort}\n` +
     `peerType=${view.peerType}\n`;
-  return view.isReadOnly ? text : `${text}membership: \n${view.ensembleText}`;
+  if (view.isReadOnly) return text;
+  const lines = view.ensembleText.split('\n').map((line) => printable(line, VALUE_LENGTH_MAX));
+  return `${text}membership: \n${lines.join('\n')}`;
 }
 
 /** A double as Java prints it: a fraction always, at most four decimals, rounded half up. */

@@ -4,6 +4,8 @@
  * list may have a line for each of a million sessions.
  */
 
+import { printable } from '@zabra/protocol';
+
 /** A number as it is to be read: an int64, or a double of Java. */
 export class NumberText {
   readonly text: string;
@@ -34,6 +36,17 @@ export class Elements {
   }
 }
 
+/** A value whose owner is told of an exception while it is printed; it is then thrown again. */
+export class Monitored {
+  readonly value: Json;
+  readonly onFailure: (error: unknown) => void;
+
+  constructor(value: Json, onFailure: (error: unknown) => void) {
+    this.value = value;
+    this.onFailure = onFailure;
+  }
+}
+
 export type Members = { readonly [name: string]: Json };
 
 export type Json =
@@ -44,15 +57,32 @@ export type Json =
   | NumberText
   | Entries
   | Elements
+  | Monitored
   | readonly Json[]
   | Members;
 
 export function* jsonText(value: Json, indent = ''): Generator<string, void, void> {
-  if (value === null || typeof value !== 'object') yield JSON.stringify(value);
+  if (value === null || typeof value !== 'object') yield scalarText(value);
   else if (value instanceof NumberText) yield value.text;
   else if (value instanceof Elements) yield* listText(value.elements, indent);
+  else if (value instanceof Monitored) yield* monitoredText(value, indent);
   else if (isList(value)) yield* listText(value, indent);
   else yield* objectText(value instanceof Entries ? value.entries : Object.entries(value), indent);
+}
+
+/** JSON allows C1 controls in a string, but a terminal that displays it would execute them. */
+function scalarText(value: null | boolean | number | string): string {
+  const text = JSON.stringify(value);
+  return typeof value === 'string' ? printable(text) : text;
+}
+
+function* monitoredText(monitored: Monitored, indent: string): Generator<string, void, void> {
+  try {
+    yield* jsonText(monitored.value, indent);
+  } catch (error) {
+    monitored.onFailure(error);
+    throw error;
+  }
 }
 
 function isList(value: Json): value is readonly Json[] {
@@ -85,7 +115,7 @@ function* objectText(entries: Iterable<Entry>, indent: string): Generator<string
       continue;
     }
     const [name, value] = entry;
-    yield `${before}\n${deeper}${JSON.stringify(name)} : `;
+    yield `${before}\n${deeper}${scalarText(name)} : `;
     yield* jsonText(value, deeper);
     before = ',';
   }

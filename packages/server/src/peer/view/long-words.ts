@@ -5,7 +5,7 @@
  * work and nothing to say yet. What changes meanwhile is shown as it was or as it is.
  */
 
-import { int64Hex, zxidToHex } from '@zabra/protocol';
+import { int64Hex, printable, zxidToHex } from '@zabra/protocol';
 import type { DigestLog } from '../../ops/digest-log.ts';
 import type { DataTree } from '../../tree/data-tree.ts';
 import type { SessionTable } from '../../tree/session-table.ts';
@@ -13,6 +13,7 @@ import type { WatchReport } from '../../tree/watch-report.ts';
 import type { ClientConnection } from '../clients/client-connection.ts';
 import { SESSIONLESS_TIMEOUT_MS } from '../clients/client-connections.ts';
 import type { SessionTracker } from '../clients/session-tracker.ts';
+import { VALUE_BYTES_MAX, VALUE_LENGTH_MAX } from '../text-limits.ts';
 
 /** ZooKeeper keeps connections in buckets of this width (`nio.sessionlessCnxnTimeout`). */
 const CONNECTION_BUCKET_MS = SESSIONLESS_TIMEOUT_MS;
@@ -67,7 +68,7 @@ export function* dump(view: LongWordView): Pieces {
   yield `ephemeral nodes dump:\nSessions with Ephemerals (${view.tree.ephemeralOwnerCount}):\n`;
   for (const [hi, lo] of view.tree.ephemeralOwners()) {
     yield `0x${int64Hex(hi, lo)}:\n`;
-    for (const path of view.tree.ephemeralsOf(hi, lo)) yield `\t${path}\n`;
+    for (const path of view.tree.ephemeralsOf(hi, lo)) yield `\t${pathText(path)}\n`;
   }
   yield 'Connections dump:\nConnections ';
   yield* sets(view, connectionExpiries(view), view.connectionCount);
@@ -93,24 +94,29 @@ export function* wchc(view: LongWordView): Pieces {
   const report = view.watchReport();
   for (const id of report.watcherIds()) {
     let isNamed = false;
-    for (const path of report.pathsOf(id)) {
+    for (const path of report.pathsOf(id, VALUE_BYTES_MAX)) {
       if (path !== null && !isNamed) yield `${sessionName(view.connection(id))}\n`;
       isNamed ||= path !== null;
-      yield path === null ? '' : `\t${path}\n`;
+      yield path === null ? '' : `\t${pathText(path)}\n`;
     }
   }
   yield '\n';
 }
 
 export function* wchp(view: LongWordView): Pieces {
-  for (const { seen, paths } of view.watchReport().watchedPaths()) {
+  for (const { seen, paths } of view.watchReport().watchedPaths(VALUE_BYTES_MAX)) {
     yield* pauses(seen);
     for (const { path, watcherIds } of paths) {
-      yield `${path}\n`;
+      yield `${pathText(path)}\n`;
       for (const id of watcherIds) yield `\t${sessionName(view.connection(id))}\n`;
     }
   }
   yield '\n';
+}
+
+/** Any text can be watched, whether or not it is a valid path. */
+function pathText(path: string): string {
+  return printable(path, VALUE_LENGTH_MAX);
 }
 
 /** So many empty pieces as the work was worth that looked at so many paths. */

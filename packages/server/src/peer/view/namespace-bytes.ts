@@ -1,14 +1,17 @@
 /**
  * NamespaceBytes: bytes of requests by namespace, which is what ZooKeeper's metrics call the first
  * part of a path. Requests often stay in one: its name is compared where it lies, and only another
- * one is made a text.
+ * one is made a text. Only requests that succeeded are counted, as in ZooKeeper, so every name is
+ * that of a znode that existed.
  */
 
-import { OpCode, TXN_HEADER_BYTES, utf8Decode } from '@zabra/protocol';
+import { copyBytes, OpCode, printable, TXN_HEADER_BYTES, utf8Decode } from '@zabra/protocol';
+import { bytesBeyond, NAMESPACE_LENGTH_MAX } from '../text-limits.ts';
 import { Summary } from './summary.ts';
 
 /** More are not told apart: each costs some KiB. */
 const NAMESPACES_MAX = 1000;
+const NAME_BYTES_MAX = bytesBeyond(NAMESPACE_LENGTH_MAX);
 const SLASH = 0x2f;
 const WITHOUT_DATA: ReadonlySet<number> = new Set([OpCode.delete, OpCode.deleteContainer]);
 const WITH_DATA: ReadonlySet<number> = new Set([
@@ -21,15 +24,22 @@ const WITH_DATA: ReadonlySet<number> = new Set([
 
 export class NamespaceBytes {
   readonly summaries = new Map<string, Summary>();
-  #name = new Uint8Array(0);
+  readonly #exists: (path: string) => boolean;
+  #name: Uint8Array = new Uint8Array(0);
   #summary: Summary | null = null;
+  /** Names that were not in `summaries`, since it was last searched for deleted namespaces. */
+  #missCount = 0;
+
+  constructor(exists: (path: string) => boolean) {
+    this.#exists = exists;
+  }
 
   /** The request or transaction begins with its path. */
   add(buffer: Uint8Array, start: number, end: number, bytes: number): void {
     if (start + 4 >= end) return;
     const length = intAt(buffer, start);
     const first = start + 5;
-    const last = Math.min(end, start + 4 + length);
+    const last = Math.min(end, start + 4 + length, first + NAME_BYTES_MAX);
     if (buffer[start + 4] !== SLASH || first >= last) return;
     if (!this.#isSame(buffer, first, last)) this.#change(buffer, first, last);
     this.#summary?.add(length + bytes);
@@ -54,15 +64,24 @@ export class NamespaceBytes {
 
   #change(buffer: Uint8Array, first: number, last: number): void {
     const slash = buffer.subarray(first, last).indexOf(SLASH);
-    const name = buffer.slice(first, slash < 0 ? last : first + slash);
-    const text = utf8Decode(name, 0, name.length);
-    let summary = this.summaries.get(text);
-    if (summary === undefined && this.summaries.size < NAMESPACES_MAX) {
-      summary = new Summary();
-      this.summaries.set(text, summary);
-    }
+    const name = copyBytes(buffer, first, slash < 0 ? last : first + slash);
+    const text = printable(utf8Decode(name, 0, name.length), NAMESPACE_LENGTH_MAX);
+    this.#summary = this.summaries.get(text) ?? this.#admit(text);
     this.#name = name;
-    this.#summary = summary ?? null;
+  }
+
+  /** Null while there is no room. Deleted namespaces make room, at one lookup per miss overall. */
+  #admit(name: string): Summary | null {
+    const { summaries } = this;
+    this.#missCount++;
+    if (summaries.size >= NAMESPACES_MAX && this.#missCount >= NAMESPACES_MAX) {
+      this.#missCount = 0;
+      for (const known of summaries.keys()) if (!this.#exists(`/${known}`)) summaries.delete(known);
+    }
+    if (summaries.size >= NAMESPACES_MAX) return null;
+    const summary = new Summary();
+    summaries.set(name, summary);
+    return summary;
   }
 }
 

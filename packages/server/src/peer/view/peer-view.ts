@@ -17,6 +17,7 @@ import { type MetricRow, readMetrics } from './metrics.ts';
 import type { PeerConfig } from '../peer-config.ts';
 import type { ServerContext } from '../server-context.ts';
 import type { PeerStatus, Role } from '../peer-status.ts';
+import { ReportGuard } from './report-guard.ts';
 import type { ServerStats } from './server-stats.ts';
 
 /** A leader is heard every half tick at least; whoever missed four of those is not in step. */
@@ -27,6 +28,7 @@ export class PeerView implements AdminView, MetricView {
   readonly #clients: Clients;
   readonly #member: EnsembleMember | null;
   readonly lists: ListView;
+  readonly guard: ReportGuard;
   readonly traceMask: TraceMask = { hi: 0, lo: TRACE_MASK_DEFAULT };
   #servingSinceMs = -1;
 
@@ -35,6 +37,7 @@ export class PeerView implements AdminView, MetricView {
     this.#clients = clients;
     this.#member = member;
     this.lists = new ListView(server, clients);
+    this.guard = new ReportGuard(server);
   }
 
   answer(word: string, tail: Uint8Array): ReturnType<typeof answerWord> {

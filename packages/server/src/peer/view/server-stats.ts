@@ -55,8 +55,8 @@ export class ServerStats {
   readonly proposalBytes = new Summary();
   readonly operations = new OperationCounts();
   ttlNodesCreatedCount = 0;
-  readonly readBytes = new NamespaceBytes();
-  readonly writtenBytes = new NamespaceBytes();
+  readonly readBytes: NamespaceBytes;
+  readonly writtenBytes: NamespaceBytes;
   /** From PROPOSAL to ACK, by the learner. */
   readonly learnerAckMs = new Map<string, Summary>();
   /** Tokens that were missing at each connection (`connection_throttle_tokens`). */
@@ -138,6 +138,12 @@ export class ServerStats {
   restoreErrorCount = 0;
   restoreLimitedCount = 0;
   readonly restoreMs = new Summary();
+
+  /** `exists` says whether the tree has a znode. */
+  constructor(exists: (path: string) => boolean = () => true) {
+    this.readBytes = new NamespaceBytes(exists);
+    this.writtenBytes = new NamespaceBytes(exists);
+  }
 
   /** A transaction was applied. */
   onApplied(type: number, buffer: Uint8Array, start: number, end: number): void {

@@ -46,6 +46,7 @@ export function viewOf(changes: Partial<WordView>): WordView {
     watchCount: 0,
     connectionCount: 0,
     lists: listsOf({}),
+    guard: { word: (_word, produce) => produce() },
     traceMask: { hi: 0, lo: 306 },
     metrics: (): MetricRow[] => [],
     directoryBytes: () => 0,

@@ -10,7 +10,7 @@ import type { Ready } from '../ready.ts';
 
 export type WordAnswer = string | Iterator<string, void, void>;
 
-/** Of one answer in one turn; a piece is some microseconds of work. */
+/** Of all answers together in one turn; a piece is some microseconds of work. */
 const PIECES_PER_TURN = 2000;
 /** Written together, characters. */
 const CHUNK_LENGTH = 16_384;
@@ -41,20 +41,21 @@ export class WordWriter {
 
   /** Once a turn. */
   tick(): void {
-    for (const [connection, pieces] of this.#unfinished) this.#goOn(connection, pieces);
+    const share = Math.ceil(PIECES_PER_TURN / Math.max(1, this.#unfinished.size));
+    for (const [connection, pieces] of this.#unfinished) this.#goOn(connection, pieces, share);
   }
 
   onClosed(connection: ClientConnection): void {
     this.#unfinished.delete(connection);
   }
 
-  #goOn(connection: ClientConnection, pieces: Iterator<string, void, void>): void {
+  #goOn(connection: ClientConnection, pieces: Iterator<string, void, void>, share: number): void {
     if (connection.destroy || connection.closeAfterFlush) {
       this.#unfinished.delete(connection);
       return;
     }
     let text = '';
-    for (let count = 0; count < PIECES_PER_TURN; count++) {
+    for (let count = 0; count < share; count++) {
       if (connection.bytes.position + connection.unsentBytes > OUTPUT_HIGH_BYTES) {
         write(connection, text);
         this.#ready.touch(connection);

@@ -1,0 +1,94 @@
+/** Audit lines: one for each change, with fields that no client can forge or make unbounded. */
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { type MultiOp, OPEN_ACL_UNSAFE, OpCode } from '@zabra/protocol';
+import { removeBody } from '../../ops/keeper-bed.test-kit.ts';
+import { createBody, multiBody, setAclBody, setDataBody } from '../../ops/state-bed.test-kit.ts';
+import type { PeerConfig } from '../peer-config.ts';
+import { ReportBed } from '../report-bed.test-kit.ts';
+
+const KEEPER = { keeper: { availabilityZone: '' } };
+
+function audited(changes: Partial<PeerConfig> = {}) {
+  const bed = new ReportBed({ auditEnabled: true, ...changes });
+  const client = bed.client();
+  /** The fields from `operation` on, with spaces between them. */
+  const changed = () => bed.takeAudit().map((line) => line.split('\t').slice(3).join(' '));
+  return { bed, client, changed, session: client.connection.session?.name };
+}
+
+test('an ordinary value is written as it is, also a path of several kilobytes', () => {
+  const { bed, client, session } = audited();
+  const path = `/a b=c\\d,"é${'x'.repeat(10_000)}`;
+  bed.authenticate(client, 'digest', 'bob:secret');
+  bed.ask(client, OpCode.create, createBody(path));
+  assert.deepEqual(bed.takeAudit(), [
+    `session=${session}\tuser=10.0.0.1,bob\tip=10.0.0.1\toperation=create\tznode=${path}\t` +
+      'znode_type=persistent\tresult=success',
+  ]);
+});
+
+test('CVE-2026-84439: user names, ACL ids and paths forge no audit field or line', () => {
+  const { bed, client, session } = audited();
+  const text = 'x\tip=1\r\n\v\x1b\x85\u2028';
+  const shown = String.raw`x\tip=1\r\n\u000b\u001b\u0085\u2028`;
+  bed.authenticate(client, 'digest', `${text}:secret`);
+  bed.ask(client, OpCode.setACL, setAclBody(`/${text}`, [{ perms: 1, scheme: text, id: text }]));
+  assert.deepEqual(bed.takeAudit(), [
+    `session=${session}\tuser=10.0.0.1,${shown}\tip=10.0.0.1\toperation=setAcl\tznode=/${shown}\t` +
+      `acl=${shown}:${shown}:r\tresult=failure`,
+  ]);
+});
+
+test('an over-long value is truncated visibly, and the fields after it remain', () => {
+  const { bed, client, changed } = audited();
+  bed.ask(client, OpCode.setData, setDataBody(`/${'x'.repeat(1_000_000)}`, ''));
+  const znode = `/${'x'.repeat(16_383)}...[truncated]`;
+  assert.deepEqual(changed(), [`operation=setData znode=${znode} result=failure`]);
+});
+
+test('a long list of users is whole in the first line of a multi, then truncated', () => {
+  const { bed, client } = audited();
+  bed.authenticate(client, 'digest', `${'\x01'.repeat(16_000)}:secret`);
+  bed.authenticate(client, 'digest', 'bob:secret');
+  const op: MultiOp = { type: OpCode.setData, request: { path: '/', data: null, version: -1 } };
+  bed.ask(client, OpCode.multi, multiBody([op, op, op]));
+  const [first = '', ...rest] = bed.takeAudit();
+  assert.match(first, /,bob\tip=/);
+  assert.equal(rest.length, 2);
+  for (const line of rest) assert.match(line, /\tuser=[^\t]{512}\.\.\.\[truncated\]\tip=/);
+});
+
+test('a write is audited although its client disconnects before the reply', () => {
+  const { bed, client, changed } = audited();
+  client.create(1, '/a');
+  bed.turn();
+  client.hangUp();
+  bed.run();
+  assert.deepEqual(client.xids(), []);
+  assert.deepEqual(changed(), ['operation=create znode=/a znode_type=persistent result=success']);
+});
+
+test("Keeper's writes are audited as the changes that they make", () => {
+  const { bed, client, changed } = audited(KEEPER);
+  const create = { data: null, acl: OPEN_ACL_UNSAFE };
+  bed.ask(client, OpCode.createIfNotExists, createBody('/a'));
+  bed.ask(client, OpCode.createIfNotExists, createBody('/a'));
+  const ops: MultiOp[] = [
+    { type: OpCode.createIfNotExists, request: { ...create, path: '/a', flags: 0 } },
+    { type: OpCode.create, request: { ...create, path: '/a/b', flags: 1 } },
+  ];
+  bed.ask(client, OpCode.multi, multiBody(ops));
+  bed.ask(client, OpCode.removeRecursive, removeBody('/a', 1));
+  bed.ask(client, OpCode.removeRecursive, removeBody('/a'));
+  bed.ask(client, OpCode.multi, multiBody(ops.slice(1)));
+  assert.deepEqual(changed(), [
+    'operation=create znode=/a znode_type=persistent result=success',
+    'operation=create znode=/a/b znode_type=ephemeral result=success',
+    'operation=delete znode=/a result=failure',
+    'operation=delete znode=/a/b result=success',
+    'operation=delete znode=/a result=success',
+    'operation=multiOperation result=failure',
+  ]);
+});

@@ -1,0 +1,22 @@
+/**
+ * How much of a client's text appears in reports and logs, in UTF-16 units. Longer text is
+ * truncated visibly. docs/security.md lists these limits.
+ */
+
+/** A path in `wchc`, `wchp`, `dump` and their AdminServer commands; a value of an audit line. */
+export const VALUE_LENGTH_MAX = 16_384;
+/** How much of a watched path is decoded for that, bytes. */
+export const VALUE_BYTES_MAX = bytesBeyond(VALUE_LENGTH_MAX);
+/** A log message. */
+export const MESSAGE_LENGTH_MAX = 16_384;
+/** A namespace in the name or label of a metric. */
+export const NAMESPACE_LENGTH_MAX = 128;
+/** An authentication scheme in a log message. */
+export const SCHEME_LENGTH_MAX = 128;
+/** The `user` field in all audit lines of a request but the first. */
+export const REPEATED_USER_LENGTH_MAX = 512;
+
+/** So many bytes of UTF-8 always decode to more than `length` units, all but the last intact. */
+export function bytesBeyond(length: number): number {
+  return 3 * length + 4;
+}

@@ -1,0 +1,63 @@
+/**
+ * ReportGuard: an exception while a report is produced (a four-letter word, an AdminServer command,
+ * metrics, status) is logged and fails that request only. Reports only read the replicated state,
+ * so the server can continue. A failed assertion is different: it shows that the state is broken,
+ * and it stops the server wherever it is detected.
+ */
+
+import { AssertionError } from '@zabra/protocol';
+import type { ServerContext } from '../server-context.ts';
+import type { WordAnswer } from './word-writer.ts';
+
+const EXIT_UNEXPECTED = 1;
+
+export class ReportGuard {
+  readonly #server: Pick<ServerContext, 'log' | 'ready'>;
+
+  constructor(server: Pick<ServerContext, 'log' | 'ready'>) {
+    this.#server = server;
+  }
+
+  /** For callers that fail their request themselves: the exception is logged and thrown again. */
+  run<T>(report: string, produce: () => T): T {
+    try {
+      return produce();
+    } catch (error) {
+      this.onFailure(report, error);
+      throw error;
+    }
+  }
+
+  /** The answer to a four-letter word; one that fails ends with a line that says so. */
+  word(word: string, produce: () => WordAnswer): WordAnswer {
+    try {
+      const answer = produce();
+      return typeof answer === 'string' ? answer : this.#pieces(word, answer);
+    } catch (error) {
+      return this.#failedWord(word, error);
+    }
+  }
+
+  /** Logs the failure. Throws it again if it is a failed assertion. */
+  onFailure(report: string, error: unknown): void {
+    const reason = `Cannot produce the report "${report}": ${String(error)}`;
+    this.#server.log('error', 'Commands', reason);
+    if (!(error instanceof AssertionError)) return;
+    // An HTTP handler catches whatever is thrown, so throwing alone would not stop the server.
+    this.#server.ready.exit ??= { code: EXIT_UNEXPECTED, reason };
+    throw error;
+  }
+
+  *#pieces(word: string, pieces: Iterator<string, void, void>): Generator<string, void, void> {
+    try {
+      for (let next = pieces.next(); next.done !== true; next = pieces.next()) yield next.value;
+    } catch (error) {
+      yield this.#failedWord(word, error);
+    }
+  }
+
+  #failedWord(word: string, error: unknown): string {
+    this.onFailure(word, error);
+    return `${word} failed; see the server's log.\n`;
+  }
+}
