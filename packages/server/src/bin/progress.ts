@@ -8,6 +8,8 @@ import process from 'node:process';
 const SAY_FIRST_MS = 2000;
 const SAY_AGAIN_MS = 5000;
 const MIB = 1 << 20;
+/** One long path must not widen every row of a table. */
+const COLUMN_WIDTH_MAX = 256;
 const EXIT_SIGNALS = { SIGINT: 130, SIGTERM: 143 } as const;
 
 export class Progress {
@@ -80,7 +82,7 @@ export function columns(
   const line = (row: readonly string[]): string =>
     row
       .map((cell, at) => {
-        const width = widths[at] ?? 0;
+        const width = Math.min(widths[at] ?? 0, COLUMN_WIDTH_MAX);
         return right.includes(at) ? cell.padStart(width) : cell.padEnd(width);
       })
       .join('  ')

@@ -105,7 +105,12 @@ async function isConfirmed(confirmation: string, yes: string | undefined): Promi
 }
 
 async function ask(question: string): Promise<string> {
-  const terminal = createInterface({ input: process.stdin, output: process.stdout });
+  // The terminal edits the line: the escape sequences of Node's editor would be printed as text.
+  const terminal = createInterface({
+    input: process.stdin,
+    output: process.stdout,
+    terminal: false,
+  });
   try {
     return (await terminal.question(question)).trim();
   } finally {

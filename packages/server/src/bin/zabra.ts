@@ -10,9 +10,18 @@ import type { EnsembleOptions } from './ensemble-main.ts';
 import type { HandOverOptions } from './hand-over-main.ts';
 import type { RecoverCommandOptions } from './recover-main.ts';
 import type { SimArguments } from './sim-command.ts';
+import { protectTerminal } from './terminal.ts';
 
 /** Of every command, so that no other meaning of its exit codes is taken for this one. */
 const EXIT_BAD_ARGUMENTS = 2;
+
+/** They draw on the terminal or log to it, and escape what they print themselves. */
+const OWN_TERMINAL: readonly string[] = ['ensemble', 'server', 'shell'];
+
+if (!OWN_TERMINAL.includes(process.argv[2] ?? '')) {
+  protectTerminal(process.stdout);
+  protectTerminal(process.stderr);
+}
 
 const program = new Command('zabra')
   .description('A distributed coordinator that is ZooKeeper to everybody who talks to it')

@@ -9,6 +9,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { Command } from 'commander';
 import { endWith } from '../refusal.ts';
 import { type SessionFlags, withSession } from '../session-flags.ts';
+import { writeUnescaped } from '../terminal.ts';
 import { wordTls } from '../word-main.ts';
 import { askMember } from './member-state.ts';
 import { findMembers } from './members.ts';
@@ -49,7 +50,8 @@ async function showMembers(servers: string, flags: StatusFlags): Promise<void> {
     const states = await Promise.all(members.map((member) => askMember(member, options)));
     const judgement = judge(states);
     const text = json ? statusJson(states, judgement) : statusTable(states, judgement);
-    process.stdout.write(watch && process.stdout.isTTY ? CLEAR + text : text);
+    if (watch && process.stdout.isTTY) writeUnescaped(process.stdout, CLEAR);
+    process.stdout.write(text);
     process.exitCode = judgement.faults.length > 0 ? EXIT_FAULTS : 0;
     if (!watch) return;
     await pause(AGAIN_MS);

@@ -6,6 +6,7 @@
 
 import { clearLine, cursorTo } from 'node:readline';
 import { createInterface, type Interface } from 'node:readline/promises';
+import { printable } from '@zabra/protocol';
 import type { ShellClient } from './command.ts';
 import { COMMAND_NAMES } from './command-table.ts';
 import type { TextSink } from './printer.ts';
@@ -70,6 +71,10 @@ export class ShellOutput implements TextSink {
     this.stream = stream;
   }
 
+  get isTTY(): boolean {
+    return this.stream.isTTY;
+  }
+
   write(text: string): void {
     if (this.editor === null) {
       this.stream.write(text);
@@ -89,7 +94,8 @@ export class ShellOutput implements TextSink {
 async function complete(client: ShellClient, line: string): Promise<[string[], string]> {
   const word = /\S*$/.exec(line)?.[0] ?? '';
   const names = word.startsWith('/') ? await pathsBeside(client, word) : COMMAND_NAMES;
-  const found = names.filter((name) => name.startsWith(word));
+  // The line editor prints candidates unescaped.
+  const found = names.filter((name) => name.startsWith(word) && printable(name) === name);
   // A blank behind the only candidate lets the next word begin.
   return [found.length === 1 ? [`${found[0]} `] : found, word];
 }

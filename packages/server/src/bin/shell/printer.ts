@@ -9,9 +9,11 @@
 
 import type { Stat, WatchEvent } from '@zabra/client';
 import { dateText } from '../../config/calendar.ts';
+import { terminalText } from '../terminal.ts';
 
 /** The part of a stream that printing needs. */
 export interface TextSink {
+  readonly isTTY?: boolean;
   write(text: string): unknown;
 }
 
@@ -26,8 +28,8 @@ export class Printer {
 
   constructor(out: TextSink, err: TextSink, isOld: boolean) {
     this.isOld = isOld;
-    this.#out = out;
-    this.#err = err;
+    this.#out = escapedOnTerminal(out);
+    this.#err = escapedOnTerminal(err);
   }
 
   /** As it is, without an end of line. */
@@ -64,6 +66,10 @@ export class Printer {
     const end = this.isOld ? '' : ` zxid: ${zxid}`;
     this.line(`\nWATCHER::\n\nWatchedEvent state:${state} type:${type} path:${path}${end}`);
   }
+}
+
+function escapedOnTerminal(sink: TextSink): TextSink {
+  return sink.isTTY === true ? { write: (text) => sink.write(terminalText(text)) } : sink;
 }
 
 function statText(stat: Stat): string {

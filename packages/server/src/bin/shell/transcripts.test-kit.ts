@@ -38,14 +38,15 @@ export function recorded(file: string): Transcript[] {
   }));
 }
 
-/** Runs our shell; `input` is what stands in its pipe. */
+/** Runs our shell; `input` is what stands in its pipe; `isTTY`: it prints to a terminal. */
 export async function replay(
   server: FakeServer,
   args: readonly string[],
   input = '',
+  isTTY = false,
 ): Promise<Outcome> {
-  const stdout = new PassThrough();
-  const stderr = new PassThrough();
+  const stdout = Object.assign(new PassThrough(), { isTTY });
+  const stderr = Object.assign(new PassThrough(), { isTTY });
   const stdin = new PassThrough();
   stdin.end(input);
   const streams = { input: stdin, output: stdout, error: stderr } as unknown as ShellStreams;

@@ -56,7 +56,14 @@ export async function* walkSubtree(
 ): AsyncGenerator<string> {
   const paths = await childPaths(client, top, watch);
   yield top;
-  yield* walkBelow(client, paths, watch);
+  yield* paths;
+  // Not recursive: a tree may be deeper than the call stack.
+  const pending = paths.toReversed();
+  for (let path = pending.pop(); path !== undefined; path = pending.pop()) {
+    const below = await ifThere(childPaths(client, path, watch), []);
+    yield* below;
+    for (const child of below.toReversed()) pending.push(child);
+  }
 }
 
 /** The whole walk as a list, before anything that was found is changed. */
@@ -64,18 +71,6 @@ export async function subtreePaths(client: ShellClient, top: string): Promise<st
   const paths: string[] = [];
   for await (const path of walkSubtree(client, top)) paths.push(path);
   return paths;
-}
-
-async function* walkBelow(
-  client: ShellClient,
-  paths: readonly string[],
-  watch: WatchCallback,
-): AsyncGenerator<string> {
-  yield* paths;
-  for (const path of paths) {
-    const below = await ifThere(childPaths(client, path, watch), []);
-    yield* walkBelow(client, below, watch);
-  }
 }
 
 async function childPaths(

@@ -10,6 +10,7 @@ import { parseArgs } from 'node:util';
 import { EXIT_INVALID_CONFIG } from '../../config/config-error.ts';
 import type { DataTree } from '../../tree/data-tree.ts';
 import { readSnapshotFile } from './snapshot-file.ts';
+import { subtreeTotals } from './subtree-walk.ts';
 
 const OPTIONS = {
   left: { type: 'string', short: 'l' },
@@ -151,29 +152,21 @@ function load(file: string): readonly (readonly Node[])[] {
   const { tree } = readSnapshotFile(file);
   say(`Deserialized snapshot in ${path.basename(file)} in ${seconds(openedMs)} seconds`);
   const readMs = performance.now();
-  const layers: Node[][] = [];
-  collect(tree, tree.nodes.root, 0, layers);
+  const layers = layersOf(tree);
   for (const nodes of layers) nodes.sort((a, b) => (a.path < b.path ? -1 : 1));
   say(`Processed data tree in ${seconds(readMs)} seconds`);
   return layers;
 }
 
-function collect({ nodes }: DataTree, root: number, level: number, layers: Node[][]): Node {
-  const visit = (ref: number, depth: number): Node => {
-    let [bytes, descendants] = [Math.max(0, nodes.dataBytes(ref)), 0];
-    for (let child = nodes.firstChild(ref); child !== 0; child = nodes.nextSibling(child)) {
-      const below = visit(child, depth + 1);
-      bytes += below.bytes;
-      descendants += below.descendants + 1;
-    }
+function layersOf(tree: DataTree): Node[][] {
+  const layers: Node[][] = [];
+  for (const { ref, depth, bytes, descendants } of subtreeTotals(tree, tree.nodes.root)) {
     // That of the root is empty in Java.
-    const name = ref === root ? '' : nodes.path(ref);
-    const node = { path: name, bytes, descendants };
+    const name = depth === 0 ? '' : tree.nodes.path(ref);
     layers[depth] ??= [];
-    layers[depth]?.push(node);
-    return node;
-  };
-  return visit(root, level);
+    layers[depth]?.push({ path: name, bytes, descendants });
+  }
+  return layers;
 }
 
 function describe(layers: readonly (readonly Node[])[]): void {

@@ -4,12 +4,13 @@
  */
 
 import process from 'node:process';
-import { int64Hex, JuteWriter, zxidToHex } from '@zabra/protocol';
+import { baseName, int64Hex, JuteWriter, zxidToHex } from '@zabra/protocol';
 import { dateText } from '../../config/calendar.ts';
 import { EXIT_INVALID_CONFIG } from '../../config/config-error.ts';
 import { zxidOfSnapshotName } from '../../log/file-names.ts';
 import type { DataTree } from '../../tree/data-tree.ts';
 import { readSnapshotFile, type SnapshotFile } from './snapshot-file.ts';
+import { preorder, subtreeTotals } from './subtree-walk.ts';
 
 const USAGE = `USAGE: SnapshotFormatter [-d|-json] snapshot_file
        -d dump the data for each znode
@@ -91,28 +92,16 @@ function* json({ tree }: SnapshotFile): Generator<string> {
   const { nodes } = tree;
   yield `[1,0,{"progname":"SnapshotFormatter.java","progver":"0.01","timestamp":${Date.now()}}`;
   let ino = INO_FIRST;
-  function* entry(ref: number, name: string): Generator<string> {
+  let openCount = 0;
+  for (const { ref, depth } of preorder(tree, nodes.root)) {
+    const name = depth === 0 ? '/' : baseName(nodes.path(ref));
     const size = Math.max(0, nodes.dataBytes(ref));
     const facts = `"asize":${size},"dsize":${size},"dev":0,"ino":${ino++}`;
-    const text = `{"name":${JSON.stringify(name)},${facts}}`;
-    const first = nodes.firstChild(ref);
-    if (first === 0) {
-      yield `,${text}`;
-      return;
-    }
-    yield `,[${text}`;
-    for (let child = first; child !== 0; child = nodes.nextSibling(child)) {
-      yield* entry(child, nodes.path(child).replace(/.*\//s, ''));
-    }
-    yield ']';
+    const opening = nodes.firstChild(ref) === 0 ? '' : '[';
+    yield `${']'.repeat(openCount - depth)},${opening}{"name":${JSON.stringify(name)},${facts}}`;
+    openCount = depth + opening.length;
   }
-  yield* entry(nodes.root, '/');
-  yield ']';
-}
-
-interface Sums {
-  count: number;
-  bytes: number;
+  yield ']'.repeat(openCount + 1);
 }
 
 export function runSnapshotSummary(args: readonly string[]): void {
@@ -128,24 +117,12 @@ export function runSnapshotSummary(args: readonly string[]): void {
   if (root === 0)
     throw new Error(`Cannot summarise "${start}" in "${file}": there is no such znode`);
   const depthMax = Number(depthText) || Number.POSITIVE_INFINITY;
-  const lines: string[] = [];
-  const visit = (ref: number, level: number): Sums => {
-    const at = lines.push('') - 1;
-    const sums = { count: 0, bytes: Math.max(0, nodes.dataBytes(ref)) };
-    for (let child = nodes.firstChild(ref); child !== 0; child = nodes.nextSibling(child)) {
-      const below = visit(child, level + 1);
-      sums.count += below.count + 1;
-      sums.bytes += below.bytes;
-    }
-    const mark = '--'.repeat(level);
-    const isShown = sums.count > 0 && level <= depthMax;
-    if (isShown) {
-      const name = nodes.path(ref) || '/';
-      const [children, data] = [`children: ${sums.count}`, `data: ${sums.bytes}`];
-      lines[at] = `${mark} ${name}\n${mark}   ${children}\n${mark}   ${data}\n`;
-    }
-    return sums;
-  };
-  visit(root, 0);
-  process.stdout.write(`${lines.join('')}\n`);
+  for (const { ref, depth, descendants, bytes } of subtreeTotals(tree, root)) {
+    if (descendants === 0 || depth > depthMax) continue;
+    const mark = '--'.repeat(depth);
+    const name = nodes.path(ref) || '/';
+    const [children, data] = [`children: ${descendants}`, `data: ${bytes}`];
+    process.stdout.write(`${mark} ${name}\n${mark}   ${children}\n${mark}   ${data}\n`);
+  }
+  process.stdout.write('\n');
 }
