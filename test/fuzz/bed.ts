@@ -58,6 +58,8 @@ export class Bed {
   #gone: FuzzClient[] = [];
   /** Called about once a second of the bed's time, in a turn: whoever keeps a session pings. */
   onSecond: () => void;
+  /** Called with each log event of the server that is fuzzed. */
+  onEvent: ((event: LogEvent) => void) | null = null;
   #lastPort = 0;
   #nextSecondMs = 0;
   #turnBeganMs = 0;
@@ -213,7 +215,10 @@ export class Bed {
         if (this.clients.get(output.id)?.takeOutput() === true) moved = true;
       }
     }
-    if (host === this.#target) this.events.push(...ready.events);
+    for (const event of host === this.#target ? ready.events : []) {
+      this.events.push(event);
+      this.onEvent?.(event);
+    }
     if (this.events.length > 2 * EVENTS_KEPT)
       this.events.splice(0, this.events.length - EVENTS_KEPT);
     ready.clear();

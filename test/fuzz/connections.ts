@@ -78,11 +78,12 @@ export class FuzzedConnections {
   }
 
   /** Everything that waits goes on, everything is answered, and the connections end. */
-  settle(): void {
+  settle(beforeHangUp?: () => void): void {
     const bed = this.#bed;
     bed.isLogStuck = false;
     for (const client of this.#clients) client.startReading();
     bed.run();
+    beforeHangUp?.();
     for (const client of this.#clients) this.#settleOne(client);
     if (this.#clients.length > 0) bed.run();
     this.#clients = [];

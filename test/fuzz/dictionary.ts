@@ -31,6 +31,18 @@ const FIXED: readonly string[] = [
   '/keeper/api_version',
   '/keeper/feature_flags',
 ];
+/** What would be a line, a field, a label or an escape sequence of its own in some report. */
+const MARKUP: readonly string[] = [
+  'x\nzk_made_up\t1\n',
+  'x\tresult=success\r\nsession=0x1',
+  'x\n\t0x1\n',
+  '\x1b[2J\x9b2J\x85',
+  // These are valid in the name of a znode.
+  'latency 1',
+  'x",y="\\',
+  'x\u2028y',
+  'wide'.repeat(350),
+];
 const ODD: readonly (string | null)[] = [
   null,
   '',
@@ -109,6 +121,7 @@ export const SCHEMES: readonly (string | null)[] = [
   '',
   null,
   'nobody\u0000',
+  'x\tresult=success\n',
 ];
 
 export const IDS: readonly (string | null)[] = [
@@ -124,6 +137,7 @@ export const IDS: readonly (string | null)[] = [
   '::1/64',
   '1.2.3.4/99',
   'CN=alice',
+  'x\tznode=/\n:hash',
   'super',
 ];
 
@@ -136,6 +150,7 @@ export const CREDENTIALS: readonly (string | null)[] = [
   '',
   null,
   '\u0000\u0001',
+  'x\tip=1\n\x1b[2J:password',
 ];
 
 /** Texts of reconfiguration requests. */
@@ -148,6 +163,7 @@ export const MEMBER_TEXTS: readonly (string | null)[] = [
   'server.4=h4:2888:3888;2181',
   'server.1=h1:2888:3888:participant;10.9.9.1:2181',
   'server.x=:::',
+  'server.4=[::1%\x1bc\nversion=1]:2888:3888:observer;2181',
   '\u0000',
 ];
 
@@ -168,5 +184,6 @@ export function carefulPath(prng: Prng, isNew: boolean): string {
 }
 
 export function anyPath(prng: Prng): string | null {
+  if (prng.chance(1, 8)) return `/${prng.pick(MARKUP)}`;
   return prng.chance(1, 8) ? prng.pick(ODD) : ordinaryPath(prng);
 }

@@ -28,6 +28,8 @@ export class FuzzClient {
   readonly connection: ClientConnection;
   /** Hears what comes; null drops it. */
   end: FrameEnd | null = null;
+  /** If set, it receives all bytes, which are then not split into frames. */
+  onBytes: ((bytes: Uint8Array) => void) | null = null;
   /** Of a client that is judged. */
   conversation: Conversation | null = null;
   /** How the server has closed it. */
@@ -142,8 +144,9 @@ export class FuzzClient {
   }
 
   #receive(bytes: Uint8Array): void {
+    this.onBytes?.(bytes);
     // The answer to a four-letter word has no frames.
-    if (bytes.length === 0 || this.conversation?.isWord === true) return;
+    if (bytes.length === 0 || this.onBytes !== null || this.conversation?.isWord === true) return;
     let rest = bytes;
     if (this.#partial.length > 0) {
       rest = new Uint8Array(this.#partial.length + bytes.length);

@@ -18,7 +18,7 @@ const SEED = 3;
 const INPUTS = 2400;
 const SOCKET_INPUTS = 1000;
 
-function run(kind: ServerKind, count: number): LaneResult {
+function run(kind: ServerKind, count: number): Promise<LaneResult> {
   const options = { until: -1, sampleCount: 0, onBatch: () => undefined };
   return runLane({ kind, seed: SEED, count, ...options });
 }
@@ -26,8 +26,8 @@ function run(kind: ServerKind, count: number): LaneResult {
 describe('fuzzed servers', () => {
   const results: LaneResult[] = [];
   for (const kind of SERVER_KINDS) {
-    it(`bear everything, as "${kind.name}"`, () => {
-      const result = run(kind, INPUTS);
+    it(`bear everything, as "${kind.name}"`, async () => {
+      const result = await run(kind, INPUTS);
       assert.equal(result.failure?.message, undefined);
       assert.ok(result.healthyAnswers > 0);
       results.push(result);
@@ -48,9 +48,9 @@ describe('fuzzed servers', () => {
 });
 
 describe('fuzz runs', () => {
-  it('repeat themselves to the byte', () => {
+  it('repeat themselves to the byte', async () => {
     const kind = serverKind('small');
-    const twice = [run(kind, INPUTS), run(kind, INPUTS)].map((result) => ({
+    const twice = [await run(kind, INPUTS), await run(kind, INPUTS)].map((result) => ({
       cells: result.cells.toRows(),
       transactions: result.transactions,
       answers: result.healthyAnswers,

@@ -29,7 +29,7 @@ async function carryOut(order: LaneOrder): Promise<void> {
   const { server, seed, count, until, progressFile } = order;
   const kind = serverKind(server);
   const progress = openSync(progressFile, 'w');
-  const result = runLane({
+  const result = await runLane({
     kind,
     seed,
     count,

@@ -67,7 +67,7 @@ export function* batchSeeds(seed: number): Generator<number> {
   for (;;) yield prng.uint32();
 }
 
-export function runLane(options: LaneOptions): LaneResult {
+export async function runLane(options: LaneOptions): Promise<LaneResult> {
   const { kind, seed, count, until, sampleCount, onBatch } = options;
   const server = new ServerUnderTest(kind);
   const slowness = new Slowness(kind);
@@ -80,7 +80,10 @@ export function runLane(options: LaneOptions): LaneResult {
     if (until < 0 ? server.connections.inputCount >= count : batches > until) break;
     onBatch(batches, batchSeed);
     const batch = drawBatch(batchSeed, kind);
-    const message = attempt(server, batch) ?? slowness.judge(batch, server.longestTurnMs);
+    const message =
+      attempt(server, batch) ??
+      slowness.judge(batch, server.longestTurnMs) ??
+      (await server.reports.expectPrometheus().then(() => null, messageOf));
     if (message !== null) {
       const events = server.bed.events.slice(-EVENTS_SHOWN).map((event) => event.message);
       failure = { message, batchIndex: batches, batchSeed, events };
@@ -131,8 +134,12 @@ function attempt(server: ServerUnderTest, batch: Batch): string | null {
     server.run(batch);
     return null;
   } catch (error) {
-    return error instanceof Error ? (error.stack ?? error.message) : String(error);
+    return messageOf(error);
   }
+}
+
+function messageOf(error: unknown): string {
+  return error instanceof Error ? (error.stack ?? error.message) : String(error);
 }
 
 /**

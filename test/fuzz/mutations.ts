@@ -4,14 +4,19 @@
  * not notice has gone blind.
  */
 
-export interface Mutation {
-  /** The rule, as a sentence that the mutation makes false. */
-  readonly rule: string;
+export interface Edit {
   /** Below `packages`. */
   readonly file: string;
   /** Stands there exactly once. */
   readonly find: string;
   readonly replace: string;
+}
+
+export interface Mutation extends Edit {
+  /** The rule, as a sentence that the mutation makes false. */
+  readonly rule: string;
+  /** Further edits, for a rule that several places enforce. */
+  readonly also?: readonly Edit[];
   /** The kind of server whose fuzzing must notice. */
   readonly server: string;
   /** What it must say. */
@@ -25,7 +30,7 @@ export const MUTATIONS: readonly Mutation[] = [
     find: 'if (length >= 0 && length <= this.frameBytesMax)',
     replace: 'if (length >= 0)',
     server: 'small',
-    says: /goes on with what is no frame|makes the server hold/,
+    says: /goes on with what is no frame|makes the server hold|The answer to \w+ does not end/,
   },
   {
     rule: 'No field reaches beyond its frame',
@@ -66,5 +71,37 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: ';',
     server: 'small',
     says: /When all is over there are/,
+  },
+  {
+    rule: 'A read of a missing path puts no text into mntr',
+    file: 'server/dist/peer/clients/replies.js',
+    find: 'code === ErrorCode.OK && READS_OF_PATHS',
+    replace: 'READS_OF_PATHS',
+    also: [
+      { file: 'server/dist/peer/view/namespace-bytes.js', find: 'printable(', replace: 'String(' },
+      {
+        file: 'server/dist/peer/view/four-letter-words.js',
+        find: 'encodeURIComponent',
+        replace: "'$&'",
+      },
+    ],
+    server: 'small',
+    says: /mntr has a (?:line|control character)/,
+  },
+  {
+    rule: 'A watched path is one line of a report',
+    file: 'server/dist/peer/view/long-words.js',
+    find: 'printable(',
+    replace: 'String(',
+    server: 'small',
+    says: /wch[cp] has a (?:line|control character)/,
+  },
+  {
+    rule: 'A value is one field of an audit line',
+    file: 'server/dist/peer/clients/audit-log.js',
+    find: 'printable(String(value)',
+    replace: 'String(String(value)',
+    server: 'small',
+    says: /The audit log has/,
   },
 ];

@@ -14,6 +14,7 @@ import type { Batch, Input, Visit } from './input.ts';
 import { Janitor } from './janitor.ts';
 import { fillIn } from './marks.ts';
 import { observe } from './observe.ts';
+import { Reports } from './reports.ts';
 import { type ServerKind, SESSION_MS_MAX, TICK_MS } from './servers.ts';
 import { type Stage, type State, stateOf } from './states.ts';
 
@@ -29,6 +30,7 @@ export class ServerUnderTest {
   readonly audit: Audit;
   readonly healthy: HealthySessions;
   readonly connections: FuzzedConnections;
+  readonly reports: Reports;
   mutatedCount = 0;
   /** Of all turns of the last batch; processor time where the clock says more than that. */
   longestTurnMs = 0;
@@ -36,6 +38,7 @@ export class ServerUnderTest {
 
   constructor(kind: ServerKind) {
     this.bed = new Bed(kind);
+    this.reports = new Reports(this.bed);
     this.audit = new Audit(this.bed);
     this.connections = new FuzzedConnections(this.bed);
     this.#janitor = new Janitor(this.bed, kind.bigBytes);
@@ -83,7 +86,10 @@ export class ServerUnderTest {
       this.bed.openTurn();
       client.feed(carried);
     }
-    this.connections.settle();
+    this.connections.settle(() => {
+      const isConnected = client?.isOver === false && client.connection.state === 'open';
+      if (isConnected && this.bed.hasRole) this.reports.expectLists();
+    });
     if (!this.bed.hasRole) this.#regainRole();
     this.healthy.expectRest();
   }
@@ -155,6 +161,7 @@ export class ServerUnderTest {
     this.bed.pass(SESSION_MS_MAX + 2 * TICK_MS);
     this.healthy.expectRest();
     this.audit.expectExplained();
+    this.reports.expectAll();
     this.#janitor.cleanUp(this.audit.ledger);
     this.audit.expectExplained();
     this.audit.expectNothingLeft();

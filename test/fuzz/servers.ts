@@ -64,6 +64,7 @@ const SMALL: Partial<PeerConfig> = {
   ...COMMON,
   juteMaxBufferBytes: SMALL_BUFFER_BYTES,
   juteExtraBytes: 1024,
+  auditEnabled: true,
 };
 
 export const SERVER_KINDS: readonly ServerKind[] = [
@@ -80,6 +81,7 @@ export const SERVER_KINDS: readonly ServerKind[] = [
       enforceQuota: true,
       closeSessionTxnEnabled: false,
       reconfigEnabled: true,
+      auditEnabled: true,
       authentication: {
         schemes: { ...NO_SCHEMES, x509: true, sasl: true },
         saslUsers: null,

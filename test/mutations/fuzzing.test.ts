@@ -19,7 +19,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { pathToFileURL } from 'node:url';
-import { MUTATIONS, type Mutation } from '../fuzz/mutations.ts';
+import { type Edit, MUTATIONS } from '../fuzz/mutations.ts';
 import { ROOT } from '../process/server-process.ts';
 
 const INPUTS_MAX = 20_000;
@@ -41,11 +41,12 @@ function copyOfBuild(): string {
   mkdirSync(join(root, 'node_modules/@zabra'), { recursive: true });
   symlinkSync('../../packages/protocol', join(root, 'node_modules/@zabra/protocol'));
   symlinkSync('../../packages/client', join(root, 'node_modules/@zabra/client'));
+  symlinkSync(join(ROOT, 'node_modules/prom-client'), join(root, 'node_modules/prom-client'));
   cpSync(join(ROOT, 'package.json'), join(root, 'package.json'));
   return root;
 }
 
-function breakRule(root: string, { file, find, replace }: Mutation): void {
+function breakRule(root: string, { file, find, replace }: Edit): void {
   const path = join(root, 'packages', file);
   const parts = readFileSync(path, 'utf8').split(find);
   assert.equal(parts.length, 2, `"${find}" stands once in ${file}`);
@@ -59,7 +60,7 @@ function hunt(root: string, server: string): string {
   const script = `
     import { runLane } from ${of('lane.js')};
     import { serverKind } from ${of('servers.js')};
-    const { failure } = runLane({
+    const { failure } = await runLane({
       kind: serverKind(${JSON.stringify(server)}),
       seed: ${SEED},
       count: ${INPUTS_MAX},
@@ -88,7 +89,7 @@ describe('fuzzing a server with a rule broken on purpose', () => {
     it(`notices that it is broken: ${mutation.rule}`, () => {
       const root = copyOfBuild();
       try {
-        breakRule(root, mutation);
+        for (const edit of [mutation, ...(mutation.also ?? [])]) breakRule(root, edit);
         assert.match(hunt(root, mutation.server), mutation.says);
       } finally {
         rmSync(root, { recursive: true });
