@@ -1,0 +1,39 @@
+/**
+ * Each of Apache ZooKeeper's security advisories in docs/security.md has a test whose name contains
+ * its id, or a sentence on why it is not applicable; and no test names an advisory that is missing.
+ */
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { namedTests } from './client-traps.ts';
+import { readSources } from './sources.ts';
+
+const ID = /CVE-\d{4}-\d+/g;
+const ROW = /^\| \[?(CVE-\d{4}-\d+)\b.*\|$/gm;
+const NOT_APPLICABLE = /\| Not applicable: [^|]{20,}\|$/;
+
+const sources = readSources();
+const page = sources.find(({ path }) => path === 'docs/security.md')?.text ?? '';
+const rows = new Map([...page.matchAll(ROW)].map(([row, id = '']) => [id, row]));
+const tested = new Set(
+  sources
+    .filter(({ path }) => path.endsWith('.test.ts'))
+    .flatMap(namedTests)
+    .flatMap(({ name }) => name.match(ID) ?? []),
+);
+
+test('every advisory in docs/security.md has a test, or is marked as not applicable', () => {
+  assert.notEqual(rows.size, 0, 'docs/security.md has no table of advisories');
+  const untested = [...rows].filter(([id, row]) => !tested.has(id) && !NOT_APPLICABLE.test(row));
+  assert.deepEqual(
+    untested.map(([id]) => id),
+    [],
+  );
+});
+
+test('every advisory that a test names is in docs/security.md', () => {
+  assert.deepEqual(
+    [...tested].filter((id) => !rows.has(id)),
+    [],
+  );
+});
