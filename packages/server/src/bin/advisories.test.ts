@@ -75,6 +75,11 @@ test('CVE-2026-24308: neither the shell nor the server shows a configured secret
   assert.doesNotMatch(shown, /hunter2/);
 });
 
+test('CVE-2017-5637: the words that list watches are disabled by default', () => {
+  const { peer } = loadSettings(['2181', directory], {}, '');
+  assert.deepEqual([...peer.fourLetterWords], ['srvr']);
+});
+
 test('CVE-2016-5017: the shell runs a command of any length as it was given', async () => {
   const server = new FakeServer();
   const data = 'x'.repeat(100_000);
