@@ -52,8 +52,8 @@ const plainHttp: Scenario = {
   settings: 'AdminServer over HTTP',
   run: (kind, report) =>
     withServer(kind, { withAdmin: true, extra: COMMON }, async (ensemble) => {
+      const port = ensemble.adminPorts[0] ?? 0;
       const ask = async (name: string, ...headers: string[]): Promise<void> => {
-        const port = ensemble.adminPorts[0] ?? 0;
         report('admin', `snapshot, ${name}`, await probeAdmin(port, 'plain', SNAPSHOT, headers));
       };
       await ask('open root, no header');
@@ -73,6 +73,8 @@ const plainHttp: Scenario = {
       for (const letters of ['r', 'a', 'drwa', 'crwa', 'cdwa', 'cdra', 'cdrw']) {
         await setRootAcl(ensemble, [...alice, letters]);
         await ask(`alice has ${letters} on the root`, BY_ALICE);
+        const restore = await probeAdmin(port, 'plain', 'POST /commands/restore', [BY_ALICE]);
+        report('admin', `restore, alice has ${letters} on the root`, restore);
       }
       await setRootAcl(ensemble, [...alice, 'cdwa'], ['world', 'anyone', 'r']);
       await ask('alice has cdwa and everyone has r', BY_ALICE);

@@ -35,6 +35,7 @@ interface Setup {
   readonly trustStore: string;
   readonly keyStore?: string;
   readonly lines?: readonly string[];
+  readonly jvmFlags?: string;
   readonly credentials: Credentials;
 }
 
@@ -44,7 +45,8 @@ function scenario(settings: string, make: (files: Files, lab: RevocationLab) => 
       const publisher = await Publisher.start();
       try {
         const setup = make(files, new RevocationLab(publisher));
-        const { trustStore, keyStore = files.pem(direct()), lines = [] } = setup;
+        const { trustStore, keyStore = files.pem(direct()), lines = [], jvmFlags = '' } = setup;
+        const environment = { JVMFLAGS: jvmFlags, JAVA_TOOL_OPTIONS: jvmFlags };
         const [port = 0] = await freePorts(1);
         const extra = [
           'serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory',
@@ -53,7 +55,7 @@ function scenario(settings: string, make: (files: Files, lab: RevocationLab) => 
           ...storeLines('ssl.', keyStore, trustStore),
           ...lines,
         ];
-        await withServer(kind, { extra }, async (_ensemble, isServing) => {
+        await withServer(kind, { extra, environment }, async (_ensemble, isServing) => {
           if (isServing) await waitForPort(port);
           for (const [name, credential] of Object.entries(setup.credentials)) {
             report(
@@ -189,13 +191,29 @@ export const CLIENT_CERTIFICATES: Suite = {
         },
       };
     }),
+    scenario('-Dcom.sun.net.ssl.checkRevocation=true', (files, lab) => ({
+      trustStore: files.pem(lab.root.pem),
+      jvmFlags: '-Dcom.sun.net.ssl.checkRevocation=true',
+      credentials: revocationCredentials(CRL_CASES.slice(0, 3), lab),
+    })),
+    scenario('ssl.crl=true, ssl.ocsp=true', (files, lab) => ({
+      trustStore: files.pem(lab.root.pem),
+      lines: ['ssl.crl=true', 'ssl.ocsp=true'],
+      credentials: revocationCredentials(OCSP_CASES, lab),
+    })),
     scenario('ssl.ocsp=true', (files, lab) => ({
       trustStore: files.pem(lab.root.pem),
       lines: ['ssl.ocsp=true'],
-      credentials: revocationCredentials(OCSP_CASES, lab),
+      credentials: revocationCredentials(OCSP_CASES.slice(0, 3), lab),
     })),
   ],
   differences: [
+    {
+      rows: /names a host that resolves to the address$/,
+      reason:
+        'With `ssl.clientHostnameVerification=true`, the certificate of a client must contain ' +
+        'its IP address. Apache also accepts `localhost` for the loopback address.',
+    },
     {
       rows: /signed with SHA-1$/,
       reason: 'A certificate signed with SHA-1 is refused, as by OpenSSL 3. Java 17 accepts it.',

@@ -76,6 +76,7 @@ function withRoot(lines: readonly string[], credentials: () => Credentials): Sce
 const CHECKS_HOSTS = [
   'ssl.quorum.hostnameVerification=true',
   'ssl.quorum.clientHostnameVerification=true',
+  'fips-mode=true',
 ];
 
 export const MEMBER_CERTIFICATES: Suite = {

@@ -94,7 +94,7 @@ export function probeElection(port: number, sid: number, credential: Credential)
   return outcomeOf(socket, (bytes) => (framesIn(bytes).length > 0 ? 'admitted' : null));
 }
 
-/** Listens with that certificate until the server, after `provoke`, dials; INIT is the admission. */
+/** Listens with that certificate until the provoked server dials; INIT is the admission. */
 export async function probeDialing(
   port: number,
   credential: Credential,

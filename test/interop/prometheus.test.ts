@@ -4,8 +4,9 @@
  */
 
 import assert from 'node:assert/strict';
-import { type ChildProcess, spawn } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { it } from 'node:test';
 import { connect, type ZooKeeperClient } from '@zabra/client';
@@ -113,4 +114,25 @@ it('each expression gives data of three members', async () => {
       }
     },
   );
+});
+
+it('the certificate alerts fire 30 and 3 days ahead, and never without TLS', (test) => {
+  const directory = mkdtempSync(join(tmpdir(), 'zabra-rules-'));
+  test.after(() => rmSync(directory, { recursive: true }));
+  // In a test of rules, the time begins at 0.
+  const series = [0, 2, 29, 31].map((days) => ({
+    series: `zabra_certificate_expiry_timestamp_seconds{job="zookeeper",instance="${days}"}`,
+    values: `${days * 86_400}`,
+  }));
+  const firing = (alert: string, ...instances: number[]) => ({
+    expr: `count by (instance) (ALERTS{alertname="ZooKeeperCertificate${alert}"})`,
+    eval_time: '0m',
+    exp_samples: instances.map((days) => ({ labels: `{instance="${days}"}`, value: 1 })),
+  });
+  const checks = [firing('Expiring', 2, 29), firing('ExpiryImminent', 2)];
+  const tests = [{ interval: '1m', input_series: series, promql_expr_test: checks }];
+  const file = join(directory, 'test.yml');
+  const rules = [join(ROOT, 'deploy/grafana/rules.yml')];
+  writeFileSync(file, JSON.stringify({ rule_files: rules, tests }));
+  assert.match(execFileSync('promtool', ['test', 'rules', file], { encoding: 'utf8' }), /SUCCESS/);
 });

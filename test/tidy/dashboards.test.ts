@@ -7,7 +7,17 @@ import { expressionsOf } from './dashboard-expressions.ts';
 
 /** Of prom-client, and of Prometheus itself. */
 const OTHERS = /^(process|nodejs)_\w+$|^up$/;
-const FUNCTIONS = new Set(['sum', 'max', 'min', 'rate', 'absent', 'bool', 'by', 'label_values']);
+const FUNCTIONS = new Set([
+  'sum',
+  'max',
+  'min',
+  'rate',
+  'absent',
+  'time',
+  'bool',
+  'by',
+  'label_values',
+]);
 
 const known = new Set(
   METRICS.flatMap(({ name, kind }) => {

@@ -1,4 +1,4 @@
-# kustomize build deploy/kubernetes/production/overlays/tls # sources 7f9ae8f7ff7bd552
+# kustomize build deploy/kubernetes/production/overlays/tls # sources fb95a64e5ad5a683
 apiVersion: v1
 data:
   tls.cfg: |

@@ -14,7 +14,7 @@ import { identitiesOf } from '../io/certificate-subject.ts';
 import { PeerTrust } from '../io/peer-trust.ts';
 import { readAuthorities } from '../io/pem-files.ts';
 
-/** Rejects with the reason when the caller has none. `clientTrust` is null if none is configured. */
+/** Rejects with the reason when the caller has none. `clientTrust` is null if unset. */
 export async function x509Identities(
   socket: net.Socket,
   clientTrust: TlsTrust | null,

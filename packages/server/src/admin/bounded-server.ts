@@ -5,6 +5,7 @@
 
 import http from 'node:http';
 import type { Socket } from 'node:net';
+import { AssertionError } from '@zabra/protocol';
 
 /** Those who ask are few; more connections than this are somebody else's mistake. */
 const CONNECTIONS_MAX = 256;
@@ -33,6 +34,8 @@ export function boundedServer(
 ): http.Server {
   const server = http.createServer((request, response) => {
     handle(request, response).catch((error: unknown) => {
+      // A broken invariant of the state stops the server, whoever found it.
+      if (error instanceof AssertionError) throw error;
       // A caller that hangs up is not an error of the server.
       if (response.destroyed) return;
       onError(`Cannot answer an HTTP request: ${String(error)}`);

@@ -44,8 +44,8 @@ export function adminSettings(values: ConfigValues): AdminSettings | null {
   const clientAuth = values.get('admin.needClientAuth') ? 'need' : 'none';
   if (clientAuth === 'need' && !isForced) {
     values.warn(
-      'The AdminServer accepts plain HTTP without a certificate despite admin.needClientAuth=true. ' +
-        'Set admin.forceHttps=true',
+      'The AdminServer accepts plain HTTP without a certificate despite ' +
+        'admin.needClientAuth=true. Set admin.forceHttps=true',
     );
   }
   return {

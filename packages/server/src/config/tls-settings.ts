@@ -167,15 +167,23 @@ export function tlsIdentity(values: ConfigValues, prefix: TlsPrefix): TlsIdentit
 
 /** The truststore that `x509` identities in ACLs rest on; null if none is configured. */
 export function clientTrust(values: ConfigValues): TlsTrust | null {
-  const trustFile = values.get('ssl.trustStore.location');
-  if (trustFile === '') return null;
+  const file = values.get('ssl.trustStore.location');
+  if (file === '') return null;
   const trustPassword = storePassword(values, 'ssl.trustStore');
-  return { prefix: 'ssl.', trustFile, trustPassword, revocation: revocationOf(values, 'ssl.') };
+  return {
+    prefix: 'ssl.',
+    trustFile: file,
+    trustPassword,
+    revocation: revocationOf(values, 'ssl.'),
+  };
 }
 
 function revocationOf(values: ConfigValues, prefix: TlsPrefix): TlsIdentity['revocation'] {
   if (values.get(`${prefix}ocsp`)) return 'services';
-  return values.get(`${prefix}crl`) ? 'lists' : 'unchecked';
+  // Since 3.10, Java's own switch is the default.
+  const byDefault = values.property('com.sun.net.ssl.checkRevocation')?.toLowerCase() === 'true';
+  const usesCrls = values.has(`${prefix}crl`) ? values.get(`${prefix}crl`) : byDefault;
+  return usesCrls ? 'lists' : 'unchecked';
 }
 
 /** Java would trust the authorities of its own installation, which is nobody's wish. */

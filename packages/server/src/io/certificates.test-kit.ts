@@ -199,7 +199,7 @@ function addressBytes(ip: string): Buffer {
 }
 
 /** Written to a file of its own below the directory; returns its name. */
-export function writePem(directory: string, name: string, text: string): string {
+export function writePem(directory: string, name: string, text: string | Buffer): string {
   const file = path.join(directory, name);
   fs.writeFileSync(file, text);
   return file;

@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { describe, it } from 'node:test';
 import { Secret, type StorePassword } from '../config/tls-settings.ts';
 import type { TlsFrontSettings } from './tls-front.ts';
-import { CN, writePem } from './certificates.test-kit.ts';
+import { Authority, CN, writePem } from './certificates.test-kit.ts';
 import { TlsFront } from './tls-front.ts';
 import {
   alice,
@@ -83,6 +83,29 @@ describe('PemFiles', () => {
       );
     });
   }
+
+  it('reads PEM files as editors and templates leave them', async () => {
+    const forms: readonly ((text: string) => string | Buffer)[] = [
+      (text) => `\uFEFF${text.replaceAll('\n', '\r\n')}`,
+      (text) => text.replaceAll(/^/gm, '    '),
+      (text) => text.replaceAll('-----\n-----', '----------'),
+      (text) => Buffer.from(`\uFEFF${text}`, 'utf16le'),
+    ];
+    for (const form of forms) {
+      const keyFile = writePem(directory, 'saved.pem', form(ours.issue(SERVER)));
+      const trusted = writePem(directory, 'saved-ca.pem', form(theirs.pem + ours.pem));
+      assert.equal(await hello(await open({ keyFile, trustFile: trusted }), alice), '<hello>');
+    }
+  });
+
+  it('warns of a damaged certificate in a truststore, after which nothing is trusted', async () => {
+    const damaged = new Authority('Damaged').pem.replace(/\n.{64}\n/, '\n');
+    const file = writePem(directory, 'damaged.pem', ours.pem + damaged + theirs.pem);
+    const seat = await open({ trustFile: file });
+    assert.match(seat.log[1] ?? '', /^warn Certificate 2 in ".*damaged.pem" .* is damaged/);
+    assert.equal(await hello(seat, alice), '<hello>');
+    assert.notEqual(await hello(seat, stranger), '<hello>');
+  });
 
   it('reads changed files for new connections, and keeps the old when they are bad', async () => {
     const file = writePem(directory, 'changing.pem', ours.issue(SERVER));

@@ -65,15 +65,15 @@ export class RevocationLab {
     });
   }
 
-  #issue({ crls = [], ocsp }: Sources, make: (extensions: Buffer[]) => Holder): Holder {
+  #issue({ crls = [], ocsp: response }: Sources, make: (extensions: Buffer[]) => Holder): Holder {
     const urls = crls.map(() => this.#publisher.newUrl());
     const responder = this.#publisher.newUrl();
     const own = make([
       ...(urls.length === 0 ? [] : [crlPoints(...urls)]),
-      ...(ocsp === undefined ? [] : [responderAt(responder)]),
+      ...(response === undefined ? [] : [responderAt(responder)]),
     ]);
     for (const [index, url] of [...urls, responder].entries()) {
-      const file = [...crls, ocsp][index]?.(own, url) ?? null;
+      const file = [...crls, response][index]?.(own, url) ?? null;
       if (file !== null) this.#publisher.publish(url, file);
     }
     return own;

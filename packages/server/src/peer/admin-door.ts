@@ -28,7 +28,7 @@ export type Judgement = 'permitted' | 'unknown' | 'forbidden';
 const PERMISSIONS = [Perms.READ, Perms.WRITE, Perms.CREATE, Perms.DELETE, Perms.ADMIN] as const;
 const PERCENT = 100;
 
-/** Whether these identities have every permission on the root, as the protected commands require. */
+/** Whether these identities have every permission on the root, as protected commands need. */
 export function controlsRoot(database: Database, identities: readonly Id[]): boolean {
   const acl = database.aclOf(database.tree.nodes.root) ?? [];
   return PERMISSIONS.every((permission) => database.permits(acl, permission, identities));

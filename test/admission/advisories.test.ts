@@ -1,0 +1,40 @@
+/**
+ * Apache ZooKeeper's advisories about admission, as rows of the admission table.
+ * `admission.test.ts` checks those rows against a running server; these tests keep a new recording
+ * from weakening them.
+ */
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { readRecording } from './recording.ts';
+import { SUITES } from './suites.ts';
+
+const ROWS = SUITES.flatMap((suite) => [...readRecording(suite)]);
+
+function expectRows(pattern: RegExp, count: number, outcome: string): void {
+  const found = ROWS.filter(([key]) => pattern.test(key)).map(([, { zabra }]) => zabra);
+  assert.deepEqual(
+    found,
+    Array.from({ length: count }, () => outcome),
+  );
+}
+
+test('CVE-2026-59969: configured hostname verification between servers holds in FIPS mode', () => {
+  expectRows(/HostnameVerification=true, fips-mode=true \| .*names another address$/, 3, 'refused');
+  expectRows(/HostnameVerification=true, fips-mode=true \| .*names the address$/, 3, 'admitted');
+});
+
+test('CVE-2026-24281: the reverse DNS name of an address does not satisfy a hostname check', () => {
+  expectRows(/^election .*dialed: names a host that resolves to the address$/, 2, 'refused');
+  expectRows(/^client .*names a host that resolves to the address$/, 1, 'refused');
+});
+
+test('CVE-2025-58457: snapshot and restore need every permission on the root', () => {
+  expectRows(/(?:snapshot|restore), alice has \w+ on the root$/, 14, 'refused');
+  expectRows(/snapshot, root of alice, her password$/, 1, 'admitted');
+});
+
+test('CVE-2024-51504: the AdminServer takes the address from the connection alone', () => {
+  expectRows(/root of another address/, 2, 'refused');
+  expectRows(/root of this address$/, 1, 'admitted');
+});
