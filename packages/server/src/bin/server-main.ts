@@ -16,7 +16,7 @@ import {
 import { misplacedHistory, openDataDirectories } from '../config/data-directories.ts';
 import type { ServerSettings } from '../config/settings.ts';
 import { loadSettings } from '../config/zoo-cfg.ts';
-import type { LogSink } from '../io/log-lines.ts';
+import { framesOf, type LogSink, safeMessage, type TracedEvent } from '../io/log-lines.ts';
 import type { LogLevel } from '../peer/ready.ts';
 import { type DataLock, lockData } from './data-lock.ts';
 import { PLAIN_LOG, ServerLog } from './server-log.ts';
@@ -44,7 +44,14 @@ export async function runServer(args: readonly string[]): Promise<void> {
   askForProcessor();
   let { write: log } = new ServerLog(PLAIN_LOG);
   process.on('uncaughtException', (error) => {
-    say(log, 'error', `${FAILURES[1]}: ${error.stack ?? error.message}`);
+    const event: TracedEvent = {
+      level: 'error',
+      thread: 'main',
+      source: 'ZooKeeperServer',
+      message: `${FAILURES[1]}: ${String(error)}`,
+      frames: framesOf(error),
+    };
+    log([event]);
     die(EXIT_UNEXPECTED, error.message);
   });
   try {
@@ -191,6 +198,7 @@ function fail(log: LogSink, code: number, message: string): never {
 }
 
 function die(code: number, message: string): never {
-  process.stderr.write(`${FAILURES[code] ?? FAILURES[1]}: ${message.split('\n', 1)[0]}\n`);
+  const reason = safeMessage(message.split('\n', 1)[0] ?? '', false);
+  process.stderr.write(`${FAILURES[code] ?? FAILURES[1]}: ${reason}\n`);
   process.exit(code);
 }

@@ -16,17 +16,19 @@ export function dateText(ms: number): string {
   return `${day} ${time} ${zoneLetters(date)} ${date.getFullYear()}`;
 }
 
-function zoneLetters(date: Date): string {
+/** Such as `CET`; of this machine's zone unless another one is given. */
+export function zoneLetters(date: Date, timeZone?: string): string {
   // One after the other: each look-up costs more than all else here.
   for (const locale of LOCALES) {
-    const name = zoneName(locale, date);
+    const name = zoneName(locale, date, timeZone);
     if (!/^GMT.|^UTC./.test(name)) return name;
   }
-  return zoneName('en-US', date);
+  return zoneName('en-US', date, timeZone);
 }
 
-function zoneName(locale: string, date: Date): string {
-  const parts = new Intl.DateTimeFormat(locale, { timeZoneName: 'short' }).formatToParts(date);
+function zoneName(locale: string, date: Date, timeZone: string | undefined): string {
+  const format = new Intl.DateTimeFormat(locale, { timeZone, timeZoneName: 'short' });
+  const parts = format.formatToParts(date);
   return parts.find(({ type }) => type === 'timeZoneName')?.value ?? 'UTC';
 }
 

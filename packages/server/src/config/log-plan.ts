@@ -1,114 +1,141 @@
 /**
- * LogPlan: where the lines of a server's log go, and from which level on, as the configurations of
- * Java's loggers say it: `logback.xml` since ZooKeeper 3.8, `log4j.properties` before. Of their
- * languages this knows appenders, levels, thresholds and `${...}`; how lines look is ours.
+ * LogPlan: the loggers, appenders and files that a `logback.xml` or a `log4j.properties` describes,
+ * as plain data in one model for both libraries. Making a plan never touches a log file.
  */
 
-import type { LogLevel } from '../peer/ready.ts';
+import type { ArchivePattern } from './archive-pattern.ts';
+import type { Pattern } from './log-pattern.ts';
+
+/** The levels of both libraries, in ascending order. */
+export const Level = {
+  ALL: 0,
+  TRACE: 1,
+  DEBUG: 2,
+  INFO: 3,
+  WARN: 4,
+  ERROR: 5,
+  FATAL: 6,
+  OFF: 7,
+} as const;
+
+export type Verdict = 'accept' | 'neutral' | 'deny';
+
+/** An event matches if its level is in the range and its message contains the text. */
+export interface FilterPlan {
+  /** Thresholds give way to `zabra.logLevel`; other filters do not. */
+  readonly isThreshold: boolean;
+  readonly levelMin: number;
+  readonly levelMax: number;
+  readonly text: string;
+  readonly onMatch: Verdict;
+  readonly onMismatch: Verdict;
+}
+
+export interface SizeLimit {
+  readonly bytesMax: number;
+  /** Minimum time between two checks of the size; 0 checks it for every line. */
+  readonly checkMs: number;
+}
+
+/** Archives are numbered, and each rollover moves them up by one. */
+export interface WindowRolling {
+  readonly kind: 'window';
+  readonly archives: ArchivePattern;
+  readonly size: SizeLimit;
+  readonly indexMin: number;
+  /** Below `indexMin`, no archive is kept. */
+  readonly indexMax: number;
+  /** Log4j rolls after the line that fills the file, logback before the next line. */
+  readonly rollsAfterWrite: boolean;
+}
+
+/** Archives are named by their period, and by an index if there is a size limit. */
+export interface TimeRolling {
+  readonly kind: 'time';
+  readonly archives: ArchivePattern;
+  readonly size: SizeLimit | null;
+  /** Past periods whose archives are kept; 0 keeps all. */
+  readonly periodsMax: number;
+  /** 0 for no limit. */
+  readonly totalBytesMax: number;
+  readonly cleansOnStart: boolean;
+}
 
 export interface LogFilePlan {
-  readonly path: string;
-  /** Size at which a new file begins, bytes. */
-  readonly bytesMax: number;
-  /** Older files that stay, as `path.1` and so on. */
-  readonly keptCount: number;
-  readonly level: LogLevel;
+  /** Absolute. Null if the active file is named by the pattern of the archives. */
+  readonly path: string | null;
+  /** False empties the file at startup. */
+  readonly appends: boolean;
+  readonly rolling: WindowRolling | TimeRolling | null;
+}
+
+/** `default` is ZooKeeper's usual line. */
+export type Layout = Pattern | 'json' | 'default';
+
+export type Destination = 'stdout' | 'stderr' | LogFilePlan;
+
+export interface OutputAppender {
+  readonly filters: readonly FilterPlan[];
+  readonly layout: Layout;
+  /** Appenders that name the same file share one object. */
+  readonly destination: Destination;
+}
+
+/** An asynchronous appender, or without targets one that discards everything. */
+export interface ForwardingAppender {
+  readonly filters: readonly FilterPlan[];
+  readonly targets: readonly AppenderPlan[];
+}
+
+export type AppenderPlan = OutputAppender | ForwardingAppender;
+
+export interface LoggerPlan {
+  /** Null inherits the level; a root logger without one passes everything. */
+  readonly level: number | null;
+  readonly isAdditive: boolean;
+  /** Null stands for an appender that is named but cannot be used. */
+  readonly appenders: readonly (AppenderPlan | null)[];
 }
 
 export interface LogPlan {
-  /** Null: nothing goes to standard output. */
-  readonly console: LogLevel | null;
-  readonly files: readonly LogFilePlan[];
-  /** Where the audit log goes; null: with everything else. */
-  readonly audit: readonly LogFilePlan[] | null;
+  /** By name; the root logger has the name `ROOT_LOGGER`. */
+  readonly loggers: ReadonlyMap<string, LoggerPlan>;
+  /** Applies to all loggers: `log4j.threshold`. */
+  readonly threshold: number;
+  /** `zabra.logLevel`, if it is set. */
+  readonly forcedLevel: number | null;
+  /** Audit files without which the server does not start. */
+  readonly requiredFiles: readonly string[];
+  /** What was ignored or replaced in the configuration. */
+  readonly warnings: readonly string[];
 }
 
-/** What both languages say of one appender, before its values are read. */
-export interface AppenderText {
-  readonly className: string;
-  readonly file: string;
-  readonly threshold: string;
-  readonly size: string;
-  readonly count: string;
-}
+export const ROOT_LOGGER = '';
 
-export interface LoggerText {
-  readonly level: string;
-  readonly appenders: readonly AppenderText[];
-}
-
-/** Of the audit log, as ZooKeeper's own configurations name it. */
-export const AUDIT_LOGGER = /^org\.apache\.zookeeper\.audit\.\w+AuditLogger$/;
-
-/** Loggers' levels as ours; those that we do not have become their neighbours. */
-const LEVELS: Readonly<Record<string, LogLevel>> = {
-  ALL: 'debug',
-  TRACE: 'debug',
-  DEBUG: 'debug',
-  INFO: 'info',
-  WARN: 'warn',
-  ERROR: 'error',
-  FATAL: 'error',
-  OFF: 'error',
+/** Without any appender, everything goes to standard output. */
+export const DEFAULT_LOG_PLAN: LogPlan = {
+  loggers: new Map([[ROOT_LOGGER, { level: null, isAdditive: true, appenders: [] }]]),
+  threshold: Level.ALL,
+  forcedLevel: null,
+  requiredFiles: [],
+  warnings: [],
 };
-/** By weight. */
-const ORDER: readonly LogLevel[] = ['debug', 'info', 'warn', 'error'];
-/** Log4j's own, which ZooKeeper's files do not rely on. */
-const BYTES_MAX = 10 * 1024 * 1024;
-const KEPT_COUNT = 1;
-const UNITS: Readonly<Record<string, number>> = { '': 1, K: 2 ** 10, M: 2 ** 20, G: 2 ** 30 };
-/** Values may stand for others, not for ever. */
-const DEPTH_MAX = 10;
 
-/** The least level that passes all of these; null when none says anything. */
-export function levelOf(...words: readonly string[]): LogLevel | null {
-  const levels = words.flatMap((word) => LEVELS[word.trim().toUpperCase()] ?? []);
-  return ORDER.findLast((level) => levels.includes(level)) ?? null;
+export function levelNamed(word: string): number | undefined {
+  const name = word.trim().toUpperCase();
+  return Object.hasOwn(Level, name) ? Level[name as keyof typeof Level] : undefined;
 }
 
-/** Null when the configuration names no appender that there is here. */
-export function planOf(root: LoggerText, audit: LoggerText | null): LogPlan | null {
-  // One that is only named is the console, which most are.
-  const console = root.appenders.find(({ className }) => /^$|ConsoleAppender$/.test(className));
-  const files = filesOf(root);
-  const auditFiles = audit === null ? [] : filesOf(audit);
-  const isNowhere = console === undefined && files.length === 0;
-  if (isNowhere && auditFiles.length === 0) return null;
-  const isSilent = console === undefined && !isNowhere;
-  return {
-    console: isSilent ? null : (levelOf(root.level, console?.threshold ?? '') ?? 'info'),
-    files,
-    audit: auditFiles.length === 0 ? null : auditFiles,
-  };
-}
+/** Matches every event and decides nothing; the base of all filters. */
+export const NEUTRAL_FILTER: FilterPlan = {
+  isThreshold: false,
+  levelMin: Level.ALL,
+  levelMax: Level.OFF,
+  text: '',
+  onMatch: 'neutral',
+  onMismatch: 'neutral',
+};
 
-function filesOf({ level, appenders }: LoggerText): LogFilePlan[] {
-  const files = appenders.filter(({ className, file }) => {
-    return className.endsWith('FileAppender') && file !== '';
-  });
-  return files.map(({ file, threshold, size, count }) => ({
-    path: file,
-    bytesMax: bytesOf(size),
-    keptCount: /^\d{1,6}$/.test(count) ? Number(count) : KEPT_COUNT,
-    level: levelOf(level, threshold) ?? 'info',
-  }));
-}
-
-/** `256MB`, `10 kb`, `4096`. */
-function bytesOf(text: string): number {
-  const [, digits = '', unit = ''] = /^(\d{1,12})\s*([kmg]?)b?$/i.exec(text.trim()) ?? [];
-  return Number(digits) * (UNITS[unit.toUpperCase()] ?? 1) || BYTES_MAX;
-}
-
-/** `${name}` and `${name:-otherwise}`, in the values as well. */
-export function resolved(
-  value: string,
-  valueOf: (name: string) => string | undefined,
-  depth = 0,
-): string {
-  if (depth > DEPTH_MAX) return value;
-  return value.replace(/\$\{([^}]*)\}/g, (_, inner: string) => {
-    const [name = '', ...otherwise] = inner.split(':-');
-    return resolved(valueOf(name) ?? otherwise.join(':-'), valueOf, depth + 1);
-  });
+export function thresholdFilter(levelMin: number): FilterPlan {
+  return { ...NEUTRAL_FILTER, isThreshold: true, levelMin, onMismatch: 'deny' };
 }

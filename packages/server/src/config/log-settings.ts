@@ -1,39 +1,94 @@
 /**
- * Where the log of this server goes: as the configuration of Java's logger says that stands beside
- * zoo.cfg, else to standard output. `zabra.logLevel` wins over its levels.
+ * The logging configuration of this server: a `logback.xml`, else a `log4j.properties`, else
+ * standard output. Nothing in these files prevents a start; every problem is a warning.
  */
 
 import fs from 'node:fs';
+import os from 'node:os';
+import path from 'node:path';
+import process from 'node:process';
+import { orElse } from './attempt.ts';
 import type { ConfigValues } from './config-values.ts';
+import type { LogSurroundings } from './log-element.ts';
+import { DEFAULT_LOG_PLAN, Level, levelNamed, type LogPlan } from './log-plan.ts';
 import { log4jPlan } from './log4j-file.ts';
-import type { LogPlan } from './log-plan.ts';
-import { logbackPlan } from './logback-file.ts';
-import { decodeProperties } from './properties-file.ts';
+import { logbackPlan, pathOfUrl } from './logback-file.ts';
+import { auditLoggerOf, effectiveLevel } from './logger-names.ts';
+import { isZone } from './time-zone.ts';
 
-type ReadPlan = typeof log4jPlan;
+const READERS = [
+  ['logback.configurationFile', logbackPlan],
+  ['log4j.configuration', log4jPlan],
+] as const;
+
+const BUILT_IN = new Map<string, () => string>([
+  ['user.home', () => os.homedir()],
+  ['user.name', () => os.userInfo().username],
+  ['user.dir', () => process.cwd()],
+  ['java.io.tmpdir', () => '/tmp'],
+  ['file.separator', () => path.sep],
+  ['line.separator', () => os.EOL],
+]);
 
 export function logSettings(values: ConfigValues): LogPlan {
-  const level = values.get('zabra.logLevel');
-  const plan = read(values, values.get('logback.configurationFile'), logbackPlan) ??
-    read(values, values.get('log4j.configuration'), log4jPlan) ?? {
-      console: level,
-      files: [],
-      audit: null,
-    };
-  if (!values.has('zabra.logLevel')) return plan;
-  const files = plan.files.map((file) => ({ ...file, level }));
-  return { ...plan, console: plan.console === null ? null : level, files };
+  const warnings: string[] = [];
+  const plan = readPlan(values, warnings);
+  const isAudited = values.get('audit.enable');
+  const logger = auditLoggerOf(plan.loggers);
+  const auditLevel = Math.max(effectiveLevel(plan.loggers, logger, Level.ALL), plan.threshold);
+  if (isAudited && auditLevel > Level.INFO) {
+    warnings.push(
+      `Logging configuration: audit.enable is true, but the level of "${logger}" is above INFO, ` +
+        'so successful changes are not logged. Set the level of that logger to INFO',
+    );
+  }
+  for (const warning of warnings) values.warn(warning);
+  const level = values.has('zabra.logLevel') ? levelNamed(values.get('zabra.logLevel')) : undefined;
+  const requiredFiles = isAudited ? plan.requiredFiles : [];
+  return { ...plan, forcedLevel: level ?? null, requiredFiles, warnings };
 }
 
-function read(values: ConfigValues, place: string, readPlan: ReadPlan): LogPlan | null {
-  const file = place.replace(/^file:(?:\/\/(?=\/))?/, '');
-  if (file === '') return null;
-  try {
-    const text = decodeProperties(fs.readFileSync(file));
-    return readPlan(text, (name) => values.property(name));
-  } catch (error) {
-    const { message } = error as Error;
-    values.warn(`Cannot read how to log: ${message.includes(file) ? '' : `"${file}": `}${message}`);
-    return null;
+/** The first file that has an appender; else the first that can be read, for its levels. */
+function readPlan(values: ConfigValues, warnings: string[]): LogPlan {
+  const plans: LogPlan[] = [];
+  for (const [key, read] of READERS) {
+    if (values.get(key) === '') continue;
+    const file = locate(values.get(key), values.configFile);
+    if (plans.some(hasAppender)) {
+      warnings.push(`Logging configuration: ignoring "${file}": logback.xml takes precedence`);
+      continue;
+    }
+    try {
+      const plan = read(file, surroundingsOf(values, warnings));
+      warnings.push(...plan.warnings);
+      plans.push(plan);
+    } catch (error) {
+      warnings.push(`Cannot read the logging configuration "${file}": ${(error as Error).message}`);
+    }
   }
+  return plans.find(hasAppender) ?? plans[0] ?? DEFAULT_LOG_PLAN;
+}
+
+function hasAppender({ loggers }: LogPlan): boolean {
+  return [...loggers.values()].some(({ appenders }) => appenders.some((one) => one !== null));
+}
+
+/** A plain name may be on ZooKeeper's class path, which starts with the directory of zoo.cfg. */
+function locate(place: string, configFile: string | null): string {
+  const file = pathOfUrl(place);
+  if (configFile === null || fs.existsSync(file)) return file;
+  const beside = path.resolve(path.dirname(configFile), file);
+  return fs.existsSync(beside) ? beside : file;
+}
+
+function surroundingsOf(values: ConfigValues, warnings: string[]): LogSurroundings {
+  const zone = values.property('user.timezone') ?? '';
+  if (!isZone(zone)) warnings.push(`Logging configuration: user.timezone "${zone}" is unknown`);
+  return {
+    property: (name) => values.property(name),
+    builtIn: (name) => orElse(undefined, () => BUILT_IN.get(name)?.()),
+    environment: (name) => (Object.hasOwn(process.env, name) ? process.env[name] : undefined),
+    zone: isZone(zone) ? zone : '',
+    nowMs: Date.now(),
+  };
 }

@@ -1,99 +1,238 @@
-/** A logback.xml, as ZooKeeper has since 3.8. */
+/**
+ * A `logback.xml`, as ZooKeeper has had since 3.8. As in logback 1.3, includes and variables are
+ * processed first and in order, then the loggers, and an appender only if a logger refers to it.
+ */
 
-import { createRequire } from 'node:module';
-import type * as Sax from 'sax';
+import fs from 'node:fs';
+import os from 'node:os';
+import path from 'node:path';
+import { orElse } from './attempt.ts';
+import { dateFormatter } from './date-format.ts';
+import { type ElementScope, flagOf, LogElement, type LogSurroundings } from './log-element.ts';
 import {
-  type AppenderText,
-  AUDIT_LOGGER,
-  type LoggerText,
+  DEFAULT_LOG_PLAN,
+  Level,
+  levelNamed,
+  type LoggerPlan,
   type LogPlan,
-  planOf,
-  resolved,
+  ROOT_LOGGER,
 } from './log-plan.ts';
+import { substitute } from './log-variables.ts';
+import { LogbackAppenders } from './logback-appenders.ts';
+import { auditLoggerOf } from './logger-names.ts';
+import { parseProperties, readPropertiesText } from './properties-file.ts';
+import { readXmlFile } from './xml-file.ts';
 
-interface Element {
-  readonly name: string;
-  readonly attributes: Readonly<Record<string, string>>;
-  readonly children: Element[];
-  text: string;
+const INCLUDES_MAX = 100;
+const ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', f: '\f' };
+
+/** Throws an Error if the file cannot be read or is not a logback configuration. */
+export function logbackPlan(file: string, surroundings: LogSurroundings): LogPlan {
+  return new LogbackFile(file, surroundings).plan();
 }
 
-/** Throws an Error that says what is wrong with the file. System properties win over its own. */
-export function logbackPlan(
-  text: string,
-  property: (name: string) => string | undefined,
-): LogPlan | null {
-  const all = elementsOf(text);
-  const named = (name: string): Element[] => all.filter((element) => element.name === name);
-  const properties = new Map(
-    named('property').map(({ attributes: { name = '', value = '' } }) => [name, value]),
-  );
-  const value = (raw: string): string => {
-    return resolved(raw, (name) => property(name) ?? properties.get(name)).trim();
-  };
-  const within = (element: Element, name: string): string => {
-    const found = descendantsOf(element).find((child) => child.name === name.toLowerCase());
-    return value(found?.text ?? '');
-  };
-  const appenders = new Map(
-    named('appender').map((element): [string, AppenderText] => [
-      element.attributes['name'] ?? '',
-      {
-        className: element.attributes['class'] ?? '',
-        file: within(element, 'file'),
-        threshold: within(element, 'level'),
-        size: within(element, 'maxFileSize'),
-        count: within(element, 'maxIndex'),
-      },
+class LogbackFile {
+  readonly #file: string;
+  readonly #surroundings: LogSurroundings;
+  readonly #warnings = new Set<string>();
+  readonly #variables = {
+    local: new Map<string, string>(),
+    context: new Map([
+      ['HOSTNAME', os.hostname()],
+      ['CONTEXT_NAME', 'default'],
     ]),
-  );
-  const logger = ({ attributes, children }: Element): LoggerText => {
-    const names = children.flatMap((child) => {
-      return child.name === 'appender-ref' ? [child.attributes['ref'] ?? ''] : [];
+    system: new Map<string, string>(),
+  };
+  readonly #scope: ElementScope = {
+    lookup: (name) => this.#lookup(name),
+    undefinedAs: (name) => `${name}_IS_UNDEFINED`,
+    warn: (message) => void this.#warnings.add(message),
+  };
+  readonly #documents: LogElement[] = [];
+  readonly #loggerElements: LogElement[] = [];
+  readonly #appenders: LogbackAppenders;
+
+  constructor(file: string, surroundings: LogSurroundings) {
+    this.#file = file;
+    this.#surroundings = surroundings;
+    this.#appenders = new LogbackAppenders(surroundings.zone, this.#scope.lookup);
+  }
+
+  plan(): LogPlan {
+    const top = this.#readDocument([path.resolve(this.#file)], 'configuration');
+    for (const name of ['debug', 'scan', 'packagingData']) {
+      if (flagOf(top.attribute(name) ?? '') !== true) continue;
+      const advice = name === 'scan' ? '; restart the server to apply changes' : '';
+      top.warn(`the attribute "${name}" is ignored${advice}`);
+    }
+    top.attribute('scanPeriod');
+    const loggers = new Map(DEFAULT_LOG_PLAN.loggers);
+    for (const element of this.#loggerElements) this.#readLogger(element, loggers);
+    const requiredFiles = this.#requiredFiles(top, auditLoggerOf(loggers));
+    for (const document of this.#documents) document.reportUnread();
+    return { ...DEFAULT_LOG_PLAN, loggers, requiredFiles, warnings: [...this.#warnings] };
+  }
+
+  #lookup(name: string): string | undefined {
+    const { local, context, system } = this.#variables;
+    const { property, builtIn, environment } = this.#surroundings;
+    const own = local.get(name) ?? context.get(name) ?? system.get(name);
+    if (own !== undefined && own !== (property(name) ?? own)) {
+      this.#warnings.add(
+        `Logging configuration: the system property "${name}" is ignored, because ` +
+          `"${this.#file}" defines it. To use it, write the value there as "\${${name}:-default}"`,
+      );
+    }
+    return own ?? property(name) ?? builtIn(name) ?? environment(name);
+  }
+
+  /** `chain` is the file to read, followed by those that include it. */
+  #readDocument(chain: readonly string[], topName: string): LogElement {
+    const top = new LogElement(readXmlFile(chain[0] ?? ''), this.#scope);
+    if (top.raw.name !== topName && top.raw.name !== 'configuration') {
+      throw new Error(`the top-level element is <${top.raw.name}>, expected <${topName}>`);
+    }
+    this.#documents.push(top);
+    for (const element of top.children()) {
+      try {
+        this.#readElement(element, chain);
+      } catch (error) {
+        element.ignore((error as Error).message);
+      }
+    }
+    return top;
+  }
+
+  #readElement(element: LogElement, chain: readonly string[]): void {
+    switch (element.raw.name) {
+      case 'property':
+      case 'variable':
+      case 'substitutionproperty':
+        return this.#readProperty(element);
+      case 'timestamp': {
+        const pattern = required(element, 'datePattern');
+        const { zone, nowMs } = this.#surroundings;
+        const text = dateFormatter({ library: 'logback', pattern, zone })(nowMs);
+        element.attribute('timeReference');
+        return void this.#variablesOf(element).set(required(element, 'key'), text);
+      }
+      case 'contextname':
+        return void this.#variables.context.set('CONTEXT_NAME', element.text);
+      case 'import':
+        return this.#appenders.importClass(required(element, 'class'));
+      case 'include':
+        return this.#include(element, chain);
+      case 'appender':
+        return this.#appenders.declare(required(element, 'name'), element);
+      case 'root':
+      case 'logger':
+        return void this.#loggerElements.push(element);
+      case 'shutdownhook':
+        // Pending lines are always written before the process exits.
+        return element.close();
+      default:
+        return element.ignore();
+    }
+  }
+
+  #variablesOf(element: LogElement): Map<string, string> {
+    const scope = element.attribute('scope')?.toLowerCase();
+    return this.#variables[scope === 'context' || scope === 'system' ? scope : 'local'];
+  }
+
+  #readProperty(element: LogElement): void {
+    const variables = this.#variablesOf(element);
+    const file = this.#fileOf(element);
+    if (file !== undefined) {
+      const entries = parseProperties(readPropertiesText(file));
+      for (const [name, value] of entries) variables.set(name, value);
+      return;
+    }
+    const value = required(element, 'value').replace(/\\([nrtf\\"'])/g, (_, sign: string) => {
+      return ESCAPES[sign] ?? sign;
     });
-    return {
-      level: value(attributes['level'] ?? ''),
-      appenders: names.flatMap((name) => appenders.get(name) ?? []),
-    };
-  };
-  const [root] = named('root');
-  if (root === undefined) return null;
-  const audit = named('logger').find(({ attributes }) =>
-    AUDIT_LOGGER.test(attributes['name'] ?? ''),
-  );
-  return planOf(logger(root), audit === undefined ? null : logger(audit));
+    variables.set(required(element, 'name'), value);
+  }
+
+  #include(element: LogElement, chain: readonly string[]): void {
+    const isOptional = flagOf(element.attribute('optional') ?? '') === true;
+    const file = this.#fileOf(element);
+    if (file === undefined) throw new Error('expected the attribute "file", "resource" or "url"');
+    if (isOptional && !fs.existsSync(file)) return;
+    if (chain.includes(file)) throw new Error(`"${file}" includes itself`);
+    if (this.#documents.length > INCLUDES_MAX)
+      throw new Error(`more than ${INCLUDES_MAX} includes`);
+    this.#readDocument([file, ...chain], 'included');
+  }
+
+  /** ZooKeeper's class path starts with the directory of its configuration. */
+  #fileOf(element: LogElement): string | undefined {
+    const resource = element.attribute('resource');
+    if (resource !== undefined) return path.resolve(path.dirname(this.#file), `./${resource}`);
+    const url = element.attribute('url');
+    if (url?.startsWith('file:') === false) throw new Error('only "file:" URLs are supported');
+    const file = url === undefined ? element.attribute('file') : pathOfUrl(url);
+    return file === undefined ? undefined : path.resolve(file);
+  }
+
+  #readLogger(element: LogElement, loggers: Map<string, LoggerPlan>): void {
+    const name = loggerName(element);
+    if (name === undefined) return element.ignore('it has no name');
+    const before = loggers.get(name) ?? { level: null, isAdditive: true, appenders: [] };
+    const word = element.child('level')?.attribute('value') ?? element.attribute('level') ?? '';
+    const inherits = name !== ROOT_LOGGER && /^(?:inherited|null)$/i.test(word);
+    let level = inherits ? null : (levelNamed(word) ?? before.level);
+    if (word !== '' && !inherits && levelNamed(word) === undefined) {
+      element.warn(`the level "${word}" is unknown; using DEBUG, as logback does`);
+      level = Level.DEBUG;
+    }
+    const additivity = element.attribute('additivity') ?? String(before.isAdditive);
+    if (flagOf(additivity) === undefined) {
+      element.warn(`additivity is "${additivity}", expected true or false; using true`);
+    }
+    const appenders = new Set([...before.appenders, ...this.#appenders.referredToBy(element)]);
+    loggers.set(name, { level, isAdditive: flagOf(additivity) ?? true, appenders: [...appenders] });
+  }
+
+  /**
+   * Version 0.2.0 refused to start without the audit logger's own files. It read only this file and
+   * let system properties win, so a path that it did not see must not prevent a start now.
+   */
+  #requiredFiles(top: LogElement, auditLogger: string): string[] {
+    if (top.children('root').length === 0) return [];
+    const own = new Map(
+      top.children('property').map(({ raw: { attributes } }) => {
+        return [attributes.get('name'), attributes.get('value')];
+      }),
+    );
+    const lookup = (name: string) => this.#surroundings.property(name) ?? own.get(name);
+    const names = top
+      .children('logger')
+      .filter((logger) => loggerName(logger) === auditLogger)
+      .flatMap((logger) => logger.children('appender-ref'))
+      .map(({ raw }) => raw.attributes.get('ref'));
+    return top.children('appender').flatMap(({ raw }) => {
+      const name = raw.attributes.get('name') ?? '';
+      const text = raw.children.find((child) => child.name === 'file')?.text ?? '';
+      const file = path.resolve(orElse('', () => substitute(text, lookup, () => '').trim()));
+      return names.includes(name) && this.#appenders.pathOf(name) === file ? [file] : [];
+    });
+  }
 }
 
-function descendantsOf(element: Element): Element[] {
-  return element.children.flatMap((child) => [child, ...descendantsOf(child)]);
+/** The path of a `file:` URL; any other text is returned unchanged. */
+export function pathOfUrl(url: string): string {
+  const file = url.replace(/^file:(?:\/\/(?:localhost)?(?=\/))?/, '');
+  return file === url || fs.existsSync(file) ? file : orElse(file, () => decodeURI(file));
 }
 
-/** Every element, with names in small letters, as logback itself takes them. */
-function elementsOf(text: string): readonly Element[] {
-  const sax = createRequire(import.meta.url)('sax') as typeof Sax;
-  const parser = sax.parser(true);
-  const all: Element[] = [];
-  const open: Element[] = [];
-  parser.onopentag = ({ name, attributes }) => {
-    const element: Element = {
-      name: name.toLowerCase(),
-      attributes: attributes as Record<string, string>,
-      children: [],
-      text: '',
-    };
-    open.at(-1)?.children.push(element);
-    open.push(element);
-    all.push(element);
-  };
-  // oxlint-disable unicorn/prefer-add-event-listener -- it is no EventTarget
-  parser.ontext = (part) => {
-    const element = open.at(-1);
-    if (element !== undefined) element.text += part;
-  };
-  parser.onclosetag = () => void open.pop();
-  parser.onerror = ({ message }) => {
-    throw new Error(message.replaceAll('\n', ', '));
-  };
-  parser.write(text).close();
-  return all;
+function loggerName(element: LogElement): string | undefined {
+  const name = element.raw.name === 'root' ? 'root' : element.attribute('name') || undefined;
+  return name?.toLowerCase() === 'root' ? ROOT_LOGGER : name;
+}
+
+function required(element: LogElement, name: string): string {
+  const value = element.attribute(name);
+  if (value === undefined) throw new Error(`the attribute "${name}" is missing`);
+  return value;
 }

@@ -6,6 +6,7 @@ import path from 'node:path';
 import { describe, it } from 'node:test';
 import type { PeerConfig } from '../peer/peer-config.ts';
 import type { ConfigError } from './config-error.ts';
+import { Level } from './log-plan.ts';
 import {
   directory,
   ENSEMBLE,
@@ -168,7 +169,7 @@ describe('loadSettings, beyond single values', () => {
     const { edge } = load({ lines, environment: { SERVER_JVMFLAGS: '-Xmx512m' } });
     assert.deepEqual(edge.health, { host: '127.0.0.1', port: 3181 });
     assert.equal(edge.logFormat, 'json');
-    assert.equal(edge.logPlan.console, 'warn');
+    assert.equal(edge.logPlan.forcedLevel, Level.WARN);
     assert.equal(edge.memoryBytes, 512 * 1024 * 1024);
     assert.equal(edge.clientBacklog, 50);
     assert.equal(edge.slowLogWriteMs, 20);

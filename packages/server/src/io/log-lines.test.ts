@@ -1,71 +1,84 @@
-/** Renderers of log events: the line that operators grep for, JSON, levels, no forged lines. */
+/** What clients send stays text in the log: one bounded line without control characters. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { LogEvent } from '../peer/ready.ts';
-import { log4jLine, makeLogSink } from './log-lines.ts';
+import fc from 'fast-check';
+import { DEFAULT_LOG_PLAN } from '../config/log-plan.ts';
+import { audit, event, START_MS } from './log-configurations.test-kit.ts';
+import { framesOf, MESSAGE_CHARACTERS_MAX, type TracedEvent } from './log-lines.ts';
+import { LogRouter } from './log-router.ts';
 
-const AT_MS = new Date(2026, 10, 23, 19, 55, 32, 6).getTime();
+const range = (first: number, last: number): number[] => {
+  return Array.from({ length: last - first + 1 }, (_, index) => first + index);
+};
+const CONTROLS = new Set(
+  [
+    range(0, 0x1f),
+    range(0x7f, 0x9f),
+    range(0x2028, 0x202e),
+    range(0x2066, 0x2069),
+    0x61c,
+    0x200e,
+    0x200f,
+  ]
+    .flat()
+    .map((code) => String.fromCharCode(code)),
+);
+const hostile = fc.string({ unit: fc.constantFrom(...CONTROLS, 'a', '"', '\\', 'é', '\ud800') });
 
-function event(level: LogEvent['level'], message: string): LogEvent {
-  return { level, thread: 'QuorumPeer[myid=1]', source: 'QuorumPeer', message };
+function lineOf(format: 'log4j' | 'json', one: TracedEvent): string {
+  const router = new LogRouter({ plan: DEFAULT_LOG_PLAN, format, myid: '1', startMs: 0 });
+  return router.route([one], START_MS).get('stdout')?.join('') ?? '';
 }
 
-function collect(format: 'log4j' | 'json', level: LogEvent['level'], events: LogEvent[]): string {
-  let text = '';
-  const write = (lines: string) => {
-    text += lines;
-  };
-  const sink = makeLogSink({ format, level, myid: '1', wallMs: () => AT_MS, write });
-  sink(events);
-  return text;
-}
-
-describe('log4jLine', () => {
-  const rows = [
-    { level: 'info', padded: 'INFO ' },
-    { level: 'warn', padded: 'WARN ' },
-    { level: 'error', padded: 'ERROR' },
-    { level: 'debug', padded: 'DEBUG' },
-  ] as const;
-  for (const { level, padded } of rows) {
-    it(`pads the level ${level} to five characters`, () => {
-      assert.equal(
-        log4jLine(event(level, 'LOOKING'), AT_MS, '1'),
-        `2026-11-23 19:55:32,006 [myid:1] - ${padded} ` +
-          '[QuorumPeer[myid=1]:QuorumPeer@0] - LOOKING\n',
-      );
+for (const format of ['log4j', 'json'] as const) {
+  describe(`a line in the format ${format}`, () => {
+    it('has no control character but its final line feed', () => {
+      const property = fc.property(hostile, hostile, (message, thread) => {
+        const line = lineOf(format, { ...event(message), thread });
+        assert.deepEqual(
+          [...line].filter((sign) => CONTROLS.has(sign)),
+          ['\n'],
+        );
+        assert.ok(line.endsWith('\n'));
+        if (format === 'json') assert.equal(JSON.parse(line).message, message);
+      });
+      const all = [...CONTROLS].join('');
+      fc.assert(property, { seed: 24, examples: [[all, all]] });
     });
-  }
 
-  it('keeps a message on one line, whoever wrote it', () => {
-    const line = log4jLine(event('warn', 'path /a\n2026 ERROR\r\nforged'), AT_MS, '');
-    assert.equal(line.split('\n').length, 2);
-    assert.match(line, /path \/a\\n2026 ERROR\\r\\nforged\n$/);
+    it('has a long path whole, and both ends of a huge one', () => {
+      const long = `/${'é'.repeat(20_000)}`;
+      assert.ok(lineOf(format, event(long)).includes(long));
+      const line = lineOf(format, event(`start ${'x'.repeat(1 << 20)} end`));
+      assert.match(line, /start x+\[\.\.\. \d+ characters omitted \.\.\.\]x+ end/);
+      assert.ok(line.length < MESSAGE_CHARACTERS_MAX + 200);
+    });
   });
+}
+
+it('only audit lines have tabs', () => {
+  assert.match(lineOf('log4j', audit('a=1\tb=2\n\u001b')), / - a=1\tb=2\\n\\u001b\n$/);
+  assert.match(lineOf('log4j', event('a=1\tb=2')), / - a=1\\tb=2\n$/);
 });
 
-describe('makeLogSink', () => {
-  it('writes the events of a turn together and drops those below the level', () => {
-    const events = [event('debug', 'a'), event('info', 'b'), event('error', 'c')];
-    const messages = (level: LogEvent['level']) =>
-      collect('log4j', level, events).match(/(?<= - )[abc](?=\n)/g);
-    assert.deepEqual(messages('debug'), ['a', 'b', 'c']);
-    assert.deepEqual(messages('info'), ['b', 'c']);
-    assert.deepEqual(messages('error'), ['c']);
-  });
+it('a stack trace has a line for each frame, and none for a frame in the message', () => {
+  const error = new Error('no path /a\n    at forged (x.js:1:1)');
+  const traced = { ...event(String(error), 'error'), frames: framesOf(error) };
+  const [first = '', ...rest] = lineOf('log4j', traced).trimEnd().split('\n');
+  assert.match(first, /Error: no path \/a\\n {4}at forged/);
+  assert.match(rest[0] ?? '', /log-lines\.test/);
+  assert.ok(rest.every((line) => line.startsWith('\tat ') && !line.includes('forged')));
+  assert.deepEqual(JSON.parse(lineOf('json', traced)).stack, traced.frames);
+});
 
-  it('writes JSON lines with level, thread, source, time and id', () => {
-    const text = collect('json', 'info', [event('debug', 'no'), event('warn', 'say "hi"\n')]);
-    const lines = text.trimEnd().split('\n');
-    assert.equal(lines.length, 1);
-    assert.deepEqual(JSON.parse(lines[0] ?? ''), {
-      level: 'warn',
-      time: new Date(AT_MS).toISOString(),
-      myid: '1',
-      thread: 'QuorumPeer[myid=1]',
-      source: 'QuorumPeer',
-      message: 'say "hi"\n',
-    });
+it('a JSON line has level, time, id, thread, source and message', () => {
+  assert.deepEqual(JSON.parse(lineOf('json', event('say "hi"\n', 'warn'))), {
+    level: 'warn',
+    time: new Date(START_MS).toISOString(),
+    myid: '1',
+    thread: 'main',
+    source: 'Leader',
+    message: 'say "hi"\n',
   });
 });

@@ -1,71 +1,75 @@
 /**
- * Log events as text. The log4j line is the one that ZooKeeper's operators, parsers and alerts
- * know (operations.md 6.1): local time with a comma, the id of the server, the level padded to
- * five, thread and class in brackets. Where Java prints the line of its source we print 0: the
- * place in the pattern stays, and nothing may match on the number.
+ * The text of log events. A message may contain what a client sent, so this is the one place that
+ * makes it safe: bounded, on one line, and free of anything that a terminal would act on. Only the
+ * frames of a stack trace, which no client controls, get lines of their own.
  */
 
-import type { LogEvent, LogLevel } from '../peer/ready.ts';
-
-/** Levels by weight; an event below the configured one is dropped. */
-const WEIGHTS: Readonly<Record<LogLevel, number>> = { debug: 20, info: 30, warn: 40, error: 50 };
-
-/** `audit`: that of ZooKeeper's audit file. */
-export type LogFormat = 'log4j' | 'json' | 'audit';
-
-export interface LogOptions {
-  readonly format: LogFormat;
-  readonly level: LogLevel;
-  /** Empty for a server that has no `myid`. */
-  readonly myid: string;
-  readonly wallMs: () => number;
-  /** Receives whole lines, those of one turn together. */
-  readonly write: (text: string) => void;
-}
+import type { LogEvent } from '../peer/ready.ts';
 
 /** Takes the events of one turn. */
 export type LogSink = (events: readonly LogEvent[]) => void;
 
-export function makeLogSink({ format, level, myid, wallMs, write }: LogOptions): LogSink {
-  const least = WEIGHTS[level];
-  const render = LINES[format];
-  return (events) => {
-    let text = '';
-    for (const event of events) {
-      if (WEIGHTS[event.level] >= least) text += render(event, wallMs(), myid);
-    }
-    if (text !== '') write(text);
-  };
+/** An event that reports an exception. */
+export interface TracedEvent extends LogEvent {
+  /** Such as `at serve (file.js:1:2)`. */
+  readonly frames?: readonly string[];
 }
 
-/** `2026-11-23 19:55:32,206 INFO audit.Slf4jAuditLogger: session=...`, and a line feed. */
-function auditLine({ level, source, message }: LogEvent, wallMs: number): string {
-  return `${localTime(wallMs)} ${level.toUpperCase()} audit.${source}: ${oneLine(message)}\n`;
+/** Counted before escaping. It leaves room for an audit line with several fields of some kB. */
+export const MESSAGE_CHARACTERS_MAX = 32_768;
+const THREAD_CHARACTERS_MAX = 512;
+
+/** C0, DEL and C1, line and paragraph separators, and the controls of text direction. */
+const UNSAFE = /[\p{Cc}\u2028\u2029\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]/gu;
+const SHORT_ESCAPES: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r', '\t': '\\t' };
+
+/** Tabs separate the fields of an audit line, and no other message may imitate them. */
+export function safeMessage(message: string, keepsTabs: boolean): string {
+  return bounded(message, MESSAGE_CHARACTERS_MAX).replace(UNSAFE, (sign) => {
+    return keepsTabs && sign === '\t' ? sign : escaped(sign);
+  });
 }
 
-/** `2026-11-23 19:55:32,206 [myid:1] - INFO  [main:QuorumPeer@0] - LOOKING`, and a line feed. */
-export function log4jLine(event: LogEvent, wallMs: number, myid: string): string {
-  const { level, thread, source, message } = event;
-  const place = `[${oneLine(thread)}:${source}@0]`;
-  const head = `${localTime(wallMs)} [myid:${myid}] - ${level.toUpperCase().padEnd(5)} ${place}`;
-  return `${head} - ${oneLine(message)}\n`;
+export function safeThread(thread: string): string {
+  return bounded(thread, THREAD_CHARACTERS_MAX).replace(UNSAFE, escaped);
 }
 
-function jsonLine(event: LogEvent, wallMs: number, myid: string): string {
-  const { level, thread, source, message } = event;
-  const head = { level, time: new Date(wallMs).toISOString(), ...(myid === '' ? {} : { myid }) };
-  return `${JSON.stringify({ ...head, thread, source, message })}\n`;
+/** One indented line for each frame, as in Java; empty for an event without an exception. */
+export function stackText({ frames }: TracedEvent): string {
+  return frames?.map((frame) => `\t${safeMessage(frame, false)}\n`).join('') ?? '';
 }
 
-const LINES = { log4j: log4jLine, json: jsonLine, audit: auditLine } as const;
-
-/** What a client sent may end up in a message: it must not be able to write lines of its own. */
-function oneLine(text: string): string {
-  return text.replace(/[\r\n]/g, (end) => (end === '\n' ? '\\n' : '\\r'));
+/** The message of an error may itself contain lines that look like frames; they are not taken. */
+export function framesOf(error: unknown): string[] {
+  if (!(error instanceof Error) || typeof error.stack !== 'string') return [];
+  const end = error.stack.indexOf(`${error.message}\n    at `);
+  if (end < 0) return [];
+  const lines = error.stack.slice(end + error.message.length).split('\n');
+  return lines.filter((line) => line.startsWith('    at ')).map((line) => line.trim());
 }
 
-function localTime(wallMs: number): string {
-  const offsetMs = new Date(wallMs).getTimezoneOffset() * 60_000;
-  const [date, time = ''] = new Date(wallMs - offsetMs).toISOString().slice(0, -1).split('T');
-  return `${date} ${time.replace('.', ',')}`;
+export function jsonLine(event: TracedEvent, wallMs: number, myid: string): string {
+  const json = JSON.stringify({
+    level: event.level,
+    time: new Date(wallMs).toISOString(),
+    myid: myid === '' ? undefined : myid,
+    thread: bounded(event.thread, THREAD_CHARACTERS_MAX),
+    source: event.source,
+    message: bounded(event.message, MESSAGE_CHARACTERS_MAX),
+    stack: event.frames,
+  });
+  // JSON itself escapes only C0.
+  return `${json.replace(UNSAFE, escaped)}\n`;
+}
+
+/** Keeps the end as well: it often has the reason or the result. */
+function bounded(text: string, charactersMax: number): string {
+  if (text.length <= charactersMax) return text;
+  const tailLength = charactersMax / 8;
+  const gap = `[... ${text.length - charactersMax} characters omitted ...]`;
+  return text.slice(0, charactersMax - tailLength) + gap + text.slice(-tailLength);
+}
+
+function escaped(sign: string): string {
+  return SHORT_ESCAPES[sign] ?? `\\u${sign.charCodeAt(0).toString(16).padStart(4, '0')}`;
 }

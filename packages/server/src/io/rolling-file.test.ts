@@ -1,52 +1,215 @@
-/** Logs in files: they roll, keep so many, and are begun anew when somebody moves them away. */
+/** Log files lose nothing that the configuration keeps, also when the file system fails. */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
-import os from 'node:os';
-import path from 'node:path';
-import { after, it } from 'node:test';
-import { RollingFile } from './rolling-file.ts';
-import { until } from './tls-seat.test-kit.ts';
+import { describe, it } from 'node:test';
+import { DAY_MS, HOUR_MS } from '../config/time-zone.ts';
+import {
+  bySize,
+  ENCODER,
+  event,
+  log4j,
+  logback,
+  rigOf,
+  rolling,
+  START_MS,
+  useWorkingDirectory,
+} from './log-configurations.test-kit.ts';
+import { filesBelow, type LogRig } from './log-rig.test-kit.ts';
+import { RETRY_MS } from './rolling-file.ts';
 
-const directory = fs.mkdtempSync(path.join(os.tmpdir(), 'zabra-log-'));
-after(() => fs.rmSync(directory, { recursive: true }));
+useWorkingDirectory();
 
-const LINE = `${'x'.repeat(49)}\n`;
+const PLAIN = logback('FileAppender', `<file>a.log</file>${ENCODER}`);
+const WINDOW = rolling('FixedWindow', 'old/a.%i', '<maxIndex>2</maxIndex>', bySize('2'));
 
-function planOf(name: string) {
-  const file = path.join(directory, name);
-  return { path: file, bytesMax: 100, keptCount: 2, level: 'info' } as const;
+/** Files are last written at the start. */
+function seed(files: Record<string, string>): void {
+  for (const [name, text] of Object.entries({ 'a.log': '', ...files })) {
+    fs.writeFileSync(name, text);
+    fs.utimesSync(name, new Date(START_MS), new Date(START_MS));
+  }
 }
 
-const read = (file: string): string => (fs.existsSync(file) ? fs.readFileSync(file, 'utf8') : '');
+/** Each word is a line. */
+async function log(rig: LogRig, words: string, afterMs = 0): Promise<Record<string, string>> {
+  await rig.log(
+    words.split(' ').map((word) => event(word)),
+    START_MS + afterMs,
+  );
+  await rig.close();
+  return filesBelow('.');
+}
 
-it('RollingFile keeps as many older files as it is told', async () => {
-  const plan = planOf('rolled/log');
-  const file = new RollingFile(plan);
-  for (let count = 1; count <= 7; count++) {
-    file.write(LINE.replace('xx', `${count} `));
-    const isThere = () =>
-      [plan.path, `${plan.path}.1`].some((name) => read(name).includes(`${count} `));
-    await until(isThere);
+describe('a file without a size limit is not rolled at 10 MB', () => {
+  const rows = {
+    FileAppender: PLAIN,
+    TimeBasedRollingPolicy: rolling('TimeBased', 'a.%d', '<maxHistory>90</maxHistory>'),
+    DailyRollingFileAppender: log4j('DailyRollingFileAppender', 'File=a.log'),
+  };
+  for (const [name, configuration] of Object.entries(rows)) {
+    it(name, async () => {
+      seed({});
+      fs.truncateSync('a.log', 30 << 20);
+      fs.utimesSync('a.log', new Date(START_MS), new Date(START_MS));
+      const rig = rigOf(configuration);
+      await rig.log([event('1'), event('2')], START_MS);
+      await rig.close();
+      assert.deepEqual(fs.readdirSync('.'), ['a.log']);
+      assert.equal(fs.statSync('a.log').size, (30 << 20) + 4);
+    });
   }
-  await until(() => read(plan.path).startsWith('7 '));
-  const [newest, older] = [read(`${plan.path}.1`), read(`${plan.path}.2`)];
-  assert.deepEqual([newest.slice(0, 2), older.slice(0, 2)], ['5 ', '3 ']);
-  assert.deepEqual(fs.readdirSync(path.dirname(plan.path)).length, 3);
 });
 
-it('RollingFile begins a new file when it was moved away', async () => {
-  const plan = planOf('moved');
-  const file = new RollingFile(plan);
-  file.write('before\n');
-  await until(() => read(plan.path) === 'before\n');
-  fs.renameSync(plan.path, `${plan.path}.old`);
-  file.reopen();
-  file.write('after\n');
-  await until(() => read(plan.path) === 'after\n');
-  assert.equal(read(`${plan.path}.old`), 'before\n');
+describe('rolling by size', () => {
+  it('rolls within the lines of one turn', async () => {
+    const files = await log(rigOf(WINDOW), '1 2 3 4');
+    assert.deepEqual(files, { 'a.log': '4\n', 'old/a.1': '3\n', 'old/a.2': '2\n' });
+  });
+
+  it('keeps everything if the number of archives is invalid', async () => {
+    const text = log4j('RollingFileAppender', 'File=a', 'MaxFileSize=2', 'MaxBackupIndex=ten');
+    const files = await log(rigOf(text), '1 2 3');
+    assert.deepEqual(files, { a: '', 'a.1': '3\n', 'a.2': '2\n', 'a.3': '1\n' });
+  });
+
+  it('does not replace an uncompressed file that it finds', async () => {
+    seed({ 'a.1': 'unpacked' });
+    const files = await log(rigOf(rolling('FixedWindow', 'a.%i.gz', '', bySize('2'))), '1 2');
+    assert.deepEqual(files, { 'a.1': 'unpacked', 'a.1.gz': '1\n', 'a.log': '2\n' });
+  });
+
+  it('notices that another program has truncated the file', async () => {
+    const rig = rigOf(WINDOW);
+    await rig.log([event('1')], START_MS);
+    fs.truncateSync('a.log');
+    assert.deepEqual(await log(rig, '2'), { 'a.log': '2\n' });
+  });
+
+  it('uses the first policy for a file that two appenders name', async () => {
+    const second = log4j('RollingFileAppender', 'File=./a', 'MaxFileSize=1', 'MaxBackupIndex=0');
+    const text = `${log4j('FileAppender', 'File=a')}${second.replaceAll('.A', '.B')}`;
+    const rig = rigOf(`${text}log4j.rootLogger=INFO, A, B`);
+    assert.match(rig.plan.warnings.join(), /another appender writes the same file/);
+    assert.deepEqual(await log(rig, '1'), { a: '1\n1\n' });
+  });
 });
 
-it('RollingFile refuses a file that cannot be written', () => {
-  assert.throws(() => new RollingFile({ ...planOf(''), path: directory }), /EISDIR/);
+describe('rolling by time', () => {
+  it('names the archive after its last write when the server restarts days later', async () => {
+    seed({ 'a.log': 'before\n' });
+    const rig = rigOf(rolling('TimeBased', 'a.%d.zip'), {}, START_MS + 3 * DAY_MS);
+    const files = await log(rig, '1', 3 * DAY_MS);
+    assert.deepEqual(files, { 'a.2031-05-20.zip': 'before\n', 'a.log': '1\n' });
+  });
+
+  for (const suffix of ['', '.gz']) {
+    it(`does not overwrite an existing archive a.DATE${suffix}`, async () => {
+      const text = rolling('TimeBased', `a.%d${suffix}`);
+      seed({ 'a.log': 'first\n' });
+      await log(rigOf(text), '1', DAY_MS);
+      seed({ 'a.log': 'second\n' });
+      const rig = rigOf(text);
+      assert.deepEqual(await log(rig, '2', DAY_MS), {
+        [`a.2031-05-20${suffix}`]: 'first\n',
+        [`a.2031-05-20_1${suffix}`]: 'second\n',
+        'a.log': '2\n',
+      });
+      assert.match(rig.console.stderr, /exists already/);
+    });
+  }
+
+  it('keeps both hours of the same name at the end of summer time', async () => {
+    const startMs = Date.parse('2031-10-26T00:30Z');
+    const rig = rigOf(rolling('TimeBased', 'a.%d{dd-HH, Europe/Berlin}'), {}, startMs);
+    for (const hour of [0, 1, 2]) await log(rig, `${hour}`, startMs - START_MS + hour * HOUR_MS);
+    assert.deepEqual(filesBelow('.'), { 'a.26-02': '0\n1\n', 'a.log': '2\n' });
+  });
+
+  it('deletes only expired names that the pattern produces', async () => {
+    const foreign = ['a.2031-05-10.0.bak', 'a-2031-05-10.0', 'a.2031-05-10.01', 'a.2031-5-10.0'];
+    const kept = [...foreign, 'a.2031-05-19.7', 'a.2031-06-01.0'];
+    seed(
+      Object.fromEntries([...kept, 'a.2031-05-18.0', 'a.2031-05-01.12'].map((one) => [one, ''])),
+    );
+    const limits = '<maxHistory>2</maxHistory><maxFileSize>1MB</maxFileSize>';
+    const files = await log(rigOf(rolling('SizeAndTimeBased', 'a.%d.%i', limits)), '1', DAY_MS);
+    assert.deepEqual(Object.keys(files), [...kept, 'a.2031-05-20.0', 'a.log'].toSorted());
+  });
+
+  it('does not take a kept archive for an expired one of the same name', async () => {
+    seed({ 'a.log': 'before\n' });
+    const rig = rigOf(rolling('TimeBased', 'a.%d{EEE}', '<maxHistory>3</maxHistory>'));
+    assert.deepEqual(await log(rig, '1', DAY_MS), { 'a.Tue': 'before\n', 'a.log': '1\n' });
+  });
+});
+
+describe('after a failure', () => {
+  it('to open the file, lines go to standard error until it can be opened', async () => {
+    fs.mkdirSync('a.log');
+    const rig = rigOf(PLAIN);
+    await log(rig, '1');
+    await log(rig, '2');
+    fs.rmdirSync('a.log');
+    assert.deepEqual(await log(rig, '3'), { 'a.log': '3\n' });
+    assert.match(rig.console.stderr, /^Cannot write.*EISDIR.*\n1\n2\nThe log file.*again\n$/);
+  });
+
+  it('of a full disk, the cut line and the rest go to standard error', async (t) => {
+    const rig = rigOf(PLAIN);
+    const { writeSync } = fs;
+    const full = t.mock.method(fs, 'writeSync', (fd: number, bytes: Buffer, offset: number) => {
+      if (offset === 0) return writeSync(fd, bytes, 0, 6);
+      throw new Error('ENOSPC');
+    });
+    await rig.log(
+      ['one', 'two', 'three'].map((word) => event(word)),
+      START_MS,
+    );
+    full.mock.restore();
+    assert.deepEqual(await log(rig, 'four'), { 'a.log': 'one\ntw\nfour\n' });
+    assert.match(rig.console.stderr, /^Cannot write.*ENOSPC.*\ntwo\nthree\nThe log file/);
+  });
+
+  it('to rename, the file grows, and retries delete no further archives', async (t) => {
+    const rig = rigOf(WINDOW);
+    await log(rig, '1 2 3');
+    const { renameSync } = fs;
+    const failing = t.mock.method(fs, 'renameSync', (from: string, to: string) => {
+      if (from.endsWith('a.log')) throw new Error('EBUSY');
+      renameSync(from, to);
+    });
+    await log(rig, '4 5');
+    assert.deepEqual(await log(rig, '6', RETRY_MS), { 'a.log': '3\n4\n5\n6\n', 'old/a.2': '2\n' });
+    assert.equal(rig.console.stderr.match(/Cannot roll.*EBUSY/g)?.length, 2);
+    failing.mock.restore();
+    assert.equal((await log(rig, '7', 2 * RETRY_MS))['old/a.1'], '3\n4\n5\n6\n');
+  });
+
+  it('to rename across file systems, the file is copied', async (t) => {
+    const { renameSync } = fs;
+    t.mock.method(fs, 'renameSync', (from: string, to: string) => {
+      if (from.endsWith('a.log')) throw Object.assign(new Error('EXDEV'), { code: 'EXDEV' });
+      renameSync(from, to);
+    });
+    assert.deepEqual(await log(rigOf(WINDOW), '1 2'), { 'a.log': '2\n', 'old/a.1': '1\n' });
+  });
+
+  it('to compress, the archive stays uncompressed', async (t) => {
+    seed({ 'a.log': 'before\n' });
+    t.mock.method(fs, 'fsyncSync', () => assert.fail('EIO'));
+    const rig = rigOf(rolling('TimeBased', 'a.%d.gz'));
+    assert.deepEqual(await log(rig, '1', DAY_MS), { 'a.2031-05-20': 'before\n', 'a.log': '1\n' });
+    assert.match(rig.console.stderr, /^Cannot compress.*EIO/);
+  });
+});
+
+it('a reopened file is a new one, and is not emptied again', async () => {
+  const rig = rigOf(log4j('FileAppender', 'File=a.log', 'Append=false'));
+  await rig.log([event('1')], START_MS);
+  rig.reopen();
+  await rig.log([event('2')], START_MS);
+  fs.renameSync('a.log', 'moved');
+  rig.reopen();
+  assert.deepEqual(await log(rig, '3'), { 'a.log': '3\n', moved: '1\n2\n' });
 });

@@ -1,95 +1,228 @@
 /**
- * RollingFile: a log in a file that begins anew at a size; older ones are `name.1`, the newest, and
- * so on. Lines wait in memory while the disk writes, so that a slow disk holds up nobody; what
- * waits at the end of the process is written then.
+ * RollingFile: one log file with its archives, rolled by size, by time or by both. It blocks on the
+ * disk, so the server uses it only in the thread of `LogWriter`. A file is replaced or deleted only
+ * where the configuration says that it is no longer kept; after any failure the log keeps growing.
  */
 
 import fs from 'node:fs';
 import path from 'node:path';
-import process from 'node:process';
-import type { LogFilePlan } from '../config/log-plan.ts';
-import { makeDirectory } from '../config/make-directory.ts';
+import { archiveNamer, hasIndex } from '../config/archive-pattern.ts';
+import { orElse } from '../config/attempt.ts';
+import type { LogFilePlan, TimeRolling, WindowRolling } from '../config/log-plan.ts';
+import { makeDirectory, syncPath } from '../config/make-directory.ts';
+import { ActiveFile, type Divert } from './active-file.ts';
+import { DatedArchives } from './dated-archives.ts';
+import { compressFile } from './log-compression.ts';
 
-/** Waiting lines beyond it are dropped: the disk does not take them. */
-const WAITING_CHARACTERS_MAX = 16 << 20;
+export interface RollingSurroundings {
+  readonly divert: Divert;
+  /** Whether any appender is writing this file. */
+  readonly isActive: (file: string) => boolean;
+}
+
+/** After a failed rollover. */
+export const RETRY_MS = 60_000;
 
 export class RollingFile {
   readonly #plan: LogFilePlan;
-  #fd: number;
-  #sizeBytes: number;
-  #waiting = '';
-  #isWriting = false;
-  #isTrouble = false;
+  readonly #surroundings: RollingSurroundings;
+  readonly #dated: DatedArchives | null = null;
+  #active: ActiveFile;
+  /** An instant of the period that the active file belongs to. */
+  #periodMs: number;
+  #nextPeriodMs = Infinity;
+  /** Of the active file within its period. */
+  #index = 0;
+  #nextSizeCheckMs = 0;
+  #retryMs = 0;
+  /** Compression and cleanup; never rejects. */
+  #background: Promise<void> = Promise.resolve();
 
-  /** Throws when the file cannot be written. */
-  constructor(plan: LogFilePlan) {
+  constructor(plan: LogFilePlan, nowMs: number, surroundings: RollingSurroundings) {
     this.#plan = plan;
-    makeDirectory(path.dirname(plan.path));
-    this.#fd = fs.openSync(plan.path, 'a');
-    this.#sizeBytes = fs.fstatSync(this.#fd).size;
-    process.on('exit', () => this.#writeRest());
+    this.#surroundings = surroundings;
+    this.#periodMs = nowMs;
+    const { path: file, rolling } = plan;
+    if (rolling?.kind === 'time' && rolling.archives.periods !== null) {
+      this.#dated = new DatedArchives(rolling, rolling.archives.periods);
+      // After a restart the file belongs to the period in which it was last written.
+      const isOld = file !== null && plan.appends;
+      this.#enterPeriod(isOld ? orElse(nowMs, () => Math.floor(fs.statSync(file).mtimeMs)) : nowMs);
+      if (rolling.cleansOnStart) this.#cleanLater(nowMs);
+    }
+    this.#active = new ActiveFile(this.#activePath(), surroundings.divert);
+    this.#active.open(!plan.appends);
   }
 
-  write(text: string): void {
-    if (this.#waiting.length < WAITING_CHARACTERS_MAX) this.#waiting += text;
-    if (!this.#isWriting) this.#writeOn();
+  get path(): string {
+    return this.#active.path;
   }
 
-  /** Somebody has moved the file away: a new one of its name is begun. */
+  /** The caller waits for one call before it makes the next. */
+  async write(lines: readonly string[], nowMs: number): Promise<void> {
+    const { rolling } = this.#plan;
+    if (rolling === null) return this.#active.write(lines.join(''));
+    this.#active.ensureOpen();
+    const rollsAfterWrite = rolling.kind === 'window' && rolling.rollsAfterWrite;
+    const bytesMax = rolling.size?.bytesMax ?? Infinity;
+    if (nowMs >= this.#nextPeriodMs) await this.#roll(rolling, nowMs);
+    let pending = '';
+    let pendingBytes = 0;
+    for (const line of lines) {
+      if (!rollsAfterWrite && this.#isFull(nowMs)) await this.#roll(rolling, nowMs);
+      pending += line;
+      pendingBytes += Buffer.byteLength(line);
+      if (this.#active.sizeBytes + pendingBytes < bytesMax) continue;
+      this.#active.write(pending);
+      [pending, pendingBytes] = ['', 0];
+      if (rollsAfterWrite && this.#isFull(nowMs)) await this.#roll(rolling, nowMs);
+    }
+    this.#active.write(pending);
+  }
+
+  /** The file may have been moved away; a new one gets its name. */
   reopen(): void {
-    const fd = fs.openSync(this.#plan.path, 'a');
-    fs.close(this.#fd);
-    this.#fd = fd;
-    this.#sizeBytes = fs.fstatSync(fd).size;
+    this.#active.open();
   }
 
-  #writeOn(): void {
-    const text = this.#waiting;
-    this.#waiting = '';
-    if (text === '') return;
-    this.#isWriting = true;
-    fs.write(this.#fd, text, (error, count) => {
-      this.#isWriting = false;
-      if (error === null) this.#onWritten(count);
-      else this.#complain(error);
-      this.#writeOn();
+  /** Waits for compression and cleanup, and closes the file. A later write opens it again. */
+  async close(): Promise<void> {
+    await this.#background;
+    this.#active.close();
+  }
+
+  #isFull(nowMs: number): boolean {
+    const size = this.#plan.rolling?.size ?? null;
+    if (size === null || isBefore(nowMs, this.#nextSizeCheckMs, size.checkMs)) return false;
+    this.#nextSizeCheckMs = nowMs + size.checkMs;
+    return this.#active.sizeBytes >= size.bytesMax && this.#active.measure() >= size.bytesMax;
+  }
+
+  #activePath(): string {
+    return this.#plan.path ?? this.#dated?.nameOf(this.#periodMs, this.#index) ?? '';
+  }
+
+  #enterPeriod(ms: number): void {
+    if (this.#dated === null) return;
+    this.#periodMs = ms;
+    this.#nextPeriodMs = this.#dated.nextPeriodMs(ms);
+    // Without a name of its own, the active file is the last uncompressed archive.
+    const continues = this.#plan.path === null && this.#plan.rolling?.archives.compression === '';
+    this.#index = Math.max(0, this.#dated.highestIndex(ms) + (continues ? 0 : 1));
+  }
+
+  async #roll(rolling: WindowRolling | TimeRolling, nowMs: number): Promise<void> {
+    if (isBefore(nowMs, this.#retryMs, RETRY_MS)) return;
+    if (this.#plan.path !== null && !this.#active.isRegular && exists(this.path)) return;
+    // The previous archive must have its final name before any name changes again.
+    await this.#background;
+    try {
+      if (rolling.kind === 'window') this.#rollWindow(rolling);
+      else if (this.#dated !== null) this.#rollDated(rolling, this.#dated, nowMs);
+    } catch (error) {
+      this.#retryMs = nowMs + RETRY_MS;
+      this.#report(`Cannot roll the log file "${this.path}"`, error, 'It keeps growing');
+    }
+    if (this.#activePath() !== this.path) {
+      this.#active.close();
+      this.#active = new ActiveFile(this.#activePath(), this.#surroundings.divert);
+    }
+    this.#active.open();
+  }
+
+  #rollWindow({ archives, indexMin, indexMax }: WindowRolling): void {
+    if (!exists(this.path)) return;
+    if (indexMax < indexMin) return fs.truncateSync(this.path);
+    const stemOf = archiveNamer(archives);
+    const nameOf = (index: number): string => stemOf(0, index) + archives.compression;
+    // Only up to the first gap: a rollover that fails again and again then deletes nothing more.
+    let last = indexMin;
+    for (; exists(nameOf(last)); last++) {
+      if (this.#surroundings.isActive(nameOf(last))) {
+        throw new Error(`the archive "${nameOf(last)}" is an active log file`);
+      }
+      if (last === indexMax) break;
+    }
+    for (let index = last; index > indexMin; index--) move(nameOf(index - 1), nameOf(index));
+    const stem = stemOf(0, indexMin);
+    if (archives.compression === '') move(this.path, stem);
+    else this.#compressLater(freeName(stem, ''), nameOf(indexMin));
+  }
+
+  #rollDated({ archives }: TimeRolling, dated: DatedArchives, nowMs: number): void {
+    const isNewPeriod = nowMs >= this.#nextPeriodMs;
+    if (isNewPeriod && dated.nameOf(nowMs, 0) === dated.nameOf(this.#periodMs, 0)) {
+      // The hour that repeats at the end of summer time.
+      this.#nextPeriodMs = dated.nextPeriodMs(nowMs);
+      return;
+    }
+    const { compression } = archives;
+    const stem = dated.nameOf(this.#periodMs, this.#index);
+    const isInPlace = this.#plan.path === null;
+    if (exists(this.path) && !(isInPlace && compression === '')) {
+      const target = freeName(stem, compression);
+      if (compression === '') move(this.path, target);
+      else this.#compressLater(isInPlace ? stem : freeName(stem, ''), target);
+      if (target !== stem + compression) {
+        const taken = `The log archive "${stem}${compression}" exists already`;
+        this.#surroundings.divert(`${taken}; the new one is "${target}"\n`);
+      }
+    }
+    if (isNewPeriod) this.#enterPeriod(nowMs);
+    else if (hasIndex(archives)) this.#index++;
+    this.#cleanLater(nowMs);
+  }
+
+  /** Until it is compressed, the active file's content is in `plain`. */
+  #compressLater(plain: string, target: string): void {
+    if (plain !== this.path) move(this.path, plain);
+    this.#background = compressFile(plain, target).catch((error: unknown) => {
+      this.#report(`Cannot compress the log archive "${plain}"`, error, 'It stays as it is');
     });
   }
 
-  #onWritten(count: number): void {
-    this.#isTrouble = false;
-    this.#sizeBytes += count;
-    if (this.#sizeBytes < this.#plan.bytesMax) return;
-    try {
-      this.#roll();
-    } catch (error) {
-      this.#complain(error as Error);
-    }
+  #cleanLater(nowMs: number): void {
+    const report = (error: unknown): void => {
+      this.#report(`Cannot delete an old archive of "${this.path}"`, error, 'Delete it by hand');
+    };
+    this.#background = this.#background
+      .then(() => this.#dated?.clean(nowMs, this.#surroundings.isActive).forEach(report))
+      .catch(report);
   }
 
-  #roll(): void {
-    const { path: name, keptCount } = this.#plan;
-    for (let index = keptCount; index >= 1; index--) {
-      const older = index === 1 ? name : `${name}.${index - 1}`;
-      if (fs.existsSync(older)) fs.renameSync(older, `${name}.${index}`);
-    }
-    if (keptCount === 0) fs.rmSync(name, { force: true });
-    this.reopen();
+  #report(what: string, error: unknown, consequence: string): void {
+    this.#surroundings.divert(`${what}: ${(error as Error).message}. ${consequence}\n`);
   }
+}
 
-  /** Once, until it is over: there is no other log to say it in. */
-  #complain({ message }: Error): void {
-    if (this.#isTrouble) return;
-    this.#isTrouble = true;
-    process.stderr.write(`Cannot write the log "${this.#plan.path}": ${message}\n`);
-  }
+/** A clock that is set back does not prolong the wait. */
+function isBefore(nowMs: number, deadlineMs: number, waitMs: number): boolean {
+  return nowMs < deadlineMs && nowMs >= deadlineMs - waitMs;
+}
 
-  #writeRest(): void {
-    try {
-      fs.writeSync(this.#fd, this.#waiting);
-    } catch {
-      // The process ends, and has said it.
-    }
-    this.#waiting = '';
+function exists(file: string): boolean {
+  return orElse(false, () => fs.lstatSync(file, { throwIfNoEntry: false }) !== undefined);
+}
+
+/** `stem`, else `stem_1`, `stem_2` and so on, each followed by the suffix. */
+function freeName(stem: string, suffix: string): string {
+  let name = stem + suffix;
+  for (let count = 1; exists(name); count++) name = `${stem}_${count}${suffix}`;
+  return name;
+}
+
+/** Replaces `target`, which may be on another file system. */
+function move(source: string, target: string): void {
+  makeDirectory(path.dirname(target));
+  try {
+    fs.renameSync(source, target);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'EXDEV') throw error;
+    const partial = `${target}.zabra-partial`;
+    fs.copyFileSync(source, partial);
+    syncPath(partial);
+    fs.renameSync(partial, target);
+    syncPath(path.dirname(target));
+    fs.unlinkSync(source);
   }
 }

@@ -1,0 +1,45 @@
+/**
+ * LogFiles: the files of one logging configuration. It keeps appenders from destroying each other's
+ * output: they share a file that they both name, and never share the names of archives.
+ */
+
+import { type ArchivePattern, archiveNamer } from './archive-pattern.ts';
+import type { LogElement } from './log-element.ts';
+import type { Layout, LogFilePlan } from './log-plan.ts';
+
+export class LogFiles {
+  readonly #plans: LogFilePlan[] = [];
+
+  add(plan: LogFilePlan, appender: LogElement): LogFilePlan {
+    const earlier = this.#plans.find((other) => {
+      return other.path === plan.path && (plan.path !== null || sharesArchives(other, plan));
+    });
+    if (earlier !== undefined) {
+      appender.warn('another appender writes the same file, and its settings for the file apply');
+      return earlier;
+    }
+    const collides = this.#plans.some((other) => sharesArchives(other, plan));
+    if (collides && plan.path !== null) {
+      appender.warn('another appender has the same archive names, so this file is not rolled');
+    }
+    const added = collides && plan.path !== null ? { ...plan, rolling: null } : plan;
+    this.#plans.push(added);
+    return added;
+  }
+}
+
+function sharesArchives({ rolling: one }: LogFilePlan, { rolling: other }: LogFilePlan): boolean {
+  return one !== null && other !== null && sampleName(one.archives) === sampleName(other.archives);
+}
+
+function sampleName(archives: ArchivePattern): string {
+  return archiveNamer(archives)(0, 1) + archives.compression;
+}
+
+/** For a layout or an encoder whose class is not supported. */
+export function substituteLayout(element: LogElement, className: string): Layout {
+  const isJson = /json|logstash|\becs/i.test(className);
+  const format = isJson ? "the server's JSON format" : 'the default format';
+  element.ignore(`the class "${className}" is not supported; using ${format}`);
+  return isJson ? 'json' : 'default';
+}

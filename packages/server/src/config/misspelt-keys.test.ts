@@ -1,0 +1,15 @@
+/** Misspelt keys of zoo.cfg that are read as the keys that they stand for. */
+
+import assert from 'node:assert/strict';
+import { it } from 'node:test';
+import { load, notes, STANDALONE, useDirectory } from './zoo-cfg.test-kit.ts';
+
+useDirectory();
+
+it("loadSettings reads the tutorial's misspelt key of the purge interval, and says so", () => {
+  const lines = [...STANDALONE, 'autopurge.purgeInteval=12'];
+  assert.equal(load({ lines }).peer.autopurgeIntervalMs, 12 * 3_600_000);
+  assert.match(notes({ lines }), /"autopurge\.purgeInteval", it is read as "autopurge\.purgeInt/);
+  const both = [...lines, 'autopurge.purgeInterval=1'];
+  assert.equal(load({ lines: both }).peer.autopurgeIntervalMs, 3_600_000);
+});

@@ -1,0 +1,56 @@
+/** An XML file as a tree of elements, in the encoding that the file declares. */
+
+import fs from 'node:fs';
+import { createRequire } from 'node:module';
+import type * as Sax from 'sax';
+import type { RawElement } from './log-element.ts';
+
+const DEPTH_MAX = 100;
+
+/** Throws an Error that says what is wrong with the file. External entities are never loaded. */
+export function readXmlFile(file: string): RawElement {
+  const sax = createRequire(import.meta.url)('sax') as typeof Sax;
+  const parser = sax.parser(true);
+  const roots: RawElement[] = [];
+  const open: RawElement[] = [];
+  parser.onopentag = ({ name, attributes }) => {
+    const element: RawElement = {
+      // Logback does not distinguish upper and lower case in the names of elements.
+      name: name.toLowerCase(),
+      place: `<${name}> in line ${parser.line + 1} of "${file}"`,
+      attributes: new Map(Object.entries(attributes as Record<string, string>)),
+      children: [],
+      text: '',
+    };
+    (open.at(-1)?.children ?? roots).push(element);
+    if (open.push(element) > DEPTH_MAX) throw new Error(`more than ${DEPTH_MAX} nested elements`);
+  };
+  // oxlint-disable unicorn/prefer-add-event-listener -- it is no EventTarget
+  parser.ontext = (part) => {
+    const element = open.at(-1);
+    if (element !== undefined) element.text += part;
+  };
+  parser.oncdata = parser.ontext;
+  parser.onclosetag = () => void open.pop();
+  parser.onerror = ({ message }) => {
+    throw new Error(message.replaceAll('\n', ', '));
+  };
+  parser.write(decode(fs.readFileSync(file)).replace(/\r\n?/g, '\n')).close();
+  const [root] = roots;
+  if (root === undefined || roots.length > 1) throw new Error('expected one top-level element');
+  return root;
+}
+
+function decode(bytes: Buffer): string {
+  if (bytes[0] === 0xff && bytes[1] === 0xfe) return new TextDecoder('utf-16le').decode(bytes);
+  if (bytes[0] === 0xfe && bytes[1] === 0xff) return new TextDecoder('utf-16be').decode(bytes);
+  const latin1 = bytes.toString('latin1');
+  const [, encoding = 'utf-8'] = /^<\?xml[^>]*encoding\s*=\s*["']([\w-]+)/.exec(latin1) ?? [];
+  try {
+    return new TextDecoder(/^utf-16/i.test(encoding) ? 'utf-8' : encoding, { fatal: true }).decode(
+      bytes,
+    );
+  } catch {
+    return latin1;
+  }
+}

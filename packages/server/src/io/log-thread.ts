@@ -1,0 +1,69 @@
+/**
+ * The thread that writes, rolls and compresses log files for `LogWriter`. It handles commands in
+ * order and reports its progress in shared memory, which the main thread can wait on at exit.
+ */
+
+import fs from 'node:fs';
+import type { MessagePort } from 'node:worker_threads';
+import { parentPort, workerData } from 'node:worker_threads';
+import type { LogFilePlan } from '../config/log-plan.ts';
+import { RollingFile } from './rolling-file.ts';
+
+export const LOG_THREAD_URL = import.meta.url;
+
+/** Indexes of the shared counters: commands and characters that are queued or in progress. */
+export const Backlog = { COMMANDS: 0, CHARACTERS: 1 } as const;
+
+export interface LogThreadData {
+  readonly logFiles: readonly LogFilePlan[];
+  readonly startMs: number;
+  readonly backlog: Int32Array;
+}
+
+export interface WriteCommand {
+  /** Index into `logFiles`. */
+  readonly file: number;
+  readonly lines: readonly string[];
+  readonly characterCount: number;
+  readonly wallMs: number;
+}
+
+export type LogCommand = WriteCommand | 'reopen' | 'close';
+
+const STANDARD_ERROR = 2;
+const FULL_PIPE_WAIT_MS = 5;
+
+function serve(port: MessagePort, { logFiles, startMs, backlog }: LogThreadData): void {
+  const isActive = (name: string): boolean => files.some((file) => file.path === name);
+  const files = logFiles.map((plan) => new RollingFile(plan, startMs, { divert, isActive }));
+  const handle = async (command: LogCommand): Promise<void> => {
+    if (command === 'reopen') for (const file of files) file.reopen();
+    else if (command === 'close') for (const file of files) await file.close();
+    else {
+      await files[command.file]?.write(command.lines, command.wallMs);
+      Atomics.sub(backlog, Backlog.CHARACTERS, command.characterCount);
+    }
+    Atomics.sub(backlog, Backlog.COMMANDS, 1);
+    Atomics.notify(backlog, Backlog.COMMANDS);
+  };
+  let last = Promise.resolve();
+  port.on('message', (command: LogCommand) => {
+    last = last.then(() => handle(command));
+  });
+}
+
+/** `process.stderr` of a thread needs the main thread, which may be waiting for this one. */
+function divert(text: string): void {
+  const bytes = Buffer.from(text);
+  for (let count = 0; count < bytes.length; ) {
+    try {
+      count += fs.writeSync(STANDARD_ERROR, bytes, count);
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'EAGAIN') return;
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, FULL_PIPE_WAIT_MS);
+    }
+  }
+}
+
+const data = workerData as Partial<LogThreadData> | null | undefined;
+if (parentPort !== null && data?.logFiles !== undefined) serve(parentPort, data as LogThreadData);
