@@ -22,6 +22,7 @@ node_client_version=1.1.3
 go_client_version=v1.0.4
 apache_versions=(3.9.5 3.10.0)
 logback_version=1.3.15
+reload4j_version=1.2.25
 curator_version=5.9.0
 kustomize_version=v5.7.1
 helm_version=v3.22.0
@@ -243,6 +244,25 @@ XML
   touch "$target/.complete"
 }
 
+# The other logging library, for servers that are configured by a log4j.properties.
+install_reload4j() {
+  local target=$cache/reload4j-$reload4j_version
+  if [ -e "$target/.complete" ]; then return 0; fi
+  command -v mvn >/dev/null || apt_install maven
+  rm -rf "$target"
+  mkdir -p "$target/lib"
+  {
+    pom_head
+    dependency ch.qos.reload4j reload4j "$reload4j_version"
+    dependency org.slf4j slf4j-reload4j 2.0.13
+    pom_tail
+  } >"$target/pom.xml"
+  quietly mvn -B -q -f "$target/pom.xml" "$dependency_plugin:copy-dependencies" \
+    -DincludeScope=runtime -DexcludeArtifactIds=slf4j-api -DoutputDirectory="$target/lib"
+  test -e "$target/lib/reload4j-$reload4j_version.jar"
+  touch "$target/.complete"
+}
+
 install_curator() {
   local target=$cache/curator-$curator_version
   if [ -e "$target/.complete" ]; then return 0; fi
@@ -355,6 +375,7 @@ for version in "${apache_versions[@]}"; do
   timed "apache-zookeeper $version" install_apache "$version"
 done
 timed "logback $logback_version" install_logback
+timed "reload4j $reload4j_version" install_reload4j
 timed 'C client shell (Debian)' install_c_shell
 timed 'containers with systemd (Debian)' install_machines
 timed "kazoo $kazoo_version, its tests" install_kazoo_suite
