@@ -6,4 +6,4 @@ set -o pipefail
 ZOOBINDIR=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")
 # shellcheck source=bin/zkEnv.sh
 . "$ZOOBINDIR/zkEnv.sh"
-exec "$ZABRA" cleanup --config "$ZOOCFGDIR/$ZOOCFG" "$@"
+exec "$ZABRA" cleanup --config "$ZOOCFG_PATH" "$@"

@@ -1,7 +1,9 @@
 #!/usr/bin/env bash
-# ZooKeeper's shell: zkCli.sh [-server HOST:PORT,...] [-timeout MS] [-r] [COMMAND WORDS...]
+# ZooKeeper's shell:
+#   zkCli.sh [--config DIR] [-server HOST:PORT,...] [-timeout MS] [-r] [COMMAND WORDS...]
 # Finds the compiled shell relative to itself, through symbolic links too.
-set -euo pipefail
+# Not -e or -u: the operator's files, which zkEnv.sh sources, may rely on their absence.
+set -o pipefail
 
 self=${BASH_SOURCE[0]}
 while [ -L "$self" ]; do
@@ -12,14 +14,17 @@ while [ -L "$self" ]; do
   esac
 done
 root=$(cd "$(dirname "$self")/.." && pwd)
-main=$root/packages/server/dist/bin/zk-cli.js
+zk_cli_main=$root/packages/server/dist/bin/zk-cli.js
 
 if ! command -v node >/dev/null; then
   echo 'zkCli.sh: node is not installed, wanted 20.19 or newer' >&2
   exit 1
 fi
-if [ ! -f "$main" ]; then
+if [ ! -f "$zk_cli_main" ]; then
   echo 'zkCli.sh: the shell is not compiled: run "npm ci && npm run build" first' >&2
   exit 1
 fi
-exec node "$main" "$@"
+ZOOBINDIR=$root/bin
+# shellcheck source=bin/zkEnv.sh
+. "$ZOOBINDIR/zkEnv.sh"
+exec node "$zk_cli_main" "$@"

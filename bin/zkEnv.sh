@@ -6,6 +6,9 @@
 # `zookeeper-env.sh` and `java.env` in ZOOCFGDIR are sourced.
 
 ZOOBINDIR=${ZOOBINDIR:-$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)}
+# For the operator's files.
+# shellcheck disable=SC2034
+ZOOKEEPER_PREFIX=$ZOOBINDIR/..
 
 if [ "${1:-}" = '--config' ]; then
   shift
@@ -39,6 +42,9 @@ for env_file in "$ZOOCFGDIR/zookeeper-env.sh" "$ZOOCFGDIR/java.env"; do
 done
 
 ZOOCFG=${ZOOCFG:-zoo.cfg}
+# In Apache's java.env it is a path, elsewhere a name in ZOOCFGDIR.
+ZOOCFG_PATH=$ZOOCFGDIR/$ZOOCFG
+if [[ $ZOOCFG = */* && ! -e $ZOOCFG_PATH ]]; then ZOOCFG_PATH=$ZOOCFG; fi
 ZOO_LOG_DIR=${ZOO_LOG_DIR:-$ZOOBINDIR/../logs}
 # A container may run as a user without a name.
 USER=${USER:-$(id -un 2>/dev/null || id -u)}
@@ -53,12 +59,17 @@ if [[ $ZOOCFGDIR$ZOO_LOG_DIR$ZOO_LOG_FILE != *[[:space:]]* ]]; then
   flags="-Dzookeeper.log.dir=$ZOO_LOG_DIR -Dzookeeper.log.file=$ZOO_LOG_FILE"
   if [ -r "$ZOOCFGDIR/log4j.properties" ]; then
     flags+=" -Dlog4j.configuration=file:$ZOOCFGDIR/log4j.properties"
+    # The scripts of the versions that had log4j pass it on.
+    if [ -n "${ZOO_LOG4J_PROP:-}" ]; then
+      flags+=" -Dzookeeper.root.logger=${ZOO_LOG4J_PROP//[[:space:]]/}"
+    fi
   fi
   if [ -r "$ZOOCFGDIR/logback.xml" ]; then
     flags+=" -Dlogback.configurationFile=$ZOOCFGDIR/logback.xml"
   fi
   SERVER_JVMFLAGS="$flags $SERVER_JVMFLAGS"
 fi
+export CLIENT_JVMFLAGS=${CLIENT_JVMFLAGS:-}
 export JVMFLAGS=${JVMFLAGS:-}
 
 # Absolute, so that a script may be called through a link from anywhere.

@@ -19,7 +19,7 @@ EOF
   exit 1
 }
 
-config=$ZOOCFGDIR/$ZOOCFG myid='' force=''
+config=$ZOOCFG_PATH myid='' force=''
 while [ $# -gt 0 ]; do
   option=$1
   shift

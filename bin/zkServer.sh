@@ -36,7 +36,7 @@ fi
 
 command=${1:-}
 case ${2:-} in
-  '') config=$ZOOCFGDIR/$ZOOCFG ;;
+  '') config=$ZOOCFG_PATH ;;
   */*) config=$2 ;;
   *)
     config=$ZOOCFGDIR/$2

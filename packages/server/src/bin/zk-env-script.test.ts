@@ -14,10 +14,11 @@ beforeEach(() => {
 });
 afterEach(() => fs.rmSync(root, { recursive: true }));
 
+const PRINT = 'printf "|%s|%s|%s|" "$ZK_SERVER_HEAP" "$JVMFLAGS" "$ZOO_LOG_DIR"';
+
 /** The variables that a server would get, each between bars. */
-function sourced(file: string, text: string | Buffer): ReturnType<typeof spawnSync> {
+function sourced(file: string, text: string | Buffer, print = PRINT): ReturnType<typeof spawnSync> {
   fs.writeFileSync(path.join(root, file), text);
-  const print = 'printf "|%s|%s|%s|" "$ZK_SERVER_HEAP" "$JVMFLAGS" "$ZOO_LOG_DIR"';
   return spawnSync('bash', ['--norc', '-c', `. ${SCRIPTS}/zkEnv.sh; ${print}`], {
     encoding: 'utf8',
     env: { PATH: process.env['PATH'], ZOOCFGDIR: root },
@@ -40,6 +41,23 @@ describe('zkEnv.sh', () => {
       });
     }
   }
+
+  it('takes ZOOCFG as a name or as a path', () => {
+    const print = 'printf %s "$ZOOCFG_PATH"';
+    assert.equal(sourced('java.env', 'ZOOCFG=a.cfg', print).stdout, `${root}/a.cfg`);
+    assert.equal(sourced('java.env', 'ZOOCFG=$ZOOCFGDIR/b.cfg', print).stdout, `${root}/b.cfg`);
+  });
+
+  it('passes ZOO_LOG4J_PROP on if there is a log4j.properties', () => {
+    const flags = () => {
+      return String(
+        sourced('java.env', 'ZOO_LOG4J_PROP="WARN, F"', 'printenv SERVER_JVMFLAGS').stdout,
+      );
+    };
+    assert.doesNotMatch(flags(), /root\.logger/);
+    fs.writeFileSync(path.join(root, 'log4j.properties'), '');
+    assert.match(flags(), / -Dzookeeper\.root\.logger=WARN,F /);
+  });
 
   it('starts nothing without the flags of a file that no shell can read', () => {
     const { status, stdout, stderr } = sourced('java.env', Buffer.from('\ufeffA=1', 'utf16le'));

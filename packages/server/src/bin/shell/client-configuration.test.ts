@@ -137,10 +137,10 @@ test('clientSecurity refuses a login that it cannot make, and shows no password'
     Client { ${MODULE} required password="planted"; };
     Kerberos { com.sun.security.auth.module.Krb5LoginModule required; };`);
   const rows: readonly (readonly [string, RegExp])[] = [
-    [file, /"Client" of ".*jaas.conf": wanted a username and a password$/],
+    [file, /"Client" of ".*jaas.conf": wanted a username and a password\. To connect without SASL/],
     [`${file} -Dzookeeper.sasl.clientconfig=Kerberos`, /Kerberos is not supported/],
-    [`${file} -Dzookeeper.sasl.clientconfig=No`, /"No" of zookeeper.*: ".*" has no such section$/],
-    ['-Dzookeeper.sasl.clientconfig=No', /there is no JAAS file$/],
+    [`${file} -Dzookeeper.sasl.clientconfig=No`, /"No" of zookeeper.*: ".*" has no such section\./],
+    ['-Dzookeeper.sasl.clientconfig=No', /there is no JAAS file\./],
     ['-Djava.security.auth.login.config=/nowhere', /Cannot use the JAAS file "\/nowhere": ENOENT/],
   ];
   for (const [flags, says] of rows) {

@@ -31,7 +31,15 @@ export function clientSecurity(file: string, environment: Environment) {
   const properties = clientProperties(file, environment);
   const values = new ConfigValues(new Map(), properties);
   const isSecure = properties.get(SECURE)?.toLowerCase() === 'true';
-  return { tls: isSecure ? tlsOf(values) : null, sasl: saslOf(values) };
+  return { tls: isSecure ? tlsOf(values) : null, sasl: saslOrAdvice(values) };
+}
+
+/** The flags may be meant for the server, since `java.env` is shared with it. */
+function saslOrAdvice(values: ConfigValues) {
+  const result = tried(() => saslOf(values));
+  if (!(result instanceof ConfigError)) return result;
+  const advice = `To connect without SASL, add -D${SASL}=false to CLIENT_JVMFLAGS`;
+  throw new ConfigError(`${result.message}. ${advice}`, result.exitCode);
 }
 
 /** For a connection that must be over TLS, whatever the properties say. */
