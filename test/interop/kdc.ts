@@ -1,6 +1,6 @@
 /**
- * Kdc: a key distribution centre of MIT Kerberos on loopback, with a realm, keytabs and a
- * configuration of its own, that ends with the test.
+ * Kdc: a key distribution centre of MIT Kerberos on loopback, with keytabs and a configuration of
+ * its own, that ends with the test. It has two realms, of which the default one trusts the other.
  */
 
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
@@ -11,16 +11,19 @@ import { join } from 'node:path';
 import { freePorts } from '#server/bin/free-ports.test-kit.js';
 import { waitFor } from '../process/wait-for.ts';
 
-const REALM = 'TEST.LOCAL';
+export const REALM = 'TEST.LOCAL';
+export const OTHER_REALM = 'OTHER.LOCAL';
 const SBIN = '/usr/sbin';
 const PATIENCE_MS = 10_000;
 
 export class Kdc {
   readonly directory: string;
+  readonly port: number;
   readonly #process: ChildProcess;
 
-  private constructor(directory: string, child: ChildProcess) {
+  private constructor(directory: string, port: number, child: ChildProcess) {
     this.directory = directory;
+    this.port = port;
     this.#process = child;
   }
 
@@ -29,51 +32,32 @@ export class Kdc {
     return environmentOf(this.directory);
   }
 
+  get configFile(): string {
+    return join(this.directory, 'krb5.conf');
+  }
+
   /** With a key for each of these principals; `keytabOf` names the files. */
   static async start(principals: readonly string[]): Promise<Kdc> {
     const directory = mkdtempSync(join(tmpdir(), 'zabra-kdc-'));
-    const [port] = await freePorts(1);
-    writeFileSync(
-      join(directory, 'krb5.conf'),
-      `[libdefaults]
- default_realm = ${REALM}
- dns_lookup_kdc = false
- dns_lookup_realm = false
- dns_canonicalize_hostname = false
- rdns = false
- udp_preference_limit = 1
-[realms]
- ${REALM} = {
-  kdc = 127.0.0.1:${port}
- }
-[domain_realm]
- localhost = ${REALM}
-`,
-    );
-    writeFileSync(
-      join(directory, 'kdc.conf'),
-      `[kdcdefaults]
- kdc_listen = ""
- kdc_tcp_listen = 127.0.0.1:${port}
-[realms]
- ${REALM} = {
-  database_name = ${directory}/principal
-  key_stash_file = ${directory}/stash
- }
-`,
-    );
+    const [port = 0] = await freePorts(1);
+    writeConfiguration(directory, port);
     const env = { ...process.env, ...environmentOf(directory) };
-    const run = (program: string, ...args: readonly string[]): void => {
-      execFileSync(join(SBIN, program), args, { env, stdio: 'pipe' });
-    };
-    run('kdb5_util', 'create', '-s', '-P', 'master', '-r', REALM);
-    for (const principal of principals) {
-      run('kadmin.local', '-q', `addprinc -randkey ${principal}`);
-      run('kadmin.local', '-q', `ktadd -k ${keytabIn(directory, principal)} ${principal}`);
+    for (const realm of [REALM, OTHER_REALM]) {
+      const isForeign = realm === OTHER_REALM;
+      const own = principals.filter((name) => name.endsWith(`@${OTHER_REALM}`) === isForeign);
+      const input = [
+        `addprinc -pw trust krbtgt/${REALM}@${OTHER_REALM}`,
+        ...own.map((name) => `addprinc -randkey ${name}`),
+        ...own.map((name) => `ktadd -k ${keytabIn(directory, name)} ${name}`),
+      ].join('\n');
+      const create = ['create', '-s', '-P', 'master', '-r', realm];
+      execFileSync(join(SBIN, 'kdb5_util'), create, { env, stdio: 'pipe' });
+      execFileSync(join(SBIN, 'kadmin.local'), ['-r', realm], { env, input, stdio: 'pipe' });
     }
-    const child = spawn(join(SBIN, 'krb5kdc'), ['-n'], { env, stdio: 'ignore' });
-    await waitFor('the key distribution centre', PATIENCE_MS, () => isListening(port as number));
-    return new Kdc(directory, child);
+    const args = ['-n', '-r', REALM, '-r', OTHER_REALM];
+    const child = spawn(join(SBIN, 'krb5kdc'), args, { env, stdio: 'ignore' });
+    await waitFor('the key distribution centre', PATIENCE_MS, () => isListening(port));
+    return new Kdc(directory, port, child);
   }
 
   keytabOf(principal: string): string {
@@ -81,8 +65,8 @@ export class Kdc {
   }
 
   /** Of a JAAS file, as Java's own module reads it. */
-  login(section: string, principal: string): string {
-    const options = `useKeyTab=true keyTab="${this.keytabOf(principal)}" storeKey=true`;
+  login(section: string, principal: string, more = ''): string {
+    const options = `useKeyTab=true keyTab="${this.keytabOf(principal)}" storeKey=true ${more}`;
     const name = `principal="${principal}@${REALM}"`;
     return `${section} {
   com.sun.security.auth.module.Krb5LoginModule required ${options} useTicketCache=false ${name};
@@ -90,10 +74,56 @@ export class Kdc {
 `;
   }
 
+  /** For a KDC that several tests share. */
+  endWithProcess(): this {
+    this.#process.unref();
+    process.once('exit', () => this.end());
+    return this;
+  }
+
   end(): void {
     this.#process.kill();
     rmSync(this.directory, { recursive: true, force: true });
   }
+}
+
+function writeConfiguration(directory: string, port: number): void {
+  const realms = (body: (realm: string) => string): string => {
+    return [REALM, OTHER_REALM].map((realm) => ` ${realm} = {\n  ${body(realm)}\n }`).join('\n');
+  };
+  const files = (realm: string): string => {
+    const base = join(directory, realm);
+    // With a PAC the KDC issues no service tickets to a name that has an escaped slash.
+    return `database_name = ${base}\n  key_stash_file = ${base}.stash\n  disable_pac = true`;
+  };
+  writeFileSync(
+    join(directory, 'krb5.conf'),
+    `[libdefaults]
+ default_realm = ${REALM}
+ dns_lookup_kdc = false
+ dns_lookup_realm = false
+ dns_canonicalize_hostname = false
+ rdns = false
+ udp_preference_limit = 1
+[realms]
+${realms(() => `kdc = 127.0.0.1:${port}`)}
+[domain_realm]
+ localhost = ${REALM}
+[capaths]
+ ${OTHER_REALM} = {
+  ${REALM} = .
+ }
+`,
+  );
+  writeFileSync(
+    join(directory, 'kdc.conf'),
+    `[kdcdefaults]
+ kdc_listen = ""
+ kdc_tcp_listen = 127.0.0.1:${port}
+[realms]
+${realms(files)}
+`,
+  );
 }
 
 function isListening(port: number): Promise<boolean> {
@@ -112,5 +142,5 @@ function environmentOf(directory: string): Readonly<Record<string, string>> {
 }
 
 function keytabIn(directory: string, principal: string): string {
-  return join(directory, `${principal.replace('/', '-')}.keytab`);
+  return join(directory, `${encodeURIComponent(principal).replaceAll('%', '-')}.keytab`);
 }

@@ -11,7 +11,8 @@ import { after, before, describe, it } from 'node:test';
 import { connect } from '@zabra/client';
 import { TestEnsemble } from '../process/ensemble.ts';
 import { classPathOf, type ServerKind } from '../process/server-process.ts';
-import { Kdc } from './kdc.ts';
+import { waitFor } from '../process/wait-for.ts';
+import { Kdc, REALM } from './kdc.ts';
 
 const PROVIDER = 'org.apache.zookeeper.server.auth.SASLAuthenticationProvider';
 const MEMBERS = [
@@ -21,6 +22,8 @@ const MEMBERS = [
   'quorum.auth.kerberos.servicePrincipal=zkquorum/_HOST',
   'quorum.cnxn.threads.size=20',
 ];
+/** Looks like a member's principal once the escape is lost. */
+const ONE_COMPONENT = 'zkquorum\\/localhost';
 const WORDS = `whoami
 create /mine x sasl:alice@TEST.LOCAL:cdrwa
 get /mine
@@ -33,7 +36,7 @@ describe('Kerberos', () => {
 
   before(async () => {
     const principals = ['zookeeper/localhost', 'zkquorum/localhost', 'alice', 'mallory'];
-    kdc = await Kdc.start(principals);
+    kdc = await Kdc.start([...principals, ONE_COMPONENT]);
     jaas = join(kdc.directory, 'jaas.conf');
     const server = kdc.login('Server', 'zookeeper/localhost');
     const clients = kdc.login('Client', 'alice') + kdc.login('Other', 'mallory');
@@ -59,8 +62,10 @@ describe('Kerberos', () => {
 
   function environment(): Readonly<Record<string, string>> {
     return {
-      ...kdc.environment,
-      JVMFLAGS: `-Djava.security.auth.login.config=${jaas}`,
+      // The other way to name the KDC, which takes a port only here.
+      JVMFLAGS:
+        `-Djava.security.auth.login.config=${jaas} -Djava.security.krb5.realm=${REALM} ` +
+        `-Djava.security.krb5.kdc=127.0.0.1:${kdc.port}`,
       JAVA_TOOL_OPTIONS:
         `-Djava.security.auth.login.config=${jaas} ` +
         `-Djava.security.krb5.conf=${kdc.directory}/krb5.conf`,
@@ -86,6 +91,36 @@ describe('Kerberos', () => {
         assert.match(said, /sasl: alice@TEST\.LOCAL/);
         assert.match(said, /^x$/m);
         assert.match(shell(port, 'Other', 'get /mine\nquit\n'), /Insufficient permission/);
+      });
+    });
+  }
+
+  for (const [principal, reason] of [
+    ['alice', /"alice@TEST\.LOCAL" is not of the form service\/host@REALM/],
+    [ONE_COMPONENT, /has escaped or invalid characters/],
+  ] as const) {
+    it(`a server with only the key of ${principal} does not join`, async () => {
+      const hostsOf = (): string[] => ['localhost'];
+      const kinds = ['zabra', 'zabra', 'zabra'] as const;
+      const options = { kinds, extra: MEMBERS, environment: environment(), hostsOf };
+      await TestEnsemble.run(options, async ({ directory, servers }) => {
+        const [first, second, intruder] = servers;
+        assert.ok(first !== undefined && second !== undefined && intruder !== undefined);
+        const file = join(directory, 'intruder.conf');
+        const sections = ['QuorumServer', 'QuorumLearner'].map((name) =>
+          kdc.login(name, principal),
+        );
+        writeFileSync(file, sections.join('').replaceAll('\\', '\\\\'));
+        // It finds the KDC as the library does by itself.
+        Object.assign(intruder.environment, kdc.environment, {
+          JVMFLAGS: `-Djava.security.auth.login.config=${file}`,
+        });
+        for (const server of servers) server.start();
+        for (const member of [first, second]) {
+          await member.waitUntilServing();
+          await waitFor('the refusal', 30_000, () => reason.test(member.log()));
+        }
+        assert.equal(await intruder.mode(), null);
       });
     });
   }

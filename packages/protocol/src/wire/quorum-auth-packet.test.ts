@@ -47,5 +47,6 @@ test('a null token is an empty one; whatever else is no packet is said to be non
   assert.equal(read('ffffffffffff000000000000000000020000000f'), 'malformed', 'INIT');
   assert.equal(read('0000000b000000000000000000000014'), 'malformed', 'FOLLOWERINFO');
   assert.equal(read(`${MAGIC}00000000fffffffe`), 'malformed', 'a length below -1');
-  assert.equal(read(`${MAGIC}0000000000001001`), 'malformed', 'a token beyond the bound');
+  assert.equal(read(`${MAGIC}0000000000010001`), 'malformed', 'a token beyond the bound');
+  assert.equal(read(`${MAGIC}000000000000bb80`), 'incomplete', 'a ticket of Active Directory');
 });

@@ -25,8 +25,8 @@ export const QUORUM_AUTH_FIRST_BYTE = 0x5f;
 
 /** Magic, status and length. */
 const HEAD_BYTES = 16;
-/** Longest token, bytes: RFC 2831 allows no longer response. */
-const TOKEN_BYTES_MAX = 4096;
+/** Longest token, bytes. Tickets of Active Directory list groups, and reach 48,000. */
+const TOKEN_BYTES_MAX = 65_536;
 
 /** Reads one packet from what has come so far; the cursor moves past it only when it is whole. */
 export function readQuorumAuthPacket(r: JuteReader): QuorumAuthPacket | 'incomplete' | 'malformed' {

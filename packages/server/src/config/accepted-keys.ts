@@ -55,7 +55,6 @@ kerberos.minReLoginTimeMs | = | i | none | a server needs its keytab alone
 jaasLoginRenew | = | - | none | a server needs its keytab alone
 kinit | = | - | none | a server needs its keytab alone
 kerberos.shutdownTimeoutMs | = | i | none | a server needs its keytab alone
-security.auth_to_local | = | - | warn * | users have the names of their principals
 server.realm | = | - | none | the principal has its realm
 requireClientAuthScheme | = | - | warn * | no server reads it, see sessionRequireClientSASLAuth
 IPAuthenticationProvider.usexforwardedfor | = | b | warn true | an address is that of the connection

@@ -10,13 +10,10 @@ import type { AuthenticationConfig } from '../peer/authentication-config.ts';
 import type { QuorumAuthConfig } from '../peer/quorum-auth-config.ts';
 import { ConfigError, EXIT_UNEXPECTED } from './config-error.ts';
 import type { ConfigValues } from './config-values.ts';
-import {
-  findSection,
-  type KerberosLogin,
-  kerberosLogin,
-  neededSection,
-  usersOf,
-} from './jaas-sections.ts';
+import { findSection, kerberosLogin, neededSection, usersOf } from './jaas-sections.ts';
+import { memberPrincipals, saslNames } from './kerberos-settings.ts';
+
+export { type KerberosLogins, kerberosLogins } from './kerberos-settings.ts';
 
 const PROVIDER_PACKAGE = 'org.apache.zookeeper.server.auth.';
 const SASL_PROVIDER = `${PROVIDER_PACKAGE}SASLAuthenticationProvider`;
@@ -70,13 +67,7 @@ export function authenticationSettings(
   return {
     schemes,
     saslUsers,
-    kerberos:
-      kerberos === null
-        ? null
-        : {
-            keepsHost: !values.get('kerberos.removeHostFromPrincipal'),
-            keepsRealm: !values.get('kerberos.removeRealmFromPrincipal'),
-          },
+    kerberos: kerberos === null ? null : saslNames(values, kerberos),
     allowSaslFailedClients: values.get('allowSaslFailedClients'),
     requiredSchemes: requiredSchemes(values, schemes),
   };
@@ -97,10 +88,17 @@ function ensembleNames(values: ConfigValues): ReadonlySet<string> | null {
 function requiredSchemes(values: ConfigValues, schemes: SchemeOptions): readonly string[] {
   const isEnforced = values.get('enforce.auth.enabled');
   const required = new Set(isEnforced ? values.get('enforce.auth.schemes') : []);
+  if (values.get('sessionRequireClientSASLAuth')) {
+    // Any one of the required schemes suffices, so another one would be a way around SASL.
+    if ([...required].some((scheme) => scheme !== 'sasl')) {
+      values.warn('Ignoring enforce.auth.schemes: sessionRequireClientSASLAuth=true requires sasl');
+    }
+    required.clear();
+    required.add('sasl');
+  }
   if (isEnforced && required.size === 0) {
     throw new ConfigError('enforce.auth.enabled is true but enforce.auth.schemes is empty');
   }
-  if (values.get('sessionRequireClientSASLAuth')) required.add('sasl');
   const { digest, ensemble, sasl, x509 } = schemes;
   const known = Object.entries({ ip: true, digest, ensemble, sasl, x509 });
   for (const name of required) {
@@ -122,7 +120,7 @@ function readSaslUsers(values: ConfigValues): SaslUsers | null {
   if (values.get('fips-mode') === true) {
     throw new ConfigError(`Cannot use DIGEST-MD5 with fips-mode=true: remove ${section.where}`);
   }
-  return new SaslUsers(users);
+  return new SaslUsers(users, saslNames(values, null));
 }
 
 /** What the switches of SASL between servers must be together, as in the reference. */
@@ -145,10 +143,10 @@ export function quorumAuthConfig(values: ConfigValues): QuorumAuthConfig | null 
     learnerRequiresSasl: values.get('quorum.auth.learnerRequireSasl'),
     serverRequiresSasl: values.get('quorum.auth.serverRequireSasl'),
   };
-  if (quorumKerberos(values) !== null) {
+  const kerberos = memberPrincipals(values);
+  if (kerberos !== null) {
     const nobody = new SaslUsers(new Map());
-    const servicePrincipal = values.get('quorum.auth.kerberos.servicePrincipal');
-    return { ...requirements, servicePrincipal, users: nobody, userName: '', ownPassword: nobody };
+    return { ...requirements, ...kerberos, users: nobody, userName: '', ownPassword: nobody };
   }
   const users = usersOf(neededSection(values, 'quorum.auth.server.saslLoginContext'));
   const { where, logins } = neededSection(values, 'quorum.auth.learner.saslLoginContext');
@@ -167,34 +165,4 @@ export function quorumAuthConfig(values: ConfigValues): QuorumAuthConfig | null 
     ...requirements,
     servicePrincipal: null,
   };
-}
-
-/** As whom this server is called, and as whom it calls other members. */
-export interface KerberosLogins {
-  readonly clients: KerberosLogin | null;
-  readonly members: { readonly accepting: KerberosLogin; readonly dialing: KerberosLogin } | null;
-}
-
-/** Null where nobody comes by Kerberos. */
-export function kerberosLogins(values: ConfigValues, isMember: boolean): KerberosLogins | null {
-  const clients = kerberosLogin(values, 'sasl.serverconfig');
-  const members = isMember ? quorumKerberos(values) : null;
-  return clients === null && members === null ? null : { clients, members };
-}
-
-/** Null unless members come by Kerberos; then both sections must say so. */
-function quorumKerberos(values: ConfigValues): KerberosLogins['members'] {
-  if (!values.get('quorum.auth.enableSasl')) return null;
-  const accepting = kerberosLogin(values, 'quorum.auth.server.saslLoginContext');
-  const dialing = kerberosLogin(values, 'quorum.auth.learner.saslLoginContext');
-  if (accepting === null && dialing === null) return null;
-  if (accepting !== null && dialing !== null) return { accepting, dialing };
-  const [server, learner] = [
-    values.get('quorum.auth.server.saslLoginContext'),
-    values.get('quorum.auth.learner.saslLoginContext'),
-  ];
-  throw new ConfigError(
-    `Cannot use the JAAS sections "${server}" and "${learner}": one has Kerberos, the other not`,
-    EXIT_UNEXPECTED,
-  );
 }

@@ -10,8 +10,14 @@ import { ConfigError, EXIT_UNEXPECTED } from './config-error.ts';
 import type { ConfigValues } from './config-values.ts';
 import { type LoginModule, parseJaas } from './jaas-file.ts';
 import { checkPlainText } from './properties-file.ts';
+import { warnOnce } from './warn-once.ts';
 
 const DIGEST_MODULE = 'org.apache.zookeeper.server.auth.DigestLoginModule';
+/** Like the module above, they only hold options, so ZooKeeper takes them in its place. */
+const KAFKA_MODULES: ReadonlySet<string> = new Set([
+  'org.apache.kafka.common.security.plain.PlainLoginModule',
+  'org.apache.kafka.common.security.scram.ScramLoginModule',
+]);
 const KERBEROS_MODULE = 'com.sun.security.auth.module.Krb5LoginModule';
 const USER_PREFIX = 'user_';
 
@@ -35,6 +41,13 @@ export function findSection(values: ConfigValues, key: SectionKey): JaasSection 
   const modules = file === '' ? undefined : readJaas(values, file).get(name);
   if (modules === undefined) return null;
   const where = `the section "${name}" of "${file}"`;
+  const foreign = modules.find(({ className }) => KAFKA_MODULES.has(className));
+  // Apache's servers read no users from it, and refuse every member.
+  if (foreign !== undefined && key === 'quorum.auth.server.saslLoginContext') {
+    throw new ConfigError(
+      `Cannot use ${where}: expected ${DIGEST_MODULE}, found ${foreign.className}`,
+    );
+  }
   return { where, logins: digestOptions(modules, where) };
 }
 
@@ -50,12 +63,20 @@ export function kerberosLogin(values: ConfigValues, key: SectionKey): KerberosLo
   const modules = file === '' ? undefined : readJaas(values, file).get(name);
   const login = modules?.find(({ className }) => className === KERBEROS_MODULE);
   if (login === undefined) return null;
+  const where = `the section "${name}" of "${file}"`;
+  for (const { className } of modules?.filter((module) => module !== login) ?? []) {
+    warnOnce(values, `Ignoring "${className}" in ${where}: only the first Kerberos login is used`);
+  }
   const { options } = login;
   const [principal = '', keytab = ''] = [options.get('principal'), options.get('keyTab')];
-  if (principal !== '' && keytab !== '') return { principal, keytab };
-  throw new ConfigError(
-    `Cannot use the section "${name}" of "${file}": wanted principal="..." and keyTab="..."`,
-  );
+  if (principal === '' || keytab === '') {
+    throw new ConfigError(`Cannot use ${where}: wanted principal="..." and keyTab="..."`);
+  }
+  if (principal === '*') {
+    throw new ConfigError(`Cannot use principal="*" in ${where}: name one principal of the keytab`);
+  }
+  // Java takes the type in lower case too.
+  return { principal, keytab: keytab.replace(/^file:/, 'FILE:') };
 }
 
 export function neededSection(values: ConfigValues, key: SectionKey): JaasSection {
@@ -79,7 +100,7 @@ export function readJaas(
     checkPlainText(bytes);
     const text = bytes.toString('utf8');
     if (/[“”„]/.test(text)) {
-      values.warn(`Curly quotes in "${file}" are parts of passwords, wanted plain ones`);
+      warnOnce(values, `Curly quotes in "${file}" are parts of passwords, wanted plain ones`);
     }
     return parseJaas(text, (name) => values.property(name));
   });
@@ -96,7 +117,7 @@ export function digestOptions(
         `Cannot use ${where}: Kerberos is not supported there, only DIGEST-MD5`,
       );
     }
-    if (className !== DIGEST_MODULE) {
+    if (className !== DIGEST_MODULE && !KAFKA_MODULES.has(className)) {
       throw new ConfigError(`Cannot use ${where}: there is no login module "${className}"`);
     }
     return options;

@@ -118,6 +118,10 @@ const ROWS = {
   cnxTimeout: key(strictInt(5000, EXIT_UNEXPECTED)),
   'kerberos.removeHostFromPrincipal': key(lenientBool(false)),
   'kerberos.removeRealmFromPrincipal': key(lenientBool(false)),
+  'security.auth_to_local': key(anyText('DEFAULT')),
+  'java.security.krb5.conf': propertyKey(anyPath),
+  'java.security.krb5.realm': propertyKey(anyText()),
+  'java.security.krb5.kdc': propertyKey(anyText()),
   'audit.enable': key(lenientBool(false)),
   'admin.enableServer': key(lenientBool(null)),
   'admin.serverAddress': key(anyText('0.0.0.0')),
@@ -242,6 +246,7 @@ const ROWS = {
   'quorum.auth.learner.saslLoginContext': fileKey(anyText('QuorumLearner')),
   'quorum.auth.kerberos.servicePrincipal': fileKey(anyText('zkquorum/localhost')),
   'quorum.auth.server.saslLoginContext': fileKey(anyText('QuorumServer')),
+  'zabra.quorumPrincipals': key(anyList),
 };
 
 export type KeyName = keyof typeof ROWS;

@@ -159,7 +159,7 @@ describe('SASL between servers', () => {
   it('takes Kerberos in both sections', () => {
     const sections = ['QuorumServer', 'QuorumLearner'].map(ticketsFor);
     const { peer, edge } = load(withJaas(sections.join(''), ...SASL));
-    assert.equal(peer.quorumAuth?.servicePrincipal, 'zkquorum/localhost');
+    assert.match(peer.quorumAuth?.servicePrincipal ?? '', /^zkquorum\/localhost@/);
     assert.deepEqual(edge.kerberos?.members?.dialing, { principal: 'zk@A', keytab: '/k' });
   });
 

@@ -243,6 +243,8 @@ describe('authentication of clients', () => {
     assert.deepEqual(required({ lines: [...STANDALONE, ...enforced] }), ['digest', 'ip']);
     const sasl = [`authProvider.1=${SASL_CLASS}`, 'sessionRequireClientSASLAuth=true'];
     assert.deepEqual(required(withJaas(sasl)), ['sasl']);
+    assert.deepEqual(required(withJaas([...sasl, ...enforced])), ['sasl']);
+    assert.match(notes(withJaas([...sasl, ...enforced])), /warn Ignoring enforce.auth.schemes/);
     const x509 = ['enforce.auth.enabled=true', 'enforce.auth.schemes=x509'];
     assert.deepEqual(required({ lines: [...SECURE, ...x509] }), ['x509']);
     assert.deepEqual(required({ lines: [...STANDALONE, 'enforce.auth.schemes=digest'] }), []);

@@ -4,17 +4,22 @@
  * own, since each may look into a keytab, a replay cache, or ask a KDC.
  */
 
+import fs from 'node:fs';
 import { createRequire } from 'node:module';
 import type * as Koffi from 'koffi';
+import type { Krb5Settings } from '../config/krb5-settings.ts';
 
 const LIBRARIES = ['libgssapi_krb5.so.2', 'libgssapi_krb5.dylib', 'libgssapi.so.3'];
 /** Of a principal as Kerberos writes it. */
 const PRINCIPAL = Buffer.from('2a864886f71201020201', 'hex');
-const ROUTINE_ERRORS = 0xffff0000;
-export const CONTINUE_NEEDED = 1;
+/** The Kerberos mechanism. The library offers others, such as SPNEGO and, by a plugin, NTLM. */
+const KERBEROS = Buffer.from('2a864886f712010202', 'hex');
+const CONTINUE_NEEDED = 1;
+const MUTUAL = 2;
+const MFD_CLOEXEC = 1;
 const [INITIATE, ACCEPT] = [1, 2];
 /** The other side proves itself too; no packet counts twice; what is signed can be checked. */
-const FLAGS = 2 | 4 | 8 | 32;
+const FLAGS = MUTUAL | 4 | 8 | 32;
 const [GSS_CODE, MECH_CODE] = [1, 2];
 
 type Library = Koffi.LibraryHandle;
@@ -32,9 +37,11 @@ const MINOR = '_Out_ uint32_t *';
 export class GssApi {
   readonly #koffi: typeof Koffi;
   readonly #library: Library;
+  /** Null where the library's default must do. */
+  readonly #replayCache: string | null;
 
   /** Throws an Error that says what is missing. */
-  constructor() {
+  constructor({ files, isDefault, overrides }: Krb5Settings) {
     const load = createRequire(import.meta.url);
     try {
       this.#koffi = load('koffi') as typeof Koffi;
@@ -45,7 +52,28 @@ export class GssApi {
     this.#koffi.struct('gss_oid', { length: 'uint32_t', elements: 'void *' });
     this.#koffi.struct('gss_kv', { key: 'const char *', value: 'const char *' });
     this.#koffi.struct('gss_kvs', { count: 'uint32_t', elements: 'gss_kv *' });
+    this.#koffi.struct('gss_oids', { count: 'size_t', elements: 'gss_oid *' });
+    const first = overrides === '' ? [] : [this.#memoryFile(overrides)];
+    if (first.includes(null)) {
+      throw new Error('java.security.krb5.realm needs Linux with /proc: use a krb5.conf instead');
+    }
+    // The library has no other way to be told, and reads it at every call.
+    if (!isDefault) process.env['KRB5_CONFIG'] = [...first, ...files].join(':');
+    this.#replayCache = this.#memoryFile('');
     this.#library = this.#open();
+  }
+
+  /**
+   * The path of a file in this process's memory, or null if the system has none. The library keeps
+   * its replay cache only in a file, and a container may have no writable directory for it.
+   */
+  #memoryFile(text: string): string | null {
+    if (process.platform !== 'linux' || !fs.existsSync('/proc/self/fd')) return null;
+    const create = this.#koffi.load(null).func('int memfd_create(const char *, unsigned int)');
+    const fd = create('zabra-kerberos', MFD_CLOEXEC) as number;
+    if (fd < 0) return null;
+    fs.writeSync(fd, text);
+    return `/proc/self/fd/${fd}`;
   }
 
   #open(): Library {
@@ -71,7 +99,7 @@ export class GssApi {
     return found;
   }
 
-  /** Its major status, when there is no error in it. */
+  /** Its major status. A replayed or reordered token is an error too. */
   async #call(native: Native, ...args: readonly unknown[]): Promise<number> {
     const minor: [number] = [0];
     const major = await new Promise<number>((resolve, reject) => {
@@ -80,7 +108,7 @@ export class GssApi {
         else reject(error);
       });
     });
-    if ((major & ROUTINE_ERRORS) === 0) return major;
+    if ((major & ~CONTINUE_NEEDED) === 0) return major;
     throw new Error(
       `${this.#statusText(major, GSS_CODE)}: ${this.#statusText(minor[0], MECH_CODE)}`,
     );
@@ -108,7 +136,11 @@ export class GssApi {
 
   /** To accept others as that principal, out of a keytab. */
   async acquire(principal: string, keytab: string): Promise<Pointer> {
-    return await this.#acquire(principal, ACCEPT, [{ key: 'keytab', value: keytab }]);
+    const elements = [{ key: 'keytab', value: keytab }];
+    if (this.#replayCache !== null) {
+      elements.push({ key: 'rcache', value: `file2:${this.#replayCache}` });
+    }
+    return await this.#acquire(principal, ACCEPT, elements);
   }
 
   /** To go to others as that principal. The library gets tickets by the keytab, and new ones. */
@@ -138,11 +170,15 @@ export class GssApi {
     const store = { count: elements.length, elements };
     const acquireFrom = this.#native(
       'gss_acquire_cred_from',
-      'void *, uint32_t, void *, int, gss_kvs *, _Out_ void **, void *, void *',
+      'void *, uint32_t, gss_oids *, int, gss_kvs *, _Out_ void **, void *, void *',
     );
     const credentials: Slot = [null];
-    await this.#call(acquireFrom, name[0], 0, null, usage, store, credentials, null, null);
-    this.releaseName(name);
+    const mechanisms = { count: 1, elements: [{ length: KERBEROS.length, elements: KERBEROS }] };
+    try {
+      await this.#call(acquireFrom, name[0], 0, mechanisms, usage, store, credentials, null, null);
+    } finally {
+      this.releaseName(name);
+    }
     return credentials[0];
   }
 
@@ -191,6 +227,7 @@ export class GssApi {
     const answer: [Partial<GssBuffer>] = [{}];
     const given = { length: token.length, value: token };
     const [to, none] = [target[0], null];
+    const granted: [number] = [0];
     const status = await this.#call(
       native,
       credentials,
@@ -203,10 +240,12 @@ export class GssApi {
       given,
       none,
       answer,
-      [0],
+      granted,
       none,
     );
-    return { isDone: (status & CONTINUE_NEEDED) === 0, answer: this.#take(answer) };
+    const step = { isDone: (status & CONTINUE_NEEDED) === 0, answer: this.#take(answer) };
+    if (step.isDone && (granted[0] & MUTUAL) === 0) throw new Error('it did not authenticate');
+    return step;
   }
 
   releaseName(name: Slot): void {

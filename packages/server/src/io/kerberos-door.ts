@@ -5,7 +5,7 @@
  * the KDC.
  */
 
-import type { KerberosLogins } from '../config/authentication-settings.ts';
+import type { KerberosLogins } from '../config/kerberos-settings.ts';
 import type { KerberosLogin } from '../config/jaas-sections.ts';
 import type { Output, SaslAnswer, SaslStep } from '../peer/ready.ts';
 import { GssApi } from './gssapi.ts';
@@ -55,10 +55,10 @@ export class KerberosDoor {
 
   /** Rejects when there is no library, or no such key. */
   static async open(
-    { clients, members }: KerberosLogins,
+    { krb5, clients, members }: KerberosLogins,
     onAnswer: (answer: SaslAnswer) => void,
   ): Promise<KerberosDoor> {
-    const api = new GssApi();
+    const api = new GssApi(krb5);
     const acquire = async (login: KerberosLogin | undefined | null): Promise<unknown> => {
       if (login === undefined || login === null) return null;
       return await api.acquire(login.principal, login.keytab).catch(({ message }: Error) => {
@@ -105,7 +105,9 @@ export class KerberosDoor {
   }
 
   #exchangeFor(lane: Output['lane'], target: string | null): Exchange {
-    if (target === null) return new AcceptedVisit(this.#api, this.#credentials[lane]);
+    if (target === null) {
+      return new AcceptedVisit(this.#api, this.#credentials[lane], lane === 'link');
+    }
     if (this.#dialing === null) throw new Error(`Cannot go to ${target}: there is no login`);
     return new DialedVisit(this.#api, this.#dialing, target);
   }
@@ -116,19 +118,27 @@ class AcceptedVisit implements Exchange {
   readonly context: Slot = [null];
   readonly #api: GssApi;
   readonly #credentials: unknown;
+  readonly #isMember: boolean;
   #state: 'context' | 'established' | 'offered' = 'context';
   #userName = '';
 
-  constructor(api: GssApi, credentials: unknown) {
+  constructor(api: GssApi, credentials: unknown, isMember: boolean) {
     this.#api = api;
     this.#credentials = credentials;
+    this.#isMember = isMember;
   }
 
   async step(token: Buffer): Promise<Word> {
     const { context } = this;
+    // Without credentials the library would accept any key of the system's keytab.
+    if (this.#credentials === null) throw new Error('this port has no Kerberos login');
     if (this.#state === 'context') {
       const { isDone, answer, client } = await this.#api.accept(context, this.#credentials, token);
       if (!isDone) return { token: answer, userName: null };
+      // Java shows `a\/b` as `a/b`, and all invalid UTF-8 looks alike: neither is a safe name.
+      if (/[\\\ufffd]/.test(client)) {
+        throw new Error(`the principal "${client}" has escaped or invalid characters`);
+      }
       this.#userName = client;
       this.#state = 'established';
       if (answer.length > 0) return { token: answer, userName: null };
@@ -138,7 +148,13 @@ class AcceptedVisit implements Exchange {
       return { token: await this.#api.wrap(context, NO_LAYER), userName: null };
     }
     const choice = token.length === 0 ? NOTHING : await this.#api.unwrap(context, token);
-    if ((choice[0] ?? 0) !== NO_LAYER[0]) throw new Error('it wants a security layer');
+    if (choice.length < NO_LAYER.length) throw new Error('its last token is truncated');
+    if (choice[0] !== NO_LAYER[0]) throw new Error('it wants a security layer');
+    // A client is always its own principal, whatever authorization id it asks for.
+    const asked = choice.subarray(NO_LAYER.length).toString();
+    if (this.#isMember && asked !== '' && asked !== this.#userName) {
+      throw new Error(`"${this.#userName}" asks to act as another principal`);
+    }
     return { token: null, userName: this.#userName };
   }
 
@@ -171,8 +187,9 @@ class DialedVisit implements Exchange {
   async #initiate(token: Buffer): Promise<Buffer> {
     const { principal, keytab } = this.#login;
     const credentials: Slot = [await this.#api.acquireToGo(principal, keytab)];
-    const name = await this.#api.importName(this.#target);
+    let name: Slot = [null];
     try {
+      name = await this.#api.importName(this.#target);
       const { isDone, answer } = await this.#api.initiate(
         this.context,
         credentials[0],

@@ -6,12 +6,11 @@
  */
 
 import type { AuthProvider } from './auth-provider.ts';
+import { parsePrincipal } from './sasl-names.ts';
 
 export const SASL_SCHEME = 'sasl';
 
 const SUPER_ID = 'super';
-/** `primary[/instance]@REALM`. */
-const PRINCIPAL = /^[^/@]*(?:\/[^/@]*)?@[^/@]*$/;
 
 export class SaslProvider implements AuthProvider {
   readonly scheme = SASL_SCHEME;
@@ -28,7 +27,7 @@ export class SaslProvider implements AuthProvider {
   }
 
   isValid(id: string): boolean {
-    return !id.includes('@') || PRINCIPAL.test(id);
+    return !id.includes('@') || parsePrincipal(id) !== null;
   }
 
   matches(identity: string, aclId: string): boolean {

@@ -3,11 +3,16 @@
  * field, so that no log, dump or message that shows a configuration can show them.
  */
 
+import { SaslNames } from './sasl-names.ts';
+
 export class SaslUsers {
   readonly #passwords: ReadonlyMap<string, string>;
+  /** Gives the identity of a user whose name has a realm. */
+  readonly names: SaslNames;
 
-  constructor(passwords: ReadonlyMap<string, string>) {
+  constructor(passwords: ReadonlyMap<string, string>, names = new SaslNames()) {
     this.#passwords = passwords;
+    this.names = names;
   }
 
   get count(): number {

@@ -5,21 +5,16 @@
  */
 
 import { NO_SCHEMES } from '../ops/auth.ts';
+import type { SaslNames } from '../ops/sasl-names.ts';
 import type { SaslUsers } from '../ops/sasl-users.ts';
 import type { SchemeOptions } from '../ops/state-options.ts';
-
-/** What of a principal is the name of a user. */
-export interface KerberosNames {
-  readonly keepsHost: boolean;
-  readonly keepsRealm: boolean;
-}
 
 export interface AuthenticationConfig {
   readonly schemes: SchemeOptions;
   /** Null when no SASL mechanism is configured. */
   readonly saslUsers: SaslUsers | null;
   /** SASL is GSSAPI, in place of DIGEST-MD5; null when it is not. */
-  readonly kerberos: KerberosNames | null;
+  readonly kerberos: SaslNames | null;
   /** A connection outlives a failed exchange, unless `sasl` is required. */
   readonly allowSaslFailedClients: boolean;
   /** A connection is served once it holds an identity of one of them; empty requires nothing. */

@@ -4,10 +4,13 @@
  */
 
 import type { SaslUsers } from '../ops/sasl-users.ts';
+import type { MemberPrincipals } from './member/member-principals.ts';
 
 export interface QuorumAuthConfig {
   /** Where members prove themselves by tickets: whom those are for, with `_HOST` for its host. */
   readonly servicePrincipal: string | null;
+  /** Who is admitted by Kerberos; nobody if absent. */
+  readonly principals?: MemberPrincipals;
   /** Who is let in by DIGEST-MD5, from the JAAS section `QuorumServer`. */
   readonly users: SaslUsers;
   /** As whom we come, from the section `QuorumLearner`. */

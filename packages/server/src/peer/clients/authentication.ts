@@ -15,6 +15,7 @@ import { type AuthOutcome, SASL_SCHEME } from '../../ops/auth.ts';
 import { DigestMd5 } from '../../ops/digest-md5.ts';
 import { ENSEMBLE_SCHEME } from '../../ops/ensemble-provider.ts';
 import type { PeerCode } from '../../ops/peer-operations.ts';
+import type { NameOutcome } from '../../ops/sasl-names.ts';
 import type { AuthenticationConfig } from '../authentication-config.ts';
 import type { SaslAnswer as WorldAnswer } from '../ready.ts';
 import type { ClientConnection } from './client-connection.ts';
@@ -87,16 +88,12 @@ export class Authentication {
   onSaslAnswer(connection: ClientConnection, answer: WorldAnswer): SaslAnswer {
     const { token, userName, failure } = answer;
     if (failure !== null) return this.#onSaslFailed(connection, `SASL GSSAPI (${failure})`);
-    if (userName !== null) this.#onSaslDone(connection, this.#nameOf(userName), 'GSSAPI');
-    return { code: ErrorCode.OK, token };
-  }
-
-  /** `user/host@REALM`, without what the configuration leaves out. */
-  #nameOf(principal: string): string {
-    const [, user = principal, host = '', realm = ''] =
-      /^([^/@]*)(\/[^@]*)?(@.*)?$/.exec(principal) ?? [];
-    const { keepsHost = true, keepsRealm = true } = this.#config.kerberos ?? {};
-    return `${user}${keepsHost ? host : ''}${keepsRealm ? realm : ''}`;
+    if (connection.identities.some(({ scheme }) => scheme === SASL_SCHEME)) {
+      return this.#onSaslFailed(connection, 'SASL GSSAPI (the connection has logged in already)');
+    }
+    const { kerberos } = this.#config;
+    if (userName === null || kerberos === null) return { code: ErrorCode.OK, token };
+    return this.#onSaslDone(connection, kerberos.identityOf(userName), 'GSSAPI', token);
   }
 
   /** A token of the SASL exchange, which belongs to the connection. */
@@ -106,11 +103,10 @@ export class Authentication {
     connection.sasl ??= new DigestMd5(saslUsers, this.#server.hashes);
     const { sasl } = connection;
     const answer = sasl.answer(token);
-    if (answer !== null) {
-      if (sasl.isDone) this.#onSaslDone(connection, sasl.userName, 'DIGEST-MD5');
-      return { code: ErrorCode.OK, token: answer };
-    }
-    return this.#onSaslFailed(connection, 'SASL DIGEST-MD5');
+    if (answer === null) return this.#onSaslFailed(connection, 'SASL DIGEST-MD5');
+    if (!sasl.isDone) return { code: ErrorCode.OK, token: answer };
+    const identity = saslUsers.names.identityOf(sasl.userName);
+    return this.#onSaslDone(connection, identity, 'DIGEST-MD5', answer);
   }
 
   #onSaslFailed(connection: ClientConnection, by: string): SaslAnswer {
@@ -122,10 +118,20 @@ export class Authentication {
     return allowSaslFailedClients ? NOTHING : { code: ErrorCode.AUTHFAILED, token: null };
   }
 
-  #onSaslDone(connection: ClientConnection, id: string, mechanism: string): void {
+  #onSaslDone(
+    connection: ClientConnection,
+    identity: NameOutcome,
+    mechanism: string,
+    token: Uint8Array | null,
+  ): SaslAnswer {
+    if ('refusal' in identity) {
+      return this.#onSaslFailed(connection, `SASL ${mechanism} (${identity.refusal})`);
+    }
+    const { id } = identity;
     this.#earn(connection, { scheme: SASL_SCHEME, id });
     const message = `Authenticated ${connection.address} as "${id}" by SASL ${mechanism}`;
     this.#server.log('info', 'ZooKeeperServer', message);
+    return { code: ErrorCode.OK, token };
   }
 
   #earn(connection: ClientConnection, identity: Id): void {

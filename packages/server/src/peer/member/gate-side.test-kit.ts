@@ -44,6 +44,7 @@ export class GateSide implements LinksOwner, GateMesh, LinkAuthenticatorOwner {
   readonly heard: string[] = [];
   readonly said: string[] = [];
   readonly hashes;
+  membership: LinkAuthenticatorOwner['membership'] = { committed: { members: [] }, proposed: null };
   now = 0;
   #nonces = 0;
 
@@ -93,10 +94,6 @@ export class GateSide implements LinksOwner, GateMesh, LinkAuthenticatorOwner {
 
   onAuthenticated(): void {
     this.heard.push('authenticated');
-  }
-
-  hasHost(host: string): boolean {
-    return host === 'member';
   }
 
   onLearner(): void {

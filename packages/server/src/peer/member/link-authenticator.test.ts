@@ -312,3 +312,14 @@ describe('LinkAuthenticator, on the way to SASL', () => {
     }
   });
 });
+
+describe('a connection whose Kerberos token is being validated', () => {
+  it('may not send without bound', () => {
+    const side = new GateSide({ ...AUTH, servicePrincipal: 'zk/_HOST@A' });
+    const output = side.accept('quorum', OPENING, new Uint8Array(1000));
+    assert.equal(output.closeAfterFlush, false);
+    side.tell(output, new Uint8Array(256 * 1024));
+    assert.equal(output.closeAfterFlush, true);
+    assert.match(side.said.join(), /it sent too much before authenticating/);
+  });
+});

@@ -24,6 +24,7 @@ import {
   type SayAuth,
   type Verdict,
 } from './auth-exchange.ts';
+import { memberRefusal } from './member-principals.ts';
 import { AcceptedTicket, DialedTicket, TicketExchange } from './ticket-exchange.ts';
 import type { ServerContext } from '../server-context.ts';
 import { type LinkGate, MeshLink, type PeerLinks, type QuorumLink } from './peer-links.ts';
@@ -32,14 +33,23 @@ import type { LinkKind, Output, SaslAnswer } from '../ready.ts';
 
 /** Accepted connections that wait; beyond it the oldest is closed. */
 const WAITING_MAX = 64;
+/** What a connection may send ahead while its token is validated. */
+const HELD_BYTES_MAX = 256 * 1024;
 /** Addresses that are remembered for want of trust; some of them others have told us. */
 const TROUBLES_MAX = 256;
+
+interface Members {
+  readonly members: readonly { readonly addresses: readonly { readonly host: string }[] }[];
+}
 
 export interface LinkAuthenticatorOwner {
   /** A learner came to our quorum port, or to our observer-master port. */
   onLearner(link: QuorumLink): void;
-  /** A member has that name or address. */
-  hasHost(host: string): boolean;
+  /** Whose hosts may be in the principal of a member. */
+  readonly membership: {
+    readonly committed: Members;
+    readonly proposed: Members | null;
+  };
   /** The connection to our leader's quorum port stands. */
   onLeaderReached(link: QuorumLink): void;
 }
@@ -155,7 +165,11 @@ export class LinkAuthenticator implements LinkGate {
     }
     const verdict = exchange.step(r);
     held.consumeTo(r.position);
-    this.#onVerdict(visit, verdict);
+    const isFlood = verdict === 'more' && held.length > HELD_BYTES_MAX;
+    this.#onVerdict(
+      visit,
+      isFlood ? { refusal: 'it sent too much before authenticating' } : verdict,
+    );
   }
 
   #onVerdict(visit: Visit, verdict: Verdict): void {
@@ -209,8 +223,13 @@ export class LinkAuthenticator implements LinkGate {
       const digest = new DigestMd5(auth.users, this.#server.hashes, QUORUM_SERVICE);
       return new AcceptedExchange(digest, isRequired, say);
     }
-    const isMember = (host: string): boolean => this.#owner.hasHost(host);
-    return new AcceptedTicket(this.#askAbout(link, null), say, isRequired, isMember);
+    const refusalOf = (name: string): string | null => {
+      const { committed, proposed } = this.#owner.membership;
+      const members = [...committed.members, ...(proposed?.members ?? [])];
+      const hosts = members.flatMap(({ addresses }) => addresses.map(({ host }) => host));
+      return memberRefusal(name, auth.principals ?? { services: [], listed: [] }, hosts);
+    };
+    return new AcceptedTicket(this.#askAbout(link, null), say, isRequired, refusalOf);
   }
 
   #makeRoom(): void {

@@ -27,10 +27,12 @@ function side() {
 
 describe('AcceptedTicket', () => {
   const accept = (of: ReturnType<typeof side>, isRequired = true): AcceptedTicket =>
-    new AcceptedTicket(of.ask, of.say, isRequired, (host) => host === 'zk1');
+    new AcceptedTicket(of.ask, of.say, isRequired, (name) =>
+      name.includes('/zk1@') ? null : name,
+    );
 
-  it('lets in a principal of a member, and one without a host', () => {
-    for (const userName of ['zkquorum/zk1@REALM', 'zkquorum@REALM']) {
+  it('admits a principal of a member', () => {
+    for (const userName of ['zkquorum/zk1@REALM', 'learner/zk1@REALM']) {
       const us = side();
       const exchange = accept(us);
       assert.equal(hear(exchange, IN_PROGRESS), 'more');

@@ -17,6 +17,8 @@ const NO_TOKEN = new Uint8Array(0);
 const { IN_PROGRESS, SUCCESS, ERROR } = QuorumAuthStatus;
 
 type Ask = (token: Uint8Array) => void;
+/** Why an authenticated principal may not be a member; null if it may. */
+type RefusalOf = (principal: string) => string | null;
 type Judged = Pick<SaslAnswer, 'token' | 'userName' | 'failure'>;
 
 export abstract class TicketExchange implements AuthExchange {
@@ -60,15 +62,14 @@ export abstract class TicketExchange implements AuthExchange {
 /** On a connection that came in. */
 export class AcceptedTicket extends TicketExchange {
   readonly #isRequired: boolean;
-  readonly #isMember: (host: string) => boolean;
+  readonly #refusalOf: RefusalOf;
   /** Empty for whoever did not have to say. */
   userName = '';
 
-  /** `isMember`: a principal with a host is let in if a member has that host. */
-  constructor(ask: Ask, say: SayAuth, isRequired: boolean, isMember: (host: string) => boolean) {
+  constructor(ask: Ask, say: SayAuth, isRequired: boolean, refusalOf: RefusalOf) {
     super(ask, say);
     this.#isRequired = isRequired;
-    this.#isMember = isMember;
+    this.#refusalOf = refusalOf;
   }
 
   protected override onOther(): Verdict {
@@ -85,10 +86,8 @@ export class AcceptedTicket extends TicketExchange {
       this.say(IN_PROGRESS, token ?? NO_TOKEN);
       return 'more';
     }
-    const [, host, realm] = userName.split(/[/@]/);
-    if (realm !== undefined && !this.#isMember(host ?? '')) {
-      return this.#refuse(`no member has the host of ${userName}`);
-    }
+    const refusal = this.#refusalOf(userName);
+    if (refusal !== null) return this.#refuse(refusal);
     this.userName = userName;
     this.say(SUCCESS, NO_TOKEN);
     return 'passed';

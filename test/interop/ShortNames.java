@@ -1,0 +1,24 @@
+// Reads lines of rules and a principal, separated by a tab, and prints what Apache's server makes of
+// each: "=" and the user, "whole" if the rules give none, or "error".
+
+import java.io.*;
+import org.apache.zookeeper.server.auth.KerberosName;
+
+public class ShortNames {
+  public static void main(String[] args) throws IOException {
+    var lines = new BufferedReader(new InputStreamReader(System.in));
+    new KerberosName("initializes the class");
+    for (String line; (line = lines.readLine()) != null; ) {
+      String[] fields = line.split("\t");
+      System.setProperty("zookeeper.security.auth_to_local", fields[0]);
+      try {
+        KerberosName.setConfiguration();
+        System.out.println("=" + new KerberosName(fields[1]).getShortName());
+      } catch (KerberosName.NoMatchingRule none) {
+        System.out.println("whole");
+      } catch (IOException | RuntimeException error) {
+        System.out.println("error");
+      }
+    }
+  }
+}
