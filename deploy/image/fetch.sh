@@ -6,7 +6,7 @@
 #
 #   root-SUITE-ARCHITECTURE-SUM.tar  Debian's essential packages, and what the tutorial runs in pods
 #   node-VERSION-ARCHITECTURE        the runtime, as node.sha256 knows it
-#   libraries-SUM                    what package-lock.json names for the program
+#   libraries-ARCHITECTURE-SUM       what package-lock.json names for the program
 #
 # What is there already is left alone; SUM is of what was asked for. Of two that fetch at once the
 # second waits. Prints the three, a line each.
@@ -37,8 +37,8 @@ need() {
   fi
 }
 
-# Debian: the essential packages and what the tutorial's steps run in a pod.
-packages=procps,hostname,netcat-openbsd,libstdc++6
+# Debian: the essential packages, what the tutorial's steps run in a pod, and the GSSAPI library.
+packages=procps,hostname,netcat-openbsd,libstdc++6,libgssapi-krb5-2
 suite=bookworm
 root=$cache/root-$suite-$architecture-$(printf '%s' "$packages" | sum_of).tar
 if [ ! -f "$root" ]; then
@@ -75,12 +75,19 @@ if ! printf '%s  %s\n' "$sum" "$node" | sha256sum --check --status 2>/dev/null; 
   mv "$aside/package/bin/node" "$node"
 fi
 
-# The libraries, by the sums of the lock file; their licences stay.
-libraries=$cache/libraries-$(cat package-lock.json packages/*/package.json | sum_of)
+# The libraries, by the sums of the lock file; their licences stay. koffi has a native part, which
+# must be the one for the image's architecture.
+libraries=$cache/libraries-$architecture-$(cat package-lock.json packages/*/package.json | sum_of)
 if [ ! -d "$libraries" ]; then
   need npm
   cp --parents package.json package-lock.json packages/*/package.json "$aside"
-  (cd "$aside" && npm ci --silent --prefer-offline --omit=dev --ignore-scripts --no-audit --no-fund)
+  cpu=${architecture/amd64/x64}
+  (cd "$aside" && npm ci --silent --prefer-offline --omit=dev --ignore-scripts --no-audit \
+    --no-fund --os=linux --cpu="$cpu")
+  if [ ! -d "$aside/node_modules/@koromix/koffi-linux-$cpu" ]; then
+    echo "fetch.sh: npm did not install koffi for $architecture, which Kerberos needs" >&2
+    exit 1
+  fi
   find "$aside/node_modules" \( -iname '*.md' ! -iname 'licen[cs]e*' -o -name '*.d.ts' -o \
     -name '*.map' -o -name .package-lock.json \) -delete
   mv "$aside/node_modules" "$libraries"

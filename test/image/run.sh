@@ -292,6 +292,30 @@ refusals() {
   same 'nothing was overwritten' 1 "$(cat "$LAB/volume-0/data/myid")"
 }
 
+# The server acquires its credentials through the GSSAPI library, for which a keytab is enough.
+kerberos() {
+  local dir=$LAB/kerberos name
+  mkdir -m 755 "$dir"
+  # Version 2 with one entry: zookeeper/zk-0@TEST.LOCAL, key number 1, an AES-128 key.
+  printf '\5\2\0\0\0\74\0\2\0\12%s\0\11%s\0\4%s\0\0\0\1\0\0\0\0\1\0\21\0\20%s' \
+    TEST.LOCAL zookeeper zk-0 0123456789abcdef >"$dir/keytab"
+  for name in zookeeper other; do
+    echo "Server { com.sun.security.auth.module.Krb5LoginModule required
+      keyTab=\"/kerberos/keytab\" principal=\"$name/zk-0@TEST.LOCAL\"; };" >"$dir/$name.conf"
+  done
+  chmod 644 "$dir"/*
+  local options=(--hostname zk-0 --volume "$dir:/kerberos:ro" --env)
+  local flag=SERVER_JVMFLAGS=-Djava.security.auth.login.config=/kerberos
+  alone kerberos --detach "${options[@]}" "$flag/zookeeper.conf" -- start-zookeeper >/dev/null
+  check 'Kerberos: the server serves with its keytab' \
+    wait_for 60 podman exec kerberos zookeeper-ready --quorum 2181
+  podman rm --force --time 1 kerberos >/dev/null
+  alone keyless --rm --timeout 60 "${options[@]}" "$flag/other.conf" -- start-zookeeper \
+    >"$LAB/err" 2>&1
+  matches 'Kerberos: the library finds that a key is missing' \
+    'Cannot log in by Kerberos: .*No key table entry found for other/zk-0' cat "$LAB/err"
+}
+
 # docker-library's entry point: as root, which it gives up, and as somebody else.
 official() {
   local image=${IMAGE%:*}:official
@@ -328,5 +352,6 @@ probes
 deaf_names
 hardened
 refusals
+kerberos
 official
 lab_end
