@@ -81,7 +81,8 @@ export async function probe(target: Target, credential: Credential): Promise<Out
 
 async function startProbe(): Promise<(line: string) => Promise<string>> {
   const { configFile } = await probeKdc();
-  const options = [...SHORT_LIVED_JVM, `-Djava.security.krb5.conf=${configFile}`];
+  const quiet = '-Dslf4j.internal.verbosity=ERROR';
+  const options = [...SHORT_LIVED_JVM, quiet, `-Djava.security.krb5.conf=${configFile}`];
   const program = ['-cp', classPathOf('apache-3.9.5'), join(ROOT, 'test/admission/SaslProbe.java')];
   const child = spawn('java', [...options, ...program], { stdio: ['pipe', 'pipe', 'inherit'] });
   const outcomes = createInterface({ input: child.stdout })[Symbol.asyncIterator]();

@@ -9,6 +9,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { connect } from '@zabra/client';
+import { KerberosDoor } from '#server/io/kerberos-door.js';
 import { TestEnsemble } from '../process/ensemble.ts';
 import { classPathOf, type ServerKind } from '../process/server-process.ts';
 import { waitFor } from '../process/wait-for.ts';
@@ -94,6 +95,31 @@ describe('Kerberos', () => {
       });
     });
   }
+
+  it('completes a thousand logins that begin at once', async () => {
+    const count = 1000;
+    const target = `zkquorum/localhost@${REALM}`;
+    const login = { principal: target, keytab: kdc.keytabOf('zkquorum/localhost') };
+    const krb5 = { files: [kdc.configFile], isDefault: false, overrides: '', defaultRealm: REALM };
+    const logins = { krb5, clients: login, members: { accepting: login, dialing: login } };
+    const results: string[] = [];
+    // Each dialed link talks to the client connection with the same number.
+    const door = await KerberosDoor.open(logins, ({ lane, connectionId, token, ...answer }) => {
+      if (token === null) results.push(answer.failure ?? answer.userName ?? '');
+      else
+        door.submit({
+          lane: lane === 'link' ? 'client' : 'link',
+          connectionId,
+          target: null,
+          token,
+        });
+    });
+    for (let connectionId = 0; connectionId < count; connectionId++) {
+      door.submit({ lane: 'link', connectionId, target, token: new Uint8Array(0) });
+    }
+    await waitFor('all logins', 60_000, () => results.length === count);
+    assert.deepEqual(new Set(results), new Set([target]));
+  });
 
   for (const [principal, reason] of [
     ['alice', /"alice@TEST\.LOCAL" is not of the form service\/host@REALM/],

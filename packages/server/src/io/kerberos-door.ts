@@ -8,11 +8,17 @@
 import type { KerberosLogins } from '../config/kerberos-settings.ts';
 import type { KerberosLogin } from '../config/jaas-sections.ts';
 import type { Output, SaslAnswer, SaslStep } from '../peer/ready.ts';
+import { CallLimit } from './call-limit.ts';
 import { GssApi } from './gssapi.ts';
 
 /** No layer, and so no size of its packets. */
 const NO_LAYER = Buffer.of(1, 0, 0, 0);
 const NOTHING = Buffer.alloc(0);
+/**
+ * Steps in flight, of each direction. `koffi` fails calls beyond 256, which clients that reconnect
+ * together would exceed, and its threads are those that also sync the log.
+ */
+const STEPS_MAX = 2;
 
 type Slot = [unknown];
 
@@ -30,6 +36,7 @@ interface Exchange {
 
 interface Visit {
   readonly exchange: Exchange;
+  readonly limit: CallLimit;
   isOver: boolean;
   isBusy: boolean;
 }
@@ -39,6 +46,9 @@ export class KerberosDoor {
   readonly #credentials: Readonly<Record<Output['lane'], unknown>>;
   readonly #dialing: KerberosLogin | null;
   readonly #onAnswer: (answer: SaslAnswer) => void;
+  readonly #accepts = new CallLimit(STEPS_MAX);
+  /** Separate, since these may wait for the KDC. */
+  readonly #dials = new CallLimit(STEPS_MAX);
   readonly #visits = new Map<string, Visit>();
 
   private constructor(
@@ -73,6 +83,7 @@ export class KerberosDoor {
     const key = `${lane} ${connectionId}`;
     const visit = this.#visits.get(key) ?? {
       exchange: this.#exchangeFor(lane, target),
+      limit: target === null ? this.#accepts : this.#dials,
       isOver: false,
       isBusy: false,
     };
@@ -87,7 +98,13 @@ export class KerberosDoor {
       if (failure !== null || word.userName !== null) this.forget(lane, connectionId);
       this.#onAnswer({ lane, connectionId, ...word, failure });
     };
-    visit.exchange.step(Buffer.from(token)).then(
+    // Copied at once: the token may lie in a read buffer that is reused before its turn.
+    const bytes = Buffer.from(token);
+    const step = async (): Promise<Word> => {
+      if (visit.isOver) throw new Error('the connection has closed');
+      return await visit.exchange.step(bytes);
+    };
+    visit.limit.run(step).then(
       (word) => answer(word, null),
       ({ message }: Error) => answer({ token: null, userName: null }, message),
     );
