@@ -59,6 +59,20 @@ function reading(path: string, rows: Credentials): Credentials {
   );
 }
 
+/** Two servers whose files differ only in the class. */
+const MODULE_CLASSES: Scenario = {
+  settings: 'DIGEST-MD5, module classes',
+  run: async (server, report) => {
+    for (const [name, module] of [
+      ['a known', DIGEST],
+      ['an unknown', 'com.example.Module required'],
+    ]) {
+      const rows = { [`bob in ${name} module`]: BOB };
+      await modules('', `${module} user_bob=secret`, rows).run(server, report);
+    }
+  },
+};
+
 const CLIENTS = [
   clients('defaults', [], {
     ...LOGINS,
@@ -151,7 +165,7 @@ const CLIENTS = [
       tom: { user: 'tom', password: 'third' },
     },
   ),
-  modules('an unknown module', 'com.example.Module required user_bob=secret', { bob: BOB }),
+  MODULE_CLASSES,
   clientScenario(
     'schemes digest and ip',
     {
