@@ -4,7 +4,15 @@
 
 import { ADMIN_PORT } from './admin-port.ts';
 import { CLIENT_CERTIFICATES } from './client-certificates.ts';
+import { KERBEROS } from './kerberos-suite.ts';
 import { MEMBER_CERTIFICATES } from './member-certificates.ts';
+import { PASSWORDS } from './passwords-suite.ts';
 import type { Suite } from './suite.ts';
 
-export const SUITES: readonly Suite[] = [CLIENT_CERTIFICATES, MEMBER_CERTIFICATES, ADMIN_PORT];
+export const SUITES: readonly Suite[] = [
+  CLIENT_CERTIFICATES,
+  MEMBER_CERTIFICATES,
+  ADMIN_PORT,
+  KERBEROS,
+  PASSWORDS,
+];
