@@ -24,6 +24,8 @@ if [ ! -f "$zk_cli_main" ]; then
   echo 'zkCli.sh: the shell is not compiled: run "npm ci && npm run build" first' >&2
   exit 1
 fi
+# The shell tells the caller's flags from those of java.env, which it shares with the server.
+export ZABRA_CALLER_JVMFLAGS="${CLIENT_JVMFLAGS:-} ${JVMFLAGS:-}"
 ZOOBINDIR=$root/bin
 # shellcheck source=bin/zkEnv.sh
 . "$ZOOBINDIR/zkEnv.sh"

@@ -38,3 +38,16 @@ test('CVE-2024-51504: the AdminServer takes the address from the connection alon
   expectRows(/root of another address/, 2, 'refused');
   expectRows(/root of this address$/, 1, 'admitted');
 });
+
+test('CVE-2026-100252: a Kerberos client cannot choose its authorization id', () => {
+  expectRows(/a foreign user asking to be super$/, 1, 'admitted as sasl:alice@OTHER.LOCAL');
+  expectRows(/alice asking to be super$/, 1, 'admitted as sasl:alice@TEST.LOCAL');
+});
+
+test('CVE-2023-44981: the Kerberos principal of a user is not a member', () => {
+  expectRows(/Kerberos members, [^|]*\| alice$/, 9, 'refused');
+});
+
+test('CVE-2018-8012: a server that does not log in is refused where SASL is required', () => {
+  expectRows(/(?:members, _HOST|DIGEST-MD5 members) \| no login$/, 4, 'refused');
+});

@@ -24,6 +24,8 @@ apache_versions=(3.9.5 3.10.0)
 logback_version=1.3.15
 reload4j_version=1.2.25
 curator_version=5.9.0
+kafka_version=3.9.1
+newer_node_version=24
 kustomize_version=v5.7.1
 helm_version=v3.22.0
 dependency_plugin=org.apache.maven.plugins:maven-dependency-plugin:3.6.1
@@ -264,6 +266,30 @@ install_reload4j() {
   touch "$target/.complete"
 }
 
+# Kafka's login modules, which people name in the JAAS files of ZooKeeper.
+install_kafka_clients() {
+  local target=$cache/kafka-clients-$kafka_version
+  if [ -e "$target/.complete" ]; then return 0; fi
+  command -v mvn >/dev/null || apt_install maven
+  mkdir -p "$target/lib"
+  quietly mvn -B -q "$dependency_plugin:copy" -DoutputDirectory="$target/lib" \
+    -Dartifact="org.apache.kafka:kafka-clients:$kafka_version"
+  touch "$target/.complete"
+}
+
+# A newer Node, whose TLS and OpenSSL differ: the admission table runs on it as well.
+install_newer_node() {
+  local target=$cache/node-$newer_node_version
+  if [ -e "$target/.complete" ]; then return 0; fi
+  if ! command -v micromamba >/dev/null; then
+    echo "install-peers: Node $newer_node_version comes from conda-forge; install micromamba" >&2
+    return 1
+  fi
+  rm -rf "$target"
+  quietly micromamba create -y -p "$target" -c conda-forge "nodejs=$newer_node_version"
+  touch "$target/.complete"
+}
+
 install_curator() {
   local target=$cache/curator-$curator_version
   if [ -e "$target/.complete" ]; then return 0; fi
@@ -377,6 +403,8 @@ for version in "${apache_versions[@]}"; do
 done
 timed "logback $logback_version" install_logback
 timed "reload4j $reload4j_version" install_reload4j
+timed "kafka-clients $kafka_version" install_kafka_clients
+timed "node $newer_node_version" install_newer_node
 timed 'C client shell (Debian)' install_c_shell
 timed 'containers with systemd (Debian)' install_machines
 timed "kazoo $kazoo_version, its tests" install_kazoo_suite

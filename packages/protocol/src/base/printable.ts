@@ -4,8 +4,8 @@
  * All other text, backslashes included, is unchanged, so the escaping is not reversible.
  */
 
-/** Controls (C0, DEL, C1), line and paragraph separators, bidirectional overrides and isolates. */
-const UNSAFE = /[\p{Cc}\u2028-\u202e\u2066-\u2069]/gu;
+/** Controls (C0, DEL, C1), line and paragraph separators, and the controls of text direction. */
+const UNSAFE = /[\p{Cc}\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069]/gu;
 const SHORT_ESCAPES: Readonly<Record<string, string>> = { '\t': '\\t', '\n': '\\n', '\r': '\\r' };
 const TRUNCATION_MARK = '...[truncated]';
 

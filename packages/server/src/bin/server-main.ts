@@ -6,6 +6,7 @@
 
 import fs from 'node:fs';
 import os from 'node:os';
+import { AssertionError } from '@zabra/protocol';
 import {
   ConfigError,
   EXIT_DATA_DIRECTORY,
@@ -113,7 +114,14 @@ async function serve(
     });
   }
   // A JVM prints its threads and goes on, so operators send it to servers that work.
-  process.on('SIGQUIT', () => say(log, 'info', `SIGQUIT: ${server.statusLine()}`));
+  process.on('SIGQUIT', () => {
+    try {
+      say(log, 'info', `SIGQUIT: ${server.statusLine()}`);
+    } catch (error) {
+      // The server has logged why there is no status.
+      if (error instanceof AssertionError) throw error;
+    }
+  });
   process.on('disconnect', () => stop(0, 'The parent process is gone'));
   await server.start();
 }

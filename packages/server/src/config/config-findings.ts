@@ -32,7 +32,8 @@ const ODD_BLANK = /(?! )[\p{Zs}\p{Cf}]/u;
 const OWN_PLACES: ReadonlySet<string> = new Set(['dataDir', 'dataLogDir', 'dynamicConfigFile']);
 /** Properties that are for clients, or for the values of a log4j.properties. */
 const NOT_OF_SERVERS = new RegExp(
-  '^zookeeper\\.(?:(?:log|console|tracelog|client|sasl\\.client)\\.|sasl\\.client(?:config)?$|' +
+  '^zookeeper\\.(?:(?:log|auditlog|console|tracelog|client|sasl\\.client)\\.|' +
+    'sasl\\.client(?:config)?$|' +
     '(?:root\\.logger|clientCnxnSocket|request\\.timeout|disableAutoWatchReset|' +
     'server\\.principal|version)$)',
 );

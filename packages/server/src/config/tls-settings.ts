@@ -178,7 +178,7 @@ export function clientTrust(values: ConfigValues): TlsTrust | null {
   };
 }
 
-function revocationOf(values: ConfigValues, prefix: TlsPrefix): TlsIdentity['revocation'] {
+export function revocationOf(values: ConfigValues, prefix: TlsPrefix): TlsIdentity['revocation'] {
   if (values.get(`${prefix}ocsp`)) return 'services';
   // Since 3.10, Java's own switch is the default.
   const byDefault = values.property('com.sun.net.ssl.checkRevocation')?.toLowerCase() === 'true';

@@ -57,6 +57,13 @@ for (const format of ['log4j', 'json'] as const) {
   });
 }
 
+it('long values do not push other fields out of an audit line', () => {
+  const long = 'x'.repeat(MESSAGE_CHARACTERS_MAX);
+  for (const format of ['log4j', 'json'] as const) {
+    assert.match(lineOf(format, audit(`user=${long}\tip=10.0.0.7\tznode=${long}`)), /ip=10/);
+  }
+});
+
 it('only audit lines have tabs', () => {
   assert.match(lineOf('log4j', audit('a=1\tb=2\n\u001b')), / - a=1\tb=2\\n\\u001b\n$/);
   assert.match(lineOf('log4j', event('a=1\tb=2')), / - a=1\\tb=2\n$/);

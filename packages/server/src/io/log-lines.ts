@@ -4,6 +4,8 @@
  * frames of a stack trace, which no client controls, get lines of their own.
  */
 
+import { printable } from '@zabra/protocol';
+import { AUDIT_SOURCE } from '../peer/clients/audit-log.ts';
 import type { LogEvent } from '../peer/ready.ts';
 
 /** Takes the events of one turn. */
@@ -15,23 +17,21 @@ export interface TracedEvent extends LogEvent {
   readonly frames?: readonly string[];
 }
 
-/** Counted before escaping. It leaves room for an audit line with several fields of some kB. */
+/** Counted before escaping. */
 export const MESSAGE_CHARACTERS_MAX = 32_768;
 const THREAD_CHARACTERS_MAX = 512;
 
-/** C0, DEL and C1, line and paragraph separators, and the controls of text direction. */
-const UNSAFE = /[\p{Cc}\u2028\u2029\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]/gu;
-const SHORT_ESCAPES: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r', '\t': '\\t' };
-
-/** Tabs separate the fields of an audit line, and no other message may imitate them. */
-export function safeMessage(message: string, keepsTabs: boolean): string {
-  return bounded(message, MESSAGE_CHARACTERS_MAX).replace(UNSAFE, (sign) => {
-    return keepsTabs && sign === '\t' ? sign : escaped(sign);
-  });
+/**
+ * Tabs separate the fields of an audit line, and no other message may imitate them. An audit line
+ * is never cut: its values are bounded already, and a long one must not push out the others.
+ */
+export function safeMessage(message: string, isAudit: boolean): string {
+  if (!isAudit) return printable(bounded(message, MESSAGE_CHARACTERS_MAX));
+  return message.replaceAll(/[^\t]+/g, (field) => printable(field));
 }
 
 export function safeThread(thread: string): string {
-  return bounded(thread, THREAD_CHARACTERS_MAX).replace(UNSAFE, escaped);
+  return printable(bounded(thread, THREAD_CHARACTERS_MAX));
 }
 
 /** One indented line for each frame, as in Java; empty for an event without an exception. */
@@ -55,11 +55,14 @@ export function jsonLine(event: TracedEvent, wallMs: number, myid: string): stri
     myid: myid === '' ? undefined : myid,
     thread: bounded(event.thread, THREAD_CHARACTERS_MAX),
     source: event.source,
-    message: bounded(event.message, MESSAGE_CHARACTERS_MAX),
+    message:
+      event.source === AUDIT_SOURCE
+        ? event.message
+        : bounded(event.message, MESSAGE_CHARACTERS_MAX),
     stack: event.frames,
   });
   // JSON itself escapes only C0.
-  return `${json.replace(UNSAFE, escaped)}\n`;
+  return `${printable(json)}\n`;
 }
 
 /** Keeps the end as well: it often has the reason or the result. */
@@ -68,8 +71,4 @@ function bounded(text: string, charactersMax: number): string {
   const tailLength = charactersMax / 8;
   const gap = `[... ${text.length - charactersMax} characters omitted ...]`;
   return text.slice(0, charactersMax - tailLength) + gap + text.slice(-tailLength);
-}
-
-function escaped(sign: string): string {
-  return SHORT_ESCAPES[sign] ?? `\\u${sign.charCodeAt(0).toString(16).padStart(4, '0')}`;
 }

@@ -132,6 +132,20 @@ test('clientSecurity logs in as the JAAS file says, unless it is told not to', (
   assert.equal(saslOf(jaas(`Server { ${MODULE} required user_bob="bobsecret"; };`)), null);
 });
 
+test('an unusable JAAS file is only a warning if java.env alone names it', () => {
+  const JVMFLAGS = jaas('Client { com.sun.security.auth.module.Krb5LoginModule required; };');
+  const warnings: string[] = [];
+  const { sasl } = clientSecurity('', { JVMFLAGS, ZABRA_CALLER_JVMFLAGS: ' ' }, (warning) =>
+    warnings.push(warning),
+  );
+  assert.equal(sasl, null);
+  assert.match(warnings.join(), /Kerberos is not supported.*Connecting without SASL$/);
+  assert.throws(
+    () => clientSecurity('', { JVMFLAGS, ZABRA_CALLER_JVMFLAGS: JVMFLAGS }),
+    /Kerberos/,
+  );
+});
+
 test('clientSecurity refuses a login that it cannot make, and shows no password', () => {
   const file = jaas(`
     Client { ${MODULE} required password="planted"; };

@@ -11,7 +11,13 @@ import { ConfigValues } from '../../config/config-values.ts';
 import { propertiesOf, splitFlags } from '../../config/jvm-flags.ts';
 import { digestOptions, readJaas } from '../../config/jaas-sections.ts';
 import { decodeProperties, parseProperties } from '../../config/properties-file.ts';
-import { cipherList, storeFile, storePassword, tlsVersions } from '../../config/tls-settings.ts';
+import {
+  cipherList,
+  revocationOf,
+  storeFile,
+  storePassword,
+  tlsVersions,
+} from '../../config/tls-settings.ts';
 import { readAuthorities, readOwn } from '../../io/pem-files.ts';
 import { attempt } from '../refusal.ts';
 
@@ -20,6 +26,7 @@ export type ClientTls = ReturnType<typeof tlsOf>;
 export type ClientSecurity = ReturnType<typeof clientSecurity>;
 
 const SECURE = 'zookeeper.client.secure';
+const JAAS = 'java.security.auth.login.config';
 const SASL = 'zookeeper.sasl.client';
 const SASL_SECTION = 'zookeeper.sasl.clientconfig';
 const SASL_SECTION_DEFAULT = 'Client';
@@ -27,19 +34,25 @@ const SASL_SECTION_DEFAULT = 'Client';
 type Environment = Readonly<Record<string, string | undefined>>;
 
 /** Its ConfigErrors show no secret. */
-export function clientSecurity(file: string, environment: Environment) {
+export function clientSecurity(
+  file: string,
+  environment: Environment,
+  warn: (message: string) => void = () => {},
+) {
   const properties = clientProperties(file, environment);
   const values = new ConfigValues(new Map(), properties);
   const isSecure = properties.get(SECURE)?.toLowerCase() === 'true';
-  return { tls: isSecure ? tlsOf(values) : null, sasl: saslOrAdvice(values) };
-}
-
-/** The flags may be meant for the server, since `java.env` is shared with it. */
-function saslOrAdvice(values: ConfigValues) {
-  const result = tried(() => saslOf(values));
-  if (!(result instanceof ConfigError)) return result;
+  const tls = isSecure ? tlsOf(values) : null;
+  const sasl = tried(() => saslOf(values));
+  if (!(sasl instanceof ConfigError)) return { tls, sasl };
+  // `java.env` is shared with the server, so a JAAS file that only it names may not be for us.
+  const callerFlags = environment['ZABRA_CALLER_JVMFLAGS'];
+  if (callerFlags !== undefined && !clientProperties(file, { JVMFLAGS: callerFlags }).has(JAAS)) {
+    warn(`${sasl.message}. Connecting without SASL`);
+    return { tls, sasl: null };
+  }
   const advice = `To connect without SASL, add -D${SASL}=false to CLIENT_JVMFLAGS`;
-  throw new ConfigError(`${result.message}. ${advice}`, result.exitCode);
+  throw new ConfigError(`${sasl.message}. ${advice}`, sasl.exitCode);
 }
 
 /** For a connection that must be over TLS, whatever the properties say. */
@@ -67,7 +80,7 @@ function clientProperties(file: string, environment: Environment): Map<string, s
 
 /** Without a section nobody logs in, unless a section was asked for by name. */
 function saslOf(values: ConfigValues) {
-  const file = values.get('java.security.auth.login.config');
+  const file = values.get(JAAS);
   if (values.property(SASL)?.toLowerCase() === 'false') return null;
   const asked = values.property(SASL_SECTION);
   const section = asked ?? SASL_SECTION_DEFAULT;
@@ -88,7 +101,7 @@ function saslOf(values: ConfigValues) {
 }
 
 function tlsOf(values: ConfigValues) {
-  if (values.get('ssl.crl') || values.get('ssl.ocsp')) {
+  if (revocationOf(values, 'ssl.') !== 'unchecked') {
     throw new ConfigError(
       'Cannot use ssl.crl and ssl.ocsp: the shell does not ask whether a certificate was revoked',
       EXIT_INVALID_CONFIG,

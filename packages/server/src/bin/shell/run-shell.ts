@@ -37,7 +37,9 @@ export async function runShell(
   printer.line(`Connecting to ${options.servers}`);
   let shell: Shell;
   try {
-    const security = clientSecurity(options.configurationFile, process.env);
+    const security = clientSecurity(options.configurationFile, process.env, (warning) =>
+      printer.errorLine(warning),
+    );
     shell = new Shell(options, printer, openClient, security);
   } catch (error) {
     printer.errorLine(error instanceof Error ? error.message : failureLine(error));

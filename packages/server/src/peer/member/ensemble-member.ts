@@ -5,7 +5,7 @@
  * on disk, memory equal to it, and only then a vote.
  */
 
-import { epochOf, isSameHost, ServerState, SID_NONE } from '@zabra/protocol';
+import { epochOf, ServerState, SID_NONE } from '@zabra/protocol';
 import type { EnsembleConfig } from '../../zab/ensemble-config.ts';
 import type { Vote } from '../../zab/election/vote.ts';
 import type { Proposal } from '../../zab/proposal.ts';
@@ -122,15 +122,6 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
     const { syncLimitTicks, tickTimeMs } = this.#server.config;
     // Whoever followed us has given us up by now: no read may be answered as if nothing was.
     if (sinceMs > syncLimitTicks * tickTimeMs) this.#leave(`we stood still for ${sinceMs} ms`);
-  }
-
-  /** From LinkAuthenticatorOwner. */
-  hasHost(host: string): boolean {
-    const { committed, proposed } = this.membership;
-    const members = [...committed.members, ...(proposed?.members ?? [])];
-    return members.some(({ addresses }) =>
-      addresses.some((address) => isSameHost(address.host, host)),
-    );
   }
 
   /** From LinkAuthenticatorOwner. */
