@@ -227,6 +227,13 @@ export const PASSWORDS: Suite = {
   scenarios: [...CLIENTS, ...MEMBERS],
   differences: [
     {
+      rows: /DIGEST-MD5, defaults \| bob asking to be super$/,
+      reason:
+        'A DIGEST-MD5 client that requests another authorization id is admitted under its own ' +
+        'name, as by 3.9.5. 3.10.0 refuses it.',
+    },
+
+    {
       rows: /\| DIGEST-MD5 members, optional \| a wrong password$/,
       reason:
         'A server whose login fails is refused even with `quorum.auth.serverRequireSasl=false`. ' +

@@ -63,6 +63,7 @@ test('clientSecurity reads the PEM files that it is told of', () => {
     key: 'the key',
     cert: 'the key',
     passphrase: 'sesame',
+    allowPartialTrustChain: true,
     ca: AUTHORITIES,
   });
 });
