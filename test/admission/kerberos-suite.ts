@@ -228,12 +228,6 @@ export const KERBEROS: Suite = {
   scenarios: [...CLIENTS, ...MEMBERS],
   differences: [
     {
-      rows: /Kerberos, defaults \| .*asking to be super$/,
-      reason:
-        'A client that requests another authorization id is admitted under its own name. 3.10.0 ' +
-        'refuses it; 3.9.5 gives a user of a foreign realm the requested name.',
-    },
-    {
       rows: /\| a foreign user asking to be super$/,
       reason:
         'A client gets the name of its own principal, whatever authorization id it asks for. ' +
