@@ -13,7 +13,7 @@ import {
   validatePath,
 } from '@zabra/protocol';
 import { type ConnectTarget, parseConnectString } from '../session/connect-string.ts';
-import { DATA, OPTIONS, TEXT } from '../session/value-rules.ts';
+import { convert, DATA, OPTIONS, type Rule, TEXT } from '../session/value-rules.ts';
 import { ACL, OPTION_RULES } from './call-rules.ts';
 import type { CreateMode, Data, ReconfigOptions } from './client-options.ts';
 import { misuse, refusal } from './errors.ts';
@@ -37,18 +37,38 @@ export function check(op: string, path: string | null, fault: string): void {
   if (fault !== '') throw refusal('BADARGUMENTS', op, path, fault);
 }
 
-/** Of an operation that has no path, or none that is a znode's. */
-export function checkOptions(
+/**
+ * Returns the options, converted. For an operation without a path, or with one that is no znode's.
+ */
+export function checkOptions<Options>(
   op: keyof typeof OPTION_RULES,
   path: string | null,
-  options: unknown,
-): void {
-  check(op, path, OPTION_RULES[op](options, OPTIONS));
+  given: Options,
+): Options {
+  return checked(op, path, OPTION_RULES[op], given, OPTIONS);
 }
 
-export function checkCall(op: keyof typeof OPTION_RULES, path: string, options: unknown): void {
+/** Returns the options, converted. */
+export function checkCall<Options>(
+  op: keyof typeof OPTION_RULES,
+  path: string,
+  given: Options,
+): Options {
   checkPath(op, path);
-  checkOptions(op, path, options);
+  return checkOptions(op, path, given);
+}
+
+/** Returns the value, converted. @throws BADARGUMENTS */
+export function checked<Value>(
+  op: string,
+  path: string | null,
+  rule: Rule,
+  given: Value,
+  name: string,
+): Value {
+  const value = convert(rule, given);
+  check(op, path, rule(value, name));
+  return value;
 }
 
 export function checkPath(op: string, path: string): void {
@@ -75,9 +95,10 @@ export function connectTarget(op: string, servers: string): ConnectTarget {
 }
 
 /** Of an ACL that stands among no options. */
-export function checkGivenAcl(op: string, path: string, acl: readonly Acl[]): void {
-  check(op, path, ACL(acl, 'acl'));
+export function checkGivenAcl(op: string, path: string, given: readonly Acl[]): readonly Acl[] {
+  const acl = checked(op, path, ACL, given, 'acl');
   checkAcl(op, path, acl);
+  return acl;
 }
 
 export function checkAcl(op: string, path: string, acl: readonly Acl[]): void {

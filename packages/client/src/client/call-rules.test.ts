@@ -1,6 +1,7 @@
 /**
- * What programs without types give the client: every mistake is refused by name, nothing is sent
- * and nothing is registered for it, and no other error than the client's own comes out.
+ * What programs without types give the client: a call that would give a wrong result is refused by
+ * name, nothing is sent or registered for it, and only the client's own errors are thrown.
+ * `test/releases` compares the accepted calls with earlier releases.
  */
 
 import assert from 'node:assert/strict';
@@ -35,7 +36,6 @@ const world = { scheme: 'world', id: 'anyone', perms: 31 };
 
 const MISTAKES: readonly [method: string, args: unknown[], message: string][] = [
   ['getData', ['/a', { watch: true }], 'read "/a": watch is true, wanted a function or a WatchS'],
-  ['exists', ['/a', { watch: null }], 'look for "/a": watch is null, wanted a function or a Wat'],
   [
     'getChildren',
     ['/a', { watch: new EventEmitter() }],
@@ -48,7 +48,6 @@ const MISTAKES: readonly [method: string, args: unknown[], message: string][] = 
   ],
   ['getData', ['/a', true], 'read "/a": options is true, wanted an object'],
   ['getData', ['/a', String], 'read "/a": options is a function, wanted an object'],
-  ['getData', ['/a', null], 'read "/a": options is null, wanted an object'],
   ['getData', [5], 'call getData: path is 5, wanted a string'],
   ['getData', [['/a']], 'call getData: path is an array, wanted a string'],
   ['getData', [], 'call getData: path is undefined, wanted a string'],
@@ -64,11 +63,6 @@ const MISTAKES: readonly [method: string, args: unknown[], message: string][] = 
     'create "/a": there is no option "sequence", wanted "seq',
   ],
   ['create', ['/a', '', { ttl: 5000 }], 'create "/a": there is no option "ttl", wanted "ttlMs"'],
-  [
-    'create',
-    ['/a', '', { ttlMs: '5000' }],
-    'create "/a": ttlMs is "5000", wanted a whole number f',
-  ],
   [
     'create',
     ['/a', '', { ttlMs: 1.5 }],
@@ -101,23 +95,7 @@ const MISTAKES: readonly [method: string, args: unknown[], message: string][] = 
     ['/a', 'x', { version: NaN }],
     'write "/a": version is NaN, wanted a whole number from -',
   ],
-  [
-    'setData',
-    ['/a', 'x', { version: 2 ** 31 }],
-    'write "/a": version is 2147483648, wanted a whole',
-  ],
-  [
-    'setData',
-    ['/a', 'x', { version: 3n }],
-    'write "/a": version is 3n, wanted a whole number from -2',
-  ],
   ['setData', ['/a', 'x', 3], 'write "/a": options is 3, wanted an object'],
-  ['delete', ['/a', { version: null }], 'delete "/a": version is null, wanted a whole number from'],
-  [
-    'delete',
-    ['/a', { version: '3' }],
-    'delete "/a": version is "3", wanted a whole number from -21',
-  ],
   ['setACL', ['/a', 'world:anyone'], 'set the ACL of "/a": acl is "world:anyone", wanted an array'],
   [
     'sync',
@@ -151,7 +129,6 @@ const MISTAKES: readonly [method: string, args: unknown[], message: string][] = 
     ['digest', 5],
     'authenticate: auth is of type number, wanted a string or a Uint8Array',
   ],
-  ['addWatch', ['/a', { recursive: 1 }], 'watch "/a": recursive is 1, wanted true or false'],
   [
     'addWatchTo',
     ['/a', undefined],
@@ -162,13 +139,33 @@ const MISTAKES: readonly [method: string, args: unknown[], message: string][] = 
     ['/a', { type: 'child' }],
     'remove the watches of "/a": type is "child", wanted',
   ],
-  ['getEphemerals', [null], 'call getEphemerals: prefix is null, wanted a string'],
+  ['delete', ['/a', { version: '' }], 'delete "/a": version is "", wanted a whole number'],
+  ['delete', ['/a', { version: 2 ** 32 - 1 }], 'delete "/a": version is 4294967295, wanted'],
+  [
+    'delete',
+    ['/a', { verison: '3' }],
+    'delete "/a": there is no option "verison", wanted "version"',
+  ],
+  ['delete', ['/a', 0], 'delete "/a": options is 0, wanted an object'],
+  ['create', ['/a', '', 1], 'create "/a": options is 1, wanted an object'],
+  ['create', ['/a', '', [world]], 'create "/a": options is an array, wanted an object'],
+  ['create', ['/a', '', { ACL: [world] }], 'create "/a": there is no option "ACL", wanted "acl"'],
+  ['create', ['/a', '', { isEphemeral: 1 }], 'create "/a": there is no option "isEphemeral", w'],
+  ['create', ['/a', '', { ephermal: true }], 'create "/a": there is no option "ephermal", wanted'],
+  ['create', ['/a', '', { mode: 'EPHEMERAL' }], 'create "/a": there is no option "mode", use eph'],
+  ['create', ['/a', '', { flags: 1 }], 'create "/a": there is no option "flags", use ephemeral'],
+  [
+    'multiRead',
+    [[{ op: 'getData', path: '/a', watch: String }]],
+    'run the multiRead: operation 1 of 1: watch is not supported',
+  ],
   ['reconfig', [], 'reconfigure: options is undefined, wanted an object'],
   ['reconfig', [{ leaving: [1.5] }], 'reconfigure: leaving[0] is 1.5, wanted the id of a server'],
-  ['reconfig', [{ version: '100' }], 'reconfigure: version is "100", wanted a zxid, a bigint'],
 ];
 
-test('what was mistaken is refused by its name, and nobody hears of it', async () => {
+test('what was mistaken is refused by its name, and nobody hears of it', {
+  timeout: 30_000,
+}, async () => {
   await using server = await ScriptedServer.listen(answering);
   await using client = await connect(server.address);
   for (const [method, args, message] of MISTAKES) {
@@ -185,12 +182,11 @@ test('what was mistaken is refused by its name, and nobody hears of it', async (
 const CONNECTS: readonly [args: unknown[], message: string][] = [
   [[['a:1', 'b:1']], 'Cannot call connect: servers is an array, wanted a string'],
   [[undefined], 'Cannot call connect: servers is undefined, wanted a string'],
+  [['a:1', { sessionTimeout: 5 }], 'Cannot connect to "a:1": there is no option "sessionTimeout"'],
+  [['a:1', { ssl: true }], 'Cannot connect to "a:1": there is no option "ssl", wanted "tls"'],
+  [['a:1', { tls: '' }], 'Cannot connect to "a:1": tls is "", wanted true or false'],
+  [['a:1', { tls: 'false' }], 'Cannot connect to "a:1": tls is "false", wanted true or false'],
   [['a:1', 3000], 'Cannot connect to "a:1": options is 3000, wanted an object'],
-  [
-    ['a:1', { timeout: 5 }],
-    'Cannot connect to "a:1": there is no option "timeout", wanted "session',
-  ],
-  [['a:1', { sessionTimeoutMs: '5' }], 'Cannot connect to "a:1": sessionTimeoutMs is "5", wanted'],
   [
     ['a:1', { connectTimeoutMs: NaN }],
     'Cannot connect to "a:1": connectTimeoutMs is NaN, wanted m',
@@ -200,19 +196,17 @@ const CONNECTS: readonly [args: unknown[], message: string][] = [
     'Cannot connect to "a:1": requestBytesMax is -1, wanted a who',
   ],
   [
-    ['a:1', { sasl: { username: 'a', password: 5 } }],
+    ['a:1', { sasl: { username: 'a', password: true } }],
     'Cannot connect to "a:1": sasl.password is of',
   ],
   [
-    ['a:1', { auth: [{ shceme: 'digest' }] }],
-    'Cannot connect to "a:1": there is no option "auth[0].s',
+    ['a:1', { auth: [{ shceme: 'digest', auth: 'x' }] }],
+    'Cannot connect to "a:1": auth[0].scheme is undefined',
   ],
   [
     ['a:1', { tls: { cet: 'x' } }],
     'Cannot connect to "a:1": there is no option "tls.cet", wanted "tl',
   ],
-  [['a:1', { tls: 'yes' }], 'Cannot connect to "a:1": tls is "yes", wanted true or false'],
-  [['a:1', { session: { id: 0n } }], 'Cannot connect to "a:1": session.id is 0n, wanted the sessi'],
 ];
 
 test('connect and open tell of their mistakes before the first dial', async () => {
@@ -225,6 +219,21 @@ test('connect and open tell of their mistakes before the first dial', async () =
     const untyped = { connect, open } as unknown as Untyped;
     await assert.rejects(async () => untyped['connect']?.(...args), isNamed);
     assert.throws(() => untyped['open']?.(...args), isNamed);
+  }
+});
+
+test('connect and open accept loosely typed options and fields of the application', () => {
+  const untyped = open as (servers: string, options: unknown) => ZooKeeperClient;
+  for (const options of [
+    { appName: 'orders', timeout: 5, auth: null, readOnly: null, signal: null },
+    { tls: 1 },
+    { tls: { minVersion: 'TLSv1.1', passphrase: null, serverName: null, comment: 'x' } },
+    { sasl: { username: 'bob', password: 1234, realm: 'x' } },
+    { session: { id: 1n, password: Array.from({ length: 16 }, () => 7), savedAt: 0 } },
+  ]) {
+    const client = untyped('127.0.0.1:1', options);
+    client.abandon();
+    assert.equal(client.state, 'CLOSED');
   }
 });
 
@@ -250,6 +259,13 @@ const ACCEPTED: readonly [method: string, args: unknown[]][] = [
   ['reconfig', [{ leaving: [2, '3'], version: 0x100000000 }]],
   ['reconfig', [{ members: 'server.1=a:1:1;1', version: 0x100000000n }]],
   ['multi', [[{ op: 'check', path: '/a', ...stat }]]],
+  ['create', ['/a', '', { acl: [world], stat }]],
+  ['create', ['/a', '', { acl: null, containerId: 'c1', mode: 'production', ephemral: false }]],
+  ['create', ['/a', '', { ephemeral: true, ephemral: true }]],
+  ['setACL', ['/a', [world], stat]],
+  ['setData', ['/a', '', { signal: null, watch: String, version: '0' }]],
+  ['getData', ['/a', { batch: String, watchdog: String }]],
+  ['reconfig', [{ leaving: [2n], version: '4294967296' }]],
 ];
 
 test('what makes sense is taken', async () => {
@@ -309,13 +325,12 @@ test('no method answers to whatever it is given with an error of another kind', 
   }
 });
 
-test('a version is taken when 32 bits can hold it, and never otherwise', async () => {
+test('a number is accepted as a version only if 32 bits can hold it', async () => {
   const client = closedClient();
   await fc.assert(
-    fc.asyncProperty(fc.oneof(junk, fc.integer(), fc.double()), async (version) => {
+    fc.asyncProperty(fc.oneof(fc.maxSafeInteger(), fc.integer(), fc.double()), async (version) => {
       const error = await refusalOf(client, 'delete', ['/a', { version }]);
-      const isInt = Number.isInteger(version) && Math.abs(Number(version) + 0.5) < 2 ** 31;
-      const fits = version === undefined || isInt;
+      const fits = Number.isInteger(version) && version >= -(2 ** 31) && version < 2 ** 32 - 1;
       assert.equal(error.code, fits ? 'CLOSING' : 'BADARGUMENTS', error.message);
     }),
   );

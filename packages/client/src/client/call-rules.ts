@@ -1,12 +1,15 @@
 /**
- * Call rules: what each function of the client may be given beside its path, in one table. Programs
- * without types are told of what they misspelt, instead of being obeyed by halves.
+ * Call rules: what each function of the client may be given beside its path, in one table. A call
+ * is refused only if it would otherwise do something else than the caller asked for.
  */
 
-import { type Acl, makeStat } from '@zabra/protocol';
+import { type Acl, CreateMode as Flags } from '@zabra/protocol';
+import { toFlag, toNumber, toText } from '../session/conversions.ts';
 import { NODES_MAX } from '../session/keeper-requests.ts';
 import {
   BYTES_MAX,
+  convert,
+  converting,
   DATA,
   type FieldRules,
   fieldsOf,
@@ -14,6 +17,7 @@ import {
   INT,
   INT_MAX,
   isFunction,
+  isObject,
   listOf,
   MORE_THAN_0,
   oneOf,
@@ -31,14 +35,10 @@ import {
 } from '../session/value-rules.ts';
 import type * as options from './client-options.ts';
 import type * as operations from './operations.ts';
-import { publicStat } from './public-records.ts';
 import type { WatchStream } from './watch-stream.ts';
 
 /** Longest time to live, ms: 40 bits of it are stored. */
 const TTL_MAX_MS = 2 ** 40 - 1;
-
-/** A Stat may stand for the version that it has. */
-const OF_STAT = Object.keys(publicStat(makeStat()));
 
 const SIGNAL = rule('an AbortSignal', (value) => {
   const { aborted, addEventListener, throwIfAborted } = fieldsOf<AbortSignal>(value);
@@ -53,20 +53,40 @@ export const WATCH = rule('a function or a WatchStream', (value) => {
 
 export const ACL = listOf(record<Acl>({ scheme: TEXT, id: orNull(TEXT), perms: INT }));
 
-const CALL: FieldRules<options.CallOptions> = { signal: optional(SIGNAL) };
-const READ: FieldRules<options.ReadOptions> = { ...CALL, watch: optional(WATCH) };
+const CALL: FieldRules<options.CallOptions> = { signal: orFalsy(SIGNAL) };
+const READ: FieldRules<options.ReadOptions> = { ...CALL, watch: orFalsy(WATCH) };
 const VERSION = { version: optional(INT) };
+/** Other clients select the kind of znode by such a field; ignored, it would be persistent. */
+const FOREIGN_MODE: Rule = (value, name) => {
+  const isFlags =
+    typeof value === 'number' && value >= 1 && value <= Flags.PERSISTENT_SEQUENTIAL_WITH_TTL;
+  const isWord = typeof value === 'string' && /ephemeral|sequential|container/i.test(value);
+  return isFlags || isWord
+    ? `there is no option "${name}", use ephemeral, sequential or container`
+    : '';
+};
+const FOREIGN_MODES = { mode: FOREIGN_MODE, createMode: FOREIGN_MODE, flags: FOREIGN_MODE };
 const MODE: FieldRules<options.CreateMode> = {
+  ...FOREIGN_MODES,
   ephemeral: optional(FLAG),
   sequential: optional(FLAG),
   container: optional(FLAG),
   ttlMs: optional(whole(1, TTL_MAX_MS)),
+};
+/** Options of `create` that `createIfNotExists` would drop, creating another kind of znode. */
+const NO_MODE = {
+  ...FOREIGN_MODES,
+  sequential: unsupported(),
+  container: unsupported(),
+  ttlMs: unsupported(),
 };
 const NODES = { nodesMax: optional(NODES_MAX) };
 const KIND = { kind: optional(oneOf(['all', 'persistent', 'ephemeral'])) };
 const WATCH_TYPE = {
   type: optional(oneOf(['children', 'data', 'persistent', 'persistent-recursive', 'any'])),
 };
+
+const TLS_VERSION = optional(oneOf(['TLSv1', 'TLSv1.1', 'TLSv1.2', 'TLSv1.3']));
 
 const TLS = record<options.TlsOptions>({
   ca: optional(SECRET),
@@ -76,14 +96,21 @@ const TLS = record<options.TlsOptions>({
   passphrase: optional(SECRET_TEXT),
   serverName: optional(TEXT),
   verifyHostname: optional(FLAG),
-  verifyServer: optional(FLAG),
-  minVersion: optional(oneOf(['TLSv1.2', 'TLSv1.3'])),
-  maxVersion: optional(oneOf(['TLSv1.2', 'TLSv1.3'])),
+  // As in Node, only `false` itself turns verification off.
+  verifyServer: optional(converting((value) => value !== false, FLAG)),
+  minVersion: TLS_VERSION,
+  maxVersion: TLS_VERSION,
   ciphers: optional(TEXT),
 });
 
+/** Only `false` and `null` select plain text: an empty variable must not. */
+const TLS_OR_FLAG = converting(
+  (value) => (isObject(value) ? convert(TLS, value) : value && toFlag(value)),
+  (value, name) => (typeof value === 'object' ? TLS : FLAG)(value, name),
+);
+
 const SESSION_ID = rule('the sessionId of a client, a bigint', (value) => {
-  return typeof value === 'bigint' && value !== 0n && value >= -(2n ** 63n) && value < 2n ** 64n;
+  return typeof value === 'bigint' && value >= -(2n ** 63n) && value < 2n ** 64n;
 });
 
 const CONNECT = record<options.ConnectOptions>({
@@ -92,56 +119,65 @@ const CONNECT = record<options.ConnectOptions>({
   connectTimeoutMs: optional(MORE_THAN_0),
   readOnly: optional(FLAG),
   renew: optional(FLAG),
-  auth: optional(listOf(record<options.Identity>({ scheme: TEXT, auth: SECRET }))),
-  sasl: optional(record<options.SaslIdentity>({ username: TEXT, password: SECRET_TEXT })),
+  auth: optional(listOf(record<options.Identity>({ scheme: TEXT, auth: orNull(SECRET) }))),
+  sasl: optional(
+    record<options.SaslIdentity>({ username: converting(toText, TEXT), password: SECRET_TEXT }),
+  ),
   session: optional(record<options.SessionToResume>({ id: SESSION_ID, password: SECRET_BYTES })),
   requestBytesMax: optional(BYTES_MAX),
   replyBytesMax: optional(BYTES_MAX),
-  tls: optional((value, name) => (typeof value === 'object' ? TLS : FLAG)(value, name)),
+  tls: optional(TLS_OR_FLAG),
 });
 
 const RECONFIG = record<options.ReconfigOptions>({
   ...CALL,
   joining: optional(entries(TEXT)),
-  leaving: optional(entries(rule('the id of a server', isServerId))),
+  leaving: optional(entries(converting(toBigIntText, rule('the id of a server', isServerId)))),
   members: optional(entries(TEXT)),
-  version: optional(rule('a zxid, a bigint', isZxid)),
+  version: optional(converting(toNumber, rule('a zxid, a bigint', isZxid))),
 });
+
+const SIGNAL_ONLY = orNone(record(CALL), () => true);
+const VERSIONED = record<options.VersionOptions>({ ...CALL, ...VERSION });
 
 /** What each function takes for options, by its name. */
 export const OPTION_RULES = {
-  connect: CONNECT,
-  connected: record(CALL),
-  create: record<options.CreateOptions>({ ...CALL, ...MODE, acl: optional(ACL) }),
-  delete: record<options.VersionOptions>({ ...CALL, ...VERSION }, OF_STAT),
-  exists: record(READ),
-  getData: record(READ),
-  setData: record<options.VersionOptions>({ ...CALL, ...VERSION }, OF_STAT),
-  getChildren: record(READ),
-  getACL: record(CALL),
-  setACL: record<options.VersionOptions>({ ...CALL, ...VERSION }),
-  multi: record(CALL),
-  multiRead: record(CALL),
-  sync: record(CALL),
-  addAuth: record(CALL),
-  whoAmI: record(CALL),
-  getEphemerals: record(CALL),
-  getAllChildrenNumber: record(CALL),
-  getConfig: record(READ),
+  connect: zeroByDefault(CONNECT),
+  connected: SIGNAL_ONLY,
+  create: zeroByDefault(record<options.CreateOptions>({ ...CALL, ...MODE, acl: optional(ACL) })),
+  delete: versioned(VERSIONED),
+  exists: forRead(READ),
+  getData: forRead(READ),
+  setData: versioned(VERSIONED),
+  getChildren: forRead(READ),
+  getACL: SIGNAL_ONLY,
+  setACL: versioned(converting((value) => convert(VERSIONED, toAclVersion(value)), VERSIONED)),
+  multi: SIGNAL_ONLY,
+  multiRead: SIGNAL_ONLY,
+  sync: SIGNAL_ONLY,
+  addAuth: SIGNAL_ONLY,
+  whoAmI: SIGNAL_ONLY,
+  getEphemerals: SIGNAL_ONLY,
+  getAllChildrenNumber: SIGNAL_ONLY,
+  getConfig: forRead(READ),
   reconfig: RECONFIG,
-  addWatch: record<options.AddWatchOptions>({ ...CALL, recursive: optional(FLAG) }),
-  checkWatches: record<options.CheckWatchesOptions>({ ...CALL, ...WATCH_TYPE }),
-  removeWatches: record<options.RemoveWatchesOptions>({
-    ...READ,
-    ...WATCH_TYPE,
-    local: optional(FLAG),
-  }),
-  features: record(CALL),
-  createIfNotExists: record({ ...CALL, ephemeral: optional(FLAG), acl: optional(ACL) }),
-  removeRecursive: record<options.RemoveRecursiveOptions>({ ...CALL, ...NODES }),
-  checkNotExists: record<options.VersionOptions>({ ...CALL, ...VERSION }),
-  getFilteredChildren: record<options.ListOptions>({ ...READ, ...KIND }),
-  getChildrenWithData: record<options.ListOptions>({ ...READ, ...KIND }),
+  addWatch: zeroByDefault(record<options.AddWatchOptions>({ ...CALL, recursive: optional(FLAG) })),
+  checkWatches: zeroByDefault(record<options.CheckWatchesOptions>({ ...CALL, ...WATCH_TYPE })),
+  removeWatches: zeroByDefault(
+    record<options.RemoveWatchesOptions>({
+      ...READ,
+      ...WATCH_TYPE,
+      local: optional(FLAG),
+    }),
+  ),
+  features: SIGNAL_ONLY,
+  createIfNotExists: zeroByDefault(
+    record({ ...CALL, ...NO_MODE, ephemeral: optional(FLAG), acl: optional(ACL) }),
+  ),
+  removeRecursive: zeroByDefault(record<options.RemoveRecursiveOptions>({ ...CALL, ...NODES })),
+  checkNotExists: versioned(VERSIONED),
+  getFilteredChildren: forRead<options.ListOptions>({ ...READ, ...KIND }),
+  getChildrenWithData: forRead<options.ListOptions>({ ...READ, ...KIND }),
 } as const;
 
 const ON_PATH = { op: TEXT, path: TEXT };
@@ -150,29 +186,85 @@ const NEW_ZNODE = { ...ON_PATH, data: optional(DATA), acl: optional(ACL) };
 export const MULTI_OP = operation({
   create: record<operations.CreateOp>({ ...NEW_ZNODE, ...MODE }),
   create2: record<operations.Create2Op>({ ...NEW_ZNODE, ...MODE }),
-  delete: record<operations.DeleteOp>({ ...ON_PATH, ...VERSION }, OF_STAT),
-  setData: record<operations.SetDataOp>({ ...ON_PATH, ...VERSION, data: DATA }, OF_STAT),
-  check: record<operations.CheckOp>({ ...ON_PATH, ...VERSION }, OF_STAT),
+  delete: record<operations.DeleteOp>({ ...ON_PATH, ...VERSION }),
+  setData: record<operations.SetDataOp>({ ...ON_PATH, ...VERSION, data: DATA }),
+  check: record<operations.CheckOp>({ ...ON_PATH, ...VERSION }),
   checkNotExists: record<operations.CheckNotExistsOp>({ ...ON_PATH, ...VERSION }),
   createIfNotExists: record<operations.CreateIfNotExistsOp>({
     ...NEW_ZNODE,
+    ...NO_MODE,
     ephemeral: optional(FLAG),
   }),
   removeRecursive: record<operations.RemoveRecursiveOp>({ ...ON_PATH, ...NODES }),
 });
 
+const READ_OF_PATH = { ...ON_PATH, watch: unsupported() };
+
 export const READ_OP = operation({
-  getData: record(ON_PATH),
-  getChildren: record(ON_PATH),
-  exists: record(ON_PATH),
-  getFilteredChildren: record<operations.ListOp>({ ...ON_PATH, ...KIND }),
-  getChildrenWithData: record<operations.ListOp>({ ...ON_PATH, ...KIND }),
+  getData: record(READ_OF_PATH),
+  getChildren: record(READ_OF_PATH),
+  exists: record(READ_OF_PATH),
+  getFilteredChildren: record<operations.ListOp>({ ...READ_OF_PATH, ...KIND }),
+  getChildrenWithData: record<operations.ListOp>({ ...READ_OF_PATH, ...KIND }),
 });
 
 /** Entries one by one in an array, or as one string. */
 function entries(entry: Rule): Rule {
   const text = rule('a string or an array', (value) => typeof value === 'string');
-  return (value, name) => (Array.isArray(value) ? listOf(entry) : text)(value, name);
+  const list = listOf(entry);
+  return converting(
+    (value) => convert(list, value),
+    (value, name) => (Array.isArray(value) ? list : text)(value, name),
+  );
+}
+
+/** Optional, and absent if falsy, as in `watch: isWatching && callback`. */
+function orFalsy(given: Rule): Rule {
+  return converting((value) => value || undefined, optional(given));
+}
+
+/** A field that other calls have, and whose effect would be missed in this one. */
+function unsupported(): Rule {
+  return (value, name) => (value ? `${name} is not supported here` : '');
+}
+
+/**
+ * Options that may also be a placeholder: null, what `condition && { … }` leaves, or another
+ * primitive value for which `meansNothing` is true.
+ */
+function orNone(given: Rule, meansNothing: (value: unknown) => boolean): Rule {
+  return converting((value) => {
+    const isPrimitive = value !== undefined && typeof value !== 'object' && !isFunction(value);
+    const isBlank = value === null || value === false || value === '';
+    return isBlank || (isPrimitive && meansNothing(toNumber(value))) ? {} : convert(given, value);
+  }, given);
+}
+
+/** Other clients take `true` here for a watch. A number is the index that `map` passes. */
+function forRead<Fields>(rules: FieldRules<Fields>): Rule {
+  return orNone(record(rules), (value) => typeof value === 'number');
+}
+
+/** Other clients take a version here, where -1 is "any". */
+function versioned(given: Rule): Rule {
+  return orNone(given, (value) => value === -1);
+}
+
+/** Other clients take a mode, a limit or a timeout here, where 0 is the default. */
+function zeroByDefault(given: Rule): Rule {
+  return orNone(given, (value) => typeof value === 'number' && !(value > 0));
+}
+
+/** `setACL` compares the version of the ACL, which a Stat has in `aversion`. */
+function toAclVersion(value: unknown): unknown {
+  if (!isObject(value) || value['aversion'] === undefined) return value;
+  const { signal, version, aversion, czxid } = value;
+  const usesAversion = version === undefined || (czxid !== undefined && version !== -1);
+  return usesAversion ? { ...value, signal, version: aversion } : value;
+}
+
+function toBigIntText(value: unknown): unknown {
+  return typeof value === 'bigint' ? String(value) : value;
 }
 
 function isServerId(value: unknown): boolean {
@@ -180,6 +272,5 @@ function isServerId(value: unknown): boolean {
 }
 
 function isZxid(value: unknown): boolean {
-  const isWhole = typeof value === 'bigint' || Number.isInteger(value);
-  return isWhole && Number(value) >= -1 && Number.isSafeInteger(Number(value));
+  return Number.isSafeInteger(value) && Number(value) >= -1;
 }

@@ -18,7 +18,7 @@ import {
   WatcherType,
 } from '@zabra/protocol';
 import * as requests from '../session/index.ts';
-import { fieldsOf, isFunction, rule, SECRET, TEXT } from '../session/value-rules.ts';
+import { fieldsOf, isFunction, orNull, rule, SECRET, TEXT } from '../session/value-rules.ts';
 import * as args from './arguments.ts';
 import { WATCH } from './call-rules.ts';
 import { errorOf } from './request-errors.ts';
@@ -126,8 +126,8 @@ export class ZooKeeperClient implements Returnable {
 
   /** Resolves once a server has granted the session; rejects when there can be none any more. */
   async connected(callOptions: options.CallOptions = {}): Promise<void> {
-    args.checkOptions('connected', null, callOptions);
-    await this.#session.connected(callOptions.signal);
+    const { signal } = args.checkOptions('connected', null, callOptions);
+    await this.#session.connected(signal);
   }
 
   /** As `connected`, but gives up once every server was tried in vain. @throws CONNECTIONLOSS */
@@ -144,10 +144,11 @@ export class ZooKeeperClient implements Returnable {
     auth: string | Uint8Array,
     callOptions: options.CallOptions = {},
   ): Promise<void> {
-    args.check('addAuth', null, TEXT(scheme, 'scheme') || SECRET(auth, 'auth'));
-    args.checkOptions('addAuth', null, callOptions);
-    const bytes = typeof auth === 'string' ? utf8Encode(auth) : auth;
-    await this.#session.authenticate({ scheme, auth: bytes }, callOptions.signal);
+    args.check('addAuth', null, TEXT(scheme, 'scheme'));
+    const secret = args.checked('addAuth', null, orNull(SECRET), auth, 'auth');
+    const { signal } = args.checkOptions('addAuth', null, callOptions);
+    const bytes = typeof secret === 'string' ? utf8Encode(secret) : secret;
+    await this.#session.authenticate({ scheme, auth: bytes }, signal);
   }
 
   /**
@@ -204,8 +205,7 @@ export class ZooKeeperClient implements Returnable {
 
   /** @throws NOTEMPTY, NONODE, BADVERSION, NOAUTH */
   async delete(path: string, deleteOptions: options.VersionOptions = {}): Promise<void> {
-    args.checkCall('delete', path, deleteOptions);
-    const { signal, version = -1 } = deleteOptions;
+    const { signal, version = -1 } = args.checkCall('delete', path, deleteOptions);
     const request = new requests.DeleteRequest(path, version);
     await this.#session.attempt(request, signal);
     if (request.code === ErrorCode.OK) return;
@@ -215,10 +215,10 @@ export class ZooKeeperClient implements Returnable {
 
   /** Null when there is none; a watch is told of the creation, the deletion or new data. */
   async exists(path: string, readOptions: options.ReadOptions = {}): Promise<Stat | null> {
-    args.checkCall('exists', path, readOptions);
-    const watcher = this.#session.watcherOf(readOptions.watch);
+    const { signal, watch } = args.checkCall('exists', path, readOptions);
+    const watcher = this.#session.watcherOf(watch);
     const request = new requests.ExistsRequest(path, watcher);
-    await this.#session.attempt(request, readOptions.signal);
+    await this.#session.attempt(request, signal);
     if (request.code === ErrorCode.NONODE) return null;
     if (request.code !== ErrorCode.OK) throw errorOf(request, this.lastFailure);
     return publicStat(request.reply as WireStat);
@@ -229,8 +229,8 @@ export class ZooKeeperClient implements Returnable {
    * @throws NONODE, NOAUTH
    */
   async getData(path: string, readOptions: options.ReadOptions = {}): Promise<DataResult> {
-    args.checkCall('getData', path, readOptions);
-    return this.#getData(path, readOptions, false);
+    const given = args.checkCall('getData', path, readOptions);
+    return this.#getData(path, given, false);
   }
 
   /** Sets the data and returns the new Stat. @throws NONODE, BADVERSION, NOAUTH */
@@ -239,8 +239,7 @@ export class ZooKeeperClient implements Returnable {
     data: options.Data,
     setOptions: options.VersionOptions = {},
   ): Promise<Stat> {
-    args.checkCall('setData', path, setOptions);
-    const { signal, version = -1 } = setOptions;
+    const { signal, version = -1 } = args.checkCall('setData', path, setOptions);
     const request = new requests.SetDataRequest(
       path,
       args.dataBytes('setData', path, data),
@@ -251,31 +250,33 @@ export class ZooKeeperClient implements Returnable {
 
   /** A watch is told of children that come or go, or of the deletion. @throws NONODE, NOAUTH */
   async getChildren(path: string, readOptions: options.ReadOptions = {}): Promise<ChildrenResult> {
-    args.checkCall('getChildren', path, readOptions);
-    const watcher = this.#session.watcherOf(readOptions.watch);
+    const { signal, watch } = args.checkCall('getChildren', path, readOptions);
+    const watcher = this.#session.watcherOf(watch);
     const request = new requests.GetChildrenRequest(path, watcher);
-    const { children, stat } = await this.#session.run(request, readOptions.signal);
+    const { children, stat } = await this.#session.run(request, signal);
     return { children, stat: publicStat(stat) };
   }
 
   /** @throws NONODE, NOAUTH */
   async getACL(path: string, callOptions: options.CallOptions = {}): Promise<AclResult> {
-    args.checkCall('getACL', path, callOptions);
+    const { signal } = args.checkCall('getACL', path, callOptions);
     const request = new requests.GetACLRequest(path);
-    const { acl, stat } = await this.#session.run(request, callOptions.signal);
+    const { acl, stat } = await this.#session.run(request, signal);
     return { acl, stat: publicStat(stat) };
   }
 
-  /** `version` is that of the ACL, `aversion`. @throws NONODE, BADVERSION, INVALIDACL, NOAUTH */
+  /**
+   * `version` is that of the ACL; of a Stat given as options, `aversion` is used.
+   * @throws NONODE, BADVERSION, INVALIDACL, NOAUTH
+   */
   async setACL(
     path: string,
     acl: readonly Acl[],
     setOptions: options.VersionOptions = {},
   ): Promise<Stat> {
-    args.checkCall('setACL', path, setOptions);
-    args.checkGivenAcl('setACL', path, acl);
-    const { signal, version = -1 } = setOptions;
-    const request = new requests.SetACLRequest(path, acl, version);
+    const { signal, version = -1 } = args.checkCall('setACL', path, setOptions);
+    const entries = args.checkGivenAcl('setACL', path, acl);
+    const request = new requests.SetACLRequest(path, entries, version);
     return publicStat(await this.#session.run(request, signal));
   }
 
@@ -284,12 +285,12 @@ export class ZooKeeperClient implements Returnable {
    * failed carries its place in `opIndex`. For no operations no server is asked.
    */
   async multi<const Ops extends readonly operations.MultiOp[]>(
-    ops: Ops & operations.Spelt<Ops, operations.MultiOp>,
+    ops: Ops,
     callOptions: options.CallOptions = {},
   ): Promise<operations.MultiResults<Ops>> {
-    args.checkOptions('multi', null, callOptions);
+    const { signal } = args.checkOptions('multi', null, callOptions);
     const request = new requests.MultiRequest(multi.toWireOps(ops));
-    const results = ops.length === 0 ? [] : await this.#session.run(request, callOptions.signal);
+    const results = ops.length === 0 ? [] : await this.#session.run(request, signal);
     return multi.multiResults<Ops>(ops, results);
   }
 
@@ -298,25 +299,25 @@ export class ZooKeeperClient implements Returnable {
    * fails does not fail the others: its result is an `error`.
    */
   async multiRead<const Ops extends readonly operations.ReadOp[]>(
-    ops: Ops & operations.Spelt<Ops, operations.ReadOp>,
+    ops: Ops,
     callOptions: options.CallOptions = {},
   ): Promise<operations.ReadResults<Ops>> {
-    args.checkOptions('multiRead', null, callOptions);
+    const { signal } = args.checkOptions('multiRead', null, callOptions);
     const request = new requests.MultiReadRequest(multiRead.toWireReads(ops));
-    if (ops.length > 0) await this.#session.run(request, callOptions.signal);
+    if (ops.length > 0) await this.#session.run(request, signal);
     return multiRead.readResults<Ops>(ops, request);
   }
 
   /** After it, this session sees at least what was committed when the leader got it. */
   async sync(path = '/', callOptions: options.CallOptions = {}): Promise<void> {
-    args.checkCall('sync', path, callOptions);
-    await this.#session.run(new requests.SyncRequest(path), callOptions.signal);
+    const { signal } = args.checkCall('sync', path, callOptions);
+    await this.#session.run(new requests.SyncRequest(path), signal);
   }
 
   /** The identities that the server knows this connection by. */
   async whoAmI(callOptions: options.CallOptions = {}): Promise<readonly ClientInfo[]> {
-    args.checkOptions('whoAmI', null, callOptions);
-    return await this.#session.run(new requests.WhoAmIRequest(), callOptions.signal);
+    const { signal } = args.checkOptions('whoAmI', null, callOptions);
+    return await this.#session.run(new requests.WhoAmIRequest(), signal);
   }
 
   /** This session's ephemerals whose paths start with `prefix`; neither knows the chroot. */
@@ -324,23 +325,23 @@ export class ZooKeeperClient implements Returnable {
     prefix = '/',
     callOptions: options.CallOptions = {},
   ): Promise<readonly string[]> {
-    args.checkText('getEphemerals', prefix, 'prefix');
-    args.checkOptions('getEphemerals', prefix, callOptions);
-    const request = new requests.GetEphemeralsRequest(prefix);
-    return await this.#session.run(request, callOptions.signal);
+    args.check('getEphemerals', null, orNull(TEXT)(prefix, 'prefix'));
+    const { signal } = args.checkOptions('getEphemerals', prefix, callOptions);
+    const request = new requests.GetEphemeralsRequest(prefix ?? '/');
+    return await this.#session.run(request, signal);
   }
 
   /** How many znodes there are below `path`, at any depth. @throws NONODE, NOAUTH */
   async getAllChildrenNumber(path: string, callOptions: options.CallOptions = {}): Promise<number> {
-    args.checkCall('getAllChildrenNumber', path, callOptions);
+    const { signal } = args.checkCall('getAllChildrenNumber', path, callOptions);
     const request = new requests.GetAllChildrenNumberRequest(path);
-    return await this.#session.run(request, callOptions.signal);
+    return await this.#session.run(request, signal);
   }
 
   /** The ensemble's configuration, the same under every chroot. */
   async getConfig(readOptions: options.ReadOptions = {}): Promise<DataResult> {
-    args.checkOptions('getConfig', null, readOptions);
-    return this.#getData(CONFIG_PATH, readOptions, true);
+    const given = args.checkOptions('getConfig', null, readOptions);
+    return this.#getData(CONFIG_PATH, given, true);
   }
 
   /**
@@ -348,21 +349,20 @@ export class ZooKeeperClient implements Returnable {
    * @throws RECONFIGDISABLED, NOAUTH, BADVERSION, NEWCONFIGNOQUORUM, RECONFIGINPROGRESS
    */
   async reconfig(change: options.ReconfigOptions): Promise<DataResult> {
-    args.checkOptions('reconfig', null, change);
+    const given = args.checkOptions('reconfig', null, change);
     const request = new requests.ReconfigRequest(
-      args.listText(change.joining),
-      args.listText(change.leaving),
-      args.listText(change.members),
-      Number(change.version ?? -1n),
+      args.listText(given.joining),
+      args.listText(given.leaving),
+      args.listText(given.members),
+      Number(given.version ?? -1n),
     );
-    const { data, stat } = await this.#session.run(request, change.signal);
+    const { data, stat } = await this.#session.run(request, given.signal);
     return { data, stat: publicStat(stat) };
   }
 
   /** A stream of every change from now on; closing it takes the watch off. */
   async addWatch(path: string, watchOptions: options.AddWatchOptions = {}): Promise<WatchStream> {
-    args.checkCall('addWatch', path, watchOptions);
-    const { recursive = false, signal } = watchOptions;
+    const { recursive = false, signal } = args.checkCall('addWatch', path, watchOptions);
     const type = recursive ? 'persistent-recursive' : 'persistent';
     const stream: WatchStream = new WatchStream(() => this.#removeStream(path, type, stream));
     try {
@@ -381,9 +381,8 @@ export class ZooKeeperClient implements Returnable {
     watch: options.Watch,
     watchOptions: options.AddWatchOptions = {},
   ): Promise<void> {
-    args.checkCall('addWatch', path, watchOptions);
+    const { recursive = false, signal } = args.checkCall('addWatch', path, watchOptions);
     args.check('addWatch', path, WATCH(watch, 'watch'));
-    const { recursive = false, signal } = watchOptions;
     const mode = recursive ? AddWatchMode.PERSISTENT_RECURSIVE : AddWatchMode.PERSISTENT;
     const watcher = this.#session.watcherOf(watch);
     await this.#session.run(new requests.AddWatchRequest(path, mode, watcher), signal);
@@ -394,8 +393,12 @@ export class ZooKeeperClient implements Returnable {
     path: string,
     removeOptions: options.RemoveWatchesOptions = {},
   ): Promise<void> {
-    args.checkCall('removeWatches', path, removeOptions);
-    const { type = 'any', watch, local = false, signal } = removeOptions;
+    const {
+      type = 'any',
+      watch,
+      local = false,
+      signal,
+    } = args.checkCall('removeWatches', path, removeOptions);
     const watcher = this.#session.watcherOf(watch);
     const watcherType = WATCHER_TYPES[type];
     const request = new requests.RemoveWatchesRequest(path, watcherType, watcher, local);
@@ -407,8 +410,7 @@ export class ZooKeeperClient implements Returnable {
     path: string,
     checkOptions: options.CheckWatchesOptions = {},
   ): Promise<boolean> {
-    args.checkCall('checkWatches', path, checkOptions);
-    const { type = 'any', signal } = checkOptions;
+    const { type = 'any', signal } = args.checkCall('checkWatches', path, checkOptions);
     const request = new requests.CheckWatchesRequest(path, WATCHER_TYPES[type]);
     await this.#session.attempt(request, signal);
     if (request.code === ErrorCode.NOWATCHER) return false;
@@ -423,14 +425,14 @@ export class ZooKeeperClient implements Returnable {
     plainOp: args.CreateOp,
   ): Promise<requests.CreateReply> {
     args.checkText('create', path, 'path');
-    args.checkOptions('create', path, createOptions);
-    args.checkNewPath('create', path, createOptions);
-    const acl = args.aclOrOpen(createOptions.acl);
+    const given = args.checkOptions('create', path, createOptions);
+    args.checkNewPath('create', path, given);
+    const acl = args.aclOrOpen(given.acl);
     args.checkAcl('create', path, acl);
-    const { op, flags, ttlMs } = args.createFlags(path, createOptions, plainOp);
+    const { op, flags, ttlMs } = args.createFlags(path, given, plainOp);
     const bytes = args.dataBytes('create', path, data);
     const request = new requests.CreateRequest(op, path, bytes, acl, flags, ttlMs);
-    return await this.#session.run(request, createOptions.signal);
+    return await this.#session.run(request, given.signal);
   }
 
   async #getData(

@@ -31,9 +31,9 @@ const REPLY_BYTES_MAX_DEFAULT = 64 * 1024 * 1024;
  */
 export async function connect(
   servers: string,
-  options: ConnectOptions = {},
+  connectOptions: ConnectOptions = {},
 ): Promise<ZooKeeperClient> {
-  checkConnect(servers, options);
+  const options = checkConnect(servers, connectOptions);
   options.signal?.throwIfAborted();
   const { sessionTimeoutMs = SESSION_TIMEOUT_DEFAULT_MS } = options;
   const { connectTimeoutMs: timeoutMs = sessionTimeoutMs } = options;
@@ -56,9 +56,9 @@ export async function connect(
   }
 }
 
-function checkConnect(servers: string, options: ConnectOptions): void {
+function checkConnect(servers: string, options: ConnectOptions): ConnectOptions {
   checkText('connect', servers, 'servers');
-  checkOptions('connect', servers, options);
+  return checkOptions('connect', servers, options);
 }
 
 /**
@@ -66,8 +66,7 @@ function checkConnect(servers: string, options: ConnectOptions): void {
  * session. `connectTimeoutMs` and `signal` mean nothing to it.
  */
 export function open(servers: string, options: ConnectOptions = {}): ZooKeeperClient {
-  checkConnect(servers, options);
-  return begin(servers, options, Infinity);
+  return begin(servers, checkConnect(servers, options), Infinity);
 }
 
 /** `connectTimeoutMs` is shared out among the servers, so that each of them gets its time. */

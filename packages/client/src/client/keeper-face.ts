@@ -40,10 +40,10 @@ export class KeeperFace {
    * the extensions. It may change with the connection, and with the leader of the ensemble.
    */
   async features(callOptions: CallOptions = {}): Promise<ReadonlySet<KeeperFeatureName>> {
-    args.checkOptions('features', null, callOptions);
+    const { signal } = args.checkOptions('features', null, callOptions);
     // The same under every chroot, as the configuration is.
     const request = new GetDataRequest(KEEPER_FEATURE_FLAGS_PATH, null, true);
-    await this.#session.attempt(request, callOptions.signal);
+    await this.#session.attempt(request, signal);
     if (request.code === ErrorCode.NONODE) return new Set();
     if (request.code !== ErrorCode.OK) throw this.#error(request);
     return new Set(decodeKeeperFeatures(request.reply?.data ?? new Uint8Array(0)));
@@ -58,9 +58,9 @@ export class KeeperFace {
     data: Data = null,
     createOptions: Pick<CreateOptions, 'acl' | 'ephemeral' | 'signal'> = {},
   ): Promise<string> {
-    args.checkCall('createIfNotExists', path, createOptions);
-    const { ephemeral, signal } = createOptions;
-    const acl = args.aclOrOpen(createOptions.acl);
+    const given = args.checkCall('createIfNotExists', path, createOptions);
+    const { ephemeral, signal } = given;
+    const acl = args.aclOrOpen(given.acl);
     args.checkAcl('createIfNotExists', path, acl);
     const flags = ephemeralFlags(ephemeral);
     const bytes = args.dataBytes('createIfNotExists', path, data);
@@ -73,8 +73,11 @@ export class KeeperFace {
    * as deleted. @throws NOTEMPTY (more than `nodesMax`, or than one transaction holds), NOAUTH
    */
   async removeRecursive(path: string, removeOptions: RemoveRecursiveOptions = {}): Promise<void> {
-    args.checkCall('removeRecursive', path, removeOptions);
-    const { nodesMax = NODES_MAX_DEFAULT, signal } = removeOptions;
+    const { nodesMax = NODES_MAX_DEFAULT, signal } = args.checkCall(
+      'removeRecursive',
+      path,
+      removeOptions,
+    );
     await this.#session.run(new requests.RemoveRecursiveRequest(path, nodesMax), signal);
   }
 
@@ -83,8 +86,7 @@ export class KeeperFace {
     path: string,
     checkOptions: CallOptions & { readonly version?: number | undefined } = {},
   ): Promise<void> {
-    args.checkCall('checkNotExists', path, checkOptions);
-    const { version = -1, signal } = checkOptions;
+    const { version = -1, signal } = args.checkCall('checkNotExists', path, checkOptions);
     await this.#session.run(new requests.CheckNotExistsRequest(path, version), signal);
   }
 
@@ -96,11 +98,11 @@ export class KeeperFace {
     path: string,
     listOptions: ListOptions = {},
   ): Promise<{ readonly children: readonly string[]; readonly stat: Stat }> {
-    args.checkCall('getFilteredChildren', path, listOptions);
-    const watcher = this.#session.watcherOf(listOptions.watch);
-    const type = listType(listOptions.kind);
+    const { kind, signal, watch } = args.checkCall('getFilteredChildren', path, listOptions);
+    const watcher = this.#session.watcherOf(watch);
+    const type = listType(kind);
     const request = new requests.FilteredListRequest(path, type, watcher);
-    const { children, stat } = await this.#session.run(request, listOptions.signal);
+    const { children, stat } = await this.#session.run(request, signal);
     return { children, stat: publicStat(stat) };
   }
 
@@ -109,11 +111,11 @@ export class KeeperFace {
     path: string,
     listOptions: ListOptions = {},
   ): Promise<{ readonly children: readonly Child[]; readonly stat: Stat }> {
-    args.checkCall('getChildrenWithData', path, listOptions);
-    const watcher = this.#session.watcherOf(listOptions.watch);
-    const type = listType(listOptions.kind);
+    const { kind, signal, watch } = args.checkCall('getChildrenWithData', path, listOptions);
+    const watcher = this.#session.watcherOf(watch);
+    const type = listType(kind);
     const request = new requests.ListWithDataRequest(path, type, watcher);
-    return withData(await this.#session.run(request, listOptions.signal));
+    return withData(await this.#session.run(request, signal));
   }
 
   #error(request: GetDataRequest): Error {

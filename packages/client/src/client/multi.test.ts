@@ -114,7 +114,6 @@ test('no server is asked for a list of nothing, nor for one that it would refuse
   await using client = await connect(server.address);
   assert.deepEqual(await client.multi([]), []);
   assert.deepEqual(await client.multiRead([]), []);
-  // @ts-expect-error -- the compiler sees the misspelt option too
   await assert.rejects(client.multi([{ op: 'create', path: '/a', ephemral: true }]), {
     code: 'BADARGUMENTS',
     opIndex: 0,

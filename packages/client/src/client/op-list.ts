@@ -3,7 +3,7 @@
  * What is wrong with one of them is told with its place, as when a server refuses it.
  */
 
-import { fieldsOf, listOf, OPERATION, type Rule } from '../session/value-rules.ts';
+import { convert, fieldsOf, listOf, OPERATION, type Rule } from '../session/value-rules.ts';
 import { check } from './arguments.ts';
 import { isZooKeeperError, lowerFirst, makeError, type ZooKeeperError } from './errors.ts';
 
@@ -15,7 +15,8 @@ export function mapOps<Op, Wire>(
   translate: (op: Op) => Wire,
 ): Wire[] {
   check(name, null, listOf(() => '')(ops, 'the list of operations'));
-  return Array.from(ops, (op, opIndex) => {
+  return Array.from(ops, (given, opIndex) => {
+    const op = convert(rule, given);
     const place = `Cannot run the ${name}: operation ${opIndex + 1} of ${ops.length}`;
     const fault = rule(op, OPERATION);
     if (fault !== '') throw misfit(name, op, `${place}: ${fault}`, opIndex);

@@ -122,7 +122,8 @@ type Misspelt<Op extends AnyOp, Known extends AnyOp> = Exclude<keyof Op, NamesOf
 
 /**
  * Lets no name pass that an operation does not have. The compiler looks for misspelt ones by itself
- * only where a type is not inferred.
+ * only where a type is not inferred. `multi` itself allows fields of the application; a program
+ * that wants this check declares its operations as `Ops & Spelt<Ops, MultiOp>`.
  */
 export type Spelt<Ops extends readonly AnyOp[], Known extends AnyOp> = [
   { [Index in keyof Ops]: Misspelt<Ops[Index], Known> }[number],

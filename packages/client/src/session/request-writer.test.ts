@@ -32,8 +32,8 @@ const REQUESTS: readonly [() => Request, string][] = [
     'version is NaN, wanted a whole number from',
   ],
   [
-    () => new requests.DeleteRequest('/a', 2 ** 31),
-    'version is 2147483648, wanted a whole number f',
+    () => new requests.DeleteRequest('/a', 2 ** 32),
+    'version is 4294967296, wanted a whole number f',
   ],
   [
     () => new requests.SetDataRequest('/a', wrong('secret'), 1),
@@ -57,8 +57,8 @@ const REQUESTS: readonly [() => Request, string][] = [
     'a value is undefined, wanted a wh',
   ],
   [
-    () => new AddWatchRequest('/a', wrong('1'), { onWatchEvent: () => {} }),
-    'mode is "1", wanted a w',
+    () => new AddWatchRequest('/a', wrong('x'), { onWatchEvent: () => {} }),
+    'mode is "x", wanted a w',
   ],
   [() => new CheckWatchesRequest('/a', NaN), 'watcherType is NaN, wanted a whole number from'],
   [() => new RemoveRecursiveRequest('/a', NaN), 'nodesMax is NaN, wanted a whole number from 0 to'],
@@ -109,12 +109,22 @@ test('whatever a request is made of, the machine refuses it or sends a whole fra
 
 const BAD_OPTIONS: readonly [object, RegExp][] = [
   [{ servers: [] }, /: servers is empty, wanted at least one$/],
-  [{ servers: [{ host: 'a', port: '1' }] }, /: servers\[0\]\.port is "1", wanted a whole number/],
-  [{ chrot: '/a' }, /: there is no option "chrot", wanted "chroot"$/],
+  [{ servers: [{ host: 'a', port: 'x' }] }, /: servers\[0\]\.port is "x", wanted a whole number/],
+  [{ renew: true }, /: there is no option "renew", wanted "renews"$/],
   [{ sessionTimeoutMs: NaN }, /: sessionTimeoutMs is NaN, wanted a whole number from 1/],
   [{ credentials: undefined }, /: credentials is undefined, wanted an object$/],
   [{ sasl: { userName: 'bob' } }, /: sasl is an object, wanted a SaslLogin$/],
 ];
+
+test('a session machine accepts fields of the application and numbers as text', () => {
+  const peer = new ScriptedPeer(
+    wrong({ appName: 'x', readOnly: undefined, sessionTimeoutMs: '9000' }),
+  );
+  peer.establish();
+  peer.take();
+  peer.submit(new requests.DeleteRequest('/a', wrong('3')));
+  assert.match(peer.take().at(-1) ?? '', /^> delete /);
+});
 
 test('no session machine is made from bad options, and later inputs are judged too', () => {
   for (const [bad, message] of BAD_OPTIONS) {
@@ -128,7 +138,7 @@ test('no session machine is made from bad options, and later inputs are judged t
   );
   assert.throws(() => machine.replaceServers(wrong('a:1')), /servers is "a:1", wanted an array/);
   const hashes = wrong<DigestHashes>(null);
-  assert.throws(() => new SaslLogin('bob', wrong(5), hashes), /password is of type number/);
+  assert.throws(() => new SaslLogin('bob', wrong(true), hashes), /password is of type boolean/);
   const fault = parseConnectString(wrong(['a:1']));
   assert.match(String(fault), /^the connect string is an array, wanted a string such as/);
 });

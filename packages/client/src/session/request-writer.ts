@@ -5,7 +5,8 @@
  */
 
 import { JuteWriter } from '@zabra/protocol';
-import { FLAG, INT, isBytes, type Rule, rule, SECRET_BYTES, TEXT } from './value-rules.ts';
+import { toNumber } from './conversions.ts';
+import { convert, FLAG, INT, isBytes, type Rule, rule, SECRET_BYTES, TEXT } from './value-rules.ts';
 
 const LONG = rule('a whole number', Number.isSafeInteger);
 
@@ -28,17 +29,20 @@ export class Misfit extends Error {
 }
 
 export class RequestWriter extends JuteWriter {
-  override int(value: number): void {
+  override int(given: number): void {
+    const value = convert(INT, given);
     if ((value | 0) !== value) throw new Misfit(value, INT);
     super.int(value);
   }
 
-  override number(value: number): void {
+  override number(given: number): void {
+    const value = toNumber(given) as number;
     if (!Number.isSafeInteger(value)) throw new Misfit(value, LONG);
     super.number(value);
   }
 
-  override bool(value: boolean): void {
+  override bool(given: boolean): void {
+    const value = convert(FLAG, given);
     if (typeof value !== 'boolean') throw new Misfit(value, FLAG);
     super.bool(value);
   }

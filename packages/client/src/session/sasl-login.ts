@@ -4,13 +4,14 @@
  */
 
 import { assert, type DigestHashes, DigestLogin } from '@zabra/protocol';
-import { SECRET_TEXT, TEXT } from './value-rules.ts';
+import { convert, SECRET_TEXT, TEXT } from './value-rules.ts';
 
 const DIGEST_URI = 'zookeeper/zk-sasl-md5';
 
 export class SaslLogin extends DigestLogin {
   constructor(userName: string, password: string, hashes: DigestHashes) {
-    const fault = TEXT(userName, 'userName') || SECRET_TEXT(password, 'password');
+    const fault =
+      TEXT(userName, 'userName') || SECRET_TEXT(convert(SECRET_TEXT, password), 'password');
     assert(fault === '', `Cannot log in by SASL: ${fault}`);
     super(userName, password, DIGEST_URI, hashes);
   }

@@ -11,6 +11,7 @@ import {
   type SessionOptions,
 } from './session-options.ts';
 import { connectTimeoutMs, pingAfterMs, readTimeoutMs } from './session-timing.ts';
+import { convert, SECRET_BYTES } from './value-rules.ts';
 
 export class SessionGrant {
   /** 0, 0 until a server has granted a session. */
@@ -33,7 +34,7 @@ export class SessionGrant {
     const { credentials, sessionTimeoutMs, readOnly } = options;
     this.hi = credentials?.sessionHi ?? 0;
     this.lo = credentials?.sessionLo ?? 0;
-    this.password = credentials?.password ?? new Uint8Array(PASSWORD_BYTES);
+    this.password = convert(SECRET_BYTES, credentials?.password) ?? new Uint8Array(PASSWORD_BYTES);
     this.timeoutMs = sessionTimeoutMs;
     this.#askedTimeoutMs = sessionTimeoutMs;
     this.#firstSessionMs = options.connectTimeoutMs ?? Infinity;

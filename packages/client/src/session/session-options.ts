@@ -7,6 +7,8 @@ import type { ServerAddress } from './connect-string.ts';
 import { SaslLogin } from './sasl-login.ts';
 import {
   BYTES_MAX,
+  convert,
+  converting,
   FLAG,
   INT,
   INT_MAX,
@@ -61,26 +63,28 @@ const ADDRESSES = listOf(record<ServerAddress>({ host: TEXT, port: whole(1, PORT
 
 export const SERVERS: Rule = (value, name) => {
   const isEmpty = Array.isArray(value) && value.length === 0;
-  return isEmpty ? `${name} is empty, wanted at least one` : ADDRESSES(value, name);
+  return isEmpty
+    ? `${name} is empty, wanted at least one`
+    : ADDRESSES(convert(ADDRESSES, value), name);
 };
 
 const SESSION = record<SessionOptions>({
   servers: SERVERS,
   chroot: TEXT,
-  sessionTimeoutMs: whole(1, INT_MAX),
+  sessionTimeoutMs: converting(Math.trunc as (value: unknown) => number, whole(1, INT_MAX)),
   connectTimeoutMs: optional(MORE_THAN_0),
-  readOnly: FLAG,
+  readOnly: optional(FLAG),
   renews: optional(FLAG),
   credentials: orNull(
     record<SessionCredentials>({ sessionHi: INT, sessionLo: INT, password: SECRET_BYTES }),
   ),
   sasl: orNull(rule('a SaslLogin', (value) => value instanceof SaslLogin)),
-  requestBytesMax: BYTES_MAX,
-  replyBytesMax: BYTES_MAX,
+  requestBytesMax: optional(BYTES_MAX),
+  replyBytesMax: optional(BYTES_MAX),
 });
 
 /** Throws for options that no session can be made from. */
 export function assertSessionOptions(options: SessionOptions): void {
-  const fault = SESSION(options, OPTIONS);
+  const fault = SESSION(convert(SESSION, options), OPTIONS);
   assert(fault === '', `Cannot make a session: ${fault}`);
 }

@@ -1,13 +1,18 @@
 /**
  * Value rules: what a value must be, for programs whose types nobody has checked. A rule is given
  * a value and the name that the program knows it by, and answers with what is wrong; rules for
- * lists and for objects are made of others. What a value means is not judged here.
+ * lists and for objects are made of others. A rule may also convert loosely typed input:
+ * `convert` runs first, and the rule validates its result.
  */
 
-import { nearName } from '@zabra/protocol';
+import { toArray, toBytes, toFlag, toInt, toLimit, toNumber, toText } from './conversions.ts';
+import { isMisspelling } from './misspellings.ts';
 
 /** What is wrong, `version is NaN, wanted a whole number`; empty when nothing is. */
-export type Rule = (value: unknown, name: string) => string;
+export interface Rule {
+  (value: unknown, name: string): string;
+  readonly convert?: (value: unknown) => unknown;
+}
 
 /** A rule for each field, so that none is forgotten. */
 export type FieldRules<Fields> = { readonly [Name in keyof Fields]-?: Rule };
@@ -21,27 +26,33 @@ export const INT_MAX = 2 ** 31 - 1;
 const SHOWN_MAX = 80;
 
 export const TEXT = rule('a string', isText);
-export const FLAG = rule('true or false', (value) => typeof value === 'boolean');
+export const FLAG = converting(
+  toFlag,
+  rule('true or false', (value) => typeof value === 'boolean'),
+);
 /** Versions are such: they turn negative behind the largest. */
-export const INT = whole(-INT_MAX - 1, INT_MAX);
-export const MORE_THAN_0 = rule('more than 0', (value) => typeof value === 'number' && value > 0);
+export const INT = converting(toInt, whole(-INT_MAX - 1, INT_MAX));
+export const MORE_THAN_0 = converting(
+  toNumber,
+  rule('more than 0', (value) => typeof value === 'number' && value > 0),
+);
 /** A longest length, bytes. */
-export const BYTES_MAX = rule('a whole number above 0', (value) => {
-  return value === Number.POSITIVE_INFINITY || (Number.isSafeInteger(value) && Number(value) > 0);
-});
+export const BYTES_MAX = converting(
+  toLimit,
+  rule('a whole number above 0', (value) => {
+    return value === Number.POSITIVE_INFINITY || (Number.isSafeInteger(value) && Number(value) > 0);
+  }),
+);
 
 const ARRAY = rule('an array', Array.isArray);
-const OBJECT = rule('an object', (value) => {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-});
+const OBJECT = rule('an object', isObject);
 
 /** Values that no message may repeat: passwords, keys, data. */
-export const SECRET_TEXT = rule('a string', isText, typeText);
-export const SECRET_BYTES = rule('a Uint8Array', isBytes, typeText);
-export const SECRET = rule(
-  'a string or a Uint8Array',
-  (value) => isText(value) || isBytes(value),
-  typeText,
+export const SECRET_TEXT = converting(toText, rule('a string', isText, typeText));
+export const SECRET_BYTES = converting(toBytes, rule('a Uint8Array', isBytes, typeText));
+export const SECRET = converting(
+  toBytes,
+  rule('a string or a Uint8Array', (value) => isText(value) || isBytes(value), typeText),
 );
 export const DATA = rule(
   'a string, a Uint8Array or null',
@@ -58,10 +69,23 @@ export function rule(
   return (value, name) => (accepts(value) ? '' : `${name} is ${show(value)}, wanted ${wanted}`);
 }
 
+/** The same rule with another conversion. */
+export function converting(conversion: (value: unknown) => unknown, given: Rule): Rule {
+  return Object.assign((value: unknown, name: string) => given(value, name), {
+    convert: conversion,
+  });
+}
+
+/** The value in the form that the rule expects, where it has one. It is not validated yet. */
+export function convert<Value>(given: Rule, value: Value): Value {
+  return given.convert === undefined ? value : (given.convert(value) as Value);
+}
+
 export function whole(min: number, max: number): Rule {
-  return rule(`a whole number from ${min} to ${max}`, (value) => {
+  const inRange = rule(`a whole number from ${min} to ${max}`, (value) => {
     return Number.isInteger(value) && Number(value) >= min && Number(value) <= max;
   });
+  return converting(toNumber, inRange);
 }
 
 export function oneOf(words: readonly string[]): Rule {
@@ -69,58 +93,98 @@ export function oneOf(words: readonly string[]): Rule {
   return rule(`one of ${wanted}`, (value) => words.some((word) => word === value));
 }
 
-/** Undefined stands for what was not given; null does not. */
+/** Undefined and null both mean "not given". */
 export function optional(given: Rule): Rule {
-  return (value, name) => (value === undefined ? '' : given(value, name));
+  return converting(
+    (value) => (value === undefined || value === null ? undefined : convert(given, value)),
+    (value, name) => (value === undefined ? '' : given(value, name)),
+  );
 }
 
 export function orNull(given: Rule): Rule {
-  return (value, name) => (value === null ? '' : given(value, name));
+  return converting(
+    (value) => (value === null ? null : convert(given, value)),
+    (value, name) => (value === null ? '' : given(value, name)),
+  );
 }
 
 export function listOf(item: Rule): Rule {
-  return (value, name) => {
+  const convertItems = (value: unknown) => {
+    const items = toArray(value);
+    return Array.isArray(items) ? items.map((one) => convert(item, one)) : value;
+  };
+  return converting(convertItems, (value, name) => {
     let fault = ARRAY(value, name);
     const items = fault === '' ? (value as readonly unknown[]) : [];
     for (let at = 0; at < items.length && fault === ''; at++) {
       fault = item(items[at], `${name}[${at}]`);
     }
     return fault;
-  };
+  });
 }
 
 /**
- * An object with these fields and no others, so that a misspelt one is noticed; `passed` are names
- * of others that may be there and mean nothing.
+ * An object with these fields. Other fields belong to the application and are ignored, unless one
+ * is a misspelling of a field that is absent. The conversion returns a copy.
  */
-export function record<Fields>(rules: FieldRules<Fields>, passed: readonly string[] = []): Rule {
+export function record<Fields>(rules: FieldRules<Fields>): Rule {
   const fields = Object.entries<Rule>(rules);
-  const names = fields.map(([name]) => name);
-  return (value, name) => {
-    let fault = OBJECT(value, name);
-    if (fault !== '') return fault;
-    const values = value as Readonly<Record<string, unknown>>;
+  const convertFields = (value: unknown) => {
+    if (!isObject(value)) return value;
+    const copy: Record<string, unknown> = Object.assign({}, value);
+    // Read by name, since a field may be inherited or a getter.
+    for (const [field, ofField] of fields) {
+      const given = value[field];
+      if (given !== undefined) copy[field] = convert(ofField, given);
+    }
+    return copy;
+  };
+  return converting(convertFields, (value, name) => {
+    if (!isObject(value)) return OBJECT(value, name);
     const prefix = name === OPTIONS || name === OPERATION ? '' : `${name}.`;
-    for (const field of Object.keys(values)) {
-      const isKnown = Object.hasOwn(rules, field) || passed.includes(field);
-      if (!isKnown && values[field] !== undefined) return unknownField(prefix, field, names);
+    for (const field of Object.keys(value)) {
+      const meant = Object.hasOwn(rules, field) ? null : intendedField(value, field, fields);
+      if (meant !== null)
+        return `there is no option "${prefix}${field}", wanted "${prefix}${meant}"`;
     }
     for (const [field, ofField] of fields) {
-      fault = ofField(values[field], prefix + field);
+      const fault = ofField(value[field], prefix + field);
       if (fault !== '') return fault;
     }
     return '';
-  };
+  });
+}
+
+/** The absent field that `unknown` misspells, if its value would have had an effect there. */
+function intendedField(
+  values: Readonly<Record<string, unknown>>,
+  unknown: string,
+  fields: readonly (readonly [string, Rule])[],
+): string | null {
+  for (const [field, ofField] of fields) {
+    if (values[field] !== undefined || !isMisspelling(unknown, field)) continue;
+    const value = convert(ofField, values[unknown]);
+    // Only the `verify…` flags are true by default.
+    const isDefault = value === undefined || value === field.startsWith('verify');
+    // A rule without a conversion is for a field that is required or not supported.
+    if (!isDefault && ofField.convert !== undefined && ofField(value, field) === '') return field;
+  }
+  return null;
 }
 
 /** An object whose field `op` says which of the rules it is to keep. */
 export function operation(rules: Readonly<Record<string, Rule>>): Rule {
   const named = oneOf(Object.keys(rules));
-  return (value, name) => {
+  const unknown: Rule = (value, name) =>
+    OBJECT(value, name) || named(fieldsOf<{ op: string }>(value).op, 'op');
+  const ruleOf = (value: unknown): Rule => {
     const { op } = fieldsOf<{ op: string }>(value);
-    const ofOp = typeof op === 'string' && Object.hasOwn(rules, op) ? rules[op] : undefined;
-    return ofOp === undefined ? OBJECT(value, name) || named(op, 'op') : ofOp(value, name);
+    return (typeof op === 'string' && Object.hasOwn(rules, op) ? rules[op] : undefined) ?? unknown;
   };
+  return converting(
+    (value) => convert(ruleOf(value), value),
+    (value, name) => ruleOf(value)(value, name),
+  );
 }
 
 /** The fields of what may be no object at all. */
@@ -128,14 +192,12 @@ export function fieldsOf<Fields>(value: unknown): { readonly [Name in keyof Fiel
   return value ?? {};
 }
 
-function unknownField(prefix: string, field: string, names: readonly string[]): string {
-  const near = nearName(field, names);
-  const wanted = near === null ? `one of ${names.join(', ')}` : `"${prefix}${near}"`;
-  return `there is no option "${prefix}${field}", wanted ${wanted}`;
-}
-
 export function isFunction(value: unknown): boolean {
   return typeof value === 'function';
+}
+
+export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 function isText(value: unknown): boolean {

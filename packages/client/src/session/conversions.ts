@@ -1,0 +1,57 @@
+/**
+ * Conversions of loosely typed values whose meaning is clear, such as `"3"` for a version or `1`
+ * for a flag. Each returns any other value unchanged, so that a rule of `value-rules.ts` can refuse
+ * it.
+ */
+
+/** Truthy in JavaScript, but the caller most likely means false. */
+const SPELLS_FALSE = /^\s*(?:false|no|off|0|null|undefined)\s*$/i;
+const UINT_MAX = 2 ** 32 - 1;
+
+export function toNumber(value: unknown): unknown {
+  const isNumeric = typeof value === 'bigint' || (typeof value === 'string' && value.trim() !== '');
+  return isNumeric && !Number.isNaN(Number(value)) ? Number(value) : value;
+}
+
+/** Versions wrap around: 2147483647 + 1 is -2147483648. None wraps to -1, which means "any". */
+export function toInt(value: unknown): unknown {
+  const number = toNumber(value);
+  const wraps = Number.isInteger(number) && Number(number) >= 2 ** 31 && Number(number) < UINT_MAX;
+  return wraps ? Number(number) | 0 : number;
+}
+
+/** A limit that is only compared with lengths: no length exceeds NaN. */
+export function toLimit(value: unknown): unknown {
+  const number = toNumber(value);
+  if (typeof number !== 'number') return value;
+  return number <= Number.MAX_SAFE_INTEGER ? Math.floor(number) : Number.POSITIVE_INFINITY;
+}
+
+export function toFlag(value: unknown): unknown {
+  return typeof value === 'string' && SPELLS_FALSE.test(value) ? value : Boolean(value);
+}
+
+/** For user names and passwords, which configuration formats often parse as numbers. */
+export function toText(value: unknown): unknown {
+  const isBuffer = ArrayBuffer.isView(value) && value.constructor.name === 'Buffer';
+  return isBuffer || Number.isFinite(value) || typeof value === 'bigint' ? String(value) : value;
+}
+
+export function toBytes(value: unknown): unknown {
+  if (value instanceof Uint8Array) return value;
+  if (value instanceof ArrayBuffer) return new Uint8Array(value);
+  if (ArrayBuffer.isView(value)) {
+    return new Uint8Array(value.buffer, value.byteOffset, value.byteLength);
+  }
+  return Array.isArray(value) && value.every(isByte) ? Uint8Array.from(value) : value;
+}
+
+/** Of a Set or another iterable object. */
+export function toArray(value: unknown): unknown {
+  const isIterable = typeof value === 'object' && value !== null && Symbol.iterator in value;
+  return isIterable && !Array.isArray(value) ? Array.from(value as Iterable<unknown>) : value;
+}
+
+function isByte(value: unknown): boolean {
+  return typeof value === 'number' && (value & 0xff) === value;
+}

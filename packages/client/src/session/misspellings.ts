@@ -1,0 +1,50 @@
+/**
+ * Tells a misspelt option from a field of the application. Programs pass their own objects as
+ * options, so the test is narrow: `ephemral` is a misspelling, `containerId` and `batch` are not.
+ */
+
+/** Names that other ZooKeeper clients and Node use, in the form that `fold` gives them. */
+const ALIASES: ReadonlyMap<string, string> = new Map([
+  ['sequence', 'sequential'],
+  ['watcher', 'watch'],
+  ['expectedversion', 'version'],
+  ['abortsignal', 'signal'],
+  ['connectiontimeout', 'connectTimeoutMs'],
+  ['connectiontimeoutms', 'connectTimeoutMs'],
+  ['canbereadonly', 'readOnly'],
+  ['ssl', 'tls'],
+]);
+/** Fields of a Stat, each one letter away from `version`. */
+const OTHER_VERSIONS = /^[ac]version$/;
+/** From this length on a name may be mistyped in its first letter, or in two letters. */
+const FIRST_LETTER_LENGTH_MIN = 6;
+const TWO_EDITS_LENGTH_MIN = 9;
+/** A long name that starts correctly may be further off, as `ephermal` is. */
+const SAME_START_LENGTH = 4;
+
+export function isMisspelling(field: string, option: string): boolean {
+  const [given, known] = [fold(field), fold(option)];
+  if ([given, `${given}ms`, given.replace(/^is/, '')].includes(known)) return true;
+  if (ALIASES.get(given) === option) return true;
+  const isCompound = field.startsWith(option) && /^[^a-z]/.test(field.slice(option.length));
+  if (isCompound || OTHER_VERSIONS.test(field)) return false;
+  if (known.length < FIRST_LETTER_LENGTH_MIN && given[0] !== known[0]) return false;
+  if (known.length < TWO_EDITS_LENGTH_MIN) return isWithin(1, given, known);
+  return isWithin(given.startsWith(known.slice(0, SAME_START_LENGTH)) ? 3 : 2, given, known);
+}
+
+function fold(name: string): string {
+  return name.toLowerCase().replace(/[-_]/g, '');
+}
+
+/** An edit inserts, deletes or replaces a letter, or swaps two adjacent ones. */
+function isWithin(edits: number, a: string, b: string): boolean {
+  if (a === b) return true;
+  if (edits === 0 || Math.abs(a.length - b.length) > edits) return false;
+  let at = 0;
+  while (a[at] === b[at]) at++;
+  const rest = (skipA: number, skipB: number) =>
+    isWithin(edits - 1, a.slice(at + skipA), b.slice(at + skipB));
+  const isSwap = a[at] === b[at + 1] && a[at + 1] === b[at];
+  return rest(1, 1) || rest(1, 0) || rest(0, 1) || (isSwap && rest(2, 2));
+}
