@@ -4,13 +4,14 @@
  * that ZooKeeper's supervisors know (storage-and-config.md 15, operations.md 7.4).
  */
 
+// oxlint-disable import/max-dependencies -- this file wires the parts of a server together
 import { randomInt } from 'node:crypto';
 import fs from 'node:fs';
 import { formatHostPort } from '@zabra/protocol';
 import { AdminServer } from '../admin/admin-server.ts';
 import { adminPreface, adminWorld } from '../admin/admin-world.ts';
 import { HealthServer } from '../admin/health-server.ts';
-import type { HttpPlace } from '../config/admin-settings.ts';
+import { closedPortWarning, type HttpPlace } from '../config/admin-settings.ts';
 import {
   ConfigError,
   EXIT_HEALTH_PORT,
@@ -41,9 +42,10 @@ import {
 type Tail<T extends readonly unknown[]> = T extends readonly [unknown, ...infer R] ? R : never;
 
 interface Extra {
-  readonly name: string;
+  readonly name: 'AdminServer' | 'metrics';
   readonly place: HttpPlace;
-  readonly server: AdminServer | HealthServer;
+  /** Throws when its files cannot be used. */
+  readonly make: () => AdminServer | HealthServer;
 }
 
 const SEED_MAX = 2 ** 47;
@@ -161,37 +163,36 @@ export class ServerProcess {
     const directory = directories.snap;
     const extras: Extra[] = [];
     if (metrics !== null && metrics.port !== health?.port) {
-      const server = new HealthServer(this.#peer, {
-        ...metrics,
-        memoryBytes,
-        names: metricNames,
-        gate,
-      });
-      extras.push({ name: 'metrics', place: metrics, server });
+      const make = () =>
+        new HealthServer(this.#peer, {
+          ...metrics,
+          memoryBytes,
+          names: metricNames,
+          gate,
+        });
+      extras.push({ name: 'metrics', place: metrics, make });
     }
     if (admin !== null) {
-      const preface = adminPreface(admin, this.#log);
-      const world = adminWorld(this.#settings);
-      const server = new AdminServer(this.#peer.admin, world, {
-        ...admin,
-        directory,
-        preface,
-        gate,
-      });
-      extras.push({ name: 'AdminServer', place: admin, server });
+      const make = () =>
+        new AdminServer(this.#peer.admin, adminWorld(this.#settings), {
+          ...admin,
+          directory,
+          preface: adminPreface(admin, this.#log),
+          gate,
+        });
+      extras.push({ name: 'AdminServer', place: admin, make });
     }
     return extras;
   }
 
-  async #startExtra({ name, place, server }: Extra): Promise<void> {
+  async #startExtra({ name, place, make }: Extra): Promise<void> {
     try {
-      const port = await server.start();
+      const port = await make().start();
       const at = formatHostPort({ host: place.host, port });
       this.#say('info', 'JettyAdminServer', `Started ${name} on ${at}`);
     } catch (error) {
-      const at = formatHostPort(place);
-      const reason = (error as Error).message;
-      this.#say('error', 'JettyAdminServer', `Cannot start ${name} on ${at}: ${reason}`);
+      const reason = `Cannot start on ${formatHostPort(place)}: ${(error as Error).message}`;
+      this.#say('warn', 'JettyAdminServer', closedPortWarning(name, reason));
     }
   }
 

@@ -1,8 +1,12 @@
 /**
  * Where operators ask a server over HTTP: ZooKeeper's AdminServer and its port for Prometheus
- * (operations.md 2.1 and 3.1).
+ * (operations.md 2.1 and 3.1). Both ports are optional: one that cannot be configured stays closed,
+ * with a warning, and the server starts.
  */
 
+import { isIP } from 'node:net';
+import { tried } from './attempt.ts';
+import { ConfigError } from './config-error.ts';
 import type { ConfigValues } from './config-values.ts';
 import { type TlsIdentity, tlsIdentity } from './tls-settings.ts';
 
@@ -28,22 +32,38 @@ export interface AdminSettings extends HttpPlace {
 }
 
 const ADMIN_PORT = 8080;
+const PORT_MAX = 65_535;
 const PROMETHEUS = /PrometheusMetricsProvider$/;
 
-/** Null unless it is switched on, or has a port: as since ZooKeeper 3.10, where its users are. */
-export function adminSettings(values: ConfigValues): AdminSettings | null {
+/** The warning for an optional port that is not opened. */
+export function closedPortWarning(name: 'AdminServer' | 'metrics', reason: string): string {
+  return `The ${name} port stays closed: ${reason}`;
+}
+
+/**
+ * Null unless it is switched on, or has a port: as since ZooKeeper 3.10, where its users are.
+ * `needed` are the addresses that the server cannot do without.
+ */
+export function adminSettings(
+  values: ConfigValues,
+  needed: readonly HttpPlace[],
+): AdminSettings | null {
   const port = values.get('admin.serverPort');
   const isWanted = values.get('admin.enableServer') ?? port !== null;
   if (!isWanted) return null;
   const isForced = values.get('admin.forceHttps');
   const speaksTls = isForced || values.get('admin.portUnification');
   const clientAuth = values.get('admin.needClientAuth') ? 'need' : 'none';
+  const place = { host: values.get('admin.serverAddress'), port: port ?? ADMIN_PORT };
+  const fault = placeFault(place, needed);
+  if (fault !== null) return closed(values, 'AdminServer', fault);
+  const identity = speaksTls ? tried(() => tlsIdentity(values, 'ssl.quorum.')) : null;
+  if (identity instanceof ConfigError) return closed(values, 'AdminServer', identity.message);
   return {
-    host: values.get('admin.serverAddress'),
-    port: port ?? ADMIN_PORT,
+    ...place,
     url: values.get('admin.commandURL').replace(/\/+$/, ''),
     idleMsMax: values.get('admin.idleTimeout'),
-    tls: speaksTls ? { ...tlsIdentity(values, 'ssl.quorum.'), clientAuth } : null,
+    tls: identity === null ? null : { ...identity, clientAuth },
     takesPlain: !isForced,
     takesSnapshots: values.get('admin.snapshot.enabled'),
     takesRestores: values.get('admin.restore.enabled'),
@@ -54,8 +74,30 @@ export function adminSettings(values: ConfigValues): AdminSettings | null {
 }
 
 /** Null without the Prometheus provider. */
-export function metricsPlace(values: ConfigValues): HttpPlace | null {
+export function metricsPlace(values: ConfigValues, needed: readonly HttpPlace[]): HttpPlace | null {
   if (!PROMETHEUS.test(values.get('metricsProvider.className'))) return null;
   const port = values.get('metricsProvider.httpPort');
-  return port < 0 ? null : { host: values.get('metricsProvider.httpHost'), port };
+  if (port < 0) return null;
+  const place = { host: values.get('metricsProvider.httpHost'), port };
+  const fault = placeFault(place, needed);
+  return fault === null ? place : closed(values, 'metrics', fault);
+}
+
+/** An optional port opens first, so it must not take an address that the server needs. */
+function placeFault({ host, port }: HttpPlace, needed: readonly HttpPlace[]): string | null {
+  if (port < 0 || port > PORT_MAX) return `${port} is not a port number`;
+  const isTaken =
+    port !== 0 && needed.some((other) => other.port === port && mayOverlap(host, other.host));
+  return isTaken ? `the server needs port ${port} for clients or other members` : null;
+}
+
+/** Only two different, specific IP addresses are known to be distinct without a lookup. */
+function mayOverlap(a: string, b: string): boolean {
+  const isSpecific = (host: string) => isIP(host) !== 0 && !/^[0.:]+$/.test(host);
+  return a === b || !isSpecific(a) || !isSpecific(b);
+}
+
+function closed(values: ConfigValues, name: 'AdminServer' | 'metrics', reason: string): null {
+  values.warn(closedPortWarning(name, reason));
+  return null;
 }

@@ -11,7 +11,7 @@ import type { PeerConfig } from '../peer/peer-config.ts';
 import type { QuorumAuthConfig } from '../peer/quorum-auth-config.ts';
 import type { ThrottleConfig } from '../peer/throttle-config.ts';
 import type { ClientAddress, EnsembleConfig } from '../zab/ensemble-config.ts';
-import { adminSettings, metricsPlace } from './admin-settings.ts';
+import { adminSettings, type HttpPlace, metricsPlace } from './admin-settings.ts';
 import {
   authenticationSettings,
   type KerberosLogins,
@@ -96,6 +96,7 @@ export function buildSettings(
 
 function edgeSettings(values: ConfigValues, identity: Identity): EdgeSettings {
   const [host, port] = [values.get('zabra.healthAddress'), values.get('zabra.healthPort')];
+  const needed = neededPlaces(values, identity);
   return {
     directories: dataDirectories(values.get('dataDir'), values.get('dataLogDir')),
     datadirAutocreate: values.get('datadir.autocreate'),
@@ -112,8 +113,8 @@ function edgeSettings(values: ConfigValues, identity: Identity): EdgeSettings {
     kerberos: identity.security.kerberos,
     slowLogWriteMs: values.get('fsync.warningthresholdms'),
     health: port < 0 ? null : { host, port },
-    admin: adminSettings(values),
-    metrics: metricsPlace(values),
+    admin: adminSettings(values, needed),
+    metrics: metricsPlace(values, needed),
     metricNames: values.get('zabra.metricNames'),
     properties: values.shownProperties,
     configText: values.shownLines,
@@ -121,6 +122,17 @@ function edgeSettings(values: ConfigValues, identity: Identity): EdgeSettings {
     logPlan: logSettings(values),
     memoryBytes: values.get('zabra.memory'),
   };
+}
+
+/** Where this server listens for clients and for other members. */
+function neededPlaces(values: ConfigValues, identity: Identity): HttpPlace[] {
+  const { client, secureClient, ensemble, myid } = identity;
+  const own = ensemble?.members.find(({ sid }) => sid === myid)?.addresses ?? [];
+  const between = own.flatMap(({ host, quorumPort, electionPort }) => {
+    const ports = [quorumPort, electionPort, values.get('observerMasterPort')];
+    return ports.map((port) => ({ host: values.get('quorumListenOnAllIPs') ? '::' : host, port }));
+  });
+  return [client, secureClient, ...between].filter((place) => place !== null);
 }
 
 // oxlint-disable-next-line max-lines-per-function -- one table

@@ -28,6 +28,16 @@ type Decode<T> = (text: string) => T | undefined;
 const INT_MIN = -0x80000000;
 const INT_MAX = 0x7fffffff;
 
+/**
+ * Keys that 0.1.0 ignored. A file with a bad value for one of them started then, so it still does,
+ * with a warning and this value.
+ */
+const ONCE_IGNORED: ReadonlyMap<string, readonly [value: string, effect: string]> = new Map([
+  ['metricsProvider.httpPort', ['-1', 'the metrics port stays closed']],
+  ['zabra.metricNames', ['3.9', '3.9 is used']],
+  ['zabra.alone', ['false', 'false is used']],
+]);
+
 /** A bad value fails the start. */
 export function strict<T>(
   code: RuleCode,
@@ -36,9 +46,14 @@ export function strict<T>(
   decode: Decode<T>,
   exitCode: number = EXIT_INVALID_CONFIG,
 ): Rule<T> {
-  const read = (text: string, name: string) => {
+  const read = (text: string, name: string, warn: (message: string) => void) => {
     const value = decode(text);
     if (value !== undefined) return value;
+    const [substitute, effect] = ONCE_IGNORED.get(name) ?? [];
+    if (substitute !== undefined) {
+      warn(`Cannot use "${name}=${text}": expected ${wanted}, ${effect}`);
+      return decode(substitute) ?? fallback;
+    }
     throw new ConfigError(`Cannot read "${name}=${text}": wanted ${wanted}`, exitCode);
   };
   return { code, fallback, read };

@@ -218,10 +218,13 @@ function examineSettings(values: ConfigValues, findings: Findings): ServerSettin
 }
 
 /** Those of a server alone that reads its data by the same keys, whoever it is and serves. */
-function settingsOfData(values: ConfigValues): ServerSettings {
+function settingsOfData(values: ConfigValues): ServerSettings | null {
   const nobody = { myid: null, ensemble: null, proposed: null, configFile: null };
   const nowhere = { client: null, secureClient: null };
   const timeouts = { minSessionTimeoutMs: 0, maxSessionTimeoutMs: 0 };
   const security = securitySettings(new ConfigValues(NO_KEYS, NO_KEYS), false, false);
-  return buildSettings(values, { ...nobody, ...nowhere, ...timeouts, security }, [], '');
+  const identity = { ...nobody, ...nowhere, ...timeouts, security };
+  const settings = tried(() => buildSettings(values, identity, [], ''));
+  // The server is refused already, and a finding says why.
+  return settings instanceof ConfigError ? null : settings;
 }

@@ -5,6 +5,11 @@
  */
 
 import path from 'node:path';
+import { closedPortWarning } from '../../config/admin-settings.ts';
+import { tried } from '../../config/attempt.ts';
+import { ConfigError } from '../../config/config-error.ts';
+import type { ServerSettings } from '../../config/settings.ts';
+import { PemFiles } from '../../io/pem-files.ts';
 import type { ReplicatedState } from '../../ops/replicated-state.ts';
 import { judgeLoneStart } from '../../peer/lone-start.ts';
 import { offlineOptions } from '../offline/offline-store.ts';
@@ -61,6 +66,7 @@ class Examination {
     const ports = settings === null ? [] : await host.examinePorts(settings, isRunning, findings);
     if (settings !== null) {
       examineTls(settings, findings);
+      examineAdminFiles(settings, findings);
       await host.examineNames(settings.peer.ensemble, findings);
     }
     const data = await this.#examineData(isRunning);
@@ -125,6 +131,15 @@ class Examination {
     if (judgement === null) return;
     const code = judgement.isRefused ? 'CONFIG-REFUSED' : 'CONFIG-WARNING';
     this.#findings.add(code, judgement.sentence);
+  }
+}
+
+/** The server starts without them. */
+function examineAdminFiles({ edge }: ServerSettings, findings: Findings): void {
+  const tls = edge.admin?.tls ?? null;
+  const files = tls === null ? null : tried(() => new PemFiles(tls).read());
+  if (files instanceof ConfigError) {
+    findings.add('CONFIG-WARNING', closedPortWarning('AdminServer', files.message));
   }
 }
 

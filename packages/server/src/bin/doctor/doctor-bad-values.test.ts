@@ -1,0 +1,34 @@
+/** Whatever a configuration says, the doctor answers with findings and never throws. */
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { KEYS } from '../../config/server-keys.ts';
+import { codesOf, Patient, sentenceOf } from './doctor.test-kit.ts';
+
+/** Without a client port the doctor opens and asks no port. */
+const HTTPS = ['admin.serverPort=8080', 'admin.forceHttps=true'];
+const NAMES_A_PORT = /^(?:clientPort|secureClientPort|zabra\.healthPort)$/;
+
+test('no value of any key makes the doctor throw', async (t) => {
+  const patient = new Patient(null);
+  t.after(() => patient.dispose());
+  patient.write('broken.xml', '<configuration><appender');
+  for (const { key, property } of Object.values(KEYS)) {
+    if (NAMES_A_PORT.test(key ?? '')) continue;
+    for (const value of ['', 'true', `${patient.root}/broken.xml`]) {
+      patient.configure(...HTTPS, key === null ? '' : `${key}=${value}`);
+      const flags = key === null ? [`-D${property}=${value}`] : [];
+      const report = await patient.examine({ flags });
+      assert.notDeepEqual(codesOf(report), [], `${key ?? property}=${value}`);
+    }
+  }
+});
+
+test('an admin port without a keystore is a warning', async (t) => {
+  const patient = new Patient(null);
+  t.after(() => patient.dispose());
+  patient.configure(...HTTPS);
+  const report = await patient.examine();
+  assert.equal(sentenceOf(report, 'CONFIG-REFUSED'), '');
+  assert.ok(report.findings.list.some(({ sentence }) => /port stays closed/.test(sentence)));
+});
