@@ -1,5 +1,5 @@
 /**
- * ServerProcess: one ZooKeeper server as a child process: ours, our last version, or Apache's. It
+ * ServerProcess: one ZooKeeper server as a child process: ours, an earlier release, or Apache's. It
  * starts from a `zoo.cfg` that the ensemble wrote, can be killed and started again on the same
  * directory, and its log is kept for the report of a failing test.
  */
@@ -10,11 +10,11 @@ import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { askSrvr } from './four-letter-word.ts';
-import { lastVersionProgram } from './last-version.ts';
+import { isRelease, programIn, type Release, releaseRoot } from './releases.ts';
 import { waitFor } from './wait-for.ts';
 
 export type ApacheKind = 'apache-3.8.0' | 'apache-3.9.5' | 'apache-3.10.0';
-export type ServerKind = 'zabra' | 'zabra-last' | ApacheKind;
+export type ServerKind = 'zabra' | Release | ApacheKind;
 
 /** The root of the checkout: where the lock file is. */
 export const ROOT = checkoutOf(dirname(fileURLToPath(import.meta.url)));
@@ -104,11 +104,14 @@ export class ServerProcess {
   }
 }
 
+/** The source tree of this checkout or of an earlier release. */
+export function rootOf(kind: 'zabra' | Release): string {
+  return kind === 'zabra' ? ROOT : releaseRoot(kind, ROOT);
+}
+
 function commandOf(kind: ServerKind, configFile: string): [string, string[]] {
-  if (kind === 'zabra' || kind === 'zabra-last') {
-    const present = join(ROOT, 'packages/server/dist/bin/zabra.js');
-    const program = kind === 'zabra' ? present : lastVersionProgram(ROOT);
-    return [process.execPath, [program, 'server', configFile]];
+  if (kind === 'zabra' || isRelease(kind)) {
+    return [process.execPath, [programIn(rootOf(kind)), 'server', configFile]];
   }
   const main = 'org.apache.zookeeper.server.quorum.QuorumPeerMain';
   const heap = process.env['ZABRA_APACHE_HEAP'] ?? '512m';

@@ -1,7 +1,7 @@
 /**
  * Upgrade and downgrade of an ensemble of ours, one server after another on its own directories,
- * from the last version to this one and back, under load: what a server writes to disk and what it
- * says to other members is understood by the version before and by the version after (ADR 19).
+ * from each earlier release to this one and back, under load: what a server writes to disk and what
+ * it says to other members is understood by the version before and by the version after (ADR 19).
  */
 
 import assert from 'node:assert/strict';
@@ -11,8 +11,8 @@ import { describe, it } from 'node:test';
 import { connect, type ZooKeeperClient } from '@zabra/client';
 import { PATIENT, TestEnsemble } from './ensemble.ts';
 import { askSrvr } from './four-letter-word.ts';
-import { lastVersion } from './last-version.ts';
-import { ROOT, type ServerKind, ServerProcess } from './server-process.ts';
+import { type Release, RELEASES, versionOf } from './releases.ts';
+import { type ServerKind, ServerProcess } from './server-process.ts';
 import { waitFor } from './wait-for.ts';
 import { longestGapMs, Writer } from './writer.ts';
 
@@ -26,23 +26,23 @@ const WRITES_BETWEEN = 25;
 const CHANGES_MAX = 2;
 /** The line of a member that was sent what its version does not know. */
 const UNKNOWN_PACKET = /Ignored \d+ of the leader|sent \d+: ignored/;
-/** What `srvr` shows of the last version, which is unpacked alone, without a checkout. */
-const LAST = `zabra.${lastVersion(ROOT)}-${'0'.repeat(40)}`;
+const SIGNALS = ['SIGTERM', 'SIGKILL'] as const;
+const CASES = RELEASES.flatMap((release) => SIGNALS.map((signal) => ({ release, signal })));
 
 describe('an ensemble that goes to this version and back', { concurrency: 1 }, () => {
-  for (const signal of ['SIGTERM', 'SIGKILL'] as const) {
-    it(`server by server, ${signal} for each, keeps writes and sessions`, async () => {
+  for (const { release, signal } of CASES) {
+    it(`from ${release}, by ${signal} for each server, keeps writes and sessions`, async () => {
       const kinds = SIDS.map(() => 'zabra' as const);
       await TestEnsemble.run({ ...OPTIONS, kinds }, async (ensemble) => {
-        for (const sid of SIDS) replace(ensemble, sid, 'zabra-last');
+        for (const sid of SIDS) replace(ensemble, sid, release);
         await ensemble.start();
-        await checkVersions(ensemble, 'zabra-last');
+        await checkVersions(ensemble, release, true);
         const tenants = await Promise.all(SIDS.map((sid) => Tenant.enter(ensemble, sid)));
         try {
-          for (const kind of ['zabra', 'zabra-last'] as const) {
+          for (const kind of ['zabra', release] as const) {
             const changes = await roll(ensemble, kind, signal, tenants);
             assert.ok(changes <= CHANGES_MAX, `the leader changed ${changes} times`);
-            await checkVersions(ensemble, kind);
+            await checkVersions(ensemble, release, kind === release);
           }
           for (const tenant of tenants) await tenant.judge(ensemble);
           for (const server of ensemble.servers) assert.doesNotMatch(server.log(), UNKNOWN_PACKET);
@@ -155,9 +155,13 @@ async function epochOf(ensemble: TestEnsemble): Promise<number> {
   });
 }
 
-async function checkVersions(ensemble: TestEnsemble, kind: ServerKind): Promise<void> {
+async function checkVersions(
+  ensemble: TestEnsemble,
+  release: Release,
+  isExpected: boolean,
+): Promise<void> {
   for (const { clientPort } of ensemble.servers) {
     const version = (await askSrvr(clientPort, 'Zookeeper version')) ?? '';
-    assert.equal(version.includes(LAST), kind === 'zabra-last', version);
+    assert.equal(version.includes(`zabra.${versionOf(release)}-`), isExpected, version);
   }
 }

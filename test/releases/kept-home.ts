@@ -1,16 +1,17 @@
 /**
- * KeptHome: what a server of the last version has left, its configuration and its data, as an
+ * KeptHome: what a server of an earlier release has left, its configuration and its data, as an
  * archive beside what it said of its contents. Directory and ports stand in the configuration as
  * names, since each use has others.
  */
 
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { connect } from '@zabra/client';
 import { freePorts } from '#server/bin/free-ports.test-kit.js';
 import { readQuorum } from '../process/health.ts';
+import { type Release, versionOf } from '../process/releases.ts';
 import { ROOT, type ServerKind, ServerProcess } from '../process/server-process.ts';
 import { readContents } from './contents.ts';
 import { SUPER } from './load.ts';
@@ -19,7 +20,7 @@ import { SUPER } from './load.ts';
 export type KeptName = 'alone' | 'member';
 
 export const CONTENTS = 'contents.txt';
-const KEPT = join(ROOT, 'test/golden/last-version');
+const KEPT = join(ROOT, 'test/golden/releases');
 const HOME = '@HOME@';
 const PORT = /@PORT-(\d+)@/g;
 const KEPT_FILES = /^(?:zoo\.cfg.*|data|log|contents\.txt)$/;
@@ -32,7 +33,12 @@ const SESSION_TIMEOUT_MS = 60_000;
  * Packs configuration, data and contents, with names for directory and ports: first the client port
  * and the health port.
  */
-export function keepHome(name: KeptName, home: string, ports: readonly number[]): void {
+export function keepHome(
+  release: Release,
+  name: KeptName,
+  home: string,
+  ports: readonly number[],
+): void {
   rewriteConfiguration(home, (text) => {
     const named = text.replaceAll(home, HOME);
     return named.replace(/\b\d{5}\b/g, (number) => {
@@ -48,7 +54,8 @@ export function keepHome(name: KeptName, home: string, ports: readonly number[])
     '--group=0',
     '--numeric-owner',
   ];
-  execFileSync('tar', ['-czf', join(KEPT, `${name}.tgz`), '-C', home, ...options, ...files]);
+  mkdirSync(dirname(archiveOf(release, name)), { recursive: true });
+  execFileSync('tar', ['-czf', archiveOf(release, name), '-C', home, ...options, ...files]);
 }
 
 export class KeptHome {
@@ -60,9 +67,9 @@ export class KeptHome {
   }
 
   /** A copy of its own, with free ports; `close` removes it. */
-  static async open(name: KeptName): Promise<KeptHome> {
+  static async open(release: Release, name: KeptName): Promise<KeptHome> {
     const home = new KeptHome(await freePorts(PORTS_MAX));
-    execFileSync('tar', ['-xzf', join(KEPT, `${name}.tgz`), '-C', home.directory]);
+    execFileSync('tar', ['-xzf', archiveOf(release, name), '-C', home.directory]);
     rewriteConfiguration(home.directory, (text) =>
       text
         .replaceAll(HOME, home.directory)
@@ -91,7 +98,7 @@ export class KeptHome {
     }
   }
 
-  /** What the last version said of it. */
+  /** What the release said of it. */
   contents(): string {
     return readFileSync(join(this.directory, CONTENTS), 'utf8');
   }
@@ -99,6 +106,10 @@ export class KeptHome {
   close(): void {
     rmSync(this.directory, { recursive: true, force: true });
   }
+}
+
+function archiveOf(release: Release, name: KeptName): string {
+  return join(KEPT, versionOf(release), `${name}.tgz`);
 }
 
 function rewriteConfiguration(home: string, change: (text: string) => string): void {

@@ -1,7 +1,9 @@
 /**
- * Makes the data of the last version anew: a server that stood alone, and a member of three, killed
+ * Records the data of a release: a server that stood alone, and a member of three, killed
  * again and again under load, with the half of an entry behind the last whole one. What each holds
- * is what the last version itself says after a start on a copy. `scripts/keep-version.sh` runs it.
+ * is what the release itself says after a start on a copy.
+ *
+ * Usage: node test/dist/releases/make-data.js zabra-0.2.0
  */
 
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -10,6 +12,7 @@ import { join } from 'node:path';
 import { connect } from '@zabra/client';
 import { freePorts } from '#server/bin/free-ports.test-kit.js';
 import { ChangingEnsemble, SUPER } from '../process/changing-ensemble.ts';
+import { isRelease, type Release, RELEASES } from '../process/releases.ts';
 import { ServerProcess } from '../process/server-process.ts';
 import { CONTENTS, KeptHome, keepHome, type KeptName } from './kept-home.ts';
 import { Load, SUPER_DIGEST } from './load.ts';
@@ -27,7 +30,7 @@ const EXTRA = [
   'localSessionsUpgradingEnabled=true',
 ];
 
-async function makeAlone(): Promise<void> {
+async function makeAlone(release: Release): Promise<void> {
   const home = mkdtempSync(join(tmpdir(), 'zabra-make-'));
   const ports = await freePorts(2);
   const [clientPort, healthPort] = ports as [number, number];
@@ -43,11 +46,11 @@ async function makeAlone(): Promise<void> {
   ];
   mkdirSync(join(home, 'data'));
   writeFileSync(configFile, `${lines.join('\n')}\n`);
-  const server = new ServerProcess('zabra-last', configFile, `${home}.log`, clientPort);
+  const server = new ServerProcess(release, configFile, `${home}.log`, clientPort);
   try {
     await killUnderLoad([server], `127.0.0.1:${clientPort}`);
     tearLog(join(home, 'log/version-2'));
-    await keep('alone', home, ports);
+    await keep(release, 'alone', home, ports);
   } finally {
     await server.end('SIGKILL');
     for (const path of [home, `${home}.log`]) rmSync(path, { recursive: true, force: true });
@@ -55,10 +58,10 @@ async function makeAlone(): Promise<void> {
 }
 
 /** Of three that came one by one, the second. */
-async function makeMember(): Promise<void> {
+async function makeMember(release: Release): Promise<void> {
   const sids = [1, 2, 3];
   await ChangingEnsemble.run(
-    sids.map(() => 'zabra-last'),
+    sids.map(() => release),
     async (ensemble) => {
       const servers = sids.map((sid) => {
         const known = sids.filter((one) => one === 1 || one === sid);
@@ -80,7 +83,7 @@ async function makeMember(): Promise<void> {
       ]);
       const others = [ensemble.port(1, 'client'), ensemble.port(3, 'client')];
       const own = [ensemble.port(2, 'client'), ensemble.port(2, 'health')];
-      await keep('member', home, [...own, ...between, ...others]);
+      await keep(release, 'member', home, [...own, ...between, ...others]);
     },
   );
 }
@@ -101,18 +104,26 @@ async function killUnderLoad(servers: readonly ServerProcess[], at: string): Pro
   await load.end();
 }
 
-async function keep(name: KeptName, directory: string, ports: readonly number[]): Promise<void> {
-  keepHome(name, directory, ports);
-  const copy = await KeptHome.open(name);
+async function keep(
+  release: Release,
+  name: KeptName,
+  directory: string,
+  ports: readonly number[],
+): Promise<void> {
+  keepHome(release, name, directory, ports);
+  const copy = await KeptHome.open(release, name);
   try {
-    const { contents } = await copy.read('zabra-last');
+    const { contents } = await copy.read(release);
     writeFileSync(join(directory, CONTENTS), contents);
-    keepHome(name, directory, ports);
+    keepHome(release, name, directory, ports);
     console.log(`${name}: ${contents.split('\n').length - 2} znodes`);
   } finally {
     copy.close();
   }
 }
 
-await makeAlone();
-await makeMember();
+const [, , asked = ''] = process.argv;
+if (!isRelease(asked))
+  throw new Error(`Unknown release "${asked}": expected ${RELEASES.join(' or ')}`);
+await makeAlone(asked);
+await makeMember(asked);

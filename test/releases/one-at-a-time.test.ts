@@ -1,4 +1,4 @@
-/** On one machine a server of the last version and one of this exclude each other. */
+/** On one machine a server of an earlier release and one of this exclude each other. */
 
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -6,12 +6,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { freePorts } from '#server/bin/free-ports.test-kit.js';
+import { RELEASES } from '../process/releases.ts';
 import { type ServerKind, ServerProcess } from '../process/server-process.ts';
 
-const PAIRS: readonly (readonly [ServerKind, ServerKind])[] = [
-  ['zabra', 'zabra-last'],
-  ['zabra-last', 'zabra'],
-];
+const PAIRS: readonly (readonly [ServerKind, ServerKind])[] = RELEASES.flatMap(
+  (release) =>
+    [
+      ['zabra', release],
+      [release, 'zabra'],
+    ] as const,
+);
 
 describe('a data directory', () => {
   for (const [first, second] of PAIRS) {

@@ -1,0 +1,105 @@
+/**
+ * The values of an earlier chart work with the current one, also as `helm upgrade --reuse-values`
+ * gives them, without today's defaults: each value that had an effect has one, every object is
+ * still rendered, and the fields that Kubernetes does not let an upgrade change are the same.
+ */
+
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { parse, parseAllDocuments } from 'yaml';
+import { RELEASES } from '../process/releases.ts';
+import { CACHE, ROOT, rootOf } from '../process/server-process.ts';
+
+const HELM = join(CACHE, 'helm-v3.22.0/helm');
+const CHART = 'deploy/helm/zookeeper';
+const FEATURES = [
+  'tls.client.enabled=true',
+  'tls.quorum.enabled=true',
+  'tls.certManager.create=true',
+  'tls.certManager.issuerName=zk-issuer',
+  'metrics.serviceMonitor.enabled=true',
+  'networkPolicy.enabled=true',
+  'auth.existingSecret=zk-admin',
+];
+const IMMUTABLE = [
+  'selector',
+  'serviceName',
+  'podManagementPolicy',
+  'volumeClaimTemplates',
+  'clusterIP',
+];
+
+interface Manifest {
+  readonly kind: string;
+  readonly metadata: { readonly name: string };
+  readonly spec?: Readonly<Record<string, unknown>>;
+}
+
+for (const release of RELEASES) {
+  test(`the values of ${release} work with the current chart`, (t) => {
+    const old = join(rootOf(release), CHART);
+    const reused = mkdtempSync(join(tmpdir(), 'zabra-chart-'));
+    t.after(() => rmSync(reused, { recursive: true }));
+    cpSync(join(ROOT, CHART), reused, { recursive: true });
+    cpSync(join(old, 'values.yaml'), join(reused, 'values.yaml'));
+    for (const sets of [[], FEATURES]) {
+      for (const chart of [join(ROOT, CHART), reused]) {
+        const now = immutableFields(render(chart, sets));
+        for (const [name, fields] of immutableFields(render(old, sets)))
+          assert.deepEqual(now.get(name), fields, name);
+      }
+    }
+    const hasEffect = (chart: string) => {
+      const usual = render(chart, FEATURES);
+      return (change: string) => render(chart, [...FEATURES, change]) !== usual;
+    };
+    const changes = changesOf(parse(readFileSync(join(old, 'values.yaml'), 'utf8')), []);
+    const effective = changes.filter(hasEffect(old));
+    assert.ok(effective.length > 15, `only ${effective.length} values had an effect`);
+    assert.deepEqual(effective.filter(hasEffect(join(ROOT, CHART))), effective);
+  });
+}
+
+function render(chart: string, sets: readonly string[]): string {
+  const args = [
+    'template',
+    'my',
+    chart,
+    '--kube-version',
+    '1.30.0',
+    ...sets.flatMap((set) => ['--set', set]),
+  ];
+  return execFileSync(HELM, args, { encoding: 'utf8', stdio: 'pipe' });
+}
+
+function immutableFields(text: string): ReadonlyMap<string, unknown> {
+  const manifests = parseAllDocuments(text).flatMap(
+    (document) => (document.toJS() as Manifest | null) ?? [],
+  );
+  return new Map(
+    manifests.map(({ kind, metadata, spec }) => [
+      `${kind} ${metadata.name}`,
+      IMMUTABLE.map((field) => spec?.[field]),
+    ]),
+  );
+}
+
+/** For each scalar value, a `--set` that changes it. */
+function changesOf(value: unknown, path: readonly string[]): string[] {
+  const name = path.join('.');
+  if (typeof value === 'boolean')
+    return [`${name}=${FEATURES.includes(`${name}=true`) ? false : !value}`];
+  if (typeof value === 'number') return [`${name}=${value + 2}`];
+  if (typeof value === 'string') {
+    const other = /^\d/.test(value) ? `1${value}` : `${value}x`;
+    return [`${name}=${other.replaceAll(',', '\\,')}`];
+  }
+  if (value === null || Array.isArray(value)) return [];
+  return Object.entries(value as object).flatMap(([key, inner]) =>
+    changesOf(inner, [...path, key]),
+  );
+}

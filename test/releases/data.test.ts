@@ -1,0 +1,34 @@
+/**
+ * Data directories of earlier releases, as kills and a power cut left them, open whole: the current
+ * server has what the release itself found there, and so has the release after a rollback (ADR 29).
+ */
+
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { RELEASES } from '../process/releases.ts';
+import { KeptHome, type KeptName } from './kept-home.ts';
+
+const NAMES: readonly (readonly [KeptName, string])[] = [
+  ['alone', 'a standalone server'],
+  ['member', 'a member of three'],
+];
+
+for (const release of RELEASES) {
+  describe(`the data of ${release}`, () => {
+    for (const [name, who] of NAMES) {
+      it(`is read whole, and again after a rollback, for ${who}`, async () => {
+        const home = await KeptHome.open(release, name);
+        try {
+          for (const kind of ['zabra', release] as const) {
+            const { contents, log } = await home.read(kind);
+            assert.deepEqual(contents.split('\n'), home.contents().split('\n'), kind);
+            assert.match(log, /Cutting "log\.[0-9a-f]+" to \d+ bytes/);
+            assert.doesNotMatch(log, / - ERROR /);
+          }
+        } finally {
+          home.close();
+        }
+      });
+    }
+  });
+}
