@@ -68,7 +68,9 @@ describe('the commands of the manual', { concurrency: 1, timeout: 400_000 }, () 
   });
 
   it('exchange the version of an ensemble', async () => {
-    await onAll(() => 'cp -r /opt/zabra-0.2.0 /opt/zabra-0.3.0');
+    const [next] =
+      operating.block('zabra doctor /etc/zookeeper').match(/\/opt\/zabra-[\d.]+/) ?? [];
+    await onAll(() => `cp -r /opt/zabra/ ${next}`);
     for (const said of await onAll(() => operating.block('zabra doctor /etc/zookeeper'))) {
       assert.match(said, /^Ready: 0 blockers, 0 warnings/m);
     }

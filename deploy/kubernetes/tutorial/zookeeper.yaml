@@ -72,7 +72,7 @@ spec:
       - name: kubernetes-zookeeper
         imagePullPolicy: Always
         # The one line to change: where your cluster finds the image.
-        image: localhost/zabra:0.2.0
+        image: localhost/zabra:0.3.0
         resources:
           requests:
             memory: 1Gi

@@ -1,4 +1,4 @@
-# kustomize build deploy/kubernetes/production/overlays/all # sources 7f9ae8f7ff7bd552
+# kustomize build deploy/kubernetes/production/overlays/all # sources 897e0ca4ddb944e9
 apiVersion: v1
 data:
   tls.cfg: |
@@ -160,7 +160,7 @@ spec:
           value: ""
         - name: ZABRA_FIRST_ORDINAL
           value: "0"
-        image: localhost/zabra:0.2.0
+        image: localhost/zabra:0.3.0
         imagePullPolicy: IfNotPresent
         livenessProbe:
           failureThreshold: 6
@@ -314,7 +314,7 @@ spec:
           value: ""
         - name: ZABRA_FIRST_ORDINAL
           value: "0"
-        image: localhost/zabra:0.2.0
+        image: localhost/zabra:0.3.0
         imagePullPolicy: IfNotPresent
         livenessProbe:
           failureThreshold: 6
@@ -450,7 +450,7 @@ spec:
             - name: CLIENT_JVMFLAGS
               value: -Dzookeeper.ssl.keyStore.location=/etc/zookeeper/tls/tls-combined.pem
                 -Dzookeeper.ssl.trustStore.location=/etc/zookeeper/tls/ca.crt -Dzookeeper.ssl.trustStore.type=PEM
-            image: localhost/zabra:0.2.0
+            image: localhost/zabra:0.3.0
             imagePullPolicy: IfNotPresent
             name: backup
             resources:

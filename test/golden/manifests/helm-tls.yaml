@@ -1,4 +1,4 @@
-# helm template my deploy/helm/zookeeper --kube-version 1.30.0 --set tls.client.enabled=true --set tls.quorum.enabled=true --set tls.certManager.create=true --set tls.certManager.issuerName=zk-issuer # sources 7e71b9af36921d7d
+# helm template my deploy/helm/zookeeper --kube-version 1.30.0 --set tls.client.enabled=true --set tls.quorum.enabled=true --set tls.certManager.create=true --set tls.certManager.issuerName=zk-issuer # sources 0434673585696f19
 ---
 # Source: zookeeper/templates/disruption-budget.yaml
 apiVersion: policy/v1
@@ -179,7 +179,7 @@ spec:
                   app.kubernetes.io/component: zookeeper
       containers:
       - name: zookeeper
-        image: localhost/zabra:0.2.0
+        image: localhost/zabra:0.3.0
         imagePullPolicy: IfNotPresent
         command:
         - zabra

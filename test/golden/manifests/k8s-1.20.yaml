@@ -1,4 +1,4 @@
-# kustomize build deploy/kubernetes/production/overlays/k8s-1.20 # sources 7f9ae8f7ff7bd552
+# kustomize build deploy/kubernetes/production/overlays/k8s-1.20 # sources 897e0ca4ddb944e9
 apiVersion: v1
 data:
   zoo.cfg: |
@@ -111,7 +111,7 @@ spec:
           value: ""
         - name: ZABRA_FIRST_ORDINAL
           value: "0"
-        image: localhost/zabra:0.2.0
+        image: localhost/zabra:0.3.0
         imagePullPolicy: IfNotPresent
         livenessProbe:
           failureThreshold: 6

@@ -1,4 +1,4 @@
-# kustomize build deploy/kubernetes/production/overlays/observers # sources 7f9ae8f7ff7bd552
+# kustomize build deploy/kubernetes/production/overlays/observers # sources 897e0ca4ddb944e9
 apiVersion: v1
 data:
   zoo.cfg: |
@@ -128,7 +128,7 @@ spec:
           value: ""
         - name: ZABRA_FIRST_ORDINAL
           value: "0"
-        image: localhost/zabra:0.2.0
+        image: localhost/zabra:0.3.0
         imagePullPolicy: IfNotPresent
         livenessProbe:
           failureThreshold: 6
@@ -275,7 +275,7 @@ spec:
           value: ""
         - name: ZABRA_FIRST_ORDINAL
           value: "0"
-        image: localhost/zabra:0.2.0
+        image: localhost/zabra:0.3.0
         imagePullPolicy: IfNotPresent
         livenessProbe:
           failureThreshold: 6

@@ -56,7 +56,7 @@ spec:
                   app: zk
       containers:
       - name: zookeeper
-        image: localhost/zabra:0.2.0
+        image: localhost/zabra:0.3.0
         imagePullPolicy: IfNotPresent
         command:
         - zabra
