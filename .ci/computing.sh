@@ -1,19 +1,22 @@
 #!/usr/bin/env bash
-# The parts of .ci/run that compute and wait for nobody: simulation, a million fuzzed inputs, rules
-# broken on purpose, a release for two architectures. Runs after a build. The last line is
-# "N passed, N failed".
+# The parts of .ci/run that only compute: simulation, fuzzing, mutations and a release for two
+# architectures. Most are short forms of parts of scripts/night.sh. Runs after a build. The last
+# line is "N passed, N failed".
 set -euo pipefail
 cd "$(dirname "$0")/.."
 . scripts/parts.sh
 
-# The commit decides the seeds, so that every commit sees new ones and a failure can be repeated.
-commit=$(git rev-parse HEAD 2>/dev/null || sha1sum package-lock.json | cut -d ' ' -f 1)
-seed=$((16#${commit:0:10}))
+seed=$(bash scripts/commit-seed.sh)
 
-part "simulation from seed $seed" bash scripts/simulation.sh "$seed" 200
-part "recipes from seed $seed" node test/dist/recipes/main.js "$seed" 40
-part "fuzz from seed $seed" node test/dist/fuzz/main.js --seed "$seed"
-part 'simulated ensembles' npm run --silent test:ensembles
-part 'mutations' node scripts/run-tests.mjs test/mutations test/dist/mutations 2 20
+# npm test has run the seeds 1 to 5.
+part 'simulation, seeds 6 to 50' bash scripts/simulation.sh 6 45
+part "simulation from seed $seed" bash scripts/simulation.sh "$seed" 20
+part 'recipes' node scripts/run-tests.mjs test/recipes test/dist/recipes
+part "recipes from seed $seed" node test/dist/recipes/main.js "$seed" 5
+part "fuzz from seed $seed" node test/dist/fuzz/main.js --seed "$seed" --count 200000
+part 'simulated ensembles' \
+  node scripts/run-tests.mjs packages/server/src/sim packages/server/dist/sim
+part "mutations, third $((seed % 3))" env ZABRA_MUTATION_THIRD=$((seed % 3)) \
+  node scripts/run-tests.mjs test/mutations test/dist/mutations 2 20
 part 'release' bash test/image/release.sh
 parts_end

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# The quality gate before a change is handed over, under two minutes: types, lint, format, then all
-# of scripts/test.sh. Prints what each part took; ends with "N passed, N failed".
+# The quality gate before a change is handed over: types, lint, format, then all of
+# scripts/test.sh. Prints what each part took; ends with "N passed, N failed".
 set -euo pipefail
 cd "$(dirname "$0")/.."
 unset NODE_TEST_CONTEXT

@@ -3,7 +3,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 status=0
-npx --no-install oxlint || status=1
-npx --no-install biome lint --diagnostic-level=warn . || status=1
+npx --no-install oxlint --deny-warnings || status=1
+npx --no-install biome lint --diagnostic-level=warn --error-on-warnings . || status=1
 npx --no-install biome format . || status=1
 exit "$status"

@@ -1,5 +1,5 @@
 /**
- * Runs the compiled tests of one folder of sources with node:test:
+ * Runs the compiled tests of one folder of sources, or of one file, with node:test:
  *
  *   run-tests.mjs SOURCE-FOLDER COMPILED-FOLDER [FILES-AT-ONCE [MINUTES-A-FILE]]
  *

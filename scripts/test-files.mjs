@@ -20,9 +20,11 @@ const SUMMARY = /^(?:tests|suites|pass|fail|cancelled|skipped|todo|duration_ms) 
 /** What time-taken.mjs says at the end of a file. */
 const TAKEN = /took ([\d.]+) s, ([\d.]+) s\n/;
 const TIMER = new URL('time-taken.mjs', import.meta.url).href;
+const QUIET = new URL('quiet-mock-timers.mjs', import.meta.url).href;
 
-/** The compiled files of a folder of sources. */
+/** The compiled files of a folder of sources, or the one of a single source file. */
 export function testFilesIn(sources, compiled) {
+  if (sources.endsWith('.test.ts')) return [compiled];
   return readdirSync(sources, { recursive: true })
     .filter((name) => name.endsWith('.test.ts') && !name.includes('node_modules'))
     .toSorted()
@@ -68,7 +70,8 @@ class Results {
 export async function runTestFiles(files, atOnce, minutes) {
   // A runner started by another runner would write that one's protocol instead of our report.
   delete process.env.NODE_TEST_CONTEXT;
-  process.env.NODE_OPTIONS = `${process.env.NODE_OPTIONS ?? ''} --import=${TIMER}`;
+  const imports = `--import=${QUIET} --import=${TIMER}`;
+  process.env.NODE_OPTIONS = `${process.env.NODE_OPTIONS ?? ''} ${imports}`;
   const results = new Results(files);
   const there = files.filter((file) => existsSync(file));
   for (const file of files) {

@@ -18,8 +18,11 @@ function processorSeconds() {
   return fields.slice(11, 15).reduce((sum, ticks) => sum + Number(ticks) / 100, 0);
 }
 
-// What the tests start does not load this.
-process.env.NODE_OPTIONS = process.env.NODE_OPTIONS.replace(/ ?--import=\S+time-taken\.mjs/g, '');
+// What the tests start does not load the runner's modules.
+process.env.NODE_OPTIONS = process.env.NODE_OPTIONS.replace(
+  / ?--import=\S+(?:time-taken|quiet-mock-timers)\.mjs/g,
+  '',
+);
 if (isMainThread) {
   process.on('exit', () => {
     console.log(`took ${process.uptime().toFixed(1)} s, ${processorSeconds().toFixed(1)} s`);

@@ -8,10 +8,13 @@ import { exportTree } from './reading.ts';
 import { contentsOf, PlainTree, TREES } from './trees.test-kit.ts';
 import { WrittenTree } from './written-tree.ts';
 
+/** One for all exports, since each listens for signals. */
+const progress = new Progress('Wrote');
+
 async function textOf(tree: PlainTree): Promise<string> {
   let text = '';
   const subtree = { tree, root: '/' };
-  for await (const part of exportTree(subtree, 'zk1:2181/', new Progress('Wrote'))) text += part;
+  for await (const part of exportTree(subtree, 'zk1:2181/', progress)) text += part;
   return text;
 }
 

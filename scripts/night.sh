@@ -1,0 +1,98 @@
+#!/usr/bin/env bash
+# `npm run night`: everything that takes too long for .ci/run. Ends with "N passed, N failed".
+# Usage: npm run night [-- PART... | -- --list]
+set -euo pipefail
+cd "$(dirname "$0")/.."
+unset NODE_TEST_CONTEXT
+. scripts/parts.sh
+
+# Each has a function night_NAME.
+NIGHT_PARTS='simulation 5,000 simulation seeds
+ensembles simulated ensembles with a fault at every point, not at eight
+mutations every broken rule, including those that few seeds find
+fuzz ten million fuzzed inputs
+recipes 1,000 seeds of the recipes in simulated time
+mixed-recipes the recipes beside Curator and kazoo, a minute each (peers)
+large-trees copies of 100,000 and 1,000,000 znodes (peers, 8 GiB of memory)
+differential 200,000 operations compared with Apache ZooKeeper (peers)
+admission the recorded admission table against Apache 3.9.5 and 3.10.0 (peers)
+kubernetes the tutorial and the production manifests on four nodes (root, Debian 12)'
+FILE_MINUTES=600
+
+night_simulation() {
+  part "simulation from seed $seed" bash scripts/simulation.sh "$seed" 5000
+}
+
+night_ensembles() {
+  part 'simulated ensembles' env ZABRA_NIGHT=1 \
+    node scripts/run-tests.mjs packages/server/src/sim packages/server/dist/sim 2 "$FILE_MINUTES"
+}
+
+night_mutations() {
+  part 'mutations' env ZABRA_NIGHT=1 \
+    node scripts/run-tests.mjs test/mutations test/dist/mutations 2 "$FILE_MINUTES"
+}
+
+night_fuzz() {
+  part "fuzz from seed $seed" node test/dist/fuzz/main.js --seed "$seed" --count 10000000
+}
+
+night_recipes() {
+  part "recipes from seed $seed" node test/dist/recipes/main.js "$seed" 1000
+}
+
+night_mixed-recipes() {
+  interop_file recipes ZABRA_RECIPE_SECONDS=60
+}
+
+night_large-trees() {
+  interop_file large-trees ZABRA_COPY_COUNT=100000 ZABRA_APACHE_HEAP=4g
+}
+
+night_differential() {
+  interop_file differential ZABRA_DIFF_COUNT=200000
+}
+
+night_admission() {
+  install_peers
+  local server
+  for server in apache-3.9.5 apache-3.10.0; do
+    part "admission on $server" env ZABRA_ADMISSION_SERVER=$server \
+      node scripts/run-tests.mjs test/admission test/dist/admission 2 "$FILE_MINUTES"
+  done
+}
+
+night_kubernetes() {
+  part 'kubernetes' bash test/kubernetes/tier2/run.sh
+}
+
+# interop_file NAME VARIABLE=VALUE...
+interop_file() {
+  install_peers
+  part "$1 with peers" env "${@:2}" node scripts/run-tests.mjs \
+    "test/interop/$1.test.ts" "test/dist/interop/$1.test.js" 1 "$FILE_MINUTES"
+}
+
+install_peers() {
+  [ -n "${has_peers:-}" ] || part 'peers' bash test/interop/install-peers.sh
+  has_peers=1
+}
+
+if [ "$*" = --list ]; then
+  while read -r name text; do printf '%-14s %s\n' "$name" "$text"; done <<<"$NIGHT_PARTS"
+  exit
+fi
+names=$(cut -d ' ' -f 1 <<<"$NIGHT_PARTS")
+# shellcheck disable=SC2086 # one word a name
+[ $# -gt 0 ] || set -- $names
+for name in "$@"; do
+  if ! declare -F "night_$name" >/dev/null; then
+    echo "Unknown part \"$name\". List the parts with: npm run night -- --list" >&2
+    exit 2
+  fi
+done
+
+seed=$(bash scripts/commit-seed.sh)
+part 'build' bash scripts/build.sh
+for name in "$@"; do "night_$name"; done
+parts_end
