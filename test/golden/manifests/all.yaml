@@ -1,4 +1,4 @@
-# kustomize build deploy/kubernetes/production/overlays/all # sources fb95a64e5ad5a683
+# kustomize build deploy/kubernetes/production/overlays/all # sources 897e0ca4ddb944e9
 apiVersion: v1
 data:
   tls.cfg: |
@@ -160,7 +160,7 @@ spec:
           value: ""
         - name: ZABRA_FIRST_ORDINAL
           value: "0"
-        image: localhost/zabra:0.2.0
+        image: localhost/zabra:0.3.0
         imagePullPolicy: IfNotPresent
         livenessProbe:
           failureThreshold: 6
@@ -314,7 +314,7 @@ spec:
           value: ""
         - name: ZABRA_FIRST_ORDINAL
           value: "0"
-        image: localhost/zabra:0.2.0
+        image: localhost/zabra:0.3.0
         imagePullPolicy: IfNotPresent
         livenessProbe:
           failureThreshold: 6
@@ -450,7 +450,7 @@ spec:
             - name: CLIENT_JVMFLAGS
               value: -Dzookeeper.ssl.keyStore.location=/etc/zookeeper/tls/tls-combined.pem
                 -Dzookeeper.ssl.trustStore.location=/etc/zookeeper/tls/ca.crt -Dzookeeper.ssl.trustStore.type=PEM
-            image: localhost/zabra:0.2.0
+            image: localhost/zabra:0.3.0
             imagePullPolicy: IfNotPresent
             name: backup
             resources:
@@ -599,20 +599,6 @@ spec:
       annotations:
         summary: The tree of {{ $labels.pod }} is not the leader's
       expr: digest_mismatches_count{job="zk-hs"} > 0
-      labels:
-        severity: critical
-    - alert: ZooKeeperCertificateExpiring
-      annotations:
-        summary: A TLS certificate of {{ $labels.pod }} expires in less than 30 days
-      expr: (zabra_certificate_expiry_timestamp_seconds{job="zk-hs"} > 0) - time()
-        < 30 * 86400
-      labels:
-        severity: warning
-    - alert: ZooKeeperCertificateExpiryImminent
-      annotations:
-        summary: A TLS certificate of {{ $labels.pod }} expires in less than 3 days
-      expr: (zabra_certificate_expiry_timestamp_seconds{job="zk-hs"} > 0) - time()
-        < 3 * 86400
       labels:
         severity: critical
 ---

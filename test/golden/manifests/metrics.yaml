@@ -1,4 +1,4 @@
-# kustomize build deploy/kubernetes/production/overlays/metrics # sources fb95a64e5ad5a683
+# kustomize build deploy/kubernetes/production/overlays/metrics # sources 897e0ca4ddb944e9
 apiVersion: v1
 data:
   zoo.cfg: |
@@ -114,7 +114,7 @@ spec:
           value: ""
         - name: ZABRA_FIRST_ORDINAL
           value: "0"
-        image: localhost/zabra:0.2.0
+        image: localhost/zabra:0.3.0
         imagePullPolicy: IfNotPresent
         livenessProbe:
           failureThreshold: 6
@@ -271,20 +271,6 @@ spec:
       annotations:
         summary: The tree of {{ $labels.pod }} is not the leader's
       expr: digest_mismatches_count{job="zk-hs"} > 0
-      labels:
-        severity: critical
-    - alert: ZooKeeperCertificateExpiring
-      annotations:
-        summary: A TLS certificate of {{ $labels.pod }} expires in less than 30 days
-      expr: (zabra_certificate_expiry_timestamp_seconds{job="zk-hs"} > 0) - time()
-        < 30 * 86400
-      labels:
-        severity: warning
-    - alert: ZooKeeperCertificateExpiryImminent
-      annotations:
-        summary: A TLS certificate of {{ $labels.pod }} expires in less than 3 days
-      expr: (zabra_certificate_expiry_timestamp_seconds{job="zk-hs"} > 0) - time()
-        < 3 * 86400
       labels:
         severity: critical
 ---
