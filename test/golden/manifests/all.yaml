@@ -1,4 +1,4 @@
-# kustomize build deploy/kubernetes/production/overlays/all # sources 897e0ca4ddb944e9
+# kustomize build deploy/kubernetes/production/overlays/all # sources 3718610c3600668d
 apiVersion: v1
 data:
   tls.cfg: |
@@ -599,6 +599,20 @@ spec:
       annotations:
         summary: The tree of {{ $labels.pod }} is not the leader's
       expr: digest_mismatches_count{job="zk-hs"} > 0
+      labels:
+        severity: critical
+    - alert: ZooKeeperCertificateExpiring
+      annotations:
+        summary: A TLS certificate of {{ $labels.pod }} expires in less than 30 days
+      expr: (zabra_certificate_expiry_timestamp_seconds{job="zk-hs"} > 0) - time()
+        < 30 * 86400
+      labels:
+        severity: warning
+    - alert: ZooKeeperCertificateExpiryImminent
+      annotations:
+        summary: A TLS certificate of {{ $labels.pod }} expires in less than 3 days
+      expr: (zabra_certificate_expiry_timestamp_seconds{job="zk-hs"} > 0) - time()
+        < 3 * 86400
       labels:
         severity: critical
 ---

@@ -1,4 +1,4 @@
-# kustomize build deploy/kubernetes/production/overlays/k8s-1.20 # sources 897e0ca4ddb944e9
+# kustomize build deploy/kubernetes/production/overlays/k8s-1.20 # sources 3718610c3600668d
 apiVersion: v1
 data:
   zoo.cfg: |

@@ -1,4 +1,4 @@
-# kustomize build deploy/kubernetes/production/overlays/single-node # sources 897e0ca4ddb944e9
+# kustomize build deploy/kubernetes/production/overlays/single-node # sources 3718610c3600668d
 apiVersion: v1
 data:
   zoo.cfg: |
