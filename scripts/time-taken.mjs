@@ -24,6 +24,8 @@ process.env.NODE_OPTIONS = process.env.NODE_OPTIONS.replace(
   '',
 );
 if (isMainThread) {
+  // The runner forces the exit, which would drop results, and the line below, if the pipe is full.
+  process.stdout._handle?.setBlocking?.(true);
   process.on('exit', () => {
     console.log(`took ${process.uptime().toFixed(1)} s, ${processorSeconds().toFixed(1)} s`);
   });

@@ -3,6 +3,7 @@
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
+import { orElse } from '../../config/attempt.ts';
 import { freePort } from '../free-ports.test-kit.ts';
 import { makeDirectory, Program, SCRIPTS } from '../program.test-kit.ts';
 
@@ -82,8 +83,21 @@ export function childOf(parent: number | undefined): {
   readonly pid: number;
   readonly name: string;
 } {
-  const { stdout } = spawnSync('ps', ['-A', '-o', 'pid=,ppid=,comm='], { encoding: 'utf8' });
-  const rows = stdout.split('\n').map((line) => line.trim().split(/\s+/));
+  const rows = processes();
   const found = rows.find(([, ppid]) => ppid === String(parent));
   return { pid: Number(found?.[0]), name: found?.[2] ?? '' };
+}
+
+/** Id, parent and name of each process. A minimal Linux has no `ps`, and macOS has no /proc. */
+function processes(): readonly (readonly (string | undefined)[])[] {
+  if (!fs.existsSync('/proc/self/stat')) {
+    const { stdout } = spawnSync('ps', ['-A', '-o', 'pid=,ppid=,comm='], { encoding: 'utf8' });
+    return stdout.split('\n').map((line) => line.trim().split(/\s+/));
+  }
+  const pids = fs.readdirSync('/proc').filter((name) => /^\d+$/.test(name));
+  return pids.map((pid) => {
+    const stat = orElse('', () => fs.readFileSync(`/proc/${pid}/stat`, 'utf8'));
+    const [, name, parent] = /\((.*)\) \S (\d+)/.exec(stat) ?? [];
+    return [pid, parent, name];
+  });
 }
