@@ -228,7 +228,7 @@ export const KERBEROS: Suite = {
   scenarios: [...CLIENTS, ...MEMBERS],
   differences: [
     {
-      rows: /\| a foreign user asking to be super$/,
+      rows: /\| (?:alice|a foreign user) asking to be super$/,
       reason:
         'A client gets the name of its own principal, whatever authorization id it asks for. ' +
         'Apache 3.9.5 gives it that id if no rule maps the principal; 3.10.0 refuses it.',

@@ -5,11 +5,7 @@
  */
 
 import path from 'node:path';
-import { closedPortWarning, exposureWarning } from '../../config/admin-settings.ts';
-import { tried } from '../../config/attempt.ts';
-import { ConfigError } from '../../config/config-error.ts';
-import type { ServerSettings } from '../../config/settings.ts';
-import { PemFiles } from '../../io/pem-files.ts';
+import { exposureWarning } from '../../config/admin-settings.ts';
 import type { ReplicatedState } from '../../ops/replicated-state.ts';
 import { controlsRoot } from '../../peer/admin-door.ts';
 import { judgeLoneStart } from '../../peer/lone-start.ts';
@@ -67,7 +63,6 @@ class Examination {
     const ports = settings === null ? [] : await host.examinePorts(settings, isRunning, findings);
     if (settings !== null) {
       await examineTls(settings, findings);
-      examineAdminFiles(settings, findings);
       await host.examineNames(settings.peer.ensemble, findings);
     }
     const data = await this.#examineData(isRunning);
@@ -139,15 +134,6 @@ class Examination {
     if (judgement === null) return;
     const code = judgement.isRefused ? 'CONFIG-REFUSED' : 'CONFIG-WARNING';
     this.#findings.add(code, judgement.sentence);
-  }
-}
-
-/** The server starts without them. */
-function examineAdminFiles({ edge }: ServerSettings, findings: Findings): void {
-  const tls = edge.admin?.tls ?? null;
-  const files = tls === null ? null : tried(() => new PemFiles(tls).read());
-  if (files instanceof ConfigError) {
-    findings.add('CONFIG-WARNING', closedPortWarning('AdminServer', files.message));
   }
 }
 

@@ -4,6 +4,7 @@ import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import type { SecureContextOptions } from 'node:tls';
 import { canonicalHost } from '@zabra/protocol';
+import { closedPortWarning } from '../../config/admin-settings.ts';
 import { tried } from '../../config/attempt.ts';
 import { ConfigError } from '../../config/config-error.ts';
 import type { ServerSettings } from '../../config/settings.ts';
@@ -19,6 +20,7 @@ import { selfTest } from './tls-self-test.ts';
 export async function examineTls(settings: ServerSettings, findings: Findings): Promise<void> {
   const { tls, quorumTls } = settings.edge;
   if (tls !== null) examineFiles(tls, findings);
+  examineAdminFiles(settings, findings);
   const context = quorumTls === null ? null : examineFiles(quorumTls, findings);
   if (quorumTls === null || context === null) return;
   examineOwnName(String(context.cert), settings, findings);
@@ -26,6 +28,22 @@ export async function examineTls(settings: ServerSettings, findings: Findings): 
   if (refusal === null) return;
   const files = `The truststore "${quorumTls.trustFile}" refuses "${quorumTls.keyFile}"`;
   findings.add('TLS-TRUST', `${files} ${refusal}`);
+}
+
+/** The AdminServer's port stays closed without them. They may be those of the quorum ports. */
+function examineAdminFiles({ edge }: ServerSettings, findings: Findings): void {
+  const tls = edge.admin?.tls ?? null;
+  if (tls === null) return;
+  const files = new PemFiles(tls);
+  const context = tried(() => files.read());
+  if (context instanceof ConfigError) {
+    findings.add('CONFIG-WARNING', closedPortWarning('AdminServer', context.message));
+  } else if (edge.quorumTls === null) examineExpiry(context, tls, findings);
+}
+
+function examineExpiry(context: SecureContextOptions, tls: TlsIdentity, findings: Findings): void {
+  const expiry = expiryWarning(firstExpiry(context), Date.now());
+  if (expiry !== null) findings.add('TLS-EXPIRY', `${expiry} (${tls.prefix}*Store)`);
 }
 
 /** Null when they cannot be used. */
@@ -37,8 +55,7 @@ function examineFiles(identity: TlsIdentity, findings: Findings): SecureContextO
   if (fault !== null || context instanceof ConfigError) return null;
   const damage = files.damage(context);
   if (damage !== null) findings.add('CONFIG-WARNING', damage);
-  const expiry = expiryWarning(firstExpiry(context), Date.now());
-  if (expiry !== null) findings.add('TLS-EXPIRY', `${expiry} (${identity.prefix}*Store)`);
+  examineExpiry(context, identity, findings);
   return context;
 }
 

@@ -92,7 +92,7 @@ export async function runSnapshotComparer(args: readonly string[]): Promise<void
       return depth + 1;
     }
     if (word.startsWith('/')) {
-      subtree(word);
+      compareSubtree(word, [left, right], limits);
       say('');
       return depth;
     }
@@ -105,21 +105,22 @@ export async function runSnapshotComparer(args: readonly string[]): Promise<void
     say('');
     return asked + 1;
   }
+}
 
-  function subtree(root: string): void {
-    say(`Analysis for node ${root}`);
-    const below = (layers: readonly (readonly Node[])[]): readonly Node[] | null => {
-      const name = root === '/' ? '' : root;
-      const depth = layers.findIndex((nodes) => nodes.some((node) => node.path === name));
-      if (depth < 0) return null;
-      const isChild = (node: Node): boolean => node.path.replace(/\/[^/]*$/, '') === name;
-      return (layers[depth + 1] ?? []).filter(isChild);
-    };
-    const [ones, others] = [below(left), below(right)];
-    if (ones === null && others === null) {
-      say(`Path ${root} is neither found in left tree nor right tree.`);
-    } else compare(ones ?? [], others ?? [], limits);
-  }
+type Layers = readonly (readonly Node[])[];
+
+function compareSubtree(root: string, trees: readonly [Layers, Layers], limits: Limits): void {
+  say(`Analysis for node ${root}`);
+  const name = root === '/' ? '' : root;
+  const [ones = null, others = null] = trees.map((layers) => {
+    const depth = layers.findIndex((nodes) => nodes.some((node) => node.path === name));
+    if (depth < 0) return null;
+    const isChild = (node: Node): boolean => node.path.replace(/\/[^/]*$/, '') === name;
+    return (layers[depth + 1] ?? []).filter(isChild);
+  });
+  if (ones === null && others === null) {
+    say(`Path ${root} is neither found in left tree nor right tree.`);
+  } else compare(ones ?? [], others ?? [], limits);
 }
 
 function prompt(depth: number): string {

@@ -5,6 +5,7 @@
  */
 
 import {
+  printable,
   CONNECTION_IDENTITIES_MAX,
   CONNECTION_IDENTITY_CHARACTERS_MAX,
   ErrorCode,
@@ -20,6 +21,7 @@ import type { AuthenticationConfig } from '../authentication-config.ts';
 import type { SaslAnswer as WorldAnswer } from '../ready.ts';
 import type { ClientConnection } from './client-connection.ts';
 import type { ServerContext } from '../server-context.ts';
+import { SCHEME_LENGTH_MAX } from '../text-limits.ts';
 
 export interface SaslAnswer {
   /** Other than OK: the connection closes behind the reply. */
@@ -75,7 +77,7 @@ export class Authentication {
     if (scheme === ENSEMBLE_SCHEME && this.#config.schemes.ensemble) this.#countAsked(code, data);
     if (code === ErrorCode.OK) return code;
     if (code === ErrorCode.CONNECTIONLOSS) this.#onElsewhere(connection, data);
-    else this.#onFailed(connection, `scheme ${scheme}`);
+    else this.#onFailed(connection, `scheme ${printable(String(scheme), SCHEME_LENGTH_MAX)}`);
     return code;
   }
 

@@ -326,3 +326,14 @@ export class PendingRequest implements OpRequest {
     return kind === 'held' || kind === 'dropped' || (kind === 'order' && this.reply === null);
   }
 }
+
+/** Its closeSession is answered: it ends behind the reply, which may still wait for its turn. */
+export function isSayingGoodbye({ closeAfterFlush, queue }: ClientConnection): boolean {
+  const last = queue.peek(queue.length - 1);
+  return closeAfterFlush || (last !== undefined && last.closes && last.reply !== null);
+}
+
+/** A request of a connection that is gone, or about to be, is nobody's any more. */
+export function isAwaited(connection: ClientConnection): boolean {
+  return !connection.destroy && connection.queue.length > 0;
+}

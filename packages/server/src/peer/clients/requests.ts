@@ -11,7 +11,6 @@ import {
   JuteReader,
   opName,
   OpCode,
-  printable,
   readAuthPacket,
   Xid,
   ZXID_NONE,
@@ -22,13 +21,17 @@ import type { PeerCode } from '../../ops/peer-operations.ts';
 import { CurrentRequest, type OpRequest } from '../../ops/request.ts';
 import { RequestKind } from '../../ops/table.ts';
 import type { ServerContext } from '../server-context.ts';
-import { SCHEME_LENGTH_MAX } from '../text-limits.ts';
 import { Admission } from './admission.ts';
 import { AuditLog } from './audit-log.ts';
 import type { SaslAnswer as WorldAnswer } from '../ready.ts';
 import type { Authentication } from './authentication.ts';
 import type { BoundSessions } from './bound-sessions.ts';
-import { type ClientConnection, PendingRequest } from './client-connection.ts';
+import {
+  type ClientConnection,
+  isAwaited,
+  isSayingGoodbye,
+  PendingRequest,
+} from './client-connection.ts';
 import type { ClientConnections } from './client-connections.ts';
 import type { LocalSessions } from './local-sessions.ts';
 import type { Reading } from './reading.ts';
@@ -396,9 +399,7 @@ export class Requests implements OrderClient {
       this.#connections.fault(connection, message);
       return false;
     }
-    // An unknown scheme is logged. No known one is changed by this.
-    const name = scheme === null ? null : printable(scheme, SCHEME_LENGTH_MAX);
-    const code = this.#authentication.onAuth(connection, name, auth);
+    const code = this.#authentication.onAuth(connection, scheme, auth);
     if (code === ErrorCode.CONNECTIONLOSS) {
       connection.closeNow();
       return false;
@@ -478,15 +479,4 @@ export class Requests implements OrderClient {
   #log(source: string, message: string): void {
     this.#server.log('warn', source, message);
   }
-}
-
-/** Its closeSession is answered: it ends behind the reply, which may still wait for its turn. */
-function isSayingGoodbye({ closeAfterFlush, queue }: ClientConnection): boolean {
-  const last = queue.peek(queue.length - 1);
-  return closeAfterFlush || (last !== undefined && last.closes && last.reply !== null);
-}
-
-/** A request of a connection that is gone, or about to be, is nobody's any more. */
-function isAwaited(connection: ClientConnection): boolean {
-  return !connection.destroy && connection.queue.length > 0;
 }
