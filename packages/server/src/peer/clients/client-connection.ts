@@ -150,6 +150,17 @@ export class ClientConnection implements Output, Watcher, FrameSink {
     return `/${formatHostPort({ host: this.remoteHost, port: this.remotePort })}`;
   }
 
+  /** False once it is closed or about to be: nobody waits for a reply any more. */
+  get awaitsReply(): boolean {
+    return !this.destroy && this.queue.length > 0;
+  }
+
+  /** Its closeSession is answered: it closes after the reply, which may still be queued. */
+  get isSayingGoodbye(): boolean {
+    const last = this.queue.peek(this.queue.length - 1);
+    return this.closeAfterFlush || (last !== undefined && last.closes && last.reply !== null);
+  }
+
   onFrame(buffer: Uint8Array, start: number, end: number): boolean {
     this.packetsReceived++;
     this.#owner.stats.packetsReceived++;
@@ -325,15 +336,4 @@ export class PendingRequest implements OpRequest {
     if (kind === 'asked') return true;
     return kind === 'held' || kind === 'dropped' || (kind === 'order' && this.reply === null);
   }
-}
-
-/** Its closeSession is answered: it ends behind the reply, which may still wait for its turn. */
-export function isSayingGoodbye({ closeAfterFlush, queue }: ClientConnection): boolean {
-  const last = queue.peek(queue.length - 1);
-  return closeAfterFlush || (last !== undefined && last.closes && last.reply !== null);
-}
-
-/** A request of a connection that is gone, or about to be, is nobody's any more. */
-export function isAwaited(connection: ClientConnection): boolean {
-  return !connection.destroy && connection.queue.length > 0;
 }

@@ -26,12 +26,7 @@ import { AuditLog } from './audit-log.ts';
 import type { SaslAnswer as WorldAnswer } from '../ready.ts';
 import type { Authentication } from './authentication.ts';
 import type { BoundSessions } from './bound-sessions.ts';
-import {
-  type ClientConnection,
-  isAwaited,
-  isSayingGoodbye,
-  PendingRequest,
-} from './client-connection.ts';
+import { type ClientConnection, PendingRequest } from './client-connection.ts';
 import type { ClientConnections } from './client-connections.ts';
 import type { LocalSessions } from './local-sessions.ts';
 import type { Reading } from './reading.ts';
@@ -167,7 +162,7 @@ export class Requests implements OrderClient {
     }
     for (const pending of [...writes, ...syncs]) {
       // Of a client that is gone only the end of its session is worth something.
-      const isWanted = isAwaited(pending.connection) || pending.opcode === OpCode.closeSession;
+      const isWanted = pending.connection.awaitsReply || pending.opcode === OpCode.closeSession;
       if (isWanted) this.#order(pending, pending);
       else this.#admission.onEnded(pending);
     }
@@ -199,7 +194,7 @@ export class Requests implements OrderClient {
     }
     // Also when its client has disconnected: the change was made.
     this.#audit.onApplied(pending, result);
-    if (!isAwaited(connection)) return;
+    if (!connection.awaitsReply) return;
     if (result.code === ErrorCode.SESSIONMOVED) {
       // Never a code on the wire: the session lives elsewhere now (trap 6).
       connection.closeNow();
@@ -219,7 +214,7 @@ export class Requests implements OrderClient {
     if (this.order === null) return;
     this.#admission.onEnded(pending);
     const { connection, buffer, start, end } = pending;
-    if (!isAwaited(connection)) return;
+    if (!connection.awaitsReply) return;
     const frame = connection.beginReply(pending.cxid);
     connection.bytes.string(this.#reader.reset(buffer, start, end).string());
     this.#replies.finish(pending, frame, ErrorCode.OK);
@@ -243,7 +238,7 @@ export class Requests implements OrderClient {
   onSessionClosed(hi: number, lo: number): void {
     const connection = this.#sessions.find(hi, lo)?.connection ?? null;
     // Who asked for it has its reply already, written or about to be, and closes behind it.
-    if (connection !== null && !isSayingGoodbye(connection)) connection.closeNow();
+    if (connection !== null && !connection.isSayingGoodbye) connection.closeNow();
   }
 
   /** Requests that waited until fewer were in process, and connections that were not read. */
