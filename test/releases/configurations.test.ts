@@ -164,6 +164,16 @@ test('with a usable keystore the admin port opens', async () => {
   assert.equal(await isOpen(port), true, server.process.log());
 });
 
+for (const idleMs of [-1, 2 ** 40]) {
+  test(`with admin.idleTimeout=${idleMs} the admin port answers`, async () => {
+    const [port] = (await freePorts(1)) as [number];
+    const lines = ADMIN.map((line) => line.replace('OPTIONAL', `${port}`));
+    await using server = await Standalone.start('zabra', [...lines, `admin.idleTimeout=${idleMs}`]);
+    assert.equal((await fetch(`http://127.0.0.1:${port}/commands/ruok`)).status, 200);
+    assert.doesNotMatch(server.process.log(), /\(node:\d+\)/);
+  });
+}
+
 function isOpen(port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect(port, '127.0.0.1', () => {

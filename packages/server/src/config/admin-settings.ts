@@ -32,6 +32,7 @@ export interface AdminSettings extends HttpPlace {
 }
 
 const ADMIN_PORT = 8080;
+const TIMER_MS_MAX = 2 ** 31 - 1;
 const PORT_MAX = 65_535;
 const PROMETHEUS = /PrometheusMetricsProvider$/;
 
@@ -62,7 +63,8 @@ export function adminSettings(
   return {
     ...place,
     url: values.get('admin.commandURL').replace(/\/+$/, ''),
-    idleMsMax: values.get('admin.idleTimeout'),
+    // A socket throws for a negative timeout. As in Jetty, that and 0 mean none.
+    idleMsMax: Math.min(Math.max(0, values.get('admin.idleTimeout')), TIMER_MS_MAX),
     tls: identity === null ? null : { ...identity, clientAuth },
     takesPlain: !isForced,
     takesSnapshots: values.get('admin.snapshot.enabled'),
