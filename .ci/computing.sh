@@ -8,8 +8,8 @@ cd "$(dirname "$0")/.."
 
 seed=$(bash scripts/commit-seed.sh)
 
-# npm test has run the seeds 1 to 5.
-part 'simulation, seeds 6 to 50' bash scripts/simulation.sh 6 45
+# npm test has run the seeds 1 to 4.
+part 'simulation, seeds 5 to 50' bash scripts/simulation.sh 5 46
 part "simulation from seed $seed" bash scripts/simulation.sh "$seed" 20
 part 'recipes' node scripts/run-tests.mjs test/recipes test/dist/recipes
 part "recipes from seed $seed" node test/dist/recipes/main.js "$seed" 5

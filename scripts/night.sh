@@ -15,6 +15,7 @@ recipes 1,000 seeds of the recipes in simulated time
 mixed-recipes the recipes beside Curator and kazoo, a minute each (peers)
 large-trees copies of 100,000 and 1,000,000 znodes (peers, 8 GiB of memory)
 differential 200,000 operations compared with Apache ZooKeeper (peers)
+kazoo-handlers the tests of kazoo again, over gevent and eventlet (peers)
 admission the recorded admission table against Apache 3.9.5 and 3.10.0 (peers)
 kubernetes the tutorial and the production manifests on four nodes (root, Debian 12)'
 FILE_MINUTES=600
@@ -51,6 +52,11 @@ night_large-trees() {
 
 night_differential() {
   interop_file differential ZABRA_DIFF_COUNT=200000
+}
+
+night_kazoo-handlers() {
+  install_peers
+  part 'kazoo over gevent and eventlet' node scripts/run-processes.mjs 1 "$FILE_MINUTES" test/night
 }
 
 night_admission() {

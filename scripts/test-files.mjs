@@ -22,13 +22,14 @@ const TAKEN = /took ([\d.]+) s, ([\d.]+) s\n/;
 const TIMER = new URL('time-taken.mjs', import.meta.url).href;
 const QUIET = new URL('quiet-mock-timers.mjs', import.meta.url).href;
 
-/** The compiled files of a folder of sources, or the one of a single source file. */
+/** The compiled files of a source file, a folder, or `folder/*`: a folder without subfolders. */
 export function testFilesIn(sources, compiled) {
   if (sources.endsWith('.test.ts')) return [compiled];
-  return readdirSync(sources, { recursive: true })
+  const [folder, target] = [sources, compiled].map((path) => path.replace(/\/\*$/, ''));
+  return readdirSync(folder, { recursive: folder === sources })
     .filter((name) => name.endsWith('.test.ts') && !name.includes('node_modules'))
     .toSorted()
-    .map((name) => join(compiled, name.replace(/\.ts$/, '.js')));
+    .map((name) => join(target, name.replace(/\.ts$/, '.js')));
 }
 
 /**

@@ -10,7 +10,15 @@ UNIT_SUITES=(
   packages/protocol/src
   packages/client/src
   packages/server/src/admin
-  packages/server/src/bin
+  'packages/server/src/bin/*'
+  packages/server/src/bin/doctor
+  packages/server/src/bin/ensemble
+  packages/server/src/bin/image
+  packages/server/src/bin/k8s
+  packages/server/src/bin/members
+  packages/server/src/bin/perf
+  packages/server/src/bin/recover
+  packages/server/src/bin/shell
   packages/server/src/config
   packages/server/src/io
   packages/server/src/log
@@ -31,11 +39,11 @@ SYSTEM_SUITES=(
 
 part 'build' bash scripts/build.sh
 for folder in "${UNIT_SUITES[@]}"; do
-  part "${folder#packages/}" node scripts/run-tests.mjs "$folder" "${folder/\/src//dist}"
+  part "${folder#packages/*/src/}" node scripts/run-tests.mjs "$folder" "${folder/\/src//dist}"
 done
 for folder in "${SYSTEM_SUITES[@]}"; do
   part "$folder" node scripts/run-tests.mjs "$folder" "test/dist/${folder#test/}" 1
 done
 part 'bench' node scripts/run-tests.mjs bench bench/dist/bench
-part 'simulation, 5 seeds' bash scripts/simulation.sh 1 5
+part 'simulation, 4 seeds' bash scripts/simulation.sh 1 4
 parts_end

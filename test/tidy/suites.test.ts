@@ -3,12 +3,19 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { test } from 'node:test';
 import { ROOT } from './generated-table.ts';
 
-const COMMANDS = ['scripts/test.sh', '.ci/run', '.ci/computing.sh', 'scripts/night.sh'];
-/** A whole word that names a folder of sources. */
-const FOLDER = /(?<=\s)(?:bench|(?:packages|test)(?:\/[\w-]+)+)(?=\s)/g;
+const COMMANDS = [
+  'scripts/test.sh',
+  'scripts/test-commands.sh',
+  '.ci/run',
+  '.ci/computing.sh',
+  'scripts/night.sh',
+];
+/** A whole word that names a folder of sources; `folder/*` leaves out its subfolders. */
+const FOLDER = /(?<=[\s'])(?:bench|(?:packages|test)(?:\/[\w-]+)+(?:\/\*)?)(?=[\s'])/g;
 
 function testFilesIn(folder: string): string[] {
   return readdirSync(ROOT + folder, { withFileTypes: true }).flatMap((entry) => {
@@ -25,7 +32,8 @@ test('every file of tests is run by npm test, .ci/run or npm run night', () => {
   const files = testFilesIn('');
   assert.ok(files.length > 100);
   const isRun = (file: string) =>
-    file.endsWith('.test.ts') && listed.some((folder) => file.startsWith(`${folder}/`));
+    file.endsWith('.test.ts') &&
+    listed.some((folder) => file.startsWith(`${folder}/`) || folder === `${dirname(file)}/*`);
   assert.deepEqual(
     files.filter((file) => !isRun(file)),
     [],

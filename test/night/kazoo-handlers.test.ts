@@ -1,8 +1,8 @@
 /** kazoo's tests of its client over gevent and eventlet on our server. */
 
 import { describe, it } from 'node:test';
-import { KAZOO_HANDLERS } from './kazoo-suite.ts';
-import { assertAsRecorded } from './suite.ts';
+import { KAZOO_HANDLERS } from '../third-party/kazoo-suite.ts';
+import { assertAsRecorded } from '../third-party/suite.ts';
 
 describe("kazoo's own tests over gevent and eventlet", () => {
   it('pass on our server where they pass on Apache', () => assertAsRecorded(KAZOO_HANDLERS));
