@@ -16,7 +16,6 @@ part "recipes from seed $seed" node test/dist/recipes/main.js "$seed" 5
 part "fuzz from seed $seed" node test/dist/fuzz/main.js --seed "$seed" --count 200000
 part 'simulated ensembles' \
   node scripts/run-tests.mjs packages/server/src/sim packages/server/dist/sim
-part "mutations, third $((seed % 3))" env ZABRA_MUTATION_THIRD=$((seed % 3)) \
-  node scripts/run-tests.mjs test/mutations test/dist/mutations 2 20
+part 'mutations' node scripts/run-tests.mjs test/mutations test/dist/mutations 2 20
 part 'release' bash test/image/release.sh
 parts_end

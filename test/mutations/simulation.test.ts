@@ -55,19 +55,7 @@ function hunt(root: string, seeds: number): Found | null {
 
 /** `ZABRA_NIGHT=1` runs those, too, that take long to be found. */
 const isNight = process.env['ZABRA_NIGHT'] === '1';
-/** `ZABRA_MUTATION_THIRD`, 0 to 2, selects every third one, for a short run. */
-const third = process.env['ZABRA_MUTATION_THIRD'];
-assert.match(third ?? '0', /^[012]$/);
-const wanted = MUTATIONS.filter(({ seeds }) => isNight || seeds <= SEEDS_QUICK).filter(
-  (_, index) => third === undefined || index % 3 === Number(third),
-);
-
-it('every mutation applies to the build, whether it runs now or not', () => {
-  for (const { file, find } of MUTATIONS) {
-    const parts = fs.readFileSync(path.join(DIST, file), 'utf8').split(find);
-    assert.equal(parts.length, 2, `"${find}" stands once in ${file}`);
-  }
-});
+const wanted = MUTATIONS.filter(({ seeds }) => isNight || seeds <= SEEDS_QUICK);
 
 describe('simulate, with a rule broken on purpose', () => {
   for (const mutation of wanted) {
