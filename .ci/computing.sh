@@ -8,15 +8,14 @@ cd "$(dirname "$0")/.."
 
 seed=$(bash scripts/commit-seed.sh)
 
-# npm test has run the seeds 1 to 5.
-part 'simulation, seeds 6 to 50' bash scripts/simulation.sh 6 45
+# npm test has run the seeds 1 to 4.
+part 'simulation, seeds 5 to 50' bash scripts/simulation.sh 5 46
 part "simulation from seed $seed" bash scripts/simulation.sh "$seed" 20
 part 'recipes' node scripts/run-tests.mjs test/recipes test/dist/recipes
 part "recipes from seed $seed" node test/dist/recipes/main.js "$seed" 5
 part "fuzz from seed $seed" node test/dist/fuzz/main.js --seed "$seed" --count 200000
 part 'simulated ensembles' \
   node scripts/run-tests.mjs packages/server/src/sim packages/server/dist/sim
-part "mutations, third $((seed % 3))" env ZABRA_MUTATION_THIRD=$((seed % 3)) \
-  node scripts/run-tests.mjs test/mutations test/dist/mutations 2 20
+part 'mutations' node scripts/run-tests.mjs test/mutations test/dist/mutations 2 20
 part 'release' bash test/image/release.sh
 parts_end
