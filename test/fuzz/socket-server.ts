@@ -4,7 +4,7 @@
  */
 
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { JUTE_MAXBUFFER_DEFAULT } from '@zabra/protocol';
@@ -66,6 +66,11 @@ export class SocketServer {
   /** Memory of the process, bytes. */
   rssBytes(): number {
     const pid = String(this.#ensemble.servers[0]?.pid ?? 0);
+    // A minimal Linux has no `ps`, and macOS has no /proc.
+    if (process.platform === 'linux') {
+      const status = readFileSync(`/proc/${pid}/status`, 'utf8');
+      return Number(/^VmRSS:\s*(\d+)/m.exec(status)?.[1]) * KILO;
+    }
     const text = execFileSync('ps', ['-o', 'rss=', '-p', pid], { encoding: 'utf8' });
     return Number(text.trim()) * KILO;
   }

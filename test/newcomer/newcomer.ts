@@ -26,7 +26,7 @@ const BASE_PACKAGES = [
   'tar',
   'util-linux',
 ];
-const OTHER_PROGRAMS = ['awk', 'git', 'ps'];
+const OTHER_PROGRAMS = ['awk', 'git'];
 const ABSENT = ['java', 'python', 'python3', 'go', 'cc', 'gcc', 'c++', 'clang', 'make'];
 /**
  * How npm reaches its registry on this machine. Nothing else of root's configuration is passed on.

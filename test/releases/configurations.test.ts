@@ -36,10 +36,6 @@ const CONTEXTS: readonly (readonly string[])[] = [
   ['initLimit=5', 'syncLimit=2', ...MEMBERS],
 ];
 const VALUES = ['', 'x', 'true', 'false', '0', '-1', '70000', '1.5', 'store.bcfks'];
-/**
- * 0.1.0 ignored these stores, and so trusted or showed other certificates than the file asks for.
- */
-const REFUSED_SINCE_0_2_0 = /^ssl\.(?:quorum\.)?(?:server\.trustStore|client\.keyStore)\.location=/;
 
 for (const release of RELEASES) {
   test(`every key with every kind of value that ${release} accepted is accepted`, async () => {
@@ -65,8 +61,7 @@ for (const release of RELEASES) {
         if (refusalOf(old, args) !== null) continue;
         accepted++;
         const refusal = refusalOf(now, args);
-        if (refusal !== null && !REFUSED_SINCE_0_2_0.test(setting))
-          broken.add(`${setting}: ${refusal}`);
+        if (refusal !== null) broken.add(`${setting}: ${refusal}`);
       }
     }
     assert.ok(accepted > 4000, `only ${accepted} files were accepted`);

@@ -31,18 +31,18 @@ export interface AcceptedKey extends ConfigKey<unknown> {
 
 const TABLE = `
 ssl.sslProvider | = | - | none | there is one implementation of TLS
-ssl.server.trustStore.location | = | - | refuse * | use ssl.trustStore.location
+ssl.server.trustStore.location | = | - | warn * | it stops the start if TLS is in use
 ssl.server.trustStore.password | = | - | none | there is one trust store
 ssl.server.trustStore.passwordPath | = | - | none | there is one trust store
 ssl.server.trustStore.type | = | - | none | there is one trust store
 ssl.allowReverseDnsLookup | = | b | warn true | names are never taken from a reverse lookup
 ssl.handshakeDetectionTimeoutMillis | = | i | none | a silent connection is closed after 10 s
 ssl.context.supplier.class | = | - | refuse * | there are no classes to load
-ssl.quorum.server.trustStore.location | = | - | refuse * | one trust store is for both directions
+ssl.quorum.server.trustStore.location | = | - | warn * | it stops the start if TLS is in use
 ssl.quorum.server.trustStore.password | = | - | none | one trust store is for both directions
 ssl.quorum.server.trustStore.passwordPath | = | - | none | one trust store is for both directions
 ssl.quorum.server.trustStore.type | = | - | none | one trust store is for both directions
-ssl.quorum.client.keyStore.location | = | - | refuse * | one key store is for both directions
+ssl.quorum.client.keyStore.location | = | - | warn * | it stops the start if TLS is in use
 ssl.quorum.client.keyStore.password | = | - | none | one key store is for both directions
 ssl.quorum.client.keyStore.passwordPath | = | - | none | one key store is for both directions
 ssl.quorum.client.keyStore.type | = | - | none | one key store is for both directions

@@ -152,6 +152,7 @@ function hostCheck(wanted: boolean | null, unset: HostCheck): HostCheck {
 
 /** Throws ConfigError when the options make no sense; the files are not opened yet. */
 export function tlsIdentity(values: ConfigValues, prefix: TlsPrefix): TlsIdentity {
+  refuseDirectionalStores(values, prefix);
   return {
     prefix,
     keyFile: storeFile(values, `${prefix}keyStore`),
@@ -163,6 +164,17 @@ export function tlsIdentity(values: ConfigValues, prefix: TlsPrefix): TlsIdentit
     ciphers: cipherList(values, prefix),
     revocation: revocationOf(values, prefix),
   };
+}
+
+/** 3.10 has these for one direction. Ignoring one would trust or present other certificates. */
+function refuseDirectionalStores(values: ConfigValues, prefix: TlsPrefix): void {
+  const stores = ['server.trustStore', ...(prefix === 'ssl.' ? [] : ['client.keyStore'])];
+  for (const store of stores) {
+    const file = values.property(`zookeeper.${prefix}${store}.location`) ?? '';
+    if (file === '') continue;
+    const remedy = `use ${prefix}${store.split('.')[1]}.location for both directions`;
+    throw new ConfigError(`Cannot use "${prefix}${store}.location=${file}": ${remedy}`);
+  }
 }
 
 /** The truststore that `x509` identities in ACLs rest on; null if none is configured. */

@@ -120,10 +120,12 @@ describe('TLS between servers', () => {
     [['sslQuorum=yes'], /wanted true or false/],
     [['ssl.quorum.context.supplier.class=a.B'], /no classes to load/],
   ];
-  it('refuses stores that are for one direction alone', () => {
+  it('refuses stores that are for one direction alone, if TLS is in use', () => {
     for (const key of ['client.keyStore', 'server.trustStore']) {
-      const { code, message } = refusal(member(`ssl.quorum.${key}.location=/s/x.pem`));
-      assert.match(message, /one (?:key|trust) store is for both directions/);
+      const line = `ssl.quorum.${key}.location=/s/x.pem`;
+      assert.equal(load(member(line)).edge.quorumTls, null);
+      const { code, message } = refusal(member(...STORES, 'sslQuorum=true', line));
+      assert.match(message, /use ssl.quorum.(?:key|trust)Store.location for both directions/);
       assert.equal(code, 2);
     }
   });

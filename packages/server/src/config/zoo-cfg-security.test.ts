@@ -145,7 +145,7 @@ describe('TLS for clients', () => {
     ],
     [['secureClientPort=2281', ...STORES, 'ssl.authProvider=mine'], /only x509 exists/],
     [['ssl.context.supplier.class=a.B'], /no classes to load/],
-    [['ssl.server.trustStore.location=/t'], /use ssl.trustStore.location/],
+    [['secureClientPort=2281', 'ssl.server.trustStore.location=/t'], /use ssl.trustStore.location/],
   ];
   for (const [lines, says] of refused) {
     it(`refuses ${lines.join(' ')}`, () => {
