@@ -120,7 +120,7 @@ describe('TLS between servers', () => {
     [['sslQuorum=yes'], /wanted true or false/],
     [['ssl.quorum.context.supplier.class=a.B'], /no classes to load/],
   ];
-  it('refuses stores that are for one direction alone, if TLS is in use', () => {
+  it('refuses stores that are for one direction alone', () => {
     for (const key of ['client.keyStore', 'server.trustStore']) {
       const line = `ssl.quorum.${key}.location=/s/x.pem`;
       assert.equal(load(member(line)).edge.quorumTls, null);
