@@ -8,13 +8,14 @@ import { connect } from '@zabra/client';
 import { Perms } from '@zabra/protocol';
 import { Authority, CN } from '#server/io/certificates.test-kit.js';
 import type { TestEnsemble } from '../process/ensemble.ts';
-import { basicCredentials, direct, otherRoot, root } from './certificate-cases.ts';
+import { basicCredentials, direct, leaf, onlyAcme, otherRoot, root } from './certificate-cases.ts';
 import type { Scenario, Suite } from './suite.ts';
 import { type Credential, probeAdmin } from './tls-probes.ts';
-import { Files, storeLines, withServer } from './tls-server.ts';
+import { chainPem, Files, storeLines, withServer } from './tls-server.ts';
 
 const SUPER = 'super:its-password';
 const SNAPSHOT = 'GET /commands/snapshot?streaming=false';
+const X509_PROVIDER = 'authProvider.1=org.apache.zookeeper.server.auth.X509AuthenticationProvider';
 const LETTERS = { c: Perms.CREATE, d: Perms.DELETE, r: Perms.READ, w: Perms.WRITE, a: Perms.ADMIN };
 
 const COMMON = [
@@ -100,7 +101,7 @@ function overTls(lines: readonly string[], hasClientTrust = true): Scenario {
       const extra = [
         ...COMMON,
         ...lines,
-        'authProvider.1=org.apache.zookeeper.server.auth.X509AuthenticationProvider',
+        X509_PROVIDER,
         'X509AuthenticationProvider.superUser=CN=root user',
         ...storeLines('ssl.quorum.', own, files.pem(root.pem + quorumOnlyRoot.pem)),
         ...(hasClientTrust ? storeLines('ssl.', own, files.pem(root.pem + otherRoot.pem)) : []),
@@ -134,16 +135,70 @@ function overTls(lines: readonly string[], hasClientTrust = true): Scenario {
   return { settings: [...lines, ...(hasClientTrust ? [] : ['no ssl.trustStore'])].join(', '), run };
 }
 
+/** The clients' truststore has constrained roots, and the quorum's has their intermediates. */
+const constrainedRoots: Scenario = {
+  settings: 'admin.needClientAuth=true, constrained roots for clients',
+  run: (kind, report) =>
+    Files.with(async (files) => {
+      const roots = {
+        'no constraint': new Authority('Free'),
+        'a name constraint': new Authority('Named', { extensions: [onlyAcme()] }),
+        'a path length constraint': new Authority('Short', { pathLength: 0 }),
+      };
+      const issuers = Object.entries(roots).map(([name, anchor]) => {
+        return { name, issuer: new Authority(`With ${name}`, {}, anchor) };
+      });
+      const own = files.pem(direct());
+      const extra = [
+        ...COMMON,
+        'admin.forceHttps=true',
+        'admin.needClientAuth=true',
+        X509_PROVIDER,
+        ...storeLines(
+          'ssl.quorum.',
+          own,
+          files.pem(issuers.map(({ issuer }) => issuer.pem).join('')),
+        ),
+        ...storeLines(
+          'ssl.',
+          own,
+          files.pem(
+            Object.values(roots)
+              .map(({ pem }) => pem)
+              .join(''),
+          ),
+        ),
+      ];
+      await withServer(kind, { withAdmin: true, extra }, async (ensemble) => {
+        await setRootAcl(ensemble, ['x509', 'CN=alice', 'cdrwa']);
+        for (const { name, issuer } of issuers) {
+          const [port = 0] = ensemble.adminPorts;
+          const outcome = await probeAdmin(port, chainPem([leaf({}, issuer), issuer]), SNAPSHOT, [
+            'Authorization: x509',
+          ]);
+          report('admin', `snapshot, under a root with ${name}`, outcome);
+        }
+      });
+    }),
+};
+
 export const ADMIN_PORT: Suite = {
   name: 'admin-port',
   scenarios: [
     plainHttp,
+    constrainedRoots,
     overTls(['admin.forceHttps=true', 'admin.needClientAuth=true']),
     overTls(['admin.forceHttps=true', 'admin.needClientAuth=true'], false),
     overTls(['admin.portUnification=true', 'admin.needClientAuth=true']),
     overTls(['admin.forceHttps=true']),
   ],
   differences: [
+    {
+      rows: /under a root with a (?:name|path length) constraint$/,
+      reason:
+        'The name and path length constraints of a trust anchor apply, as in OpenSSL. Java ' +
+        'ignores them.',
+    },
     {
       rows: /no ssl\.trustStore/,
       reason:

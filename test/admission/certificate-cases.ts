@@ -63,9 +63,14 @@ export function basicCredentials(): Credentials {
   };
 }
 
+/** A name constraint that permits only subjects below O=Acme. */
+export function onlyAcme(): Buffer {
+  const permitted = der(0xa0, der(0x30, der(0xa4, derName([[O, 'Acme']]))));
+  return extension('2.5.29.30', true, der(0x30, permitted));
+}
+
 export function chainCredentials(): Credentials {
-  const onlyAcme = der(0x30, der(0xa0, der(0x30, der(0xa4, derName([[O, 'Acme']])))));
-  const constrained = { extensions: [extension('2.5.29.30', true, onlyAcme)] };
+  const constrained = { extensions: [onlyAcme()] };
   const namesake = new Authority('Root');
   return {
     'self-signed': chainPem([new Holder({ subject: [[CN, 'alice']] })]),

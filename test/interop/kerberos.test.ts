@@ -101,7 +101,11 @@ describe('Kerberos', () => {
     const target = `zkquorum/localhost@${REALM}`;
     const login = { principal: target, keytab: kdc.keytabOf('zkquorum/localhost') };
     const krb5 = { files: [kdc.configFile], isDefault: false, overrides: '', defaultRealm: REALM };
-    const logins = { krb5, clients: login, members: { accepting: login, dialing: login } };
+    const logins = {
+      krb5,
+      clients: login,
+      members: { accepting: login, dialing: login, mustDial: true },
+    };
     const results: string[] = [];
     // Each dialed link talks to the client connection with the same number.
     const door = await KerberosDoor.open(logins, ({ lane, connectionId, token, ...answer }) => {

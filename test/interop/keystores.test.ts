@@ -5,10 +5,12 @@
 
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { X509Certificate } from 'node:crypto';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
+import { readKeyEntry } from '#server/io/key-store.js';
 import { TestEnsemble } from '../process/ensemble.ts';
 import { classPathOf, SHORT_LIVED_JVM } from '../process/server-process.ts';
 
@@ -55,6 +57,36 @@ describe('a keystore', () => {
     writeFileSync(at('password'), `${PASSWORD}\n`);
   });
   after(() => rmSync(directory, { recursive: true, force: true }));
+
+  it("with last year's entry beside the new one yields the valid certificate", () => {
+    for (const [name, type] of [
+      ['two.p12', 'PKCS12'],
+      ['two.jks', 'JKS'],
+    ] as const) {
+      // An expired entry on each side, whatever the order in the file.
+      for (const [alias, start] of [
+        ['a', '-400d'],
+        ['b', '-1d'],
+        ['c', '-400d'],
+      ] as const) {
+        const entry = ['-alias', alias, '-dname', `CN=${alias}`, '-startdate', start];
+        const key = ['-keyalg', 'EC', '-keypass', PASSWORD, '-storetype', type];
+        run('keytool', '-genkeypair', ...entry, ...key, ...passwords(name));
+      }
+      const { cert } = readKeyEntry(readFileSync(at(name)), PASSWORD);
+      assert.equal(new X509Certificate(cert).subject, 'CN=b');
+    }
+  });
+
+  it('yields a certificate that is signed with RSA-PSS byte for byte', () => {
+    const pss = ['-sigopt', 'rsa_padding_mode:pss', '-sigopt', 'rsa_pss_saltlen:20'];
+    const files = ['-nodes', '-keyout', 'pss.key', '-out', 'pss.pem', '-subj', '/CN=pss'];
+    run('openssl', 'req', '-x509', '-newkey', 'rsa:2048', ...pss, ...files);
+    const store = ['-out', 'pss.p12', '-passout', `pass:${PASSWORD}`];
+    run('openssl', 'pkcs12', '-export', '-inkey', 'pss.key', '-in', 'pss.pem', ...store);
+    const { cert } = readKeyEntry(readFileSync(at('pss.p12')), PASSWORD);
+    assert.equal(cert, readFileSync(at('pss.pem'), 'utf8'));
+  });
 
   for (const [name, trust] of [
     ['keytool.jks', 'trust.jks'],

@@ -11,7 +11,7 @@ import path from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { type Id, javaHost, zxidToHex } from '@zabra/protocol';
-import type { TlsTrust } from '../config/tls-settings.ts';
+import type { AdminSettings } from '../config/admin-settings.ts';
 import { FileReader } from '../io/file-reader.ts';
 import { snapshotName } from '../log/file-names.ts';
 import { SnapshotReader } from '../log/snapshot-reader.ts';
@@ -32,15 +32,9 @@ export interface ActionAnswer {
   readonly file?: fs.promises.FileHandle;
 }
 
-export interface ActionOptions {
+export interface ActionOptions extends AdminSettings {
   /** Where snapshots are. */
   readonly directory: string;
-  readonly takesSnapshots: boolean;
-  /** Between two snapshots that somebody asks for. */
-  readonly snapshotIntervalMs: number;
-  readonly takesRestores: boolean;
-  readonly restoreIntervalMs: number;
-  readonly clientTrust: TlsTrust | null;
   readonly warn: (message: string) => void;
 }
 
@@ -92,19 +86,18 @@ export class AdminActions {
     if (!this.#door.isServing) return refuse(200, NOT_SERVING);
     const { authorization } = headers;
     if (authorization === undefined) return refuse(401, 'Auth info is missing for the command');
-    const [scheme = '', data = null, ...more] = authorization.split(' ');
+    // A password may contain spaces.
+    const [, scheme = '', data = null] = /^([^ ]*)(?: (.*))?$/.exec(authorization) ?? [];
     const host = javaHost(socket.remoteAddress ?? '');
     const proven = scheme === X509_SCHEME ? await this.#x509Identities(socket, host) : [];
-    const judgement =
-      more.length > 0 ? 'unknown' : this.#door.judge({ host, proven, scheme, data });
+    const judgement = this.#door.judge({ host, proven, scheme, data });
     if (judgement === 'unknown') return refuse(401, 'Not authenticated');
     return judgement === 'forbidden' ? refuse(403, 'Not authorized') : null;
   }
 
   #x509Identities(socket: net.Socket, host: string): Promise<readonly Id[]> {
-    const { clientTrust, warn } = this.#options;
-    return x509Identities(socket, clientTrust).catch(({ message }: Error) => {
-      warn(`Cannot authenticate ${host} by x509: ${message}`);
+    return x509Identities(socket, this.#options).catch(({ message }: Error) => {
+      this.#options.warn(`Cannot authenticate ${host} by x509: ${message}`);
       return [];
     });
   }

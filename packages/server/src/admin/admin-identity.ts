@@ -8,29 +8,37 @@
 import type net from 'node:net';
 import { TLSSocket } from 'node:tls';
 import type { Id } from '@zabra/protocol';
+import type { AdminSettings } from '../config/admin-settings.ts';
 import type { TlsTrust } from '../config/tls-settings.ts';
-import { presentedChain } from '../io/certificate-path.ts';
+import { certificatesIn, pathToAnchor, presentedChain } from '../io/certificate-path.ts';
 import { identitiesOf } from '../io/certificate-subject.ts';
+import { checkConstraints } from '../io/path-constraints.ts';
 import { PeerTrust } from '../io/peer-trust.ts';
 import { readAuthorities } from '../io/pem-files.ts';
 
-/** Rejects with the reason when the caller has none. `clientTrust` is null if unset. */
+/** Rejects with the reason when the caller has none. */
 export async function x509Identities(
   socket: net.Socket,
-  clientTrust: TlsTrust | null,
+  { tls, clientTrust }: Pick<AdminSettings, 'tls' | 'clientTrust'>,
 ): Promise<readonly Id[]> {
   const chain = socket instanceof TLSSocket && socket.authorized ? presentedChain(socket) : [];
   const [certificate] = chain;
-  if (certificate === undefined) {
+  if (certificate === undefined || tls === null) {
     throw new Error('it presented no certificate; that needs HTTPS and admin.needClientAuth=true');
   }
   if (clientTrust !== null) {
-    const { prefix, trustFile, trustPassword, revocation } = clientTrust;
-    const trust = new PeerTrust(revocation);
-    // These commands are rare, so the file is read each time and is never out of date.
-    trust.setAnchors(readAuthorities(trustFile, `${prefix}trustStore`, trustPassword).ca);
+    const [clientCa, portCa] = [trustedPem(clientTrust), trustedPem(tls)];
+    const trust = new PeerTrust(clientTrust.revocation);
+    trust.setAnchors(clientCa);
     const objection = await trust.objection(chain);
-    if (objection !== null) throw new Error(`${objection} (${prefix}trustStore.location)`);
+    if (objection !== null) throw new Error(`${objection} (ssl.trustStore.location)`);
+    const pathTo = (ca: string) => pathToAnchor(chain, certificatesIn(ca)) ?? [];
+    checkConstraints(pathTo(clientCa), pathTo(portCa));
   }
   return identitiesOf(certificate);
+}
+
+/** These commands are rare, so the file is read each time and is never out of date. */
+function trustedPem({ prefix, trustFile, trustPassword }: TlsTrust): string {
+  return readAuthorities(trustFile, `${prefix}trustStore`, trustPassword).ca;
 }

@@ -7,7 +7,7 @@
 import type http from 'node:http';
 import net from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { type AdminSettings, exposureWarning } from '../config/admin-settings.ts';
+import { exposureWarning } from '../config/admin-settings.ts';
 import { listenAt } from '../io/listening.ts';
 import type { Preface } from '../io/net.ts';
 import type { SocketGate } from '../io/socket-gate.ts';
@@ -17,7 +17,7 @@ import { type Json, jsonText } from '../peer/view/json-text.ts';
 import { ACTION_NAMES, type ActionOptions, AdminActions, sendFile } from './admin-actions.ts';
 import { boundedServer } from './bounded-server.ts';
 
-export interface AdminOptions extends ActionOptions, AdminSettings {
+export interface AdminOptions extends ActionOptions {
   /** Takes TLS, or both; null is plain HTTP. */
   readonly preface: Preface | null;
   readonly gate: SocketGate;

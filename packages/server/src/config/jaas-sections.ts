@@ -96,7 +96,11 @@ export function readJaas(
   file: string,
 ): ReadonlyMap<string, readonly LoginModule[]> {
   return attempt(`Cannot use the JAAS file "${file}"`, () => {
-    const bytes = fs.readFileSync(file);
+    // Java takes a URL too, and a leading "=" for "this file alone".
+    const place = file.replace(/^=/, '');
+    const bytes = fs.readFileSync(
+      place.startsWith('file:/') ? new URL(place) : place.replace(/^file:/, ''),
+    );
     checkPlainText(bytes);
     const text = bytes.toString('utf8');
     if (/[“”„]/.test(text)) {

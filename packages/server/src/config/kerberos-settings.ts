@@ -14,6 +14,8 @@ import { parseNameRules } from './name-rules.ts';
 interface MemberLogins {
   readonly accepting: KerberosLogin;
   readonly dialing: KerberosLogin;
+  /** The server logs in on the connections that it opens. */
+  readonly mustDial: boolean;
 }
 
 export interface KerberosLogins {
@@ -87,7 +89,11 @@ function memberLogins(values: ConfigValues): MemberLogins | null {
   if (accepting === null && dialing === null) return null;
   if (accepting !== null && dialing !== null) {
     const { defaultRealm } = krb5Settings(values);
-    return { accepting: inRealm(accepting, defaultRealm), dialing: inRealm(dialing, defaultRealm) };
+    return {
+      accepting: inRealm(accepting, defaultRealm),
+      dialing: inRealm(dialing, defaultRealm),
+      mustDial: values.get('quorum.auth.learnerRequireSasl'),
+    };
   }
   const [server, learner] = [
     values.get('quorum.auth.server.saslLoginContext'),

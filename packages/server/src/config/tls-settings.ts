@@ -89,6 +89,8 @@ const VERSIONS: readonly TlsVersion[] = ['TLSv1.2', 'TLSv1.3'];
 const ANY_VERSION: ReadonlySet<string> = new Set(['', 'TLS', 'DEFAULT']);
 /** A handshake takes a millisecond of processor time and some tens of kilobytes. */
 const HANDSHAKES_MAX = 2000;
+/** In the JDK's lists, but not in OpenSSL's: a signal, and suites with static ECDH keys. */
+const JAVA_ONLY_SUITE = /^TLS_(?:EMPTY_RENEGOTIATION_INFO_SCSV$|ECDH_)/i;
 const UNREAD_STORE = /\.bcfks\.?$/i;
 
 /** Null when no port for clients takes TLS. */
@@ -160,8 +162,7 @@ export function tlsIdentity(values: ConfigValues, prefix: TlsPrefix): TlsIdentit
     trustFile: trustFile(values, prefix),
     trustPassword: storePassword(values, `${prefix}trustStore`),
     clientAuth: values.get(`${prefix}clientAuth`),
-    ...tlsVersions(values, prefix),
-    ciphers: cipherList(values, prefix),
+    ...tlsProtocol(values, prefix),
     revocation: revocationOf(values, prefix),
   };
 }
@@ -234,8 +235,25 @@ export function storeFile(values: ConfigValues, store: StoreName): string {
   return file;
 }
 
+/** The versions and the cipher suites, which limit each other. */
+export function tlsProtocol(
+  values: ConfigValues,
+  prefix: TlsPrefix,
+): Pick<TlsIdentity, 'minVersion' | 'maxVersion' | 'ciphers'> {
+  const { minVersion, maxVersion } = tlsVersions(values, prefix);
+  const names = cipherNames(values, prefix);
+  const ciphers = names.join(':');
+  // OpenSSL has a separate list for TLS 1.3, and uses its default if that list is empty.
+  if (names.length === 0 || names.some((name) => name.startsWith('TLS_'))) {
+    return { minVersion, maxVersion, ciphers };
+  }
+  if (minVersion === 'TLSv1.2') return { minVersion, maxVersion: 'TLSv1.2', ciphers };
+  values.warn(`Ignoring ${prefix}ciphersuites: only TLS 1.3 is enabled, and none is for it`);
+  return { minVersion, maxVersion, ciphers };
+}
+
 /** Least and greatest of those that are enabled. */
-export function tlsVersions(
+function tlsVersions(
   values: ConfigValues,
   prefix: TlsPrefix,
 ): { minVersion: TlsVersion; maxVersion: TlsVersion } {
@@ -258,12 +276,18 @@ export function tlsVersions(
   return { minVersion, maxVersion };
 }
 
-/** Parted by colons; empty is what the runtime thinks best. */
-export function cipherList(values: ConfigValues, prefix: TlsPrefix): string {
-  const names = values.get(`${prefix}ciphersuites`).map((suite) => {
+/** OpenSSL's names; none means the runtime's default. */
+function cipherNames(values: ConfigValues, prefix: TlsPrefix): string[] {
+  const suites = values.get(`${prefix}ciphersuites`);
+  const hasOthers = suites.some((suite) => !JAVA_ONLY_SUITE.test(suite));
+  return suites.flatMap((suite) => {
     const name = cipherName(suite);
-    if (name !== null) return name;
-    throw new ConfigError(`Cannot use "${suite}" in ${prefix}ciphersuites: there is no such suite`);
+    if (name !== null) return [name];
+    const what = `"${suite}" in ${prefix}ciphersuites`;
+    if (!hasOthers || !JAVA_ONLY_SUITE.test(suite)) {
+      throw new ConfigError(`Cannot use ${what}: there is no such suite`);
+    }
+    values.warn(`Ignoring ${what}: OpenSSL does not have it`);
+    return [];
   });
-  return names.join(':');
 }

@@ -76,6 +76,8 @@ export class KerberosDoor {
       });
     };
     const credentials = { client: await acquire(clients), link: await acquire(members?.accepting) };
+    // Only to find a missing key now; tickets are obtained when a member is dialed.
+    if (members?.mustDial) api.releaseCredentials([await acquire(members.dialing)]);
     return new KerberosDoor(api, credentials, members?.dialing ?? null, onAnswer);
   }
 

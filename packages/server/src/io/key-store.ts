@@ -10,7 +10,7 @@
 import { createHash, createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { createRequire } from 'node:module';
 import type Forge from 'node-forge';
-import { isIssuedBy } from './certificate-path.ts';
+import { isInValidity, isIssuedBy } from './certificate-path.ts';
 import { Der, Tag } from './der.ts';
 
 export interface KeyEntry {
@@ -40,16 +40,29 @@ export function isKeyStore(bytes: Buffer): boolean {
   return bytes.readUInt32BE(0) === JKS_MAGIC || bytes[0] === Tag.SEQUENCE;
 }
 
-/** The first key entry. Errors never show the file's contents. */
+/**
+ * The first key entry whose certificate is valid now, as in Java, or else the first one. Errors
+ * never show the file's contents.
+ */
 export function readKeyEntry(bytes: Buffer, password: string): KeyEntry {
   const { keys, certificates } = readContents(bytes, password);
-  const [first] = keys;
-  if (first === undefined) throw new Error('it holds no private key');
-  const key = createPrivateKey({ key: first(), format: 'der', type: 'pkcs8' });
   const all = certificates.map((der) => new X509Certificate(der));
+  const entries: { key: KeyObject; own: X509Certificate }[] = [];
+  let failure = new Error('it holds no private key');
+  for (const decrypt of keys) {
+    try {
+      const key = createPrivateKey({ key: decrypt(), format: 'der', type: 'pkcs8' });
+      failure = new Error('it holds no certificate of its key');
+      for (const own of all) if (own.checkPrivateKey(key)) entries.push({ key, own });
+    } catch (error) {
+      failure = error as Error;
+    }
+  }
+  const entry = entries.find(({ own }) => isInValidity(own)) ?? entries[0];
+  if (entry === undefined) throw failure;
   return {
-    key: key.export({ type: 'pkcs8', format: 'pem' }) as string,
-    cert: textOf(chainOf(key, all)),
+    key: entry.key.export({ type: 'pkcs8', format: 'pem' }) as string,
+    cert: textOf(chainOf(entry.own, all)),
   };
 }
 
@@ -74,13 +87,12 @@ function textOf(certificates: readonly X509Certificate[]): string {
   return certificates.map(String).join('');
 }
 
-/** The certificate of the key and whoever issued each; others are no part of it. */
-function chainOf(key: KeyObject, all: readonly X509Certificate[]): X509Certificate[] {
-  const own = all.find((certificate) => certificate.checkPrivateKey(key));
-  if (own === undefined) throw new Error('it holds no certificate of its key');
+/** The certificate and its issuers. Of a CA that was renewed, the valid certificate is taken. */
+function chainOf(own: X509Certificate, all: readonly X509Certificate[]): X509Certificate[] {
   const chain = [own];
   for (let last = own; !last.checkIssued(last); ) {
-    const issuer = all.find((other) => !chain.includes(other) && isIssuedBy(last, other));
+    const issuers = all.filter((other) => !chain.includes(other) && isIssuedBy(last, other));
+    const issuer = issuers.find(isInValidity) ?? issuers[0];
     if (issuer === undefined) break;
     chain.push(issuer);
     last = issuer;
@@ -99,8 +111,7 @@ function readPkcs12(bytes: Buffer, password: string): Contents {
   try {
     store = pkcs12.pkcs12FromAsn1(asn1.fromDer(bytes.toString('binary')), false, password);
   } catch (error) {
-    const { message } = error as Error;
-    throw new Error(/password|MAC/i.test(message) ? WRONG_PASSWORD : message, { cause: error });
+    throw new Error(pkcs12Failure(error as Error, password), { cause: error });
   }
   const bagsOf = (type: string): Forge.pkcs12.Bag[] => {
     const bagType = pki.oids[type] as string;
@@ -109,7 +120,7 @@ function readPkcs12(bytes: Buffer, password: string): Contents {
   const keys = [...bagsOf('pkcs8ShroudedKeyBag'), ...bagsOf('keyBag')];
   // The library parses only RSA keys and certificates, and returns the others as they are.
   const certificateOf = ({ cert, asn1: raw }: Forge.pkcs12.Bag): Buffer =>
-    der(cert ? pki.certificateToAsn1(cert) : raw);
+    cert ? reassembled(der(cert.tbsCertificate), cert.signature) : der(raw);
   const bags = bagsOf('certBag');
   const marked = bags.filter(({ attributes }) => 'trustedKeyUsage' in attributes);
   // `openssl pkcs12 -export -nokeys` marks nothing, but such a file can only be a truststore.
@@ -121,6 +132,22 @@ function readPkcs12(bytes: Buffer, password: string): Contents {
     certificates: bags.map(certificateOf),
     trusted: (isUnmarkedTruststore ? bags : marked).map(certificateOf),
   };
+}
+
+/** The library's own encoder would change the parameters of the signature algorithm. */
+function reassembled(signedPart: Buffer, signature: string): Buffer {
+  const body = Der.parse(signedPart);
+  const algorithm = body.at(body.at(0).tag === Tag.FIELD ? 2 : 1);
+  const bits = Der.of(Tag.BIT_STRING, Buffer.from(`\0${signature}`, 'latin1'));
+  return Der.of(Tag.SEQUENCE, [body, algorithm, bits]).encoded;
+}
+
+function pkcs12Failure({ message }: Error, password: string): string {
+  if (/SafeBag type/.test(message)) {
+    return 'it has a secret key entry, which is not supported. Remove it with "keytool -delete"';
+  }
+  if (/decrypt/.test(message) && /[^ -~]/.test(password)) return 'the password must be ASCII';
+  return /password|MAC/i.test(message) ? WRONG_PASSWORD : message;
 }
 
 /** Numbers are big-endian; a text is its length in two bytes and then UTF-8. */

@@ -11,11 +11,13 @@ import { Revocation } from './revocation.ts';
 
 export class PeerTrust {
   readonly #revocation: Revocation | null;
+  readonly #warn: (message: string) => void;
   #anchors: readonly X509Certificate[] = [];
 
-  constructor(revocation: TlsTrust['revocation']) {
+  constructor(revocation: TlsTrust['revocation'], warn: (message: string) => void = () => {}) {
+    this.#warn = warn;
     this.#revocation =
-      revocation === 'unchecked' ? null : new Revocation(revocation === 'services');
+      revocation === 'unchecked' ? null : new Revocation(revocation === 'services', warn);
   }
 
   setAnchors(pem: string): void {
@@ -45,7 +47,10 @@ export class PeerTrust {
     const onError = (): void => void socket.destroy();
     socket.on('error', onError);
     const onDone = (objection: string | null): void => {
-      if (socket.destroyed) return;
+      if (socket.destroyed) {
+        if (objection !== null) this.#warn(`A peer disconnected before its refusal: ${objection}`);
+        return;
+      }
       socket.off('error', onError);
       onChecked(objection);
     };

@@ -144,6 +144,20 @@ describe('PemFiles', () => {
     old.destroy();
   });
 
+  it('reloads a truststore beside an expired certificate, and waits for an early one', async () => {
+    const keyFile = writePem(directory, 'late.pem', ours.issue({ ...SERVER, days: [-3, -1] }));
+    const trust = writePem(directory, 'late-ca.pem', ours.pem);
+    const seat = await open({ keyFile, trustFile: trust, reloadsFiles: true });
+    const reloads = () => seat.log.filter((line) => line.includes('New connections get')).length;
+    assert.equal(await hello(seat, alice, { rejectUnauthorized: false }), '<hello>');
+    writePem(directory, 'late-ca.pem', theirs.pem);
+    await until(() => reloads() === 1);
+    assert.notEqual(await hello(seat, alice, { rejectUnauthorized: false }), '<hello>');
+    writePem(directory, 'late.pem', ours.issue({ ...SERVER, days: [4.5 / 86_400, 90] }));
+    await until(() => reloads() === 2);
+    assert.equal(await hello(seat, stranger), '<hello>');
+  });
+
   it('starts with a certificate that is not good at this time, and warns of it', async () => {
     for (const [days, says] of [
       [[-3, -1], /^warn Whoever checks .*: the certificate of "CN=server" expired on /],

@@ -8,7 +8,7 @@
 import { X509Certificate } from 'node:crypto';
 import fs from 'node:fs';
 import { createSecureContext, DEFAULT_CIPHERS, type SecureContextOptions } from 'node:tls';
-import { attempt } from '../config/attempt.ts';
+import { attempt, tried } from '../config/attempt.ts';
 import { ConfigError, EXIT_UNEXPECTED } from '../config/config-error.ts';
 import type { StorePassword, TlsIdentity } from '../config/tls-settings.ts';
 import { certificatesIn, subjectOf } from './certificate-path.ts';
@@ -18,6 +18,7 @@ import { isKeyStore, readKeyEntry, readTrustedEntries } from './key-store.ts';
 const POLL_MS = 2000;
 /** Several files may change one behind the other, and one may be half written. */
 const SETTLE_MS = 300;
+const RETRY_MS_MAX = 3_600_000;
 const ENCRYPTED = /-----BEGIN ENCRYPTED PRIVATE KEY-----|^Proc-Type: 4,ENCRYPTED/m;
 const CERTIFICATE = /-----BEGIN (?:TRUSTED |X509 )?CERTIFICATE-----/g;
 /** Keys of 1024 bits and more, as in Java. Node 20 has this level by default, Node 24 a higher. */
@@ -34,6 +35,7 @@ export class PemFiles {
   readonly #settings: TlsIdentity;
   #timer: NodeJS.Timeout | null = null;
   #watched: readonly string[] = [];
+  #loaded: SecureContextOptions | null = null;
 
   constructor(settings: TlsIdentity) {
     this.#settings = settings;
@@ -88,12 +90,16 @@ export class PemFiles {
     return unusable(keyFile, `${prefix}keyStore.location`, reason).message;
   }
 
-  watch(listener: PemListener): void {
+  /** `loaded` is what the files held when they were last read. */
+  watch(loaded: SecureContextOptions, listener: PemListener): void {
     const { keyFile, keyPassword, trustFile, trustPassword } = this.#settings;
     const files = [keyFile, keyPassword.file, trustFile, trustPassword.file];
+    this.#loaded = loaded;
     this.#watched = files.filter((file) => file !== '');
     for (const file of this.#watched) {
-      fs.watchFile(file, { interval: POLL_MS, persistent: false }, () => this.#readSoon(listener));
+      fs.watchFile(file, { interval: POLL_MS, persistent: false }, () => {
+        this.#reloadIn(SETTLE_MS, listener);
+      });
     }
   }
 
@@ -102,22 +108,31 @@ export class PemFiles {
     if (this.#timer !== null) clearTimeout(this.#timer);
   }
 
-  #readSoon(listener: PemListener): void {
+  #reloadIn(delayMs: number, listener: PemListener): void {
     if (this.#timer !== null) clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => {
-      this.#timer = null;
-      let context: SecureContextOptions;
-      try {
-        context = this.read();
-      } catch (error) {
-        listener.onUnusable((error as Error).message);
-        return;
-      }
-      const fault = this.staleness(context) ?? this.damage(context);
-      if (fault === null) listener.onChanged(context);
-      else listener.onUnusable(fault);
-    }, SETTLE_MS);
-    this.#timer.unref();
+    this.#timer = setTimeout(() => this.#reload(listener), delayMs).unref();
+  }
+
+  #reload(listener: PemListener): void {
+    const context = tried(() => this.read());
+    if (context instanceof ConfigError) {
+      listener.onUnusable(context.message);
+      return;
+    }
+    // An expired certificate that is already in use must not hold up a new truststore.
+    const staleness = context.cert === this.#loaded?.cert ? null : this.staleness(context);
+    const fault = staleness ?? this.damage(context);
+    if (fault === null) {
+      this.#loaded = context;
+      listener.onChanged(context);
+      return;
+    }
+    listener.onUnusable(fault);
+    // The clock of the CA may be ahead of ours.
+    const earlyMs = Date.parse(new X509Certificate(String(context.cert)).validFrom) - Date.now();
+    if (staleness !== null && earlyMs > -POLL_MS) {
+      this.#reloadIn(Math.min(earlyMs + POLL_MS, RETRY_MS_MAX), listener);
+    }
   }
 }
 

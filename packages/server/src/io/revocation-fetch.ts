@@ -28,6 +28,7 @@ async function download(url: string, request: RequestInit, bytesMax: number): Pr
   if (!/^https?:/i.test(url)) throw new Error('its URL scheme is not supported');
   const signal = AbortSignal.timeout(FETCH_MS_MAX);
   const response = await fetch(url, { ...request, signal }).catch((error: Error) => {
+    if (signal.aborted) throw error;
     throw new Error(`the request failed: ${String(error.cause ?? error.message)}`);
   });
   if (!response.ok) {

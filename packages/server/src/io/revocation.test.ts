@@ -64,6 +64,20 @@ describe('a revocation check', () => {
     assert.equal(await verdict(trust, leaf), 'good');
   });
 
+  it('warns of a silent responder, and then goes straight to the CRL', async (test) => {
+    const timeout = test.mock.method(AbortSignal, 'timeout');
+    timeout.mock.mockImplementationOnce(() =>
+      AbortSignal.abort(new DOMException('', 'TimeoutError')),
+    );
+    const warnings: string[] = [];
+    const trust = new PeerTrust('services', (warning) => warnings.push(warning));
+    trust.setAnchors(lab.root.pem);
+    const leaf = lab.leaf({ ocsp: (own) => makeOcsp(own), crls: [listing()] });
+    assert.match(await verdict(trust, leaf), /is revoked$/);
+    assert.match(await verdict(trust, leaf), /is revoked$/);
+    assert.match(warnings.join('|'), /^The OCSP responder [^|]* is silent[^|]*$/);
+  });
+
   it('reads a list from a file URL, and refuses other schemes', async (test) => {
     const directory = fs.mkdtempSync(path.join(os.tmpdir(), 'zabra-crl-'));
     test.after(() => fs.rmSync(directory, { recursive: true }));

@@ -22,13 +22,19 @@ import { fetchCrl, fetchOcsp } from './revocation-fetch.ts';
 
 /** As in Java. */
 const CRL_CACHE_MS = 30_000;
+/** A peer may give up before a responder's timeout, and must get the CRL's answer next time. */
+const SILENT_RESPONDER_MS = 60_000;
 
 export class Revocation {
   readonly #usesOcsp: boolean;
+  readonly #warn: (message: string) => void;
   /** By issuer and URL. Concurrent handshakes share one download. */
   readonly #crls = new Map<string, Promise<Crl>>();
+  /** Responders that did not answer in time. */
+  readonly #silent = new Set<string>();
 
-  constructor(usesOcsp: boolean) {
+  constructor(usesOcsp: boolean, warn: (message: string) => void) {
+    this.#warn = warn;
     this.#usesOcsp = usesOcsp;
   }
 
@@ -51,7 +57,7 @@ export class Revocation {
     const failures: string[] = [];
     for (const url of this.#usesOcsp ? responderUrls(link.certificate) : []) {
       try {
-        return ocspStatus(await fetchOcsp(url, ocspRequest(link)), link);
+        return ocspStatus(await this.#ask(url, link), link);
       } catch (error) {
         failures.push(`OCSP response from ${url}: ${(error as Error).message}`);
       }
@@ -60,6 +66,20 @@ export class Revocation {
     if (status !== null) return status;
     const sources = `CRL distribution point${this.#usesOcsp ? ' and no OCSP responder' : ''}`;
     throw new Error(failures.join('; ') || `it names no ${sources}`);
+  }
+
+  async #ask(url: string, link: Link): Promise<Buffer> {
+    if (this.#silent.has(url) && distributionPoints(link.certificate).length > 0) {
+      throw new Error('the responder was silent a moment ago');
+    }
+    return await fetchOcsp(url, ocspRequest(link)).catch((error: Error) => {
+      if (error.name === 'TimeoutError' && !this.#silent.has(url)) {
+        this.#silent.add(url);
+        setTimeout(() => this.#silent.delete(url), SILENT_RESPONDER_MS).unref();
+        this.#warn(`The OCSP responder ${url} is silent; using CRLs in its place for a minute`);
+      }
+      throw error;
+    });
   }
 
   /** Null unless the lists together cover every reason for a revocation. */

@@ -84,7 +84,7 @@ export class TlsFront {
     this.#expiries = stats.expiries;
     this.#settings = settings;
     this.#log = log;
-    this.trust = new PeerTrust(settings.revocation);
+    this.trust = new PeerTrust(settings.revocation, (message) => log('warn', message));
     this.#strangers = new Strangers({
       nowMs: () => performance.now(),
       log: (level, _source, message) => log(level, message),
@@ -259,7 +259,7 @@ export class TlsFront {
   }
 
   #watch(): void {
-    this.#files.watch({
+    this.#files.watch(this.#context, {
       onChanged: (context: SecureContextOptions) => {
         this.#context = context;
         this.#server.setSecureContext(context);

@@ -1,85 +1,11 @@
 /** What the doctor finds in configurations and directories, each spoilt for one finding. */
 
-import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { describe, it } from 'node:test';
-import { Authority, CN, extendedKeyUsage, type Wanted } from '../../io/certificates.test-kit.ts';
-import { codesOf, Patient } from './doctor.test-kit.ts';
-import type { DoctorOptions } from './doctor.ts';
-import type { FindingCode } from './findings.ts';
-
-const PORT = 'clientPort=0';
-const MEMBER = ['initLimit=10', 'syncLimit=5', 'standaloneEnabled=false', 'server.1=127.0.0.1:1:2'];
-
-interface Row {
-  readonly name: string;
-  readonly set: string | null;
-  readonly lines: readonly string[];
-  readonly options?: Partial<DoctorOptions>;
-  readonly spoil?: (patient: Patient) => void;
-  /** Those that must be there; others may be. */
-  readonly found: readonly FindingCode[];
-  readonly not?: readonly FindingCode[];
-  /** The last zxid that is found nevertheless. */
-  readonly history?: string;
-  /** What their sentences say. */
-  readonly says: RegExp;
-}
-
-/** A member whose certificate an intermediate issued, and whose truststore has `trusted`. */
-function memberWith(
-  wanted: Partial<Wanted>,
-  trusted: 'root' | 'intermediate' | 'other',
-): Pick<Row, 'set' | 'lines' | 'spoil'> {
-  const stores = ['keyStore.location=@ROOT@/own', 'trustStore.location=@ROOT@/ca'];
-  const spoil = (patient: Patient): void => {
-    const root = new Authority('root');
-    const intermediate = new Authority('intermediate', {}, root);
-    const own = intermediate.issue({ subject: [[CN, 'zk']], ips: ['127.0.0.1'], ...wanted });
-    patient.write('own', own + intermediate.pem);
-    patient.write('ca', { root, intermediate, other: new Authority('other') }[trusted].pem);
-  };
-  const lines = [PORT, ...MEMBER, 'sslQuorum=true', ...stores.map((line) => `ssl.quorum.${line}`)];
-  return { set: 'quorum-single', lines, spoil };
-}
+import { Authority, CN } from '../../io/certificates.test-kit.ts';
+import { MEMBER, PORT, type Row, testRows } from './finding-rows.test-kit.ts';
 
 const ROWS: readonly Row[] = [
-  {
-    name: 'a certificate that expires soon, under an intermediate that is trusted alone',
-    ...memberWith({ days: [-1, 20.5] }, 'intermediate'),
-    found: ['TLS-EXPIRY'],
-    not: ['TLS-TRUST', 'TLS-FILES'],
-    says: /"CN=zk" expires in 20 days/,
-  },
-  {
-    name: 'a truststore that refuses the own certificate',
-    ...memberWith({}, 'other'),
-    found: ['TLS-TRUST'],
-    not: ['TLS-EXPIRY'],
-    says: /refuses ".*own" as a server certificate: unable to get local issuer/,
-  },
-  {
-    name: 'a certificate of a member that is not for clientAuth',
-    ...memberWith({ extensions: [extendedKeyUsage('serverAuth')] }, 'root'),
-    found: ['TLS-TRUST'],
-    says: /as a client certificate: INVALID_PURPOSE/,
-  },
-  {
-    name: 'an AdminServer that anyone may use',
-    set: 'standalone',
-    lines: [PORT, 'admin.serverPort=0'],
-    found: ['ADMIN-OPEN'],
-    says: /at 0\.0\.0\.0 can download all data/,
-  },
-  {
-    name: 'a client certificate that the AdminServer cannot ask for, on loopback',
-    set: 'standalone',
-    lines: [PORT, 'admin.serverPort=0', 'admin.serverAddress=::1', 'admin.needClientAuth=true'],
-    found: ['CONFIG-WARNING'],
-    not: ['ADMIN-OPEN'],
-    says: /accepts plain HTTP without a certificate/,
-  },
   {
     name: 'a key that asks for a class of their own',
     set: 'quorum-single',
@@ -364,28 +290,4 @@ const ROWS: readonly Row[] = [
   },
 ];
 
-describe('the doctor finds', () => {
-  for (const row of ROWS) {
-    it(row.name, async () => {
-      const patient = new Patient(row.set);
-      try {
-        patient.configure(...row.lines.map((line) => line.replace('@ROOT@', patient.root)));
-        row.spoil?.(patient);
-        const { flags = [] } = row.options ?? {};
-        const placed = flags.map((flag) => flag.replace('@ROOT@', patient.root));
-        const report = await patient.examine({ ...row.options, flags: placed });
-        const codes = codesOf(report);
-        for (const code of row.found) assert.ok(codes.includes(code), `${code} in ${codes.join()}`);
-        for (const code of row.not ?? []) assert.ok(!codes.includes(code), codes.join());
-        if (row.history !== undefined) {
-          assert.equal(report.history?.recovered?.zxid, row.history);
-          assert.equal(report.server.members.length > 0, row.lines.length > 1);
-        }
-        const sentences = report.findings.list.map(({ sentence }) => sentence);
-        assert.match(sentences.join('\n'), row.says);
-      } finally {
-        patient.dispose();
-      }
-    });
-  }
-});
+testRows(ROWS);

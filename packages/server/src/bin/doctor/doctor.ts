@@ -17,6 +17,7 @@ import * as host from './host-examination.ts';
 import * as jvm from './jvm-environment.ts';
 import type { Report } from './report.ts';
 import { askServer, findRunningServer } from './running-server.ts';
+import { examineKerberos } from './kerberos-examination.ts';
 import { examineTls } from './tls-examination.ts';
 import { examineTree } from './tree-examination.ts';
 
@@ -63,6 +64,7 @@ class Examination {
     const ports = settings === null ? [] : await host.examinePorts(settings, isRunning, findings);
     if (settings !== null) {
       await examineTls(settings, findings);
+      await examineKerberos(settings, findings);
       await host.examineNames(settings.peer.ensemble, findings);
     }
     const data = await this.#examineData(isRunning);

@@ -84,7 +84,7 @@ export const FINDING_KINDS = {
   ),
   'TLS-TRUST': warning(
     'members with the same truststore would refuse the certificate of this one',
-    'add its CA or itself to the truststore; allow it for serverAuth and clientAuth',
+    'trust its CA; allow it for serverAuth and clientAuth; publish its revocation status',
   ),
   'ADMIN-OPEN': warning(
     'anyone who reaches the AdminServer may use its snapshot and restore commands',

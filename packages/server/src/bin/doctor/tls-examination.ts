@@ -14,7 +14,7 @@ import { isNamed } from '../../io/certificate-hosts.ts';
 import { PemFiles } from '../../io/pem-files.ts';
 import { memberOf } from '../../zab/ensemble-config.ts';
 import type { Findings } from './findings.ts';
-import { selfTest } from './tls-self-test.ts';
+import { revocationTest, selfTest } from './tls-self-test.ts';
 
 /** Keys and certificates, as the server would read them; it would not start without. */
 export async function examineTls(settings: ServerSettings, findings: Findings): Promise<void> {
@@ -24,7 +24,9 @@ export async function examineTls(settings: ServerSettings, findings: Findings): 
   const context = quorumTls === null ? null : examineFiles(quorumTls, findings);
   if (quorumTls === null || context === null) return;
   examineOwnName(String(context.cert), settings, findings);
-  const refusal = await selfTest(context, quorumTls.clientAuth !== 'none');
+  const refusal =
+    (await selfTest(context, quorumTls.clientAuth !== 'none')) ??
+    (await revocationTest(context, quorumTls));
   if (refusal === null) return;
   const files = `The truststore "${quorumTls.trustFile}" refuses "${quorumTls.keyFile}"`;
   findings.add('TLS-TRUST', `${files} ${refusal}`);

@@ -5,6 +5,9 @@
 
 import { duplexPair } from 'node:stream';
 import { connect, type SecureContextOptions } from 'node:tls';
+import type { TlsTrust } from '../../config/tls-settings.ts';
+import { certificatesIn } from '../../io/certificate-path.ts';
+import { PeerTrust } from '../../io/peer-trust.ts';
 import { TlsServer } from '../../io/tls-server.ts';
 
 /** Why the certificate is refused, or null. */
@@ -26,4 +29,16 @@ export function selfTest(
     near.destroy();
     far.destroy();
   });
+}
+
+/** The same for the revocation check, if there is one. It contacts the CA's servers. */
+export async function revocationTest(
+  { cert, ca }: SecureContextOptions,
+  { revocation }: TlsTrust,
+): Promise<string | null> {
+  if (revocation === 'unchecked') return null;
+  const trust = new PeerTrust(revocation);
+  trust.setAnchors(String(ca));
+  const objection = await trust.objection(certificatesIn(String(cert)));
+  return objection === null ? null : `in the revocation check: ${objection}`;
 }

@@ -11,13 +11,7 @@ import { ConfigValues } from '../../config/config-values.ts';
 import { propertiesOf, splitFlags } from '../../config/jvm-flags.ts';
 import { digestOptions, readJaas } from '../../config/jaas-sections.ts';
 import { decodeProperties, parseProperties } from '../../config/properties-file.ts';
-import {
-  cipherList,
-  revocationOf,
-  storeFile,
-  storePassword,
-  tlsVersions,
-} from '../../config/tls-settings.ts';
+import { revocationOf, storeFile, storePassword, tlsProtocol } from '../../config/tls-settings.ts';
 import { readAuthorities, readOwn } from '../../io/pem-files.ts';
 import { attempt } from '../refusal.ts';
 
@@ -107,8 +101,7 @@ function tlsOf(values: ConfigValues) {
       EXIT_INVALID_CONFIG,
     );
   }
-  const versions = tlsVersions(values, 'ssl.');
-  const ciphers = cipherList(values, 'ssl.');
+  const { ciphers, ...versions } = tlsProtocol(values, 'ssl.');
   const security = asRefusal(() => storesOf(values));
   return {
     ...versions,

@@ -1,0 +1,92 @@
+/** What the doctor finds in certificates, keytabs and the settings of the AdminServer. */
+
+import { Authority, CN, extendedKeyUsage, type Wanted } from '../../io/certificates.test-kit.ts';
+import type { Patient } from './doctor.test-kit.ts';
+import { MEMBER, PORT, type Row, testRows } from './finding-rows.test-kit.ts';
+
+const QUORUM_STORES = [
+  'ssl.quorum.keyStore.location=@ROOT@/own',
+  'ssl.quorum.trustStore.location=@ROOT@/ca',
+];
+
+/** A member whose certificate an intermediate issued, and whose truststore has `trusted`. */
+function memberWith(
+  wanted: Partial<Wanted>,
+  trusted: 'root' | 'intermediate' | 'other',
+): Pick<Row, 'set' | 'lines' | 'spoil'> {
+  const spoil = (patient: Patient): void => {
+    const root = new Authority('root');
+    const intermediate = new Authority('intermediate', {}, root);
+    const own = intermediate.issue({ subject: [[CN, 'zk']], ips: ['127.0.0.1'], ...wanted });
+    patient.write('own', own + intermediate.pem);
+    patient.write('ca', { root, intermediate, other: new Authority('other') }[trusted].pem);
+  };
+  const lines = [PORT, ...MEMBER, 'sslQuorum=true', ...QUORUM_STORES];
+  return { set: 'quorum-single', lines, spoil };
+}
+
+testRows([
+  {
+    name: 'a certificate that expires soon, under an intermediate that is trusted alone',
+    ...memberWith({ days: [-1, 20.5] }, 'intermediate'),
+    found: ['TLS-EXPIRY'],
+    not: ['TLS-TRUST', 'TLS-FILES'],
+    says: /"CN=zk" expires in 20 days/,
+  },
+  {
+    name: 'a truststore that refuses the own certificate',
+    ...memberWith({}, 'other'),
+    found: ['TLS-TRUST'],
+    not: ['TLS-EXPIRY'],
+    says: /refuses ".*own" as a server certificate: unable to get local issuer/,
+  },
+  {
+    name: 'a certificate of a member that is not for clientAuth',
+    ...memberWith({ extensions: [extendedKeyUsage('serverAuth')] }, 'root'),
+    found: ['TLS-TRUST'],
+    says: /as a client certificate: INVALID_PURPOSE/,
+  },
+  {
+    name: 'a certificate of a member without a CRL, where revocation is checked',
+    ...memberWith({}, 'root'),
+    options: { flags: ['-Dzookeeper.ssl.quorum.crl=true'] },
+    found: ['TLS-TRUST'],
+    says: /in the revocation check: .* names no CRL distribution point/,
+  },
+  {
+    name: 'an expiring certificate that only the AdminServer uses',
+    ...memberWith({ days: [-1, 3.5] }, 'root'),
+    lines: [PORT, ...MEMBER, 'admin.serverPort=0', 'admin.forceHttps=true', ...QUORUM_STORES],
+    found: ['TLS-EXPIRY'],
+    says: /"CN=zk" expires in 3 days/,
+  },
+  {
+    name: 'a Kerberos keytab that is missing, in a JAAS file named by URL',
+    set: 'standalone',
+    lines: [PORT],
+    options: { flags: ['-Djava.security.auth.login.config==file:@ROOT@/jaas'] },
+    spoil: (patient) => {
+      const options = 'keyTab="/absent.keytab" principal="zookeeper/localhost@A.TEST"';
+      const module = 'com.sun.security.auth.module.Krb5LoginModule';
+      patient.write('jaas', `Server { ${module} required ${options}; };`);
+    },
+    found: ['CONFIG-REFUSED'],
+    // The cause is the keytab or, on a machine without it, the library.
+    says: /Cannot log in by Kerberos: /,
+  },
+  {
+    name: 'an AdminServer that anyone may use',
+    set: 'standalone',
+    lines: [PORT, 'admin.serverPort=0'],
+    found: ['ADMIN-OPEN'],
+    says: /at 0\.0\.0\.0 can download all data/,
+  },
+  {
+    name: 'a client certificate that the AdminServer cannot ask for, on loopback',
+    set: 'standalone',
+    lines: [PORT, 'admin.serverPort=0', 'admin.serverAddress=::1', 'admin.needClientAuth=true'],
+    found: ['CONFIG-WARNING'],
+    not: ['ADMIN-OPEN'],
+    says: /accepts plain HTTP without a certificate/,
+  },
+]);

@@ -1,0 +1,62 @@
+/**
+ * Tables of configurations and directories that are faulty in one way, and the test that runs the
+ * doctor on each row.
+ */
+
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { codesOf, Patient } from './doctor.test-kit.ts';
+import type { DoctorOptions } from './doctor.ts';
+import type { FindingCode } from './findings.ts';
+
+export const PORT = 'clientPort=0';
+export const MEMBER = [
+  'initLimit=10',
+  'syncLimit=5',
+  'standaloneEnabled=false',
+  'server.1=127.0.0.1:1:2',
+];
+
+export interface Row {
+  readonly name: string;
+  readonly set: string | null;
+  readonly lines: readonly string[];
+  readonly options?: Partial<DoctorOptions>;
+  readonly spoil?: (patient: Patient) => void;
+  /** Those that must be there; others may be. */
+  readonly found: readonly FindingCode[];
+  readonly not?: readonly FindingCode[];
+  /** The last zxid that is found nevertheless. */
+  readonly history?: string;
+  /** What their sentences say. */
+  readonly says: RegExp;
+}
+
+export function testRows(rows: readonly Row[]): void {
+  describe('the doctor finds', () => {
+    for (const row of rows) {
+      it(row.name, async () => {
+        const patient = new Patient(row.set);
+        try {
+          patient.configure(...row.lines.map((line) => line.replace('@ROOT@', patient.root)));
+          row.spoil?.(patient);
+          const { flags = [] } = row.options ?? {};
+          const placed = flags.map((flag) => flag.replace('@ROOT@', patient.root));
+          const report = await patient.examine({ ...row.options, flags: placed });
+          const codes = codesOf(report);
+          for (const code of row.found)
+            assert.ok(codes.includes(code), `${code} in ${codes.join()}`);
+          for (const code of row.not ?? []) assert.ok(!codes.includes(code), codes.join());
+          if (row.history !== undefined) {
+            assert.equal(report.history?.recovered?.zxid, row.history);
+            assert.equal(report.server.members.length > 0, row.lines.length > 1);
+          }
+          const sentences = report.findings.list.map(({ sentence }) => sentence);
+          assert.match(sentences.join('\n'), row.says);
+        } finally {
+          patient.dispose();
+        }
+      });
+    }
+  });
+}
