@@ -2,8 +2,9 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
+import { describe, it } from 'node:test';
 import { Authority, CN } from '../../io/certificates.test-kit.ts';
-import { MEMBER, PORT, type Row, testRows } from './finding-rows.test-kit.ts';
+import { checkRow, MEMBER, PORT, type Row } from './finding-rows.test-kit.ts';
 
 const ROWS: readonly Row[] = [
   {
@@ -290,4 +291,6 @@ const ROWS: readonly Row[] = [
   },
 ];
 
-testRows(ROWS);
+describe('the doctor finds', () => {
+  for (const row of ROWS) it(row.name, () => checkRow(row));
+});

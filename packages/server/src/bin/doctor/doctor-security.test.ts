@@ -1,8 +1,9 @@
 /** What the doctor finds in certificates, keytabs and the settings of the AdminServer. */
 
+import { describe, it } from 'node:test';
 import { Authority, CN, extendedKeyUsage, type Wanted } from '../../io/certificates.test-kit.ts';
 import type { Patient } from './doctor.test-kit.ts';
-import { MEMBER, PORT, type Row, testRows } from './finding-rows.test-kit.ts';
+import { checkRow, MEMBER, PORT, type Row } from './finding-rows.test-kit.ts';
 
 const QUORUM_STORES = [
   'ssl.quorum.keyStore.location=@ROOT@/own',
@@ -25,7 +26,7 @@ function memberWith(
   return { set: 'quorum-single', lines, spoil };
 }
 
-testRows([
+const ROWS: readonly Row[] = [
   {
     name: 'a certificate that expires soon, under an intermediate that is trusted alone',
     ...memberWith({ days: [-1, 20.5] }, 'intermediate'),
@@ -89,4 +90,8 @@ testRows([
     not: ['ADMIN-OPEN'],
     says: /accepts plain HTTP without a certificate/,
   },
-]);
+];
+
+describe('the doctor finds', () => {
+  for (const row of ROWS) it(row.name, () => checkRow(row));
+});

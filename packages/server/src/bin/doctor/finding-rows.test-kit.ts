@@ -1,10 +1,9 @@
 /**
- * Tables of configurations and directories that are faulty in one way, and the test that runs the
- * doctor on each row.
+ * Tables of configurations and directories that are faulty in one way, and the check that runs the
+ * doctor on one row.
  */
 
 import assert from 'node:assert/strict';
-import { describe, it } from 'node:test';
 import { codesOf, Patient } from './doctor.test-kit.ts';
 import type { DoctorOptions } from './doctor.ts';
 import type { FindingCode } from './findings.ts';
@@ -32,31 +31,24 @@ export interface Row {
   readonly says: RegExp;
 }
 
-export function testRows(rows: readonly Row[]): void {
-  describe('the doctor finds', () => {
-    for (const row of rows) {
-      it(row.name, async () => {
-        const patient = new Patient(row.set);
-        try {
-          patient.configure(...row.lines.map((line) => line.replace('@ROOT@', patient.root)));
-          row.spoil?.(patient);
-          const { flags = [] } = row.options ?? {};
-          const placed = flags.map((flag) => flag.replace('@ROOT@', patient.root));
-          const report = await patient.examine({ ...row.options, flags: placed });
-          const codes = codesOf(report);
-          for (const code of row.found)
-            assert.ok(codes.includes(code), `${code} in ${codes.join()}`);
-          for (const code of row.not ?? []) assert.ok(!codes.includes(code), codes.join());
-          if (row.history !== undefined) {
-            assert.equal(report.history?.recovered?.zxid, row.history);
-            assert.equal(report.server.members.length > 0, row.lines.length > 1);
-          }
-          const sentences = report.findings.list.map(({ sentence }) => sentence);
-          assert.match(sentences.join('\n'), row.says);
-        } finally {
-          patient.dispose();
-        }
-      });
+export async function checkRow(row: Row): Promise<void> {
+  const patient = new Patient(row.set);
+  try {
+    patient.configure(...row.lines.map((line) => line.replace('@ROOT@', patient.root)));
+    row.spoil?.(patient);
+    const { flags = [] } = row.options ?? {};
+    const placed = flags.map((flag) => flag.replace('@ROOT@', patient.root));
+    const report = await patient.examine({ ...row.options, flags: placed });
+    const codes = codesOf(report);
+    for (const code of row.found) assert.ok(codes.includes(code), `${code} in ${codes.join()}`);
+    for (const code of row.not ?? []) assert.ok(!codes.includes(code), codes.join());
+    if (row.history !== undefined) {
+      assert.equal(report.history?.recovered?.zxid, row.history);
+      assert.equal(report.server.members.length > 0, row.lines.length > 1);
     }
-  });
+    const sentences = report.findings.list.map(({ sentence }) => sentence);
+    assert.match(sentences.join('\n'), row.says);
+  } finally {
+    patient.dispose();
+  }
 }
