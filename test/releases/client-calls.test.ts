@@ -90,6 +90,20 @@ test('setACL with a Stat compares the version of the ACL, not that of the data',
   assert.equal((await zk.setACL('/acl', acl, { ...stat, version: -1 })).aversion, 2);
 });
 
+test('the result of a read, passed as options, makes a write conditional', async () => {
+  await using zk = await connect(server.address);
+  await zk.create('/read');
+  const [read, acl] = [await zk.getData('/read'), await zk.getACL('/read')];
+  const loose = zk as unknown as Untyped;
+  for (const write of [
+    async () => loose['setData']?.('/read', 'x', read),
+    async () => loose['setACL']?.('/read', acl.acl, acl),
+  ]) {
+    await write();
+    await assert.rejects(write, { code: 'BADVERSION' });
+  }
+});
+
 /** The result of the call, and the znodes and watches after it. */
 async function outcomeOf(call: Call, zk: ZooKeeperClient): Promise<string> {
   const path = `/call-${serial++}`;

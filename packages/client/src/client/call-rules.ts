@@ -3,7 +3,7 @@
  * is refused only if it would otherwise do something else than the caller asked for.
  */
 
-import { type Acl, CreateMode as Flags } from '@zabra/protocol';
+import type { Acl } from '@zabra/protocol';
 import { toFlag, toNumber, toText } from '../session/conversions.ts';
 import { NODES_MAX } from '../session/keeper-requests.ts';
 import {
@@ -34,6 +34,7 @@ import {
   whole,
 } from '../session/value-rules.ts';
 import type * as options from './client-options.ts';
+import { refusingForeignModes } from './foreign-modes.ts';
 import type * as operations from './operations.ts';
 import type { WatchStream } from './watch-stream.ts';
 
@@ -56,18 +57,7 @@ export const ACL = listOf(record<Acl>({ scheme: TEXT, id: orNull(TEXT), perms: I
 const CALL: FieldRules<options.CallOptions> = { signal: orFalsy(SIGNAL) };
 const READ: FieldRules<options.ReadOptions> = { ...CALL, watch: orFalsy(WATCH) };
 const VERSION = { version: optional(INT) };
-/** Other clients select the kind of znode by such a field; ignored, it would be persistent. */
-const FOREIGN_MODE: Rule = (value, name) => {
-  const isFlags =
-    typeof value === 'number' && value >= 1 && value <= Flags.PERSISTENT_SEQUENTIAL_WITH_TTL;
-  const isWord = typeof value === 'string' && /ephemeral|sequential|container/i.test(value);
-  return isFlags || isWord
-    ? `there is no option "${name}", use ephemeral, sequential or container`
-    : '';
-};
-const FOREIGN_MODES = { mode: FOREIGN_MODE, createMode: FOREIGN_MODE, flags: FOREIGN_MODE };
 const MODE: FieldRules<options.CreateMode> = {
-  ...FOREIGN_MODES,
   ephemeral: optional(FLAG),
   sequential: optional(FLAG),
   container: optional(FLAG),
@@ -75,7 +65,6 @@ const MODE: FieldRules<options.CreateMode> = {
 };
 /** Options of `create` that `createIfNotExists` would drop, creating another kind of znode. */
 const NO_MODE = {
-  ...FOREIGN_MODES,
   sequential: unsupported(),
   container: unsupported(),
   ttlMs: unsupported(),
@@ -138,20 +127,22 @@ const RECONFIG = record<options.ReconfigOptions>({
 });
 
 const SIGNAL_ONLY = orNone(record(CALL), () => true);
-const VERSIONED = record<options.VersionOptions>({ ...CALL, ...VERSION });
+const VERSIONED = withVersion<options.VersionOptions>({ ...CALL, ...VERSION });
 
 /** What each function takes for options, by its name. */
 export const OPTION_RULES = {
   connect: zeroByDefault(CONNECT),
   connected: SIGNAL_ONLY,
-  create: zeroByDefault(record<options.CreateOptions>({ ...CALL, ...MODE, acl: optional(ACL) })),
+  create: zeroByDefault(creating<options.CreateOptions>({ ...CALL, ...MODE, acl: optional(ACL) })),
   delete: versioned(VERSIONED),
   exists: forRead(READ),
   getData: forRead(READ),
   setData: versioned(VERSIONED),
   getChildren: forRead(READ),
   getACL: SIGNAL_ONLY,
-  setACL: versioned(converting((value) => convert(VERSIONED, toAclVersion(value)), VERSIONED)),
+  setACL: versioned(
+    converting((value) => convert(VERSIONED, toAclVersion(withStat(value))), VERSIONED),
+  ),
   multi: SIGNAL_ONLY,
   multiRead: SIGNAL_ONLY,
   sync: SIGNAL_ONLY,
@@ -172,7 +163,7 @@ export const OPTION_RULES = {
   ),
   features: SIGNAL_ONLY,
   createIfNotExists: zeroByDefault(
-    record({ ...CALL, ...NO_MODE, ephemeral: optional(FLAG), acl: optional(ACL) }),
+    creating({ ...CALL, ...NO_MODE, ephemeral: optional(FLAG), acl: optional(ACL) }),
   ),
   removeRecursive: zeroByDefault(record<options.RemoveRecursiveOptions>({ ...CALL, ...NODES })),
   checkNotExists: versioned(VERSIONED),
@@ -184,13 +175,13 @@ const ON_PATH = { op: TEXT, path: TEXT };
 const NEW_ZNODE = { ...ON_PATH, data: optional(DATA), acl: optional(ACL) };
 
 export const MULTI_OP = operation({
-  create: record<operations.CreateOp>({ ...NEW_ZNODE, ...MODE }),
-  create2: record<operations.Create2Op>({ ...NEW_ZNODE, ...MODE }),
-  delete: record<operations.DeleteOp>({ ...ON_PATH, ...VERSION }),
-  setData: record<operations.SetDataOp>({ ...ON_PATH, ...VERSION, data: DATA }),
-  check: record<operations.CheckOp>({ ...ON_PATH, ...VERSION }),
+  create: creating<operations.CreateOp>({ ...NEW_ZNODE, ...MODE }),
+  create2: creating<operations.Create2Op>({ ...NEW_ZNODE, ...MODE }),
+  delete: withVersion<operations.DeleteOp>({ ...ON_PATH, ...VERSION }),
+  setData: withVersion<operations.SetDataOp>({ ...ON_PATH, ...VERSION, data: DATA }),
+  check: withVersion<operations.CheckOp>({ ...ON_PATH, ...VERSION }),
   checkNotExists: record<operations.CheckNotExistsOp>({ ...ON_PATH, ...VERSION }),
-  createIfNotExists: record<operations.CreateIfNotExistsOp>({
+  createIfNotExists: creating<operations.CreateIfNotExistsOp>({
     ...NEW_ZNODE,
     ...NO_MODE,
     ephemeral: optional(FLAG),
@@ -207,6 +198,24 @@ export const READ_OP = operation({
   getFilteredChildren: record<operations.ListOp>({ ...READ_OF_PATH, ...KIND }),
   getChildrenWithData: record<operations.ListOp>({ ...READ_OF_PATH, ...KIND }),
 });
+
+function creating<Fields>(rules: FieldRules<Fields>): Rule {
+  return refusingForeignModes(record(rules));
+}
+
+/** The result of a read may stand in place of `{ version }`, as its Stat may. */
+function withVersion<Fields>(rules: FieldRules<Fields>): Rule {
+  const given = record(rules);
+  return converting((value) => convert(given, withStat(value)), given);
+}
+
+function withStat(value: unknown): unknown {
+  if (!isObject(value) || value['version'] !== undefined) return value;
+  const { stat, signal } = value;
+  return isObject(stat) && stat['czxid'] !== undefined
+    ? { ...stat, ...value, signal, version: stat['version'] }
+    : value;
+}
 
 /** Entries one by one in an array, or as one string. */
 function entries(entry: Rule): Rule {

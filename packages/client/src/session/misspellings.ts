@@ -13,21 +13,35 @@ const ALIASES: ReadonlyMap<string, string> = new Map([
   ['connectiontimeoutms', 'connectTimeoutMs'],
   ['canbereadonly', 'readOnly'],
   ['ssl', 'tls'],
+  ['acls', 'acl'],
+  ['dataversion', 'version'],
+  ['timetolive', 'ttlMs'],
+  ['ttlseconds', 'ttlMs'],
 ]);
-/** Fields of a Stat, each one letter away from `version`. */
-const OTHER_VERSIONS = /^[ac]version$/;
+/** Fields of a Stat and ordinary words, which happen to be close to an option. */
+const OTHER_WORDS = /^(?:[ac]version|contain(?:s|ed|ers|ment)|(?:version|signal|session)s|date)$/;
 /** From this length on a name may be mistyped in its first letter, or in two letters. */
 const FIRST_LETTER_LENGTH_MIN = 6;
 const TWO_EDITS_LENGTH_MIN = 9;
 /** A long name that starts correctly may be further off, as `ephermal` is. */
 const SAME_START_LENGTH = 4;
 
-export function isMisspelling(field: string, option: string): boolean {
+/**
+ * Whether the field misspells the option. Many words are close to a short name, so there it is
+ * only `possible`, and the caller has to look at the value.
+ */
+export function misspelling(field: string, option: string): 'certain' | 'possible' | 'no' {
   const [given, known] = [fold(field), fold(option)];
-  if ([given, `${given}ms`, given.replace(/^is/, '')].includes(known)) return true;
-  if (ALIASES.get(given) === option) return true;
+  if ([given, `${given}ms`, given.replace(/^is/, '')].includes(known)) return 'certain';
+  if (ALIASES.get(given) === option) return 'certain';
+  if (!isTypo(field, option)) return 'no';
+  return known.length < FIRST_LETTER_LENGTH_MIN ? 'possible' : 'certain';
+}
+
+function isTypo(field: string, option: string): boolean {
+  const [given, known] = [fold(field), fold(option)];
   const isCompound = field.startsWith(option) && /^[^a-z]/.test(field.slice(option.length));
-  if (isCompound || OTHER_VERSIONS.test(field)) return false;
+  if (isCompound || OTHER_WORDS.test(field)) return false;
   if (known.length < FIRST_LETTER_LENGTH_MIN && given[0] !== known[0]) return false;
   if (known.length < TWO_EDITS_LENGTH_MIN) return isWithin(1, given, known);
   return isWithin(given.startsWith(known.slice(0, SAME_START_LENGTH)) ? 3 : 2, given, known);

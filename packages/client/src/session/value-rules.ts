@@ -6,7 +6,7 @@
  */
 
 import { toArray, toBytes, toFlag, toInt, toLimit, toNumber, toText } from './conversions.ts';
-import { isMisspelling } from './misspellings.ts';
+import { misspelling } from './misspellings.ts';
 
 /** What is wrong, `version is NaN, wanted a whole number`; empty when nothing is. */
 export interface Rule {
@@ -130,7 +130,7 @@ export function listOf(item: Rule): Rule {
 export function record<Fields>(rules: FieldRules<Fields>): Rule {
   const fields = Object.entries<Rule>(rules);
   const convertFields = (value: unknown) => {
-    if (!isObject(value)) return value;
+    if (!isObject(value) || isPromise(value)) return value;
     const copy: Record<string, unknown> = Object.assign({}, value);
     // Read by name, since a field may be inherited or a getter.
     for (const [field, ofField] of fields) {
@@ -141,6 +141,7 @@ export function record<Fields>(rules: FieldRules<Fields>): Rule {
   };
   return converting(convertFields, (value, name) => {
     if (!isObject(value)) return OBJECT(value, name);
+    if (isPromise(value)) return `${name} is a Promise, await it first`;
     const prefix = name === OPTIONS || name === OPERATION ? '' : `${name}.`;
     for (const field of Object.keys(value)) {
       const meant = Object.hasOwn(rules, field) ? null : intendedField(value, field, fields);
@@ -155,19 +156,23 @@ export function record<Fields>(rules: FieldRules<Fields>): Rule {
   });
 }
 
-/** The absent field that `unknown` misspells, if its value would have had an effect there. */
+/** The absent field that `unknown` misspells, unless it only says what the default is. */
 function intendedField(
   values: Readonly<Record<string, unknown>>,
   unknown: string,
   fields: readonly (readonly [string, Rule])[],
 ): string | null {
   for (const [field, ofField] of fields) {
-    if (values[field] !== undefined || !isMisspelling(unknown, field)) continue;
+    const verdict = values[field] === undefined ? misspelling(unknown, field) : 'no';
+    if (verdict === 'no') continue;
     const value = convert(ofField, values[unknown]);
     // Only the `verify…` flags are true by default.
     const isDefault = value === undefined || value === field.startsWith('verify');
     // A rule without a conversion is for a field that is required or not supported.
-    if (!isDefault && ofField.convert !== undefined && ofField(value, field) === '') return field;
+    if (isDefault || ofField.convert === undefined) continue;
+    if (ofField(value, field) === '') return field;
+    // A value that the option would refuse is a second mistake, unless it means "none".
+    if (verdict === 'certain' && value !== 0 && value !== -1 && value !== '') return field;
   }
   return null;
 }
@@ -198,6 +203,10 @@ export function isFunction(value: unknown): boolean {
 
 export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
+
+function isPromise(value: Readonly<Record<string, unknown>>): boolean {
+  return Object.prototype.toString.call(value) === '[object Promise]';
 }
 
 function isText(value: unknown): boolean {

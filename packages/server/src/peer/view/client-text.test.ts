@@ -43,6 +43,13 @@ describe('namespaces in metrics', () => {
     }
   });
 
+  it('do not collide in mntr when one looks like the encoding of another', () => {
+    const bed = new ReportBed();
+    for (const path of ['/a b', '/a%20b']) bed.ask(bed.client(), OpCode.create, createBody(path));
+    const keys = bed.word('mntr').match(/^\S+/gm) ?? [];
+    assert.equal(new Set(keys).size, keys.length);
+  });
+
   it('forge no value for a reader that splits mntr at white space', () => {
     const bed = new ReportBed();
     bed.ask(bed.client(), OpCode.create, createBody('/latency 999\u2028x'));

@@ -199,8 +199,9 @@ function* mntr(view: WordView): Pieces {
   const { observerMasterSid } = view;
   if (observerMasterSid !== null) yield `zk_observer_master_id\t${observerMasterSid}\n`;
   for (const [name, value] of monitorEntries(view)) {
-    // Many readers split a line at any white space, and a namespace may contain some.
-    yield `zk_${name.replace(/\s/g, encodeURIComponent)}\t${value}\n`;
+    // Many readers split a line at any white space, and a namespace may contain some. A name
+    // that looks encoded already must not collide with one that is.
+    yield `zk_${name.replace(/\s|%(?=[\dA-F]{2})/g, encodeURIComponent)}\t${value}\n`;
   }
 }
 

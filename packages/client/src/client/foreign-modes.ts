@@ -1,0 +1,45 @@
+/**
+ * Other clients select the kind of a znode by a field such as `mode: 'EPHEMERAL'` or `flags: 1`.
+ * Ignoring it would create a persistent znode, so it is refused, unless our own options say the
+ * same. Other values of these fields belong to the application.
+ */
+
+import { convert, converting, isObject, type Rule } from '../session/value-rules.ts';
+
+/** By the number of each mode: its name, and our options for it. */
+const MODES: readonly (readonly [name: string, options: readonly string[]])[] = [
+  ['persistent', []],
+  ['ephemeral', ['ephemeral']],
+  ['persistentsequential', ['sequential']],
+  ['ephemeralsequential', ['ephemeral', 'sequential']],
+  ['container', ['container']],
+  ['persistentwithttl', ['ttlMs']],
+  ['persistentsequentialwithttl', ['sequential', 'ttlMs']],
+  ['sequential', ['sequential']],
+];
+const NUMBERED_COUNT = 7;
+const FIELDS = ['mode', 'createMode', 'create_mode', 'flags', 'flag', 'type'];
+
+/** The same rule for the options of a create, which also refuses a foreign mode. */
+export function refusingForeignModes(given: Rule): Rule {
+  return converting(
+    (value) => convert(given, value),
+    (value, name) => {
+      const isMissed = (field: string): boolean =>
+        isObject(value) && optionsFor(field, value[field]).some((option) => !value[option]);
+      const field = FIELDS.find(isMissed);
+      if (field === undefined) return given(value, name);
+      return `there is no option "${field}", use ephemeral, sequential or container`;
+    },
+  );
+}
+
+function optionsFor(field: string, value: unknown): readonly string[] {
+  // As a `type`, a number or "container" is more likely the application's.
+  if (field === 'type' && !/ephemeral|sequential/i.test(typeof value === 'string' ? value : '')) {
+    return [];
+  }
+  if (typeof value === 'number') return (value < NUMBERED_COUNT && MODES[value]?.[1]) || [];
+  const word = typeof value === 'string' ? value.toLowerCase().replace(/[^a-z]/g, '') : '';
+  return MODES.find(([name]) => name === word)?.[1] ?? [];
+}
