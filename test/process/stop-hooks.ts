@@ -43,10 +43,12 @@ function notedArrows(line: string, call: string): string {
   return `${head}(${call}, ${body})${notedArrows(rest.slice(end), call)}`;
 }
 
-/** Where the comma, semicolon or bracket stands that ends it; -1 when that is on another line. */
+/** Where the comma, colon, semicolon or bracket that ends it is; -1 if on another line. */
 function endOfExpression(text: string): number {
   let depth = 0;
   let quote = '';
+  /** Conditionals within the expression whose colon is still to come. */
+  let conditionals = 0;
   for (let index = 0; index < text.length; index++) {
     const character = text.charAt(index);
     if (quote !== '') {
@@ -57,7 +59,9 @@ function endOfExpression(text: string): number {
     else if (CLOSING.includes(character)) {
       if (depth === 0) return index;
       depth--;
-    } else if (depth === 0 && (character === ',' || character === ';')) return index;
+    } else if (depth === 0 && text.startsWith(' ? ', index)) conditionals++;
+    else if (depth === 0 && text.startsWith(' : ', index) && conditionals-- === 0) return index;
+    else if (depth === 0 && (character === ',' || character === ';')) return index;
   }
   return -1;
 }
