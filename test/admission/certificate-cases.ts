@@ -72,7 +72,14 @@ export function onlyAcme(): Buffer {
 export function chainCredentials(): Credentials {
   const constrained = { extensions: [onlyAcme()] };
   const namesake = new Authority('Root');
+  const crossSigned = new Authority('Intermediate', { key: intermediate.key }, otherRoot);
+  const crossed = (...issuers: Holder[]) => chainPem([leaf({}, intermediate), ...issuers]);
   return {
+    'under a cross-signed intermediate, the trusted one first': crossed(intermediate, crossSigned),
+    'under a cross-signed intermediate, the untrusted one first': crossed(
+      crossSigned,
+      intermediate,
+    ),
     'self-signed': chainPem([new Holder({ subject: [[CN, 'alice']] })]),
     'issued by a CA with the name of the root': chainPem([leaf({}, namesake), namesake]),
     'not yet valid': direct({ days: [1, 9] }),

@@ -161,6 +161,17 @@ export const CLIENT_CERTIFICATES: Suite = {
         },
       };
     }),
+    scenario('truststore: JKS with two roots of one name', (files) => {
+      const [old, renewed] = [new Authority('Root'), new Authority('Root')];
+      const store = files.trusting(files.trusting(files.name('jks'), old), renewed);
+      return {
+        trustStore: store,
+        credentials: {
+          'issued by one': direct({}, old),
+          'issued by the other': direct({}, renewed),
+        },
+      };
+    }),
     sharedStore('PKCS12 with a key and another root', (files, key) =>
       files.trusting(key, otherRoot),
     ),
@@ -208,6 +219,13 @@ export const CLIENT_CERTIFICATES: Suite = {
     })),
   ],
   differences: [
+    {
+      rows: /two roots of one name|the untrusted one first$/,
+      reason:
+        'OpenSSL tries one issuer for each certificate, and Java tries all. So CAs that share a ' +
+        'name need key identifiers, and a cross-signed CA must come with the trusted signature ' +
+        'first.',
+    },
     {
       rows: /names a host that resolves to the address$/,
       reason:

@@ -55,7 +55,7 @@ export class Files {
 
   /** `keytool -importcert`, into a new or an existing store. */
   trusting(store: string, { pem }: Holder): string {
-    const entry = ['-noprompt', '-alias', 'trusted', '-file', this.pem(pem)];
+    const entry = ['-noprompt', '-alias', `trusted-${this.#count}`, '-file', this.pem(pem)];
     keytool(
       '-importcert',
       ...entry,

@@ -56,8 +56,14 @@ it('an AdminServer on all addresses warns of an open root, and only of that', as
     const malformed = await fetch(`http://127.0.0.1:${ensemble.adminPorts[0]}/commands/%zz`);
     assert.equal(malformed.status, 400);
     const client = await connect(ensemble.connectString);
-    await client.setACL('/', [{ scheme: 'world', id: 'anyone', perms: 15 }]);
+    const login = 'admin:a long pässword';
+    await client.addAuth('digest', login);
+    const everyone = { scheme: 'world', id: 'anyone', perms: 15 };
+    await client.setACL('/', [everyone, { scheme: 'auth', id: '', perms: 31 }]);
     await client.close();
+    const headers = { Authorization: `digest ${Buffer.from(login).toString('latin1')}` };
+    const url = `http://127.0.0.1:${ensemble.adminPorts[0]}/commands/snapshot?streaming=false`;
+    assert.equal((await fetch(url, { headers })).status, 200);
     await server?.end('SIGTERM');
     await ensemble.start();
     await waitFor('two checks of the AdminServer', PATIENCE_MS, async () => {

@@ -4,6 +4,7 @@
  * clients to other servers.
  */
 
+import { isUtf8 } from 'node:buffer';
 import fs from 'node:fs';
 import type http from 'node:http';
 import type net from 'node:net';
@@ -87,7 +88,8 @@ export class AdminActions {
     const { authorization } = headers;
     if (authorization === undefined) return refuse(401, 'Auth info is missing for the command');
     // A password may contain spaces.
-    const [, scheme = '', data = null] = /^([^ ]*)(?: (.*))?$/.exec(authorization) ?? [];
+    const [, scheme = '', data = null] =
+      /^([^ ]*)(?: (.*))?$/s.exec(headerText(authorization)) ?? [];
     const host = javaHost(socket.remoteAddress ?? '');
     const proven = scheme === X509_SCHEME ? await this.#x509Identities(socket, host) : [];
     const judgement = this.#door.judge({ host, proven, scheme, data });
@@ -221,6 +223,12 @@ export async function sendFile(
   response: http.ServerResponse,
 ): Promise<void> {
   await pipeline(file.createReadStream(), response);
+}
+
+/** Node reads a header as Latin-1, which Java's clients send; curl sends UTF-8. */
+function headerText(latin1: string): string {
+  const bytes = Buffer.from(latin1, 'latin1');
+  return isUtf8(bytes) ? bytes.toString('utf8') : latin1;
 }
 
 async function bodyOf(request: http.IncomingMessage): Promise<string> {

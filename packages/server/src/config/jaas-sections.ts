@@ -9,6 +9,7 @@ import { attempt } from './attempt.ts';
 import { ConfigError, EXIT_UNEXPECTED } from './config-error.ts';
 import type { ConfigValues } from './config-values.ts';
 import { type LoginModule, parseJaas } from './jaas-file.ts';
+import { BUILT_IN } from './java-properties.ts';
 import { checkPlainText } from './properties-file.ts';
 import { warnOnce } from './warn-once.ts';
 
@@ -106,7 +107,7 @@ export function readJaas(
     if (/[“”„]/.test(text)) {
       warnOnce(values, `Curly quotes in "${file}" are parts of passwords, wanted plain ones`);
     }
-    return parseJaas(text, (name) => values.property(name));
+    return parseJaas(text, (name) => values.property(name) ?? BUILT_IN.get(name)?.());
   });
 }
 

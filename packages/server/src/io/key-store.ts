@@ -146,6 +146,7 @@ function pkcs12Failure({ message }: Error, password: string): string {
   if (/SafeBag type/.test(message)) {
     return 'it has a secret key entry, which is not supported. Remove it with "keytool -delete"';
   }
+  if (/unsupported/i.test(message)) return message;
   if (/decrypt/.test(message) && /[^ -~]/.test(password)) return 'the password must be ASCII';
   return /password|MAC/i.test(message) ? WRONG_PASSWORD : message;
 }

@@ -132,6 +132,10 @@ describe('PemFiles', () => {
     writePem(directory, 'changing.pem', ours.issue({ ...SERVER, days: [-3, -1] }));
     await until(() => refusals().length === 2);
     assert.match(refusals()[1] ?? '', /the certificate of "CN=server" expired on /);
+    const expiredCa = new Authority('Expired', { days: [-3, -1] }, ours);
+    writePem(directory, 'changing.pem', expiredCa.issue(SERVER) + expiredCa.pem);
+    await until(() => refusals().length === 3);
+    assert.match(refusals()[2] ?? '', /"CN=Expired" expired on /);
     assert.equal(await peerName(), 'renewed');
     writePem(directory, 'changing.pem', ours.issue(SERVER));
     writePem(directory, 'changing-ca.pem', theirs.pem);

@@ -11,6 +11,7 @@ import { createSecureContext, DEFAULT_CIPHERS, type SecureContextOptions } from 
 import { attempt, tried } from '../config/attempt.ts';
 import { ConfigError, EXIT_UNEXPECTED } from '../config/config-error.ts';
 import type { StorePassword, TlsIdentity } from '../config/tls-settings.ts';
+import { expiryWarning, firstExpiry } from './certificate-expiry.ts';
 import { certificatesIn, subjectOf } from './certificate-path.ts';
 import { isKeyStore, readKeyEntry, readTrustedEntries } from './key-store.ts';
 
@@ -69,8 +70,19 @@ export class PemFiles {
     return `certificate of ${subjectOf(own)}, valid until ${own.validTo}`;
   }
 
+  /** What is wrong with a truststore that can be used all the same. */
+  warnings(context: SecureContextOptions): string[] {
+    const { trustFile, prefix } = this.#settings;
+    const ambiguous = sharedNames(certificatesIn(String(context.ca ?? ''))).map(
+      (name) =>
+        `"${trustFile}" (${prefix}trustStore.location) has several CAs named ${name}. Only one ` +
+        'of them validates certificates without an authority key identifier',
+    );
+    return [this.#damage(context) ?? [], ambiguous].flat();
+  }
+
   /** Says which part of a PEM truststore OpenSSL skips; null if it reads all of it. */
-  damage({ ca = '' }: SecureContextOptions): string | null {
+  #damage({ ca = '' }: SecureContextOptions): string | null {
     const readCount = certificatesIn(String(ca)).length;
     if (readCount === (String(ca).match(CERTIFICATE)?.length ?? 0)) return null;
     const { trustFile, prefix } = this.#settings;
@@ -113,6 +125,13 @@ export class PemFiles {
     this.#timer = setTimeout(() => this.#reload(listener), delayMs).unref();
   }
 
+  /** An expired CA makes new files unusable, unless the present ones have expired as well. */
+  #newExpiry(context: SecureContextOptions): string | null {
+    const [nowMs, expiry] = [Date.now(), firstExpiry(context)];
+    if (expiry.atMs >= nowMs || firstExpiry(this.#loaded ?? context).atMs < nowMs) return null;
+    return expiryWarning(expiry, nowMs);
+  }
+
   #reload(listener: PemListener): void {
     const context = tried(() => this.read());
     if (context instanceof ConfigError) {
@@ -121,7 +140,7 @@ export class PemFiles {
     }
     // An expired certificate that is already in use must not hold up a new truststore.
     const staleness = context.cert === this.#loaded?.cert ? null : this.staleness(context);
-    const fault = staleness ?? this.damage(context);
+    const fault = staleness ?? this.#damage(context) ?? this.#newExpiry(context);
     if (fault === null) {
       this.#loaded = context;
       listener.onChanged(context);
@@ -134,6 +153,19 @@ export class PemFiles {
       this.#reloadIn(Math.min(earlyMs + POLL_MS, RETRY_MS_MAX), listener);
     }
   }
+}
+
+/** The subjects that CAs with different keys have in common. */
+function sharedNames(anchors: readonly X509Certificate[]): string[] {
+  const firstByName = new Map<string, X509Certificate>();
+  const shared = new Set<string>();
+  for (const anchor of anchors.filter(({ ca }) => ca)) {
+    const name = subjectOf(anchor);
+    const first = firstByName.get(name) ?? anchor;
+    firstByName.set(name, first);
+    if (first !== anchor && !first.publicKey.equals(anchor.publicKey)) shared.add(name);
+  }
+  return [...shared];
 }
 
 interface OwnIdentity {

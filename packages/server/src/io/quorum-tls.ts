@@ -20,6 +20,7 @@ import type { LogSink } from './log-lines.ts';
 import { NameResolver } from './name-resolver.ts';
 import type { NetworkOptions, Preface } from './net.ts';
 import { TlsFront, tlsPrefaces } from './tls-front.ts';
+import { SECURE_OPTIONS } from './tls-server.ts';
 
 type OnReady = Parameters<Preface>[3];
 
@@ -128,6 +129,7 @@ export class QuorumTls {
     const stream = connect({
       ...this.#front.context,
       socket,
+      secureOptions: SECURE_OPTIONS,
       rejectUnauthorized: true,
       ...(isIP(host) === 0 ? { servername: canonicalHost(host) } : {}),
       checkServerIdentity: (_name, { raw }) => {

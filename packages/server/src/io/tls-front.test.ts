@@ -68,6 +68,17 @@ describe('TlsFront, a secure port', () => {
     second.destroy();
   });
 
+  it('refuses to renegotiate, which could replace the validated certificate', async () => {
+    const socket = connect(await open(), alice, { maxVersion: 'TLSv1.2' });
+    await once(socket, 'secureConnect');
+    const outcome = await new Promise((resolve) => {
+      socket.resume().on('error', ({ message }) => resolve(message));
+      socket.renegotiate({}, (error) => resolve(error?.message ?? 'renegotiated'));
+    });
+    socket.destroy();
+    assert.match(String(outcome), /no renegotiation/);
+  });
+
   const refused: readonly (readonly [
     string,
     Partial<TlsFrontSettings>,

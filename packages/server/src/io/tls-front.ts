@@ -101,8 +101,6 @@ export class TlsFront {
     log('info', `Serving TLS with the ${this.#files.describe(context)}`);
     const staleness = this.#files.staleness(context);
     if (staleness !== null) log('warn', `Whoever checks refuses this server: ${staleness}`);
-    const damage = this.#files.damage(context);
-    if (damage !== null) log('warn', damage);
     this.#expiryWatch = new ExpiryWatch((message, hasExpired) => {
       const remedy = `Renew it${settings.reloadsFiles ? '' : ' and restart the server'}`;
       log(hasExpired ? 'error' : 'warn', `${message} (${settings.prefix}*Store). ${remedy}`);
@@ -137,6 +135,7 @@ export class TlsFront {
   }
 
   #onLoaded(context: SecureContextOptions): void {
+    for (const warning of this.#files.warnings(context)) this.#log('warn', warning);
     this.trust.setAnchors(String(context.ca ?? ''));
     const expiry = firstExpiry(context);
     this.#expiries?.set(this, expiry.atMs);

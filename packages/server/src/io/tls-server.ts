@@ -1,11 +1,14 @@
 /**
  * Node's TLS server with Java's trust rule: every certificate of the truststore is a trust anchor,
  * not only the self-signed ones. Sessions are not resumed, because a resumed session would not be
- * validated against the current truststore.
+ * validated against the current truststore. Renegotiation is refused, because it could replace the
+ * certificate after its validation.
  */
 
 import { constants } from 'node:crypto';
 import { type SecureContextOptions, Server, type TlsOptions } from 'node:tls';
+
+export const SECURE_OPTIONS = constants.SSL_OP_NO_TICKET | constants.SSL_OP_NO_RENEGOTIATION;
 
 interface WithNativeContext {
   readonly _sharedCreds: { readonly context: { setAllowPartialTrustChain(): void } };
@@ -19,7 +22,7 @@ export class TlsServer extends Server {
 
   /** Node's constructor calls this as well. */
   override setSecureContext(context: SecureContextOptions): void {
-    super.setSecureContext({ ...context, secureOptions: constants.SSL_OP_NO_TICKET });
+    super.setSecureContext({ ...context, secureOptions: SECURE_OPTIONS });
     // `tls.Server` drops this option, and has no public way to take a prepared context.
     if (context.allowPartialTrustChain === true) {
       (this as unknown as WithNativeContext)._sharedCreds.context.setAllowPartialTrustChain();

@@ -67,13 +67,24 @@ const ROWS: readonly Row[] = [
     lines: [PORT],
     options: { flags: ['-Djava.security.auth.login.config==file:@ROOT@/jaas'] },
     spoil: (patient) => {
-      const options = 'keyTab="/absent.keytab" principal="zookeeper/localhost@A.TEST"';
+      const options = 'keyTab="${user.home}/absent.keytab" principal="zookeeper/localhost@A.TEST"';
       const module = 'com.sun.security.auth.module.Krb5LoginModule';
       patient.write('jaas', `Server { ${module} required ${options}; };`);
     },
     found: ['CONFIG-REFUSED'],
     // The cause is the keytab or, on a machine without it, the library.
     says: /Cannot log in by Kerberos: /,
+  },
+  {
+    name: 'two trusted CAs with one name',
+    ...memberWith({}, 'root'),
+    spoil: (patient) => {
+      const [old, renewed] = [new Authority('CA'), new Authority('CA')];
+      patient.write('own', old.issue({ subject: [[CN, 'zk']], ips: ['127.0.0.1'] }));
+      patient.write('ca', old.pem + renewed.pem);
+    },
+    found: ['CONFIG-WARNING'],
+    says: /several CAs named "CN=CA"/,
   },
   {
     name: 'an AdminServer that anyone may use',

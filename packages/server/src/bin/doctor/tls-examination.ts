@@ -55,8 +55,7 @@ function examineFiles(identity: TlsIdentity, findings: Findings): SecureContextO
   const fault = context instanceof ConfigError ? context.message : files.staleness(context);
   if (fault !== null) findings.add('TLS-FILES', fault);
   if (fault !== null || context instanceof ConfigError) return null;
-  const damage = files.damage(context);
-  if (damage !== null) findings.add('CONFIG-WARNING', damage);
+  for (const warning of files.warnings(context)) findings.add('CONFIG-WARNING', warning);
   examineExpiry(context, identity, findings);
   return context;
 }
