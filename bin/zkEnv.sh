@@ -53,22 +53,12 @@ ZOO_LOG_FILE=${ZOO_LOG_FILE:-zookeeper-$USER-server-${HOSTNAME:-host}.log}
 # The heap that a JVM would get, in MiB, is the memory budget; an -Xmx of the operator wins.
 export ZK_SERVER_HEAP=${ZK_SERVER_HEAP:-1000}
 export SERVER_JVMFLAGS=${SERVER_JVMFLAGS:-}
-# As loggers find their configuration beside zoo.cfg, and what it says of files; what the operator
-# says comes later.
-if [[ $ZOOCFGDIR$ZOO_LOG_DIR$ZOO_LOG_FILE != *[[:space:]]* ]]; then
-  flags="-Dzookeeper.log.dir=$ZOO_LOG_DIR -Dzookeeper.log.file=$ZOO_LOG_FILE"
-  if [ -r "$ZOOCFGDIR/log4j.properties" ]; then
-    flags+=" -Dlog4j.configuration=file:$ZOOCFGDIR/log4j.properties"
-    # The scripts of the versions that had log4j pass it on.
-    if [ -n "${ZOO_LOG4J_PROP:-}" ]; then
-      flags+=" -Dzookeeper.root.logger=${ZOO_LOG4J_PROP//[[:space:]]/}"
-    fi
-  fi
-  if [ -r "$ZOOCFGDIR/logback.xml" ]; then
-    flags+=" -Dlogback.configurationFile=$ZOOCFGDIR/logback.xml"
-  fi
-  SERVER_JVMFLAGS="$flags $SERVER_JVMFLAGS"
-fi
+# The server makes logging properties of these, which any flag overrides. They are not flags
+# themselves, because paths may contain white space.
+export ZABRA_LOG_CONFIG_DIR=$ZOOCFGDIR
+export ZABRA_LOG_DIR=$ZOO_LOG_DIR
+export ZABRA_LOG_FILE=$ZOO_LOG_FILE
+export ZABRA_LOG4J_PROP=${ZOO_LOG4J_PROP:-}
 export CLIENT_JVMFLAGS=${CLIENT_JVMFLAGS:-}
 export JVMFLAGS=${JVMFLAGS:-}
 

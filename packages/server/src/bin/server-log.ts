@@ -11,6 +11,7 @@ import { DEFAULT_LOG_PLAN } from '../config/log-plan.ts';
 import type { EdgeSettings } from '../config/settings.ts';
 import { openLog } from '../io/active-file.ts';
 import { systemClock } from '../io/clock.ts';
+import { logConsole } from '../io/log-console.ts';
 import { type LogSink, safeMessage } from '../io/log-lines.ts';
 import { LogRouter } from '../io/log-router.ts';
 import { LogWriter } from '../io/log-writer.ts';
@@ -20,6 +21,7 @@ export type LogOptions = Pick<EdgeSettings, 'logFormat' | 'logPlan' | 'myid'>;
 export const PLAIN_LOG: LogOptions = { logFormat: 'log4j', logPlan: DEFAULT_LOG_PLAN, myid: '' };
 
 export class ServerLog {
+  readonly #console = logConsole();
   readonly #router: LogRouter;
   /** Null without files. */
   readonly #writer: LogWriter | null = null;
@@ -29,17 +31,16 @@ export class ServerLog {
     for (const file of plan.requiredFiles) {
       attempt('Cannot write the audit log', () => fs.closeSync(openLog(file)));
     }
-    // A reader of the log that goes away must not end the server.
-    for (const stream of [process.stdout, process.stderr]) stream.on('error', () => {});
+    const { stderr } = this.#console;
     const startMs = systemClock.wallMs();
     this.#router = new LogRouter({ plan, format, myid, startMs });
     // The warnings are logged with all others, but the configuration must not hide its own faults.
     for (const warning of plan.warnings) {
       const isLogged = this.#router.route([note('warn', warning)], startMs).size > 0;
-      if (!isLogged) process.stderr.write(`${safeMessage(warning, false)}\n`);
+      if (!isLogged) stderr.write(`${safeMessage(warning, false)}\n`);
     }
     if (this.#router.files.length === 0) return;
-    const writer = new LogWriter(this.#router.files, startMs, (text) => process.stderr.write(text));
+    const writer = new LogWriter(this.#router.files, startMs, (text) => stderr.write(text));
     process.on('exit', () => writer.flush());
     this.#writer = writer;
   }
@@ -48,7 +49,7 @@ export class ServerLog {
     if (events.length === 0) return;
     const wallMs = systemClock.wallMs();
     for (const [destination, lines] of this.#router.route(events, wallMs)) {
-      if (typeof destination === 'string') process[destination].write(lines.join(''));
+      if (typeof destination === 'string') this.#console[destination].write(lines.join(''));
       else this.#writer?.write(destination, lines, wallMs);
     }
   };

@@ -17,6 +17,7 @@ import {
 import { misplacedHistory, openDataDirectories } from '../config/data-directories.ts';
 import type { ServerSettings } from '../config/settings.ts';
 import { loadSettings } from '../config/zoo-cfg.ts';
+import { logConsole } from '../io/log-console.ts';
 import { framesOf, type LogSink, safeMessage, type TracedEvent } from '../io/log-lines.ts';
 import type { LogLevel } from '../peer/ready.ts';
 import { type DataLock, lockData } from './data-lock.ts';
@@ -207,6 +208,6 @@ function fail(log: LogSink, code: number, message: string): never {
 
 function die(code: number, message: string): never {
   const reason = safeMessage(message.split('\n', 1)[0] ?? '', false);
-  process.stderr.write(`${FAILURES[code] ?? FAILURES[1]}: ${reason}\n`);
+  logConsole().stderr.notify(`${FAILURES[code] ?? FAILURES[1]}: ${reason}\n`);
   process.exit(code);
 }

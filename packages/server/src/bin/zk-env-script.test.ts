@@ -5,7 +5,11 @@ import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, it } from 'node:test';
-import { serverFlags } from '../config/jvm-flags.ts';
+import { propertiesOf, serverFlags } from '../config/jvm-flags.ts';
+import { ConfigValues } from '../config/config-values.ts';
+import { logSettings } from '../config/log-settings.ts';
+import { Findings } from './doctor/findings.ts';
+import { readJvmProperties } from './doctor/jvm-environment.ts';
 import { makeDirectory, SCRIPTS } from './program.test-kit.ts';
 
 let root = '';
@@ -23,6 +27,13 @@ function sourced(file: string, text: string | Buffer, print = PRINT): ReturnType
     encoding: 'utf8',
     env: { PATH: process.env['PATH'], ZOOCFGDIR: root },
   });
+}
+
+/** The system properties of a server that is started with this `java.env`. */
+function propertiesWith(text: string): Map<string, string> {
+  const lines = String(sourced('java.env', text, 'printenv').stdout).split('\n');
+  const variables = Object.fromEntries(lines.map((line) => line.split(/=(.*)/, 2)));
+  return propertiesOf(serverFlags(variables, []));
 }
 
 const LINES = ['ZK_SERVER_HEAP=512', 'JVMFLAGS="-Dx=1"', "export ZOO_LOG_DIR='/logs'", ''];
@@ -49,15 +60,44 @@ describe('zkEnv.sh', () => {
   });
 
   it('passes ZOO_LOG4J_PROP on if there is a log4j.properties', () => {
-    const flags = () => {
-      return String(
-        sourced('java.env', 'ZOO_LOG4J_PROP="WARN, F"', 'printenv SERVER_JVMFLAGS').stdout,
-      );
-    };
-    assert.doesNotMatch(flags(), /root\.logger/);
+    const value = () => propertiesWith('ZOO_LOG4J_PROP="WARN, F"').get('zookeeper.root.logger');
+    assert.equal(value(), undefined);
     fs.writeFileSync(path.join(root, 'log4j.properties'), '');
-    assert.match(flags(), / -Dzookeeper\.root\.logger=WARN,F /);
+    assert.equal(value(), 'WARN,F');
   });
+
+  it('passes logging paths with white space on, below all flags, and the doctor agrees', () => {
+    const directory = path.join(root, 'my conf');
+    fs.mkdirSync(directory);
+    const text = `ZOOCFGDIR="${directory}"\nZOO_LOG_DIR="/my logs"\nZOO_LOG_FILE="a b.log"\n`;
+    for (const name of ['logback.xml', 'log4j.properties', 'java.env']) {
+      fs.writeFileSync(path.join(directory, name), text);
+    }
+    const doctor = readJvmProperties(path.join(directory, 'zoo.cfg'), [], {}, new Findings());
+    for (const properties of [propertiesWith(text), doctor]) {
+      assert.deepEqual([...properties].slice(0, 4), [
+        ['zookeeper.log.dir', '/my logs'],
+        ['zookeeper.log.file', 'a b.log'],
+        ['log4j.configuration', `file:${directory}/log4j.properties`],
+        ['logback.configurationFile', `${directory}/logback.xml`],
+      ]);
+    }
+    const overridden = propertiesWith(`${text}SERVER_JVMFLAGS=-Dzookeeper.log.dir=/flag`);
+    assert.equal(overridden.get('zookeeper.log.dir'), '/flag');
+  });
+
+  for (const [files, links, warning] of [
+    [['log4j.xml'], [], /log4j\.xml": only the properties format/],
+    [['log4j.xml', 'log4j.properties'], [], /ignoring ".*log4j\.xml"/],
+    [[], ['logback.xml'], /logback\.xml": ENOENT/],
+    [[], ['log4j.properties'], /log4j\.properties": ENOENT/],
+  ] as const) {
+    it(`leads to a warning for ${files.join(' beside ') || `a dangling ${links.join()}`}`, () => {
+      for (const name of files) fs.writeFileSync(path.join(root, name), '');
+      for (const name of links) fs.symlinkSync('gone', path.join(root, name));
+      assert.match(logSettings(new ConfigValues([], propertiesWith(''))).warnings.join(), warning);
+    });
+  }
 
   it('starts nothing without the flags of a file that no shell can read', () => {
     const { status, stdout, stderr } = sourced('java.env', Buffer.from('\ufeffA=1', 'utf16le'));

@@ -5,9 +5,10 @@
  */
 
 import { ConfigError } from './config-error.ts';
+import { logFlags, type LogVariables } from './log-flags.ts';
 
 /** The variables that have flags for a server, in the order of their effect. */
-export interface FlagVariables {
+export interface FlagVariables extends LogVariables {
   /** MiB, as Apache's scripts count; a unit behind the number is taken at its word. */
   readonly ZK_SERVER_HEAP?: string | undefined;
   readonly SERVER_JVMFLAGS?: string | undefined;
@@ -22,6 +23,7 @@ export function isJvmFlag(argument: string): boolean {
 /** All flags that a server is started with; later ones win. Throws a ConfigError. */
 export function serverFlags(variables: FlagVariables, args: readonly string[]): readonly string[] {
   return [
+    ...logFlags(variables),
     ...heapFlag(variables.ZK_SERVER_HEAP ?? ''),
     ...splitFlags(variables.SERVER_JVMFLAGS),
     ...splitFlags(variables.JVMFLAGS),

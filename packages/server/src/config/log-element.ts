@@ -3,7 +3,7 @@
  * below it. It remembers what was read from it, so that everything else can be reported as ignored.
  */
 
-import { levelNamed } from './log-plan.ts';
+import { Level, levelNamed } from './log-plan.ts';
 import { type Lookup, substitute } from './log-variables.ts';
 
 export interface RawElement {
@@ -68,6 +68,15 @@ export class LogElement {
     return named;
   }
 
+  /** The elements of these names at any depth, in order; only they count as read. */
+  descendants(names: readonly string[]): LogElement[] {
+    return this.#children.flatMap((child) => {
+      if (!names.includes(child.raw.name)) return child.descendants(names);
+      if (child.#state === 'unread') child.#state = 'read';
+      return [child];
+    });
+  }
+
   /** Of several with the same name the last one counts. */
   child(name: string): LogElement | undefined {
     const named = this.children(name);
@@ -111,6 +120,14 @@ export class LogElement {
 
   level(name: string): number | undefined {
     return this.#parsed(name, levelNamed, 'a level', 'the default applies') ?? undefined;
+  }
+
+  /** Logback has no level FATAL, and takes every word that it does not know for DEBUG. */
+  logbackLevel(word: string): number {
+    const level = levelNamed(word);
+    if (level !== undefined && level !== Level.FATAL) return level;
+    this.warn(`the level "${word}" is unknown; using DEBUG, as logback does`);
+    return Level.DEBUG;
   }
 
   /** Accepts an option without a warning if it asks for what the server does anyway. */

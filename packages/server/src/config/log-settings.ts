@@ -8,12 +8,13 @@ import os from 'node:os';
 import path from 'node:path';
 import process from 'node:process';
 import { orElse } from './attempt.ts';
+import { hiddenAuditWarning } from './audit-level.ts';
 import type { ConfigValues } from './config-values.ts';
 import type { LogSurroundings } from './log-element.ts';
-import { DEFAULT_LOG_PLAN, Level, levelNamed, type LogPlan } from './log-plan.ts';
+import { hasEntry } from './log-flags.ts';
+import { DEFAULT_LOG_PLAN, levelNamed, type LogPlan } from './log-plan.ts';
 import { log4jPlan } from './log4j-file.ts';
 import { logbackPlan, pathOfUrl } from './logback-file.ts';
-import { auditLoggerOf, effectiveLevel } from './logger-names.ts';
 import { isZone } from './time-zone.ts';
 
 const READERS = [
@@ -34,18 +35,13 @@ export function logSettings(values: ConfigValues): LogPlan {
   const warnings: string[] = [];
   const plan = readPlan(values, warnings);
   const isAudited = values.get('audit.enable');
-  const logger = auditLoggerOf(plan.loggers);
-  const auditLevel = Math.max(effectiveLevel(plan.loggers, logger, Level.ALL), plan.threshold);
-  if (isAudited && auditLevel > Level.INFO) {
-    warnings.push(
-      `Logging configuration: audit.enable is true, but the level of "${logger}" is above INFO, ` +
-        'so successful changes are not logged. Set the level of that logger to INFO',
-    );
-  }
-  for (const warning of warnings) values.warn(warning);
   const level = values.has('zabra.logLevel') ? levelNamed(values.get('zabra.logLevel')) : undefined;
+  const forcedLevel = level ?? null;
+  const hidden = isAudited ? hiddenAuditWarning({ ...plan, forcedLevel }) : null;
+  if (hidden !== null) warnings.push(hidden);
+  for (const warning of warnings) values.warn(warning);
   const requiredFiles = isAudited ? plan.requiredFiles : [];
-  return { ...plan, forcedLevel: level ?? null, requiredFiles, warnings };
+  return { ...plan, forcedLevel, requiredFiles, warnings };
 }
 
 /** The first file that has an appender; else the first that can be read, for its levels. */
@@ -57,6 +53,10 @@ function readPlan(values: ConfigValues, warnings: string[]): LogPlan {
     if (plans.some(hasAppender)) {
       warnings.push(`Logging configuration: ignoring "${file}": logback.xml takes precedence`);
       continue;
+    }
+    const xml = path.join(path.dirname(file), 'log4j.xml');
+    if (path.basename(file) === 'log4j.properties' && hasEntry(xml)) {
+      warnings.push(`Logging configuration: ignoring "${xml}": its format is not supported`);
     }
     try {
       const plan = read(file, surroundingsOf(values, warnings));

@@ -27,6 +27,7 @@ import { parseProperties, readPropertiesText } from './properties-file.ts';
 const APPENDER_PREFIX = 'log4j.appender.';
 /** `filter.1.LevelMin` is the deepest key of an appender. */
 const KEY_DEPTH_MAX = 3;
+const LOG4J2_KEY = /^(?:rootLogger(?:\..+)?|appenders|appender\..+\.type|logger\..+\.name)$/;
 
 /** Throws an Error if the file cannot be read. */
 export function log4jPlan(file: string, surroundings: LogSurroundings): LogPlan {
@@ -168,6 +169,12 @@ class Log4jFile {
 
   /** Other keys are variables, and an appender that no logger names has no effect in log4j. */
   #reportUnread(): void {
+    const newer = [...this.#entries.keys()].find((key) => {
+      return LOG4J2_KEY.test(key) && !this.#readKeys.has(key);
+    });
+    if (newer !== undefined) {
+      this.#key(newer)?.ignore('no key of Log4j 2 is supported; use log4j 1.2 keys or logback.xml');
+    }
     for (const [key, value] of this.#entries) {
       if (!key.startsWith('log4j.') || key.startsWith(APPENDER_PREFIX)) continue;
       if (this.#readKeys.has(key) || (key === 'log4j.debug' && flagOf(value) === false)) continue;

@@ -19,14 +19,16 @@ import { logbackRolling } from './logback-rolling.ts';
 export class LogbackAppenders {
   readonly #zone: string;
   readonly #lookup: Lookup;
+  readonly #readProperties: (appender: LogElement) => void;
   readonly #imports = new Map<string, string>();
   readonly #declared = new Map<string, LogElement>();
   readonly #built = new Map<string, AppenderPlan | null>();
   readonly #files = new LogFiles();
 
-  constructor(zone: string, lookup: Lookup) {
+  constructor(zone: string, lookup: Lookup, readProperties: (appender: LogElement) => void) {
     this.#zone = zone;
     this.#lookup = lookup;
+    this.#readProperties = readProperties;
   }
 
   importClass(className: string): void {
@@ -48,6 +50,7 @@ export class LogbackAppenders {
       if (declared === undefined) reference.ignore(`there is no appender "${name}"`);
       else if (!this.#built.has(name)) {
         declared.reopen();
+        this.#readProperties(declared);
         // An appender that refers to itself finds this.
         this.#built.set(name, null);
         this.#built.set(name, this.#build(declared));
@@ -129,9 +132,12 @@ export class LogbackAppenders {
         filter.ignore(`the class "${className}" is not supported`);
         return [];
       }
-      if (filter.child('level') === undefined) filter.ignore('it has no level');
-      const level = filter.level('level');
-      if (level === undefined) return [];
+      const word = filter.child('level')?.text ?? '';
+      if (word === '') {
+        filter.ignore('it has no level');
+        return [];
+      }
+      const level = filter.logbackLevel(word);
       if (className === 'ThresholdFilter') return [thresholdFilter(level)];
       const [onMatch, onMismatch] = [verdictOf(filter, 'onmatch'), verdictOf(filter, 'onmismatch')];
       return [{ ...NEUTRAL_FILTER, levelMin: level, levelMax: level, onMatch, onMismatch }];

@@ -9,14 +9,7 @@ import path from 'node:path';
 import { orElse } from './attempt.ts';
 import { dateFormatter } from './date-format.ts';
 import { type ElementScope, flagOf, LogElement, type LogSurroundings } from './log-element.ts';
-import {
-  DEFAULT_LOG_PLAN,
-  Level,
-  levelNamed,
-  type LoggerPlan,
-  type LogPlan,
-  ROOT_LOGGER,
-} from './log-plan.ts';
+import { DEFAULT_LOG_PLAN, type LoggerPlan, type LogPlan, ROOT_LOGGER } from './log-plan.ts';
 import { substitute } from './log-variables.ts';
 import { LogbackAppenders } from './logback-appenders.ts';
 import { auditLoggerOf } from './logger-names.ts';
@@ -24,6 +17,7 @@ import { parseProperties, readPropertiesText } from './properties-file.ts';
 import { readXmlFile } from './xml-file.ts';
 
 const INCLUDES_MAX = 100;
+const PROPERTY_NAMES = ['property', 'variable', 'substitutionproperty'];
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', f: '\f' };
 
 /** Throws an Error if the file cannot be read or is not a logback configuration. */
@@ -55,7 +49,9 @@ class LogbackFile {
   constructor(file: string, surroundings: LogSurroundings) {
     this.#file = file;
     this.#surroundings = surroundings;
-    this.#appenders = new LogbackAppenders(surroundings.zone, this.#scope.lookup);
+    this.#appenders = new LogbackAppenders(surroundings.zone, this.#scope.lookup, (appender) =>
+      this.#readNestedProperties(appender),
+    );
   }
 
   plan(): LogPlan {
@@ -104,11 +100,8 @@ class LogbackFile {
   }
 
   #readElement(element: LogElement, chain: readonly string[]): void {
+    if (PROPERTY_NAMES.includes(element.raw.name)) return this.#readProperty(element);
     switch (element.raw.name) {
-      case 'property':
-      case 'variable':
-      case 'substitutionproperty':
-        return this.#readProperty(element);
       case 'timestamp': {
         const pattern = required(element, 'datePattern');
         const { zone, nowMs } = this.#surroundings;
@@ -154,6 +147,17 @@ class LogbackFile {
     variables.set(required(element, 'name'), value);
   }
 
+  /** They are not local to the element that contains them. */
+  #readNestedProperties(parent: LogElement): void {
+    for (const element of parent.descendants(PROPERTY_NAMES)) {
+      try {
+        this.#readProperty(element);
+      } catch (error) {
+        element.ignore((error as Error).message);
+      }
+    }
+  }
+
   #include(element: LogElement, chain: readonly string[]): void {
     const isOptional = flagOf(element.attribute('optional') ?? '') === true;
     const file = this.#fileOf(element);
@@ -178,14 +182,12 @@ class LogbackFile {
   #readLogger(element: LogElement, loggers: Map<string, LoggerPlan>): void {
     const name = loggerName(element);
     if (name === undefined) return element.ignore('it has no name');
+    this.#readNestedProperties(element);
     const before = loggers.get(name) ?? { level: null, isAdditive: true, appenders: [] };
     const word = element.child('level')?.attribute('value') ?? element.attribute('level') ?? '';
     const inherits = name !== ROOT_LOGGER && /^(?:inherited|null)$/i.test(word);
-    let level = inherits ? null : (levelNamed(word) ?? before.level);
-    if (word !== '' && !inherits && levelNamed(word) === undefined) {
-      element.warn(`the level "${word}" is unknown; using DEBUG, as logback does`);
-      level = Level.DEBUG;
-    }
+    let level = inherits ? null : before.level;
+    if (word !== '' && !inherits) level = element.logbackLevel(word);
     const additivity = element.attribute('additivity') ?? String(before.isAdditive);
     if (flagOf(additivity) === undefined) {
       element.warn(`additivity is "${additivity}", expected true or false; using true`);

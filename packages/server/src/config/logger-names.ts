@@ -3,7 +3,7 @@
  * use the full name of Apache ZooKeeper's class, or of a package above it.
  */
 
-import { type LoggerPlan, ROOT_LOGGER } from './log-plan.ts';
+import { Level, type LoggerPlan, ROOT_LOGGER } from './log-plan.ts';
 
 const BASE = 'org.apache.zookeeper';
 export const AUDIT_PACKAGE = `${BASE}.audit`;
@@ -31,7 +31,11 @@ export function loggerNameOf(source: string): string {
 
 /** The audit logger of the ZooKeeper version that the configuration was written for. */
 export function auditLoggerOf(loggers: ReadonlyMap<string, LoggerPlan>): string {
+  const isCurrent = loggers.has(AUDIT_LOGGER) || loggers.has(AUDIT_PACKAGE);
   const named = [AUDIT_LOGGER, ...loggers.keys()].filter((name) => {
+    // A logger of an older version that is switched off must not hide the current one.
+    const isOff = (loggers.get(name)?.level ?? Level.ALL) > Level.INFO;
+    if (isCurrent && isOff && name !== AUDIT_LOGGER) return false;
     return loggers.has(name) && /^org\.apache\.zookeeper\.audit\.\w+AuditLogger$/.test(name);
   });
   const withAppenders = named.find((name) => loggers.get(name)?.appenders.length !== 0);

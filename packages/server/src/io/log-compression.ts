@@ -15,16 +15,26 @@ type Chunks = AsyncIterable<Buffer>;
 const ZIP_BYTES_MAX = 0xff00_0000;
 
 /** The suffix of `target` selects the format. */
-export async function compressFile(source: string, target: string): Promise<void> {
+export async function compressFile(
+  source: string,
+  target: string,
+  onProgress = (): void => {},
+): Promise<void> {
   const partial = `${target}.zabra-partial`;
   const stats = fs.statSync(source);
   try {
     fs.rmSync(partial, { force: true });
     const fd = fs.openSync(partial, 'wx', stats.mode);
     const output = fs.createWriteStream(partial, { fd });
+    const read = async function* (): Chunks {
+      for await (const chunk of fs.createReadStream(source) as Chunks) {
+        onProgress();
+        yield chunk;
+      }
+    };
     if (target.endsWith('.zip')) {
-      await pipeline(zipChunks(source, path.basename(target, '.zip'), stats), output);
-    } else await pipeline(fs.createReadStream(source), zlib.createGzip(), output);
+      await pipeline(zipChunks(read, path.basename(target, '.zip'), stats), output);
+    } else await pipeline(read(), zlib.createGzip(), output);
     syncPath(partial);
     fs.renameSync(partial, target);
   } catch (error) {
@@ -36,7 +46,7 @@ export async function compressFile(source: string, target: string): Promise<void
 }
 
 /** One deflated entry: local header, data, data descriptor, central directory, end record. */
-async function* zipChunks(source: string, entry: string, { size, mtime }: fs.Stats): Chunks {
+async function* zipChunks(read: () => Chunks, entry: string, { size, mtime }: fs.Stats): Chunks {
   if (size > ZIP_BYTES_MAX) throw new Error('the file is too large for zip; use ".gz"');
   const name = Buffer.from(entry);
   const time = (mtime.getHours() << 11) | (mtime.getMinutes() << 5) | (mtime.getSeconds() >> 1);
@@ -57,7 +67,7 @@ async function* zipChunks(source: string, entry: string, { size, mtime }: fs.Sta
   };
   const deflate = zlib.createDeflateRaw();
   // A failure destroys `deflate`, and so reaches the loop below.
-  pipeline(fs.createReadStream(source), counted, deflate).catch(() => {});
+  pipeline(read(), counted, deflate).catch(() => {});
   for await (const chunk of deflate as Chunks) {
     packedBytes += chunk.length;
     yield chunk;

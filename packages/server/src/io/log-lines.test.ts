@@ -5,7 +5,7 @@ import { describe, it } from 'node:test';
 import fc from 'fast-check';
 import { DEFAULT_LOG_PLAN } from '../config/log-plan.ts';
 import { audit, event, START_MS } from './log-configurations.test-kit.ts';
-import { framesOf, MESSAGE_CHARACTERS_MAX, type TracedEvent } from './log-lines.ts';
+import { framesOf, type TracedEvent } from './log-lines.ts';
 import { LogRouter } from './log-router.ts';
 
 const range = (first: number, last: number): number[] => {
@@ -47,18 +47,18 @@ for (const format of ['log4j', 'json'] as const) {
       fc.assert(property, { seed: 24, examples: [[all, all]] });
     });
 
-    it('has a long path whole, and both ends of a huge one', () => {
-      const long = `/${'é'.repeat(20_000)}`;
-      assert.ok(lineOf(format, event(long)).includes(long));
-      const line = lineOf(format, event(`start ${'x'.repeat(1 << 20)} end`));
-      assert.match(line, /start x+\[\.\.\. \d+ characters omitted \.\.\.\]x+ end/);
-      assert.ok(line.length < MESSAGE_CHARACTERS_MAX + 200);
+    it('has a message of 16,384 characters whole, and truncates a longer one once', () => {
+      const long = 'é'.repeat(16_384);
+      assert.doesNotMatch(lineOf(format, event(long)), /truncated/);
+      for (const message of [`${long}x`, `${long}...[truncated]`]) {
+        assert.match(lineOf(format, event(message)), /[^é]é{16384}\.{3}\[truncated\]("\})?\n$/);
+      }
     });
   });
 }
 
 it('long values do not push other fields out of an audit line', () => {
-  const long = 'x'.repeat(MESSAGE_CHARACTERS_MAX);
+  const long = 'x'.repeat(32_768);
   for (const format of ['log4j', 'json'] as const) {
     assert.match(lineOf(format, audit(`user=${long}\tip=10.0.0.7\tznode=${long}`)), /ip=10/);
   }

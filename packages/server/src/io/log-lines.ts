@@ -4,9 +4,10 @@
  * frames of a stack trace, which no client controls, get lines of their own.
  */
 
-import { printable } from '@zabra/protocol';
+import { printable, truncated } from '@zabra/protocol';
 import { AUDIT_SOURCE } from '../peer/clients/audit-log.ts';
 import type { LogEvent } from '../peer/ready.ts';
+import { MESSAGE_LENGTH_MAX } from '../peer/text-limits.ts';
 
 /** Takes the events of one turn. */
 export type LogSink = (events: readonly LogEvent[]) => void;
@@ -18,7 +19,6 @@ export interface TracedEvent extends LogEvent {
 }
 
 /** Counted before escaping. */
-export const MESSAGE_CHARACTERS_MAX = 32_768;
 const THREAD_CHARACTERS_MAX = 512;
 
 /**
@@ -26,12 +26,12 @@ const THREAD_CHARACTERS_MAX = 512;
  * is never cut: its values are bounded already, and a long one must not push out the others.
  */
 export function safeMessage(message: string, isAudit: boolean): string {
-  if (!isAudit) return printable(bounded(message, MESSAGE_CHARACTERS_MAX));
+  if (!isAudit) return printable(truncated(message, MESSAGE_LENGTH_MAX));
   return message.replaceAll(/[^\t]+/g, (field) => printable(field));
 }
 
 export function safeThread(thread: string): string {
-  return printable(bounded(thread, THREAD_CHARACTERS_MAX));
+  return printable(truncated(thread, THREAD_CHARACTERS_MAX));
 }
 
 /** One indented line for each frame, as in Java; empty for an event without an exception. */
@@ -53,22 +53,12 @@ export function jsonLine(event: TracedEvent, wallMs: number, myid: string): stri
     level: event.level,
     time: new Date(wallMs).toISOString(),
     myid: myid === '' ? undefined : myid,
-    thread: bounded(event.thread, THREAD_CHARACTERS_MAX),
+    thread: truncated(event.thread, THREAD_CHARACTERS_MAX),
     source: event.source,
     message:
-      event.source === AUDIT_SOURCE
-        ? event.message
-        : bounded(event.message, MESSAGE_CHARACTERS_MAX),
+      event.source === AUDIT_SOURCE ? event.message : truncated(event.message, MESSAGE_LENGTH_MAX),
     stack: event.frames,
   });
   // JSON itself escapes only C0.
   return `${printable(json)}\n`;
-}
-
-/** Keeps the end as well: it often has the reason or the result. */
-function bounded(text: string, charactersMax: number): string {
-  if (text.length <= charactersMax) return text;
-  const tailLength = charactersMax / 8;
-  const gap = `[... ${text.length - charactersMax} characters omitted ...]`;
-  return text.slice(0, charactersMax - tailLength) + gap + text.slice(-tailLength);
 }

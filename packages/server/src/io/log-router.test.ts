@@ -31,6 +31,10 @@ const EVERY_LEVEL = (['debug', 'info', 'warn', 'error'] as const).map((one) =>
   event(`@${one}`, one),
 );
 const onConsole = (body: string, more = '') => logback('ConsoleAppender', ENCODER + body, more);
+const threshold = (level: string) => {
+  return `<filter class="ch.qos.logback.classic.filter.ThresholdFilter">
+    <level>${level}</level></filter>`;
+};
 const withPattern = (pattern: string) => {
   return logback('ConsoleAppender', `<encoder><pattern>${pattern} %m%n</pattern></encoder>`);
 };
@@ -71,6 +75,9 @@ describe('one warning, and no lost line, for', () => {
     ['a circular include', onConsole('', '<include resource="logback.xml"/>'), /includes itself/],
     ['a remote include', onConsole('', '<include url="ftp:x"/>'), /only "file:" URLs/],
     ['a level', onConsole('').replace('INFO', 'LOUD'), /"LOUD" is unknown/],
+    ['FATAL in logback', onConsole('').replace('INFO', 'FATAL'), /"FATAL" is unknown/],
+    ['FATAL in a filter of logback', onConsole(threshold('FATAL')), /"FATAL" is unknown/],
+    ['Log4j 2', 'rootLogger.level=OFF\nappender.f.type=File', /no key of Log4j 2/],
     ['broken XML', '<configuration>', /^Cannot read the logging configuration.*Unclosed/],
     ['other XML', '<Loggers/>', /expected <configuration>/],
     ['a policy', rolling('My', 'a.%d'), /MyRollingPolicy".*not rolled/],
@@ -158,6 +165,29 @@ describe('the audit log', () => {
     assert.match(warnings.join(), /audit\.enable is true, but the level/);
   });
 
+  it('causes a warning exactly if zabra.logLevel or a threshold hides it', async () => {
+    for (const [text, level, cause] of [
+      ['', 'warn', 'zabra.logLevel'],
+      [auditFile('a'), 'warn', undefined],
+      [onConsole('').replace('INFO', 'WARN'), 'info', undefined],
+      [onConsole(threshold('WARN')), 'info', undefined],
+      [onConsole(threshold('WARN')), undefined, 'the threshold'],
+    ] as const) {
+      const rig = rigOf(text, level === undefined ? isOn : { ...isOn, 'zabra.logLevel': level });
+      assert.equal(/but (\S+Level|the \w+)/.exec(rig.plan.warnings.join())?.[1], cause);
+      const output = Object.values(await outputOf(rig, [audit('@x')])).join('');
+      assert.equal(output.includes('@x'), cause === undefined);
+      fs.rmSync('a', { force: true });
+    }
+  });
+
+  it('is not hidden by a logger of ZooKeeper 3.6 that is switched off', async () => {
+    const old = `<logger name="${AUDIT.replace('Slf4j', 'Log4j')}" level="OFF"/>`;
+    const rig = rigOf(auditFile('a', old).replace('.Slf4jAuditLogger', ''), isOn);
+    assert.deepEqual(rig.plan.warnings, []);
+    assert.equal((await outputOf(rig, [audit('x')]))['a'], 'x\n');
+  });
+
   it('prevents a start only for the files for which version 0.2.0 did', () => {
     const required = (text: string, properties: Record<string, string> = isOn) => {
       return rigOf(text, properties).plan.requiredFiles.map((file) => path.basename(file));
@@ -185,6 +215,14 @@ describe('a configuration file', () => {
       assert.equal((await outputOf(rig, [event('x')]))['é'], 'x\n');
     });
   }
+
+  it('may define properties inside an appender', async () => {
+    const encoder = '<encoder><variable name="p" value="%m!"/><pattern>${p}</pattern></encoder>';
+    const body = `<property name="f" value="a"/><file>\${f}</file>${encoder}`;
+    const rig = rigOf(logback('FileAppender', body));
+    assert.deepEqual(rig.plan.warnings, []);
+    assert.equal((await outputOf(rig, [event('x')]))['a'], 'x!');
+  });
 
   it('that hides a system property says so', async () => {
     const hiding = auditFile('${dir}/a', '<property name="dir" value="own"/>');

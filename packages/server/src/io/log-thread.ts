@@ -11,8 +11,17 @@ import { RollingFile } from './rolling-file.ts';
 
 export const LOG_THREAD_URL = import.meta.url;
 
-/** Indexes of the shared counters: commands and characters that are queued or in progress. */
-export const Backlog = { COMMANDS: 0, CHARACTERS: 1 } as const;
+/** Indexes of the shared counters. */
+export const Backlog = {
+  /** Commands that are queued or in progress. */
+  COMMANDS: 0,
+  /** The characters in them. */
+  CHARACTERS: 1,
+  /** Changes whenever the thread gets anything done, also within a command. */
+  PROGRESS: 2,
+  /** 1 once the main thread has taken the queued lines back. */
+  ABANDONED: 3,
+} as const;
 
 export interface LogThreadData {
   readonly logFiles: readonly LogFilePlan[];
@@ -35,8 +44,15 @@ const FULL_PIPE_WAIT_MS = 5;
 
 function serve(port: MessagePort, { logFiles, startMs, backlog }: LogThreadData): void {
   const isActive = (name: string): boolean => files.some((file) => file.path === name);
-  const files = logFiles.map((plan) => new RollingFile(plan, startMs, { divert, isActive }));
+  const onProgress = (): void => {
+    Atomics.add(backlog, Backlog.PROGRESS, 1);
+    Atomics.notify(backlog, Backlog.PROGRESS);
+  };
+  const divert = (text: string): void => writeToStandardError(text, onProgress);
+  const surroundings = { divert, isActive, onProgress };
+  const files = logFiles.map((plan) => new RollingFile(plan, startMs, surroundings));
   const handle = async (command: LogCommand): Promise<void> => {
+    if (Atomics.load(backlog, Backlog.ABANDONED) === 1) return;
     if (command === 'reopen') for (const file of files) file.reopen();
     else if (command === 'close') for (const file of files) await file.close();
     else {
@@ -44,7 +60,7 @@ function serve(port: MessagePort, { logFiles, startMs, backlog }: LogThreadData)
       Atomics.sub(backlog, Backlog.CHARACTERS, command.characterCount);
     }
     Atomics.sub(backlog, Backlog.COMMANDS, 1);
-    Atomics.notify(backlog, Backlog.COMMANDS);
+    onProgress();
   };
   let last = Promise.resolve();
   port.on('message', (command: LogCommand) => {
@@ -53,11 +69,12 @@ function serve(port: MessagePort, { logFiles, startMs, backlog }: LogThreadData)
 }
 
 /** `process.stderr` of a thread needs the main thread, which may be waiting for this one. */
-function divert(text: string): void {
+function writeToStandardError(text: string, onProgress: () => void): void {
   const bytes = Buffer.from(text);
   for (let count = 0; count < bytes.length; ) {
     try {
       count += fs.writeSync(STANDARD_ERROR, bytes, count);
+      onProgress();
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'EAGAIN') return;
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, FULL_PIPE_WAIT_MS);

@@ -6,17 +6,18 @@
 import { Worker } from 'node:worker_threads';
 import type { LogFilePlan } from '../config/log-plan.ts';
 import type { Divert } from './active-file.ts';
+import { STALL_MS_MAX } from './log-pipe.ts';
 import { Backlog, LOG_THREAD_URL, type LogCommand, type LogThreadData } from './log-thread.ts';
 
 export const BACKLOG_CHARACTERS_MAX = 64 << 20;
-/** `flush` gives up after this long without progress. */
-const STALL_MS_MAX = 5000;
 
 export class LogWriter {
   readonly #files: readonly LogFilePlan[];
   readonly #divert: Divert;
   readonly #thread: Worker;
-  readonly #backlog = new Int32Array(new SharedArrayBuffer(8));
+  readonly #backlog = new Int32Array(new SharedArrayBuffer(4 * Object.keys(Backlog).length));
+  /** The latest commands, including all that the thread has not finished. */
+  readonly #posted: LogCommand[] = [];
   #hasFailed = false;
   #isOverloaded = false;
 
@@ -26,10 +27,9 @@ export class LogWriter {
     const workerData: LogThreadData = { logFiles: files, startMs, backlog: this.#backlog };
     this.#thread = new Worker(new URL(LOG_THREAD_URL), { workerData, execArgv: [] });
     this.#thread.on('error', ({ message }) => {
-      this.#hasFailed = true;
-      divert(
-        `Cannot write log files any more: ${message}. Queued lines are lost, and further lines ` +
-          'go to standard error until the server is restarted\n',
+      this.#takeBack(
+        `Cannot write log files any more: ${message}. Their lines go to standard error until the ` +
+          'server is restarted',
       );
     });
     this.#thread.unref();
@@ -52,16 +52,36 @@ export class LogWriter {
     if (this.#hasFailed) return;
     this.#post('close');
     for (;;) {
-      const count = Atomics.load(this.#backlog, Backlog.COMMANDS);
-      if (count === 0) return;
-      if (Atomics.wait(this.#backlog, Backlog.COMMANDS, count, STALL_MS_MAX) === 'timed-out') break;
+      const progress = Atomics.load(this.#backlog, Backlog.PROGRESS);
+      if (Atomics.load(this.#backlog, Backlog.COMMANDS) === 0) return;
+      const result = Atomics.wait(this.#backlog, Backlog.PROGRESS, progress, STALL_MS_MAX);
+      if (result === 'timed-out') break;
     }
-    const lost = Atomics.load(this.#backlog, Backlog.CHARACTERS);
-    const rest = lost > 0 ? `${lost} characters are not written` : 'an archive stays uncompressed';
-    this.#divert(`Cannot finish the log files within ${STALL_MS_MAX} ms: ${rest}\n`);
+    const hasLines = Atomics.load(this.#backlog, Backlog.CHARACTERS) > 0;
+    const rest = hasLines ? 'their queued lines follow' : 'an archive may stay uncompressed';
+    this.#takeBack(`Cannot finish the log files, no progress for ${STALL_MS_MAX} ms: ${rest}`);
+  }
+
+  /** The lines that the thread is working on may reach their file as well. */
+  #takeBack(message: string): void {
+    this.#hasFailed = true;
+    Atomics.store(this.#backlog, Backlog.ABANDONED, 1);
+    this.#forgetFinished();
+    this.#divert(`${message}\n`);
+    for (const command of this.#posted.splice(0)) {
+      if (typeof command !== 'string') this.#divert(command.lines.join(''));
+    }
+  }
+
+  #forgetFinished(): void {
+    this.#posted.splice(0, this.#posted.length - Atomics.load(this.#backlog, Backlog.COMMANDS));
   }
 
   #post(command: LogCommand): void {
+    // Only when half are finished, so that a long queue is not moved for every line.
+    const unfinished = Atomics.load(this.#backlog, Backlog.COMMANDS);
+    if (this.#posted.length > 2 * unfinished) this.#forgetFinished();
+    this.#posted.push(command);
     Atomics.add(this.#backlog, Backlog.COMMANDS, 1);
     // oxlint-disable-next-line unicorn/require-post-message-target-origin -- not a window
     this.#thread.postMessage(command);

@@ -18,6 +18,8 @@ export interface RollingSurroundings {
   readonly divert: Divert;
   /** Whether any appender is writing this file. */
   readonly isActive: (file: string) => boolean;
+  /** Called while a compression advances, which a write or `close` may be waiting for. */
+  readonly onProgress?: () => void;
 }
 
 /** After a failed rollover. */
@@ -176,7 +178,8 @@ export class RollingFile {
   /** Until it is compressed, the active file's content is in `plain`. */
   #compressLater(plain: string, target: string): void {
     if (plain !== this.path) move(this.path, plain);
-    this.#background = compressFile(plain, target).catch((error: unknown) => {
+    const { onProgress } = this.#surroundings;
+    this.#background = compressFile(plain, target, onProgress).catch((error: unknown) => {
       this.#report(`Cannot compress the log archive "${plain}"`, error, 'It stays as it is');
     });
   }

@@ -8,12 +8,14 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { ConfigError } from '../../config/config-error.ts';
 import { isJvmFlag, propertiesOf, serverFlags } from '../../config/jvm-flags.ts';
+import { logFlags } from '../../config/log-flags.ts';
 import { orElse, tried } from '../refusal.ts';
 import { type Findings, someOf } from './findings.ts';
 
 const FILES = ['zookeeper-env.sh', 'java.env'];
 const HEAP = 'ZK_SERVER_HEAP';
 const WANTED: ReadonlySet<string> = new Set(['SERVER_JVMFLAGS', 'JVMFLAGS', HEAP]);
+const LOG_VARIABLES = ['ZOO_LOG_DIR', 'ZOO_LOG_FILE', 'ZOO_LOG4J_PROP'];
 
 /** The system properties that they set, by their full names. */
 export function readJvmProperties(
@@ -23,7 +25,7 @@ export function readJvmProperties(
   findings: Findings,
 ): ReadonlyMap<string, string> {
   let variables: ReadonlyMap<string, string> = new Map(
-    [...WANTED].map((name) => [name, environment[name] ?? '']),
+    [...WANTED, ...LOG_VARIABLES].map((name) => [name, environment[name] ?? '']),
   );
   for (const name of FILES) {
     const file = path.join(path.dirname(configFile), name);
@@ -41,7 +43,14 @@ export function readJvmProperties(
     findings.add('CONFIG-REFUSED', flags.message);
     flags = serverFlags({ ...Object.fromEntries(variables), [HEAP]: '' }, args);
   }
-  return propertiesOf(flags);
+  // As bin/zkEnv.sh sets them. No log file is opened, so the defaults only have to be defined.
+  const logging = logFlags({
+    ZABRA_LOG_CONFIG_DIR: path.dirname(configFile),
+    ZABRA_LOG_DIR: variables.get('ZOO_LOG_DIR') || 'logs',
+    ZABRA_LOG_FILE: variables.get('ZOO_LOG_FILE') || 'zookeeper-server.log',
+    ZABRA_LOG4J_PROP: variables.get('ZOO_LOG4J_PROP'),
+  });
+  return propertiesOf([...logging, ...flags]);
 }
 
 /** Flags of a JVM that runs and that a new server would not get; keys of zoo.cfg win over them. */

@@ -1,0 +1,49 @@
+/** Whether the levels of a logging configuration hide the audit lines of successful changes. */
+
+import { type AppenderPlan, Level, type LogPlan } from './log-plan.ts';
+import { AUDIT_PACKAGE, auditLoggerOf, effectiveLevel, lineageOf } from './logger-names.ts';
+
+interface Output {
+  readonly isFile: boolean;
+  readonly threshold: number;
+}
+
+/** The cause and its remedy; null if the lines are logged. */
+export function hiddenAuditWarning({ loggers, threshold, forcedLevel }: LogPlan): string | null {
+  const logger = auditLoggerOf(loggers);
+  const all: Output[] = [];
+  const ownFiles: Output[] = [];
+  for (const owner of lineageOf(logger)) {
+    const outputs = loggers.get(owner)?.appenders.flatMap(outputsOf) ?? [];
+    all.push(...outputs);
+    if (owner.startsWith(AUDIT_PACKAGE)) ownFiles.push(...outputs.filter(({ isFile }) => isFile));
+    if (loggers.get(owner)?.isAdditive === false) break;
+  }
+  if (forcedLevel !== null && ownFiles.length === 0) {
+    const remedy = `Set it to info, or give "${logger}" a file of its own`;
+    return forcedLevel > Level.INFO ? warning('zabra.logLevel', remedy) : null;
+  }
+  if (Math.max(effectiveLevel(loggers, logger, Level.ALL), threshold) > Level.INFO) {
+    return warning(`the level of "${logger}"`, 'Set the level of that logger to INFO');
+  }
+  const outputs = ownFiles.length > 0 ? ownFiles : all;
+  if (outputs.length === 0 || outputs.some((one) => one.threshold <= Level.INFO)) return null;
+  return warning(`the threshold of the appenders of "${logger}"`, 'Set one of them to INFO');
+}
+
+function outputsOf(appender: AppenderPlan | null): Output[] {
+  if (appender === null) return [];
+  const levels = appender.filters.filter((one) => one.isThreshold).map((one) => one.levelMin);
+  const outputs =
+    'targets' in appender
+      ? appender.targets.flatMap(outputsOf)
+      : [{ isFile: typeof appender.destination !== 'string', threshold: Level.ALL }];
+  return outputs.map((one) => ({ ...one, threshold: Math.max(one.threshold, ...levels) }));
+}
+
+function warning(cause: string, remedy: string): string {
+  return (
+    `Logging configuration: audit.enable is true, but ${cause} is above INFO, ` +
+    `so successful changes are not logged. ${remedy}`
+  );
+}

@@ -1,0 +1,40 @@
+/**
+ * The logging properties that ZooKeeper's scripts and class path provide. `bin/zkEnv.sh` passes
+ * them in variables of their own, because a path in SERVER_JVMFLAGS cannot contain white space.
+ */
+
+import fs from 'node:fs';
+import path from 'node:path';
+import { orElse } from './attempt.ts';
+
+export interface LogVariables {
+  /** Where to look for a logging configuration. */
+  readonly ZABRA_LOG_CONFIG_DIR?: string | undefined;
+  readonly ZABRA_LOG_DIR?: string | undefined;
+  readonly ZABRA_LOG_FILE?: string | undefined;
+  readonly ZABRA_LOG4J_PROP?: string | undefined;
+}
+
+/** Files that cannot be used are named as well, so that reading them causes a warning. */
+export function logFlags(variables: LogVariables): string[] {
+  const directory = variables.ZABRA_LOG_CONFIG_DIR ?? '';
+  const find = (name: string): string | undefined => {
+    const file = path.join(directory, name);
+    return directory !== '' && hasEntry(file) ? file : undefined;
+  };
+  const log4j = find('log4j.properties');
+  const anyLog4j = log4j ?? find('log4j.xml');
+  return Object.entries({
+    'zookeeper.log.dir': variables.ZABRA_LOG_DIR,
+    'zookeeper.log.file': variables.ZABRA_LOG_FILE,
+    // Only the scripts of the versions that had log4j pass it on.
+    'zookeeper.root.logger': log4j && variables.ZABRA_LOG4J_PROP?.replaceAll(/\s/g, ''),
+    'log4j.configuration': anyLog4j && `file:${anyLog4j}`,
+    'logback.configurationFile': find('logback.xml'),
+  }).flatMap(([name, value = '']) => (value === '' ? [] : [`-D${name}=${value}`]));
+}
+
+/** True for a dangling link too. */
+export function hasEntry(file: string): boolean {
+  return orElse(false, () => fs.lstatSync(file, { throwIfNoEntry: false }) !== undefined);
+}
