@@ -4,12 +4,12 @@
  */
 
 import fs from 'node:fs';
-import os from 'node:os';
 import path from 'node:path';
 import process from 'node:process';
 import { orElse } from './attempt.ts';
 import { hiddenAuditWarning } from './audit-level.ts';
 import type { ConfigValues } from './config-values.ts';
+import { BUILT_IN } from './java-properties.ts';
 import type { LogSurroundings } from './log-element.ts';
 import { hasEntry } from './log-flags.ts';
 import { DEFAULT_LOG_PLAN, levelNamed, type LogPlan } from './log-plan.ts';
@@ -21,15 +21,6 @@ const READERS = [
   ['logback.configurationFile', logbackPlan],
   ['log4j.configuration', log4jPlan],
 ] as const;
-
-const BUILT_IN = new Map<string, () => string>([
-  ['user.home', () => os.homedir()],
-  ['user.name', () => os.userInfo().username],
-  ['user.dir', () => process.cwd()],
-  ['java.io.tmpdir', () => '/tmp'],
-  ['file.separator', () => path.sep],
-  ['line.separator', () => os.EOL],
-]);
 
 export function logSettings(values: ConfigValues): LogPlan {
   const warnings: string[] = [];
