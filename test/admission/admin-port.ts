@@ -101,7 +101,8 @@ function overTls(lines: readonly string[], hasClientTrust = true): Scenario {
       const extra = [
         ...COMMON,
         ...lines,
-        X509_PROVIDER,
+        // Without the client's settings, the AdminServer alone enables the scheme.
+        ...(hasClientTrust ? [X509_PROVIDER] : []),
         'X509AuthenticationProvider.superUser=CN=root user',
         ...storeLines('ssl.quorum.', own, files.pem(root.pem + quorumOnlyRoot.pem)),
         ...(hasClientTrust ? storeLines('ssl.', own, files.pem(root.pem + otherRoot.pem)) : []),
@@ -115,7 +116,10 @@ function overTls(lines: readonly string[], hasClientTrust = true): Scenario {
             await probeAdmin(port, credential, 'GET /commands/ruok', []),
           );
         }
-        await setRootAcl(ensemble, ['x509', 'CN=alice', 'cdrwa']);
+        const owner: Entry = hasClientTrust
+          ? ['x509', 'CN=alice', 'cdrwa']
+          : ['world', 'anyone', 'r'];
+        await setRootAcl(ensemble, owner);
         const superUser = { subject: [[CN, 'root user']] } as const;
         const callers: Record<string, Credential> = {
           'the subject in the ACL': direct(),

@@ -7,7 +7,9 @@ import {
   Authority,
   CN,
   der,
+  derInteger,
   derName,
+  derOid,
   extendedKeyUsage,
   extension,
   Holder,
@@ -111,6 +113,55 @@ export function chainCredentials(): Credentials {
       extensions: [extension('1.2.3.4', true, der(0x05))],
     }),
   };
+}
+
+export function usageCredentials(): Credentials {
+  const anyPurpose = extension('2.5.29.37', false, der(0x30, derOid('2.5.29.37.0')));
+  return {
+    'with key usage keyAgreement only': direct({ extensions: [keyUsage('keyAgreement')] }),
+    'with key usage digitalSignature': direct({ extensions: [keyUsage('digitalSignature')] }),
+    'for anyExtendedKeyUsage only': direct({ extensions: [anyPurpose] }),
+    'under an intermediate for serverAuth only': under({
+      extensions: [extendedKeyUsage('serverAuth')],
+    }),
+  };
+}
+
+export function policyCredentials(): Credentials {
+  const [A, B, ANY] = ['1.2.3.1', '1.2.3.2', '2.5.29.32.0'];
+  const policy = (oid: string) => extension('2.5.29.32', false, der(0x30, der(0x30, derOid(oid))));
+  const requiring = (after: number) =>
+    extension('2.5.29.36', true, der(0x30, der(0x80, Buffer.from([after]))));
+  const aAsB = extension('2.5.29.33', false, der(0x30, der(0x30, derOid(A), derOid(B))));
+  const authorities = {
+    'requires policy A': [policy(A), requiring(0)],
+    'requires policy A after 1': [policy(A), requiring(1)],
+    'requires policy A after 2': [policy(A), requiring(2)],
+    'requires policy A, mapped to B': [policy(A), requiring(0), aAsB],
+    'requires any policy, named': [
+      policy(ANY),
+      requiring(0),
+      extension('2.5.29.54', true, derInteger(0)),
+    ],
+  };
+  const leaves = {
+    'no policy': [],
+    'policy A': [policy(A)],
+    'policy B': [policy(B)],
+    anyPolicy: [policy(ANY)],
+  };
+  const strict = new Authority('Strict', { extensions: authorities['requires policy A'] }, root);
+  const padding = Array.from({ length: 10 }, (_, index) => new Authority(`Padding ${index}`));
+  const padded = chainPem([leaf({}, strict), ...padding, strict]);
+  const table = Object.fromEntries(
+    Object.entries(authorities).flatMap(([demand, ofCa]) =>
+      Object.entries(leaves).map(([name, extensions]) => [
+        `${name}, under a CA that ${demand}`,
+        under({ extensions: ofCa }, { extensions }),
+      ]),
+    ),
+  );
+  return { ...table, 'no policy, with the CA that requires one last in a long chain': padded };
 }
 
 export function algorithmCredentials(): Credentials {

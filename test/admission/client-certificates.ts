@@ -24,8 +24,10 @@ import {
   intermediate,
   leaf,
   otherRoot,
+  policyCredentials,
   root,
   subjectCredentials,
+  usageCredentials,
 } from './certificate-cases.ts';
 import type { Scenario, Suite } from './suite.ts';
 import { probeClient } from './tls-probes.ts';
@@ -124,6 +126,8 @@ export const CLIENT_CERTIFICATES: Suite = {
       credentials: {
         ...basicCredentials(),
         ...chainCredentials(),
+        ...usageCredentials(),
+        ...policyCredentials(),
         ...algorithmCredentials(),
         ...subjectCredentials(),
       },
@@ -219,6 +223,12 @@ export const CLIENT_CERTIFICATES: Suite = {
     })),
   ],
   differences: [
+    {
+      rows: /anyExtendedKeyUsage only$|intermediate for serverAuth only$/,
+      reason:
+        'An extended key usage, in the certificate or in an intermediate CA, must include ' +
+        '`clientAuth`, as in OpenSSL. Java accepts `anyExtendedKeyUsage` and ignores that of CAs.',
+    },
     {
       rows: /two roots of one name|the untrusted one first$/,
       reason:

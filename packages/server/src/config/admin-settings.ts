@@ -86,6 +86,11 @@ export function adminSettings(
   };
 }
 
+export function adminAsksCertificates(values: ConfigValues): boolean {
+  const speaksTls = values.get('admin.forceHttps') || values.get('admin.portUnification');
+  return speaksTls && values.get('admin.needClientAuth');
+}
+
 /** For a root that is open to all: what anyone on the network can do, or null for nothing. */
 export function exposureWarning(admin: AdminSettings): string | null {
   const { host, tls, takesPlain, takesSnapshots, takesRestores } = admin;

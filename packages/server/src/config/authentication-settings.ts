@@ -59,6 +59,9 @@ export function authenticationSettings(
   if (hasSasl && !schemes.sasl) {
     values.warn(`ACLs cannot name SASL users: there is no "authProvider.1=${SASL_PROVIDER}"`);
   }
+  if (!hasSasl && values.get('sessionRequireClientSASLAuth')) {
+    values.warn('Refusing every client: SASL is required, but no JAAS section configures it');
+  }
   const jaasFile = values.get('java.security.auth.login.config');
   if (!hasSasl && schemes.sasl && jaasFile !== '') {
     const section = values.get('sasl.serverconfig');

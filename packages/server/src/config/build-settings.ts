@@ -11,7 +11,12 @@ import type { PeerConfig } from '../peer/peer-config.ts';
 import type { QuorumAuthConfig } from '../peer/quorum-auth-config.ts';
 import type { ThrottleConfig } from '../peer/throttle-config.ts';
 import type { ClientAddress, EnsembleConfig } from '../zab/ensemble-config.ts';
-import { adminSettings, type HttpPlace, metricsPlace } from './admin-settings.ts';
+import {
+  adminAsksCertificates,
+  adminSettings,
+  type HttpPlace,
+  metricsPlace,
+} from './admin-settings.ts';
 import {
   authenticationSettings,
   type KerberosLogins,
@@ -75,7 +80,7 @@ export function securitySettings(
   return {
     tls,
     // A certificate is an identity only where there is TLS.
-    authentication: authenticationSettings(values, tls !== null),
+    authentication: authenticationSettings(values, tls !== null || adminAsksCertificates(values)),
     quorumTls: isMember ? quorumTlsSettings(values) : null,
     quorumAuth: isMember ? quorumAuthConfig(values) : null,
     kerberos: kerberosLogins(values, isMember),

@@ -119,6 +119,12 @@ export function quorumTlsSettings(values: ConfigValues): QuorumTlsSettings | nul
   if (!dialsTls && !takesPlain) return null;
   const silence = 'ssl.quorum.handshakeDetectionTimeoutMillis';
   const silenceMs = values.get(silence);
+  const clientAuth = values.get('ssl.quorum.clientAuth');
+  if (clientAuth !== 'need' && !values.get('quorum.auth.serverRequireSasl')) {
+    values.warn(
+      `Anyone can join as a member without a certificate: ssl.quorum.clientAuth=${clientAuth}`,
+    );
+  }
   return {
     ...tlsIdentity(values, 'ssl.quorum.'),
     dialsTls,
@@ -155,6 +161,7 @@ function hostCheck(wanted: boolean | null, unset: HostCheck): HostCheck {
 /** Throws ConfigError when the options make no sense; the files are not opened yet. */
 export function tlsIdentity(values: ConfigValues, prefix: TlsPrefix): TlsIdentity {
   refuseDirectionalStores(values, prefix);
+  warnOfJavaSettings(values, prefix);
   return {
     prefix,
     keyFile: storeFile(values, `${prefix}keyStore`),
@@ -165,6 +172,21 @@ export function tlsIdentity(values: ConfigValues, prefix: TlsPrefix): TlsIdentit
     ...tlsProtocol(values, prefix),
     revocation: revocationOf(values, prefix),
   };
+}
+
+/** Settings of the JVM on which an operator may rely for TLS. */
+function warnOfJavaSettings(values: ConfigValues, prefix: TlsPrefix): void {
+  const checksRevocation = revocationOf(values, prefix) !== 'unchecked';
+  const direct = 'CRLs and OCSP responses are fetched without a proxy';
+  const ignored = {
+    'java.security.properties': "Java's restrictions of algorithms and key sizes do not apply",
+    ...(checksRevocation ? { 'http.proxyHost': direct, 'https.proxyHost': direct } : {}),
+  };
+  for (const [name, consequence] of Object.entries(ignored)) {
+    const warning = `Ignoring -D${name}: ${consequence}`;
+    const isNew = !values.warnings.includes(warning);
+    if (isNew && values.property(name) !== undefined) values.warn(warning);
+  }
 }
 
 /** 3.10 has these for one direction. Ignoring one would trust or present other certificates. */

@@ -34,7 +34,7 @@ export function presentedChain(socket: TLSSocket): readonly X509Certificate[] {
   if (known !== undefined) return known;
   const chain: X509Certificate[] = [];
   let next = socket.getPeerX509Certificate();
-  while (next !== undefined && chain.length < CHAIN_LENGTH_MAX) {
+  while (next !== undefined) {
     chain.push(next);
     next = next.issuerCertificate;
   }
@@ -47,9 +47,10 @@ export function presentedChain(socket: TLSSocket): readonly X509Certificate[] {
  * itself, null if there is no such path.
  */
 export function pathToAnchor(
-  [first, ...issuers]: readonly X509Certificate[],
+  chain: readonly X509Certificate[],
   anchors: readonly X509Certificate[],
 ): Link[] | null {
+  const [first, ...issuers] = chain.slice(0, CHAIN_LENGTH_MAX);
   if (first === undefined) return null;
   if (anchors.some(({ raw }) => raw.equals(first.raw))) return [];
   const links: Link[] = [];

@@ -216,7 +216,12 @@ export function extendedKeyUsage(...purposes: readonly (keyof typeof PURPOSES)[]
   return extension('2.5.29.37', false, der(0x30, ...oids));
 }
 
-const USAGES = { digitalSignature: 0x80, keyEncipherment: 0x20, keyCertSign: 0x04 } as const;
+const USAGES = {
+  digitalSignature: 0x80,
+  keyEncipherment: 0x20,
+  keyAgreement: 0x08,
+  keyCertSign: 0x04,
+} as const;
 
 export function keyUsage(usage: keyof typeof USAGES): Buffer {
   const bit = USAGES[usage];

@@ -15,6 +15,7 @@ import {
   extensionsOf,
   extensionValue,
   Oid,
+  permitsUsage,
   refuseCritical,
   serialText,
   urlsAmong,
@@ -137,8 +138,8 @@ function checkIssuer(name: Buffer, issuer: X509Certificate): void {
   if (found === null || found?.toLowerCase() !== expected?.toLowerCase()) {
     throw new Error('it names another issuer');
   }
-  const [usage = 0] = extensionValue(extensions, Oid.KEY_USAGE)?.bits() ?? [CRL_SIGN];
-  if ((usage & CRL_SIGN) === 0) throw new Error('the key usage of its issuer lacks cRLSign');
+  if (!permitsUsage(extensions, CRL_SIGN))
+    throw new Error('the key usage of its issuer lacks cRLSign');
 }
 
 function scopeOf(extensions: Extensions): Der | undefined {

@@ -6,7 +6,13 @@
 import type { X509Certificate } from 'node:crypto';
 import { type Link, subjectOf } from './certificate-path.ts';
 import { Tag } from './der.ts';
-import { certificateFields, extensionValue, Oid, refuseCritical } from './x509-fields.ts';
+import {
+  certificateFields,
+  extensionValue,
+  Oid,
+  refuseCritical,
+  unsignedOf,
+} from './x509-fields.ts';
 
 const BASIC_CONSTRAINTS = '2.5.29.19';
 const NAME_CONSTRAINTS = '2.5.29.30';
@@ -37,10 +43,7 @@ function checkIssuer(issuer: X509Certificate, depth: number): void {
   // Node's `keyUsage` is the extended key usage.
   if (issuer.keyUsage?.includes(CLIENT_AUTH) === false) throw new Error('it is not for clients');
   const limit = extensionValue(extensions, BASIC_CONSTRAINTS)?.find(Tag.INTEGER);
-  if (
-    limit !== undefined &&
-    depth > Number.parseInt(limit.content(Tag.INTEGER).toString('hex'), 16)
-  ) {
+  if (limit !== undefined && depth > unsignedOf(limit)) {
     throw new Error('the path is longer than it permits');
   }
 }

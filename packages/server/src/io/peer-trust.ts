@@ -1,12 +1,13 @@
 /**
- * PeerTrust: the checks of a certificate chain that follow OpenSSL's validation in the handshake,
- * against the trust anchors that are loaded now.
+ * PeerTrust: the checks of a certificate chain that follow OpenSSL's validation in the handshake:
+ * policies and revocation, against the trust anchors that are loaded now.
  */
 
 import type { X509Certificate } from 'node:crypto';
 import type { TLSSocket } from 'node:tls';
 import type { TlsTrust } from '../config/tls-settings.ts';
 import { certificatesIn, pathToAnchor, presentedChain } from './certificate-path.ts';
+import { mayConstrainPolicies, satisfiesPolicies } from './certificate-policies.ts';
 import { Revocation } from './revocation.ts';
 
 export class PeerTrust {
@@ -29,6 +30,7 @@ export class PeerTrust {
     try {
       const path = pathToAnchor(chain, this.#anchors);
       if (path === null) return 'its certificate has no valid path to a trusted certificate';
+      if (!satisfiesPolicies(path)) return 'its certificate lacks a policy that its CA requires';
       return (await this.#revocation?.objection(path)) ?? null;
     } catch (error) {
       return `cannot check its certificate: ${(error as Error).message}`;
@@ -36,11 +38,12 @@ export class PeerTrust {
   }
 
   /**
-   * For a chain that OpenSSL has validated against these anchors. Calls back at once if revocation
-   * is not checked, and never if the socket closes first.
+   * For a chain that OpenSSL has validated against these anchors. Calls back at once if there is
+   * nothing to check, and never if the socket closes first.
    */
-  checkRevocation(socket: TLSSocket, onChecked: (objection: string | null) => void): void {
-    if (this.#revocation === null) {
+  check(socket: TLSSocket, onChecked: (objection: string | null) => void): void {
+    const chain = presentedChain(socket);
+    if (this.#revocation === null && !chain.some(mayConstrainPolicies)) {
       onChecked(null);
       return;
     }
@@ -54,6 +57,6 @@ export class PeerTrust {
       socket.off('error', onError);
       onChecked(objection);
     };
-    void this.objection(presentedChain(socket)).then(onDone);
+    void this.objection(chain).then(onDone);
   }
 }

@@ -125,11 +125,14 @@ export class PemFiles {
     this.#timer = setTimeout(() => this.#reload(listener), delayMs).unref();
   }
 
-  /** An expired CA makes new files unusable, unless the present ones have expired as well. */
-  #newExpiry(context: SecureContextOptions): string | null {
-    const [nowMs, expiry] = [Date.now(), firstExpiry(context)];
-    if (expiry.atMs >= nowMs || firstExpiry(this.#loaded ?? context).atMs < nowMs) return null;
-    return expiryWarning(expiry, nowMs);
+  /** Only what has changed counts: an old fault in one file must not hold up the other. */
+  #newFault(context: SecureContextOptions): string | null {
+    const damage = context.ca === this.#loaded?.ca ? null : this.#damage(context);
+    if (context.cert === this.#loaded?.cert) return damage;
+    const [nowMs, expiry] = [Date.now(), firstExpiry({ cert: context.cert })];
+    const hadExpired = firstExpiry({ cert: (this.#loaded ?? context).cert }).atMs < nowMs;
+    const expired = expiry.atMs < nowMs && !hadExpired ? expiryWarning(expiry, nowMs) : null;
+    return this.staleness(context) ?? expired ?? damage;
   }
 
   #reload(listener: PemListener): void {
@@ -138,9 +141,7 @@ export class PemFiles {
       listener.onUnusable(context.message);
       return;
     }
-    // An expired certificate that is already in use must not hold up a new truststore.
-    const staleness = context.cert === this.#loaded?.cert ? null : this.staleness(context);
-    const fault = staleness ?? this.#damage(context) ?? this.#newExpiry(context);
+    const fault = this.#newFault(context);
     if (fault === null) {
       this.#loaded = context;
       listener.onChanged(context);
@@ -149,7 +150,7 @@ export class PemFiles {
     listener.onUnusable(fault);
     // The clock of the CA may be ahead of ours.
     const earlyMs = Date.parse(new X509Certificate(String(context.cert)).validFrom) - Date.now();
-    if (staleness !== null && earlyMs > -POLL_MS) {
+    if (earlyMs > -POLL_MS) {
       this.#reloadIn(Math.min(earlyMs + POLL_MS, RETRY_MS_MAX), listener);
     }
   }

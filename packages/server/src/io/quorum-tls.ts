@@ -163,7 +163,7 @@ export class QuorumTls {
     };
     stream.once('secureConnect', () => {
       clearTimeout(timer);
-      this.#front.trust.checkRevocation(stream, (objection) => {
+      this.#front.trust.check(stream, (objection) => {
         if (objection === null) begin();
         else stream.destroy(new Error(objection));
       });

@@ -8,6 +8,7 @@ import type { X509Certificate } from 'node:crypto';
 import type net from 'node:net';
 import type { SecureContextOptions, TLSSocket } from 'node:tls';
 import { foreignProtocolIn, formatHostPort, javaHost } from '@zabra/protocol';
+import { orElse } from '../config/attempt.ts';
 import type { TlsIdentity, TlsSettings } from '../config/tls-settings.ts';
 import type { LogLevel } from '../peer/ready.ts';
 import { Strangers } from '../peer/strangers.ts';
@@ -21,6 +22,7 @@ import type { NetworkOptions, Preface } from './net.ts';
 import { PeerTrust } from './peer-trust.ts';
 import { PemFiles } from './pem-files.ts';
 import { TlsServer } from './tls-server.ts';
+import { certificateFields, permitsUsage } from './x509-fields.ts';
 
 /** From the connection to the end of its handshake; as long as for a session behind it. */
 const HANDSHAKE_MS_MAX = 10_000;
@@ -28,6 +30,7 @@ const HANDSHAKE_MS_MAX = 10_000;
 const SILENT_MS_MIN = 2000;
 /** First byte of a TLS record that opens a handshake; a plain client begins with 0, or a letter. */
 const TLS_FIRST_BYTE = 0x16;
+const DIGITAL_SIGNATURE = 0x80;
 
 /** Of the ports that take TLS. Throws ConfigError when keys and certificates cannot be used. */
 export function tlsPrefaces(
@@ -208,9 +211,9 @@ export class TlsFront {
     };
     if (certificate === undefined) admit();
     else {
-      this.trust.checkRevocation(socket, (revocation) => {
-        if (revocation === null) admit();
-        else this.#refuse(socket, revocation);
+      this.trust.check(socket, (reason) => {
+        if (reason === null) admit();
+        else this.#refuse(socket, reason);
       });
     }
   }
@@ -223,6 +226,7 @@ export class TlsFront {
     }
     if (!socket.authorized) return `its certificate is not good: ${socket.authorizationError}`;
     if (certificateSubject(certificate.raw) === null) return 'its certificate has no subject';
+    if (!maySign(certificate)) return 'the key usage of its certificate lacks digitalSignature';
     const address = javaHost(socket.remoteAddress ?? '');
     if (checksClientAddress && !isNamed(certificate, address)) {
       return `its certificate does not name the address ${address}`;
@@ -269,6 +273,11 @@ export class TlsFront {
         this.#log('error', `Changed certificates are not used, the present ones stay: ${reason}`),
     });
   }
+}
+
+/** OpenSSL also accepts a client's key that is only for key agreement, though it has signed. */
+function maySign({ raw }: X509Certificate): boolean {
+  return orElse(false, () => permitsUsage(certificateFields(raw).extensions, DIGITAL_SIGNATURE));
 }
 
 function isSilent({ socket, sinceMs }: Newcomer): boolean {

@@ -82,6 +82,17 @@ export function urlsAmong(names: readonly Der[]): string[] {
   return names.filter(({ tag }) => tag === URI).map((name) => name.content(URI).toString('latin1'));
 }
 
+/** A small INTEGER, with any tag. */
+export function unsignedOf(integer: Der): number {
+  return Number.parseInt(integer.content(integer.tag).toString('hex'), 16);
+}
+
+/** Whether the key may be used so: `bit` is in the first byte of KeyUsage. */
+export function permitsUsage(extensions: Extensions, bit: number): boolean {
+  const [usage = 0] = extensionValue(extensions, Oid.KEY_USAGE)?.bits() ?? [bit];
+  return (usage & bit) !== 0;
+}
+
 /** Serial numbers are compared by value, whatever their padding. */
 export function serialText(serial: Der): string {
   return serial

@@ -87,6 +87,38 @@ const ROWS: readonly Row[] = [
     says: /several CAs named "CN=CA"/,
   },
   {
+    name: 'a certificate of a member without a subject, and settings that do not protect',
+    ...memberWith({ subject: [], ips: ['127.0.0.9'] }, 'root'),
+    options: { flags: ['-Dzookeeper.ssl.quorum.clientAuth=want', '-Djava.security.properties=/x'] },
+    found: ['TLS-NAMES', 'CONFIG-WARNING'],
+    says: /(?=[^]*Anyone can join as a member)(?=[^]*Ignoring -Djava.security.properties)/,
+  },
+  {
+    name: 'cipher suites that do not fit the key',
+    ...memberWith({}, 'root'),
+    lines: [
+      PORT,
+      ...MEMBER,
+      'secureClientPort=0',
+      'ssl.clientAuth=none',
+      'ssl.keyStore.location=@ROOT@/own',
+      'ssl.ciphersuites=TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256',
+    ],
+    found: ['TLS-FILES'],
+    says: /No handshake succeeds/,
+  },
+  {
+    name: 'required SASL without a JAAS file',
+    set: 'standalone',
+    lines: [
+      PORT,
+      'sessionRequireClientSASLAuth=true',
+      'authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider',
+    ],
+    found: ['CONFIG-WARNING'],
+    says: /Refusing every client/,
+  },
+  {
     name: 'an AdminServer that anyone may use',
     set: 'standalone',
     lines: [PORT, 'admin.serverPort=0'],

@@ -11,15 +11,23 @@ import type { ServerSettings } from '../../config/settings.ts';
 import type { TlsIdentity } from '../../config/tls-settings.ts';
 import { expiryWarning, firstExpiry } from '../../io/certificate-expiry.ts';
 import { isNamed } from '../../io/certificate-hosts.ts';
+import { subjectOf } from '../../io/certificate-path.ts';
 import { PemFiles } from '../../io/pem-files.ts';
 import { memberOf } from '../../zab/ensemble-config.ts';
 import type { Findings } from './findings.ts';
-import { revocationTest, selfTest } from './tls-self-test.ts';
+import { handshakeTest, revocationTest, selfTest } from './tls-self-test.ts';
 
 /** Keys and certificates, as the server would read them; it would not start without. */
 export async function examineTls(settings: ServerSettings, findings: Findings): Promise<void> {
   const { tls, quorumTls } = settings.edge;
-  if (tls !== null) examineFiles(tls, findings);
+  const forClients = tls === null ? null : examineFiles(tls, findings);
+  const failure = forClients === null ? null : await handshakeTest(forClients);
+  if (failure !== null) {
+    findings.add(
+      'TLS-FILES',
+      `No handshake succeeds with this key and ssl.ciphersuites: ${failure}`,
+    );
+  }
   examineAdminFiles(settings, findings);
   const context = quorumTls === null ? null : examineFiles(quorumTls, findings);
   if (quorumTls === null || context === null) return;
@@ -71,7 +79,6 @@ function examineOwnName(pem: string, { peer, edge }: ServerSettings, findings: F
     // Which address the others find behind a name only their resolvers know.
     if (namesAddresses && isIP(canonicalHost(host)) === 0) return;
   }
-  const subject = certificate.subject.replaceAll('\n', ', ');
   const hosts = own.addresses.map(({ host }) => `"${host}"`).join(' or ');
-  findings.add('TLS-NAMES', `The certificate of "${subject}" does not name ${hosts}`);
+  findings.add('TLS-NAMES', `The certificate of ${subjectOf(certificate)} does not name ${hosts}`);
 }

@@ -4,7 +4,7 @@
  */
 
 import { duplexPair } from 'node:stream';
-import { connect, type SecureContextOptions } from 'node:tls';
+import { type ConnectionOptions, connect, type SecureContextOptions } from 'node:tls';
 import type { TlsTrust } from '../../config/tls-settings.ts';
 import { certificatesIn } from '../../io/certificate-path.ts';
 import { PeerTrust } from '../../io/peer-trust.ts';
@@ -15,15 +15,30 @@ export function selfTest(
   context: SecureContextOptions,
   requestCert: boolean,
 ): Promise<string | null> {
+  return handshake(context, requestCert, context);
+}
+
+/** Why a client that accepts any server cannot complete a handshake, or null. */
+export function handshakeTest(context: SecureContextOptions): Promise<string | null> {
+  return handshake(context, false, { ciphers: context.ciphers, rejectUnauthorized: false });
+}
+
+function handshake(
+  context: SecureContextOptions,
+  requestCert: boolean,
+  ofClient: ConnectionOptions,
+): Promise<string | null> {
   const [near, far] = duplexPair();
   return new Promise<string | null>((resolve) => {
     const server = new TlsServer(context, { requestCert });
-    server.on('tlsClientError', ({ message }) => resolve(message));
+    server.on('tlsClientError', (error: Error & { reason?: string }) =>
+      resolve(error.reason ?? error.message),
+    );
     server.on('secureConnection', ({ authorized, authorizationError }) => {
       resolve(authorized || !requestCert ? null : `as a client certificate: ${authorizationError}`);
     });
     server.emit('connection', far);
-    const client = connect({ ...context, socket: near, checkServerIdentity: () => undefined });
+    const client = connect({ ...ofClient, socket: near, checkServerIdentity: () => undefined });
     client.on('error', ({ message }) => resolve(`as a server certificate: ${message}`));
   }).finally(() => {
     near.destroy();

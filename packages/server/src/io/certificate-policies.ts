@@ -1,0 +1,58 @@
+/**
+ * Certificate policy processing (RFC 5280, section 6.1), which Node does not enable in OpenSSL. Any
+ * policy is acceptable, so it matters only where a CA requires an explicit one, and a set of
+ * policies can stand for the RFC's tree.
+ */
+
+import type { X509Certificate } from 'node:crypto';
+import type { Link } from './certificate-path.ts';
+import { Der, Tag } from './der.ts';
+import { certificateFields, type Extensions, extensionValue, unsignedOf } from './x509-fields.ts';
+
+const POLICIES = '2.5.29.32';
+const ANY_POLICY = '2.5.29.32.0';
+const MAPPINGS = '2.5.29.33';
+const CONSTRAINTS = '2.5.29.36';
+const INHIBIT_ANY_POLICY = '2.5.29.54';
+
+/** A quick test without parsing; it may say yes wrongly, but never no. */
+export function mayConstrainPolicies({ raw }: X509Certificate): boolean {
+  return raw.includes(Der.ofOid(CONSTRAINTS).encoded);
+}
+
+/** False if a CA on the path requires a policy, and none is valid for the whole path. */
+export function satisfiesPolicies(path: readonly Link[]): boolean {
+  let valid = [ANY_POLICY];
+  // How many more certificates may follow before each restriction applies.
+  let [explicit, mapping, any] = [Infinity, Infinity, Infinity];
+  for (const [index, { certificate }] of path.toReversed().entries()) {
+    const { extensions } = certificateFields(certificate.raw);
+    const listed = extensionValue(extensions, POLICIES)?.items() ?? [];
+    const own = listed.map((one) => one.at(0).oid()).filter((oid) => oid !== ANY_POLICY || any > 0);
+    valid = [...own.filter(coveredBy(valid)), ...valid.filter(coveredBy(own))];
+    if (index < path.length - 1) valid = mapped(valid, extensions, mapping > 0);
+    const constraints = extensionValue(extensions, CONSTRAINTS);
+    explicit = Math.min(explicit - 1, countIn(constraints?.find(Tag.PRIMITIVE_FIELD)));
+    mapping = Math.min(mapping - 1, countIn(constraints?.find(Tag.PRIMITIVE_FIELD + 1)));
+    any = Math.min(any - 1, countIn(extensionValue(extensions, INHIBIT_ANY_POLICY)));
+  }
+  return explicit > 0 || valid.length > 0;
+}
+
+function coveredBy(policies: readonly string[]): (policy: string) => boolean {
+  return (policy) => policies.includes(policy) || policies.includes(ANY_POLICY);
+}
+
+/** The names that these policies have below a CA. */
+function mapped(valid: readonly string[], extensions: Extensions, isAllowed: boolean): string[] {
+  const pairs = extensionValue(extensions, MAPPINGS)?.items() ?? [];
+  return [...new Set(valid)].flatMap((policy) => {
+    const targets = pairs.filter((pair) => pair.at(0).oid() === policy);
+    if (targets.length === 0) return [policy];
+    return isAllowed ? targets.map((pair) => pair.at(1).oid()) : [];
+  });
+}
+
+function countIn(field: Der | undefined): number {
+  return field === undefined ? Infinity : unsignedOf(field);
+}
