@@ -167,6 +167,8 @@ const MISTAKES: readonly [method: string, args: unknown[], message: string][] = 
   ['setData', ['/a', '', { verison: NaN }], 'write "/a": there is no option "verison", wanted'],
   ['setData', ['/a', '', Promise.resolve(stat)], 'write "/a": options is a Promise, await it'],
   ['getData', ['/a', { watcher: true }], 'read "/a": there is no option "watcher", wanted "watch"'],
+  ['create', ['/a', '', { ttlMillis: 5 }], 'create "/a": there is no option "ttlMillis", wanted'],
+  ['getData', ['/a', new WatchStream()], 'read "/a": options is a WatchStream, use { watch }'],
   ['reconfig', [], 'reconfigure: options is undefined, wanted an object'],
   ['reconfig', [{ leaving: [1.5] }], 'reconfigure: leaving[0] is 1.5, wanted the id of a server'],
 ];
@@ -274,7 +276,7 @@ const ACCEPTED: readonly [method: string, args: unknown[]][] = [
   ['create', ['/a', '', { ephemeral: true, ephemral: true }]],
   ['create', ['/a', '', { ephemeral: true, mode: 'ephemeral', type: 'container' }]],
   ['create', ['/a', '', { containers: ['a'], contains: 'a', mode: 'container-host', all: 1 }]],
-  ['create', ['/a', '', { ttl: 0 }]],
+  ['create', ['/a', '', { ttl: 0, contender: 'n1', continue: true }]],
   ['multi', [[{ op: 'create', path: '/a', date: '2026' }]]],
   ['setACL', ['/a', [world], stat]],
   ['setData', ['/a', '', { signal: null, watch: String, version: '0' }]],

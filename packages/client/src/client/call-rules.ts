@@ -251,7 +251,14 @@ function orNone(given: Rule, meansNothing: (value: unknown) => boolean): Rule {
 
 /** Other clients take `true` here for a watch. A number is the index that `map` passes. */
 function forRead<Fields>(rules: FieldRules<Fields>): Rule {
-  return orNone(record(rules), (value) => typeof value === 'number');
+  const given = record(rules);
+  const isStream = (value: unknown) => isObject(value) && WATCH(value, '') === '';
+  const refusingStreams = converting(
+    (value) => (isStream(value) ? value : convert(given, value)),
+    (value, name) =>
+      isStream(value) ? `${name} is a WatchStream, use { watch }` : given(value, name),
+  );
+  return orNone(refusingStreams, (value) => typeof value === 'number');
 }
 
 /** Other clients take a version here, where -1 is "any". */

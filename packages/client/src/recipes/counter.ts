@@ -6,6 +6,7 @@
 import type { ZooKeeperClient } from '../client/client.ts';
 import type { CallOptions } from '../client/client-options.ts';
 import { ensurePath, hasCode, steady } from './steady.ts';
+import { checkSpelling } from './options.ts';
 
 export interface CounterOptions extends CallOptions {
   /** Whose number it is. Default `long`, of DistributedAtomicLong. */
@@ -48,8 +49,10 @@ export async function count(
   zk: ZooKeeperClient,
   path: string,
   by = 1,
-  { form = 'long', signal }: CounterOptions = {},
+  options: CounterOptions = {},
 ): Promise<number> {
+  checkSpelling('count', options);
+  const { form = 'long', signal } = options;
   const { read, write } = FORMS[form];
   await ensurePath(zk, path, { signal });
   for (;;) {

@@ -16,6 +16,7 @@ import {
   takePlace,
 } from './places.ts';
 import { hasCode, lookUntil } from './steady.ts';
+import { checkSpelling } from './options.ts';
 
 /** Whose programs take part: Curator's, for Java, or kazoo's, for Python. */
 export type Znodes = 'curator' | 'kazoo';
@@ -99,6 +100,7 @@ export async function acquire(
   { nameOf, blockers }: Form,
   options: LockOptions,
 ): Promise<Hold> {
+  checkSpelling('a lock', options);
   const { signal } = options;
   for (;;) {
     signal?.throwIfAborted();

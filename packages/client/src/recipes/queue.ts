@@ -8,6 +8,7 @@ import type { CallOptions, Data } from '../client/client-options.ts';
 import { isZooKeeperError, type ZooKeeperError } from '../client/errors.ts';
 import type { Znodes } from './lock.ts';
 import { dataAt, ensurePath, hasCode, lookUntil, steady } from './steady.ts';
+import { checkSpelling } from './options.ts';
 
 export interface QueueOptions extends CallOptions {
   /** Default `curator`. */
@@ -26,8 +27,10 @@ export async function put(
   zk: ZooKeeperClient,
   path: string,
   data: Data,
-  { znodes = 'curator', priority = PRIORITY_DEFAULT, signal }: PutOptions = {},
+  options: PutOptions = {},
 ): Promise<void> {
+  checkSpelling('put', options);
+  const { znodes = 'curator', priority = PRIORITY_DEFAULT, signal } = options;
   const name = znodes === 'kazoo' ? `entry-${String(priority).padStart(3, '0')}-` : 'qn-';
   const create = () => zk.create(`${path}/${name}`, data, { sequential: true, signal });
   try {

@@ -8,6 +8,7 @@ import { type Hold, holdOf, whileHeld } from './hold.ts';
 import { acquireLock, curatorName, type LockOptions, type LockWork, newId } from './lock.ts';
 import { type Place, removeSurely, takePlace } from './places.ts';
 import { ensurePath, hasCode, lookUntil, steady } from './steady.ts';
+import { checkSpelling } from './options.ts';
 
 /**
  * Runs `work` with one of `leases`. All who take part must name the same number of them.
@@ -29,6 +30,7 @@ export async function acquireLease(
   leases: number,
   options: LockOptions = {},
 ): Promise<Hold> {
+  checkSpelling('a semaphore', options);
   const isKazoo = options.znodes === 'kazoo';
   const take = isKazoo ? takeOfKazoo : takeOfCurator;
   for (;;) {

@@ -15,11 +15,12 @@ const ALIASES: ReadonlyMap<string, string> = new Map([
   ['ssl', 'tls'],
   ['acls', 'acl'],
   ['dataversion', 'version'],
+  ['expectversion', 'version'],
   ['timetolive', 'ttlMs'],
-  ['ttlseconds', 'ttlMs'],
 ]);
 /** Fields of a Stat and ordinary words, which happen to be close to an option. */
 const OTHER_WORDS = /^(?:[ac]version|contain(?:s|ed|ers|ment)|(?:version|signal|session)s|date)$/;
+const TTL_WITH_UNIT = /^ttl(?:in)?(?:ms|milli|sec|min|hour|day|s$)/;
 /** From this length on a name may be mistyped in its first letter, or in two letters. */
 const FIRST_LETTER_LENGTH_MIN = 6;
 const TWO_EDITS_LENGTH_MIN = 9;
@@ -34,6 +35,7 @@ export function misspelling(field: string, option: string): 'certain' | 'possibl
   const [given, known] = [fold(field), fold(option)];
   if ([given, `${given}ms`, given.replace(/^is/, '')].includes(known)) return 'certain';
   if (ALIASES.get(given) === option) return 'certain';
+  if (option === 'ttlMs' && TTL_WITH_UNIT.test(given)) return 'certain';
   if (!isTypo(field, option)) return 'no';
   return known.length < FIRST_LETTER_LENGTH_MIN ? 'possible' : 'certain';
 }
@@ -44,7 +46,9 @@ function isTypo(field: string, option: string): boolean {
   if (isCompound || OTHER_WORDS.test(field)) return false;
   if (known.length < FIRST_LETTER_LENGTH_MIN && given[0] !== known[0]) return false;
   if (known.length < TWO_EDITS_LENGTH_MIN) return isWithin(1, given, known);
-  return isWithin(given.startsWith(known.slice(0, SAME_START_LENGTH)) ? 3 : 2, given, known);
+  // Too many words start as `container` does.
+  const startsAlike = option !== 'container' && given.startsWith(known.slice(0, SAME_START_LENGTH));
+  return isWithin(startsAlike ? 3 : 2, given, known);
 }
 
 function fold(name: string): string {

@@ -14,7 +14,7 @@ after(() => fs.rmSync(home, { recursive: true }));
 const urlOf = (file: string): string => JSON.stringify(new URL(file, import.meta.url).href);
 
 /** Runs the statements with `log` and `say(text)`, and exits without another turn. */
-function run(appender: string, more: string, statements: string) {
+function run(appender: string, more: string, statements: string, opensFiles = true) {
   const cwd = fs.mkdtempSync(path.join(home, 'run-'));
   fs.writeFileSync(
     path.join(cwd, 'logback.xml'),
@@ -32,6 +32,7 @@ function run(appender: string, more: string, statements: string) {
     const log = new ServerLog({ logFormat: 'log4j', logPlan, myid: '' });
     const source = 'Slf4jAuditLogger';
     const say = (message) => log.write([{ level: 'info', thread: 'main', source, message }]);
+    ${opensFiles ? 'log.openFiles();' : ''}
     ${statements}
     process.exit(0);`;
   const options = { cwd, encoding: 'utf8', timeout: 60_000 } as const;
@@ -58,6 +59,13 @@ it('prints warnings that no appender takes, and lines that no file takes', () =>
   const { status, stderr } = run(appender, '<turboFilter/>', 'say("kept");');
   assert.equal(status, 0);
   assert.match(stderr, /^Logging.*<turboFilter>.*\nCannot write the log file.*\nkept\n$/);
+});
+
+it('leaves the files of a running server alone when it exits before it owns the data', () => {
+  const appender = 'FileAppender"><file>a.log</file><append>false</append>';
+  const statements = '(await import("node:fs")).writeFileSync("a.log", "live"); say("refused");';
+  const { stderr, read } = run(appender, '', statements, false);
+  assert.deepEqual([stderr, String(read('a.log'))], ['refused\n', 'live']);
 });
 
 it('refuses to start without a required audit file', () => {

@@ -23,8 +23,10 @@ export const PLAIN_LOG: LogOptions = { logFormat: 'log4j', logPlan: DEFAULT_LOG_
 export class ServerLog {
   readonly #console = logConsole();
   readonly #router: LogRouter;
-  /** Null without files. */
-  readonly #writer: LogWriter | null = null;
+  /** Null without files, and until they are opened. */
+  #writer: LogWriter | null = null;
+  /** Lines for files that are not open yet. */
+  readonly #early: Parameters<LogWriter['write']>[] = [];
 
   /** Throws a ConfigError if a required audit file cannot be opened. */
   constructor({ logFormat: format, logPlan: plan, myid }: LogOptions) {
@@ -40,8 +42,25 @@ export class ServerLog {
       if (!isLogged) stderr.write(`${safeMessage(warning, false)}\n`);
     }
     if (this.#router.files.length === 0) return;
-    const writer = new LogWriter(this.#router.files, startMs, (text) => stderr.write(text));
-    process.on('exit', () => writer.flush());
+    process.on('exit', () => {
+      this.#writer?.flush();
+      if (this.#early.length === 0) return;
+      stderr.write(this.#early.flatMap(([, lines]) => lines).join(''));
+      stderr.flush();
+    });
+  }
+
+  /**
+   * Call this once the process owns its data directory. Until then the files may be those of a
+   * running server, and must not be rolled or emptied.
+   */
+  openFiles(): void {
+    const { files } = this.#router;
+    if (files.length === 0) return;
+    const writer = new LogWriter(files, systemClock.wallMs(), (text) =>
+      this.#console.stderr.write(text),
+    );
+    for (const early of this.#early.splice(0)) writer.write(...early);
     this.#writer = writer;
   }
 
@@ -50,7 +69,8 @@ export class ServerLog {
     const wallMs = systemClock.wallMs();
     for (const [destination, lines] of this.#router.route(events, wallMs)) {
       if (typeof destination === 'string') this.#console[destination].write(lines.join(''));
-      else this.#writer?.write(destination, lines, wallMs);
+      else if (this.#writer === null) this.#early.push([destination, lines, wallMs]);
+      else this.#writer.write(destination, lines, wallMs);
     }
   };
 

@@ -70,6 +70,7 @@ export async function runServer(args: readonly string[]): Promise<void> {
       log: (message) => say(log, 'warn', message),
       onLost: (reason) => fail(log, EXIT_DATA_DIRECTORY, reason),
     });
+    serverLog.openFiles();
     await serve(settings, lock, serverLog);
   } catch (error) {
     const code = error instanceof ConfigError ? error.exitCode : EXIT_UNEXPECTED;

@@ -184,7 +184,9 @@ class LogbackFile {
     if (name === undefined) return element.ignore('it has no name');
     this.#readNestedProperties(element);
     const before = loggers.get(name) ?? { level: null, isAdditive: true, appenders: [] };
-    const word = element.child('level')?.attribute('value') ?? element.attribute('level') ?? '';
+    const child = element.child('level');
+    if (child?.attribute('value') === undefined) child?.ignore('it has no value attribute');
+    const word = child?.attribute('value') ?? element.attribute('level') ?? '';
     const inherits = name !== ROOT_LOGGER && /^(?:inherited|null)$/i.test(word);
     let level = inherits ? null : before.level;
     if (word !== '' && !inherits) level = element.logbackLevel(word);

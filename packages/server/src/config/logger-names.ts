@@ -34,7 +34,7 @@ export function auditLoggerOf(loggers: ReadonlyMap<string, LoggerPlan>): string 
   const isCurrent = loggers.has(AUDIT_LOGGER) || loggers.has(AUDIT_PACKAGE);
   const named = [AUDIT_LOGGER, ...loggers.keys()].filter((name) => {
     // A logger of an older version that is switched off must not hide the current one.
-    const isOff = (loggers.get(name)?.level ?? Level.ALL) > Level.INFO;
+    const isOff = effectiveLevel(loggers, name, Level.ALL) > Level.INFO;
     if (isCurrent && isOff && name !== AUDIT_LOGGER) return false;
     return loggers.has(name) && /^org\.apache\.zookeeper\.audit\.\w+AuditLogger$/.test(name);
   });

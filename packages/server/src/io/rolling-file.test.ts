@@ -195,6 +195,24 @@ describe('after a failure', () => {
     assert.deepEqual(await log(rigOf(WINDOW), '1 2'), { 'a.log': '2\n', 'old/a.1': '1\n' });
   });
 
+  it('to remove a file that was copied across file systems, retries delete nothing', async (t) => {
+    fs.mkdirSync('old');
+    seed({ 'a.log': 'active\n', 'old/a.1': 'kept\n' });
+    const { renameSync, unlinkSync } = fs;
+    t.mock.method(fs, 'renameSync', (from: string, to: string) => {
+      if (from.endsWith('a.log')) throw Object.assign(new Error('EXDEV'), { code: 'EXDEV' });
+      renameSync(from, to);
+    });
+    t.mock.method(fs, 'unlinkSync', (file: string) => {
+      if (file.endsWith('a.log')) throw new Error('EACCES');
+      unlinkSync(file);
+    });
+    const rig = rigOf(WINDOW);
+    for (const retry of [0, 1]) await log(rig, 'x', retry * RETRY_MS);
+    const files = await log(rig, 'x', 2 * RETRY_MS);
+    assert.deepEqual(files, { 'a.log': 'active\nx\nx\nx\n', 'old/a.2': 'kept\n' });
+  });
+
   it('to compress, the archive stays uncompressed', async (t) => {
     seed({ 'a.log': 'before\n' });
     t.mock.method(fs, 'fsyncSync', () => assert.fail('EIO'));

@@ -226,6 +226,12 @@ function move(source: string, target: string): void {
     syncPath(partial);
     fs.renameSync(partial, target);
     syncPath(path.dirname(target));
-    fs.unlinkSync(source);
+    try {
+      fs.unlinkSync(source);
+    } catch (failure) {
+      // The copy would count as an archive, and each retry would push a real one out.
+      fs.unlinkSync(target);
+      throw failure;
+    }
   }
 }
