@@ -176,6 +176,16 @@ export const CLIENT_CERTIFICATES: Suite = {
         },
       };
     }),
+    scenario('truststore: the root and an expired copy of the intermediate', (files) => {
+      const old = new Authority('Intermediate', { key: intermediate.key, days: [-9, -1] }, root);
+      return {
+        trustStore: files.pem(root.pem + old.pem),
+        credentials: {
+          'with the renewed intermediate': chainPem([leaf({}, intermediate), intermediate]),
+          'issued by another root': direct({}, otherRoot),
+        },
+      };
+    }),
     sharedStore('PKCS12 with a key and another root', (files, key) =>
       files.trusting(key, otherRoot),
     ),

@@ -147,6 +147,11 @@ function hostChecks(
   const dialedHostCheck = hostCheck(values.get('ssl.quorum.hostnameVerification'), unset);
   const accepted = values.get('ssl.quorum.clientHostnameVerification');
   const isOff = dialedHostCheck === 'none';
+  if (isOff && accepted === true) {
+    values.warn(
+      'Ignoring ssl.quorum.clientHostnameVerification: ssl.quorum.hostnameVerification is false',
+    );
+  }
   return {
     dialedHostCheck,
     acceptedHostCheck: isOff ? 'none' : hostCheck(accepted, dialedHostCheck),
@@ -180,7 +185,14 @@ function warnOfJavaSettings(values: ConfigValues, prefix: TlsPrefix): void {
   const direct = 'CRLs and OCSP responses are fetched without a proxy';
   const ignored = {
     'java.security.properties': "Java's restrictions of algorithms and key sizes do not apply",
-    ...(checksRevocation ? { 'http.proxyHost': direct, 'https.proxyHost': direct } : {}),
+    ...(checksRevocation
+      ? {
+          'http.proxyHost': direct,
+          'https.proxyHost': direct,
+          'javax.net.ssl.trustStore':
+            'name the CA of an https: CRL or OCSP URL in NODE_EXTRA_CA_CERTS',
+        }
+      : {}),
   };
   for (const [name, consequence] of Object.entries(ignored)) {
     const warning = `Ignoring -D${name}: ${consequence}`;

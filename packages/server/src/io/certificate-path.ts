@@ -9,7 +9,8 @@ import type { PeerCertificate, TLSSocket } from 'node:tls';
 
 /** Java's limit for a TLS chain. */
 const CHAIN_LENGTH_MAX = 10;
-const PEM_CERTIFICATE = /-----BEGIN ((?:TRUSTED |X509 )?CERTIFICATE)-----[^-]*-----END \1-----/g;
+export const PEM_CERTIFICATE =
+  /-----BEGIN ((?:TRUSTED |X509 )?CERTIFICATE)-----[^-]*-----END \1-----/g;
 
 export interface Link {
   readonly certificate: X509Certificate;

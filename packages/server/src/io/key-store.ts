@@ -30,6 +30,8 @@ interface Contents {
 const TRUSTED_KEY_USAGE = '2.16.840.1.113894.746875.1.1';
 const JKS_MAGIC = 0xfeedfeed;
 const JKS_VERSION = 2;
+/** A PKCS12 file has a length in the long form; a text that starts with "0" does not. */
+const LONG_FORM = 0x80;
 const JKS_KEY_ENTRY = 1;
 const DIGEST_BYTES = 20;
 const WRONG_PASSWORD = 'the password is wrong, or the file is damaged';
@@ -37,7 +39,10 @@ const WRONG_PASSWORD = 'the password is wrong, or the file is damaged';
 /** Whether it is one of Java's, and not PEM. */
 export function isKeyStore(bytes: Buffer): boolean {
   if (bytes.length < 4) return false;
-  return bytes.readUInt32BE(0) === JKS_MAGIC || bytes[0] === Tag.SEQUENCE;
+  return (
+    bytes.readUInt32BE(0) === JKS_MAGIC ||
+    (bytes[0] === Tag.SEQUENCE && bytes.readUInt8(1) >= LONG_FORM)
+  );
 }
 
 /**

@@ -87,6 +87,7 @@ describe('PemFiles', () => {
   it('reads PEM files as editors and templates leave them', async () => {
     const forms: readonly ((text: string) => string | Buffer)[] = [
       (text) => `\uFEFF${text.replaceAll('\n', '\r\n')}`,
+      (text) => `0 s:CN = server\n${text}`,
       (text) => text.replaceAll(/^/gm, '    '),
       (text) => text.replaceAll('-----\n-----', '----------'),
       (text) => Buffer.from(`\uFEFF${text}`, 'utf16le'),
@@ -96,6 +97,17 @@ describe('PemFiles', () => {
       const trusted = writePem(directory, 'saved-ca.pem', form(theirs.pem + ours.pem));
       assert.equal(await hello(await open({ keyFile, trustFile: trusted }), alice), '<hello>');
     }
+  });
+
+  it('admits peers of a renewed CA after its old copy in the truststore has expired', async () => {
+    const old = new Authority('Issuing', { days: [-9, 2 / 86_400] }, ours);
+    const renewed = new Authority('Issuing', { key: old.key }, ours);
+    const seat = await open({ trustFile: writePem(directory, 'bundle.pem', ours.pem + old.pem) });
+    const peer = renewed.issue({ subject: [[CN, 'peer']] });
+    const laterMs = Date.now() + 3200;
+    await until(() => Date.now() > laterMs);
+    assert.equal(await hello(seat, peer + renewed.pem), '<hello>');
+    assert.notEqual(await hello(seat, peer), '<hello>');
   });
 
   it('warns of a damaged certificate in a truststore, after which nothing is trusted', async () => {

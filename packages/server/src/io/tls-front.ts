@@ -17,6 +17,7 @@ import { ExpiryWatch, firstExpiry } from './certificate-expiry.ts';
 import { isNamed } from './certificate-hosts.ts';
 import { peerCertificate } from './certificate-path.ts';
 import { certificateSubject, identitiesOf } from './certificate-subject.ts';
+import { currentAnchors, nextChangeMs } from './current-anchors.ts';
 import type { LogSink } from './log-lines.ts';
 import type { NetworkOptions, Preface } from './net.ts';
 import { PeerTrust } from './peer-trust.ts';
@@ -30,6 +31,7 @@ const HANDSHAKE_MS_MAX = 10_000;
 const SILENT_MS_MIN = 2000;
 /** First byte of a TLS record that opens a handshake; a plain client begins with 0, or a letter. */
 const TLS_FIRST_BYTE = 0x16;
+const TIMER_MS_MAX = 2 ** 31 - 1;
 const DIGITAL_SIGNATURE = 0x80;
 
 /** Of the ports that take TLS. Throws ConfigError when keys and certificates cannot be used. */
@@ -78,6 +80,7 @@ export class TlsFront {
   readonly #expiryWatch: ExpiryWatch;
   readonly trust: PeerTrust;
   #context: SecureContextOptions;
+  #anchorTimer: NodeJS.Timeout | undefined;
   /** Whose handshake is not over, by both ends of the connection; the oldest comes first. */
   readonly #newcomers = new Map<string, Newcomer>();
 
@@ -109,7 +112,7 @@ export class TlsFront {
       log(hasExpired ? 'error' : 'warn', `${message} (${settings.prefix}*Store). ${remedy}`);
     });
     this.#onLoaded(context);
-    if (settings.reloadsFiles) this.#watch();
+    if (settings.reloadsFiles) this.#watch(context);
   }
 
   /** The keys and certificates of now. */
@@ -135,11 +138,24 @@ export class TlsFront {
   close(): void {
     this.#files.close();
     this.#expiryWatch.close();
+    clearTimeout(this.#anchorTimer);
+  }
+
+  /** For new connections; again whenever a trust anchor expires or becomes valid. */
+  #use(loaded: SecureContextOptions): void {
+    const all = String(loaded.ca ?? '');
+    const ca = currentAnchors(all);
+    this.#context = all === '' ? loaded : { ...loaded, ca };
+    this.#server.setSecureContext(this.#context);
+    this.trust.setAnchors(ca);
+    clearTimeout(this.#anchorTimer);
+    const delayMs = Math.min(nextChangeMs(all), TIMER_MS_MAX);
+    this.#anchorTimer = setTimeout(() => this.#use(loaded), delayMs).unref();
   }
 
   #onLoaded(context: SecureContextOptions): void {
     for (const warning of this.#files.warnings(context)) this.#log('warn', warning);
-    this.trust.setAnchors(String(context.ca ?? ''));
+    this.#use(context);
     const expiry = firstExpiry(context);
     this.#expiries?.set(this, expiry.atMs);
     this.#expiryWatch.watch(expiry);
@@ -261,11 +277,9 @@ export class TlsFront {
     socket.destroy();
   }
 
-  #watch(): void {
-    this.#files.watch(this.#context, {
+  #watch(loaded: SecureContextOptions): void {
+    this.#files.watch(loaded, {
       onChanged: (context: SecureContextOptions) => {
-        this.#context = context;
-        this.#server.setSecureContext(context);
         this.#log('info', `New connections get the ${this.#files.describe(context)}`);
         this.#onLoaded(context);
       },

@@ -7,6 +7,7 @@ import { duplexPair } from 'node:stream';
 import { type ConnectionOptions, connect, type SecureContextOptions } from 'node:tls';
 import type { TlsTrust } from '../../config/tls-settings.ts';
 import { certificatesIn } from '../../io/certificate-path.ts';
+import { currentAnchors } from '../../io/current-anchors.ts';
 import { PeerTrust } from '../../io/peer-trust.ts';
 import { TlsServer } from '../../io/tls-server.ts';
 
@@ -15,7 +16,8 @@ export function selfTest(
   context: SecureContextOptions,
   requestCert: boolean,
 ): Promise<string | null> {
-  return handshake(context, requestCert, context);
+  const current = { ...context, ca: currentAnchors(String(context.ca)) };
+  return handshake(current, requestCert, current);
 }
 
 /** Why a client that accepts any server cannot complete a handshake, or null. */

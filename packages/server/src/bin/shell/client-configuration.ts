@@ -12,6 +12,7 @@ import { propertiesOf, splitFlags } from '../../config/jvm-flags.ts';
 import { digestOptions, readJaas } from '../../config/jaas-sections.ts';
 import { decodeProperties, parseProperties } from '../../config/properties-file.ts';
 import { revocationOf, storeFile, storePassword, tlsProtocol } from '../../config/tls-settings.ts';
+import { currentAnchors } from '../../io/current-anchors.ts';
 import { readAuthorities, readOwn } from '../../io/pem-files.ts';
 import { attempt } from '../refusal.ts';
 
@@ -125,8 +126,8 @@ function storesOf(values: ConfigValues) {
         'ssl.trustStore',
         storePassword(values, 'ssl.trustStore'),
       )
-    : {};
-  return { ...own, ...trusted };
+    : null;
+  return { ...own, ...(trusted === null ? {} : { ...trusted, ca: currentAnchors(trusted.ca) }) };
 }
 
 /** For a shell they are a part of its configuration. */
