@@ -11,6 +11,7 @@ set -o pipefail
 
 self=$(readlink -f "${BASH_SOURCE[0]}")
 ZOOBINDIR=$(dirname "$self")
+logging_dir=''
 # Whoever names a configuration means the flags and loggers beside it too, if there are any, and
 # `zabra doctor` reads them there. Without them a server may delete what they protect, as TTL
 # znodes, or log elsewhere.
@@ -27,12 +28,17 @@ if [ "${1:-}" != --config ] && [ -z "${ZOOCFGDIR:-}" ]; then
       fi
       ;;
   esac
-  for flags in java.env zookeeper-env.sh logback.xml log4j.properties; do
+  for flags in java.env zookeeper-env.sh; do
     if [ "$beside" != '' ] && [ -e "$beside/$flags" ]; then ZOOCFGDIR=$beside; fi
+  done
+  # A logging file alone must not hide the flags of the installation.
+  for file in logback.xml log4j.properties log4j.xml; do
+    if [[ $beside != '' && (-e $beside/$file || -L $beside/$file) ]]; then logging_dir=$beside; fi
   done
 fi
 # shellcheck source=bin/zkEnv.sh
 . "$ZOOBINDIR/zkEnv.sh"
+if [ -n "$logging_dir" ]; then ZABRA_LOG_CONFIG_DIR=$logging_dir; fi
 
 command=${1:-}
 case ${2:-} in

@@ -275,7 +275,8 @@ function zeroByDefault(given: Rule): Rule {
 function toAclVersion(value: unknown): unknown {
   if (!isObject(value) || value['aversion'] === undefined) return value;
   const { signal, version, aversion, czxid } = value;
-  const usesAversion = version === undefined || (czxid !== undefined && version !== -1);
+  const usesAversion =
+    version === undefined || (czxid !== undefined && version !== -1 && version !== null);
   return usesAversion ? { ...value, signal, version: aversion } : value;
 }
 

@@ -90,10 +90,14 @@ describe('zabra server, its share of the processor', () => {
 });
 
 describe('zabra server, on signals that a JVM survives', () => {
-  it('says how it is on SIGQUIT, and goes on', async () => {
+  it('says how it is on SIGQUIT, ignores SIGUSR1 and SIGUSR2, and goes on', async () => {
     const port = await freePort();
     const server = runZabra('server', config(`clientPort=${port}`));
     await waitForWord(port, 'srvr', /^Mode: standalone$/m);
+    for (const signal of ['SIGUSR1', 'SIGUSR2'] as const) {
+      server.process.kill(signal);
+      await server.until(new RegExp(`Ignoring ${signal}`));
+    }
     server.process.kill('SIGQUIT');
     await server.until(
       /SIGQUIT: standalone in broadcast, epoch 0, zxid 0x0, connections \d+, .*, memory \d+ MiB\n/,

@@ -124,6 +124,10 @@ async function serve(
       if (error instanceof AssertionError) throw error;
     }
   });
+  // Tools that rotate logs send these. Node would open its debugger, or exit without flushing.
+  for (const signal of ['SIGUSR1', 'SIGUSR2']) {
+    process.on(signal, () => say(log, 'info', `Ignoring ${signal}; SIGHUP reopens log files`));
+  }
   process.on('disconnect', () => stop(0, 'The parent process is gone'));
   await server.start();
 }

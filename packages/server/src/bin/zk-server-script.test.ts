@@ -149,6 +149,20 @@ describe('zkServer.sh, with other configurations', () => {
     }
   });
 
+  it("keeps the installation's flags when only a logging file is beside the path", async () => {
+    const home = path.join(root, 'home');
+    fs.cpSync(path.dirname(SCRIPT), path.join(home, 'bin'), { recursive: true });
+    fs.symlinkSync(path.join(SCRIPT, '../../packages'), path.join(home, 'packages'));
+    writeFlags(path.join(home, 'conf'), '-Dzookeeper.4lw.commands.whitelist=ruok');
+    fs.writeFileSync(path.join(root, 'log4j.properties'), 'log4j.unheardOf=1\n');
+    const args = ['start-foreground', path.join(root, 'zoo.cfg')];
+    const server = new Program(path.join(home, 'bin/zkServer.sh'), args, { cwd: root });
+    await server.until(/Logging configuration[^]*Listening for client/);
+    await waitForWord(port, 'ruok', /^imok$/);
+    server.process.kill('SIGTERM');
+    await server.ended;
+  });
+
   it('takes the flags of the directory that is said before those beside the path', async () => {
     const said = path.join(root, 'said');
     fs.mkdirSync(said);

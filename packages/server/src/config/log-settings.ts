@@ -38,6 +38,10 @@ export function logSettings(values: ConfigValues): LogPlan {
 /** The first file that has an appender; else the first that can be read, for its levels. */
 function readPlan(values: ConfigValues, warnings: string[]): LogPlan {
   const plans: LogPlan[] = [];
+  for (const key of ['log4j.configurationFile', 'log4j2.configurationFile']) {
+    if (values.property(key) === undefined) continue;
+    warnings.push(`Logging configuration: ignoring -D${key}: Log4j 2 is not supported`);
+  }
   for (const [key, read] of READERS) {
     if (values.get(key) === '') continue;
     const file = locate(values.get(key), values.configFile);

@@ -17,6 +17,7 @@ import { parseProperties, readPropertiesText } from './properties-file.ts';
 import { readXmlFile } from './xml-file.ts';
 
 const INCLUDES_MAX = 100;
+const LOGGER_CHILDREN: ReadonlySet<string> = new Set(['level', 'appender-ref']);
 const PROPERTY_NAMES = ['property', 'variable', 'substitutionproperty'];
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', f: '\f' };
 
@@ -195,6 +196,9 @@ class LogbackFile {
       element.warn(`additivity is "${additivity}", expected true or false; using true`);
     }
     const appenders = new Set([...before.appenders, ...this.#appenders.referredToBy(element)]);
+    // An ignored element, such as <if>, may refer to appenders: the events must not be discarded.
+    const isKnown = (one: string) => LOGGER_CHILDREN.has(one) || PROPERTY_NAMES.includes(one);
+    if (element.raw.children.some((one) => !isKnown(one.name))) appenders.add(null);
     loggers.set(name, { level, isAdditive: flagOf(additivity) ?? true, appenders: [...appenders] });
   }
 

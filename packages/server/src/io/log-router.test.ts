@@ -53,6 +53,15 @@ async function outputOf(rig: LogRig, events = EVERY_LEVEL): Promise<Record<strin
   return { ...filesBelow('.'), ...rig.console };
 }
 
+it('a non-additive logger with only ignored elements logs to standard output', async () => {
+  const reference = '<appender-ref ref="F"/>';
+  for (const ignored of [`<if condition="x"><then>${reference}</then></if>`, '<AppenderRef/>']) {
+    const rig = rigOf(auditFile('a.log').replace(reference, ignored));
+    const { stdout = '' } = await outputOf(rig, [{ ...event('kept'), source: 'Slf4jAuditLogger' }]);
+    assert.match(stdout, /kept/);
+  }
+});
+
 describe('one warning, and no lost line, for', () => {
   const rows: readonly [what: string, configuration: string, warning: RegExp][] = [
     ['an element', onConsole('', '<turboFilter><a/></turboFilter>'), /<turboFilter> in line 1 of/],

@@ -75,6 +75,17 @@ describe('namespaces in metrics', () => {
     const names = namespacesOf(bed, 'write_per_namespace');
     assert.ok(names.includes('old') && names.includes('new'));
   });
+
+  it('make room for one that is used continuously', () => {
+    const bed = new ReportBed();
+    const client = bed.client();
+    const paths = Array.from({ length: 1001 }, (_, index) => `/old-${index}`);
+    for (const path of paths) bed.ask(client, OpCode.create, createBody(path));
+    for (const path of paths) bed.ask(client, OpCode.delete, pathVersionBody(path, -1));
+    bed.ask(client, OpCode.create, createBody('/new'));
+    for (const path of paths) bed.ask(client, OpCode.create, createBody(`/new${path}`));
+    assert.ok(namespacesOf(bed, 'write_per_namespace').includes('new'));
+  });
 });
 
 describe('paths in reports', () => {

@@ -41,7 +41,10 @@ export class NamespaceBytes {
     const first = start + 5;
     const last = Math.min(end, start + 4 + length, first + NAME_BYTES_MAX);
     if (buffer[start + 4] !== SLASH || first >= last) return;
-    if (!this.#isSame(buffer, first, last)) this.#change(buffer, first, last);
+    // Without a summary it tries again, so that it gets room once namespaces are deleted.
+    if (this.#summary === null || !this.#isSame(buffer, first, last)) {
+      this.#change(buffer, first, last);
+    }
     this.#summary?.add(length + bytes);
   }
 
