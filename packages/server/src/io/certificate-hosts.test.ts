@@ -29,6 +29,7 @@ describe('a certificate of whom we dialed', () => {
     ['an IPv4 address', addresses, 'zk9.test', '10.0.0.1', true],
     ['an IPv6 address as Java prints it', addresses, 'zk9.test', '2001:db8:0:0:0:0:0:1', true],
     ['the common name beside alternative names', names, 'other', '10.0.0.9', false],
+    ['the common name beside other addresses', addresses, 'zk1.test', '10.0.0.9', false],
     ['another name', cn, 'zk2.test', '10.0.0.2', false],
     ['another address', addresses, '::1', '::1', false],
   ];

@@ -47,7 +47,9 @@ export async function acceptedObjection(
 /** It names that host, a name or an address; a wildcard may stand for the first part of a name. */
 export function isNamed(certificate: X509Certificate, host: string): boolean {
   const [name = ''] = canonicalHost(host).split('%', 1);
-  if (isIP(name) === 0) return certificate.checkHost(name) !== undefined;
+  // By default, OpenSSL falls back to the common name when the alternative names are addresses.
+  const subject = certificate.subjectAltName?.includes('IP Address:') ? 'never' : 'default';
+  if (isIP(name) === 0) return certificate.checkHost(name, { subject }) !== undefined;
   return certificate.checkIP(name) !== undefined || isSameHost(commonName(certificate), name);
 }
 

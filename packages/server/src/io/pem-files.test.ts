@@ -58,6 +58,7 @@ describe('PemFiles', () => {
       { keyPassword: given('', '/nowhere/pw') },
       /\(ssl.keyStore.passwordPath\): ENOENT/,
     ],
+    ['an empty file', { keyFile: writePem(directory, 'empty.pem', '') }, /empty.pem.*holds no key/],
     ['no key', { keyFile: trustFile }, /ssl.keyStore.location\): it holds no key and certificate/],
     [
       'a key of another certificate',
@@ -139,7 +140,7 @@ describe('PemFiles', () => {
     assert.equal(await peerName(), 'renewed');
     const refusals = () =>
       seat.log.filter((line) => line.startsWith('error Changed certificates are not used'));
-    writePem(directory, 'changing.pem', 'half a file');
+    writePem(directory, 'changing.pem', '');
     await until(() => refusals().length === 1);
     writePem(directory, 'changing.pem', ours.issue({ ...SERVER, days: [-3, -1] }));
     await until(() => refusals().length === 2);

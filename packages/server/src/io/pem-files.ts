@@ -8,11 +8,11 @@
 import { X509Certificate } from 'node:crypto';
 import fs from 'node:fs';
 import { createSecureContext, DEFAULT_CIPHERS, type SecureContextOptions } from 'node:tls';
-import { attempt, tried } from '../config/attempt.ts';
+import { attempt } from '../config/attempt.ts';
 import { ConfigError, EXIT_UNEXPECTED } from '../config/config-error.ts';
 import type { StorePassword, TlsIdentity } from '../config/tls-settings.ts';
 import { expiryWarning, firstExpiry } from './certificate-expiry.ts';
-import { certificatesIn, subjectOf } from './certificate-path.ts';
+import { certificatesIn, isInValidity, subjectOf } from './certificate-path.ts';
 import { isKeyStore, readKeyEntry, readTrustedEntries } from './key-store.ts';
 
 /** How often the files are looked at. */
@@ -20,6 +20,7 @@ const POLL_MS = 2000;
 /** Several files may change one behind the other, and one may be half written. */
 const SETTLE_MS = 300;
 const RETRY_MS_MAX = 3_600_000;
+const NO_KEY = 'it holds no key and certificate in PEM form';
 const ENCRYPTED = /-----BEGIN ENCRYPTED PRIVATE KEY-----|^Proc-Type: 4,ENCRYPTED/m;
 const CERTIFICATE = /-----BEGIN (?:TRUSTED |X509 )?CERTIFICATE-----/g;
 /** Keys of 1024 bits and more, as in Java. Node 20 has this level by default, Node 24 a higher. */
@@ -61,6 +62,10 @@ export class PemFiles {
       const reason = reasonOf(error as Error, String(own.key));
       throw unusable(keyFile, `${prefix}keyStore.location`, reason);
     }
+    // Node takes an empty text for "no key".
+    if (certificatesIn(own.cert).length === 0) {
+      throw unusable(keyFile, `${prefix}keyStore.location`, NO_KEY);
+    }
     return context;
   }
 
@@ -73,12 +78,17 @@ export class PemFiles {
   /** What is wrong with a truststore that can be used all the same. */
   warnings(context: SecureContextOptions): string[] {
     const { trustFile, prefix } = this.#settings;
-    const ambiguous = sharedNames(certificatesIn(String(context.ca ?? ''))).map(
+    const anchors = certificatesIn(String(context.ca ?? ''));
+    const stale = anchors.filter((anchor) => !isInValidity(anchor)).map(subjectOf);
+    const ignored =
+      `Ignoring certificates in "${trustFile}" (${prefix}trustStore.location) that are expired ` +
+      `or not valid yet: ${stale.join(', ')}`;
+    const ambiguous = sharedNames(anchors).map(
       (name) =>
         `"${trustFile}" (${prefix}trustStore.location) has several CAs named ${name}. Only one ` +
         'of them validates certificates without an authority key identifier',
     );
-    return [this.#damage(context) ?? [], ambiguous].flat();
+    return [this.#damage(context) ?? [], ambiguous, stale.length > 0 ? ignored : []].flat();
   }
 
   /** Says which part of a PEM truststore OpenSSL skips; null if it reads all of it. */
@@ -122,7 +132,14 @@ export class PemFiles {
 
   #reloadIn(delayMs: number, listener: PemListener): void {
     if (this.#timer !== null) clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => this.#reload(listener), delayMs).unref();
+    this.#timer = setTimeout(() => {
+      // Whatever the files hold, it must not stop a running server.
+      try {
+        this.#reload(listener);
+      } catch (error) {
+        listener.onUnusable((error as Error).message);
+      }
+    }, delayMs).unref();
   }
 
   /** Only what has changed counts: an old fault in one file must not hold up the other. */
@@ -136,15 +153,11 @@ export class PemFiles {
   }
 
   #reload(listener: PemListener): void {
-    const context = tried(() => this.read());
-    if (context instanceof ConfigError) {
-      listener.onUnusable(context.message);
-      return;
-    }
+    const context = this.read();
     const fault = this.#newFault(context);
     if (fault === null) {
-      this.#loaded = context;
       listener.onChanged(context);
+      this.#loaded = context;
       return;
     }
     listener.onUnusable(fault);
@@ -259,7 +272,7 @@ function reasonOf({ message }: Error, pem: string): string {
   if (isLocked || (isUndecodable && ENCRYPTED.test(pem))) {
     return 'the password of the key is wrong or missing';
   }
-  if (isUndecodable) return 'it holds no key and certificate in PEM form';
+  if (isUndecodable) return NO_KEY;
   if (/key values mismatch/i.test(message)) return 'the key is not that of the first certificate';
   return message.replace(/^error:[0-9A-F]+:/i, '');
 }

@@ -119,6 +119,25 @@ const ROWS: readonly Row[] = [
     says: /Refusing every client/,
   },
   {
+    name: 'an expired CA among valid ones, and a missing truststore for x509 logins',
+    ...memberWith({}, 'root'),
+    options: {
+      flags: [
+        'admin.serverPort=0',
+        'admin.forceHttps=true',
+        'admin.needClientAuth=true',
+        'ssl.trustStore.location=/absent.pem',
+      ].map((setting) => `-Dzookeeper.${setting}`),
+    },
+    spoil: (patient) => {
+      const root = new Authority('root');
+      patient.write('own', root.issue({ subject: [[CN, 'zk']], ips: ['127.0.0.1'] }));
+      patient.write('ca', root.pem + new Authority('old', { days: [-9, -1] }).pem);
+    },
+    found: ['CONFIG-WARNING'],
+    says: /(?=[^]*expired or not valid yet: "CN=old")(?=[^]*refuses x509 logins: .*absent)/,
+  },
+  {
     name: 'an AdminServer that anyone may use',
     set: 'standalone',
     lines: [PORT, 'admin.serverPort=0'],

@@ -12,7 +12,7 @@ import type { TlsIdentity } from '../../config/tls-settings.ts';
 import { expiryWarning, firstExpiry } from '../../io/certificate-expiry.ts';
 import { isNamed } from '../../io/certificate-hosts.ts';
 import { subjectOf } from '../../io/certificate-path.ts';
-import { PemFiles } from '../../io/pem-files.ts';
+import { PemFiles, readAuthorities } from '../../io/pem-files.ts';
 import { memberOf } from '../../zab/ensemble-config.ts';
 import type { Findings } from './findings.ts';
 import { handshakeTest, revocationTest, selfTest } from './tls-self-test.ts';
@@ -49,6 +49,14 @@ function examineAdminFiles({ edge }: ServerSettings, findings: Findings): void {
   if (context instanceof ConfigError) {
     findings.add('CONFIG-WARNING', closedPortWarning('AdminServer', context.message));
   } else if (edge.quorumTls === null) examineExpiry(context, tls, findings);
+  const trust = tls.clientAuth === 'need' ? (edge.admin?.clientTrust ?? null) : null;
+  if (trust === null) return;
+  const anchors = tried(() =>
+    readAuthorities(trust.trustFile, 'ssl.trustStore', trust.trustPassword),
+  );
+  if (anchors instanceof ConfigError) {
+    findings.add('CONFIG-WARNING', `The AdminServer refuses x509 logins: ${anchors.message}`);
+  }
 }
 
 function examineExpiry(context: SecureContextOptions, tls: TlsIdentity, findings: Findings): void {
