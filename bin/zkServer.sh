@@ -11,7 +11,8 @@ set -o pipefail
 
 self=$(readlink -f "${BASH_SOURCE[0]}")
 ZOOBINDIR=$(dirname "$self")
-logging_dir=''
+# `restart` passes it on to `start`.
+logging_dir=${ZABRA_RESTART_LOGGING_DIR:-}
 # Whoever names a configuration means the flags and loggers beside it too, if there are any, and
 # `zabra doctor` reads them there. Without them a server may delete what they protect, as TTL
 # znodes, or log elsewhere.
@@ -155,7 +156,7 @@ case $command in
   restart)
     "$self" --config "$ZOOCFGDIR" stop "$config"
     sleep 3
-    "$self" --config "$ZOOCFGDIR" start "$config"
+    ZABRA_RESTART_LOGGING_DIR=$logging_dir "$self" --config "$ZOOCFGDIR" start "$config"
     ;;
   status) "$ZABRA" status "$config" ;;
   *)

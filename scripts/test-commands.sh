@@ -6,6 +6,7 @@ cd "$(dirname "$0")/.."
 . scripts/parts.sh
 
 SUITES=(
+  'packages/server/src/bin/*'
   packages/server/src/bin/offline
   packages/server/src/bin/pod
   packages/server/src/bin/tree

@@ -10,7 +10,6 @@ UNIT_SUITES=(
   packages/protocol/src
   packages/client/src
   packages/server/src/admin
-  'packages/server/src/bin/*'
   packages/server/src/bin/doctor
   packages/server/src/bin/ensemble
   packages/server/src/bin/image

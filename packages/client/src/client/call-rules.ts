@@ -210,7 +210,7 @@ function withVersion<Fields>(rules: FieldRules<Fields>): Rule {
 }
 
 function withStat(value: unknown): unknown {
-  if (!isObject(value) || value['version'] !== undefined) return value;
+  if (!isObject(value) || (value['version'] ?? null) !== null) return value;
   const { stat, signal } = value;
   return isObject(stat) && stat['czxid'] !== undefined
     ? { ...stat, ...value, signal, version: stat['version'] }
@@ -275,8 +275,7 @@ function zeroByDefault(given: Rule): Rule {
 function toAclVersion(value: unknown): unknown {
   if (!isObject(value) || value['aversion'] === undefined) return value;
   const { signal, version, aversion, czxid } = value;
-  const usesAversion =
-    version === undefined || (czxid !== undefined && version !== -1 && version !== null);
+  const usesAversion = version === undefined || (czxid !== undefined && version !== -1);
   return usesAversion ? { ...value, signal, version: aversion } : value;
 }
 

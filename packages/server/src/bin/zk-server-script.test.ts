@@ -155,12 +155,19 @@ describe('zkServer.sh, with other configurations', () => {
     fs.symlinkSync(path.join(SCRIPT, '../../packages'), path.join(home, 'packages'));
     writeFlags(path.join(home, 'conf'), '-Dzookeeper.4lw.commands.whitelist=ruok');
     fs.writeFileSync(path.join(root, 'log4j.properties'), 'log4j.unheardOf=1\n');
-    const args = ['start-foreground', path.join(root, 'zoo.cfg')];
-    const server = new Program(path.join(home, 'bin/zkServer.sh'), args, { cwd: root });
-    await server.until(/Logging configuration[^]*Listening for client/);
-    await waitForWord(port, 'ruok', /^imok$/);
-    server.process.kill('SIGTERM');
-    await server.ended;
+    const script = (command: string) => {
+      const args = [command, path.join(root, 'zoo.cfg')];
+      return new Program(path.join(home, 'bin/zkServer.sh'), args, { cwd: root }).ended;
+    };
+    try {
+      // It calls the script again, for `stop` and `start`.
+      await script('restart');
+      await waitForWord(port, 'ruok', /^imok$/);
+    } finally {
+      await script('stop');
+    }
+    const [output = ''] = fs.readdirSync(path.join(home, 'logs'));
+    assert.match(fs.readFileSync(path.join(home, 'logs', output), 'utf8'), /unheardOf/i);
   });
 
   it('takes the flags of the directory that is said before those beside the path', async () => {

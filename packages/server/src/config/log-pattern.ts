@@ -38,6 +38,8 @@ export type Pattern = readonly PatternPart[];
 
 export interface PatternContext {
   readonly library: Library;
+  /** log4j's EnhancedPatternLayout, which also has long words. */
+  readonly isEnhanced?: boolean;
   /** For dates that name none. */
   readonly zone: string;
   readonly property: (name: string) => string | undefined;
@@ -85,9 +87,11 @@ const COLORS = new Map([
     ]),
 ]);
 
+const LONG_WORDS = 'throwable|thread|date|level|logger|class|message|method|file|line|relative';
 const HEADS = {
   logback: /%(-?\d{1,4})?(?:\.(-?\d{1,9}))?([a-zA-Z]\w*|(?=\())/y,
   log4j: /%(-?\d{1,4})?(?:\.(-?\d{1,9}))?(throwable|[a-zA-Z])/y,
+  enhanced: new RegExp(String.raw`%(-?\d{1,4})?(?:\.(-?\d{1,9}))?(${LONG_WORDS}|[a-zA-Z])`, 'y'),
 } as const;
 /** In logback a quoted option may contain commas and braces. */
 const OPTION = /\s*(?:"([^"]*)"\s*|'([^']*)'\s*|([^,}]*))([,}])/y;
@@ -109,10 +113,10 @@ class PatternParser {
   /** Up to the end of the text, or within a group up to its closing parenthesis. */
   parts(depth: number): Pattern {
     const parts: PatternPart[] = [];
-    const { library, warn } = this.#context;
+    const { library, isEnhanced, warn } = this.#context;
     while (this.#index < this.#text.length) {
       if (depth > 0 && this.#take(/\)/y) !== null) return parts;
-      const head = this.#take(HEADS[library]);
+      const head = this.#take(HEADS[isEnhanced === true ? 'enhanced' : library]);
       if (head === null) {
         const conversion = { kind: 'text', text: this.#literal() } as const;
         parts.push({ conversion, widthMin: 0, widthMax: Infinity });
@@ -145,7 +149,7 @@ class PatternParser {
   #options(word: string): string[] {
     const options: string[] = [];
     if (this.#context.library === 'log4j') {
-      if (!/^(?:[cCdX]|throwable)$/.test(word)) return options;
+      if (!/^(?:[cCdX]|throwable|date|logger|class)$/.test(word)) return options;
       const [, first, second] = this.#take(/\{([^}]*)\}(?:\{([^}]*)\})?/y) ?? [];
       return [first, second].filter((option) => option !== undefined);
     }

@@ -160,6 +160,7 @@ function layoutOf(appender: LogElement, zone: string): Layout {
   const pattern = isSimple ? undefined : layout.child('conversionpattern');
   return parsePattern(pattern?.text ?? (isSimple ? '%p - %m%n' : '%m%n'), {
     library: 'log4j',
+    isEnhanced: className === 'EnhancedPatternLayout',
     zone,
     property: () => undefined,
     warn: (problem) => pattern?.warn(problem),

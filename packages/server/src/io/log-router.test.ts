@@ -62,6 +62,15 @@ it('a non-additive logger with only ignored elements logs to standard output', a
   }
 });
 
+it("log4j's enhanced layout has long conversion words", async () => {
+  const rig = rigOf(`log4j.rootLogger=INFO,A
+    log4j.appender.A=org.apache.log4j.ConsoleAppender
+    log4j.appender.A.layout=org.apache.log4j.EnhancedPatternLayout
+    log4j.appender.A.layout.ConversionPattern=%date{HH:mm} %-5level [%thread] %logger{1} %message`);
+  const { stdout } = await outputOf(rig, [event('text')]);
+  assert.equal(stdout, '12:00 INFO  [main] Leader text');
+});
+
 describe('one warning, and no lost line, for', () => {
   const rows: readonly [what: string, configuration: string, warning: RegExp][] = [
     ['an element', onConsole('', '<turboFilter><a/></turboFilter>'), /<turboFilter> in line 1 of/],

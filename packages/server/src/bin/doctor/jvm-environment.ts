@@ -50,7 +50,9 @@ export function readJvmProperties(
     ZABRA_LOG_FILE: variables.get('ZOO_LOG_FILE') || 'zookeeper-server.log',
     ZABRA_LOG4J_PROP: variables.get('ZOO_LOG4J_PROP'),
   });
-  return propertiesOf([...logging, ...flags]);
+  // Without a logging configuration they mean nothing, and would only be listed as unknown.
+  const isUsed = [...logging, ...flags].some((flag) => /^-Dlog(?:back|4j)\./.test(flag));
+  return propertiesOf([...(isUsed ? logging : []), ...flags]);
 }
 
 /** Flags of a JVM that runs and that a new server would not get; keys of zoo.cfg win over them. */
