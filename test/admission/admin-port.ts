@@ -6,7 +6,7 @@
 import { createHash } from 'node:crypto';
 import { connect } from '@zabra/client';
 import { Perms } from '@zabra/protocol';
-import { Authority, CN } from '#server/io/certificates.test-kit.js';
+import { Authority, CN, der, derOid, pemOf } from '#server/io/certificates.test-kit.js';
 import type { TestEnsemble } from '../process/ensemble.ts';
 import { basicCredentials, direct, leaf, onlyAcme, otherRoot, root } from './certificate-cases.ts';
 import type { Scenario, Suite } from './suite.ts';
@@ -186,17 +186,51 @@ const constrainedRoots: Scenario = {
     }),
 };
 
+/** The clients' truststore rejects the quorum's CA, as by `openssl x509 -addreject`. */
+const rejectedRoot: Scenario = {
+  settings: "admin.needClientAuth=true, the quorum's root rejected for clients",
+  run: (kind, report) =>
+    Files.with(async (files) => {
+      const rejection = der(0x30, der(0xa0, derOid('1.3.6.1.5.5.7.3.2')));
+      const rejected = pemOf('TRUSTED CERTIFICATE', Buffer.concat([quorumOnlyRoot.der, rejection]));
+      const own = files.pem(direct());
+      const extra = [
+        ...COMMON,
+        'admin.forceHttps=true',
+        'admin.needClientAuth=true',
+        X509_PROVIDER,
+        ...storeLines('ssl.quorum.', own, files.pem(root.pem + quorumOnlyRoot.pem)),
+        ...storeLines('ssl.', own, files.pem(root.pem + rejected)),
+      ];
+      await withServer(kind, { withAdmin: true, extra }, async ({ adminPorts: [port = 0] }) => {
+        for (const [name, issuer] of Object.entries({ trusted: root, rejected: quorumOnlyRoot })) {
+          const outcome = await probeAdmin(port, direct({}, issuer), SNAPSHOT, [
+            'Authorization: x509',
+          ]);
+          report('admin', `snapshot, under the ${name} root`, outcome);
+        }
+      });
+    }),
+};
+
 export const ADMIN_PORT: Suite = {
   name: 'admin-port',
   scenarios: [
     plainHttp,
     constrainedRoots,
+    rejectedRoot,
     overTls(['admin.forceHttps=true', 'admin.needClientAuth=true']),
     overTls(['admin.forceHttps=true', 'admin.needClientAuth=true'], false),
     overTls(['admin.portUnification=true', 'admin.needClientAuth=true']),
     overTls(['admin.forceHttps=true']),
   ],
   differences: [
+    {
+      rows: /under the rejected root$/,
+      reason:
+        "A PEM certificate that OpenSSL's trust settings mark as rejected is not trusted. Apache " +
+        'ignores those settings.',
+    },
     {
       rows: /under a root with a (?:name|path length) constraint$/,
       reason:

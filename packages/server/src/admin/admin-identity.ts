@@ -10,8 +10,9 @@ import { TLSSocket } from 'node:tls';
 import type { Id } from '@zabra/protocol';
 import type { AdminSettings } from '../config/admin-settings.ts';
 import type { TlsTrust } from '../config/tls-settings.ts';
-import { certificatesIn, pathToAnchor, presentedChain } from '../io/certificate-path.ts';
+import { certificatesIn, pathToAnchor, pemBlocks, presentedChain } from '../io/certificate-path.ts';
 import { identitiesOf } from '../io/certificate-subject.ts';
+import { currentAnchors } from '../io/current-anchors.ts';
 import { checkConstraints } from '../io/path-constraints.ts';
 import { PeerTrust } from '../io/peer-trust.ts';
 import { readAuthorities } from '../io/pem-files.ts';
@@ -27,7 +28,10 @@ export async function x509Identities(
     throw new Error('it presented no certificate; that needs HTTPS and admin.needClientAuth=true');
   }
   if (clientTrust !== null) {
-    const [clientCa, portCa] = [trustedPem(clientTrust), trustedPem(tls)];
+    // OpenSSL's trust settings may restrict a certificate, and are not evaluated here.
+    const isPlain = (block: string) => !block.startsWith('-----BEGIN TRUSTED');
+    const clientCa = pemBlocks(trustedPem(clientTrust)).filter(isPlain).join('');
+    const portCa = trustedPem(tls);
     const trust = new PeerTrust(clientTrust.revocation);
     trust.setAnchors(clientCa);
     const objection = await trust.objection(chain);
@@ -40,5 +44,5 @@ export async function x509Identities(
 
 /** These commands are rare, so the file is read each time and is never out of date. */
 function trustedPem({ prefix, trustFile, trustPassword }: TlsTrust): string {
-  return readAuthorities(trustFile, `${prefix}trustStore`, trustPassword).ca;
+  return currentAnchors(readAuthorities(trustFile, `${prefix}trustStore`, trustPassword).ca);
 }

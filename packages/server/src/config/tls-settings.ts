@@ -101,6 +101,9 @@ export function tlsSettings(values: ConfigValues, hasSecurePort: boolean): TlsSe
   if (authProvider !== 'x509') {
     throw new ConfigError(`Cannot use ssl.authProvider=${authProvider}: only x509 exists`);
   }
+  if (values.get('ssl.clientHostnameVerification') && !values.get('ssl.hostnameVerification')) {
+    values.warn('Ignoring ssl.clientHostnameVerification: ssl.hostnameVerification is false');
+  }
   const handshakesMax = values.get('netty.server.outstandingHandshake.limit');
   return {
     ...tlsIdentity(values, 'ssl.'),

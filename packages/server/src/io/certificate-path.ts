@@ -9,8 +9,9 @@ import type { PeerCertificate, TLSSocket } from 'node:tls';
 
 /** Java's limit for a TLS chain. */
 const CHAIN_LENGTH_MAX = 10;
-export const PEM_CERTIFICATE =
-  /-----BEGIN ((?:TRUSTED |X509 )?CERTIFICATE)-----[^-]*-----END \1-----/g;
+/** From a BEGIN line to the next marker. As for OpenSSL, a line that is commented out is none. */
+const PEM_CERTIFICATE =
+  /^-----BEGIN (?:TRUSTED |X509 )?CERTIFICATE-----$[^-]*(?:-----END .*\n?)?/gm;
 
 export interface Link {
   readonly certificate: X509Certificate;
@@ -76,10 +77,15 @@ export function isInValidity({ validFrom, validTo }: X509Certificate): boolean {
   return Date.parse(validFrom) <= Date.now() && Date.now() <= Date.parse(validTo);
 }
 
+/** The certificate blocks of a PEM text, damaged ones too. */
+export function pemBlocks(pem: string): string[] {
+  return pem.match(PEM_CERTIFICATE) ?? [];
+}
+
 /** The certificates of a PEM text, up to the first damaged one, where OpenSSL stops as well. */
 export function certificatesIn(pem: string): X509Certificate[] {
   const certificates: X509Certificate[] = [];
-  for (const [block] of pem.matchAll(PEM_CERTIFICATE)) {
+  for (const block of pemBlocks(pem)) {
     try {
       certificates.push(new X509Certificate(block));
     } catch {

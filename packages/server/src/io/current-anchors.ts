@@ -4,14 +4,16 @@
  * root.
  */
 
-import { certificatesIn, isInValidity, PEM_CERTIFICATE } from './certificate-path.ts';
+import { certificatesIn, isInValidity, pemBlocks } from './certificate-path.ts';
 
-/** Never empty: without a truststore, Node would trust the public CAs. */
+/**
+ * Only blocks that we have read, so that OpenSSL trusts the same certificates. If all have expired
+ * they stay, and admit nobody: without a truststore, Node would trust the public CAs.
+ */
 export function currentAnchors(pem: string): string {
-  if (!certificatesIn(pem).some(isInValidity)) return pem;
-  return pem.replaceAll(PEM_CERTIFICATE, (block) => {
-    return certificatesIn(block).every(isInValidity) ? block : '';
-  });
+  const isCurrent = certificatesIn(pem).map(isInValidity);
+  const blocks = pemBlocks(pem).filter((_, index) => isCurrent[index]);
+  return blocks.length === 0 ? pem : blocks.join('');
 }
 
 /** Until `currentAnchors` has another result; Infinity for never. */

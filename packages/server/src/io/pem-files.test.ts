@@ -111,6 +111,18 @@ describe('PemFiles', () => {
     assert.notEqual(await hello(seat, peer), '<hello>');
   });
 
+  it('skips a certificate that is commented out, and trusts those around it', async () => {
+    const third = new Authority('Third');
+    for (const retired of [theirs.pem.replaceAll(/^(?=.)/gm, '# '), `#${theirs.pem}`]) {
+      for (const text of [retired + ours.pem, third.pem + retired + ours.pem]) {
+        const seat = await open({ trustFile: writePem(directory, 'retired.pem', text) });
+        assert.equal(await hello(seat, alice), '<hello>');
+        assert.equal(seat.log.length, 1, seat.log.join());
+        assert.notEqual(await hello(seat, stranger), '<hello>');
+      }
+    }
+  });
+
   it('warns of a damaged certificate in a truststore, after which nothing is trusted', async () => {
     const damaged = new Authority('Damaged').pem.replace(/\n.{64}\n/, '\n');
     const file = writePem(directory, 'damaged.pem', ours.pem + damaged + theirs.pem);

@@ -12,7 +12,7 @@ import { attempt } from '../config/attempt.ts';
 import { ConfigError, EXIT_UNEXPECTED } from '../config/config-error.ts';
 import type { StorePassword, TlsIdentity } from '../config/tls-settings.ts';
 import { expiryWarning, firstExpiry } from './certificate-expiry.ts';
-import { certificatesIn, isInValidity, subjectOf } from './certificate-path.ts';
+import { certificatesIn, isInValidity, pemBlocks, subjectOf } from './certificate-path.ts';
 import { isKeyStore, readKeyEntry, readTrustedEntries } from './key-store.ts';
 
 /** How often the files are looked at. */
@@ -22,7 +22,6 @@ const SETTLE_MS = 300;
 const RETRY_MS_MAX = 3_600_000;
 const NO_KEY = 'it holds no key and certificate in PEM form';
 const ENCRYPTED = /-----BEGIN ENCRYPTED PRIVATE KEY-----|^Proc-Type: 4,ENCRYPTED/m;
-const CERTIFICATE = /-----BEGIN (?:TRUSTED |X509 )?CERTIFICATE-----/g;
 /** Keys of 1024 bits and more, as in Java. Node 20 has this level by default, Node 24 a higher. */
 const SECURITY_LEVEL = '@SECLEVEL=1';
 
@@ -94,7 +93,7 @@ export class PemFiles {
   /** Says which part of a PEM truststore OpenSSL skips; null if it reads all of it. */
   #damage({ ca = '' }: SecureContextOptions): string | null {
     const readCount = certificatesIn(String(ca)).length;
-    if (readCount === (String(ca).match(CERTIFICATE)?.length ?? 0)) return null;
+    if (readCount === pemBlocks(String(ca)).length) return null;
     const { trustFile, prefix } = this.#settings;
     const what = `Certificate ${readCount + 1} in "${trustFile}" (${prefix}trustStore.location)`;
     return `${what} is damaged: it and the certificates after it are not trusted`;
