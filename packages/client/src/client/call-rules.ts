@@ -275,7 +275,7 @@ function zeroByDefault(given: Rule): Rule {
 function toAclVersion(value: unknown): unknown {
   if (!isObject(value) || value['aversion'] === undefined) return value;
   const { signal, version, aversion, czxid } = value;
-  const usesAversion = version === undefined || (czxid !== undefined && version !== -1);
+  const usesAversion = (version ?? null) === null || (czxid !== undefined && version !== -1);
   return usesAversion ? { ...value, signal, version: aversion } : value;
 }
 

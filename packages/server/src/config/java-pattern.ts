@@ -9,6 +9,7 @@ const POSIX_CLASSES: Readonly<Record<string, string>> = {
   Alpha: 'a-zA-Z',
   Digit: '0-9',
   Alnum: 'a-zA-Z0-9',
+  Cntrl: '\\x00-\\x1f\\x7f',
 };
 const ANCHORS: Readonly<Record<string, string>> = { '\\A': '^', '\\z': '$', '\\Z': '$' };
 /** A quotation, a named class, an escape, a repetition count, `&&`, or one character. */
@@ -51,7 +52,8 @@ export function javaPattern(expression: string): JavaPattern {
   };
 }
 
-function translate(expression: string): string {
+/** The source of an equivalent JavaScript expression with the flag `u`; throws if there is none. */
+export function translate(expression: string): string {
   let source = '';
   let isInClass = false;
   for (const [token] of expression.matchAll(TOKEN)) {

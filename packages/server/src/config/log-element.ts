@@ -52,13 +52,18 @@ export class LogElement {
 
   /** With variables replaced. */
   get text(): string {
-    return this.#resolve(this.raw.text);
+    return this.#resolve(this.raw.text).trim();
+  }
+
+  /** For patterns and filters, in which white space at the end counts. */
+  exactText(library: 'log4j' | 'logback'): string {
+    return this.#resolve(library === 'logback' ? this.raw.text.trim() : this.raw.text);
   }
 
   attribute(name: string): string | undefined {
     this.#readAttributes.add(name);
     const value = this.raw.attributes.get(name);
-    return value === undefined ? undefined : this.#resolve(value);
+    return value === undefined ? undefined : this.#resolve(value).trim();
   }
 
   /** The children of that name, or all of them; they count as read. */
@@ -174,10 +179,10 @@ export class LogElement {
       return substitute(text, lookup, (name) => {
         this.warn(`the variable "${name}" is not defined; using "${undefinedAs(name)}"`);
         return undefinedAs(name);
-      }).trim();
+      });
     } catch (error) {
       this.warn(`${(error as Error).message}; using the text as it is written`);
-      return text.trim();
+      return text;
     }
   }
 }

@@ -8,6 +8,7 @@
  */
 
 import { type DateFormat, dateFormatter, type Library } from './date-format.ts';
+import { translate } from './java-pattern.ts';
 import { isZone } from './time-zone.ts';
 
 export type Conversion =
@@ -199,12 +200,15 @@ class PatternParser {
     }
     try {
       const [, flags = '', source = ''] = /^(?:\(\?([ims]+)\))?([^]*)$/.exec(from) ?? [];
-      // JavaScript would read these constructs of Java as plain letters.
-      if (/\\[pPQAzZRhH]/.test(source.replaceAll('\\\\', ''))) throw new Error(source);
       const replacement = to.replace(/\\([^])|\$0/g, (_, sign?: string) => {
         return sign === undefined ? '$&' : sign.replace('$', '$$$$');
       });
-      return { kind: 'replace', inner, from: new RegExp(source, `g${flags}`), to: replacement };
+      return {
+        kind: 'replace',
+        inner,
+        from: new RegExp(translate(source), `gu${flags}`),
+        to: replacement,
+      };
     } catch {
       // The expression may be there to hide something.
       this.#context.warn(`the expression "${from}" is not supported, so %replace prints "?"`);

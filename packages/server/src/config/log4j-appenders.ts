@@ -127,7 +127,7 @@ function filterOf(filter: LogElement): FilterPlan[] {
       return [{ ...NEUTRAL_FILTER, levelMin: level, levelMax: level, onMatch: onMatch() }];
     }
     case 'varia.StringMatchFilter': {
-      const text = filter.child('stringtomatch')?.text;
+      const text = filter.child('stringtomatch')?.exactText('log4j');
       return text === undefined ? [] : [{ ...NEUTRAL_FILTER, text, onMatch: onMatch() }];
     }
     case 'varia.LevelRangeFilter':
@@ -158,7 +158,7 @@ function layoutOf(appender: LogElement, zone: string): Layout {
   }
   const isSimple = className === 'SimpleLayout';
   const pattern = isSimple ? undefined : layout.child('conversionpattern');
-  return parsePattern(pattern?.text ?? (isSimple ? '%p - %m%n' : '%m%n'), {
+  return parsePattern(pattern?.exactText('log4j') ?? (isSimple ? '%p - %m%n' : '%m%n'), {
     library: 'log4j',
     isEnhanced: className === 'EnhancedPatternLayout',
     zone,

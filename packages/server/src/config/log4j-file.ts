@@ -22,11 +22,12 @@ import {
 } from './log-plan.ts';
 import { log4jAppender } from './log4j-appenders.ts';
 import { auditLoggerOf } from './logger-names.ts';
-import { parseProperties, readPropertiesText } from './properties-file.ts';
+import { readProperties, readPropertiesText } from './properties-file.ts';
 
 const APPENDER_PREFIX = 'log4j.appender.';
 /** `filter.1.LevelMin` is the deepest key of an appender. */
 const KEY_DEPTH_MAX = 3;
+const VERBATIM_KEY = /\.(?:ConversionPattern|StringToMatch)$/i;
 const LOG4J2_KEY = /^(?:rootLogger(?:\..+)?|appenders|appender\..+\.type|logger\..+\.name)$/;
 
 /** Throws an Error if the file cannot be read. */
@@ -55,7 +56,15 @@ class Log4jFile {
   constructor(file: string, surroundings: LogSurroundings) {
     this.#file = file;
     this.#surroundings = surroundings;
-    this.#entries = parseProperties(readPropertiesText(file));
+    this.#entries = new Map(
+      readProperties(readPropertiesText(file)).map(({ key, untrimmed }) => {
+        // A variable may end a pattern with a line break; blanks at its end are a typing error.
+        return [
+          key,
+          VERBATIM_KEY.test(key) ? untrimmed : untrimmed.replace(/(?<![ \t])[ \t]+$/, ''),
+        ];
+      }),
+    );
   }
 
   plan(): LogPlan {

@@ -168,7 +168,7 @@ export class LogbackAppenders {
     }
     const warn = (problem: string): void => pattern.warn(problem);
     const context = { library: 'logback', zone: this.#zone, property: this.#lookup, warn } as const;
-    return parsePattern(pattern.text, context);
+    return parsePattern(pattern.exactText('logback'), context);
   }
 }
 

@@ -34,7 +34,9 @@ export function auditLoggerOf(loggers: ReadonlyMap<string, LoggerPlan>): string 
   const isCurrent = loggers.has(AUDIT_LOGGER) || loggers.has(AUDIT_PACKAGE);
   const named = [AUDIT_LOGGER, ...loggers.keys()].filter((name) => {
     // A logger of an older version that is switched off must not hide the current one.
-    const isOff = effectiveLevel(loggers, name, Level.ALL) > Level.INFO;
+    const isOff =
+      effectiveLevel(loggers, name, Level.ALL) > Level.INFO ||
+      (loggers.get(name)?.isAdditive === false && loggers.get(name)?.appenders.length === 0);
     if (isCurrent && isOff && name !== AUDIT_LOGGER) return false;
     return loggers.has(name) && /^org\.apache\.zookeeper\.audit\.\w+AuditLogger$/.test(name);
   });

@@ -56,9 +56,9 @@ describe('parseProperties', () => {
 
   it('keeps every line with its number and what was typed', () => {
     assert.deepEqual(readProperties('a=1\n#b=1\n\n c : C:\\\\z\\\n  k\r\na=\\u0033 '), [
-      { key: 'a', value: '1', raw: '1', line: 1 },
-      { key: 'c', value: 'C:\\zk', raw: 'C:\\\\zk', line: 4 },
-      { key: 'a', value: '3', raw: '\\u0033', line: 6 },
+      { key: 'a', value: '1', untrimmed: '1', raw: '1', line: 1 },
+      { key: 'c', value: 'C:\\zk', untrimmed: 'C:\\zk', raw: 'C:\\\\zk', line: 4 },
+      { key: 'a', value: '3', untrimmed: '3 ', raw: '\\u0033', line: 6 },
     ]);
   });
 

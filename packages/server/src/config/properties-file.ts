@@ -36,13 +36,18 @@ export interface Property {
   readonly line: number;
 }
 
+interface Untrimmed {
+  /** The value with the white space at its end, as Java's `Properties` has it. */
+  readonly untrimmed: string;
+}
+
 /** Of two with the same key the later counts. */
-export function readProperties(text: string): readonly Property[] {
+export function readProperties(text: string): readonly (Property & Untrimmed)[] {
   return logicalLines(text).map(({ text: whole, line }) => {
     const [head = '', name = ''] = PARTED.exec(whole) ?? [];
     const raw = whole.slice(head.length);
     const [key, value] = [trimmed(unescape(name)), trimmed(unescape(raw))];
-    return { key, value, raw: trimmed(raw), line };
+    return { key, value, untrimmed: unescape(raw), raw: trimmed(raw), line };
   });
 }
 

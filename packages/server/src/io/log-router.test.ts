@@ -71,6 +71,36 @@ it("log4j's enhanced layout has long conversion words", async () => {
   assert.equal(stdout, '12:00 INFO  [main] Leader text');
 });
 
+it('white space at the end of a pattern or of a text to match counts', async () => {
+  const head = `log4j.rootLogger=INFO,A
+    own.pattern=%m\\n
+    log4j.appender.A=org.apache.log4j.ConsoleAppender
+    log4j.appender.A.filter.1=org.apache.log4j.varia.StringMatchFilter
+    log4j.appender.A.filter.1.StringToMatch=/tmp\\t
+    log4j.appender.A.filter.1.AcceptOnMatch=false
+    log4j.appender.A.layout=org.apache.log4j.PatternLayout
+    log4j.appender.A.layout.ConversionPattern=`;
+  const configurations = [
+    ...['%m\\n', '%m${line.separator}', '${own.pattern}'].map((pattern) => head + pattern),
+    logback('ConsoleAppender', '<encoder><pattern> %m${line.separator} </pattern></encoder>'),
+  ];
+  for (const configuration of configurations) {
+    const { stdout } = await outputOf(rigOf(configuration), [event('/tmpl'), event('b')]);
+    assert.equal(stdout, '/tmpl\nb\n');
+  }
+});
+
+it("%replace reads Java's expressions, and hides the text if it cannot", async () => {
+  for (const [expression, expected] of [
+    ['\\p{Cntrl}|\\Q.\\E', 'a_b \n'],
+    ['[a-z&amp;&amp;[^e]]', '? \n'],
+  ]) {
+    const pattern = `<pattern>%replace(%m){'${expression}','_'} %n</pattern>`;
+    const rig = rigOf(logback('ConsoleAppender', `<encoder>${pattern}</encoder>`));
+    assert.equal((await outputOf(rig, [event('a.b')]))['stdout'], expected);
+  }
+});
+
 describe('one warning, and no lost line, for', () => {
   const rows: readonly [what: string, configuration: string, warning: RegExp][] = [
     ['an element', onConsole('', '<turboFilter><a/></turboFilter>'), /<turboFilter> in line 1 of/],
