@@ -166,10 +166,11 @@ export function policyCredentials(): Credentials {
 
 export function algorithmCredentials(): Credentials {
   const rsa = { key: new Authority('RSA', { keyType: 'RSA-2048' }).key };
-  const types = ['P-384', 'Ed25519', 'RSA-2048', 'RSA-1024', 'RSA-768'] as const;
+  const types = ['P-384', 'Ed25519', 'RSA-2048', 'RSA-1024', 'RSA-1000', 'RSA-768'] as const;
   return {
     ...Object.fromEntries(types.map((keyType) => [`${keyType} key`, direct({ keyType })])),
     'signed by an RSA-768 CA': under({ keyType: 'RSA-768' }),
+    'signed by a P-192 CA': under({ keyType: 'P-192' }),
     'signed with Ed25519': under({ keyType: 'Ed25519' }),
     'signed with RSA-PSS': under(rsa, { hash: 'pss' }),
     'signed with SHA-1': under(rsa, { hash: 'sha1' }),

@@ -4,7 +4,7 @@
  */
 
 import { freePorts } from '#server/bin/free-ports.test-kit.js';
-import { Authority, CN, Holder } from '#server/io/certificates.test-kit.js';
+import { Authority, CN, der, extension, Holder } from '#server/io/certificates.test-kit.js';
 import { Publisher } from '#server/io/revocation.test-kit.js';
 import {
   CRL_CASES,
@@ -183,6 +183,18 @@ export const CLIENT_CERTIFICATES: Suite = {
         credentials: {
           'with the renewed intermediate': chainPem([leaf({}, intermediate), intermediate]),
           'issued by another root': direct({}, otherRoot),
+        },
+      };
+    }),
+    scenario('truststore: a leaf whose key usage has keyCertSign', (files) => {
+      const usage = extension('2.5.29.15', true, der(0x03, Buffer.from([2, 0x84])));
+      const peer = new Holder({ subject: [[CN, 'peer']], extensions: [usage] });
+      return {
+        trustStore: files.pem(peer.pem + root.pem),
+        credentials: {
+          'the leaf': chainPem([peer]),
+          'issued by the leaf': direct({}, peer),
+          'issued by the root': direct(),
         },
       };
     }),

@@ -90,6 +90,9 @@ function ensembleNames(values: ConfigValues): ReadonlySet<string> | null {
 
 function requiredSchemes(values: ConfigValues, schemes: SchemeOptions): readonly string[] {
   const isEnforced = values.get('enforce.auth.enabled');
+  if (!isEnforced && values.get('enforce.auth.schemes').length > 0) {
+    values.warn('Ignoring enforce.auth.schemes: enforce.auth.enabled is not true');
+  }
   const required = new Set(isEnforced ? values.get('enforce.auth.schemes') : []);
   if (values.get('sessionRequireClientSASLAuth')) {
     // Any one of the required schemes suffices, so another one would be a way around SASL.

@@ -6,9 +6,13 @@
 
 import { X509Certificate } from 'node:crypto';
 import type { PeerCertificate, TLSSocket } from 'node:tls';
+import { orElse } from '../config/attempt.ts';
+import { certificateFields } from './x509-fields.ts';
 
 /** Java's limit for a TLS chain. */
 const CHAIN_LENGTH_MAX = 10;
+const MODULUS_BITS_MIN = 1024;
+const CURVE_BITS_MIN = 224;
 /** From a BEGIN line to the next marker. As for OpenSSL, a line that is commented out is none. */
 const PEM_CERTIFICATE =
   /^-----BEGIN (?:TRUSTED |X509 )?CERTIFICATE-----$[^-]*(?:-----END .*\n?)?/gm;
@@ -59,7 +63,7 @@ export function pathToAnchor(
   for (let certificate = first; links.length < CHAIN_LENGTH_MAX; ) {
     const hasIssued = (issuer: X509Certificate) =>
       isInValidity(issuer) && isIssuedBy(certificate, issuer);
-    const anchor = anchors.find(hasIssued);
+    const anchor = anchors.find((one) => hasIssued(one) && mayIssue(one));
     if (anchor !== undefined) return [...links, { certificate, issuer: anchor }];
     const issuer = issuers.find((other) => other !== certificate && other.ca && hasIssued(other));
     if (issuer === undefined) return null;
@@ -67,6 +71,26 @@ export function pathToAnchor(
     certificate = issuer;
   }
   return null;
+}
+
+/**
+ * A CA, or a root from before extensions existed. OpenSSL also lets a trusted certificate issue
+ * others if only its key usage says so.
+ */
+export function mayIssue(anchor: X509Certificate): boolean {
+  if (anchor.ca) return true;
+  return (
+    orElse(false, () => certificateFields(anchor.raw).extensions.size === 0) &&
+    anchor.checkIssued(anchor)
+  );
+}
+
+/** Java's minimum sizes. OpenSSL's security level rounds in favour of the key. */
+export function hasWeakKey(certificate: X509Certificate): boolean {
+  const details = orElse(undefined, () => certificate.publicKey.asymmetricKeyDetails);
+  const { modulusLength = Infinity, namedCurve = '' } = details ?? {};
+  const curveBits = Number(/\d{3}/.exec(namedCurve)?.[0] ?? Infinity);
+  return modulusLength < MODULUS_BITS_MIN || curveBits < CURVE_BITS_MIN;
 }
 
 export function isIssuedBy(certificate: X509Certificate, issuer: X509Certificate): boolean {

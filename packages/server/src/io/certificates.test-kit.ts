@@ -64,6 +64,8 @@ const KEY_TYPES = {
   'P-384': () => crypto.generateKeyPairSync('ec', { namedCurve: 'P-384' }),
   'RSA-2048': () => crypto.generateKeyPairSync('rsa', { modulusLength: 2048 }),
   'RSA-1024': () => crypto.generateKeyPairSync('rsa', { modulusLength: 1024 }),
+  'RSA-1000': () => crypto.generateKeyPairSync('rsa', { modulusLength: 1000 }),
+  'P-192': () => crypto.generateKeyPairSync('ec', { namedCurve: 'prime192v1' }),
   'RSA-768': () => crypto.generateKeyPairSync('rsa', { modulusLength: 768 }),
   Ed25519: () => crypto.generateKeyPairSync('ed25519'),
 };

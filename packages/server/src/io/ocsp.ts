@@ -4,7 +4,7 @@
  */
 
 import { createHash, X509Certificate } from 'node:crypto';
-import { isInValidity, isIssuedBy, type Link } from './certificate-path.ts';
+import { hasWeakKey, isInValidity, isIssuedBy, type Link } from './certificate-path.ts';
 import { Der, malformed, Tag } from './der.ts';
 import {
   certificateFields,
@@ -16,7 +16,7 @@ import {
   serialText,
   urlsAmong,
 } from './x509-fields.ts';
-import { HASHES, isSignedBy, SHA1 } from './x509-signature.ts';
+import { HASHES, isAccepted, isSignedBy, SHA1 } from './x509-signature.ts';
 
 const OCSP_ACCESS = '1.3.6.1.5.5.7.48.1';
 const BASIC_RESPONSE = '1.3.6.1.5.5.7.48.1.1';
@@ -81,7 +81,8 @@ function signersIn(basic: Der, issuer: X509Certificate): X509Certificate[] {
     .map(({ encoded }) => new X509Certificate(encoded))
     // Node's `keyUsage` is the extended key usage.
     .filter((one) => one.keyUsage?.includes(OCSP_SIGNING))
-    .filter((one) => isInValidity(one) && isIssuedBy(one, issuer));
+    .filter((one) => isInValidity(one) && isIssuedBy(one, issuer) && !hasWeakKey(one))
+    .filter(({ raw }) => isAccepted(Der.parse(raw).at(1)));
   return [issuer, ...delegates];
 }
 

@@ -1,12 +1,18 @@
 /**
  * PeerTrust: the checks of a certificate chain that follow OpenSSL's validation in the handshake:
- * policies and revocation, against the trust anchors that are loaded now.
+ * issuers, key sizes, policies and revocation, against the trust anchors that are loaded now.
  */
 
 import type { X509Certificate } from 'node:crypto';
 import type { TLSSocket } from 'node:tls';
 import type { TlsTrust } from '../config/tls-settings.ts';
-import { certificatesIn, pathToAnchor, presentedChain } from './certificate-path.ts';
+import {
+  certificatesIn,
+  hasWeakKey,
+  mayIssue,
+  pathToAnchor,
+  presentedChain,
+} from './certificate-path.ts';
 import { mayConstrainPolicies, satisfiesPolicies } from './certificate-policies.ts';
 import { Revocation } from './revocation.ts';
 
@@ -14,6 +20,8 @@ export class PeerTrust {
   readonly #revocation: Revocation | null;
   readonly #warn: (message: string) => void;
   #anchors: readonly X509Certificate[] = [];
+  /** Some anchor is a peer's own certificate, which must not issue others. */
+  #hasPinned = false;
 
   constructor(revocation: TlsTrust['revocation'], warn: (message: string) => void = () => {}) {
     this.#warn = warn;
@@ -23,6 +31,7 @@ export class PeerTrust {
 
   setAnchors(pem: string): void {
     this.#anchors = certificatesIn(pem);
+    this.#hasPinned = !this.#anchors.every(mayIssue);
   }
 
   /** Why that chain must be refused, or null. Never rejects. */
@@ -30,6 +39,9 @@ export class PeerTrust {
     try {
       const path = pathToAnchor(chain, this.#anchors);
       if (path === null) return 'its certificate has no valid path to a trusted certificate';
+      if (path.some(({ certificate, issuer }) => [certificate, issuer].some(hasWeakKey))) {
+        return 'a key in its certificate chain is too short';
+      }
       if (!satisfiesPolicies(path)) return 'its certificate lacks a policy that its CA requires';
       return (await this.#revocation?.objection(path)) ?? null;
     } catch (error) {
@@ -43,7 +55,8 @@ export class PeerTrust {
    */
   check(socket: TLSSocket, onChecked: (objection: string | null) => void): void {
     const chain = presentedChain(socket);
-    if (this.#revocation === null && !chain.some(mayConstrainPolicies)) {
+    const isUnusual = this.#hasPinned || chain.some(mayConstrainPolicies) || chain.some(hasWeakKey);
+    if (this.#revocation === null && !isUnusual) {
       onChecked(null);
       return;
     }

@@ -267,6 +267,17 @@ export const OCSP_CASES: readonly RevocationCase[] = [
     UNAUTHORIZED,
     delegated(() => new Holder(RESPONDER, impostor())),
   ),
+  direct(
+    'good, from a responder with an RSA-768 key',
+    UNAUTHORIZED,
+    delegated((issuer) => new Holder({ ...RESPONDER, keyType: 'RSA-768' }, issuer)),
+  ),
+  indirect(
+    'good, from a responder that is certified with MD5',
+    UNAUTHORIZED,
+    [delegated((issuer) => new Holder({ ...RESPONDER, hash: 'md5' }, issuer)), GOOD],
+    RSA,
+  ),
   direct('no responder, not on the CRL', null, CLEAN),
   direct('responder not found, not on the CRL', null, { ocsp: MISSING, ...CLEAN }),
   direct('responder not found, on the CRL', LEAF_REVOKED, { ocsp: MISSING, ...LISTED }),

@@ -41,13 +41,16 @@ export interface Signed {
   readonly signature: Der;
 }
 
+export function isAccepted(algorithm: Der): boolean {
+  return hashOf(algorithm) !== undefined;
+}
+
 /** Throws when the algorithm is not accepted. */
 export function isSignedBy({ body, algorithm, signature }: Signed, key: KeyObject): boolean {
   const oid = algorithm.at(0).oid();
-  const isPss = oid === RSA_PSS;
-  const hash = isPss ? pssHash(algorithm.at(1)) : SIGNATURE_HASHES.get(oid);
+  const hash = hashOf(algorithm);
   if (hash === undefined) throw new Error(`its signature algorithm ${oid} is not accepted`);
-  const padding = isPss ? { padding: constants.RSA_PKCS1_PSS_PADDING } : {};
+  const padding = oid === RSA_PSS ? { padding: constants.RSA_PKCS1_PSS_PADDING } : {};
   try {
     return verify(hash, body, { key, ...padding }, signature.bits());
   } catch {
@@ -56,6 +59,8 @@ export function isSignedBy({ body, algorithm, signature }: Signed, key: KeyObjec
   }
 }
 
-function pssHash(parameters: Der): string | undefined {
-  return HASHES.get(parameters.find(Tag.FIELD)?.at(0).at(0).oid() ?? SHA1);
+function hashOf(algorithm: Der): string | null | undefined {
+  const oid = algorithm.at(0).oid();
+  if (oid !== RSA_PSS) return SIGNATURE_HASHES.get(oid);
+  return HASHES.get(algorithm.at(1).find(Tag.FIELD)?.at(0).at(0).oid() ?? SHA1);
 }
