@@ -3,7 +3,10 @@
  * output: they share a file that they both name, and never share the names of archives.
  */
 
+import fs from 'node:fs';
+import path from 'node:path';
 import { type ArchivePattern, archiveNamer } from './archive-pattern.ts';
+import { orElse } from './attempt.ts';
 import type { LogElement } from './log-element.ts';
 import type { Layout, LogFilePlan } from './log-plan.ts';
 
@@ -12,7 +15,10 @@ export class LogFiles {
 
   add(plan: LogFilePlan, appender: LogElement): LogFilePlan {
     const earlier = this.#plans.find((other) => {
-      return other.path === plan.path && (plan.path !== null || sharesArchives(other, plan));
+      if (other.path !== null && plan.path !== null) {
+        return realName(other.path) === realName(plan.path);
+      }
+      return other.path === plan.path && sharesArchives(other, plan);
     });
     if (earlier !== undefined) {
       appender.warn('another appender writes the same file, and its settings for the file apply');
@@ -33,7 +39,14 @@ function sharesArchives({ rolling: one }: LogFilePlan, { rolling: other }: LogFi
 }
 
 function sampleName(archives: ArchivePattern): string {
-  return archiveNamer(archives)(0, 1) + archives.compression;
+  return realName(archiveNamer(archives)(0, 1) + archives.compression);
+}
+
+/** Without symbolic links, as far as the path exists. */
+export function realName(file: string): string {
+  const parent = path.dirname(file);
+  const real = orElse(null, () => fs.realpathSync(file));
+  return real ?? (parent === file ? file : path.join(realName(parent), path.basename(file)));
 }
 
 /** For a layout or an encoder whose class is not supported. */

@@ -6,6 +6,7 @@
 import fs from 'node:fs';
 import type { MessagePort } from 'node:worker_threads';
 import { parentPort, workerData } from 'node:worker_threads';
+import { realName } from '../config/log-files.ts';
 import type { LogFilePlan } from '../config/log-plan.ts';
 import { RollingFile } from './rolling-file.ts';
 
@@ -43,7 +44,10 @@ const STANDARD_ERROR = 2;
 const FULL_PIPE_WAIT_MS = 5;
 
 function serve(port: MessagePort, { logFiles, startMs, backlog }: LogThreadData): void {
-  const isActive = (name: string): boolean => files.some((file) => file.path === name);
+  const isActive = (name: string): boolean => {
+    const real = realName(name);
+    return files.some((file) => realName(file.path) === real);
+  };
   const onProgress = (): void => {
     Atomics.add(backlog, Backlog.PROGRESS, 1);
     Atomics.notify(backlog, Backlog.PROGRESS);

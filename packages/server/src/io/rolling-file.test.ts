@@ -86,11 +86,13 @@ describe('rolling by size', () => {
     assert.deepEqual(await log(rig, '2'), { 'a.log': '2\n' });
   });
 
-  it('uses the first policy for a file that two appenders name', async () => {
-    const second = log4j('RollingFileAppender', 'File=./a', 'MaxFileSize=1', 'MaxBackupIndex=0');
+  it('uses the first policy for a file that two appenders name, one through a link', async () => {
+    fs.symlinkSync('.', 'link');
+    const second = log4j('RollingFileAppender', 'File=link/a', 'MaxFileSize=1', 'MaxBackupIndex=0');
     const text = `${log4j('FileAppender', 'File=a')}${second.replaceAll('.A', '.B')}`;
     const rig = rigOf(`${text}log4j.rootLogger=INFO, A, B`);
     assert.match(rig.plan.warnings.join(), /another appender writes the same file/);
+    fs.unlinkSync('link');
     assert.deepEqual(await log(rig, '1'), { a: '1\n1\n' });
   });
 });
