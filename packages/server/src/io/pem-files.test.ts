@@ -182,7 +182,8 @@ describe('PemFiles', () => {
     writePem(directory, 'late-ca.pem', theirs.pem);
     await until(() => reloads() === 1);
     assert.notEqual(await hello(seat, alice, { rejectUnauthorized: false }), '<hello>');
-    writePem(directory, 'late.pem', ours.issue({ ...SERVER, days: [4.5 / 86_400, 90] }));
+    const early = new Authority('Early', { days: [4.5 / 86_400, 90] }, ours);
+    writePem(directory, 'late.pem', early.issue(SERVER) + early.pem);
     await until(() => reloads() === 2);
     assert.equal(await hello(seat, stranger), '<hello>');
   });

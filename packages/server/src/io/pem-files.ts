@@ -99,9 +99,9 @@ export class PemFiles {
     return `${what} is damaged: it and the certificates after it are not trusted`;
   }
 
-  /** Why the own certificate is good for nobody at this time; null when it is. */
+  /** Why the own certificate has expired, or its chain is not valid yet; null if neither. */
   staleness({ cert }: SecureContextOptions): string | null {
-    const own = new X509Certificate(String(cert));
+    const own = notYetValid(String(cert)) ?? new X509Certificate(String(cert));
     const { validFrom, validTo } = own;
     const isEarly = Date.parse(validFrom) > Date.now();
     if (!isEarly && Date.parse(validTo) >= Date.now()) return null;
@@ -161,11 +161,19 @@ export class PemFiles {
     }
     listener.onUnusable(fault);
     // The clock of the CA may be ahead of ours.
-    const earlyMs = Date.parse(new X509Certificate(String(context.cert)).validFrom) - Date.now();
+    const starts = certificatesIn(String(context.cert)).map(({ validFrom }) =>
+      Date.parse(validFrom),
+    );
+    const earlyMs = Math.max(...starts) - Date.now();
     if (earlyMs > -POLL_MS) {
       this.#reloadIn(Math.min(earlyMs + POLL_MS, RETRY_MS_MAX), listener);
     }
   }
+}
+
+/** A certificate of the chain that is not valid yet. */
+function notYetValid(pem: string): X509Certificate | undefined {
+  return certificatesIn(pem).find(({ validFrom }) => Date.parse(validFrom) > Date.now());
 }
 
 /** The subjects that CAs with different keys have in common. */

@@ -241,7 +241,9 @@ export class TlsFront {
       return clientAuth === 'need' ? 'it shows no certificate' : null;
     }
     if (!socket.authorized) return `its certificate is not good: ${socket.authorizationError}`;
-    if (certificateSubject(certificate.raw) === null) return 'its certificate has no subject';
+    const subject = certificateSubject(certificate.raw);
+    const isNameless = subject === '' && certificate.subjectAltName === undefined;
+    if (subject === null || isNameless) return 'its certificate has no subject';
     if (!maySign(certificate)) return 'the key usage of its certificate lacks digitalSignature';
     const address = javaHost(socket.remoteAddress ?? '');
     if (checksClientAddress && !isNamed(certificate, address)) {

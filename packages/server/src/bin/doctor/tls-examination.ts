@@ -48,7 +48,11 @@ function examineAdminFiles({ edge }: ServerSettings, findings: Findings): void {
   const context = tried(() => files.read());
   if (context instanceof ConfigError) {
     findings.add('CONFIG-WARNING', closedPortWarning('AdminServer', context.message));
-  } else if (edge.quorumTls === null) examineExpiry(context, tls, findings);
+  } else if (edge.quorumTls === null) {
+    const staleness = files.staleness(context);
+    if (staleness === null) examineExpiry(context, tls, findings);
+    else findings.add('CONFIG-WARNING', staleness);
+  }
   const trust = tls.clientAuth === 'need' ? (edge.admin?.clientTrust ?? null) : null;
   if (trust === null) return;
   const anchors = tried(() =>
