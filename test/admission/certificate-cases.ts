@@ -183,7 +183,8 @@ export function subjectCredentials(): Credentials {
   return {
     'subject with a comma': named([O, 'Acme, Inc.'], [CN, 'alice']),
     'subject whose CN imitates two attributes': named([CN, 'alice,O=Acme']),
-    'no subject and no alternative name': direct({ subject: [], ips: [] }),
+    'no name and no extension': direct({ subject: [], ips: [] }),
+    'no name': direct({ subject: [], ips: [], extensions: [keyUsage('digitalSignature')] }),
     'subject with a NUL': named([CN, 'super\0alice']),
     'subject with spaces at its ends': named([CN, ' alice ']),
     'subject with an e-mail address': named(

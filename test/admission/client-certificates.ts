@@ -246,6 +246,12 @@ export const CLIENT_CERTIFICATES: Suite = {
   ],
   differences: [
     {
+      rows: /no name and no extension$/,
+      reason:
+        'A certificate with neither a subject nor an alternative name is refused. Java accepts ' +
+        'it if it has no extensions at all.',
+    },
+    {
       rows: /anyExtendedKeyUsage only$|intermediate for serverAuth only$/,
       reason:
         'An extended key usage, in the certificate or in an intermediate CA, must include ' +
