@@ -8,6 +8,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { archiveNamer, hasIndex } from '../config/archive-pattern.ts';
 import { orElse } from '../config/attempt.ts';
+import { hasEntry } from '../config/log-flags.ts';
 import type { LogFilePlan, TimeRolling, WindowRolling } from '../config/log-plan.ts';
 import { makeDirectory, syncPath } from '../config/make-directory.ts';
 import { ActiveFile, type Divert } from './active-file.ts';
@@ -115,7 +116,7 @@ export class RollingFile {
 
   async #roll(rolling: WindowRolling | TimeRolling, nowMs: number): Promise<void> {
     if (isBefore(nowMs, this.#retryMs, RETRY_MS)) return;
-    if (this.#plan.path !== null && !this.#active.isRegular && exists(this.path)) return;
+    if (this.#plan.path !== null && !this.#active.isRegular && hasEntry(this.path)) return;
     // The previous archive must have its final name before any name changes again.
     await this.#background;
     try {
@@ -133,13 +134,13 @@ export class RollingFile {
   }
 
   #rollWindow({ archives, indexMin, indexMax }: WindowRolling): void {
-    if (!exists(this.path)) return;
+    if (!hasEntry(this.path)) return;
     if (indexMax < indexMin) return fs.truncateSync(this.path);
     const stemOf = archiveNamer(archives);
     const nameOf = (index: number): string => stemOf(0, index) + archives.compression;
     // Only up to the first gap: a rollover that fails again and again then deletes nothing more.
     let last = indexMin;
-    for (; exists(nameOf(last)); last++) {
+    for (; hasEntry(nameOf(last)); last++) {
       if (this.#surroundings.isActive(nameOf(last))) {
         throw new Error(`the archive "${nameOf(last)}" is an active log file`);
       }
@@ -161,7 +162,7 @@ export class RollingFile {
     const { compression } = archives;
     const stem = dated.nameOf(this.#periodMs, this.#index);
     const isInPlace = this.#plan.path === null;
-    if (exists(this.path) && !(isInPlace && compression === '')) {
+    if (hasEntry(this.path) && !(isInPlace && compression === '')) {
       const target = freeName(stem, compression);
       if (compression === '') move(this.path, target);
       else this.#compressLater(isInPlace ? stem : freeName(stem, ''), target);
@@ -203,14 +204,10 @@ function isBefore(nowMs: number, deadlineMs: number, waitMs: number): boolean {
   return nowMs < deadlineMs && nowMs >= deadlineMs - waitMs;
 }
 
-function exists(file: string): boolean {
-  return orElse(false, () => fs.lstatSync(file, { throwIfNoEntry: false }) !== undefined);
-}
-
 /** `stem`, else `stem_1`, `stem_2` and so on, each followed by the suffix. */
 function freeName(stem: string, suffix: string): string {
   let name = stem + suffix;
-  for (let count = 1; exists(name); count++) name = `${stem}_${count}${suffix}`;
+  for (let count = 1; hasEntry(name); count++) name = `${stem}_${count}${suffix}`;
   return name;
 }
 
