@@ -165,6 +165,25 @@ export const CLIENT_CERTIFICATES: Suite = {
         },
       };
     }),
+    scenario('truststore: roots with short keys', (files) => {
+      const rsa = new Authority('Short RSA root', { keyType: 'RSA-1000' });
+      const curve = new Authority('Short curve root', { keyType: 'P-192' });
+      return {
+        trustStore: files.pem(rsa.pem + curve.pem + root.pem),
+        credentials: {
+          'issued by the RSA-1000 root': direct({}, rsa),
+          'issued by the P-192 root': direct({}, curve),
+          'issued by the P-256 root': direct(),
+        },
+      };
+    }),
+    scenario('truststore: a pinned leaf with a short key', (files) => {
+      const weak = new Holder({ subject: [[CN, 'weak']], keyType: 'RSA-1000' });
+      return {
+        trustStore: files.pem(weak.pem + root.pem),
+        credentials: { 'the RSA-1000 leaf': chainPem([weak]), 'issued by the root': direct() },
+      };
+    }),
     scenario('truststore: JKS with two roots of one name', (files) => {
       const [old, renewed] = [new Authority('Root'), new Authority('Root')];
       const store = files.trusting(files.trusting(files.name('jks'), old), renewed);
@@ -269,6 +288,12 @@ export const CLIENT_CERTIFICATES: Suite = {
       reason:
         'With `ssl.clientHostnameVerification=true`, the certificate of a client must contain ' +
         'its IP address. Apache also accepts `localhost` for the loopback address.',
+    },
+    {
+      rows: /the RSA-1000 leaf$/,
+      reason:
+        'The minimum key sizes also apply to a certificate that is itself in the truststore. ' +
+        'Java does not check its key.',
     },
     {
       rows: /signed with SHA-1$/,

@@ -20,8 +20,8 @@ export class PeerTrust {
   readonly #revocation: Revocation | null;
   readonly #warn: (message: string) => void;
   #anchors: readonly X509Certificate[] = [];
-  /** Some anchor is a peer's own certificate, which must not issue others. */
-  #hasPinned = false;
+  /** Some anchor has a weak key, or is a peer's own certificate, which must not issue others. */
+  #hasUnusualAnchor = false;
 
   constructor(revocation: TlsTrust['revocation'], warn: (message: string) => void = () => {}) {
     this.#warn = warn;
@@ -31,7 +31,7 @@ export class PeerTrust {
 
   setAnchors(pem: string): void {
     this.#anchors = certificatesIn(pem);
-    this.#hasPinned = !this.#anchors.every(mayIssue);
+    this.#hasUnusualAnchor = this.#anchors.some((one) => !mayIssue(one) || hasWeakKey(one));
   }
 
   /** Why that chain must be refused, or null. Never rejects. */
@@ -39,7 +39,7 @@ export class PeerTrust {
     try {
       const path = pathToAnchor(chain, this.#anchors);
       if (path === null) return 'its certificate has no valid path to a trusted certificate';
-      if (path.some(({ certificate, issuer }) => [certificate, issuer].some(hasWeakKey))) {
+      if ([...chain.slice(0, 1), ...path.map(({ issuer }) => issuer)].some(hasWeakKey)) {
         return 'a key in its certificate chain is too short';
       }
       if (!satisfiesPolicies(path)) return 'its certificate lacks a policy that its CA requires';
@@ -55,7 +55,8 @@ export class PeerTrust {
    */
   check(socket: TLSSocket, onChecked: (objection: string | null) => void): void {
     const chain = presentedChain(socket);
-    const isUnusual = this.#hasPinned || chain.some(mayConstrainPolicies) || chain.some(hasWeakKey);
+    const isUnusual =
+      this.#hasUnusualAnchor || chain.some(mayConstrainPolicies) || chain.some(hasWeakKey);
     if (this.#revocation === null && !isUnusual) {
       onChecked(null);
       return;
