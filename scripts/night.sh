@@ -8,6 +8,7 @@ unset NODE_TEST_CONTEXT
 
 # Each has a function night_NAME.
 NIGHT_PARTS='simulation 5,000 simulation seeds
+damage 5,000 simulation seeds with disk damage
 ensembles simulated ensembles with a fault at every point, not at eight
 mutations every broken rule, including those that few seeds find
 fuzz ten million fuzzed inputs
@@ -22,6 +23,10 @@ FILE_MINUTES=600
 
 night_simulation() {
   part "simulation from seed $seed" bash scripts/simulation.sh "$seed" 5000
+}
+
+night_damage() {
+  part "disk damage from seed $seed" bash scripts/simulation.sh "$seed" 5000 --damage
 }
 
 night_ensembles() {

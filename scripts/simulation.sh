@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Runs simulation seeds, shared out among the cores: simulation.sh FIRST-SEED COUNT. Ends with
-# "N passed, N failed", one for each seed; a run that does not come to its end has failed, whatever
-# it printed.
+# Runs simulation seeds, shared out among the cores: simulation.sh FIRST-SEED COUNT [--damage].
+# Ends with "N passed, N failed", one for each seed; a run that does not come to its end has failed,
+# whatever it printed.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 first=$1
@@ -15,7 +15,7 @@ processes=()
 start=$first
 for ((share = 0; share < shares; share++)); do
   size=$((count / shares + (share < count % shares ? 1 : 0)))
-  node packages/server/dist/bin/zabra.js sim --seed "$start" --count "$size" \
+  node packages/server/dist/bin/zabra.js sim --seed "$start" --count "$size" "${@:3}" \
     >"$folder/$share" 2>&1 &
   processes+=("$!")
   start=$((start + size))

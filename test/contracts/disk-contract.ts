@@ -71,6 +71,7 @@ class Trial {
       name,
       position: at,
       target,
+      isUncached: false,
       bytesRead: 0,
     };
     this.disk.submit(request);
@@ -371,7 +372,7 @@ function askedReads(trial: () => Trial): void {
   it('refuses to read a file that is not there, and goes on', async () => {
     const target = new Uint8Array(4);
     const absent = { kind: 'read', directory: 'log', name: 'log.9', position: 0 } as const;
-    await trial().refused({ ...absent, target, bytesRead: 0 });
+    await trial().refused({ ...absent, target, isUncached: false, bytesRead: 0 });
     const created = { kind: 'create', directory: 'log', name: 'log.1' } as const;
     await trial().done({ ...created, preallocateBytes: 0, bytes: bytes(1, 2) });
     assert.deepEqual([...(await trial().read('log', 'log.1', 0, 2)).target], [1, 2]);

@@ -29,6 +29,8 @@ const SERVING: PeerStatus = {
   syncedZxid: 4 * 2 ** 32 + 10,
   digest: 'ab',
   digestMismatchCount: 0,
+  damage: null,
+  divergence: null,
   connectionCount: 0,
   sessionCount: 0,
   localSessionCount: 0,

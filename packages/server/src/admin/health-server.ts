@@ -116,8 +116,11 @@ function body(path: string, passes: boolean, status: PeerStatus): string {
   });
 }
 
-function reasonOf({ recovered, role, phase, serving, unreachable }: PeerStatus): string {
+function reasonOf(status: PeerStatus): string {
+  const { recovered, role, phase, serving, unreachable, damage, divergence } = status;
   if (!recovered) return 'The history on disk is being loaded';
+  if (damage !== null) return `The data is damaged and waits for a repair. ${damage}`;
+  if (divergence !== null && !serving) return `The data may have diverged. ${divergence}`;
   if (role === 'looking') return ['No leader is known', ...unreachable.map(asReason)].join('. ');
   if (serving) return `Nothing was heard of the leader for two ticks: ${role}, ${phase}`;
   return `Not in step with the leader yet: ${role}, ${phase}`;

@@ -7,7 +7,7 @@
 import { execFileSync } from 'node:child_process';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { type RunCounts, type RunResult, simulate } from '../sim/simulation.ts';
+import { type RunCounts, type RunResult, simulate, simulateDamage } from '../sim/simulation.ts';
 import type { TraceListener } from '../sim/trace.ts';
 
 export interface SimArguments {
@@ -17,6 +17,8 @@ export interface SimArguments {
   readonly count: string;
   /** Prints every event of the runs. */
   readonly trace?: boolean;
+  /** Disks suffer damage. */
+  readonly damage?: boolean;
 }
 
 const EXIT_VIOLATION = 1;
@@ -26,11 +28,13 @@ const PROGRESS_SEEDS = 100;
 
 const HERE = path.dirname(fileURLToPath(import.meta.url));
 
-export function runSim({ seed, count, trace }: SimArguments): void {
+export function runSim({ seed, count, trace, damage }: SimArguments): void {
   const first = parseNumber(seed);
   const seedCount = parseNumber(count);
   if (first === null || seedCount === null || seedCount === 0) {
-    process.stderr.write('Usage: zabra sim --seed <number> [--count <number>] [--trace]\n');
+    process.stderr.write(
+      'Usage: zabra sim --seed <number> [--count <number>] [--damage] [--trace]\n',
+    );
     process.exitCode = EXIT_INVALID;
     return;
   }
@@ -38,7 +42,10 @@ export function runSim({ seed, count, trace }: SimArguments): void {
   const failures: RunResult[] = [];
   let total: RunCounts | null = null;
   for (let index = 0; index < seedCount; index++) {
-    const result = simulate(first + index, trace === true ? printer() : null);
+    const result = (damage === true ? simulateDamage : simulate)(
+      first + index,
+      trace === true ? printer() : null,
+    );
     total = add(total, result.counts);
     if (result.failure !== null) {
       failures.push(result);
@@ -62,7 +69,7 @@ function describeFailure({ seed, failure, plan }: RunResult): string {
     `  ${plan.voterCount} voters, ${plan.observerCount} observers, tick ${plan.tickTimeMs} ms` +
       (plan.hierarchy.groups.length > 0 ? `, ${plan.hierarchy.groups.length} groups` : '') +
       (plan.changes.everyUs > 0 ? `, ${plan.changes.spareCount} spares, changing` : ''),
-    `  again: npm run sim -- --seed ${seed} --trace`,
+    `  again: npm run sim -- --seed ${seed}${plan.faults.damage > 0 ? ' --damage' : ''} --trace`,
   ];
   return `${lines.join('\n')}\n`;
 }
@@ -79,6 +86,8 @@ function describeTotal(total: RunCounts, seedCount: number, tookMs: number): str
     `  lost packets  ${total.lostPackets} on ${total.connections} connections`,
     `  torn writes   ${total.tornWrites} (${total.lostWrites} lost, ` +
       `${total.failedSyncs} syncs failed)`,
+    `  disk damage   ${total.damagedFiles} (${total.scrubFaults} found by the scrub, ` +
+      `${total.repairs} repairs)`,
     `  client ops    ${operations} (${perSecond} a second), ${total.watchEvents} watch events`,
     `  sessions      ${total.sessions} (${total.expiredSessions} expired, ` +
       `${total.upgradedSessions} local ones became global)`,

@@ -98,6 +98,7 @@ program
   .description('whole ensembles under faults in simulated time; a seed repeats its run to the byte')
   .requiredOption('--seed <number>', 'the first seed')
   .option('--count <number>', 'how many seeds from there on', '1')
+  .option('--damage', 'also damage files on the disks')
   .option('--trace', 'print every event')
   .action(async (options: SimArguments) => (await import('./sim-command.ts')).runSim(options));
 

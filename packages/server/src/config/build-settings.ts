@@ -210,6 +210,9 @@ function peerConfig(
     observerMasterPort: values.get('observerMasterPort'),
     observerMasterBytesMax: values.get('observerMaster.sizeLimit'),
     // Who has no id is no member: a copy, to look into.
+    autoRepair: values.get('zabra.autoRepair'),
+    scrubIntervalMs: values.get('zabra.scrubIntervalMs'),
+    scrubBytesPerSecond: values.get('zabra.scrubBytesPerSecond'),
     mayGoOnAlone: identity.myid === null || values.get('zabra.alone'),
     emptyNeedsAllVoters: values.get('zabra.emptyNeedsAllVoters'),
     initializeMarker: fs.existsSync(initializeMarkerPath(directories)),

@@ -184,11 +184,13 @@ export function hours(fallback: number): Rule<number> {
 }
 
 /** A number of bytes: digits and perhaps k, m or g, as the JVM's `-Xmx` takes it. */
-export function byteSize(fallback: number): Rule<number> {
-  return strict('!', fallback, 'bytes, like 512m or 2g', (text) => {
+export function byteSize(fallback: number, min = 0): Rule<number> {
+  const expected = `bytes, like 512m or 2g${min > 0 ? `, at least ${min}` : ''}`;
+  return strict('!', fallback, expected, (text) => {
     const [, digits, unit = ''] = /^([0-9]{1,12})([kmg]?)$/i.exec(text) ?? [];
     const power = ['', 'k', 'm', 'g'].indexOf(unit.toLowerCase());
-    return digits === undefined ? undefined : Number(digits) * 1024 ** power;
+    const bytes = Number(digits) * 1024 ** power;
+    return bytes >= min ? bytes : undefined;
   });
 }
 

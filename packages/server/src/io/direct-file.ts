@@ -169,7 +169,7 @@ async function readTail(path: string, position: number, tail: Uint8Array): Promi
 }
 
 /** What systems answer to flags, addresses or lengths that a file system does not take. */
-function isUnsupported(error: unknown): boolean {
+export function isUnsupported(error: unknown): boolean {
   const code = (error as NodeJS.ErrnoException).code;
   return code === 'EINVAL' || code === 'EOPNOTSUPP' || code === 'ENOTSUP';
 }

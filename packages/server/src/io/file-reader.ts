@@ -5,10 +5,13 @@
  */
 
 import fs from 'node:fs';
-import { type FileHandle, open } from 'node:fs/promises';
+import { type FileHandle, open, stat } from 'node:fs/promises';
 import path from 'node:path';
 import { assert } from '@zabra/protocol';
 import type { DiskDirectory, DiskReader, ReadFile } from '../log/disk.ts';
+import { isUnsupported, makeStage } from './direct-file.ts';
+
+const { O_DIRECT, O_RDONLY } = fs.constants;
 
 /** Most bytes of one read: a longer one would hold up the loop on a slow disk. */
 const READ_BYTES_MAX = 1 << 20;
@@ -30,8 +33,7 @@ export class FileReader implements DiskReader {
   }
 
   sizeBytes(directory: DiskDirectory, name: string): number {
-    const stat = fs.statSync(this.#path(directory, name), { throwIfNoEntry: false });
-    return stat === undefined ? -1 : stat.size;
+    return fs.statSync(this.#path(directory, name), { throwIfNoEntry: false })?.size ?? -1;
   }
 
   read(
@@ -43,7 +45,9 @@ export class FileReader implements DiskReader {
     length: number,
   ): number {
     assert(length <= READ_BYTES_MAX, `Cannot read ${length} bytes at once`);
-    if (this.#fd < 0 || this.#openDirectory !== directory || this.#openName !== name) {
+    // A reader that starts over expects the file that has the name now.
+    const isOpen = position > 0 && this.#openDirectory === directory && this.#openName === name;
+    if (!isOpen) {
       this.close();
       this.#fd = fs.openSync(this.#path(directory, name), 'r');
       this.#openDirectory = directory;
@@ -83,6 +87,8 @@ export class FileReads {
   readonly #paths: Readonly<Record<DiskDirectory, string>>;
   readonly #onDone: (token: number, error: string | null) => void;
   #running = Promise.resolve();
+  /** Aligned memory for reads that bypass the page cache; made for the first one. */
+  #stage: Uint8Array | null = null;
 
   constructor(
     paths: Readonly<Record<DiskDirectory, string>>,
@@ -109,12 +115,35 @@ export class FileReads {
 
   async #attempt(request: ReadFile): Promise<string | null> {
     const { directory, name } = request;
+    const where = path.join(this.#paths[directory], name);
     try {
-      const file = await open(path.join(this.#paths[directory], name));
+      if (request.isUncached && (await this.#readDirectly(where, request))) return null;
+      const file = await open(where);
       await fill(file, request).finally(() => file.close());
       return null;
     } catch (error) {
       return `Cannot read "${name}" in the ${directory} directory: ${(error as Error).message}`;
+    }
+  }
+
+  /** False where the file system has no such reads. */
+  async #readDirectly(where: string, request: ReadFile): Promise<boolean> {
+    this.#stage ??= makeStage();
+    if (this.#stage === null) return false;
+    const { target, position } = request;
+    try {
+      const file = await open(where, O_RDONLY | O_DIRECT);
+      const read = file.read(this.#stage, 0, target.length, position);
+      const { bytesRead } = await read.finally(() => file.close());
+      // A short read is the end of the file or an error; the usual way tells which.
+      if (bytesRead < target.length && position + bytesRead < (await stat(where)).size)
+        return false;
+      target.set(this.#stage.subarray(0, bytesRead));
+      request.bytesRead = bytesRead;
+      return true;
+    } catch (error) {
+      if (isUnsupported(error)) return false;
+      throw error;
     }
   }
 }

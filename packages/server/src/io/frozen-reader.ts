@@ -3,16 +3,24 @@
  * Files that come later are not seen, nor what is appended. A log is lengthened with zeros in
  * advance, so that its size says nothing: its end is where the zeros begin, looked for from behind,
  * since what is written meanwhile lies behind what was found. What is written in its place is
- * copied first of all, the mark of the log before the watermark, and that before the log: neither
+ * copied first of all, marks and epochs before the watermark, and that before the log: neither
  * speaks of what the next one does not hold.
  *
  * A file that the server purges meanwhile cannot be read any more; that is an error of the system.
  */
 
 import type { DiskDirectory, DiskReader } from '../log/disk.ts';
-import { LOG_MARK, WATERMARK_FILE } from '../log/file-names.ts';
+import {
+  ACCEPTED_EPOCH_FILE,
+  CURRENT_EPOCH_FILE,
+  LOG_MARK,
+  NEWEST_LOG_MARK,
+  WATERMARK_FILE,
+} from '../log/file-names.ts';
 
 const CHUNK_BYTES = 1 << 20;
+/** In the reverse order of their writing. */
+const BEFORE_WATERMARK = [LOG_MARK, NEWEST_LOG_MARK, CURRENT_EPOCH_FILE, ACCEPTED_EPOCH_FILE];
 
 export class FrozenReader implements DiskReader {
   readonly #base: DiskReader;
@@ -24,7 +32,7 @@ export class FrozenReader implements DiskReader {
   constructor(base: DiskReader, isGrowing: (name: string) => boolean) {
     this.#base = base;
     this.#copies = new Map([
-      [`snap ${LOG_MARK}`, copyOf(base, 'snap', LOG_MARK)],
+      ...BEFORE_WATERMARK.map((name) => [`snap ${name}`, copyOf(base, 'snap', name)] as const),
       [`log ${WATERMARK_FILE}`, copyOf(base, 'log', WATERMARK_FILE)],
     ]);
     const sizesOf = (directory: DiskDirectory) => {

@@ -1,7 +1,7 @@
 /**
  * BaseLoader: the base of recovery: the newest snapshot that loads whole, seals and all. Each try
- * begins with a fresh state, so that nothing of a broken file survives it. A digest that disagrees
- * with the state is worth an error message and nothing more, as in Apache.
+ * begins with a fresh state, so that nothing of a broken file survives it. A snapshot of our own is
+ * exact, so it must reproduce its digest. One of Apache's may be fuzzy: a mismatch is only logged.
  */
 
 import { DIGEST_VERSION, int64Equal, int64Hex, ZXID_MAX } from '@zabra/protocol';
@@ -16,6 +16,8 @@ export class BaseLoader {
   readonly #reader: DiskReader;
   readonly #sink: RecoverySink;
   readonly #log: (level: LogLevel, message: string) => void;
+  /** Snapshots from this zxid on were written by us. */
+  readonly #ownSinceZxid: number;
   /** Not yet tried, newest first. */
   readonly #untried: NamedFile[];
   /** The one that is being loaded, or was. */
@@ -25,10 +27,12 @@ export class BaseLoader {
   constructor(
     reader: DiskReader,
     candidates: readonly NamedFile[],
+    ownSinceZxid: number,
     sink: RecoverySink,
     log: (level: LogLevel, message: string) => void,
   ) {
     this.#reader = reader;
+    this.#ownSinceZxid = ownSinceZxid;
     this.#sink = sink;
     this.#log = log;
     this.#untried = [...candidates];
@@ -46,15 +50,22 @@ export class BaseLoader {
     this.#snapshot = snapshot;
     const { name, zxid } = this.file;
     const result = snapshot.step(bytesMax);
-    if (result === 'bad') {
-      this.#log('warn', `Cannot use "${name}", trying an older one: ${snapshot.error}`);
-      this.#snapshot = null;
-    }
+    if (result === 'bad') this.#reject(snapshot.error as string);
     if (result !== 'loaded') return 'more';
     const digest = snapshot.tail?.digest ?? null;
     this.#sink.installBody(zxid, exactFrom(zxid, digest));
-    this.#compareDigest(digest);
+    const mismatch = this.#mismatch(digest);
+    if (mismatch !== null && zxid >= this.#ownSinceZxid) {
+      this.#reject(`it ${mismatch}`);
+      return 'more';
+    }
+    if (mismatch !== null) this.#log('error', `"${name}" ${mismatch}`);
     return 'loaded';
+  }
+
+  #reject(reason: string): void {
+    this.#log('warn', `Cannot use "${this.file.name}", trying an older one: ${reason}`);
+    this.#snapshot = null;
   }
 
   #openNext(): SnapshotReader | null {
@@ -66,15 +77,15 @@ export class BaseLoader {
   }
 
   /** The digest of a fuzzy snapshot is that of a later zxid and says nothing yet. */
-  #compareDigest(stored: SnapshotDigest | null): void {
-    const { name, zxid } = this.file;
-    if (stored === null || stored.zxid !== zxid || stored.version !== DIGEST_VERSION) return;
+  #mismatch(stored: SnapshotDigest | null): string | null {
+    const { zxid } = this.file;
+    if (stored === null || stored.zxid !== zxid || stored.version !== DIGEST_VERSION) return null;
     const { hi, lo } = this.#sink.digest;
     const isOff = hi === 0 && lo === 0;
-    if (isOff || isUnknown(stored) || int64Equal(hi | 0, lo | 0, stored.hi, stored.lo)) return;
+    if (isOff || isUnknown(stored) || int64Equal(hi | 0, lo | 0, stored.hi, stored.lo)) return null;
     const found = `0x${int64Hex(hi | 0, lo | 0)}`;
     const wanted = `0x${int64Hex(stored.hi, stored.lo)}`;
-    this.#log('error', `"${name}" gives the digest ${found}, its writer had ${wanted}`);
+    return `gives the digest ${found}, its writer had ${wanted}`;
   }
 }
 

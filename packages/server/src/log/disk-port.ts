@@ -9,6 +9,7 @@
  */
 
 import type { DiskDirectory, DiskReader, DiskRequest, ReadFile } from './disk.ts';
+import { TolerantReader } from './media-errors.ts';
 
 /** Called when all that the request promises is on stable storage. */
 export type OnDone = () => void;
@@ -23,7 +24,7 @@ interface Reading {
 const NO_FILE = 'zabra.none';
 
 export class DiskPort {
-  readonly reader: DiskReader;
+  readonly reader: TolerantReader;
   readonly #submit: (request: DiskRequest) => void;
   readonly #waiting = new Map<number, OnDone>();
   readonly #readings = new Map<number, Reading>();
@@ -32,7 +33,7 @@ export class DiskPort {
   failure: string | null = null;
 
   constructor(reader: DiskReader, submit: (request: DiskRequest) => void) {
-    this.reader = reader;
+    this.reader = new TolerantReader(reader);
     this.#submit = submit;
   }
 
@@ -104,17 +105,23 @@ export class DiskPort {
     target: Uint8Array,
     onRead: OnRead,
   ): void {
-    const token = this.newToken();
-    const request: ReadFile = {
-      kind: 'read',
-      token,
-      directory,
-      name,
-      position,
-      target,
-      bytesRead: 0,
-    };
-    this.#readings.set(token, { request, onRead });
+    this.#read({ directory, name, position, target, isUncached: false }, onRead);
+  }
+
+  /** As `read`. Position and length must be multiples of 4096. */
+  readUncached(
+    directory: DiskDirectory,
+    name: string,
+    position: number,
+    target: Uint8Array,
+    onRead: OnRead,
+  ): void {
+    this.#read({ directory, name, position, target, isUncached: true }, onRead);
+  }
+
+  #read(what: Omit<ReadFile, 'kind' | 'token' | 'bytesRead'>, onRead: OnRead): void {
+    const request: ReadFile = { kind: 'read', token: this.newToken(), ...what, bytesRead: 0 };
+    this.#readings.set(request.token, { request, onRead });
     this.#send(request);
   }
 

@@ -86,6 +86,8 @@ export interface ReadFile extends DiskRequestBase {
   readonly position: number;
   /** Belongs to the disk until the read is complete; at most 1 MiB. */
   readonly target: Uint8Array;
+  /** Read from the medium, not from the page cache, where the system allows that. */
+  readonly isUncached: boolean;
   /** Set by the disk before it completes the read. */
   bytesRead: number;
 }

@@ -78,6 +78,31 @@ export function settleEpochs(
   return `Cannot tell the current epoch, which was ${range}: ${found.damage ?? 'it is lost'}`;
 }
 
+/**
+ * The files, corrected by a watermark that is in force. It is written before each of them and has a
+ * checksum, which they lack.
+ */
+export function correctedEpochs(found: Epochs, acceptedMax: number, current: number): Epochs {
+  const accepted = found.accepted === null ? null : Math.max(found.accepted, acceptedMax);
+  if (current < 0) return { ...found, accepted };
+  if ((found.current ?? 0) <= current) return { ...found, accepted, current };
+  const damage = `"${CURRENT_EPOCH_FILE}" holds ${found.current}, expected ${current}`;
+  return { accepted, current: null, damage };
+}
+
+/** Upper bounds of both, for a damaged history that reached `zxid` at least. */
+export function highestEpochs(
+  found: Epochs,
+  zxid: number,
+  acceptedMax: number | null,
+): SettledEpochs {
+  const floor = Math.max(epochOf(zxid), found.current ?? 0);
+  const isNew = found.accepted === null && found.current === null && found.damage === null;
+  const known = Math.max(found.accepted ?? -1, acceptedMax ?? -1, isNew ? floor : -1);
+  const accepted = known >= floor ? known : Math.min(floor + EPOCH_LEAP, EPOCH_MAX);
+  return { accepted, current: found.current === null ? accepted : floor };
+}
+
 const WHICH = `Write the higher number into "${ACCEPTED_EPOCH_FILE}" if the other one is right`;
 
 export function encodeEpoch(epoch: number): Uint8Array {

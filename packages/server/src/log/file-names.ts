@@ -19,6 +19,10 @@ export const WATERMARK_FILE = 'zabra.watermark';
 export const WATERMARK_ASIDE = 'zabra.watermark.aside';
 /** Beside the snapshots: how far the log in the other directory has come; see `log-mark`. */
 export const LOG_MARK = 'zabra.log-elsewhere';
+/** The zxid of the newest log file; see `log-mark`. */
+export const NEWEST_LOG_MARK = 'zabra.newest-log';
+/** The other members have found this history wrong; see `log-mark`. */
+export const DIVERGED_MARK = 'zabra.diverged';
 /** Before the zxid and the name of each file of a history that another one has replaced. */
 const KEPT_PREFIX = 'zabra.kept.';
 export const ACCEPTED_EPOCH_FILE = 'acceptedEpoch';

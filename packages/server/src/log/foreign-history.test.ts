@@ -37,6 +37,7 @@ test('Storage does not guess what TRUNC could mean', () => {
   const host = started(disk);
   appendMany(host, 5);
   host.await(host.storage.storeAcceptedEpoch(3));
+  host.await(host.storage.storeCurrentEpoch(3));
   host.append(1, makeZxid(3, 1));
   host.settle();
   host.await(host.storage.settle());
@@ -141,6 +142,7 @@ test('Storage replaces everything by a received snapshot', () => {
     'currentEpoch',
     'snapshot.200000009',
     'zabra.log-elsewhere',
+    'zabra.newest-log',
   ]);
   const second = restarted(disk);
   assert.deepEqual(second.ledger.entries.slice(0, 3), received.entries);

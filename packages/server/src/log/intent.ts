@@ -13,6 +13,7 @@
  *     int  n, n * ustring  snapshots there were
  *     zxid keptZxid        install: the old history ended here, and its files stay under other
  *                          names; ZXID_NONE: they go (version 2)
+ *     int  repairNumber    install: above 0, they stay as files of that repair (version 3)
  *
  * The two lists are its signature (ADR 8): a log file or snapshot that is not in them was
  * written by another server since, and the intent is void.
@@ -32,7 +33,7 @@ import {
 import { LOG_HEADER_BYTES } from './log-format.ts';
 import { DAMAGED, type RecordKind, readRecord, whyUnread, writeRecord } from './side-record.ts';
 
-const RECORD: RecordKind = { magic: 0x5a42494e, version: 2, oldestReader: 1 };
+const RECORD: RecordKind = { magic: 0x5a42494e, version: 3, oldestReader: 1 };
 /** Version 1 would remove what is to be kept. */
 const KEEPING_RECORD: RecordKind = { ...RECORD, oldestReader: 2 };
 const FILE_BYTES_MAX = 1 << 20;
@@ -48,6 +49,7 @@ export interface Intent {
   readonly segmentNames: readonly string[];
   readonly snapshotNames: readonly string[];
   readonly keptZxid: number;
+  readonly repairNumber: number;
 }
 
 export function encodeIntent(intent: Intent): Uint8Array {
@@ -60,6 +62,7 @@ export function encodeIntent(intent: Intent): Uint8Array {
     writeNames(w, intent.segmentNames);
     writeNames(w, intent.snapshotNames);
     w.zxid(intent.keptZxid);
+    w.int(intent.repairNumber);
   });
 }
 
@@ -84,6 +87,13 @@ export function whyIntentUnread(reader: DiskReader): string | null {
         'server away, so that its leader sends it another';
 }
 
+/** False for an intent that only a later version can read. */
+export function isIntentDamaged(reader: DiskReader): boolean {
+  const bytes = readFile(reader);
+  if (bytes === null || decodeIntent(bytes) !== null) return false;
+  return (whyUnread(RECORD, bytes, 0) ?? DAMAGED) === DAMAGED;
+}
+
 function readFile(reader: DiskReader): Uint8Array | null {
   const sizeBytes = reader.sizeBytes('snap', INTENT_FILE);
   if (sizeBytes < 0) return null;
@@ -106,6 +116,7 @@ function decodeIntent(bytes: Uint8Array): Intent | null {
     segmentNames: readNames(r),
     snapshotNames: readNames(r),
     keptZxid: r.remaining() > 0 ? r.zxid() : ZXID_NONE,
+    repairNumber: r.remaining() > 0 ? r.int() : 0,
   };
   return r.failed ? null : intent;
 }

@@ -180,7 +180,10 @@ test('LogCursor ends at a gap, and none begins there any more', () => {
   const cursor = search(host, z(1, 1));
   assert.deepEqual(drain(host, cursor, z(1, 8)), host.appended.slice(1, 2));
   assert.equal(cursor.state, 'failed');
-  assert.match(cursor.failure, /in "log.100000004": zxid 0x100000004 comes after 0x100000002/);
+  assert.match(
+    cursor.failure,
+    /in "log.100000004": the log goes on with zxid 0x100000004 after 0x100000002/,
+  );
   cursor.close();
   assert.equal(host.storage.openHistory(z(1, 1), z(1, 8)), null);
   assert.equal(host.storage.openHistory(z(1, 3), z(1, 8)), null);
@@ -194,7 +197,7 @@ test('LogCursor ends at rotten bytes, a lost end and a file that is no log', () 
     ['a wrong magic', flipped(0), /does not start as a transaction log/],
     ['a file of nothing', (bytes) => bytes.subarray(0, 3), /shorter than a header/],
     ['an entry cut off', (bytes) => bytes.subarray(0, bytes.length - 9), /inside an entry/],
-    ['an end of zeros', (bytes) => bytes.fill(0, 16), /comes after/],
+    ['an end of zeros', (bytes) => bytes.fill(0, 16), /goes on with zxid/],
     ['an impossible length', lengthened, /length of/],
   ];
   for (const [name, change, wanted] of rows) {

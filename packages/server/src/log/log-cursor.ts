@@ -11,6 +11,7 @@
  */
 
 import { counterOf, epochOf, TXN_HEADER_BYTES, ZXID_NONE, zxidToHex } from '@zabra/protocol';
+import { whyDiscontinuous } from './continuity.ts';
 import type { DiskPort } from './disk-port.ts';
 import { damageOf, zxidOfPayload } from './log-entry.ts';
 import {
@@ -18,7 +19,7 @@ import {
   ENTRY_OVERHEAD_BYTES,
   isLogMagic,
   LOG_HEADER_BYTES,
-  zxidFollows,
+  readLink,
 } from './log-format.ts';
 import { READ_BYTES_MAX } from './segment-reader.ts';
 import { listSegments, type NamedFile } from './survey.ts';
@@ -57,6 +58,8 @@ export class LogCursor {
   /** The window goes up to the end of the file. */
   #isFileEnd = false;
   #isHeaderRead = false;
+  /** The link of the file until its first entry is taken; null afterwards. */
+  #link: number | null = null;
   #isReading = false;
   /** Since the window was read the log has grown, or the next file was found. */
   #isStale = false;
@@ -179,6 +182,7 @@ export class LogCursor {
       return this.#damaged('the file does not start as a transaction log');
     }
     this.#isHeaderRead = true;
+    this.#link = readLink(this.#view, this.#at);
     this.#at += LOG_HEADER_BYTES;
     return this.#look();
   }
@@ -194,9 +198,9 @@ export class LogCursor {
     const length = this.#view.getInt32(this.#at + 8);
     const zxid = zxidOfPayload(this.#view, start);
     const last = this.#lastZxid;
-    if (last !== ZXID_NONE && !zxidFollows(last, zxid)) {
-      return this.#fail(`zxid 0x${zxidToHex(zxid)} comes after 0x${zxidToHex(last)}`);
-    }
+    const gap = last === ZXID_NONE ? null : this.#gapBefore(zxid);
+    if (gap !== null) return this.#fail(gap);
+    this.#link = null;
     this.#lastZxid = zxid;
     this.#at += length + ENTRY_OVERHEAD_BYTES;
     this.zxid = zxid;
@@ -208,6 +212,13 @@ export class LogCursor {
     else if (zxid === this.#afterZxid)
       this.joint = this.buffer.slice(start, start + TXN_HEADER_BYTES);
     return false;
+  }
+
+  /** Without a link, nothing shows that the previous file was the last one of its epoch. */
+  #gapBefore(zxid: number): string | null {
+    const gap = whyDiscontinuous(this.#lastZxid, zxid, this.#link ?? ZXID_NONE);
+    const isUnproven = this.#link === ZXID_NONE && zxid !== this.#lastZxid + 1;
+    return gap ?? (isUnproven ? 'it begins an epoch and has no link to the previous one' : null);
   }
 
   /** What was read last is the first behind the zxid; `before` came before it. */

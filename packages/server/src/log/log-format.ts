@@ -2,14 +2,23 @@
  * Bytes of a log file (storage-and-config.md 3). All integers are big-endian.
  *
  *   file    = header entry* zero*
- *   header  = 5A 4B 4C 47 ("ZKLG"), int version 2, long dbid 0       only the magic is checked
+ *   header  = 5A 4B 4C 47 ("ZKLG"), int version 2, long dbid         Apache checks only the magic
+ *   dbid    = 0, or a link: 1 zero bit, 10 check bits, 53 bits of the preceding zxid (`continuity`)
  *   entry   = long checksum, int length, payload of that length, 42 ('B')
  *
  * The checksum is the Adler-32 of the payload, zero-extended. A length of 0 ends the file. The
  * payload is TxnHeader, body and digest: what PROPOSAL carries, byte for byte.
  */
 
-import { assert, counterOf, epochOf, OpCode } from '@zabra/protocol';
+import {
+  assert,
+  counterOf,
+  EPOCH_MAX,
+  epochOf,
+  makeZxid,
+  OpCode,
+  ZXID_NONE,
+} from '@zabra/protocol';
 
 export const LOG_HEADER_BYTES = 16;
 /** Checksum and length in front of the payload. */
@@ -20,6 +29,10 @@ export const END_MARKER = 0x42;
 
 const LOG_MAGIC = 0x5a4b4c47;
 const LOG_VERSION = 2;
+const LINK_OFFSET = 8;
+const EPOCH_BITS = 21;
+/** A prime below 2^10: the remainder changes with any single bit. */
+const LINK_MODULUS = 1021;
 
 /** Offset of the zxid and of the type within a TxnHeader. */
 export const TXN_ZXID_OFFSET = 12;
@@ -47,13 +60,27 @@ export function isTxnType(type: number): boolean {
   return TXN_TYPES.has(type);
 }
 
-export function writeLogHeader(target: Uint8Array): void {
+/** `link` is the zxid that precedes the first entry; ZXID_NONE: it is not stated. */
+export function writeLogHeader(target: Uint8Array, link = ZXID_NONE): void {
   assert(target.length >= LOG_HEADER_BYTES, 'A log header takes 16 bytes');
   const view = new DataView(target.buffer, target.byteOffset, LOG_HEADER_BYTES);
   view.setInt32(0, LOG_MAGIC);
   view.setInt32(4, LOG_VERSION);
-  view.setInt32(8, 0);
-  view.setInt32(12, 0);
+  const isLinked = link !== ZXID_NONE;
+  view.setInt32(LINK_OFFSET, isLinked ? (linkCheck(link) << EPOCH_BITS) | epochOf(link) : 0);
+  view.setUint32(LINK_OFFSET + 4, isLinked ? counterOf(link) : 0);
+}
+
+/** Of the header at `at`; ZXID_NONE if it has no link, or a damaged one. */
+export function readLink(view: DataView, at: number): number {
+  const hi = view.getUint32(at + LINK_OFFSET);
+  const link = makeZxid(hi & EPOCH_MAX, view.getUint32(at + LINK_OFFSET + 4));
+  return hi >>> EPOCH_BITS === linkCheck(link) ? link : ZXID_NONE;
+}
+
+/** Never 0, which is what Apache writes. */
+function linkCheck(link: number): number {
+  return 1 + (link % LINK_MODULUS);
 }
 
 export function isLogMagic(value: number): boolean {
@@ -64,7 +91,7 @@ export function isLogMagic(value: number): boolean {
 export function isTornHeader(bytes: Uint8Array): boolean {
   const header = new Uint8Array(LOG_HEADER_BYTES);
   writeLogHeader(header);
-  return bytes.every((byte, index) => byte === 0 || byte === header[index]);
+  return bytes.every((byte, at) => byte === 0 || byte === header[at] || at >= LINK_OFFSET);
 }
 
 /** Whether `next` may directly follow `last` in one history: I4 of quorum-protocol.md 21. */

@@ -206,7 +206,8 @@ test('LogHistory believes no watermark of the first version, which knew of no ho
   const bytes = new Uint8Array(8192);
   bytes.set(record);
   disk.put('log', 'zabra.watermark', bytes);
-  assert.deepEqual(readWatermark(disk), { ...slot, slotIndex: 0, wholeSinceZxid: ZXID_MAX });
+  const unstated = { wholeSinceZxid: ZXID_MAX, currentEpoch: -1, isLegacy: true };
+  assert.deepEqual(readWatermark(disk), { ...slot, slotIndex: 0, ...unstated });
   const host = restarted(disk, ROLLING);
   assert.equal(host.storage.ownSinceZxid, z(1, 1));
   assert.equal(oldestServed(host), null);

@@ -18,8 +18,10 @@ export class LogHistory implements CursorOwner {
   readonly #cursors = new Set<LogCursor>();
   /** A cursor has failed in this file: none begins there or before; ZXID_NONE: none has. */
   #brokenZxid = ZXID_NONE;
+  readonly #onBroken: () => void;
 
-  constructor(parts: StorageParts) {
+  constructor(parts: StorageParts, onBroken: () => void) {
+    this.#onBroken = onBroken;
     this.#parts = parts;
   }
 
@@ -60,6 +62,7 @@ export class LogHistory implements CursorOwner {
   /** From CursorOwner. */
   onFailed(cursor: LogCursor): void {
     this.#brokenZxid = Math.max(this.#brokenZxid, cursor.segmentZxid);
+    this.#onBroken();
   }
 
   /** From CursorOwner. */

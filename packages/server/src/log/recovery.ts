@@ -9,14 +9,25 @@
  *   5 the disk is repaired: the torn tail cut, leftovers removed, what was read made durable, the
  *     watermark and the epoch files brought up to date
  *
+ * A refusal because of damage is a failure, unless the server awaits a repair. Then recovery ends
+ * with an empty state and an upper bound of the history (`damage-survey`), and changes no file.
+ *
  * Only when all of 5 is on stable storage may anybody hear of the history: a vote promises it.
  * From storage-and-config.md 8 and quorum-protocol.md 4.3; where Apache guesses, it refuses.
  */
 
 import { ZXID_MAX, ZXID_NONE, zxidToHex } from '@zabra/protocol';
 import { BaseLoader } from './base-loader.ts';
-import { type Epochs, readEpochs, type SettledEpochs, settleEpochs } from './epoch-files.ts';
-import { isOfThisDirectory, readIntent, whyIntentUnread } from './intent.ts';
+import { DamageSurvey, type HistoryDamage } from './damage-survey.ts';
+import {
+  correctedEpochs,
+  type Epochs,
+  readEpochs,
+  type SettledEpochs,
+  settleEpochs,
+} from './epoch-files.ts';
+import { isIntentDamaged, isOfThisDirectory, readIntent, whyIntentUnread } from './intent.ts';
+import { readDiverged, readNewestLog } from './log-mark.ts';
 import { type Loss, withRemedy } from './remedies.ts';
 import { type RepairPlan, Repairs } from './repairs.ts';
 import { Replay, type ReplayBounds } from './replay.ts';
@@ -31,10 +42,11 @@ import {
   type Survey,
   segmentsFrom,
   surveyDirectories,
+  whyLogLost,
+  whyMixedUp,
   whyVoid,
-  wrongDirectories,
 } from './survey.ts';
-import { readWatermark, type WatermarkSlot } from './watermark.ts';
+import { EPOCH_UNSTATED, readWatermark, type WatermarkSlot } from './watermark.ts';
 
 /** Snapshots that are tried at most, newest first; Apache's figure. */
 const SNAPSHOTS_TRIED_MAX = 100;
@@ -49,9 +61,13 @@ export interface Recovered {
   readonly epochs: SettledEpochs;
   /** Replayed behind the snapshot. */
   readonly entryCount: number;
+  /** A snapshot was skipped because it is damaged. */
+  readonly hasSkipped: boolean;
+  /** Not null: the state is empty, and the files wait for a repair. */
+  readonly damage: HistoryDamage | null;
 }
 
-type Phase = 'begin' | 'survey' | 'load' | 'replay' | 'repair' | 'done' | 'failed';
+type Phase = 'begin' | 'survey' | 'load' | 'replay' | 'repair' | 'damage' | 'done' | 'failed';
 
 export class Recovery {
   readonly #parts: StorageParts;
@@ -64,6 +80,12 @@ export class Recovery {
   #survey: Survey = { logNames: [], snapNames: [], segments: [], snapshots: [] };
   #slot: WatermarkSlot | null = null;
   #epochs: Epochs = { accepted: null, current: null, damage: null };
+  #epochsOnDisk = this.#epochs;
+  /** A log file with this zxid was written; ZXID_NONE: not known. */
+  #newestLogZxid = ZXID_NONE;
+  /** Damage that hides where the history ended, found before anything was loaded. */
+  #lostEnd: string | null = null;
+  #damageSurvey: DamageSurvey | null = null;
   #newestPlausibleZxid = ZXID_NONE;
   #loader: BaseLoader | null = null;
   /** Null: there is no snapshot. */
@@ -76,6 +98,7 @@ export class Recovery {
     this.#parts = parts;
     this.#knownEpochs = knownEpochs;
     this.#sink = sink;
+    parts.port.reader.errors.clear();
   }
 
   step(bytesMax: number): RecoveryStep {
@@ -84,6 +107,7 @@ export class Recovery {
     else if (this.#phase === 'survey') this.#lookAround();
     else if (this.#phase === 'load') this.#stepLoad(bytesMax);
     else if (this.#phase === 'replay') this.#stepReplay(bytesMax);
+    else if (this.#phase === 'damage') this.#stepDamage(bytesMax);
     if (this.#isWaiting) return 'wait';
     return this.#phase === 'done' || this.#phase === 'failed' ? this.#phase : 'more';
   }
@@ -91,22 +115,24 @@ export class Recovery {
   #begin(): void {
     const { port, options, watermark } = this.#parts;
     this.#survey = surveyDirectories(port.reader);
-    const wrong = options.isLogDirectorySeparate
-      ? wrongDirectories(port.reader, this.#survey)
-      : null;
+    const isSeparate = options.isLogDirectorySeparate;
+    const lost = isSeparate ? whyLogLost(port.reader, this.#survey) : null;
+    const mixedUp = isSeparate ? whyMixedUp(this.#survey) : null;
+    const wrong = mixedUp ?? (options.awaitsRepair ? null : lost);
     if (wrong !== null) {
       this.#fail(wrong, EXIT_DIRECTORIES);
       return;
     }
     const unread = whyIntentUnread(port.reader);
-    if (unread !== null) {
+    if (unread !== null && !(options.awaitsRepair && isIntentDamaged(port.reader))) {
       this.#fail(unread);
       return;
     }
+    this.#lostEnd = (lost ?? unread)?.split('. ')[0] ?? null;
     const intent = readIntent(port.reader);
     const { logNames, snapNames } = this.#survey;
     this.#phase = 'survey';
-    if (intent === null || !isOfThisDirectory(intent, logNames, snapNames)) return;
+    if (intent === null || lost !== null || !isOfThisDirectory(intent, logNames, snapNames)) return;
     this.#log('info', `Finishing to ${intent.kind} to zxid 0x${zxidToHex(intent.zxid)}`);
     watermark.adopt(intent.isWatermarked ? readWatermark(port.reader) : null, 0);
     this.#isWaiting = true;
@@ -120,9 +146,16 @@ export class Recovery {
     this.#survey = surveyDirectories(port.reader);
     this.#readEpochs();
     this.#judgeWatermark();
+    this.#correctEpochs();
     const { segments, snapshots } = this.#survey;
     if ([...segments, ...snapshots].some((file) => file.zxid === ZXID_MAX)) {
       this.#fail('A file name has a zxid of an epoch of 2097152 or more, which is not supported');
+      return;
+    }
+    const diverged = readDiverged(port.reader);
+    if (this.#lostEnd !== null || diverged !== null) {
+      if (this.#lostEnd !== null) this.#parts.watermark.outrunLostLog();
+      this.#refuse(this.#lostEnd ?? `The history has diverged: ${diverged}`, 'diverged');
       return;
     }
     const plausible = plausibleSnapshots(port.reader, snapshots, SNAPSHOTS_TRIED_MAX);
@@ -142,6 +175,13 @@ export class Recovery {
     const known = this.#knownEpochs;
     this.#epochs =
       known === null ? readEpochs(this.#parts.port.reader) : { ...known, damage: null };
+    this.#epochsOnDisk = this.#epochs;
+  }
+
+  #correctEpochs(): void {
+    const slot = this.#slot;
+    if (slot === null || this.#knownEpochs !== null) return;
+    this.#epochs = correctedEpochs(this.#epochs, slot.acceptedEpochMax, slot.currentEpoch);
   }
 
   /** An epoch is only entered with a snapshot on disk, if an empty one. */
@@ -162,6 +202,9 @@ export class Recovery {
     const reason = slot === null ? null : whyVoid(slot, signature, acceptedEpoch);
     this.#slot = reason === null ? slot : null;
     watermark.adopt(this.#slot, acceptedEpoch);
+    // Apache and earlier releases may have truncated the log without removing the mark.
+    if (options.isEnsemble && reason === null && slot?.isLegacy !== true)
+      this.#newestLogZxid = readNewestLog(port.reader);
     if (reason !== null) {
       this.#log('warn', `The watermark speaks of another log and is ignored: ${reason}`);
     }
@@ -207,7 +250,9 @@ export class Recovery {
   #beginLoad(plausible: readonly NamedFile[]): void {
     const { reader } = this.#parts.port;
     const log = (level: LogLevel, message: string) => this.#log(level, message);
-    this.#loader = new BaseLoader(reader, plausible, this.#sink, log);
+    // The first snapshot of our own precedes the first log file.
+    const ownSinceZxid = this.#parts.watermark.ownSinceZxid - 1;
+    this.#loader = new BaseLoader(reader, plausible, ownSinceZxid, this.#sink, log);
     this.#phase = 'load';
   }
 
@@ -233,6 +278,8 @@ export class Recovery {
       syncedZxid: this.#slot?.syncedZxid ?? null,
       ownSinceZxid: this.#slot?.ownSinceZxid ?? ZXID_MAX,
       isFirstFree,
+      checkpoint: this.#slot?.checkpoint ?? null,
+      snapshotZxids: this.#survey.snapshots.map(({ zxid }) => zxid),
       hasOlder: segments.length < this.#survey.segments.length,
       zxidMax: ZXID_MAX,
       recordBytesMax: options.recordBytesMax,
@@ -246,10 +293,14 @@ export class Recovery {
     const result = replay.step(bytesMax);
     if (result === 'more') return;
     if (result === 'refused') {
-      this.#refuse(replay.refusal as string);
+      this.#refuse(replay.refusal as string, replay.isUnreproduced ? 'end' : 'damage');
       return;
     }
-    const missing = this.#whatIsMissing(replay.lastZxid);
+    if (replay.cut !== null && this.#parts.port.reader.errors.has(replay.cut.name)) {
+      this.#refuse(`Cannot tell where "${replay.cut.name}" ends`);
+      return;
+    }
+    const missing = this.#whatIsMissing(replay.lastZxid) ?? this.#whyOpenLogIsShort(replay);
     if (missing === null) this.#settleEpochs(replay);
     else this.#refuse(missing, 'end');
   }
@@ -260,7 +311,21 @@ export class Recovery {
     if (lastZxid < syncedZxid) return `${found}, but 0x${zxidToHex(syncedZxid)} was acknowledged`;
     const newest = this.#newestPlausibleZxid;
     if (lastZxid < newest) return `${found}, but there is a snapshot of 0x${zxidToHex(newest)}`;
-    return null;
+    if (lastZxid >= this.#newestLogZxid) return null;
+    return `${found}, but a log file began at 0x${zxidToHex(this.#newestLogZxid)}`;
+  }
+
+  /**
+   * A snapshot may cover all that the watermark knows of. But if the open log file has lost
+   * entries, it may have lost later ones too, which a member has acknowledged to its leader.
+   */
+  #whyOpenLogIsShort({ seenZxid }: Replay): string | null {
+    const slot = this.#slot;
+    if (slot === null || slot.isClosed) return null;
+    if (this.#newestLogZxid !== slot.segmentZxid || slot.segmentZxid === ZXID_NONE) return null;
+    const writtenZxid = Math.max(slot.syncedZxid, slot.segmentZxid);
+    if (seenZxid >= writtenZxid) return null;
+    return `The newest log file has lost its end: 0x${zxidToHex(writtenZxid)} was written to it`;
   }
 
   #settleEpochs(replay: Replay): void {
@@ -296,7 +361,8 @@ export class Recovery {
       segments: this.#survey.segments,
       hasEmptySegments: this.#base === null && replay.appliedCount === 0,
       epochs,
-      epochsOnDisk: options.isEnsemble ? this.#epochs : { ...epochs, damage: null },
+      epochsOnDisk: options.isEnsemble ? this.#epochsOnDisk : { ...epochs, damage: null },
+      statedEpoch: options.isEnsemble ? epochs.current : EPOCH_UNSTATED,
       recordBytesMax: options.recordBytesMax,
     };
     this.#phase = 'repair';
@@ -310,6 +376,8 @@ export class Recovery {
         newestSegmentZxid: repairs.newestSegmentZxid,
         epochs,
         entryCount: replay.appliedCount,
+        hasSkipped: this.#base !== (this.#survey.snapshots[0] ?? null),
+        damage: null,
       };
       this.#tell(replay);
     });
@@ -322,8 +390,32 @@ export class Recovery {
     this.#log('info', `Recovered from ${base} and ${appliedCount} transactions to ${end}`);
   }
 
-  #refuse(reason: string, loss: Loss = 'damage'): void {
-    this.#fail(withRemedy(reason, loss, this.#parts.options.isEnsemble));
+  #refuse(fault: string, loss: Loss = 'damage'): void {
+    const { port, options } = this.#parts;
+    const errors = [...port.reader.errors].map(([name, error]) => `; "${name}": ${error}`);
+    const reason = fault + errors.join('');
+    if (!options.awaitsRepair) {
+      this.#fail(withRemedy(reason, loss, options.isEnsemble));
+      return;
+    }
+    const evidence = {
+      survey: this.#survey,
+      slot: this.#slot,
+      epochs: this.#epochs,
+      newestLogZxid: this.#newestLogZxid,
+      isEndLost: this.#lostEnd !== null,
+    };
+    this.#damageSurvey = new DamageSurvey(port.reader, reason, evidence, options.recordBytesMax);
+    this.#sink.begin();
+    this.#phase = 'damage';
+  }
+
+  #stepDamage(bytesMax: number): void {
+    const damage = (this.#damageSurvey as DamageSurvey).step(bytesMax);
+    if (damage === null) return;
+    const nothing = { snapshotZxid: ZXID_NONE, newestSegmentZxid: ZXID_NONE, entryCount: 0 };
+    this.recovered = { ...nothing, lastZxid: 0, epochs: damage.epochs, hasSkipped: false, damage };
+    this.#phase = 'done';
   }
 
   #fail(message: string, code = EXIT_RECOVERY): void {

@@ -12,10 +12,12 @@ import {
   ACCEPTED_EPOCH_FILE,
   CURRENT_EPOCH_FILE,
   INTENT_FILE,
+  NEWEST_LOG_MARK,
   RECEIVED_SNAPSHOT,
   SNAPSHOT_TEMPORARY,
   WATERMARK_FILE,
 } from './file-names.ts';
+import { readNewestLog } from './log-mark.ts';
 import type { Cut } from './replay.ts';
 import { type NamedFile, readSignature } from './survey.ts';
 import type { Watermark } from './watermark.ts';
@@ -36,6 +38,8 @@ export interface RepairPlan {
   readonly hasEmptySegments: boolean;
   readonly epochs: SettledEpochs;
   readonly epochsOnDisk: Epochs;
+  /** For the watermark: a standalone server does not state one. */
+  readonly statedEpoch: number;
   readonly recordBytesMax: number;
 }
 
@@ -82,30 +86,44 @@ export class Repairs {
     for (const { name } of this.#segments.slice(-UNSYNCED_SEGMENTS_MAX)) {
       this.#port.sync('log', name, this.#expect());
     }
-    if (this.#watermark.isInForce) this.#repairWatermark();
+    this.#repairWatermark();
   }
 
   /** The slot that was read may not be on stable storage yet, and the next write spares it. */
   #repairWatermark(): void {
-    const { lastZxid, isWhole, recordBytesMax } = this.#plan;
+    const { lastZxid, isWhole, recordBytesMax, statedEpoch: currentEpoch } = this.#plan;
+    // The epoch files must never be ahead of the watermark.
+    const finished = this.#expect();
+    const repairEpochs = () => this.#repairEpochs(finished);
+    if (!this.#watermark.isInForce) {
+      this.#watermark.rewrite({ currentEpoch }, repairEpochs);
+      return;
+    }
     this.#port.sync('log', WATERMARK_FILE, this.#expect());
     const signature = readSignature(this.#port.reader, this.#segments, recordBytesMax);
-    const known = this.#watermark.fields.wholeSinceZxid;
-    const wholeSinceZxid = isWhole ? known : ZXID_MAX;
-    const change = { ...signature, syncedZxid: lastZxid, wholeSinceZxid };
-    this.#watermark.rewrite(change, this.#expect());
+    const { wholeSinceZxid, checkpoint } = this.#watermark.fields;
+    const change = {
+      ...signature,
+      syncedZxid: lastZxid,
+      wholeSinceZxid: isWhole ? wholeSinceZxid : ZXID_MAX,
+      currentEpoch,
+      isClosed: true,
+      // After a power cut without syncs, a standalone server uses that zxid again.
+      checkpoint: (checkpoint?.zxid ?? 0) > lastZxid ? null : checkpoint,
+    };
+    this.#watermark.rewrite(change, repairEpochs);
   }
 
   #repairSnapshots(): void {
-    const { snapshotName } = this.#plan;
-    this.#port.remove('snap', LEFTOVERS, this.#expect());
+    const { snapshotName, lastZxid } = this.#plan;
+    // Another server has truncated the log since.
+    const stale = readNewestLog(this.#port.reader) > lastZxid ? [NEWEST_LOG_MARK] : [];
+    this.#port.remove('snap', [...LEFTOVERS, ...stale], this.#expect());
     if (snapshotName !== null) this.#port.sync('snap', snapshotName, this.#expect());
-    this.#repairEpochs();
   }
 
-  #repairEpochs(): void {
+  #repairEpochs(finished: () => void): void {
     const { epochs, epochsOnDisk } = this.#plan;
-    const finished = this.#expect();
     const storeCurrent = () => {
       if (epochs.current === epochsOnDisk.current) finished();
       else this.#port.replace('snap', CURRENT_EPOCH_FILE, encodeEpoch(epochs.current), finished);

@@ -1,8 +1,8 @@
 /**
  * Replay: the log from a base zxid on, file after file, entry after entry, into a sink; and the
  * judgement of whatever is not whole (storage-and-config.md 8.1 and 8.4, ADR 8). The history it
- * hands on has no gap: within an epoch each zxid is one more, a new epoch starts at 1. Where the
- * reference would go on over a gap or a doubtful end, it refuses: guessing here loses writes.
+ * hands on has no gap (`continuity`). Where Apache would continue over a gap or a doubtful end, it
+ * refuses: guessing here loses writes.
  *
  * The end of the newest file is judged by the watermark:
  *   in force      nothing acknowledged is missing: cut, unless a whole entry follows the damage and
@@ -11,12 +11,14 @@
  * In older files a torn end is normal where Apache wrote them; ours were synced before the next.
  */
 
-import { counterOf, ZXID_NONE, zxidToHex } from '@zabra/protocol';
+import { counterOf, int64Hex, ZXID_NONE, zxidToHex } from '@zabra/protocol';
+import { whyDiscontinuous, whySkipsSnapshot } from './continuity.ts';
 import type { DiskReader } from './disk.ts';
-import { zxidFollows } from './log-format.ts';
 import { SegmentReader } from './segment-reader.ts';
+import type { TreeDigest } from './storage-types.ts';
 import type { NamedFile } from './survey.ts';
 import { isTornWrite, TailScan } from './tail-scan.ts';
+import type { Checkpoint } from './watermark.ts';
 
 /** Most bytes behind the last whole entry that are searched for missing sectors. */
 const DOUBTFUL_BYTES_MAX = 4 << 20;
@@ -33,6 +35,9 @@ export interface ReplayBounds {
   readonly isFirstFree: boolean;
   /** There are files before the first one that is read. */
   readonly hasOlder: boolean;
+  /** Of all snapshots, damaged ones too. */
+  readonly snapshotZxids: readonly number[];
+  readonly checkpoint: Checkpoint | null;
   /** Entries above it do not count. */
   readonly zxidMax: number;
   readonly recordBytesMax: number;
@@ -41,6 +46,8 @@ export interface ReplayBounds {
 export interface ReplaySink {
   applyTxn(buffer: Uint8Array, start: number, end: number): void;
   readonly txnError: string | null;
+  /** All zeros while digests are off. */
+  readonly digest: TreeDigest;
 }
 
 /** The newest file is to be cut to `bytes`; 0: it holds no entry and is to be removed. */
@@ -65,7 +72,7 @@ export class Replay {
   /** Entries read from the present file, applied or not. */
   #entryCount = 0;
   /** Last entry seen, applied or not. */
-  #seenZxid = ZXID_NONE;
+  seenZxid = ZXID_NONE;
   /**
    * The log goes on where the base ends. False: what is in older entries may not be all that the
    * base holds, or it is not known.
@@ -77,6 +84,8 @@ export class Replay {
   cut: Cut | null = null;
   /** Why the log must not be used. */
   refusal: string | null = null;
+  /** The refusal is that the checkpoint does not match. */
+  isUnreproduced = false;
   /** File and position behind the last entry that counts; null: none was seen. */
   end: { readonly segmentZxid: number; readonly bytes: number } | null = null;
 
@@ -92,6 +101,7 @@ export class Replay {
     this.#sink = sink;
     this.#segment = new SegmentReader(reader, bounds.recordBytesMax);
     this.lastZxid = bounds.baseZxid;
+    this.#verifyCheckpoint();
   }
 
   /** Goes on by about `bytesMax` bytes. */
@@ -114,7 +124,7 @@ export class Replay {
   /** Whether what was seen last is the base, or nothing can lie between it and `nextZxid`. */
   #meetsBase(nextZxid: number): boolean {
     const base = this.#bounds.baseZxid;
-    if (this.#seenZxid !== ZXID_NONE) return this.#seenZxid === base;
+    if (this.seenZxid !== ZXID_NONE) return this.seenZxid === base;
     if (!this.#bounds.hasOlder) return true;
     // A gap between older files and this one shows unless an epoch begins here.
     return counterOf(base) > 0 && nextZxid === base + 1;
@@ -155,12 +165,13 @@ export class Replay {
     const last = this.lastZxid;
     if (this.appliedCount === 0 && zxid > this.#bounds.baseZxid)
       this.isJoined = this.#meetsBase(zxid);
-    this.#seenZxid = zxid;
+    this.seenZxid = zxid;
     // Equal zxids happen in logs of 3.9 and mean nothing; so does all that the base contains.
     if (zxid === last || zxid <= this.#bounds.baseZxid) return;
     const isFree = this.#isFirst && this.#bounds.isFirstFree;
-    if (!isFree && !zxidFollows(last, zxid)) {
-      this.#refuse(`the log goes on with zxid 0x${zxidToHex(zxid)} after 0x${zxidToHex(last)}`);
+    const gap = isFree ? null : this.#gapBefore(zxid);
+    if (gap !== null) {
+      this.#refuse(gap);
       return;
     }
     this.#sink.applyTxn(buffer, start, end);
@@ -171,6 +182,32 @@ export class Replay {
     this.#isFirst = false;
     this.lastZxid = zxid;
     this.appliedCount++;
+    this.#verifyCheckpoint();
+  }
+
+  /** Finds what checksums and zxids do not show, by the server's own earlier state. */
+  #verifyCheckpoint(): void {
+    const { checkpoint } = this.#bounds;
+    if (checkpoint === null || checkpoint.zxid !== this.lastZxid) return;
+    const { hi, lo } = this.#sink.digest;
+    const [found, expected] = [
+      int64Hex(hi | 0, lo | 0),
+      int64Hex(checkpoint.hi | 0, checkpoint.lo | 0),
+    ];
+    if (found === expected || (hi === 0 && lo === 0)) return;
+    this.isUnreproduced = true;
+    this.refusal =
+      `The files give the digest 0x${found} at zxid 0x${zxidToHex(checkpoint.zxid)}, ` +
+      `but this server had 0x${expected} there`;
+  }
+
+  #gapBefore(zxid: number): string | null {
+    const last = this.lastZxid;
+    if (zxid === last + 1) return null;
+    const link = this.#entryCount === 1 ? this.#segment.link : ZXID_NONE;
+    const gap = whyDiscontinuous(last, zxid, link);
+    if (gap !== null || link !== ZXID_NONE) return gap;
+    return whySkipsSnapshot(last, zxid, this.#bounds.snapshotZxids);
   }
 
   /** The reader came to the end of the file or to something that is no entry. */
@@ -215,11 +252,17 @@ export class Replay {
       else this.#cutAt(position, reason);
     } else if (this.lastZxid < syncedZxid) {
       this.#refuse(`${reason}, and 0x${zxidToHex(syncedZxid)} was acknowledged`);
-    } else if (follows && !this.#isTorn(position, scan)) {
+    } else if (follows && (this.#wasSynced(syncedZxid) || !this.#isTorn(position, scan))) {
       this.#refuse(`${reason}, ${following}`);
     } else {
       this.#cutAt(position, reason);
     }
+  }
+
+  /** The damaged entry is covered by the snapshot, but no torn write explains it. */
+  #wasSynced(syncedZxid: number): boolean {
+    const { zxid } = this.#segments[this.#index] as NamedFile;
+    return zxid <= syncedZxid && this.seenZxid < syncedZxid;
   }
 
   #isTorn(position: number, { followingPosition }: TailScan): boolean {

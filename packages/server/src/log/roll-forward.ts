@@ -13,13 +13,16 @@ import { ZXID_MAX, ZXID_NONE } from '@zabra/protocol';
 import type { DiskDirectory } from './disk.ts';
 import type { DiskPort } from './disk-port.ts';
 import {
+  DIVERGED_MARK,
   INTENT_FILE,
   keptName,
+  NEWEST_LOG_MARK,
   RECEIVED_SNAPSHOT,
   segmentName,
   snapshotName,
 } from './file-names.ts';
 import { encodeIntent, type Intent, keepsSegment, keepsSnapshot } from './intent.ts';
+import { asideName } from './set-aside.ts';
 import type { StorageParts } from './storage-parts.ts';
 import { readSignature, surveyDirectories } from './survey.ts';
 
@@ -89,14 +92,15 @@ export class RollForward {
   }
 
   #clear(directory: DiskDirectory, names: readonly string[], next: () => void): void {
-    const { keptZxid } = this.#intent;
+    const { keptZxid, repairNumber } = this.#intent;
     if (keptZxid === ZXID_NONE) {
       this.#port.remove(directory, names, next);
       return;
     }
     for (const name of names) {
       const isThere = this.#port.reader.sizeBytes(directory, name) >= 0;
-      if (isThere) this.#port.finish(directory, name, keptName(keptZxid, name), nothing);
+      const to = repairNumber > 0 ? asideName(repairNumber, name) : keptName(keptZxid, name);
+      if (isThere) this.#port.finish(directory, name, to, nothing);
     }
     // What a killed process has renamed may not be on stable storage.
     this.#port.syncNames(directory, next);
@@ -113,8 +117,14 @@ export class RollForward {
   #nameReceived(next: () => void): void {
     const isThere = this.#port.reader.sizeBytes('snap', RECEIVED_SNAPSHOT) >= 0;
     const to = snapshotName(this.#intent.zxid);
-    if (isThere) this.#port.finish('snap', RECEIVED_SNAPSHOT, to, next);
-    else next();
+    if (!isThere) {
+      next();
+      return;
+    }
+    const rename = () => this.#port.finish('snap', RECEIVED_SNAPSHOT, to, next);
+    // A snapshot of the same zxid is part of the history that is to be kept.
+    if (this.#intent.keptZxid === ZXID_NONE) rename();
+    else this.#clear('snap', [to], rename);
   }
 
   #rewriteWatermark(next: () => void): void {
@@ -129,13 +139,16 @@ export class RollForward {
       syncedZxid: isInstall ? zxid : Math.min(fields.syncedZxid, zxid),
       committedZxid: isInstall ? zxid : Math.min(fields.committedZxid, zxid),
       wholeSinceZxid: isInstall ? ZXID_MAX : fields.wholeSinceZxid,
+      isClosed: isInstall,
+      checkpoint: isInstall ? null : fields.checkpoint,
     };
     if (isInstall && !isWatermarked) watermark.begin(change, next);
     else watermark.rewrite(change, next);
   }
 
   #end(): void {
-    this.#port.remove('snap', [INTENT_FILE], this.#onDone);
+    const marks = [NEWEST_LOG_MARK, ...(this.#intent.kind === 'install' ? [DIVERGED_MARK] : [])];
+    this.#port.remove('snap', marks, () => this.#port.remove('snap', [INTENT_FILE], this.#onDone));
   }
 }
 

@@ -14,6 +14,7 @@ import {
   isLogMagic,
   isTornHeader,
   LOG_HEADER_BYTES,
+  readLink,
 } from './log-format.ts';
 
 /** Most bytes of one read of the disk. */
@@ -45,6 +46,8 @@ export class SegmentReader {
   /** Checksum field of the last entry. */
   checksum = 0;
   damage: Damage | null = null;
+  /** Of the file; see `continuity`. */
+  link = ZXID_NONE;
 
   constructor(reader: DiskReader, recordBytesMax: number) {
     this.#reader = reader;
@@ -61,7 +64,16 @@ export class SegmentReader {
     this.entryPosition = 0;
     this.zxid = ZXID_NONE;
     this.damage = null;
+    this.link = ZXID_NONE;
     this.#readHeader();
+  }
+
+  /** Continues with the entry at that position, after damage too. */
+  seek(position: number): void {
+    this.#windowPosition = position;
+    this.#windowEnd = 0;
+    this.position = position;
+    this.damage = null;
   }
 
   /** Steps to the next entry. `end`: nothing but zeros or nothing at all seems to follow. */
@@ -94,6 +106,7 @@ export class SegmentReader {
     } else if (!isLogMagic(this.#view.getInt32(0))) {
       this.#damaged(kind, 'the file does not start as a transaction log');
     } else {
+      this.link = readLink(this.#view, 0);
       this.position = LOG_HEADER_BYTES;
     }
   }

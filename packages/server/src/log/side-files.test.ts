@@ -125,6 +125,10 @@ test('whyVoid finds an interlude of another server in the signature', () => {
     wholeSinceZxid: 4,
     committedZxid: 12,
     origin: { id: 7, voters: [1, 2, 3] },
+    currentEpoch: 2,
+    isClosed: false,
+    checkpoint: null,
+    isLegacy: false,
   };
   const same = { segmentZxid: 10, segmentChecksum: 99, previousSegmentZxid: 4 };
   const rows: [string, Partial<typeof same>, number, boolean][] = [
@@ -192,6 +196,7 @@ test('an intent is void when the directory holds what it does not know', () => {
     segmentNames: ['log.1', 'log.6'],
     snapshotNames: ['snapshot.0', 'snapshot.7'],
     keptZxid: ZXID_NONE,
+    repairNumber: 0,
   } as const;
   const disk = new MemoryDisk();
   disk.put('snap', 'zabra.intent', encodeIntent(intent));

@@ -81,6 +81,10 @@ test('the first format of each side file is read as it was written', () => {
     wholeSinceZxid: ZXID_MAX,
     committedZxid: ZXID_NONE,
     origin: { id: 0, voters: null },
+    currentEpoch: -1,
+    isClosed: false,
+    checkpoint: null,
+    isLegacy: true,
   });
   disk.put('snap', 'zabra.intent', sealed(FIRST.intent));
   assert.deepEqual(readIntent(disk), {
@@ -92,12 +96,13 @@ test('the first format of each side file is read as it was written', () => {
     segmentNames: ['log.100000001'],
     snapshotNames: ['snapshot.0'],
     keptZxid: ZXID_NONE,
+    repairNumber: 0,
   });
 });
 
 describe('zabra.watermark', () => {
   const present = directory().bytes('log', 'zabra.watermark');
-  const own = present.subarray(0, 16 + 80 + 4);
+  const own = present.subarray(0, 16 + 101 + 4);
 
   it('of a later format that we may read is in force, its further fields are passed over', () => {
     const disk = directory();
@@ -111,9 +116,9 @@ describe('zabra.watermark', () => {
     assert.equal(host.storage.ownSinceZxid, makeZxid(1, 1));
   });
 
-  const later = ofFuture(WATERMARK, 4, payloadOf(own));
+  const later = ofFuture(WATERMARK, 5, payloadOf(own));
   const rows: [string, Uint8Array, RegExp][] = [
-    ['of a later format', slots(later), /format 9, which wants a reader of format 4 at least/],
+    ['of a later format', slots(later), /format 9, which wants a reader of format 5 at least/],
     ['of a later format beside an older slot', slots(own, later), /format 9, which wants/],
     ['of rubbish', Buffer.from('Lorem ipsum dolor sit amet'), /it is damaged/],
     ['without a byte', new Uint8Array(0), /it is damaged/],
@@ -149,7 +154,7 @@ describe('zabra.intent', () => {
   const whole = sealed(FIRST.intent);
   const unknownKind = sealed(FIRST.intent.replace('00000044 00000001', '00000044 00000007'));
   const rows: [string, Uint8Array, RegExp][] = [
-    ['of a later format', ofFuture(INTENT, 3, payloadOf(whole)), /format 9, which wants a reader/],
+    ['of a later format', ofFuture(INTENT, 4, payloadOf(whole)), /format 9, which wants a reader/],
     ['of rubbish', Buffer.from('Lorem ipsum dolor sit amet'), /it is damaged/],
     ['that ends early', whole.subarray(0, 40), /it is damaged/],
     ['without a byte', new Uint8Array(0), /it is damaged/],
@@ -183,6 +188,7 @@ describe('zabra.intent', () => {
       segmentNames: disk.list('log').filter((name) => name.startsWith('log.')),
       snapshotNames: ['snapshot.0'],
       keptZxid: -1,
+      repairNumber: 0,
     } as const;
     disk.put('snap', 'zabra.intent', ofFuture(INTENT, 1, payloadOf(encodeIntent(intent))));
     assert.equal(whyIntentUnread(disk), null);

@@ -23,9 +23,14 @@ export interface WantedSnapshot {
   readonly stream: BodyStream;
   readonly zxid: number;
   readonly digest: TreeDigest | null;
-  /** Of an installation: the history that it replaces ended here and is kept; else ZXID_NONE. */
-  readonly keptZxid: number;
+  /** Of an installation: what becomes of the history that it replaces. */
+  readonly replaced: Replaced;
 }
+
+/** See `intent`. */
+export type Replaced = Pick<Intent, 'keptZxid' | 'repairNumber'>;
+
+export const REMOVED: Replaced = { keptZxid: ZXID_NONE, repairNumber: 0 };
 
 /** `given-up`: nothing is left of it on disk. */
 export type JobStep = 'more' | 'wait' | 'done' | 'given-up';
@@ -36,18 +41,18 @@ export class SnapshotJob {
   readonly kind: 'regular' | 'install';
   readonly zxid: number;
   readonly #parts: StorageParts;
-  readonly #keptZxid: number;
+  readonly #replaced: Replaced;
   readonly #writer: SnapshotWriter;
   readonly #name: string;
   #phase: Phase = 'writing';
 
-  constructor(parts: StorageParts, { kind, stream, zxid, digest, keptZxid }: WantedSnapshot) {
+  constructor(parts: StorageParts, { kind, stream, zxid, digest, replaced }: WantedSnapshot) {
     const withZxid = parts.options.serializeLastProcessedZxid;
     const name = kind === 'install' ? RECEIVED_SNAPSHOT : SNAPSHOT_TEMPORARY;
     this.kind = kind;
     this.zxid = zxid;
     this.#parts = parts;
-    this.#keptZxid = keptZxid;
+    this.#replaced = replaced;
     this.#name = name;
     this.#writer = new SnapshotWriter(parts.port, { stream, zxid, digest, withZxid, name });
   }
@@ -99,7 +104,7 @@ export class SnapshotJob {
       isWatermarked: watermark.isInForce,
       segmentNames: port.reader.list('log').filter(isSegmentName),
       snapshotNames: port.reader.list('snap').filter(isSnapshotName),
-      keptZxid: this.#keptZxid,
+      ...this.#replaced,
     };
     new RollForward(this.#parts, intent, () => {
       this.#phase = 'done';

@@ -4,7 +4,7 @@
  * it, the next older one is tried.
  */
 
-import { adler32, JuteReader } from '@zabra/protocol';
+import { adler32, EMPTY_BYTES, JuteReader } from '@zabra/protocol';
 import {
   readTail,
   SEAL_BYTES,
@@ -111,14 +111,35 @@ export class SnapshotReader {
 }
 
 /**
- * SnapshotCheck: whether the last seal of a snapshot is right, without knowing where its body ends:
- * it covers every byte before it. Enough to know that the file is as it was written.
+ * SealCheck: whether the last seal of a snapshot is right, without knowing where its body ends: it
+ * covers every byte before it. Enough to know that the file is as it was written.
  */
+export class SealCheck {
+  /** The last bytes so far, which are not in the sum. */
+  #tail: Uint8Array = EMPTY_BYTES;
+  #sum = 1;
+
+  /** The next plain bytes. */
+  push(bytes: Uint8Array): void {
+    const tail = this.#tail;
+    const summed = Math.max(0, tail.length + bytes.length - SEAL_BYTES);
+    const ofTail = Math.min(summed, tail.length);
+    this.#sum = adler32(bytes, 0, summed - ofTail, adler32(tail, 0, ofTail, this.#sum));
+    this.#tail = Uint8Array.of(...tail.subarray(ofTail), ...bytes.subarray(summed - ofTail));
+  }
+
+  get isSealed(): boolean {
+    const r = new JuteReader().reset(this.#tail, 0, this.#tail.length);
+    r.long();
+    return r.hi === 0 && r.lo >>> 0 === this.#sum && r.string() === '/' && !r.failed;
+  }
+}
+
+/** A `SealCheck` of a file, in slices. */
 export class SnapshotCheck {
   readonly #source: SnapshotSource;
   readonly #chunk = new Uint8Array(CHUNK_BYTES);
-  #held = 0;
-  #sum = 1;
+  readonly #seal = new SealCheck();
 
   constructor(source: SnapshotSource) {
     this.#source = source;
@@ -126,26 +147,11 @@ export class SnapshotCheck {
 
   step(bytesMax: number): 'more' | 'good' | 'bad' {
     for (let done = 0; done < bytesMax; ) {
-      const got = this.#source.read(this.#chunk, this.#held, CHUNK_BYTES - this.#held);
-      if (got === 0) return this.#isSealed() ? 'good' : 'bad';
-      this.#held += got;
+      const got = this.#source.read(this.#chunk, 0, CHUNK_BYTES);
+      if (got === 0) return this.#source.error === null && this.#seal.isSealed ? 'good' : 'bad';
+      this.#seal.push(this.#chunk.subarray(0, got));
       done += got;
-      this.#addAllButSeal();
     }
     return 'more';
-  }
-
-  #addAllButSeal(): void {
-    const end = Math.max(0, this.#held - SEAL_BYTES);
-    this.#sum = adler32(this.#chunk, 0, end, this.#sum);
-    this.#chunk.copyWithin(0, end, this.#held);
-    this.#held -= end;
-  }
-
-  #isSealed(): boolean {
-    if (this.#source.error !== null || this.#held < SEAL_BYTES) return false;
-    const r = new JuteReader().reset(this.#chunk, 0, SEAL_BYTES);
-    r.long();
-    return r.hi === 0 && r.lo >>> 0 === this.#sum;
   }
 }

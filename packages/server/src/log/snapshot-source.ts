@@ -62,7 +62,7 @@ export class SnapshotSource {
   }
 }
 
-function decompressorFor(name: string): Decompressor | null {
+export function decompressorFor(name: string): Decompressor | null {
   const compression = compressionOfName(name);
   if (compression === 'none') return null;
   return compression === 'gz' ? new GzipDecompressor() : new SnappyDecompressor();

@@ -36,6 +36,11 @@ export interface StorageOptions {
   readonly initializeMarker: boolean;
   /** Snapshots carry a digest section and end with the zxid they were taken at (3.9). */
   readonly serializeLastProcessedZxid: boolean;
+  /** A damaged history is not a failure: the server waits for a leader to replace it. */
+  readonly awaitsRepair: boolean;
+  /** Pause between two passes of the scrub; 0: there is no scrub. */
+  readonly scrubIntervalMs: number;
+  readonly scrubBytesPerSecond: number;
   readonly listener: StorageListener;
 }
 

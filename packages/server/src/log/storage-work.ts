@@ -5,9 +5,11 @@
  */
 
 import { ZXID_NONE, zxidToHex } from '@zabra/protocol';
+import type { SettledEpochs } from './epoch-files.ts';
 import { LogHistory } from './log-history.ts';
 import { planPurge } from './retention.ts';
-import { SnapshotJob } from './snapshot-job.ts';
+import { Scrub } from './scrub.ts';
+import { REMOVED, type Replaced, SnapshotJob } from './snapshot-job.ts';
 import type { StorageParts } from './storage-parts.ts';
 import {
   type BodyStream,
@@ -34,14 +36,14 @@ interface Installation {
   readonly zxid: number;
   readonly digest: TreeDigest | null;
   readonly onStored: () => void;
-  /** What it replaces stays beside it. */
-  readonly isOldKept: boolean;
+  readonly replaced: Replaced;
   /** Where the log stood, for an installation that is given up. */
   readonly before: LogPosition;
   isStarted: boolean;
 }
 
 export class StorageWork {
+  readonly scrub: Scrub;
   readonly #parts: StorageParts;
   readonly #owner: StorageWorkOwner;
   readonly #history: LogHistory;
@@ -67,20 +69,21 @@ export class StorageWork {
     this.#parts = parts;
     this.#owner = owner;
     parts.txnLog.onSnapshotDue = () => this.#onSnapshotDue();
-    this.#history = new LogHistory(parts);
+    this.scrub = new Scrub(parts);
+    this.#history = new LogHistory(parts, () => this.scrub.hurry());
   }
 
   /** See `Storage.openHistory`. */
   openHistory(afterZxid: number, untilZxid: number): ReturnType<LogHistory['open']> {
     const isRemoving = this.#purgesPending > 0 || this.#installation !== null;
-    if (isRemoving || this.isTruncating) return null;
+    if (isRemoving || this.isTruncating || this.scrub.isRepairing) return null;
     return this.#history.open(afterZxid, untilZxid);
   }
 
   /** Nothing runs. */
   get isIdle(): boolean {
     const isWriting = this.#job !== null || this.#installation !== null;
-    return !isWriting && !this.isTruncating && this.#purgesPending === 0;
+    return !isWriting && !this.isTruncating && this.#purgesPending === 0 && !this.scrub.isBusy;
   }
 
   get isTruncating(): boolean {
@@ -97,9 +100,9 @@ export class StorageWork {
     return this.#job === null && this.#installation === null && !this.isTruncating;
   }
 
-  onRecovered(snapshotZxid: number, entryCount: number): void {
+  onRecovered(snapshotZxid: number, entryCount: number, isDamaged: boolean): void {
     const { txnLog } = this.#parts;
-    const hasHistory = snapshotZxid !== ZXID_NONE || entryCount > 0;
+    const hasHistory = snapshotZxid !== ZXID_NONE || entryCount > 0 || isDamaged;
     this.snapshotZxid = snapshotZxid;
     this.lacksSnapshot = !hasHistory && txnLog.lastLoggedZxid !== ZXID_NONE;
     this.#isSnapshotDue = snapshotZxid === ZXID_NONE && entryCount > 0;
@@ -124,7 +127,7 @@ export class StorageWork {
       return false;
     }
     this.#isSnapshotDue = false;
-    const snapshot = { kind: 'regular', stream, zxid, digest, keptZxid: ZXID_NONE } as const;
+    const snapshot = { kind: 'regular', stream, zxid, digest, replaced: REMOVED } as const;
     this.#job = new SnapshotJob(this.#parts, snapshot);
     return true;
   }
@@ -133,12 +136,13 @@ export class StorageWork {
     stream: BodyStream,
     zxid: number,
     digest: TreeDigest | null,
-    isOldKept: boolean,
+    replaced: Replaced,
     onStored: () => void,
   ): void {
     // A regular snapshot under way is of the history that is about to go.
     this.#job?.abort();
     this.#history.closeAll();
+    this.scrub.restart();
     const { txnLog, trigger } = this.#parts;
     const before = txnLog.standAside(zxid);
     // It is a snapshot itself: none is due for what it replaces.
@@ -148,7 +152,7 @@ export class StorageWork {
       stream,
       zxid,
       digest,
-      isOldKept,
+      replaced,
       onStored,
       before,
       isStarted: false,
@@ -164,6 +168,7 @@ export class StorageWork {
     log('warn', 'Storage', `Truncating the history to zxid 0x${zxidToHex(zxid)}`);
     this.#job?.abort();
     this.#history.closeAll();
+    this.scrub.restart();
     this.#truncateZxid = zxid;
     txnLog.isClosed = true;
     return true;
@@ -172,6 +177,8 @@ export class StorageWork {
   purge(retainCount: number): void {
     const { port, log } = this.#parts;
     if (this.#purgesPending > 0 || this.isTruncating || this.#installation !== null) return;
+    // A purge counts damaged snapshots as good ones.
+    if (this.scrub.isRepairing) return;
     const { snapshotNames, segmentNames } = planPurge(
       port.reader,
       retainCount,
@@ -188,6 +195,12 @@ export class StorageWork {
         this.#goOn();
       });
     });
+  }
+
+  /** See `Storage.scrub`. It rests while anything else removes files. */
+  stepScrub(nowMs: number, epochs: SettledEpochs | null): boolean {
+    if (this.#purgesPending > 0 || this.#installation !== null || this.isTruncating) return false;
+    return this.scrub.tick(nowMs, this.snapshotZxid, epochs);
   }
 
   /** Calls back when nothing runs any more; what can be given up is given up. */
@@ -208,6 +221,7 @@ export class StorageWork {
 
   /** True: call again soon. */
   step(bytesMax: number): boolean {
+    if (this.#isSettling) this.#goOn();
     if (this.#job !== null) return this.#stepJob(this.#job, bytesMax);
     if (this.#truncateZxid !== null) this.#beginTruncation(this.#truncateZxid);
     return this.#truncation !== null && this.#stepTruncation(this.#truncation, bytesMax);
@@ -254,6 +268,7 @@ export class StorageWork {
       txnLog.hold(this.#installation !== null);
     }
     this.#hurry = 1;
+    this.scrub.onSnapshot(job.zxid);
     this.#owner.onSnapshot();
     installation?.onStored();
     this.#goOn();
@@ -287,10 +302,9 @@ export class StorageWork {
   #goOn(): void {
     const installation = this.#installation;
     if (this.#job === null && installation !== null && !installation.isStarted) {
-      const { stream, zxid, digest, isOldKept, before } = installation;
+      const { stream, zxid, digest, replaced } = installation;
       installation.isStarted = true;
-      const keptZxid = isOldKept ? before.lastLoggedZxid : ZXID_NONE;
-      this.#job = new SnapshotJob(this.#parts, { kind: 'install', stream, zxid, digest, keptZxid });
+      this.#job = new SnapshotJob(this.#parts, { kind: 'install', stream, zxid, digest, replaced });
     }
     if (!this.#isSettling || !this.isIdle) return;
     this.#isSettling = false;

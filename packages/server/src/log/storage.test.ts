@@ -33,7 +33,12 @@ test('Storage brings back what was appended, in the next process', () => {
   assert.equal(second.storage.syncedZxid, makeZxid(1, 20));
   assert.deepEqual(disk.list('log').sort(), ['log.100000001', 'zabra.watermark']);
   const epochs = ['acceptedEpoch', 'currentEpoch'];
-  assert.deepEqual(disk.list('snap').sort(), [...epochs, 'snapshot.0', 'zabra.log-elsewhere']);
+  assert.deepEqual(disk.list('snap').sort(), [
+    ...epochs,
+    'snapshot.0',
+    'zabra.log-elsewhere',
+    'zabra.newest-log',
+  ]);
 });
 
 test('Storage misses a log directory that was lost, or is another one now', () => {
@@ -47,7 +52,8 @@ test('Storage misses a log directory that was lost, or is another one now', () =
   assert.match(second.recover() ?? '', missing);
   assert.equal(second.storage.failure?.code, 3);
   disk.delete('snap', 'zabra.log-elsewhere');
-  assert.equal(new Host(disk).recover(), null, 'the operator means it');
+  assert.match(new Host(disk).recover() ?? '', /but a log file began at 0x100000001/);
+  assert.equal(new Host(disk, { isEnsemble: false }).recover(), null, 'the operator means it');
 });
 
 test('Storage notices an older copy of its log directory', () => {
@@ -316,7 +322,7 @@ test('Storage settles: all is synced, an unfinished snapshot given up, then it w
   assert.equal(host.storage.syncedZxid, host.storage.lastLoggedZxid);
   assert.deepEqual(
     disk.list('snap').filter((name) => name.startsWith('zabra')),
-    ['zabra.log-elsewhere'],
+    ['zabra.log-elsewhere', 'zabra.newest-log'],
   );
   assert.equal(host.storage.snapshotZxid, 0);
   const before = host.appended;

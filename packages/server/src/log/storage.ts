@@ -13,13 +13,17 @@
  * `retention`, `watermark`.
  */
 
-import { assert, type Prng } from '@zabra/protocol';
+import { assert, type Prng, ZXID_NONE } from '@zabra/protocol';
+import type { HistoryDamage } from './damage-survey.ts';
 import type { DiskReader, DiskRequest } from './disk.ts';
 import { DiskPort } from './disk-port.ts';
 import { encodeEpoch, type SettledEpochs } from './epoch-files.ts';
 import { ACCEPTED_EPOCH_FILE, CURRENT_EPOCH_FILE } from './file-names.ts';
 import { zxidFollows } from './log-format.ts';
+import { markDiverged } from './log-mark.ts';
 import { type Recovered, Recovery } from './recovery.ts';
+import type { ScrubStats } from './scrub.ts';
+import { asideName, nextRepairNumber, trimAside } from './set-aside.ts';
 import type { StorageParts } from './storage-parts.ts';
 import { SnapshotTrigger } from './snapshot-trigger.ts';
 import {
@@ -34,9 +38,16 @@ import {
 } from './storage-types.ts';
 import { StorageWork } from './storage-work.ts';
 import { TxnLog } from './txn-log.ts';
-import { type HistoryOrigin, Watermark } from './watermark.ts';
+import { type Checkpoint, type HistoryOrigin, Watermark } from './watermark.ts';
+
+/** What becomes of the files that a snapshot replaces. `set-aside`: as those of a repair. */
+export type OldFiles = 'removed' | 'kept' | 'set-aside';
 
 export class Storage {
+  /** Not null: the files are unusable and the state is empty, until a snapshot is installed. */
+  damage: HistoryDamage | null = null;
+  /** Histories that were replaced because they were damaged. */
+  repairCount = 0;
   /** Not null: the process must end. */
   failure: StorageFailure | null = null;
   readonly #parts: StorageParts;
@@ -59,6 +70,8 @@ export class Storage {
   readonly #untilEpochs: (() => void)[] = [];
   /** Promises kept and not yet told. */
   #keptTokens: number[] = [];
+  /** The state in memory is not the one that the files give. */
+  #isReplacing = false;
 
   constructor(
     options: StorageOptions,
@@ -79,6 +92,12 @@ export class Storage {
       onSnapshot: () => this.#onSnapshot(),
       fail: (failure) => this.#fail(failure),
     });
+  }
+
+  /** `take` returns the digest of the state in memory, which recovery must later reproduce. */
+  checkpointBy(take: () => Checkpoint | null): void {
+    this.#watermark.takeCheckpoint = () =>
+      this.#sink === null && this.damage === null && !this.#isReplacing ? take() : null;
   }
 
   /** Last zxid in the log or its snapshot base; ZXID_NONE for a member that may not vote yet. */
@@ -139,6 +158,7 @@ export class Storage {
     this.txnLog.isClosed = true;
     this.#sink = sink;
     this.#recovery = null;
+    this.#work.scrub.restart();
   }
 
   /** Goes on with recovery, reading about `bytesMax` bytes. */
@@ -189,7 +209,7 @@ export class Storage {
 
   /** Whose history it is from here on; on stable storage with what is written next. */
   nameOrigin(origin: HistoryOrigin): void {
-    this.#watermark.nameOrigin(origin, () => undefined);
+    this.#watermark.nameOrigin(origin, this.#watermark.fields.currentEpoch, () => undefined);
   }
 
   /** As `nameOrigin`: those write it now. */
@@ -217,7 +237,7 @@ export class Storage {
         this.#port.replace('snap', CURRENT_EPOCH_FILE, encodeEpoch(epoch), onDone);
       };
       const origin = { id: historyId, voters };
-      this.#afterSnapshot(() => this.#watermark.nameOrigin(origin, store));
+      this.#afterSnapshot(() => this.#watermark.nameOrigin(origin, epoch, store));
     });
   }
 
@@ -228,13 +248,24 @@ export class Storage {
 
   /** As `syncBeforeLeading`, when a role ends: also gives up a snapshot that is being written. */
   settle(): number {
+    return this.#promise((onStored) => this.#settle(() => this.#watermark.settle(onStored)));
+  }
+
+  /** As `settle`, at the end of the process: the watermark says that the log ends here. */
+  close(): number {
     return this.#promise((onStored) => {
-      this.#work.settle(() => {
-        // A vote names the epochs of memory: what was asked for must be on disk before one is cast.
-        this.#whenSynced(() => {
-          this.#whenEpochsStored(() => this.#watermark.settle(onStored));
-        });
+      this.#settle(() => {
+        this.txnLog.roll();
+        const isClosed = this.damage === null && !this.txnLog.isBusy;
+        this.#watermark.rewrite(isClosed ? { isClosed } : {}, onStored);
       });
+    });
+  }
+
+  /** As `settle`. From then on, recovery treats the history as damaged. */
+  condemn(reason: string): number {
+    return this.#promise((onStored) => {
+      this.#settle(() => markDiverged(this.#port, reason, () => this.#watermark.settle(onStored)));
     });
   }
 
@@ -246,12 +277,32 @@ export class Storage {
 
   /** True when a snapshot is due and none is being written. */
   wantsSnapshot(): boolean {
-    return this.#sink === null && this.#work.wantsSnapshot;
+    return this.maySnapshot && this.#work.wantsSnapshot;
+  }
+
+  /** True when a snapshot of the state after that transaction would repair damaged files. */
+  wantsRepairSnapshot(zxid: number): boolean {
+    return this.maySnapshot && this.#work.scrub.wantsSnapshotOf(zxid);
+  }
+
+  /** Once a turn while the server serves; true: call again soon. */
+  scrub(nowMs: number): boolean {
+    if (this.failure !== null || this.#sink !== null || this.#epochStoresPending > 0) return false;
+    return this.#work.stepScrub(nowMs, this.#parts.options.isEnsemble ? this.#epochs : null);
+  }
+
+  get scrubStats(): Readonly<ScrubStats> {
+    return this.#work.scrub.stats;
+  }
+
+  /** The scrub has found damage that is not repaired yet. */
+  get hasDamagedFiles(): boolean {
+    return this.#work.scrub.isRepairing;
   }
 
   /** None is being written, nor anything else that is in its way. */
   get maySnapshot(): boolean {
-    return this.#sink === null && this.#work.maySnapshot;
+    return this.#sink === null && this.damage === null && this.#work.maySnapshot;
   }
 
   /** False when one is being written (the stream is closed then). Null digest: digests are off. */
@@ -261,7 +312,7 @@ export class Storage {
 
   /**
    * After SNAP: the state of the stream becomes the whole durable history, all older snapshots and
-   * log files go, in one atomic switch; `isOldKept`: they stay, under names that nothing reads.
+   * log files go, in one atomic switch, or stay under names that nothing reads.
    * Returns a token. What is appended meanwhile waits for it, and it waits for what was appended
    * before.
    */
@@ -269,10 +320,15 @@ export class Storage {
     stream: BodyStream,
     zxid: number,
     digest: TreeDigest | null,
-    isOldKept = false,
+    old: OldFiles = 'removed',
   ): number {
+    const keptZxid = old === 'removed' ? ZXID_NONE : (this.damage?.zxidMin ?? this.lastLoggedZxid);
+    const repairNumber = old === 'set-aside' ? nextRepairNumber(this.#port.reader) : 0;
+    const replaced = { keptZxid, repairNumber };
+    this.#isReplacing = true;
     return this.#promise((onStored) => {
-      this.#whenSynced(() => this.#work.install(stream, zxid, digest, isOldKept, onStored));
+      const onInstalled = () => this.#onInstalled(repairNumber, onStored);
+      this.#whenSynced(() => this.#work.install(stream, zxid, digest, replaced, onInstalled));
     });
   }
 
@@ -283,7 +339,7 @@ export class Storage {
 
   /** autopurge: keeps the `retainCount` newest snapshots and the log files they need. */
   purge(retainCount: number): void {
-    if (this.#sink === null) this.#work.purge(retainCount);
+    if (this.#sink === null && this.damage === null) this.#work.purge(retainCount);
   }
 
   /** Completion of a disk request; tokens of storage count up from 1. */
@@ -300,8 +356,9 @@ export class Storage {
 
   #openRecovery(): Recovery | null {
     assert(this.#sink !== null, 'There is no recovery to go on with');
-    if (!this.txnLog.isSynced || !this.#work.isIdle) return null;
-    return new Recovery(this.#parts, this.#epochs, this.#sink);
+    if (!this.txnLog.isSynced || !this.#work.isIdle || this.#epochStoresPending > 0) return null;
+    // The epochs of a damaged history are only upper bounds.
+    return new Recovery(this.#parts, this.damage === null ? this.#epochs : null, this.#sink);
   }
 
   #stepRest(bytesMax: number): boolean {
@@ -312,13 +369,48 @@ export class Storage {
     return isMoreWanted;
   }
 
-  #onRecovered({ lastZxid, snapshotZxid, newestSegmentZxid, epochs, entryCount }: Recovered): void {
+  /** A vote names the epochs in memory, so all that was requested must be on disk before one. */
+  #settle(next: () => void): void {
+    this.#work.settle(() => this.#whenSynced(() => this.#whenEpochsStored(next)));
+  }
+
+  #onInstalled(repairNumber: number, onStored: () => void): void {
+    const { accepted, current } = this.#epochs ?? { accepted: 0, current: 0 };
+    const isRepair = this.damage !== null || repairNumber > 0;
+    this.#isReplacing = false;
+    if (!isRepair) {
+      onStored();
+      return;
+    }
+    // The epoch files may be what was damaged. The leader's history justifies the upper bounds.
+    const store = (name: string, epoch: number, next: () => void) =>
+      this.#port.replace('snap', name, encodeEpoch(epoch), next);
+    const onDone = this.#epochStore(() => {
+      const kept = `. The old files are kept as "${asideName(repairNumber, '*')}"`;
+      const message = `Repaired the history from the leader${repairNumber > 0 ? kept : ''}`;
+      this.#parts.log('warn', 'Storage', message);
+      this.damage = null;
+      this.repairCount++;
+      onStored();
+    });
+    this.#watermark.rewrite({ acceptedEpochMax: accepted, currentEpoch: current }, () => {
+      store(ACCEPTED_EPOCH_FILE, accepted, () => {
+        store(CURRENT_EPOCH_FILE, current, () => trimAside(this.#port, onDone));
+      });
+    });
+  }
+
+  #onRecovered(recovered: Recovered): void {
+    const { lastZxid, snapshotZxid, newestSegmentZxid, epochs, entryCount, damage } = recovered;
+    this.damage = damage;
+    this.#isReplacing = false;
+    if (recovered.hasSkipped) this.#work.scrub.hurry();
     this.#sink = null;
     this.#recovery = null;
     this.#epochs = epochs;
     this.txnLog.reset(lastZxid, newestSegmentZxid);
     this.txnLog.isClosed = false;
-    this.#work.onRecovered(snapshotZxid, entryCount);
+    this.#work.onRecovered(snapshotZxid, entryCount, damage !== null);
   }
 
   #onSnapshot(): void {

@@ -49,19 +49,19 @@ export function listSegments(reader: DiskReader): NamedFile[] {
 }
 
 /** What is wrong with the directories, when they are two (storage-and-config.md 2). */
-export function wrongDirectories(
-  reader: DiskReader,
-  { logNames, snapNames }: Survey,
-): string | null {
+export function wrongDirectories(reader: DiskReader, survey: Survey): string | null {
+  return whyMixedUp(survey) ?? whyLogLost(reader, survey);
+}
+
+export function whyMixedUp({ logNames, snapNames }: Survey): string | null {
   const snapshot = logNames.find(isSnapshotName);
   if (snapshot !== undefined) return `The log directory holds the snapshot "${snapshot}"`;
   const segment = snapNames.find(isSegmentName);
-  if (segment !== undefined) return `The snapshot directory holds the log "${segment}"`;
-  return whyLogWrong(reader, logNames);
+  return segment === undefined ? null : `The snapshot directory holds the log "${segment}"`;
 }
 
 /** What is wrong with the directory of logs as a whole; null for nothing. */
-function whyLogWrong(reader: DiskReader, logNames: readonly string[]): string | null {
+export function whyLogLost(reader: DiskReader, { logNames }: Survey): string | null {
   const marked = readLogMark(reader);
   if (marked === 0) return null;
   const hasLog = logNames.some((name) => isSegmentName(name) || name.startsWith(WATERMARK_FILE));
@@ -127,7 +127,9 @@ export function readSignature(
   if (newest === undefined) return EMPTY_SIGNATURE;
   const segment = new SegmentReader(reader, recordBytesMax);
   segment.open(newest.name);
-  const segmentChecksum = segment.next() === 'entry' ? segment.checksum : 0;
+  // Another zxid than that of the name is damage, not the work of another server.
+  const isIntact = segment.next() === 'entry' && segment.zxid === newest.zxid;
+  const segmentChecksum = isIntact ? segment.checksum : 0;
   const previousSegmentZxid = segments.at(-2)?.zxid ?? ZXID_NONE;
   return { segmentZxid: newest.zxid, segmentChecksum, previousSegmentZxid };
 }

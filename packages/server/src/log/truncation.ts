@@ -18,7 +18,7 @@ import { type NamedFile, type Survey, segmentsFrom, surveyDirectories } from './
 /** `impossible`: nothing has changed on disk. */
 export type TruncationStep = 'more' | 'wait' | 'done' | 'impossible';
 
-const NO_SINK: ReplaySink = { applyTxn: () => undefined, txnError: null };
+const NO_SINK: ReplaySink = { applyTxn: () => undefined, txnError: null, digest: { hi: 0, lo: 0 } };
 
 export class Truncation {
   readonly #parts: StorageParts;
@@ -68,6 +68,8 @@ export class Truncation {
       ownSinceZxid: watermark.isInForce ? watermark.fields.ownSinceZxid : ZXID_MAX,
       isFirstFree: false,
       hasOlder: false,
+      checkpoint: null,
+      snapshotZxids: this.#survey.snapshots.map(({ zxid }) => zxid),
       zxidMax: this.#zxid,
       recordBytesMax: options.recordBytesMax,
     };
@@ -95,6 +97,7 @@ export class Truncation {
       segmentNames: this.#survey.logNames.filter(isSegmentName),
       snapshotNames: this.#survey.snapNames.filter(isSnapshotName),
       keptZxid: ZXID_NONE,
+      repairNumber: 0,
     };
     this.#isCutting = true;
     new RollForward(this.#parts, intent, () => {

@@ -10,11 +10,11 @@
  * Invariant: syncedZxid <= lastLoggedZxid; entries are handed to the disk in the order of `append`.
  */
 
-import { assert, type JuteWriter, RingQueue, ZXID_NONE } from '@zabra/protocol';
+import { assert, counterOf, type JuteWriter, RingQueue, ZXID_NONE } from '@zabra/protocol';
 import type { DiskPort } from './disk-port.ts';
 import { segmentName } from './file-names.ts';
 import { ENTRY_HEAD_BYTES, LOG_HEADER_BYTES, writeLogHeader, zxidFollows } from './log-format.ts';
-import { markLog } from './log-mark.ts';
+import { markLog, markNewestLog } from './log-mark.ts';
 import { SlabWriter } from './slab.ts';
 import type { SnapshotTrigger } from './snapshot-trigger.ts';
 import type { LogEntry } from './storage-types.ts';
@@ -52,6 +52,7 @@ export interface TxnLogOptions {
   readonly txnLogSizeLimitBytes: number;
   readonly forceSync: boolean;
   readonly isLogDirectorySeparate: boolean;
+  readonly isEnsemble: boolean;
 }
 
 export class TxnLog {
@@ -233,7 +234,8 @@ export class TxnLog {
   #createFile(): void {
     const range = this.#takeRange();
     const bytes = new Uint8Array(LOG_HEADER_BYTES + range.end - range.start);
-    writeLogHeader(bytes);
+    // No write is in flight, so the synced zxid directly precedes this file.
+    writeLogHeader(bytes, counterOf(range.opensZxid) === 1 ? this.syncedZxid : ZXID_NONE);
     bytes.set(range.buffer.subarray(range.start, range.end), LOG_HEADER_BYTES);
     const checksum = new DataView(range.buffer.buffer).getInt32(range.start + 4);
     const zxid = range.opensZxid;
@@ -249,6 +251,7 @@ export class TxnLog {
     const { sequence } = this.#watermark;
     this.#port.create('log', segmentName(zxid), this.#sizeBytes, bytes, () => {
       if (this.#options.isLogDirectorySeparate) markLog(this.#port, sequence);
+      if (this.#options.isEnsemble) markNewestLog(this.#port, zxid);
       this.#complete();
     });
   }

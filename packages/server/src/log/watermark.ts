@@ -16,6 +16,10 @@
  *     long   historyId       given when the history began, 0: not known (version 3)
  *     int    n, n * long     sids of the voters who wrote it last, none for a server alone; n is -1
  *                            where that is not known (version 3)
+ *     int    currentEpoch    written before the file of that name; -1: not known (version 4)
+ *     bool   closed          no log file is open, so `synced` is exact (version 4)
+ *     zxid   checkpoint      a committed transaction, -1: none (version 4)
+ *     long   digest          of this server's tree after that transaction (version 4)
  *
  * Those from segment to acceptedEpoch are the signature of the log it speaks of (ADR 8): Apache
  * appends to new files only and raises acceptedEpoch before it is told to truncate, so after an
@@ -34,7 +38,7 @@ import { WATERMARK_ASIDE, WATERMARK_FILE } from './file-names.ts';
 import { readLogMark } from './log-mark.ts';
 import { DAMAGED, type RecordKind, readRecord, whyUnread, writeRecord } from './side-record.ts';
 
-const RECORD: RecordKind = { magic: 0x5a424d4b, version: 3, oldestReader: 1 };
+const RECORD: RecordKind = { magic: 0x5a424d4b, version: 4, oldestReader: 1 };
 /** A slot has a sector of its own on every disk. */
 const SLOT_BYTES = 4096;
 /** Under load, one write of the watermark per so many syncs of the log. */
@@ -43,6 +47,8 @@ const SYNCS_PER_WRITE = 8;
 const WRITES_PER_SYNC = 32;
 /** Turns without work after which what was written is synced. */
 const IDLE_TURNS = 25;
+/** More writes than one log file can have caused. */
+const LOST_LOG_SEQUENCES = 2 ** 32;
 const VOTERS_UNKNOWN = -1;
 const SID_BYTES = 8;
 
@@ -56,6 +62,15 @@ export interface HistoryOrigin {
 
 const NO_ORIGIN: HistoryOrigin = { id: 0, voters: null };
 
+/** The digest that the tree had after a transaction: recovery must reproduce it. */
+export interface Checkpoint {
+  readonly zxid: number;
+  readonly hi: number;
+  readonly lo: number;
+}
+
+export const EPOCH_UNSTATED = -1;
+
 const NO_FIELDS = {
   syncedZxid: ZXID_NONE,
   segmentZxid: ZXID_NONE,
@@ -66,6 +81,9 @@ const NO_FIELDS = {
   wholeSinceZxid: ZXID_MAX,
   committedZxid: ZXID_NONE,
   origin: NO_ORIGIN,
+  currentEpoch: EPOCH_UNSTATED,
+  isClosed: false,
+  checkpoint: null as Checkpoint | null,
 };
 
 export type WatermarkFields = Readonly<typeof NO_FIELDS>;
@@ -73,6 +91,8 @@ export type WatermarkFields = Readonly<typeof NO_FIELDS>;
 export interface WatermarkSlot extends WatermarkFields {
   readonly sequence: number;
   readonly slotIndex: number;
+  /** A release before 0.3.0 wrote it, which does not maintain `zabra.newest-log`. */
+  readonly isLegacy: boolean;
 }
 
 export class Watermark {
@@ -89,6 +109,10 @@ export class Watermark {
   #unsyncedWrites = 0;
   #idleTurns = 0;
   #isWriting = false;
+  /** Of the last synced write that has completed; 0: none in this file. */
+  #durableSequence = 0;
+  /** The state of the server, or null while it has none that the log reproduces. */
+  takeCheckpoint: () => Checkpoint | null = () => null;
 
   constructor(port: DiskPort, claims: boolean) {
     this.#port = port;
@@ -140,6 +164,20 @@ export class Watermark {
     this.#fields = { ...NO_FIELDS, acceptedEpochMax: epochMax, ...slot };
     this.#unwrittenSyncs = 0;
     this.#unsyncedWrites = 0;
+    this.#durableSequence = 0;
+  }
+
+  /** The log directory is lost. If it ever comes back, it must be recognized as an older copy. */
+  outrunLostLog(): void {
+    this.#sequence += LOST_LOG_SEQUENCES;
+  }
+
+  /** For the scrub: rewrites the file if it lacks what was synced to it. True if it did. */
+  restore(reader: DiskReader): boolean {
+    if (!this.#isInForce || this.#durableSequence === 0) return false;
+    if ((readWatermark(reader)?.sequence ?? 0) >= this.#durableSequence) return false;
+    this.#create(nothing);
+    return true;
   }
 
   /** Written at the end of recovery and of a roll-forward: the log is as `change` says. */
@@ -167,6 +205,7 @@ export class Watermark {
     this.#fields = {
       ...this.#fields,
       syncedZxid: this.#claim(syncedZxid),
+      isClosed: false,
       segmentZxid: zxid,
       segmentChecksum: checksum,
       previousSegmentZxid: newestZxid,
@@ -189,10 +228,12 @@ export class Watermark {
   }
 
   /** On stable storage before `onDone`, where there is a watermark to say it. */
-  nameOrigin(origin: HistoryOrigin, onDone: () => void): void {
+  nameOrigin(origin: HistoryOrigin, currentEpoch: number, onDone: () => void): void {
     const { id, voters } = this.#fields.origin;
-    const isNews = id !== origin.id || String(voters) !== String(origin.voters);
+    const isSame = id === origin.id && String(voters) === String(origin.voters);
+    const isNews = !isSame || currentEpoch !== this.#fields.currentEpoch;
     this.#fields.origin = origin;
+    this.#fields.currentEpoch = currentEpoch;
     if (isNews && this.#isInForce) this.#write(true, onDone);
     else onDone();
   }
@@ -239,7 +280,8 @@ export class Watermark {
     this.#syncedSlot = 0;
     this.#onWritten(true);
     const bytes = this.#encode();
-    this.#port.create('log', WATERMARK_FILE, 2 * SLOT_BYTES, bytes, onDone);
+    this.#durableSequence = 0;
+    this.#port.create('log', WATERMARK_FILE, 2 * SLOT_BYTES, bytes, this.#whenDurable(onDone));
   }
 
   #write(sync: boolean, onDone: () => void): void {
@@ -249,7 +291,16 @@ export class Watermark {
     if (sync) this.#syncedSlot = slot;
     this.#onWritten(sync);
     const how = { sync, growToBytes: 0 };
-    this.#port.write('log', WATERMARK_FILE, slot * SLOT_BYTES, pieces, how, onDone);
+    const next = sync ? this.#whenDurable(onDone) : onDone;
+    this.#port.write('log', WATERMARK_FILE, slot * SLOT_BYTES, pieces, how, next);
+  }
+
+  #whenDurable(onDone: () => void): () => void {
+    const sequence = this.#sequence;
+    return () => {
+      this.#durableSequence = sequence;
+      onDone();
+    };
   }
 
   #onWritten(sync: boolean): void {
@@ -259,6 +310,7 @@ export class Watermark {
 
   #encode(): Uint8Array {
     this.#sequence++;
+    this.#fields.checkpoint = this.takeCheckpoint() ?? this.#fields.checkpoint;
     return writeRecord(RECORD, (w) => {
       const fields = this.#fields;
       w.number(this.#sequence);
@@ -274,6 +326,10 @@ export class Watermark {
       w.number(id);
       w.int(voters?.length ?? VOTERS_UNKNOWN);
       for (const sid of voters ?? []) w.number(sid);
+      w.int(fields.currentEpoch);
+      w.bool(fields.isClosed && this.#claims);
+      w.zxid(fields.checkpoint?.zxid ?? ZXID_NONE);
+      w.long((fields.checkpoint?.hi ?? 0) | 0, (fields.checkpoint?.lo ?? 0) | 0);
     });
   }
 }
@@ -322,7 +378,19 @@ function readSlot(bytes: Uint8Array, slotIndex: number): WatermarkSlot | null {
     committedZxid: r.remaining() > 0 ? r.zxid() : ZXID_NONE,
     origin: r.remaining() > 0 ? { id: r.number(), voters: readVoters(r) } : NO_ORIGIN,
   };
-  return r.failed ? null : slot;
+  const isLegacy = r.remaining() === 0;
+  const since4 = {
+    currentEpoch: isLegacy ? EPOCH_UNSTATED : r.int(),
+    isClosed: !isLegacy && r.bool(),
+    checkpoint: isLegacy ? null : readCheckpoint(r),
+  };
+  return r.failed ? null : { ...slot, ...since4, isLegacy };
+}
+
+function readCheckpoint(r: JuteReader): Checkpoint | null {
+  const zxid = r.zxid();
+  r.long();
+  return zxid === ZXID_NONE ? null : { zxid, hi: r.hi >>> 0, lo: r.lo >>> 0 };
 }
 
 function readVoters(r: JuteReader): readonly number[] | null {

@@ -27,6 +27,7 @@ import { PrepareContext } from './prepare-context.ts';
 import { ReadContext } from './read-context.ts';
 import type { OpRequest } from './request.ts';
 import { Database } from './database.ts';
+import { DigestAgreement } from './digest-agreement.ts';
 import type { Hashes, StateOptions } from './state-options.ts';
 import { OperationTable } from './table.ts';
 import type { Watcher } from './watcher.ts';
@@ -50,10 +51,7 @@ export class ReplicatedState implements LoadOwner {
   readonly operations: OperationTable;
   /** Of the last transaction applied; a new leader moves it to the start of its epoch. */
   lastProcessedZxid = 0;
-  /** Transactions after which the tree was not what their proposer had computed. */
-  digestMismatchCount = 0;
-  /** Of the first of those; ZXID_NONE while there is none. */
-  digestMismatchZxid: number = ZXID_NONE;
+  readonly agreement = new DigestAgreement();
   readonly #preparation: PrepareContext;
   readonly #application: ApplyContext;
   readonly #result = new ApplyResult();
@@ -67,6 +65,16 @@ export class ReplicatedState implements LoadOwner {
     this.#preparation = new PrepareContext(this.database);
     this.#application = new ApplyContext(this.database, this.#result, this.#preparation.pending);
     this.#reading = new ReadContext(this.database);
+  }
+
+  /** Transactions after which the tree was not what their proposer had computed. */
+  get digestMismatchCount(): number {
+    return this.agreement.mismatchCount;
+  }
+
+  /** Of the first of those; ZXID_NONE while there is none. */
+  get digestMismatchZxid(): number {
+    return this.agreement.firstMismatchZxid;
   }
 
   /** False of a write that the present leader would not know: it must not reach it. */
@@ -254,6 +262,7 @@ export class ReplicatedState implements LoadOwner {
     this.discardPending();
     this.lastProcessedZxid = zxid;
     this.database.digests.clear();
+    this.agreement.reset();
     this.#fuzzyUntilZxid = digestZxid;
   }
 
@@ -297,11 +306,13 @@ export class ReplicatedState implements LoadOwner {
     }
     result.code = code;
     result.path = a.path;
+    const lastZxid = this.lastProcessedZxid;
     this.lastProcessedZxid = result.zxid;
     this.#preparation.pending.drop(result.zxid);
     if (this.database.options.digestEnabled && result.zxid > this.#fuzzyUntilZxid) {
       const { digestHi, digestLo } = this.database.tree;
       this.database.digests.onApplied(result.zxid, digestHi, digestLo);
+      if (result.zxid !== lastZxid + 1) this.agreement.onEpoch(lastZxid, result.zxid);
       this.#compareDigest(r);
     }
     return result;
@@ -332,15 +343,14 @@ export class ReplicatedState implements LoadOwner {
     return ErrorCode.MARSHALLINGERROR;
   }
 
-  /** The proposer said what the tree would be; a difference is counted and nothing else. */
+  /** The proposer said what the tree would be. */
   #compareDigest(r: JuteReader): void {
     const { zxid } = this.#result;
     if (r.remaining() < TXN_DIGEST_BYTES) return;
     if (r.int() !== DIGEST_VERSION) return;
     r.long();
     const { digestHi, digestLo } = this.database.tree;
-    if (r.hi >>> 0 === digestHi && r.lo >>> 0 === digestLo) return;
-    if (this.digestMismatchCount === 0) this.digestMismatchZxid = zxid;
-    this.digestMismatchCount++;
+    const isMatch = r.hi >>> 0 === digestHi && r.lo >>> 0 === digestLo;
+    this.agreement.onCompared(zxid, digestHi, digestLo, isMatch);
   }
 }

@@ -4,7 +4,7 @@
  * load builds a tree aside and takes the present one's place only when it is complete.
  */
 
-import { assert, JUTE_BYTES_MAX_DEFAULT } from '@zabra/protocol';
+import { assert, counterOf, JUTE_BYTES_MAX_DEFAULT } from '@zabra/protocol';
 import type { DataTree } from '../tree/data-tree.ts';
 import { SessionTable } from '../tree/session-table.ts';
 import { StateStream } from '../tree/state-stream.ts';
@@ -74,6 +74,24 @@ export class StateLoad {
       present.nodes.czxid(same) === nodes.czxid(oldest) &&
       present.nodes.ctimeMs(same) === nodes.ctimeMs(oldest)
     );
+  }
+
+  /** Of what was loaded; halves are int32. */
+  get digest(): { readonly hi: number; readonly lo: number } {
+    return { hi: this.#tree.digestHi | 0, lo: this.#tree.digestLo | 0 };
+  }
+
+  /** Whether a znode that was loaded shows a transaction strictly between the two. */
+  hasChangeBetween(afterZxid: number, beforeZxid: number): boolean {
+    const { nodes } = this.#tree;
+    const isBetween = (zxid: number): boolean =>
+      zxid > afterZxid && zxid < beforeZxid && counterOf(zxid) > 0;
+    let isFound = false;
+    nodes.forEachInSubtree(nodes.root, (ref) => {
+      isFound ||=
+        isBetween(nodes.czxid(ref)) || isBetween(nodes.mzxid(ref)) || isBetween(nodes.pzxid(ref));
+    });
+    return isFound;
   }
 
   /**

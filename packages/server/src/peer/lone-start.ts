@@ -6,6 +6,8 @@
  * Apache's servers, may have been a server's alone for long, so they cost a warning.
  */
 
+import { zxidToHex } from '@zabra/protocol';
+import type { SuspectedGap } from '../ops/digest-agreement.ts';
 import type { NodeStore } from '../tree/node-store.ts';
 import { shownConfig } from './member/shown-config.ts';
 
@@ -36,4 +38,14 @@ export function judgeLoneStart(
     `Cannot stand alone with ${whose}: beside them it would make a second one. Give zoo.cfg its ` +
     'server lines back. Only if this server is to go on without the others, set zabra.alone=true';
   return { isRefused: true, sentence };
+}
+
+/** A standalone server has nobody to compare with. */
+export function standaloneGapText({ afterZxid, beforeZxid }: SuspectedGap): string {
+  const [after, before] = [zxidToHex(afterZxid), zxidToHex(beforeZxid)];
+  return (
+    `Transactions between 0x${after} and 0x${before} seem to be missing: no digest matches after ` +
+    'them. Restore the log file or a copy of the data, or set digest.enabled=false to go on with ' +
+    'what is there'
+  );
 }

@@ -64,6 +64,9 @@ export function storageOptions(config: PeerConfig, listener: StorageListener): S
     dbAutocreate: config.dbAutocreate || config.ensemble === null,
     initializeMarker: config.initializeMarker,
     serializeLastProcessedZxid: config.serializeLastProcessedZxid,
+    awaitsRepair: config.autoRepair && (config.ensemble?.members.length ?? 0) > 1,
+    scrubIntervalMs: config.scrubIntervalMs,
+    scrubBytesPerSecond: config.scrubBytesPerSecond,
     listener,
   };
 }

@@ -105,6 +105,11 @@ export interface PeerConfig {
    * a majority is enough, as in Apache (empty volumes).
    */
   readonly emptyNeedsAllVoters: boolean;
+  /** A member with a damaged history waits for a leader to replace it; false: it exits. */
+  readonly autoRepair: boolean;
+  /** Pause between two passes of the scrub; 0: there is no scrub. */
+  readonly scrubIntervalMs: number;
+  readonly scrubBytesPerSecond: number;
   /** A server that stands alone may do so with the history of an ensemble. */
   readonly mayGoOnAlone: boolean;
   /** An `initialize` marker stood in the log directory at start. */

@@ -36,6 +36,10 @@ export interface PeerStatus {
   /** Digest of the tree after `lastProcessedZxid`, unsigned 64-bit hex. */
   readonly digest: string;
   readonly digestMismatchCount: number;
+  /** Why the history on disk is unusable; null if it is not. */
+  readonly damage: string | null;
+  /** Why the data may differ from that of the other members; null without a sign of that. */
+  readonly divergence: string | null;
   readonly connectionCount: number;
   readonly sessionCount: number;
   /** Sessions that this server alone knows. */

@@ -17,7 +17,7 @@ import { Clients } from './clients/clients.ts';
 import { EnsembleMember } from './member/ensemble-member.ts';
 import { GracefulShutdown } from './graceful-shutdown.ts';
 import { foreignAddressHint } from './foreign-address.ts';
-import { judgeLoneStart } from './lone-start.ts';
+import { judgeLoneStart, standaloneGapText } from './lone-start.ts';
 import type { StateLoad } from '../ops/whole-state.ts';
 import type { MetricRow } from './view/metrics.ts';
 import type { TlsStats } from './view/server-stats.ts';
@@ -184,6 +184,11 @@ export class Peer {
     this.#member?.onLinkClosed(id, reason);
   }
 
+  /** For the simulator, which makes a member diverge. */
+  get state(): ServerContext['state'] {
+    return this.#server.state;
+  }
+
   /** For the TLS listeners to update. */
   get tlsStats(): TlsStats {
     return this.#server.stats;
@@ -241,7 +246,7 @@ export class Peer {
     this.#solo?.stop('this server is stopping');
     this.#member?.stop();
     if (this.#server.isLoading) this.#end(0, 'stopped while loading');
-    else this.#stopToken = this.#server.disk.settle();
+    else this.#stopToken = this.#server.disk.close();
     this.ready.wantsTurn = true;
   }
 
@@ -266,7 +271,7 @@ export class Peer {
     load.install(zxid, zxid);
     committedLog.clear();
     const digest = config.digestEnabled ? state.digest() : null;
-    const token = disk.installSnapshot(state.openStream(), zxid, digest, true);
+    const token = disk.installSnapshot(state.openStream(), zxid, digest, 'kept');
     this.#restored = { token, whenOver };
   }
 
@@ -295,6 +300,11 @@ export class Peer {
 
   #mayStandAlone(): boolean {
     const { disk, state, config } = this.#server;
+    const { gap } = state.agreement;
+    if (gap !== null) {
+      this.#end(EXIT_UNEXPECTED, standaloneGapText(gap));
+      return false;
+    }
     const { nodes } = state.database.tree;
     const judgement = judgeLoneStart(disk.origin.voters, nodes, config.mayGoOnAlone);
     if (judgement === null) return true;

@@ -6,6 +6,7 @@
 
 import {
   assert,
+  counterOf,
   epochOf,
   int64Decimal,
   Prng,
@@ -22,6 +23,7 @@ import { ReplicatedState } from '../ops/replicated-state.ts';
 import type { Hashes } from '../ops/state-options.ts';
 import { CommittedLog } from '../zab/committed-log.ts';
 import type { Proposal } from '../zab/proposal.ts';
+import type { TreeWitness } from '../zab/testimony.ts';
 import { memberPace, stateOptions, storageOptions } from './options.ts';
 import { DiskRoom } from './disk-room.ts';
 import type { PeerConfig } from './peer-config.ts';
@@ -104,6 +106,16 @@ export class ServerContext {
       (level, source, message) => this.log(level, source, message),
       this.prng.fork(),
     );
+    // The start of an epoch is not a transaction, so no replay passes it.
+    const isTxn = (): boolean =>
+      counterOf(this.state.lastProcessedZxid) > 0 && this.state.lastProcessedZxid > 0;
+    this.disk.checkpointBy(() => (config.digestEnabled && isTxn() ? this.state.digest() : null));
+  }
+
+  get witness(): TreeWitness {
+    const { hi, lo } = this.state.digest();
+    const { standing, copied, agreed } = this.state.agreement;
+    return { hi: hi | 0, lo: lo | 0, standing, copied, agreed };
   }
 
   setClock(nowMs: number, wallMs: number): void {
@@ -248,6 +260,7 @@ export class ServerContext {
     if (this.disk.lastLoggedZxid === ZXID_NONE) this.state.lastProcessedZxid = ZXID_NONE;
     this.state.assumeExact();
     this.#tellMismatches();
+    this.#tellDamage();
     const then = this.#afterLoad;
     this.#afterLoad = null;
     then();
@@ -272,10 +285,17 @@ export class ServerContext {
     );
   }
 
+  #tellDamage(): void {
+    const { damage } = this.disk;
+    if (damage === null) return;
+    const next = 'It does not serve or lead until a leader has replaced its history';
+    this.log('error', 'Storage', `This server's data is damaged. ${damage.reason}. ${next}`);
+  }
+
   /** Of the history on disk: whoever wrote it, the tree is not what its proposer computed. */
   #tellMismatches(): void {
     const { digestMismatchCount: count, digestMismatchZxid } = this.state;
-    if (count === 0) return;
+    if (count === 0 || this.disk.damage !== null) return;
     const first = `the first of ${count} is 0x${zxidToHex(digestMismatchZxid)}`;
     this.log('error', 'DataTree', `Digests are not matching after transactions: ${first}`);
   }

@@ -34,7 +34,7 @@ export class SnapshotKeeper {
     this.#server.ready.wantsTurn = true;
   }
 
-  /** Once a turn: goes on with a snapshot, begins one, purges. */
+  /** Once a turn: goes on with a snapshot, begins one, scrubs, purges. */
   tick(isServing: boolean): void {
     const { disk, config, ready } = this.#server;
     if (this.#server.isLoading) return;
@@ -42,6 +42,7 @@ export class SnapshotKeeper {
     // While a role is undecided the state may hold what was never committed (scenario S2).
     if (this.#isWanted && (isFirst || isServing)) this.#server.startSnapshot();
     if (this.#server.stepWork(SLICE_BYTES)) ready.wantsTurn = true;
+    if (isServing && disk.scrub(this.#server.nowMs())) ready.wantsTurn = true;
     if (this.#wishes.length > 0) this.#answer(isServing);
     const now = this.#server.nowMs();
     if (config.autopurgeIntervalMs > 0 && now >= this.#purgeAtMs) {
@@ -51,7 +52,10 @@ export class SnapshotKeeper {
   }
 
   get #isWanted(): boolean {
-    const { disk } = this.#server;
+    const { disk, state } = this.#server;
+    // A snapshot would make a state that is in doubt the only one on disk.
+    if (state.agreement.isInDoubt) return false;
+    if (disk.wantsRepairSnapshot(state.lastProcessedZxid)) return true;
     const isWished = this.#wishes.some(({ zxid }) => disk.snapshotZxid < zxid);
     return disk.wantsSnapshot() || (isWished && disk.maySnapshot);
   }

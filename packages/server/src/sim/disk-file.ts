@@ -10,6 +10,7 @@
  */
 
 import type { Prng } from '@zabra/protocol';
+import type { FileDamage } from './file-damage.ts';
 
 export const SECTOR_BYTES = 512;
 
@@ -23,6 +24,8 @@ export interface CutCounts {
 
 export class DiskFile {
   sizeBytes = 0;
+  /** Null while the disk has not damaged it. */
+  damage: FileDamage | null = null;
   #bytes: Uint8Array = new Uint8Array(CAPACITY_BYTES_MIN);
   #durableSizeBytes = 0;
   /** Invariant: as long as `#bytes`, zero behind `#durableSizeBytes`. */
@@ -35,10 +38,17 @@ export class DiskFile {
     return this.#dirty.size === 0 && this.sizeBytes === this.#durableSizeBytes;
   }
 
+  /** As a process sees it. */
+  get visibleBytes(): number {
+    return Math.min(this.sizeBytes, this.damage?.sizeBytesMax ?? this.sizeBytes);
+  }
+
+  /** As a process reads it; throws for an unreadable block. */
   read(position: number, target: Uint8Array, offset: number, length: number): number {
-    const end = Math.min(position + length, this.sizeBytes);
+    const end = Math.min(position + length, this.visibleBytes);
     if (end <= position) return 0;
     target.set(this.#bytes.subarray(position, end), offset);
+    this.damage?.applyTo(target.subarray(offset, offset + end - position), position);
     return end - position;
   }
 
@@ -56,6 +66,7 @@ export class DiskFile {
     if (bytes.length === 0) return;
     this.grow(position + bytes.length);
     this.#bytes.set(bytes, position);
+    this.damage?.onWritten(position, position + bytes.length);
     this.#soil(position, position + bytes.length);
   }
 

@@ -26,10 +26,10 @@ export class DiskNames {
     return this.#durable;
   }
 
-  /** An existing file of that name is emptied and stays the same file. */
+  /** An existing file of that name is emptied and stays the same file, unless it is damaged. */
   create(name: string): DiskFile {
     const found = this.files.get(name);
-    if (found !== undefined) {
+    if (found !== undefined && found.damage === null) {
       found.truncate(0);
       return found;
     }
@@ -45,6 +45,12 @@ export class DiskNames {
 
   remove(name: string): void {
     if (this.files.has(name)) this.#change({ from: name, to: null, file: null });
+  }
+
+  /** Gone at once, and for good. */
+  drop(name: string): void {
+    this.files.delete(name);
+    this.#durable.delete(name);
   }
 
   sync(): void {

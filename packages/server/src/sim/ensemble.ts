@@ -6,12 +6,15 @@
 
 import { assert, type Prng } from '@zabra/protocol';
 import type { DiskRequest } from '../log/disk.ts';
+import { INTENT_FILE, zxidOfSegmentName, zxidOfSnapshotName } from '../log/file-names.ts';
+import { keepsSnapshot, readIntent } from '../log/intent.ts';
 import type { Peer } from '../peer/peer.ts';
 import type { PeerStatus } from '../peer/peer-status.ts';
 import type { Exit } from '../peer/ready.ts';
 import { type EnsembleConfig, memberOf } from '../zab/ensemble-config.ts';
 import { formatEnsembleText, parseEnsembleText } from '../zab/ensemble-text.ts';
 import { Checkers } from './checkers/checkers.ts';
+import { durableReader } from './checkers/durable-history.ts';
 import { ensembleOf, joinerConfig, sidOf } from './member-config.ts';
 import type { Plan } from './plan.ts';
 import { makeMembers } from './sim-member.ts';
@@ -68,10 +71,10 @@ export class SimEnsemble {
     durability.onVolumeLost(server.sid, server.disk);
   }
 
-  /** Learners that were brought in step out of log files, as the servers have counted them. */
-  get logDiffCount(): number {
+  /** The sum of a counter over every process that there was. */
+  total(metric: string): number {
     const rows = this.#peers.flatMap((peer) => peer.metrics());
-    const counts = rows.filter(({ name }) => name === 'zabra_log_diffs');
+    const counts = rows.filter(({ name }) => name === metric);
     return counts.reduce((sum, { value }) => sum + value, 0);
   }
 
@@ -110,7 +113,9 @@ export class SimEnsemble {
       onSubmitted: (server, request) => this.listener?.onSubmitted(server, request),
       onStored: (server, request, error) => {
         this.#trace.note(nameOf(server), `disk ${request.kind}`, request.token);
-        if (error === null) checkers.onStored(server.sid, request);
+        if (error !== null) return;
+        if (forgetDeletedFiles(server, request)) checkers.durability.history(server.sid).readAll();
+        checkers.onStored(server.sid, request);
       },
       onEvent: (server, { level, source, message }) =>
         this.#trace.line(nameOf(server), `${level} ${source}: ${message}`),
@@ -126,6 +131,16 @@ export class SimEnsemble {
     this.checkers.onEnded(server.sid, exit, diskFailed);
     this.listener?.onEnded(server);
   }
+}
+
+/** Deleted files stay for the checkers until their server gives up that part of its history. */
+function forgetDeletedFiles({ disk }: SimServer<Peer>, request: DiskRequest): boolean {
+  if (request.kind !== 'replace' || request.name !== INTENT_FILE) return false;
+  const intent = readIntent(durableReader(disk));
+  const isGivenUp = (name: string): boolean =>
+    zxidOfSegmentName(name) >= 0 ||
+    (intent?.kind === 'install' && zxidOfSnapshotName(name) >= 0 && !keepsSnapshot(intent, name));
+  return disk.dropDeleted(isGivenUp);
 }
 
 function nameOf({ sid }: SimServer<Peer>): string {

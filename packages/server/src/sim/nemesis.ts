@@ -26,6 +26,12 @@ const DISK_CRASH_US_MAX = 5000;
 
 type Fault = keyof FaultWeights;
 
+/** Faults that depend on what all disks hold. */
+type DiskFaults<M extends Machine> = Record<
+  'loseVolume' | 'damage',
+  (server: SimServer<M>) => void
+>;
+
 export class Nemesis<M extends Machine> {
   readonly counts = { killCount: 0, powerCutCount: 0, stopCount: 0, partitionCount: 0 };
   readonly #clock: SimClock;
@@ -34,7 +40,7 @@ export class Nemesis<M extends Machine> {
   readonly #plan: Plan;
   readonly #servers: readonly SimServer<M>[];
   readonly #trace: Trace;
-  readonly #loseVolume: (server: SimServer<M>) => void;
+  readonly #disks: DiskFaults<M>;
   readonly #faults: Fault[] = [];
   /** Down, and to be started again. */
   readonly #returning = new Set<SimServer<M>>();
@@ -45,7 +51,7 @@ export class Nemesis<M extends Machine> {
     plan: Plan,
     servers: readonly SimServer<M>[],
     trace: Trace,
-    loseVolume: (server: SimServer<M>) => void,
+    disks: DiskFaults<M>,
   ) {
     this.#clock = world.clock;
     this.#net = world.net;
@@ -53,7 +59,7 @@ export class Nemesis<M extends Machine> {
     this.#plan = plan;
     this.#servers = servers;
     this.#trace = trace;
-    this.#loseVolume = loseVolume;
+    this.#disks = disks;
     for (const [fault, weight] of Object.entries(plan.faults) as [Fault, number][]) {
       for (let count = 0; count < weight; count++) this.#faults.push(fault);
     }
@@ -138,7 +144,8 @@ export class Nemesis<M extends Machine> {
       case 'strand':
         return this.#strandOne();
       case 'loseVolume':
-        return this.#loseVolume(server);
+      case 'damage':
+        return this.#disks[fault](server);
     }
   }
 

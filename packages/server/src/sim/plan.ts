@@ -106,7 +106,38 @@ export function drawPlan(prng: Prng) {
   const loseVolume = isLossBorne ? drawWeight(prng, 6) : 0;
   const wantsOwnKind = changes.everyUs > 0 || loseVolume > 0;
   const undeclared = wantsOwnKind ? [] : drawUndeclared(prng, voterCount + plan.observerCount);
-  return { ...plan, faults: { ...plan.faults, strand, loseVolume }, undeclared };
+  const faults = { ...plan.faults, strand, loseVolume, damage: 0 };
+  // `diverges`: the tree of one member of the healed ensemble is changed behind its back.
+  return { ...plan, faults, undeclared, scrubIntervalMs: 0, diverges: false };
+}
+
+/**
+ * A plan with disk damage, for an ensemble that can bear the loss of one member. Files are small
+ * and epochs short, so that damage meets many boundaries; a light load keeps seeds quick.
+ */
+export function drawDamagePlan(prng: Prng): Plan {
+  const drawn = drawPlan(prng);
+  const voterCount = prng.pick([3, 3, 3, 5]);
+  const undeclared = prng.chance(1, 5) ? drawUndeclared(prng, voterCount) : [];
+  return {
+    ...drawn,
+    voterCount,
+    hierarchy: MAJORITIES,
+    changes: { everyUs: 0, spareCount: 0 },
+    undeclared,
+    snapCount: prng.pick([20, 100, 300, 100_000]),
+    preAllocBytes: prng.pick([4096, 16_384]),
+    faultsUs: (4 + prng.below(5)) * 1_000_000,
+    faultEveryUs: prng.pick([150_000, 400_000]),
+    faults: { ...drawn.faults, loseVolume: 0, damage: 4 + prng.below(20) },
+    workload: {
+      ...drawn.workload,
+      clientCount: 2 + prng.below(2),
+      operationsPerSecond: 40 + prng.below(80),
+    },
+    scrubIntervalMs: prng.pick([200, 1000, 5000]),
+    diverges: undeclared.length === 0 && prng.chance(1, 3),
+  };
 }
 
 /**

@@ -13,6 +13,7 @@
  *   not durable in that directory is as after a power cut, and read so. Requests behind it never
  *   complete; the process is to end.
  * - A read fails, and that is all that fails.
+ * - Files are damaged from outside (`file-damage`).
  * - Requests take time, now and then very long.
  *
  * Each directory is a channel of its own; reads that are asked for stand beside them. Reads see
@@ -102,10 +103,13 @@ export class SimDisk {
     this.#onCompletion = onCompletion;
     this.#isFailed = false;
     return {
-      list: (directory) => [...this.#channel(directory).names.files.keys()],
-      sizeBytes: (directory, name) => this.file(directory, name)?.sizeBytes ?? -1,
+      list: (directory) =>
+        [...this.#channel(directory).names.files.keys()].filter(
+          (name) => this.#visible(directory, name) !== null,
+        ),
+      sizeBytes: (directory, name) => this.#visible(directory, name)?.visibleBytes ?? -1,
       read: (directory, name, position, target, offset, length) =>
-        this.file(directory, name)?.read(position, target, offset, length) ?? 0,
+        this.#visible(directory, name)?.read(position, target, offset, length) ?? 0,
     };
   }
 
@@ -159,6 +163,24 @@ export class SimDisk {
     return this.#channel(directory).names.durableFiles;
   }
 
+  /** Files that damage has deleted are gone for the checkers too. True if there was one. */
+  dropDeleted(isChosen: (name: string) => boolean): boolean {
+    let isAny = false;
+    for (const { names } of [this.#log, this.#snap]) {
+      for (const [name, { damage }] of names.files) {
+        if (damage?.isDeleted !== true || !isChosen(name)) continue;
+        names.drop(name);
+        isAny = true;
+      }
+    }
+    return isAny;
+  }
+
+  #visible(directory: DiskDirectory, name: string): DiskFile | null {
+    const file = this.file(directory, name);
+    return file?.damage?.isDeleted === true ? null : file;
+  }
+
   #channel(directory: DiskDirectory): Channel {
     return directory === 'log' ? this.#log : this.#snap;
   }
@@ -182,13 +204,22 @@ export class SimDisk {
     const planned = this.#clock.after(this.#readUs(), () => {
       this.#reads.delete(planned);
       if (this.#isFailed) return;
-      const file = this.file(request.directory, request.name);
-      const { position, target } = request;
-      if (file !== null) request.bytesRead = file.read(position, target, 0, target.length);
-      const missing = file === null ? `ENOENT: no such file, read "${request.name}"` : null;
-      this.#onCompletion(request, isFailing ? FAILED_READ : missing);
+      const error = this.#read(request);
+      this.#onCompletion(request, isFailing ? FAILED_READ : error);
     });
     this.#reads.add(planned);
+  }
+
+  #read(request: ReadFile): string | null {
+    const { directory, name, position, target } = request;
+    const file = this.#visible(directory, name);
+    if (file === null) return `ENOENT: no such file, read "${name}"`;
+    try {
+      request.bytesRead = file.read(position, target, 0, target.length);
+      return null;
+    } catch (error) {
+      return (error as Error).message;
+    }
   }
 
   #readUs(): number {

@@ -10,11 +10,20 @@ import { Prng, zxidToHex } from '@zabra/protocol';
 import type { Peer } from '../peer/peer.ts';
 import { Changes } from './changes.ts';
 import { Violation } from './checkers/violation.ts';
+import { Damager } from './damager.ts';
+import { diverge } from './divergence.ts';
 import { SimEnsemble } from './ensemble.ts';
 import { lostServers } from './lost-servers.ts';
 import { CLIENT_PORT, CLIENT_PORTS } from './member-config.ts';
 import { Nemesis } from './nemesis.ts';
-import { drawPlan, HEALTHY_DISK, HEALTHY_NET, HEALTHY_PACE, type Plan } from './plan.ts';
+import {
+  drawDamagePlan,
+  drawPlan,
+  HEALTHY_DISK,
+  HEALTHY_NET,
+  HEALTHY_PACE,
+  type Plan,
+} from './plan.ts';
 import { SimClock } from './sim-clock.ts';
 import { SimNet } from './sim-net.ts';
 import type { SimServer } from './sim-server.ts';
@@ -34,6 +43,7 @@ export interface RunResult {
 
 const CONVERGENCE = 'A healed ensemble comes together';
 const ANSWERS = 'A healed ensemble answers every request';
+const REPAIR = 'Damaged files are repaired';
 const EXPIRY = 'Sessions of dead clients end, and sessions of live ones do not';
 
 /** Longest time that a healed ensemble may take, microseconds. */
@@ -57,6 +67,11 @@ export function simulate(seed: number, listener: TraceListener | null, wanted?: 
   return new Simulation(seed, prng, plan, listener).run();
 }
 
+export function simulateDamage(seed: number, listener: TraceListener | null): RunResult {
+  const prng = new Prng(seed);
+  return new Simulation(seed, prng, drawDamagePlan(prng.fork()), listener).run();
+}
+
 class Simulation {
   readonly #seed: number;
   readonly #prng: Prng;
@@ -66,6 +81,7 @@ class Simulation {
   readonly #ensemble: SimEnsemble;
   readonly #workload: Workload;
   readonly #nemesis: Nemesis<Peer>;
+  readonly #damager: Damager;
   #isHealed = false;
 
   constructor(seed: number, prng: Prng, plan: Plan, listener: TraceListener | null) {
@@ -92,7 +108,9 @@ class Simulation {
     }
     const fates = { clock, net, prng: prng.fork() };
     const loseVolume = (server: SimServer<Peer>): void => ensemble.loseVolume(server);
-    this.#nemesis = new Nemesis(fates, plan, servers, this.#trace, loseVolume);
+    this.#damager = new Damager(ensemble, fates.prng, this.#trace);
+    const damage = (server: SimServer<Peer>): void => this.#damager.strike(server);
+    this.#nemesis = new Nemesis(fates, plan, servers, this.#trace, { loseVolume, damage });
     ensemble.listener = {
       onSubmitted: (server, request) => this.#nemesis.onSubmitted(server, request),
       onEnded: (server) => {
@@ -130,6 +148,7 @@ class Simulation {
     this.#nemesis.stop();
     this.#heal();
     this.#comeTogether(() => this.#hasLeader());
+    if (this.#plan.faults.damage > 0) this.#awaitRepairs();
     this.#run(EPILOGUE_US);
     this.#workload.stopAsking();
     this.#waitFor(ANSWERS, () => this.#workload.isAnswered);
@@ -137,6 +156,28 @@ class Simulation {
     this.#waitFor(EXPIRY, () => this.#onlyLiveSessions());
     // One that was about to end when all was healed has found no way back since.
     this.#comeTogether(() => this.#isAgreed());
+    if (this.#plan.faults.damage > 0) this.#restartAll();
+  }
+
+  /** Then perhaps a member diverges, which the others must notice and repair. */
+  #awaitRepairs(): void {
+    const ensemble = this.#ensemble;
+    this.#waitFor(REPAIR, () => this.#damager.injuredSids.length === 0 && this.#hasLeader());
+    if (!this.#plan.diverges) return;
+    const leader = ensemble.servers.find(({ machine }) => machine?.status().role === 'leader');
+    const other = this.#prng.pick(ensemble.servers);
+    const victim = this.#prng.chance(1, 2) ? other : (leader ?? other);
+    this.#trace.line('simulation', `server ${victim.sid} diverges`);
+    diverge(ensemble, victim.machine as Peer);
+  }
+
+  /** What the repairs have left on disk must be enough, without any help from the others. */
+  #restartAll(): void {
+    const { servers } = this.#ensemble;
+    for (const server of servers) server.cutPower();
+    for (const server of servers) server.start();
+    this.#ensemble.checkers.durability.isRepaired = true;
+    this.#waitFor(REPAIR, () => this.#isAgreed());
   }
 
   /**
@@ -179,8 +220,9 @@ class Simulation {
     for (const server of servers) server.setHealth(HEALTHY_DISK, HEALTHY_PACE);
     const { emptyNeedsAllVoters, voterCount, changes } = this.#plan;
     // Who votes in the end is not known where the ensemble changes: everybody comes back.
-    const voters = changes.everyUs > 0 ? [...servers] : servers.slice(0, voterCount);
-    const isAllWanted = emptyNeedsAllVoters || changes.everyUs > 0;
+    const isEverybody = changes.everyUs > 0 || this.#plan.faults.damage > 0;
+    const voters = isEverybody ? [...servers] : servers.slice(0, voterCount);
+    const isAllWanted = emptyNeedsAllVoters || isEverybody;
     this.#prng.shuffle(voters);
     const { configurations } = this.#ensemble.checkers;
     const isUp = (sid: number): boolean => servers[sid - 1]?.isRunning ?? false;
@@ -276,7 +318,7 @@ class Simulation {
   }
 
   counts() {
-    const { net, servers, checkers, logDiffCount } = this.#ensemble;
+    const { net, servers, checkers } = this.#ensemble;
     const sum = (of: (server: SimServer<Peer>) => number) =>
       servers.reduce((total, server) => total + of(server), 0);
     const { killCount, powerCutCount, stopCount, partitionCount } = this.#nemesis.counts;
@@ -303,7 +345,10 @@ class Simulation {
       readOnlyReplies: checkers.sessions.readOnlyReplyCount,
       watchEvents: clients.eventCount,
       transactions: checkers.ledger.committedCount,
-      logDiffs: logDiffCount,
+      logDiffs: this.#ensemble.total('zabra_log_diffs'),
+      damagedFiles: this.#damager.count,
+      scrubFaults: this.#ensemble.total('zabra_scrub_faults'),
+      repairs: this.#ensemble.total('zabra_repairs'),
       /** Configurations that were committed. */
       changes: checkers.configurations.count,
     };

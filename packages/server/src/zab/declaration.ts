@@ -18,6 +18,8 @@
  *      so that planned hand-over keeps the clients of observers behind followers
  *   4  behind that: `zxid since, long id` of the sender's history (`other-histories`), and the id
  *      behind the declaration in LEADERINFO; DIFF and TRUNC carry the `joint` of two histories
+ *   5  behind that in notifications: `zxid gap` (`peer/member/candidacy`); DIGEST and DIVERGED;
+ *      SNAP carries the leader's `testimony`
  */
 
 import type { JuteReader, JuteWriter } from '@zabra/protocol';
@@ -26,7 +28,7 @@ import type { JuteReader, JuteWriter } from '@zabra/protocol';
 const MAGIC = 0x5a414252;
 
 /** Raised when Zabra members agree on something new. */
-export const ZABRA_VERSION = 4;
+export const ZABRA_VERSION = 5;
 
 /** The version from which on a member has it. */
 export const Since = {
@@ -37,6 +39,7 @@ export const Since = {
   KEPT_SESSIONS: 3,
   TOLD_HISTORY: 4,
   JOINT: 4,
+  DIGEST_CHECK: 5,
 } as const;
 
 const DECLARATION_BYTES = 8;

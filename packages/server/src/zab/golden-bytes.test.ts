@@ -30,9 +30,9 @@ function hex(text: string): string {
   return text.replaceAll(/[\s|]/g, '');
 }
 
-const DECLARATION = '5a414252 00000004';
+const DECLARATION = '5a414252 00000005';
 /** Behind a notification, where no configuration waits and no client has written. */
-const TAIL = hex(`${DECLARATION} | 00000000 | 0000000000000000 | 0000000000000000`);
+const TAIL = hex(`${DECLARATION} | 00000000 | ${'0000000000000000'.repeat(3)}`);
 
 const FOUR_TEXT = [
   'server.1=127.0.0.1:24201:24301:participant',
@@ -52,6 +52,7 @@ function dialled(sid: number, vote: Vote): string {
       electionAddresses: [{ host: '127.0.0.1', port: 24302 }],
       ensembleText: formatEnsembleText(config),
       pendingText: '',
+      gapZxid: 0,
       ownHistory: { id: 0, since: 0 },
       nowMs: () => 0,
       log: () => {},
@@ -76,7 +77,7 @@ test('INIT and the vote of a fresh server 2 are those of the capture', () => {
   const cfg = textHex(FOUR_TEXT);
   assert.equal(FOUR_TEXT.length, 0xb2);
   const init = hex('ffffffffffff0000 | 0000000000000002 | 0000000f') + textHex('127.0.0.1:24302');
-  const fresh = hex(`000000fa | 00000000 | 0000000000000002 | 0000000000000000 | 0000000000000001
+  const fresh = hex(`00000102 | 00000000 | 0000000000000002 | 0000000000000000 | 0000000000000001
     | 0000000000000000 | 00000002 | 000000b2`);
   const vote = { leader: 2, zxid: 0, electionEpoch: 1, peerEpoch: 0, state: ServerState.LOOKING };
   assert.equal(dialled(2, vote), init + fresh + cfg + TAIL);
@@ -106,12 +107,12 @@ test('the answer of an established leader and the vote of an observer are as cap
   for (const sid of [1, 3]) election.onNotification(sid, mine);
   election.onEpochEstablished(1);
   election.onNotification(1, { ...mine, leader: 1 });
-  const answer = hex(`000000fa | 00000002 | 0000000000000002 | 0000000000000000 | 0000000000000001
+  const answer = hex(`00000102 | 00000002 | 0000000000000002 | 0000000000000000 | 0000000000000001
     | 0000000000000001 | 00000002 | 000000b2`);
   assert.equal(dialled(2, sent.at(-1) as Vote).slice(2 * 35), answer + cfg + TAIL);
   const observer = new FastLeaderElection({ ...host, sid: 4, isObserver: true });
   observer.start(0, 0);
-  const looking = hex(`000000fa | 00000000 | 8000000000000000 | 8000000000000000
+  const looking = hex(`00000102 | 00000000 | 8000000000000000 | 8000000000000000
     | 0000000000000001 | 8000000000000000 | 00000002 | 000000b2`);
   assert.equal(sent.at(-1)?.zxid, ZXID_MIN);
   assert.equal(dialled(4, sent.at(-1) as Vote).slice(2 * 35), looking + cfg + TAIL);

@@ -1,6 +1,6 @@
 /**
- * Packets that only members of our own kind send to each other, and only behind UPTODATE. Apache's
- * members log a type that they do not know and go on; none is ever sent to one.
+ * Packets that only members of our own kind send to each other. Apache's members log a type that
+ * they do not know and go on; none is ever sent to one.
  *
  *   PREPARE             leader to a follower: it is to lead next         no data
  *   READY               the follower's answer                            no data
@@ -11,9 +11,13 @@
  *   KEPT_SESSION        learner to leader: it has kept that client across a hand-over; a
  *                       REVALIDATE answers, false when another server has it now
  *                                                                        data = long session
+ *   DIGEST              leader to a learner: the digest of its tree at that zxid, before NEWLEADER
+ *                       and during a dispute; the learner answers with its own
+ *                                                                        data = `testimony`
+ *   DIVERGED            leader to a learner that disputes: it is wrong   no data
  *
- * A follower says HAND_OVER and SESSION_MOVED to its observers, and hears KEPT_SESSION, as a leader
- * would.
+ * All but the last two follow UPTODATE. A follower says HAND_OVER and SESSION_MOVED to its
+ * observers, and hears KEPT_SESSION, as a leader would.
  */
 
 export const OwnPacket = {
@@ -23,6 +27,8 @@ export const OwnPacket = {
   SESSION_MOVED: 0x5a04,
   REQUEST_LEADERSHIP: 0x5a05,
   KEPT_SESSION: 0x5a06,
+  DIGEST: 0x5a07,
+  DIVERGED: 0x5a08,
 } as const;
 
 export type OwnPacket = (typeof OwnPacket)[keyof typeof OwnPacket];

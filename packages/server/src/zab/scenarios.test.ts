@@ -256,6 +256,7 @@ function meshOf(sid: number, dials: ScriptLink[], heard: number[]): ElectionMesh
       electionAddresses: [{ host: 'own', port: 1 }],
       ensembleText: 'cfg',
       pendingText: '',
+      gapZxid: 0,
       ownHistory: { id: 0, since: 0 },
       nowMs: () => 0,
       log: () => {},

@@ -169,6 +169,8 @@ function printable(buffer: Uint8Array, start: number, end: number): string {
   return String.fromCharCode(...buffer.subarray(start, end));
 }
 
+const NOWHERE = { zxid: 0, hi: 0, lo: 0 };
+
 abstract class ScriptHost {
   sid = 1;
   now = 1000;
@@ -184,6 +186,7 @@ abstract class ScriptHost {
   readonly storage = new ScriptStorage();
   committedLog = new CommittedLog(500);
   lastProcessedZxid = 0;
+  witness = { hi: 0, lo: 0, standing: 1, copied: NOWHERE, agreed: NOWHERE };
   /** What the role did to its surroundings, in order. */
   readonly deeds: string[] = [];
   readonly warnings: string[] = [];
@@ -211,6 +214,10 @@ abstract class ScriptHost {
 
   onHandOver(successorSid: number, zxid: number): void {
     this.deeds.push(`hand over to ${successorSid} at ${zxidToHex(zxid)}`);
+  }
+
+  onDiverged(): void {
+    this.deeds.push('diverged');
   }
 
   leave(reason: string): void {
@@ -322,6 +329,10 @@ export class ScriptLeaderHost extends ScriptHost implements LeaderHost {
     this.deeds.push(`touch ${hi}.${lo} ${timeoutMs}`);
   }
 
+  onOutgrown(acceptedEpoch: number): void {
+    this.deeds.push(`outgrown by ${acceptedEpoch}`);
+  }
+
   onSynchronise(): void {}
 
   onAcked(): void {}
@@ -332,6 +343,12 @@ export class ScriptLeaderHost extends ScriptHost implements LeaderHost {
 }
 
 export class ScriptLearnerHost extends ScriptHost implements LearnerHost {
+  readonly stateCheck = {
+    damagedZxidMax: null,
+    opinionOn: () => 0,
+    whySnapshotIsNeeded: () => null,
+    onSnapshotAnnounced: () => {},
+  };
   isObserver = false;
   configVersion = 0;
   leaderVersion = 0;

@@ -30,6 +30,7 @@ import type { Proposal } from './proposal.ts';
 import type { ToldHistory } from './election/other-histories.ts';
 import type { QuorumVerifier } from './quorum-verifier.ts';
 import type { ReconfigHost } from './reconfig-host.ts';
+import type { Testimony, TreeWitness } from './testimony.ts';
 import type { Vote } from './election/vote.ts';
 
 export type LogLevel = 'error' | 'warn' | 'info' | 'debug';
@@ -145,6 +146,8 @@ export interface ZabHost {
   readonly reconfig: ReconfigHost;
   /** Last zxid applied to the state. Invariant: `storage.lastLoggedZxid` when a role begins. */
   readonly lastProcessedZxid: number;
+  /** Of the state at `lastProcessedZxid`. */
+  readonly witness: TreeWitness;
   nowMs(): number;
   log(level: LogLevel, source: string, message: string): void;
   /** A learner's commits begin before `onServing`: no client may see their effects before that. */
@@ -154,6 +157,8 @@ export interface ZabHost {
    * here, and nobody has to be elected; nothing is outstanding, and `zxid` is committed last.
    */
   onHandOver(successorSid: number, zxid: number): void;
+  /** Our state is wrong and must be replaced: `leave` follows at once. */
+  onDiverged(reason: string): void;
   /** The role is over; its links are closed. */
   leave(reason: string): void;
 }
@@ -257,6 +262,8 @@ export interface LeaderHost extends ZabHost {
   isWithoutHistory(sid: number): boolean;
   /** Epoch of the history that a server last voted for itself with, or `EPOCH_UNKNOWN`. */
   claimedEpochOf(sid: number): number;
+  /** A member has promised that epoch, so the next one must be above it. */
+  onOutgrown(acceptedEpoch: number): void;
   /** A learner is about to be brought up to date, in this way; a DIFF may begin in log files. */
   onSynchronise(kind: SyncKind, isFromLog: boolean): void;
   /** A learner has acknowledged a proposal, so long after the first that it had not. */
@@ -275,7 +282,20 @@ export interface LearnerOwner {
   readonly hearing: Hearing;
 }
 
+/** How a learner's state compares with its leader's (ADR 31 and 32). */
+export interface LearnerStateCheck {
+  /** Not null: our history is damaged and needs a snapshot. It did not go beyond this zxid. */
+  readonly damagedZxidMax: number | null;
+  /** An `Opinion` on the digest of the leader. */
+  opinionOn(theirs: Testimony): number;
+  /** After DIFF or TRUNC: why only a snapshot can settle a doubt about our state, or null. */
+  whySnapshotIsNeeded(): string | null;
+  /** Null: the leader does not say what it sends. */
+  onSnapshotAnnounced(testimony: Testimony | null): void;
+}
+
 export interface LearnerHost extends ZabHost {
+  readonly stateCheck: LearnerStateCheck;
   readonly isObserver: boolean;
   /** Version of the committed configuration. */
   readonly configVersion: number;
@@ -372,6 +392,8 @@ export interface DeclaredVoter {
   readonly pendingText: string;
   /** Null where it does not tell. */
   readonly history: ToldHistory | null;
+  /** Its history may have a gap before this zxid; 0: it does not say so. */
+  readonly gapZxid: number;
 }
 
 /** What the election mesh needs. */
@@ -384,6 +406,8 @@ export interface MeshHost {
   /** Text of the proposed one that members who look are to know of, else empty. */
   readonly pendingText: string;
   readonly ownHistory: ToldHistory;
+  /** See `DeclaredVoter`. */
+  readonly gapZxid: number;
   nowMs(): number;
   log(level: LogLevel, source: string, message: string): void;
   /** Dials an election port; `onDialed` or `onLinkClosed` of the mesh follows. */

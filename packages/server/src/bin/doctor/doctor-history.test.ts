@@ -45,8 +45,10 @@ describe('the doctor and a history that no client can make', () => {
     const history = [{ zxid: 1, path: '/a' }];
     await writeHistory(patient.versionDir, history, { takesSnapshot: true, snapshotDigest });
     patient.configure('clientPort=0');
-    const report = await patient.examine();
-    assert.deepEqual(codesOf(report), ['SNAPSHOT-DIGEST']);
+    assert.deepEqual(codesOf(await patient.examine()), ['HISTORY-REFUSED']);
+    // Apache's snapshots may be fuzzy.
+    fs.rmSync(path.join(patient.versionDir, 'zabra.watermark'));
+    assert.deepEqual(codesOf(await patient.examine()), ['SNAPSHOT-DIGEST']);
   });
 
   it('finds that another server has written since, and a change that was interrupted', async () => {
@@ -67,6 +69,7 @@ describe('the doctor and a history that no client can make', () => {
       segmentNames: ['log.300000001'],
       snapshotNames: ['snapshot.0'],
       keptZxid: -1,
+      repairNumber: 0,
     });
     fs.writeFileSync(path.join(patient.versionDir, 'zabra.intent'), intent);
     const before = patient.fingerprint();

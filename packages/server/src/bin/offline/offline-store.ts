@@ -102,7 +102,7 @@ export class OfflineStore {
       onTruncated: () => {},
     };
     this.storage = new Storage(
-      { ...options.storage, listener },
+      { ...options.storage, awaitsRepair: false, listener },
       disk.reader,
       (request) => disk.submit(request),
       (level, _, message) => this.events.push({ level, message }),

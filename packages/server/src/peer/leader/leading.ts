@@ -30,6 +30,8 @@ export class Leading extends RoleHost implements LeaderHost {
   readonly leader: Leader;
   /** Null until a quorum follows. */
   order: LeaderSequencer | null = null;
+  /** The highest epoch that a member which cannot follow us has promised; 0: there is none. */
+  outgrownByEpoch = 0;
   /** Where our log stood on disk when it last came forward, and when that was. */
   #syncedZxid: number;
   #syncedAtMs: number;
@@ -70,6 +72,10 @@ export class Leading extends RoleHost implements LeaderHost {
     return this.campaign.claimedEpochs.of(sid);
   }
 
+  onOutgrown(acceptedEpoch: number): void {
+    this.outgrownByEpoch = Math.max(this.outgrownByEpoch, acceptedEpoch);
+  }
+
   openSnapshot(): SnapshotStream {
     return this.server.state.openStream();
   }
@@ -82,6 +88,8 @@ export class Leading extends RoleHost implements LeaderHost {
     const { state, disk, config } = this.server;
     const { clients } = this.parts;
     state.lastProcessedZxid = makeZxid(epoch, 0);
+    state.agreement.onConfirmed(state.digest());
+    state.agreement.dependentEpoch = epoch;
     this.campaign.onEpochEstablished(epoch);
     this.parts.reconfiguration.show();
     state.onLeader(true);

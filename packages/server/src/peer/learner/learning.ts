@@ -14,6 +14,7 @@ import {
 import { keptName } from '../../log/file-names.ts';
 import { txnTimeMs } from '../../log/log-entry.ts';
 
+import { Since } from '../../zab/declaration.ts';
 import { Learner } from '../../zab/learner/learner.ts';
 import type { LearnerHost, PacketLink } from '../../zab/zab-host.ts';
 import type { Packet } from '../../zab/packet.ts';
@@ -27,6 +28,7 @@ import type { MemberContext } from '../member/member-context.ts';
 import type { Unanswered } from '../clients/write-sequencer.ts';
 import { RoleHost } from '../member/role-host.ts';
 import { SnapshotIntake } from './snapshot-intake.ts';
+import { StateCheck } from './state-check.ts';
 
 /** Of a state that may be ahead of its zxid. */
 const UNKNOWN_DIGEST = { hi: 0, lo: 0 };
@@ -39,14 +41,14 @@ type TruncationEnd = 'none' | 'impossible' | 'done';
 
 export class Learning extends RoleHost implements LearnerHost {
   readonly learner: Learner;
+  readonly stateCheck: StateCheck;
   readonly isObserver: boolean;
   /** Whom we are attached to: the leader, or for an observer perhaps one of its followers. */
   readonly masterSid: number;
   readonly dialLimitTicks: number;
   readonly #master: LearnerMaster;
   #dialCount = 0;
-  /** 0 for an Apache member, which orders Apache's writes alone. */
-  leaderVersion = 0;
+  #leaderVersion = 0;
   /** Null until UPTODATE. */
   order: LearnerSequencer | null = null;
   /** Null until UPTODATE, and where no observers are served. */
@@ -81,7 +83,18 @@ export class Learning extends RoleHost implements LearnerHost {
     const isLeader = master.sid === leaderSid;
     this.dialLimitTicks = isLeader ? initLimitTicks : Math.min(MASTER_DIAL_TICKS, initLimitTicks);
     this.#master = master;
+    this.stateCheck = new StateCheck(this.server, !isLeader);
     this.learner = new Learner(this, leaderSid, master.addresses);
+  }
+
+  /** 0 for an Apache member, which orders Apache's writes alone. */
+  get leaderVersion(): number {
+    return this.#leaderVersion;
+  }
+
+  set leaderVersion(version: number) {
+    this.#leaderVersion = version;
+    this.stateCheck.isDisputable = version >= Since.DIGEST_CHECK;
   }
 
   get yieldsHistory(): boolean {
@@ -122,7 +135,8 @@ export class Learning extends RoleHost implements LearnerHost {
       this.observers?.master.onPacket(link, packet);
       return;
     }
-    const { stats } = this.server;
+    const { stats, state } = this.server;
+    state.agreement.isDisputable = this.stateCheck.isDisputable;
     if (packet.type === PacketType.PROPOSAL) this.#onProposal(packet);
     else if (packet.type === PacketType.COMMIT) stats.learnerCommitReceivedCount++;
     this.learner.onPacket(link, packet);
@@ -166,7 +180,8 @@ export class Learning extends RoleHost implements LearnerHost {
     }
     this.server.reload(() => {
       this.isMemoryUnbacked = false;
-      this.#truncationEnd = 'done';
+      if (this.server.disk.damage === null) this.#truncationEnd = 'done';
+      else this.leave('our history is damaged');
     });
   }
 
@@ -185,10 +200,10 @@ export class Learning extends RoleHost implements LearnerHost {
     const taken = intake.push(buffer, start, end);
     if (intake.error !== null) {
       this.#intake = null;
-      this.learner.onSnapshotReceived(intake.error);
+      this.learner.onSnapshotReceived(`the snapshot is malformed: ${intake.error}`);
     } else if (intake.ended) {
       link.packets.leaveRaw();
-      this.learner.onSnapshotReceived(null);
+      this.learner.onSnapshotReceived(this.stateCheck.objectionTo(intake));
     }
     return taken;
   }
@@ -216,14 +231,17 @@ export class Learning extends RoleHost implements LearnerHost {
     this.#intake = null;
     const isOldKept = this.#isLost(intake);
     if (isOldKept) this.#tellKept(intake.zxid);
+    const oldFiles = isOldKept ? 'kept' : this.stateCheck.oldFiles;
     const isExact = this.leaderVersion > 0;
     intake.install(isExact);
+    state.agreement.dependentEpoch = this.learner.epoch;
+    state.agreement.copied = { ...intake.digest, zxid: intake.zxid };
     this.isMemoryUnbacked = true;
     committedLog.clear();
     if (!config.reconfigEnabled) this.parts.reconfiguration.show();
     const digest = config.digestEnabled ? (isExact ? state.digest() : UNKNOWN_DIGEST) : null;
     const { zxid } = intake;
-    this.#installToken = disk.installSnapshot(state.openStream(), zxid, digest, isOldKept);
+    this.#installToken = disk.installSnapshot(state.openStream(), zxid, digest, oldFiles);
     return this.#installToken;
   }
 
@@ -231,13 +249,19 @@ export class Learning extends RoleHost implements LearnerHost {
   #isLost(intake: SnapshotIntake): boolean {
     const { state, disk } = this.server;
     const { lastProcessedZxid } = state;
+    if (disk.damage !== null) {
+      // Only a watermark tells what was committed.
+      const certainZxid = disk.historyId === 0 ? disk.damage.zxidMin : disk.committedZxid;
+      return this.#isHistoryStrange || certainZxid > intake.zxid;
+    }
     if (this.writtenSince === 0) return false;
     const isUndone = Math.min(disk.committedZxid, disk.lastLoggedZxid) > intake.zxid;
     return this.#isHistoryStrange || isUndone || !intake.continues(lastProcessedZxid);
   }
 
   #tellKept(zxid: number): void {
-    const { lastLoggedZxid } = this.server.disk;
+    const { disk } = this.server;
+    const lastLoggedZxid = disk.damage?.zxidMin ?? disk.lastLoggedZxid;
     const name = keptName(lastLoggedZxid, '*');
     this.log(
       'error',
@@ -261,6 +285,7 @@ export class Learning extends RoleHost implements LearnerHost {
     this.parts.reconfiguration.show();
     state.onLeader(this.leaderVersion > 0);
     state.assumeExact();
+    this.stateCheck.onServing();
     this.order = new LearnerSequencer(
       this.server,
       clients.orderClient,
@@ -339,6 +364,8 @@ export class Learning extends RoleHost implements LearnerHost {
     }
     this.learner.tick();
     this.observers?.master.tick();
+    const doubt = this.learner.serving ? this.stateCheck.tick() : null;
+    if (doubt !== null) this.leave(doubt);
   }
 
   /** The role is over: whom we served goes elsewhere, a snapshot that was coming is nothing. */

@@ -102,6 +102,10 @@ export class ObserverService implements ObserverMasterHost {
     this.master.stop(reason);
   }
 
+  get witness(): ObserverMasterHost['witness'] {
+    return this.#role.witness;
+  }
+
   openSnapshot(): SnapshotStream {
     return this.#role.server.state.openStream();
   }

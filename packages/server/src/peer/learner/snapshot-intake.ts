@@ -51,6 +51,14 @@ export class SnapshotIntake {
     return this.#load.continues(zxid);
   }
 
+  get digest(): StateLoad['digest'] {
+    return this.#load.digest;
+  }
+
+  hasChangeBetween(afterZxid: number, beforeZxid: number): boolean {
+    return this.#load.hasChangeBetween(afterZxid, beforeZxid);
+  }
+
   /** Nothing of it is needed any more. */
   abandon(): void {
     this.#load.abandon();

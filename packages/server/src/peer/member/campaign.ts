@@ -31,6 +31,7 @@ import type {
   LogLevel,
   MeshHost,
 } from '../../zab/zab-host.ts';
+import { Candidacy } from './candidacy.ts';
 import type { MemberContext } from './member-context.ts';
 import { PendingConfig } from './pending-config.ts';
 import { ReadOnlyService } from '../clients/read-only-service.ts';
@@ -54,6 +55,7 @@ export class Campaign implements ElectionHost, MeshHost {
   readonly #election: FastLeaderElection;
   readonly #pending: PendingConfig;
   readonly #heldVotes: HeldVotes;
+  readonly #candidacy: Candidacy;
   /** Somebody told of data, or we lead since: see `takeStranger`. */
   #hasStrangerToJudge = false;
   /** Decided and not yet taken up: a role never begins inside of an election's call. */
@@ -61,7 +63,7 @@ export class Campaign implements ElectionHost, MeshHost {
   #lookingSinceMs = 0;
   /** The election begins when our quorum port is open, or is known not to be. */
   #isAwaitingDoor = false;
-  /** Learners could come in when this round began. */
+  /** When this round began, learners could come in and our data let us lead. */
   #mayLead = true;
 
   constructor(parts: MemberContext) {
@@ -80,6 +82,7 @@ export class Campaign implements ElectionHost, MeshHost {
     this.mesh = new ElectionMesh(this, parts.membership.members, options, prng.fork());
     this.#pending = new PendingConfig(parts);
     this.#election = new FastLeaderElection(this);
+    this.#candidacy = new Candidacy(parts);
     this.#heldVotes = new HeldVotes(config.sid);
   }
 
@@ -117,9 +120,14 @@ export class Campaign implements ElectionHost, MeshHost {
     return !config.initializeMarker && this.memberSids.some((sid) => this.histories.hasData(sid));
   }
 
+  get gapZxid(): number {
+    return this.#candidacy.gapZxid;
+  }
+
   get ownHistory(): ToldHistory {
     const { state, disk } = this.#parts.server;
     if (this.#isEmpty) return { id: 0, since: SINCE_NEVER };
+    if (disk.damage !== null) return this.#candidacy.damagedHistory(disk.damage.zxidMin);
     const since = state.database.tree.writtenSince(state.lastProcessedZxid);
     return { id: disk.origin.id, since };
   }
@@ -127,7 +135,7 @@ export class Campaign implements ElectionHost, MeshHost {
   /** A promise alone is no history: whoever made it may have been given none yet. */
   get #isEmpty(): boolean {
     const { disk } = this.#parts.server;
-    return disk.lastLoggedZxid <= 0 && disk.currentEpoch === 0;
+    return disk.lastLoggedZxid <= 0 && disk.currentEpoch === 0 && disk.damage === null;
   }
 
   /**
@@ -150,7 +158,8 @@ export class Campaign implements ElectionHost, MeshHost {
     this.#lookingSinceMs = this.nowMs();
     this.log('info', 'QuorumPeer', 'LOOKING');
     this.histories.onLooking();
-    this.#readOnly.onLooking();
+    this.#candidacy.onLooking();
+    if (disk.damage === null && !state.agreement.isInDoubt) this.#readOnly.onLooking();
     this.#pending.onLooking();
     this.#parts.door.open();
     this.#isAwaitingDoor = true;
@@ -160,6 +169,7 @@ export class Campaign implements ElectionHost, MeshHost {
   get #stranger(): number {
     const { state, disk } = this.#parts.server;
     const { lastProcessedZxid } = state;
+    if (disk.damage !== null) return SID_NONE;
     const stranger = this.histories.strangerTo(disk.origin.id, lastProcessedZxid);
     const isMember = stranger !== SID_NONE && this.memberSids.includes(stranger);
     return isMember && state.database.tree.writtenSince(lastProcessedZxid) === 0
@@ -184,6 +194,7 @@ export class Campaign implements ElectionHost, MeshHost {
     this.#watchDoor();
     this.#election.tick();
     this.#readOnly.tick();
+    if (this.#election.looking) this.#candidacy.remind();
     if (this.#election.looking && this.#pending.isOver) {
       this.#pending.forget();
       this.#beginAnew();
@@ -195,7 +206,8 @@ export class Campaign implements ElectionHost, MeshHost {
     const { door } = this.#parts;
     const isAwaited = this.#isAwaitingDoor && !door.isDecided;
     if (isAwaited && this.nowMs() - this.#lookingSinceMs < DOOR_MS_MAX) return;
-    const isReopened = this.#election.looking && !this.#mayLead && door.isOpen;
+    const isReopened =
+      this.#election.looking && !this.#mayLead && door.isOpen && this.#candidacy.mayLead;
     if (this.#isAwaitingDoor || isReopened) this.#beginAnew();
   }
 
@@ -268,10 +280,11 @@ export class Campaign implements ElectionHost, MeshHost {
   }
 
   onNotification(sid: number, notification: Notification, declared: DeclaredVoter): void {
-    const { isZabra, pendingText, history } = declared;
+    const { isZabra, pendingText, history, gapZxid } = declared;
     this.#pending.onHeard(sid);
     if (this.#election.looking) this.#learn(sid, notification, pendingText);
     if (this.memberSids.includes(sid)) {
+      this.#candidacy.onHeard(sid, gapZxid);
       this.claimedEpochs.onVote(sid, notification);
       if (this.histories.onVote(sid, notification, history)) this.#onData();
     }
@@ -316,13 +329,14 @@ export class Campaign implements ElectionHost, MeshHost {
     this.#isAwaitingDoor = false;
     // A configuration that was adopted in this election may have moved the port.
     if (door.failure === null) door.open();
-    this.#mayLead = door.isOpen;
+    this.#mayLead = door.isOpen && this.#candidacy.mayLead;
     const stranger = this.#stranger;
     this.isYielding = stranger !== SID_NONE;
     if (this.isYielding) {
       this.log('info', 'QuorumPeer', `Server ${stranger} has data, and nobody has written to ours`);
     }
-    const [zxid, epoch] = this.isYielding ? [0, 0] : [disk.lastLoggedZxid, disk.currentEpoch];
+    const lastZxid = disk.damage?.zxidMax ?? disk.lastLoggedZxid;
+    const [zxid, epoch] = this.isYielding ? [0, 0] : [lastZxid, disk.currentEpoch];
     this.#election.start(zxid, epoch, this.#mayLead);
   }
 

@@ -284,7 +284,7 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
   /** Memory is as the disk: we may vote, unless it is known who leads. */
   #lookSoon(): void {
     const appointment = this.#parts.reconfiguration.takeAppointment();
-    if (appointment !== null && !this.#stopping) {
+    if (appointment !== null && !this.#stopping && this.#server.disk.damage === null) {
       this.#takeUp(this.campaign.appoint(appointment.leaderSid, appointment.zxid));
       return;
     }
@@ -349,6 +349,9 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
       role.end();
       role.leader.stop(reason);
       this.#reloadAfterSettling = false;
+      const { disk } = this.#server;
+      // Any later quorum that includes us begins an epoch that the other member can follow.
+      if (role.outgrownByEpoch > disk.acceptedEpoch) disk.storeAcceptedEpoch(role.outgrownByEpoch);
     } else {
       role.learner.stop(reason);
       role.abandon(reason);
@@ -365,6 +368,9 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
     if (this.#server.isLoading) {
       this.#reloadAfterSettling = false;
       this.#server.reload(() => this.#lookSoon());
+    } else if (role.divergence !== null) {
+      this.#reloadAfterSettling = true;
+      this.#settleToken = this.#server.disk.condemn(role.divergence);
     } else if (!this.#isTruncating) {
       this.#settle();
     }

@@ -125,6 +125,8 @@ export class Reconfiguration {
    * acknowledged by us, and need not count.
    */
   goByHistory(): void {
+    // A damaged history may have held that transaction.
+    if (this.#server.disk.damage !== null) return;
     if (!this.holdsProposed) this.withdraw();
     // A list without a version is an operator's word on whom the ensemble consists of, whatever a
     // history says that came from elsewhere.

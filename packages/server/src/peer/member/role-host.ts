@@ -10,6 +10,7 @@ import type { MemberPace } from '../../zab/member-pace.ts';
 import type { Storage } from '../../log/storage.ts';
 import type { CommitSink, ZabLimits } from '../../zab/zab-host.ts';
 import type { Proposal } from '../../zab/proposal.ts';
+import type { TreeWitness } from '../../zab/testimony.ts';
 import type { Campaign } from './campaign.ts';
 import type { MemberContext } from './member-context.ts';
 import { zabLimits } from '../options.ts';
@@ -35,6 +36,8 @@ export abstract class RoleHost implements CommitSink {
   readonly reconfig: RoleReconfig;
   /** Where commits go: to ourselves until clients are served. */
   commits: CommitSink;
+  /** Why the other members have found our state wrong; null if they have not. */
+  divergence: string | null = null;
   readonly #onLeft: (reason: string) => void;
 
   constructor(
@@ -59,6 +62,14 @@ export abstract class RoleHost implements CommitSink {
 
   get lastProcessedZxid(): number {
     return this.server.state.lastProcessedZxid;
+  }
+
+  get witness(): TreeWitness {
+    return this.server.witness;
+  }
+
+  onDiverged(reason: string): void {
+    this.divergence = reason;
   }
 
   nowMs(): number {

@@ -2,6 +2,7 @@
  * What a row of the table of metrics is, and the words that the tables are written in.
  */
 
+import type { IntegrityView } from './integrity.ts';
 import type { ServerStats } from './server-stats.ts';
 import type { Summary } from './summary.ts';
 
@@ -20,6 +21,7 @@ export interface MetricView {
   readonly globalSessionCount: number;
   readonly localSessionCount: number;
   readonly digestMismatchCount: number;
+  readonly integrity: Pick<IntegrityView, keyof IntegrityView>;
   readonly uptimeMs: number;
   readonly quorumSize: number;
   readonly learnerCount: number;
@@ -80,6 +82,11 @@ export function counter(
   read: (stats: ServerStats) => number,
 ): MetricSpec {
   return { ...ALWAYS, name, help, kind: 'counter', read: (view) => read(view.stats) };
+}
+
+/** A counter that is not one of `ServerStats`. */
+export function viewCounter(...parts: Parameters<typeof gauge>): MetricSpec {
+  return { ...gauge(...parts), kind: 'counter' };
 }
 
 export function summary(

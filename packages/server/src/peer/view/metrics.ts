@@ -16,6 +16,7 @@ import {
   summary,
   type SummarySet,
   type SummaryView,
+  viewCounter,
 } from './metric-spec.ts';
 import { PIPELINE_METRICS } from './pipeline-metrics.ts';
 
@@ -196,7 +197,45 @@ const OWN_METRICS: readonly MetricSpec[] = [
   ),
 ];
 
-export const METRICS: readonly MetricSpec[] = [...OWN_METRICS, ...PIPELINE_METRICS];
+const INTEGRITY_METRICS: readonly MetricSpec[] = [
+  gauge('zabra_damaged', '1 while damage on disk is not repaired', (v) =>
+    Number(v.integrity.isDamaged),
+  ),
+  gauge('zabra_diverged', '1 while the data may differ from that of other members', (v) =>
+    Number(v.integrity.divergence !== null),
+  ),
+  viewCounter(
+    'zabra_repairs',
+    'Repairs of damaged or diverged data',
+    (v) => v.integrity.repairCount,
+  ),
+  gauge(
+    'zabra_set_aside_bytes',
+    'Size of the files that repairs have set aside',
+    (v) => v.integrity.setAsideBytes,
+  ),
+  viewCounter(
+    'zabra_scrub_passes',
+    'Complete passes of the scrub that found no damage',
+    (v) => v.integrity.scrub.passCount,
+  ),
+  viewCounter(
+    'zabra_scrub_faults',
+    'Damaged or missing files that the scrub has found',
+    (v) => v.integrity.scrub.faultCount,
+  ),
+  gauge(
+    'zabra_scrub_state',
+    '1: on, 0: off, -1: the last pass could not read all files',
+    ({ integrity }) => (integrity.scrub.error === null ? Number(integrity.isScrubOn) : -1),
+  ),
+];
+
+export const METRICS: readonly MetricSpec[] = [
+  ...OWN_METRICS,
+  ...INTEGRITY_METRICS,
+  ...PIPELINE_METRICS,
+];
 
 /** Every metric that the present role has, with its value now. */
 export function readMetrics(view: MetricView): MetricRow[] {

@@ -11,6 +11,7 @@ import type { Clients } from '../clients/clients.ts';
 import type { EnsembleMember } from '../member/ensemble-member.ts';
 import type { AdminView } from './admin-commands.ts';
 import { answerWord, TRACE_MASK_DEFAULT, type TraceMask } from './four-letter-words.ts';
+import { IntegrityView } from './integrity.ts';
 import { ListView } from './list-view.ts';
 import type { MetricView } from './metric-spec.ts';
 import { type MetricRow, readMetrics } from './metrics.ts';
@@ -29,6 +30,7 @@ export class PeerView implements AdminView, MetricView {
   readonly #member: EnsembleMember | null;
   readonly lists: ListView;
   readonly guard: ReportGuard;
+  readonly integrity: IntegrityView;
   readonly traceMask: TraceMask = { hi: 0, lo: TRACE_MASK_DEFAULT };
   #servingSinceMs = -1;
 
@@ -37,6 +39,7 @@ export class PeerView implements AdminView, MetricView {
     this.#clients = clients;
     this.#member = member;
     this.lists = new ListView(server, clients);
+    this.integrity = new IntegrityView(server);
     this.guard = new ReportGuard(server);
   }
 
@@ -75,6 +78,8 @@ export class PeerView implements AdminView, MetricView {
       syncedZxid: stats.dbInitTimeMs.count > 0 ? disk.syncedZxid : 0,
       digest: int64Hex(digest.hi | 0, digest.lo | 0),
       digestMismatchCount: state.digestMismatchCount,
+      damage: this.integrity.damage,
+      divergence: this.integrity.divergence,
       connectionCount: this.connectionCount,
       sessionCount: this.globalSessionCount,
       localSessionCount: this.localSessionCount,

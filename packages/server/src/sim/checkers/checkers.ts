@@ -28,6 +28,8 @@ export class Checkers {
   readonly #lives = new Map<number, number>();
   readonly #seenZxids = new Map<number, number>();
   readonly #roles = new Map<number, Role>();
+  /** The member whose tree was changed behind its back; 0: none was. */
+  #divergedSid = 0;
   /** How many times a server has found whom to follow, or that it leads. */
   electionCount = 0;
 
@@ -46,7 +48,10 @@ export class Checkers {
     this.durability = new Durability(this.ledger);
     this.sessions = new Sessions(this.ledger);
     this.#quorumWire = new QuorumWire(this.ledger, this.durability);
-    this.#electionWire = new ElectionWire((sid, version) => this.#onClaimed(sid, version));
+    this.#electionWire = new ElectionWire(
+      (sid, version) => this.#onClaimed(sid, version),
+      (sid) => this.durability.wasDamaged(sid),
+    );
   }
 
   onStarted(sid: number, life: number): void {
@@ -62,6 +67,13 @@ export class Checkers {
     const isExpected = exit === null || exit.code === 0 || diskFailed;
     const found = `server ${sid} ends with ${exit?.code}: ${exit?.reason}`;
     expectThat(isExpected, 'No server gives up unless its disk fails', found);
+  }
+
+  /** Until the next transaction nobody can know; the others must keep their state throughout. */
+  onDiverged({ sid, role, currentEpoch }: PeerStatus): void {
+    if (role === 'leader') this.ledger.model.divergedEpoch = currentEpoch;
+    this.#divergedSid = sid;
+    this.durability.onDamaged(sid);
   }
 
   /** An assertion of a server has failed, or worse. */
@@ -95,7 +107,12 @@ export class Checkers {
     this.#onApplied(sid, status);
     this.#onClaimed(sid, status.configVersion);
     expectThat(
-      digestMismatchCount === 0,
+      status.damage === null || (this.durability.wasDamaged(sid) && !this.durability.isRepaired),
+      'An intact member never gives up its data',
+      () => `server ${sid}: ${status.damage}`,
+    );
+    expectThat(
+      digestMismatchCount === 0 || this.#divergedSid !== 0,
       'A server finds the digests that its leader has foretold',
       `server ${sid} counts ${digestMismatchCount} mismatches`,
     );
@@ -128,7 +145,7 @@ export class Checkers {
     if (role === 'leader' && serving) {
       this.durability.onLeading(sid, this.#lives.get(sid) ?? 0, epochOf(lastProcessedZxid));
     }
-    this.ledger.checkDigest(sid, lastProcessedZxid, digest);
+    if (sid !== this.#divergedSid) this.ledger.checkDigest(sid, lastProcessedZxid, digest);
   }
 
   #onServiceEnded(sid: number): void {

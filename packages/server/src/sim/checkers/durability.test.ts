@@ -112,6 +112,7 @@ describe('Durability', () => {
       segmentNames: names,
       snapshotNames: [],
       keptZxid: -1,
+      repairNumber: 0,
     } as const;
     const replace = { kind: 'replace', directory: 'snap', token: 0, name: 'zabra.intent' } as const;
     bench.submit(1, { ...replace, bytes: encodeIntent(intent) });

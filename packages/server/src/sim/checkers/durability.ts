@@ -38,8 +38,11 @@ export class Durability {
    * same, others have it.
    */
   hasUndeclared = false;
+  /** All damage was repaired, so no member may find any. */
+  isRepaired = false;
   readonly #ledger: Ledger;
   readonly #holdings = new Map<number, Holding>();
+  readonly #damaged = new Set<number>();
   readonly #leaderByEpoch = new Map<number, string>();
 
   constructor(ledger: Ledger) {
@@ -65,6 +68,18 @@ export class Durability {
    */
   onVolumeLost(sid: number, disk: SimDisk): void {
     this.addServer(sid, disk, this.history(sid));
+  }
+
+  /**
+   * Its files were damaged. The checkers still see what it had written: from now on it may claim
+   * more than that, because it cannot know, but never less.
+   */
+  onDamaged(sid: number): void {
+    this.#damaged.add(sid);
+  }
+
+  wasDamaged(sid: number): boolean {
+    return this.#damaged.has(sid);
   }
 
   /** It serves clients, so it has everything. */
@@ -135,7 +150,12 @@ export class Durability {
       acceptedEpoch >= Math.max(holding.acceptedEpoch, currentEpoch) &&
       currentEpoch >= holding.currentEpoch;
     const to = `${acceptedEpoch}, ${currentEpoch}`;
-    expectThat(isForward, EPOCHS, () => `server ${sid} went from ${from} to ${to}`);
+    const isPromiseKept = this.wasDamaged(sid) && acceptedEpoch >= holding.acceptedEpoch;
+    expectThat(
+      isForward || isPromiseKept,
+      EPOCHS,
+      () => `server ${sid} went from ${from} to ${to}`,
+    );
     holding.acceptedEpoch = acceptedEpoch;
     holding.currentEpoch = currentEpoch;
     const { heldZxid } = holding;

@@ -72,6 +72,11 @@ export class DurableHistory {
     return Math.max(this.snapshotZxid, this.zxids.at(-1) ?? 0);
   }
 
+  /** The newest transaction that it may have acknowledged from its log. */
+  get lastLoggedZxid(): number {
+    return Math.min(this.#intent?.zxid ?? Infinity, this.zxids.at(-1) ?? 0);
+  }
+
   /**
    * The newest zxid of this history below the given one; -1 when a newer snapshot hides it, also
    * one whose installation has begun, or when it is being cut off: what is left there may have
@@ -183,8 +188,7 @@ export class DurableHistory {
       const end = entryEnd(content, view, log.endBytes);
       if (end < 0) return;
       const payload = log.endBytes + CHECKSUM_BYTES + LENGTH_BYTES;
-      const epoch = view.getUint32(payload + ZXID_OFFSET);
-      const zxid = epoch * 0x100000000 + view.getUint32(payload + ZXID_OFFSET + 4);
+      const zxid = zxidAt(view, log.endBytes);
       const previousZxid = log.zxids.at(-1) ?? this.lastZxidBefore(zxid);
       this.#add(log, zxid, end);
       this.#onEntry(content, payload, end - 1, previousZxid);
@@ -202,7 +206,7 @@ export class DurableHistory {
 }
 
 /** Reads what a power cut would leave. */
-function durableReader(disk: SimDisk): DiskReader {
+export function durableReader(disk: SimDisk): DiskReader {
   return {
     list: (directory) => [...disk.durableFiles(directory).keys()],
     sizeBytes: (directory, name) =>
@@ -214,6 +218,22 @@ function durableReader(disk: SimDisk): DiskReader {
       return bytes.length;
     },
   };
+}
+
+/** Where the durable entries of a log file up to that zxid end; 0 if there is none. */
+export function logBytesUpTo(file: DiskFile, zxid: number): number {
+  const content = file.durableContent();
+  const view = new DataView(content.buffer, content.byteOffset, content.byteLength);
+  for (let start = LOG_HEADER_BYTES; ; ) {
+    const end = entryEnd(content, view, start);
+    if (end < 0 || zxidAt(view, start) > zxid) return start === LOG_HEADER_BYTES ? 0 : start;
+    start = end;
+  }
+}
+
+function zxidAt(view: DataView, entryStart: number): number {
+  const at = entryStart + CHECKSUM_BYTES + LENGTH_BYTES + ZXID_OFFSET;
+  return view.getUint32(at) * 0x100000000 + view.getUint32(at + 4);
 }
 
 /** The offset behind the entry that begins there; -1 when there is no whole one. */

@@ -37,8 +37,11 @@ export class ElectionWire {
   readonly #states = new Map<number, Set<string>>();
   /** Sids whose disk has no transaction. */
   readonly #isBare = new Set<number>();
+  readonly #wasDamaged: (sid: number) => boolean;
 
-  constructor(onClaimed: OnClaimed) {
+  /** What a damaged member claims is checked where it counts, on the quorum port. */
+  constructor(onClaimed: OnClaimed, wasDamaged: (sid: number) => boolean = () => false) {
+    this.#wasDamaged = wasDamaged;
     this.#onClaimed = onClaimed;
   }
 
@@ -86,6 +89,7 @@ export class ElectionWire {
     const version = /version=([0-9a-f]+)$/.exec(vote?.config ?? '')?.[1] ?? '0';
     this.#onClaimed(sid, Number.parseInt(version, 16));
     if (vote === null || vote.state !== ServerState.LOOKING || vote.leader !== sid) return;
+    if (this.#wasDamaged(sid)) return;
     const { peerEpoch, zxid } = vote;
     // An epoch without a transaction is given up for a member that has data.
     if (peerEpoch === 0 && zxid === 0 && this.#isBare.has(sid)) return;

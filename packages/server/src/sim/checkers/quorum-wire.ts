@@ -28,6 +28,7 @@ import type { Packet } from '../../zab/packet.ts';
 
 const SPEAK = 'Nothing is said before it is on disk';
 const ORDER = 'Packets of one connection are in order';
+const BOUND = 'A damaged member never claims less than it has promised';
 const OWN = 'Who declares nothing is told nothing that Apache servers do not say';
 
 /** Of the designated leader, before the transaction of an INFORMANDACTIVATE. */
@@ -40,6 +41,7 @@ class Conversation {
   readonly leaderSid: number;
   /** Who has declared itself a member of our own kind. */
   isLearnerOurs = false;
+  isObserver = false;
   isLeaderOurs = false;
   /** Of LEADERINFO; -1 before. */
   epoch = -1;
@@ -119,14 +121,16 @@ export class QuorumWire {
     const { type, zxid, buffer, start, end } = packet;
     const history = this.#durability.history(c.learnerSid);
     const where = () => `server ${c.learnerSid} says ${packetName(type)} ${zxidToHex(zxid)}`;
+    const wasDamaged = this.#durability.wasDamaged(c.learnerSid);
     expectThat(c.isLeaderOurs || !isOwnPacket(type), OWN, where);
     switch (type) {
       case PacketType.FOLLOWERINFO:
       case PacketType.OBSERVERINFO: {
         c.isLearnerOurs = decodeLearnerInfo(packet).zabraVersion > 0;
+        c.isObserver = type === PacketType.OBSERVERINFO;
         const { acceptedEpoch } = history;
         expectThat(
-          epochOf(zxid) === acceptedEpoch,
+          wasDamaged ? epochOf(zxid) >= acceptedEpoch : epochOf(zxid) === acceptedEpoch,
           SPEAK,
           () => `${where()}, on disk ${acceptedEpoch}`,
         );
@@ -134,11 +138,21 @@ export class QuorumWire {
       }
       case PacketType.ACKEPOCH: {
         c.heldZxid = zxid;
+        const epoch = readAckEpochData(new JuteReader().reset(buffer, start, end));
+        if (wasDamaged) {
+          // With epoch -1 it does not count for the leader's quorum.
+          const isEnough = epoch === -1 || c.isObserver || zxid >= history.lastLoggedZxid;
+          expectThat(
+            isEnough,
+            BOUND,
+            () => `${where()}, it had ${zxidToHex(history.lastLoggedZxid)}`,
+          );
+          break;
+        }
         expectThat(history.acceptedEpoch >= c.epoch, SPEAK, () => `${where()} to epoch ${c.epoch}`);
         const { lastZxid } = history;
         const held = () => `${where()}, its disk ends at ${zxidToHex(lastZxid)}`;
         expectThat(zxid === 0 || zxid === lastZxid, SPEAK, held);
-        const epoch = readAckEpochData(new JuteReader().reset(buffer, start, end));
         // What was never committed is given up for a member that has data.
         const isGivenUp = epoch === 0 && this.#ledger.committedUpTo(Math.max(lastZxid, 0)) === 0;
         const isTrue = epoch === -1 || epoch === history.currentEpoch || isGivenUp;

@@ -12,6 +12,7 @@ import {
   JuteWriter,
   makeStatPersisted,
   OPEN_ACL_UNSAFE,
+  epochOf,
   OpCode,
   parentPath,
   READ_ACL_UNSAFE,
@@ -38,6 +39,8 @@ export class TreeModel {
   /** Sum of the digests of all znodes; exact, for a sum of so many 32-bit words is small. */
   digest = 0;
   lastZxid = 0;
+  /** The leader of this epoch has diverged, so its digests are wrong; -1: none has. */
+  divergedEpoch = -1;
   readonly #w = new JuteWriter();
   readonly #closed = new Set<string>();
 
@@ -72,7 +75,7 @@ export class TreeModel {
       return 'path' in op ? clientStat(this.get(op.path)) : null;
     });
     this.lastZxid = zxid;
-    if (txn.digest !== null) {
+    if (txn.digest !== null && epochOf(zxid) !== this.divergedEpoch) {
       const found = txn.digest;
       expectThat(
         found === this.digest,

@@ -32,6 +32,7 @@ export class Host implements MeshHost {
   ];
   readonly ensembleText = 'cfg';
   readonly pendingText = '';
+  readonly gapZxid = 0;
   readonly ownHistory = { id: 0, since: 0 };
   now = 0;
   readonly dials: { to: string; link: ScriptLink }[] = [];

@@ -138,6 +138,7 @@ export class ElectionMesh implements ElectionPeerOwner {
     const { id, since } = this.#host.ownHistory;
     w.zxid(since);
     w.number(id);
+    w.zxid(this.#host.gapZxid);
     w.patchInt(0, w.position - 4);
     peer.enqueue(w.toBytes());
     this.#want(peer);
@@ -272,10 +273,12 @@ export class ElectionMesh implements ElectionPeerOwner {
     const version = readDeclaration(r);
     const pendingText = version >= Since.PENDING_CONFIG ? r.string() : null;
     const history = version >= Since.TOLD_HISTORY ? { since: r.zxid(), id: r.number() } : null;
+    const gapZxid = version >= Since.DIGEST_CHECK ? r.zxid() : 0;
     this.#host.onNotification(peer.sid, notification, {
       isZabra: version > 0,
       pendingText: pendingText ?? '',
       history: r.failed ? null : history,
+      gapZxid: r.failed ? 0 : gapZxid,
     });
   }
 

@@ -9,6 +9,9 @@
  */
 
 import { counterOf, epochOf, JuteWriter, makeZxid, PacketType, utf8Encode } from '@zabra/protocol';
+import { Since } from '../declaration.ts';
+import { OwnPacket } from '../own-packets.ts';
+import { encodeTestimony, hasDigest } from '../testimony.ts';
 import { designateLeader } from './designated-leader.ts';
 import { LearnerHandler } from './learner-handler.ts';
 import { inform, LearnerSync, type LearnerSyncOwner } from './learner-sync.ts';
@@ -78,6 +81,10 @@ export class LeaderBroadcast {
     const { lastProposed } = this.#proposals;
     const kind = this.#sync.begin(handler, committedLog, processed, lastProposed);
     if (kind === null || kind === 'search') return false;
+    const { witness } = this.#host;
+    if (handler.has(Since.DIGEST_CHECK) && hasDigest(witness)) {
+      handler.send(OwnPacket.DIGEST, processed, encodeTestimony(witness));
+    }
     if (kind === 'DIFF') handler.keptZxid = handler.lastZxid;
     // What it acknowledged before and has no more, or loses now, must not count: it is proposed
     // again below.

@@ -21,7 +21,7 @@ const VOTE: Vote = {
 };
 
 /** The declaration that follows what Apache's members read. */
-const ZABR = '5a414252000000040000000000000000';
+const ZABR = '5a414252000000050000000000000000';
 
 function requestOf(opcode: number, body: string): Uint8Array {
   const w = new JuteWriter();
@@ -369,7 +369,8 @@ test('a member that promised a later epoch is waited for, and then made room for
   outgrown(9);
   assert.equal(rig.leader.isOver, false, 'a stranger never ends a reign');
   rig.hello(3, 2);
-  assert.match(rig.host.takeDeeds().join(), /leave: member 3 has promised epoch 2, beyond ours/);
+  rig.after(400);
+  assert.match(rig.host.takeDeeds().join(), /outgrown by 2,.*hand over to 1 /);
 });
 
 test('a member with a history of a later epoch is of another ensemble, and ends no reign', () => {

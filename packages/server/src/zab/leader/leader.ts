@@ -22,6 +22,7 @@ import {
 import { EPOCH_UNKNOWN } from '../election/claimed-epochs.ts';
 import { type BroadcastOwner, LeaderBroadcast } from './leader-broadcast.ts';
 import { ReignTimers, type ReignTimersOwner } from './reign-timers.ts';
+import { Disputes } from './disputes.ts';
 import { LeaderDiscovery } from './leader-discovery.ts';
 import { LearnerConnections } from './learner-connections.ts';
 import type { LearnerHandler } from './learner-handler.ts';
@@ -29,6 +30,7 @@ import { LearnerHello } from './learner-hello.ts';
 import { ZABRA_VERSION } from '../declaration.ts';
 import { encodeLeaderInfo } from '../learner-info.ts';
 import { LearnerRequests } from './learner-requests.ts';
+import { OwnPacket } from '../own-packets.ts';
 import { type Packet, readData } from '../packet.ts';
 import { hasQuorumOfAll } from '../quorum-verifier.ts';
 import type { LeaderHost, PacketLink } from '../zab-host.ts';
@@ -48,6 +50,7 @@ export class Leader implements BroadcastOwner, ReignTimersOwner {
   readonly #ackedNewLeader = new Set<number>();
   readonly #clock: ReignTimers;
   readonly #hello: LearnerHello;
+  readonly #disputes: Disputes;
 
   constructor(host: LeaderHost) {
     this.#connections = new LearnerConnections(host, 'LearnerHandler', 'learner');
@@ -56,6 +59,7 @@ export class Leader implements BroadcastOwner, ReignTimersOwner {
     this.#discovery = new LeaderDiscovery(host);
     this.#clock = new ReignTimers(host, this, this.#discovery);
     this.#requests = new LearnerRequests(host, this, this.#clock.handOver);
+    this.#disputes = new Disputes(host, this.handlers);
     this.#hello = new LearnerHello(host, this.#discovery);
   }
 
@@ -119,6 +123,10 @@ export class Leader implements BroadcastOwner, ReignTimersOwner {
     const handler = this.handlers.get(link.id);
     if (handler === undefined || this.isOver) return;
     handler.onHeard(this.#host.nowMs());
+    if (packet.type === OwnPacket.DIGEST && handler.isForwarded) {
+      this.#disputes.onTestimony(handler, packet);
+      return;
+    }
     switch (handler.state) {
       case 'hello':
         this.#onHello(handler, packet);
@@ -165,7 +173,9 @@ export class Leader implements BroadcastOwner, ReignTimersOwner {
       else if (handler.isSearching) this.#synchronise(handler);
       else this.#connections.stream(handler);
     }
-    const end = this.#clock.tick();
+    const fault = this.#disputes.tick();
+    if (fault !== null) this.#host.onDiverged(fault);
+    const end = fault ?? this.#clock.tick();
     if (end !== null) this.leave(end);
   }
 
@@ -232,7 +242,10 @@ export class Leader implements BroadcastOwner, ReignTimersOwner {
     }
     if (this.#discovery.mayAnnounce) this.#sendLeaderInfo(handler);
     if (!isOutgrown || !this.#clock.onOutgrown()) return;
-    this.leave(`member ${sid} has promised epoch ${acceptedEpoch}, beyond ours`);
+    this.#host.onOutgrown(acceptedEpoch);
+    const reason = `member ${sid} has promised epoch ${acceptedEpoch}, beyond ours`;
+    if (this.handOver(this.#host.sid) !== null) this.leave(reason);
+    else this.#host.log('warn', 'Leader', `Beginning a new epoch: ${reason}`);
   }
 
   #sendLeaderInfo(handler: LearnerHandler): void {

@@ -15,6 +15,7 @@ import { Hearing } from '../hearing.ts';
 import { Heartbeat } from '../heartbeat.ts';
 import { type LearnerBody, SnapshotBody } from './learner-body.ts';
 import { OwnPacket } from '../own-packets.ts';
+import { encodeTestimony, hasDigest, type Testimony, type TreeWitness } from '../testimony.ts';
 import { WaitingPackets } from './waiting-packets.ts';
 import type { HistoryStream, LearnerOwner, PacketLink, SnapshotStream } from '../zab-host.ts';
 
@@ -87,6 +88,8 @@ export class LearnerHandler implements LearnerOwner {
   search: HistoryStream | null = null;
   /** When the search has lasted too long. */
   searchUntilMs = 0;
+  /** Its answer to the last DIGEST; null until that has come. */
+  testimony: Testimony | null = null;
   #body: LearnerBody | null = null;
   /** What was outstanding when a body began to leave, and NEWLEADER. */
   readonly #behindBody = new WaitingPackets();
@@ -161,8 +164,10 @@ export class LearnerHandler implements LearnerOwner {
     this.link.send(PacketType.PING, zxid, data);
   }
 
-  startSnapshot(stream: SnapshotStream): void {
-    this.link.send(PacketType.SNAP, stream.zxid, null);
+  startSnapshot(stream: SnapshotStream, witness: TreeWitness): void {
+    const data =
+      this.has(Since.DIGEST_CHECK) && hasDigest(witness) ? encodeTestimony(witness) : null;
+    this.link.send(PacketType.SNAP, stream.zxid, data);
     this.#body = new SnapshotBody(stream);
   }
 

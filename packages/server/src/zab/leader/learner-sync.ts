@@ -23,7 +23,7 @@ const SEARCH_PART = 3;
 
 export type LearnerSyncHost = Pick<
   LeaderHost,
-  'limits' | 'nowMs' | 'log' | 'openSnapshot' | 'openHistory' | 'onSynchronise'
+  'limits' | 'nowMs' | 'log' | 'openSnapshot' | 'openHistory' | 'onSynchronise' | 'witness'
 >;
 
 export interface LearnerSyncOwner {
@@ -112,7 +112,7 @@ export class LearnerSync {
       this.#owner.drop(handler, `${count} snapshots are on their way already`);
       return false;
     }
-    handler.startSnapshot(this.#host.openSnapshot());
+    handler.startSnapshot(this.#host.openSnapshot(), this.#host.witness);
     return true;
   }
 }

@@ -43,7 +43,10 @@ import type { Proposal } from '../proposal.ts';
  * own leader, in the order in which they come.
  */
 export interface ObserverMasterHost
-  extends Pick<ZabHost, 'sid' | 'pace' | 'committedLog' | 'reconfig' | 'lastProcessedZxid'>,
+  extends Pick<
+      ZabHost,
+      'sid' | 'pace' | 'committedLog' | 'reconfig' | 'lastProcessedZxid' | 'witness'
+    >,
     ConnectionsHost,
     Pick<LeaderHost, 'ensemble' | 'historyId' | 'openSnapshot' | 'openHistory' | 'onSynchronise'>,
     Pick<LeaderHost, 'onLearnerRequest' | 'onRevalidate' | 'onKeptSession' | 'onTouch'> {

@@ -15,6 +15,7 @@ export type LearnerStep =
   | 'snapshot' // the body of SNAP is coming
   | 'installing' // the snapshot is being stored
   | 'history' // PROPOSAL and COMMIT up to NEWLEADER
+  | 'disputing' // our digest is not the leader's: its verdict is awaited
   | 'syncing-log' // NEWLEADER came: history to disk
   | 'storing-epoch' // then currentEpoch
   | 'acked' // ACK(e:0) sent, UPTODATE awaited
@@ -30,6 +31,7 @@ export const phaseOf: Readonly<Record<LearnerStep, LearnerPhase>> = {
   snapshot: 'synchronization',
   installing: 'synchronization',
   history: 'synchronization',
+  disputing: 'synchronization',
   'syncing-log': 'synchronization',
   'storing-epoch': 'synchronization',
   acked: 'synchronization',

@@ -28,7 +28,9 @@ import { LeaderTimeout } from './leader-timeout.ts';
 import { decodeLeaderInfo, encodeEpoch, encodeLearnerInfo } from '../learner-info.ts';
 import { type LearnerPhase, type LearnerStep, objectionToEpoch, phaseOf } from './learner-step.ts';
 import { LearnerTraffic } from './learner-traffic.ts';
+import { OwnPacket } from '../own-packets.ts';
 import type { ForwardedRequest, Packet } from '../packet.ts';
+import { decodeTestimony, encodeTestimony, Opinion } from '../testimony.ts';
 import type { LearnerHost, PacketLink } from '../zab-host.ts';
 import type { Proposal } from '../proposal.ts';
 
@@ -58,7 +60,9 @@ export class Learner {
     this.#host = host;
     this.#addresses = addresses;
     this.#dial = new LeaderDial(host, addresses);
-    this.#wantsSnapshot = host.yieldsHistory;
+    // A damaged voter first tells how far its history went, so that a leader with less is refused.
+    const isDamaged = host.stateCheck.damagedZxidMax !== null;
+    this.#wantsSnapshot = host.yieldsHistory || (isDamaged && host.isObserver);
     this.watch = new LeaderTimeout(host);
   }
 
@@ -120,12 +124,20 @@ export class Learner {
         return;
       case 'history':
         if (packet.type === PacketType.NEWLEADER) this.#onNewLeader(link, packet);
+        else if (packet.type === OwnPacket.DIGEST) this.#onDigest(link, packet);
         else this.#onHistory(packet);
+        return;
+      case 'disputing':
+        if (packet.type === OwnPacket.DIVERGED) this.#onDiverged(packet.zxid);
         return;
       case 'acked':
       case 'serving': {
         if (packet.type === PacketType.UPTODATE) {
           this.#onUpToDate();
+          return;
+        }
+        if (packet.type === OwnPacket.DIGEST) {
+          this.#onDigest(link, packet);
           return;
         }
         const fault = this.#traffic?.onPacket(packet) ?? null;
@@ -173,11 +185,11 @@ export class Learner {
     else this.#askForSnapshot('the point to truncate to is not in our history');
   }
 
-  /** The body of SNAP is complete, or has this error. */
+  /** The body of SNAP is complete, or cannot be used for this reason. */
   onSnapshotReceived(error: string | null): void {
     if (this.#step !== 'snapshot') return;
     if (error !== null) {
-      this.#leave(`the snapshot is malformed: ${error}`);
+      this.#leave(error);
       return;
     }
     // Only a leader that tells which history it has makes way for another one.
@@ -277,7 +289,10 @@ export class Learner {
   #sendAckEpoch(currentEpoch: number): void {
     this.#step = 'op';
     this.watch.onHeard();
-    const lastZxid = this.#wantsSnapshot ? 0 : this.#host.storage.lastLoggedZxid;
+    const { storage, stateCheck } = this.#host;
+    const lastZxid = this.#wantsSnapshot
+      ? 0
+      : (stateCheck.damagedZxidMax ?? storage.lastLoggedZxid);
     // Else a leader that is to replace our history would take it for one that is ahead.
     const epoch = this.#host.yieldsHistory ? Math.min(currentEpoch, 0) : currentEpoch;
     this.#link?.send(PacketType.ACKEPOCH, lastZxid, encodeEpoch(epoch));
@@ -289,6 +304,8 @@ export class Learner {
     const stranger = type === PacketType.SNAP ? null : this.#whyStrange(packet);
     if (this.#wantsSnapshot && type !== PacketType.SNAP) {
       this.#leave(`it sent ${packetName(type)} although we have no usable history`);
+    } else if (type !== PacketType.SNAP && this.#host.stateCheck.damagedZxidMax !== null) {
+      this.#askForSnapshot('our history is damaged');
     } else if (stranger !== null) {
       this.#host.keepHistory();
       this.#askForSnapshot(stranger);
@@ -306,6 +323,7 @@ export class Learner {
       this.#syncKind = 'SNAP';
       if (this.#isOtherHistory) this.#host.keepHistory();
       this.#step = 'snapshot';
+      this.#host.stateCheck.onSnapshotAnnounced(decodeTestimony(packet));
       this.#host.receiveSnapshot(link, zxid);
     } else {
       this.#leave(`it sent ${packetName(type)} of ${zxidToHex(zxid)}, wanted DIFF, TRUNC or SNAP`);
@@ -358,6 +376,29 @@ export class Learner {
     else this.#askForSnapshot(fault);
   }
 
+  #onDigest(link: PacketLink, packet: Packet): void {
+    const theirs = decodeTestimony(packet);
+    const { stateCheck, witness } = this.#host;
+    const opinion = theirs === null ? Opinion.ABSTAINS : stateCheck.opinionOn(theirs);
+    const differs = opinion === Opinion.DIFFERS;
+    if (differs && this.#step === 'history' && this.#asksToSettleDoubt()) return;
+    link.send(OwnPacket.DIGEST, packet.zxid, encodeTestimony(witness, opinion));
+    if (differs && this.#step === 'history') this.#step = 'disputing';
+    else if (differs) this.#leave('our data differs from its data');
+  }
+
+  #asksToSettleDoubt(): boolean {
+    const doubt = this.#syncKind === 'SNAP' ? null : this.#host.stateCheck.whySnapshotIsNeeded();
+    if (doubt !== null) this.#askForSnapshot(doubt);
+    return doubt !== null;
+  }
+
+  #onDiverged(zxid: number): void {
+    const reason = `the other members have found its data wrong at zxid 0x${zxidToHex(zxid)}`;
+    this.#host.onDiverged(reason);
+    this.#leave(reason);
+  }
+
   #onNewLeader(link: PacketLink, { zxid, buffer, start, end }: Packet): void {
     if (zxid !== makeZxid(this.#epoch, 0)) {
       this.#leave(`its NEWLEADER is of ${zxidToHex(zxid)}, not of epoch ${this.#epoch}`);
@@ -368,6 +409,7 @@ export class Learner {
       this.#askForSnapshot(`the history ends at ${zxidToHex(reached)}`);
       return;
     }
+    if (this.#asksToSettleDoubt()) return;
     if (end > start) this.#host.reconfig.onNewLeader(utf8Decode(buffer, start, end), this.#epoch);
     link.pause();
     this.#step = 'syncing-log';

@@ -1,0 +1,89 @@
+/**
+ * DamageSurvey: an upper bound of what a server with a damaged history may have acknowledged
+ * (ADR 31). The server votes with this bound, so it never helps to elect a leader that has less.
+ * The watermark alone is only a lower bound; the end of the newest log file is the evidence.
+ */
+
+import { COUNTER_MAX, counterOf, makeZxid, ZXID_NONE } from '@zabra/protocol';
+import { type Epochs, highestEpochs, type SettledEpochs } from './epoch-files.ts';
+import type { TolerantReader } from './media-errors.ts';
+import { SalvageReader } from './salvage-reader.ts';
+import type { Survey } from './survey.ts';
+import type { WatermarkSlot } from './watermark.ts';
+
+export interface HistoryDamage {
+  /** What is wrong, as a sentence. */
+  readonly reason: string;
+  /** The server's own epochs were not above these. */
+  readonly epochs: SettledEpochs;
+  /** The history reached at least this zxid. */
+  readonly zxidMin: number;
+  /** It did not go beyond this one. Equal to `zxidMin` if the end is known. */
+  readonly zxidMax: number;
+}
+
+/** What recovery has read before it found the damage. */
+export interface Evidence {
+  readonly survey: Survey;
+  /** Null: no watermark is in force. */
+  readonly slot: WatermarkSlot | null;
+  readonly epochs: Epochs;
+  /** A log file with this zxid was written; ZXID_NONE: not known. */
+  readonly newestLogZxid: number;
+  /** The log directory was lost, or a change of the history was interrupted. */
+  readonly isEndLost: boolean;
+}
+
+export class DamageSurvey {
+  readonly #reader: TolerantReader;
+  readonly #reason: string;
+  readonly #evidence: Evidence;
+  readonly #newest: SalvageReader | null;
+
+  constructor(reader: TolerantReader, reason: string, evidence: Evidence, recordBytesMax: number) {
+    const file = evidence.survey.segments.at(-1);
+    this.#reader = reader;
+    this.#reason = reason;
+    this.#evidence = evidence;
+    this.#newest = file === undefined ? null : new SalvageReader(reader, file, recordBytesMax);
+  }
+
+  /** Reads about `bytesMax` bytes; null while there is more to read. */
+  step(bytesMax: number): HistoryDamage | null {
+    const newest = this.#newest;
+    if (newest !== null && !reachesEnd(newest, bytesMax)) return null;
+    const { survey, slot, newestLogZxid } = this.#evidence;
+    const zxidMin = Math.max(
+      0,
+      newest?.lastZxid ?? 0,
+      survey.snapshots[0]?.zxid ?? 0,
+      slot?.syncedZxid ?? 0,
+      newestLogZxid,
+    );
+    const epochs = highestEpochs(this.#evidence.epochs, zxidMin, slot?.acceptedEpochMax ?? null);
+    const zxidMax = this.#isEndKnown ? zxidMin : makeZxid(epochs.current, COUNTER_MAX);
+    return { reason: this.#reason, epochs, zxidMin, zxidMax };
+  }
+
+  get #isEndKnown(): boolean {
+    const { survey, slot, newestLogZxid, isEndLost } = this.#evidence;
+    if (isEndLost) return false;
+    if (slot?.isClosed === true && slot.syncedZxid >= newestLogZxid) return true;
+    const [file, newest] = [survey.segments.at(-1), this.#newest];
+    if (file === undefined || newest === null || newest.lastZxid === ZXID_NONE) return false;
+    if (newest.lastZxid < newestLogZxid) return false;
+    if (slot === null) {
+      const snapshotZxid = survey.snapshots.find(({ zxid }) => counterOf(zxid) > 0)?.zxid ?? 0;
+      return newest.isTailClean && newest.lastZxid >= snapshotZxid;
+    }
+    // As for an intact history, unreadable bytes above the watermark count as a torn write.
+    const isTorn = newest.isTailClean || !this.#reader.errors.has(file.name);
+    return file.zxid === slot.segmentZxid && newest.lastZxid >= slot.syncedZxid && isTorn;
+  }
+}
+
+function reachesEnd(reader: SalvageReader, bytesMax: number): boolean {
+  const untilBytes = reader.bytesRead + bytesMax;
+  while (reader.step() !== 'end') if (reader.bytesRead >= untilBytes) return false;
+  return true;
+}

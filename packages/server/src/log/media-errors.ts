@@ -1,0 +1,74 @@
+/**
+ * Unreadable blocks. An error of the medium is damage, like a flipped bit. Any other read error,
+ * such as a missing permission, says nothing about the data and must not start a repair.
+ */
+
+import type { DiskDirectory, DiskReader } from './disk.ts';
+
+/** EUCLEAN, which ext4 and XFS return for corrupt metadata, has no name in Node. */
+const MEDIA_ERROR = /\b(?:EIO|EBADMSG|EILSEQ|ENODATA|EUCLEAN|Unknown system error -(?:74|117))\b/;
+const BLOCK_BYTES = 4096;
+/** Unlike zeros, it cannot be mistaken for the end of a log or for a torn write. */
+const POISON = 0xff;
+
+export function isMediaError(message: string): boolean {
+  return MEDIA_ERROR.test(message);
+}
+
+/** Returns invalid bytes for unreadable blocks, so that every parser treats them as damage. */
+export class TolerantReader implements DiskReader {
+  /** The first error of each file that has an unreadable block, by name. */
+  readonly errors = new Map<string, string>();
+  readonly #base: DiskReader;
+
+  constructor(base: DiskReader) {
+    this.#base = base;
+  }
+
+  list(directory: DiskDirectory): string[] {
+    return this.#base.list(directory);
+  }
+
+  sizeBytes(directory: DiskDirectory, name: string): number {
+    return this.#base.sizeBytes(directory, name);
+  }
+
+  read(
+    directory: DiskDirectory,
+    name: string,
+    position: number,
+    target: Uint8Array,
+    offset: number,
+    length: number,
+  ): number {
+    try {
+      return this.#base.read(directory, name, position, target, offset, length);
+    } catch (error) {
+      if (!isMediaError((error as Error).message)) throw error;
+    }
+    const total = Math.max(0, Math.min(length, this.sizeBytes(directory, name) - position));
+    for (let done = 0; done < total; ) {
+      const count = Math.min(total - done, BLOCK_BYTES - ((position + done) % BLOCK_BYTES));
+      this.#readBlock(directory, name, position + done, target.subarray(offset + done), count);
+      done += count;
+    }
+    return total;
+  }
+
+  #readBlock(
+    directory: DiskDirectory,
+    name: string,
+    position: number,
+    target: Uint8Array,
+    count: number,
+  ): void {
+    try {
+      this.#base.read(directory, name, position, target, 0, count);
+    } catch (error) {
+      const { message } = error as Error;
+      if (!isMediaError(message)) throw error;
+      if (!this.errors.has(name)) this.errors.set(name, `${message} at byte ${position}`);
+      target.fill(POISON, 0, count);
+    }
+  }
+}

@@ -1,0 +1,73 @@
+/**
+ * SalvageReader: every intact entry of one log file, including those after damage. It says nothing
+ * about continuity: the caller sees where bytes were skipped.
+ */
+
+import { ZXID_NONE } from '@zabra/protocol';
+import type { DiskReader } from './disk.ts';
+import { SegmentReader } from './segment-reader.ts';
+import type { NamedFile } from './survey.ts';
+import { TailScan } from './tail-scan.ts';
+
+/** `more`: it has searched one window. `entry`: see `segment`. */
+export type SalvageStep = 'entry' | 'more' | 'end';
+
+export class SalvageReader {
+  /** Holds the current entry, and the link of the file. */
+  readonly segment: SegmentReader;
+  /** Of the last intact entry so far; ZXID_NONE: there was none. */
+  lastZxid = ZXID_NONE;
+  /** Damaged bytes lie between the current entry and the one before it, or the header. */
+  isAfterDamage = false;
+  /** At the end: only zeros follow the last intact entry. */
+  isTailClean = false;
+  /** Bytes examined so far. */
+  bytesRead = 0;
+  readonly #reader: DiskReader;
+  readonly #file: NamedFile;
+  readonly #recordBytesMax: number;
+  #scan: TailScan | null = null;
+  #hasSkipped = false;
+
+  constructor(reader: DiskReader, file: NamedFile, recordBytesMax: number) {
+    this.#reader = reader;
+    this.#file = file;
+    this.#recordBytesMax = recordBytesMax;
+    this.segment = new SegmentReader(reader, recordBytesMax);
+    this.segment.open(file.name);
+  }
+
+  step(): SalvageStep {
+    if (this.#scan !== null) return this.#search(this.#scan);
+    const { segment } = this;
+    // An entry that is out of order was written to the wrong place.
+    const floorZxid = Math.max(this.lastZxid, this.#file.zxid - 1);
+    const { position } = segment;
+    if (segment.next() === 'entry' && segment.zxid >= Math.max(this.lastZxid, this.#file.zxid)) {
+      this.bytesRead += segment.position - position;
+      this.lastZxid = segment.zxid;
+      this.isAfterDamage = this.#hasSkipped;
+      this.#hasSkipped = false;
+      return 'entry';
+    }
+    // A failing disk may return an entry to the search and not to the reader.
+    const from = this.#hasSkipped ? position + 1 : position;
+    this.#scan = new TailScan(this.#reader, this.#file.name, from, this.#recordBytesMax, floorZxid);
+    return 'more';
+  }
+
+  #search(scan: TailScan): SalvageStep {
+    if (!scan.isDone) {
+      this.bytesRead += scan.step();
+      return 'more';
+    }
+    if (scan.followingZxid === ZXID_NONE) {
+      this.isTailClean = scan.isClean;
+      return 'end';
+    }
+    this.#scan = null;
+    this.#hasSkipped = true;
+    this.segment.seek(scan.followingPosition);
+    return 'more';
+  }
+}

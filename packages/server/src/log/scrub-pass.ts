@@ -1,0 +1,197 @@
+/**
+ * ScrubPass: reads the history's files once, one chunk at a time, and lists what is damaged. First
+ * come the files that recovery would need, which must also form a continuous history. Older files
+ * follow, newest first, up to a budget; the next pass continues where this one stopped.
+ */
+
+import { ZXID_MAX, ZXID_NONE, zxidToHex } from '@zabra/protocol';
+import { whyDiscontinuous } from './continuity.ts';
+import type { DiskDirectory } from './disk.ts';
+import { type FileCheck, LogFileCheck, SnapshotFileCheck } from './file-checks.ts';
+import { snapshotName } from './file-names.ts';
+import { isMediaError } from './media-errors.ts';
+import { passesQuickTest } from './snapshot-source.ts';
+import type { StorageParts } from './storage-parts.ts';
+import { type NamedFile, segmentsFrom, surveyDirectories } from './survey.ts';
+
+const CHUNK_BYTES = 128 * 1024;
+const OLDER_BYTES_MAX = 2 ** 30;
+/** Preallocated space is sparse and costs the disk nothing, so it counts less towards the rate. */
+const PADDING_DISCOUNT = 16;
+/** A read error counts as damage only if it repeats. */
+const READ_ATTEMPTS = 3;
+
+export interface ScrubFinding {
+  readonly directory: DiskDirectory;
+  /** Null: the fault is a gap or a missing file, so there is nothing to set aside. */
+  readonly name: string | null;
+  readonly message: string;
+}
+
+interface Target extends NamedFile {
+  readonly directory: DiskDirectory;
+  readonly isNeeded: boolean;
+  /** See `LogExpectation`. */
+  readonly untilZxid: number;
+}
+
+export class ScrubPass {
+  readonly findings: ScrubFinding[] = [];
+  /** A read failed for a reason other than damage, so the pass is incomplete. */
+  error: string | null = null;
+  /** The next pass reads the older files below this zxid. */
+  resumeZxid: number = ZXID_MAX;
+  /** Bytes that count towards the rate limit. */
+  costBytes = 0;
+  readonly #parts: StorageParts;
+  readonly #baseZxid: number;
+  readonly #syncedZxid: number;
+  /** The next one is the last. */
+  readonly #targets: Target[];
+  readonly #chunk = new Uint8Array(CHUNK_BYTES);
+  #current: { readonly target: Target; readonly check: FileCheck } | null = null;
+  #position = 0;
+  #isFileEnd = false;
+  #isReading = false;
+  #failedReads = 0;
+  /** How far the needed files reach so far. */
+  #reachedZxid: number;
+  /** The first fault in the history that recovery would need. */
+  #gap: string | null = null;
+
+  constructor(parts: StorageParts, baseZxid: number, olderBelowZxid: number) {
+    const { segments, snapshots } = surveyDirectories(parts.port.reader);
+    this.#parts = parts;
+    this.#baseZxid = baseZxid;
+    this.#reachedZxid = baseZxid;
+    this.#syncedZxid = parts.txnLog.syncedZxid;
+    const synced = segments.filter(({ zxid }) => zxid <= this.#syncedZxid);
+    const logs = segmentsFrom(synced, baseZxid);
+    const bases = snapshots.filter(({ zxid }) => zxid === baseZxid);
+    if (bases.length === 0) this.#gap = `"${snapshotName(baseZxid)}" is missing`;
+    const targets = (files: readonly NamedFile[], directory: DiskDirectory, isNeeded: boolean) =>
+      files.map((file) => {
+        const isGrowing = directory === 'log' && file === synced.at(-1);
+        return { ...file, directory, isNeeded, untilZxid: isGrowing ? this.#syncedZxid : Infinity };
+      });
+    const older = [
+      ...targets(synced.slice(0, synced.length - logs.length), 'log', false),
+      ...targets(this.#otherSnapshots(snapshots), 'snap', false),
+    ];
+    const needed = [...targets(bases, 'snap', true), ...targets(logs, 'log', true)];
+    this.#targets = [...needed, ...this.#withinBudget(older, olderBelowZxid)].reverse();
+  }
+
+  /** `more`: call again soon. `wait`: a read is in flight, or `mayRead` is false. */
+  step(mayRead: boolean): 'more' | 'wait' | 'done' {
+    if (this.#isReading) return 'wait';
+    const current = this.#current ?? this.#openNext();
+    if (current === null) return 'done';
+    const { target, check } = current;
+    if (check.fault === null && check.work()) return 'more';
+    if (this.#isFileEnd || check.isDone || check.fault !== null) {
+      if (!check.isDone) check.end();
+      this.#close(target, check, check.fault);
+      return 'more';
+    }
+    if (mayRead) this.#read(target, check);
+    return 'wait';
+  }
+
+  /**
+   * Why recovery could not rebuild the synced history, although no file that was read is damaged.
+   * Once there is a newer snapshot it does not matter, and a purge may have removed those files.
+   */
+  gapAt(snapshotZxid: number): string | null {
+    if (snapshotZxid !== this.#baseZxid || this.error !== null) return null;
+    if (this.#gap !== null || this.#reachedZxid >= this.#syncedZxid) return this.#gap;
+    const [reached, synced] = [zxidToHex(this.#reachedZxid), zxidToHex(this.#syncedZxid)];
+    return `the log ends at zxid 0x${reached}, but 0x${synced} was written`;
+  }
+
+  /** Apache leaves an incomplete file behind when it is stopped during a snapshot. */
+  #otherSnapshots(snapshots: readonly NamedFile[]): NamedFile[] {
+    const { port, watermark } = this.#parts;
+    return snapshots.filter(
+      ({ name, zxid }) =>
+        zxid !== this.#baseZxid &&
+        (zxid >= watermark.ownSinceZxid - 1 || passesQuickTest(port.reader, name)),
+    );
+  }
+
+  #withinBudget(older: readonly Target[], belowZxid: number): Target[] {
+    const chosen: Target[] = [];
+    let bytes = 0;
+    for (const target of older.toSorted((a, b) => b.zxid - a.zxid)) {
+      if (target.zxid >= belowZxid) continue;
+      if (bytes >= OLDER_BYTES_MAX) {
+        this.resumeZxid = target.zxid + 1;
+        break;
+      }
+      bytes += this.#parts.port.reader.sizeBytes(target.directory, target.name);
+      chosen.push(target);
+    }
+    return chosen;
+  }
+
+  #openNext(): { readonly target: Target; readonly check: FileCheck } | null {
+    const target = this.#targets.pop();
+    if (target === undefined) return null;
+    const { watermark, options } = this.#parts;
+    const { name, zxid, directory, untilZxid } = target;
+    const isOwn = zxid >= watermark.ownSinceZxid;
+    const check =
+      directory === 'snap'
+        ? new SnapshotFileCheck(name)
+        : new LogFileCheck({ isOwn, untilZxid, recordBytesMax: options.recordBytesMax });
+    this.#position = 0;
+    this.#isFileEnd = false;
+    this.#failedReads = 0;
+    this.#current = { target, check };
+    return this.#current;
+  }
+
+  #read(target: Target, check: FileCheck): void {
+    const isPadding = check instanceof LogFileCheck && check.isInPadding;
+    this.#isReading = true;
+    const { directory, name } = target;
+    this.#parts.port.readUncached(directory, name, this.#position, this.#chunk, (count, error) => {
+      this.#isReading = false;
+      this.costBytes += isPadding ? count / PADDING_DISCOUNT : count;
+      if (error !== null) {
+        this.#onReadError(target, check, error);
+        return;
+      }
+      this.#failedReads = 0;
+      this.#position += count;
+      this.#isFileEnd = count < CHUNK_BYTES;
+      if (count > 0) check.push(this.#chunk.subarray(0, count));
+    });
+  }
+
+  #onReadError(target: Target, check: FileCheck, error: string): void {
+    const isGone = this.#parts.port.reader.sizeBytes(target.directory, target.name) < 0;
+    if (!isGone && ++this.#failedReads < READ_ATTEMPTS) return;
+    if (!isGone && isMediaError(error)) {
+      this.#close(target, check, error);
+      return;
+    }
+    if (!isGone) this.error ??= error;
+    else if (target.isNeeded) this.#gap ??= `"${target.name}" is missing`;
+    this.#current = null;
+  }
+
+  #close({ directory, name, isNeeded }: Target, check: FileCheck, fault: string | null): void {
+    this.#current = null;
+    if (fault !== null) {
+      this.findings.push({ directory, name, message: `"${name}" is damaged: ${fault}` });
+    }
+    if (!isNeeded || !(check instanceof LogFileCheck)) return;
+    const { firstZxid, lastZxid, link } = check;
+    if (firstZxid !== ZXID_NONE && firstZxid > this.#reachedZxid) {
+      const gap = whyDiscontinuous(this.#reachedZxid, firstZxid, link);
+      if (gap !== null) this.#gap ??= `in "${name}", ${gap}`;
+    }
+    this.#reachedZxid = Math.max(this.#reachedZxid, lastZxid);
+  }
+}

@@ -1,0 +1,192 @@
+/**
+ * Scrub: finds damage in the files of a serving server before a restart needs them, and repairs it
+ * from memory (ADR 31). It schedules the passes and limits their rate.
+ *
+ * A repair starts a new log file and writes a snapshot that covers all earlier ones. Only then are
+ * the damaged files set aside, so a crash at any point leaves the evidence of the damage in place.
+ */
+
+import { ZXID_MAX, ZXID_NONE } from '@zabra/protocol';
+import { encodeEpoch, readEpochs, type SettledEpochs } from './epoch-files.ts';
+import {
+  ACCEPTED_EPOCH_FILE,
+  CURRENT_EPOCH_FILE,
+  snapshotName,
+  WATERMARK_FILE,
+  zxidOfSegmentName,
+} from './file-names.ts';
+import { type ScrubFinding, ScrubPass } from './scrub-pass.ts';
+import { asideName, nextRepairNumber, trimAside } from './set-aside.ts';
+import type { StorageParts } from './storage-parts.ts';
+
+/** The first pass waits this long at most: the disk is busy after a start. */
+const FIRST_PASS_MS = 60_000;
+/** Unused rate is saved up for this long. */
+const BURST_MS = 50;
+
+export interface ScrubStats {
+  /** Passes that read everything they had planned. */
+  passCount: number;
+  /** Why the last pass could not; null if it did. */
+  error: string | null;
+  /** Faults found since the start of the process. */
+  faultCount: number;
+  repairCount: number;
+}
+
+export class Scrub {
+  readonly stats: ScrubStats = { passCount: 0, error: null, faultCount: 0, repairCount: 0 };
+  readonly #parts: StorageParts;
+  #pass: ScrubPass | null = null;
+  /** -1 before the first tick. */
+  #nextPassMs = -1;
+  #olderBelowZxid: number = ZXID_MAX;
+  /** The pass may read while its cost is below this. */
+  #allowedBytes = 0;
+  #tickMs = 0;
+  /** What waits for its repair. */
+  #findings: readonly ScrubFinding[] = [];
+  /** The repair needs a snapshot of at least this zxid. */
+  #neededZxid: number = ZXID_NONE;
+  /** Of that snapshot, once it is written. */
+  #writtenZxid: number = ZXID_NONE;
+  #isSettingAside = false;
+
+  constructor(parts: StorageParts) {
+    this.#parts = parts;
+  }
+
+  /** Damage was found and is not repaired yet. */
+  get isRepairing(): boolean {
+    return this.#findings.length > 0;
+  }
+
+  /** Files are being renamed or removed. */
+  get isBusy(): boolean {
+    return this.#isSettingAside;
+  }
+
+  /** A snapshot of the state after that transaction would complete the repair. */
+  wantsSnapshotOf(zxid: number): boolean {
+    return this.isRepairing && this.#writtenZxid === ZXID_NONE && zxid >= this.#neededZxid;
+  }
+
+  onSnapshot(zxid: number): void {
+    if (this.wantsSnapshotOf(zxid)) this.#writtenZxid = zxid;
+  }
+
+  /** Another part has met damage, so the next pass starts now. */
+  hurry(): void {
+    this.#nextPassMs = 0;
+    this.#olderBelowZxid = ZXID_MAX;
+  }
+
+  /** The files are about to change, so what was read no longer counts. The pass starts again. */
+  restart(): void {
+    if (this.#pass !== null || this.isRepairing) this.#nextPassMs = 0;
+    this.#pass = null;
+    if (!this.#isSettingAside) this.#findings = [];
+  }
+
+  /** Once a turn while the server serves. True: call again soon. */
+  tick(nowMs: number, snapshotZxid: number, epochs: SettledEpochs | null): boolean {
+    const { scrubIntervalMs, scrubBytesPerSecond } = this.#parts.options;
+    if (scrubIntervalMs <= 0 || snapshotZxid === ZXID_NONE) return false;
+    if (this.#nextPassMs < 0) this.#nextPassMs = nowMs + Math.min(scrubIntervalMs, FIRST_PASS_MS);
+    if (this.isRepairing) return this.#continueRepair();
+    if (this.#pass === null) {
+      if (nowMs < this.#nextPassMs) return false;
+      this.#restoreSideFiles(epochs);
+      this.#pass = new ScrubPass(this.#parts, snapshotZxid, this.#olderBelowZxid);
+      this.#allowedBytes = 0;
+      this.#tickMs = nowMs;
+    }
+    const pass = this.#pass;
+    const bytesIn = (ms: number): number => (ms * scrubBytesPerSecond) / 1000;
+    const earned = this.#allowedBytes + bytesIn(nowMs - this.#tickMs);
+    this.#allowedBytes = Math.min(earned, pass.costBytes + bytesIn(BURST_MS));
+    this.#tickMs = nowMs;
+    const step = pass.step(pass.costBytes <= this.#allowedBytes);
+    if (step !== 'done') return step === 'more';
+    this.#nextPassMs = nowMs + scrubIntervalMs;
+    this.#endPass(pass, snapshotZxid);
+    return false;
+  }
+
+  /** Memory has everything that these small files hold. `epochs` is null if there are none. */
+  #restoreSideFiles(epochs: SettledEpochs | null): void {
+    const { port, watermark } = this.#parts;
+    if (watermark.restore(port.reader)) this.#onRestored(WATERMARK_FILE);
+    if (epochs === null) return;
+    const found = readEpochs(port.reader);
+    const files = [
+      [ACCEPTED_EPOCH_FILE, found.accepted, epochs.accepted],
+      [CURRENT_EPOCH_FILE, found.current, epochs.current],
+    ] as const;
+    for (const [name, stored, epoch] of files) {
+      if (stored === epoch) continue;
+      port.replace('snap', name, encodeEpoch(epoch), () => undefined);
+      this.#onRestored(name);
+    }
+  }
+
+  #onRestored(name: string): void {
+    this.stats.faultCount++;
+    this.stats.repairCount++;
+    this.#parts.log('error', 'Scrub', `"${name}" is damaged or missing. Writing it again`);
+  }
+
+  #endPass(pass: ScrubPass, snapshotZxid: number): void {
+    const { txnLog, log } = this.#parts;
+    this.#pass = null;
+    this.#olderBelowZxid = pass.resumeZxid;
+    this.stats.error = pass.error;
+    if (pass.error !== null) log('warn', 'Scrub', `Cannot check all files: ${pass.error}`);
+    const findings = [...pass.findings];
+    const gap = findings.length === 0 ? pass.gapAt(snapshotZxid) : null;
+    if (gap !== null)
+      findings.push({ directory: 'log', name: null, message: `Data is missing: ${gap}` });
+    if (findings.length === 0) {
+      if (pass.error === null) this.stats.passCount++;
+      return;
+    }
+    for (const { message } of findings) log('error', 'Scrub', `${message}. Writing a new snapshot`);
+    this.stats.faultCount += findings.length;
+    this.#findings = findings;
+    this.#neededZxid = txnLog.lastLoggedZxid;
+    this.#writtenZxid = ZXID_NONE;
+    txnLog.roll();
+  }
+
+  #continueRepair(): boolean {
+    const { port, txnLog, watermark } = this.#parts;
+    const isReady = this.#writtenZxid !== ZXID_NONE && txnLog.syncedZxid >= this.#neededZxid;
+    if (!isReady || this.#isSettingAside) return false;
+    this.#isSettingAside = true;
+    const repair = nextRepairNumber(port.reader);
+    let { wholeSinceZxid } = watermark.fields;
+    for (const { directory, name } of this.#findings) {
+      // The new snapshot may have replaced the damaged one.
+      if (name === null || name === snapshotName(this.#writtenZxid)) continue;
+      if (port.reader.sizeBytes(directory, name) < 0) continue;
+      wholeSinceZxid = Math.max(wholeSinceZxid, zxidOfSegmentName(name) + 1);
+      port.finish(directory, name, asideName(repair, name), () => undefined);
+    }
+    // Unless a new log file has begun, the snapshot is the whole end of the history.
+    const isClosed = watermark.fields.segmentZxid <= this.#neededZxid;
+    watermark.rewrite({ wholeSinceZxid, isClosed }, () => {
+      port.syncNames('snap', () => trimAside(port, () => this.#onRepaired(repair)));
+    });
+    return false;
+  }
+
+  #onRepaired(repair: number): void {
+    const isAnyAside = nextRepairNumber(this.#parts.port.reader) > repair;
+    const kept = isAnyAside ? `. The damaged files are kept as "${asideName(repair, '*')}"` : '';
+    const snapshot = snapshotName(this.#writtenZxid);
+    this.#parts.log('warn', 'Scrub', `Repaired: recovery starts from "${snapshot}" now${kept}`);
+    this.#isSettingAside = false;
+    this.#findings = [];
+    this.stats.repairCount++;
+  }
+}

@@ -1,0 +1,122 @@
+/**
+ * StateCheck: a learner's side of comparing its tree with the leader's (ADR 32): what it answers to
+ * DIGEST, when it needs a snapshot to be sure, and whether a received one may replace its state.
+ */
+
+import { int64Hex, zxidToHex } from '@zabra/protocol';
+import type { OldFiles } from '../../log/storage.ts';
+import { Standing } from '../../ops/digest-agreement.ts';
+import { hasDigest, isSameDigest, Opinion, type Testimony } from '../../zab/testimony.ts';
+import type { LearnerStateCheck } from '../../zab/zab-host.ts';
+import type { ServerContext } from '../server-context.ts';
+import type { SnapshotIntake } from './snapshot-intake.ts';
+
+export class StateCheck implements LearnerStateCheck {
+  /** The leader compares digests, so a mismatch is put to it. */
+  isDisputable = false;
+  readonly #server: ServerContext;
+  readonly #isBehindMaster: boolean;
+  /** A snapshot was asked for only to see whether we lack transactions. */
+  #isProbing = false;
+  /** What the leader said about the tree that it sends. */
+  #announced: Testimony | null = null;
+  /** A mismatch that began here was reported already. */
+  #knownSinceZxid: number;
+
+  constructor(server: ServerContext, isBehindMaster: boolean) {
+    this.#server = server;
+    this.#isBehindMaster = isBehindMaster;
+    this.#knownSinceZxid = server.state.agreement.mismatchingSinceZxid;
+  }
+
+  get damagedZxidMax(): number | null {
+    return this.#server.disk.damage?.zxidMax ?? null;
+  }
+
+  opinionOn(theirs: Testimony): number {
+    const { witness, state } = this.#server;
+    // We may have kept proposals that the leader has not committed yet.
+    const isComparable = state.lastProcessedZxid <= theirs.zxid;
+    if (!isComparable || !hasDigest(theirs) || !hasDigest(witness)) return Opinion.ABSTAINS;
+    if (isSameDigest(theirs, witness)) {
+      state.agreement.onConfirmed(theirs);
+      return Opinion.AGREES;
+    }
+    state.agreement.isDisputed = true;
+    const [own, other] = [int64Hex(witness.hi, witness.lo), int64Hex(theirs.hi, theirs.lo)];
+    const found = `its digest is 0x${own}, the leader's 0x${other}`;
+    const message = `The data of this server differs at zxid 0x${zxidToHex(theirs.zxid)}: ${found}`;
+    this.#server.log('error', 'Learner', `${message}. Not serving until it is known who is wrong`);
+    return Opinion.DIFFERS;
+  }
+
+  whySnapshotIsNeeded(): string | null {
+    const { gap, isMismatching, isDisputed } = this.#server.state.agreement;
+    // Our master serves, so it agrees with the leader: they are two against one.
+    if (this.#isBehindMaster && this.isDisputable && (isMismatching || isDisputed)) {
+      return "our data differs from the leader's";
+    }
+    if (gap === null) return null;
+    this.#isProbing = true;
+    return `transactions after 0x${zxidToHex(gap.afterZxid)} may be missing here`;
+  }
+
+  onSnapshotAnnounced(testimony: Testimony | null): void {
+    this.#announced = testimony;
+  }
+
+  /** Why the received snapshot must not replace our state, or null. */
+  objectionTo(intake: SnapshotIntake): string | null {
+    const [announced, loaded] = [this.#announced, intake.digest];
+    if (announced !== null && hasDigest(announced) && hasDigest(loaded)) {
+      if (!isSameDigest(announced, loaded)) return 'its snapshot does not match its own digest';
+    }
+    const { agreement } = this.#server.state;
+    const { gap } = agreement;
+    if (!this.#isProbing || gap === null) return null;
+    if (intake.hasChangeBetween(gap.afterZxid, gap.beforeZxid)) return null;
+    agreement.gap = null;
+    return 'its snapshot has no transaction that we lack, so our data stays';
+  }
+
+  /** Of a history that the snapshot continues: they stay if either side is in doubt. */
+  get oldFiles(): OldFiles {
+    const { state, disk } = this.#server;
+    const { isInDoubt, isMismatching, standing } = state.agreement;
+    const isLeaderWorse =
+      this.#announced?.standing === Standing.CONTRADICTED && standing === Standing.MATCHED;
+    const isOwnBad = disk.damage !== null || isInDoubt || isMismatching;
+    return isOwnBad || isLeaderWorse ? 'set-aside' : 'removed';
+  }
+
+  /** Clients are served from here on; a mismatch that is known by now is no news. */
+  onServing(): void {
+    const { agreement } = this.#server.state;
+    agreement.isDisputed = false;
+    if (agreement.mismatchingSinceZxid !== this.#knownSinceZxid) this.#report();
+  }
+
+  /** Once a turn while serving. Returns why the role must end, or null. */
+  tick(): string | null {
+    const { agreement } = this.#server.state;
+    if (agreement.mismatchingSinceZxid === this.#knownSinceZxid) return null;
+    // Transactions of the current epoch arrive without a gap.
+    agreement.gap = null;
+    this.#report();
+    if (!agreement.isMismatching || !this.isDisputable) return null;
+    agreement.isDisputed = true;
+    agreement.standing = Standing.OUTDATED;
+    return 'our data does not match its digests';
+  }
+
+  #report(): void {
+    const { mismatchingSinceZxid, isMismatching } = this.#server.state.agreement;
+    this.#knownSinceZxid = mismatchingSinceZxid;
+    if (!isMismatching) return;
+    const since = `Digests are not matching since zxid 0x${zxidToHex(mismatchingSinceZxid)}`;
+    const next = this.isDisputable
+      ? 'Comparing with the other members'
+      : 'This leader cannot tell who is wrong. Compare the members with "zabra status"';
+    this.#server.log('error', 'DataTree', `${since}. ${next}`);
+  }
+}

@@ -1,0 +1,82 @@
+/**
+ * Candidacy: whether a member's data lets it lead (ADR 31 and 32). A member that may not lead
+ * still votes, for candidates that have at least what it may have acknowledged.
+ */
+
+import { COUNTER_MAX, makeZxid, zxidToHex } from '@zabra/protocol';
+import { Standing } from '../../ops/digest-agreement.ts';
+import type { ToldHistory } from '../../zab/election/other-histories.ts';
+import { hasQuorumOfAll } from '../../zab/quorum-verifier.ts';
+import type { MemberContext } from './member-context.ts';
+
+/** Members whose data matches their log get this long to elect one of themselves. */
+const DEFERENCE_MS = 1000;
+const REMINDER_MS = 30_000;
+const REMEDY =
+  'Start the members that are down. If there is no majority of intact members, stop all and ' +
+  'run "zabra recover --merge" (docs/operating.md)';
+
+export class Candidacy {
+  readonly #parts: MemberContext;
+  /** By sid, where each member has said that it suspects a gap; 0: nowhere. */
+  readonly #gaps = new Map<number, number>();
+  #lookingSinceMs = 0;
+  #remindAtMs = 0;
+
+  constructor(parts: MemberContext) {
+    this.#parts = parts;
+  }
+
+  /** The zxid before which our own history may have a gap; 0: none is suspected. */
+  get gapZxid(): number {
+    return this.#parts.server.state.agreement.gap?.beforeZxid ?? 0;
+  }
+
+  get mayLead(): boolean {
+    const { server } = this.#parts;
+    if (server.disk.damage !== null) return false;
+    if (this.gapZxid !== 0 && !this.#isGapShared) return false;
+    const { isMismatching, standing } = server.state.agreement;
+    const isContradicted = isMismatching && standing === Standing.CONTRADICTED;
+    return !isContradicted || server.nowMs() - this.#lookingSinceMs >= DEFERENCE_MS;
+  }
+
+  /** If a quorum has mismatches from the same transaction on, its proposer was the odd one. */
+  get #isGapShared(): boolean {
+    const { server, verifiers } = this.#parts;
+    const isShared = (sid: number): boolean =>
+      sid === server.config.sid || this.#gaps.get(sid) === this.gapZxid;
+    return hasQuorumOfAll(verifiers, isShared);
+  }
+
+  /**
+   * What a damaged member says about its history, so that members without data do not replace it.
+   * If anything was committed, clients may have written, at a zxid that contradicts no other.
+   */
+  damagedHistory(zxidMin: number): ToldHistory {
+    const { historyId: id, committedZxid, currentEpoch } = this.#parts.server.disk;
+    const mayHaveData = (id === 0 ? zxidMin : committedZxid) > 0;
+    return { id, since: mayHaveData ? makeZxid(currentEpoch, COUNTER_MAX) : 0 };
+  }
+
+  onLooking(): void {
+    this.#lookingSinceMs = this.#parts.server.nowMs();
+  }
+
+  onHeard(sid: number, gapZxid: number): void {
+    this.#gaps.set(sid, gapZxid);
+  }
+
+  /** Once a turn of an election: says from time to time why this member waits. */
+  remind(): void {
+    const { server } = this.#parts;
+    const now = server.nowMs();
+    if (now < Math.max(this.#remindAtMs, this.#lookingSinceMs + REMINDER_MS)) return;
+    this.#remindAtMs = now + REMINDER_MS;
+    const { damage } = server.disk;
+    if (damage === null && this.mayLead) return;
+    const fault =
+      damage?.reason ?? `Transactions before 0x${zxidToHex(this.gapZxid)} may be missing`;
+    server.log('error', 'QuorumPeer', `No leader to repair from. ${fault}. ${REMEDY}`);
+  }
+}

@@ -1,0 +1,50 @@
+/**
+ * What a server reports about its own data: damage, divergence and the scrub.
+ */
+
+import { zxidToHex } from '@zabra/protocol';
+import { listAside } from '../../log/set-aside.ts';
+import type { ServerContext } from '../server-context.ts';
+
+export class IntegrityView {
+  readonly #server: ServerContext;
+
+  constructor(server: ServerContext) {
+    this.#server = server;
+  }
+
+  /** Why the history on disk is unusable; null if it is not. */
+  get damage(): string | null {
+    return this.#server.disk.damage?.reason ?? null;
+  }
+
+  /** Why the data may differ from that of the other members; null without a sign of that. */
+  get divergence(): string | null {
+    const { isMismatching, mismatchingSinceZxid, isDisputed } = this.#server.state.agreement;
+    if (isDisputed) return "Its digest differs from the leader's, and it is not known who is wrong";
+    if (!isMismatching) return null;
+    return `Digests have not matched since zxid 0x${zxidToHex(mismatchingSinceZxid)}`;
+  }
+
+  /** The history is unusable, or the scrub has found damage that is not repaired yet. */
+  get isDamaged(): boolean {
+    return this.damage !== null || this.#server.disk.hasDamagedFiles;
+  }
+
+  get repairCount(): number {
+    const { disk } = this.#server;
+    return disk.repairCount + disk.scrubStats.repairCount;
+  }
+
+  get scrub(): ServerContext['disk']['scrubStats'] {
+    return this.#server.disk.scrubStats;
+  }
+
+  get isScrubOn(): boolean {
+    return this.#server.config.scrubIntervalMs > 0;
+  }
+
+  get setAsideBytes(): number {
+    return listAside(this.#server.reader).reduce((sum, { bytes }) => sum + bytes, 0);
+  }
+}

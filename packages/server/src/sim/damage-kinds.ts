@@ -1,0 +1,53 @@
+/**
+ * The kinds of damage that a simulated disk suffers, each at one position of one file.
+ */
+
+import { type DiskFile, SECTOR_BYTES } from './disk-file.ts';
+import { FileDamage } from './file-damage.ts';
+
+export const DAMAGE_KINDS = [
+  'flipped bit',
+  'zeroed block',
+  'misdirected block',
+  'unreadable block',
+  'truncated',
+  'deleted',
+] as const;
+
+export type DamageKind = (typeof DAMAGE_KINDS)[number];
+
+export interface Blow {
+  readonly kind: DamageKind;
+  /** Within the file. */
+  readonly position: number;
+  /** 0 to 7. */
+  readonly bit: number;
+  /** What a misdirected write was meant for: bytes of another file, or of another place. */
+  readonly stray: Uint8Array;
+}
+
+export function damageFile(file: DiskFile, { kind, position, bit, stray }: Blow): void {
+  const damage = file.damage ?? new FileDamage();
+  file.damage = damage;
+  const start = position - (position % SECTOR_BYTES);
+  const block = new Uint8Array(Math.min(SECTOR_BYTES, file.sizeBytes - start));
+  switch (kind) {
+    case 'flipped bit':
+      return damage.overwrite(
+        position,
+        Uint8Array.of((file.content()[position] ?? 0) ^ (1 << bit)),
+      );
+    case 'misdirected block':
+      block.set(stray.subarray(0, block.length));
+      return damage.overwrite(start, block);
+    case 'zeroed block':
+      return damage.overwrite(start, block);
+    case 'unreadable block':
+      return damage.makeUnreadable(start, start + block.length);
+    case 'truncated':
+      damage.sizeBytesMax = Math.min(damage.sizeBytesMax, position);
+      return;
+    case 'deleted':
+      damage.isDeleted = true;
+  }
+}

@@ -1,0 +1,136 @@
+/**
+ * Damager: damages files of running and stopped members, within what the ensemble promises to bear.
+ * A majority stays intact, and each fault leaves a trace (docs/formats.md, "Limits").
+ */
+
+import type { Prng } from '@zabra/protocol';
+import type { DiskDirectory } from '../log/disk.ts';
+import { zxidOfSegmentName, zxidOfSnapshotName } from '../log/file-names.ts';
+import { readWatermark } from '../log/watermark.ts';
+import type { Peer } from '../peer/peer.ts';
+import { durableReader, logBytesUpTo } from './checkers/durable-history.ts';
+import { DAMAGE_KINDS, damageFile } from './damage-kinds.ts';
+import { type DiskFile, SECTOR_BYTES } from './disk-file.ts';
+import type { SimEnsemble } from './ensemble.ts';
+import type { SimServer } from './sim-server.ts';
+import type { Trace } from './trace.ts';
+
+/** A pass that ends after this many others has begun after the damage. */
+const PASSES_TO_HEAL = 2;
+/** Of a watermark's slot, and more than any other side file has. */
+const RECORD_BYTES = 160;
+const SLOT_BYTES = 4096;
+
+interface Injury {
+  readonly life: number;
+  readonly passCount: number;
+  /** The files that tell of other damage are affected, so there must be no other. */
+  readonly hitsEvidence: boolean;
+}
+
+interface Target {
+  readonly name: string;
+  readonly file: DiskFile;
+  /** Damage must begin before this position. */
+  readonly limitBytes: number;
+  readonly isEvidence: boolean;
+}
+
+export class Damager {
+  count = 0;
+  readonly #ensemble: SimEnsemble;
+  readonly #prng: Prng;
+  readonly #trace: Trace;
+  readonly #injuries = new Map<SimServer<Peer>, Injury>();
+
+  constructor(ensemble: SimEnsemble, prng: Prng, trace: Trace) {
+    this.#ensemble = ensemble;
+    this.#prng = prng;
+    this.#trace = trace;
+  }
+
+  /** No scrub has confirmed yet that these are intact again. */
+  get injuredSids(): number[] {
+    for (const [server, { life, passCount }] of this.#injuries) {
+      const healedAt = server.lifeCount === life ? passCount + PASSES_TO_HEAL : 1;
+      if (passesOf(server) >= healedAt) this.#injuries.delete(server);
+    }
+    return [...this.#injuries.keys()].map(({ sid }) => sid);
+  }
+
+  /** Half of the victims are stopped first, so that recovery meets the damage before the scrub. */
+  strike(server: SimServer<Peer>): void {
+    const injured = [...this.injuredSids, server.sid];
+    const { configurations, durability } = this.#ensemble.checkers;
+    const before = this.#injuries.get(server);
+    if (before?.hitsEvidence === true) return;
+    if (!configurations.isLatestQuorum((sid) => !injured.includes(sid))) return;
+    if (this.#prng.chance(1, 2)) server.kill();
+    const all = targetsOf(server);
+    const targets = all.filter(({ isEvidence }) => before === undefined || !isEvidence);
+    if (targets.length === 0) return;
+    // The newest files matter most.
+    const pool = this.#prng.chance(1, 2) ? targets : needed(targets);
+    const { name, file, limitBytes, isEvidence } = this.#prng.pick(pool);
+    const kind = this.#prng.pick(DAMAGE_KINDS);
+    const isSecondSlot = file.sizeBytes > SLOT_BYTES && isEvidence && this.#prng.chance(1, 2);
+    const position = this.#prng.below(limitBytes) + (isSecondSlot ? SLOT_BYTES : 0);
+    const source = this.#prng.pick(all).file.content();
+    const stray = source.subarray(
+      this.#prng.below(Math.ceil(source.length / SECTOR_BYTES)) * SECTOR_BYTES,
+    );
+    this.#trace.line(`server ${server.sid}`, `damage to ${name}: ${kind} at ${position}`);
+    damageFile(file, { kind, position, bit: this.#prng.below(8), stray });
+    durability.onDamaged(server.sid);
+    const injury = {
+      life: server.lifeCount,
+      passCount: passesOf(server),
+      hitsEvidence: isEvidence,
+    };
+    this.#injuries.set(server, injury);
+    this.count++;
+  }
+}
+
+function passesOf({ machine }: SimServer<Peer>): number {
+  return machine?.metrics().find(({ name }) => name === 'zabra_scrub_passes')?.value ?? 0;
+}
+
+/** The newest snapshot and the last log files, or else all. */
+function needed(targets: readonly Target[]): readonly Target[] {
+  const newest = (zxidOf: (name: string) => number, count: number): Target[] =>
+    targets
+      .filter(({ name }) => zxidOf(name) >= 0)
+      .sort((a, b) => zxidOf(b.name) - zxidOf(a.name))
+      .slice(0, count);
+  const found = [...newest(zxidOfSnapshotName, 1), ...newest(zxidOfSegmentName, 3)];
+  return found.length > 0 ? found : targets;
+}
+
+/** None without a watermark in force: then it is not known what was acknowledged. */
+function targetsOf({ disk }: SimServer<Peer>): Target[] {
+  const slot = readWatermark(durableReader(disk));
+  const isSeen = disk.file('log', 'zabra.watermark')?.damage === null;
+  if (slot === null || !isSeen) return [];
+  const directories: DiskDirectory[] = ['log', 'snap'];
+  const files = directories.flatMap((directory) => [...disk.durableFiles(directory)]);
+  const accepted = disk.file('snap', 'acceptedEpoch');
+  if (
+    accepted?.damage !== null ||
+    files.some(([name]) => zxidOfSegmentName(name) > slot.segmentZxid)
+  )
+    return [];
+  if (Number(String.fromCharCode(...accepted.content())) > slot.acceptedEpochMax) return [];
+  return files.flatMap(([name, file]) => {
+    if (
+      file.damage?.isDeleted === true ||
+      !/^[a-z]+(?:Epoch|\.[0-9a-f]+|\.(?:watermark|newest-log))$/.test(name)
+    )
+      return [];
+    const isLog = zxidOfSegmentName(name) >= 0;
+    const isEvidence = !isLog && zxidOfSnapshotName(name) < 0;
+    const sizeBytes = isEvidence ? Math.min(file.sizeBytes, RECORD_BYTES) : file.sizeBytes;
+    const limitBytes = isLog ? logBytesUpTo(file, slot.syncedZxid) : sizeBytes;
+    return limitBytes > 0 ? [{ name, file, limitBytes, isEvidence }] : [];
+  });
+}

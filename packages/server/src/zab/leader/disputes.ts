@@ -1,0 +1,110 @@
+/**
+ * Disputes: who is wrong when a follower's tree differs from the leader's (ADR 32). The follower
+ * waits without acknowledging anything, so a leader that no quorum agrees with never serves.
+ *
+ *   1 A quorum that reached one digest independently is right.
+ *   2 If every voter has answered and there is no such quorum, the better standing wins. Where
+ *     neither tree has ever matched another member's digests, the leader's is taken.
+ *   3 Otherwise nobody is overwritten, and the dispute stays open.
+ */
+
+import { zxidToHex } from '@zabra/protocol';
+import { Since } from '../declaration.ts';
+import { OwnPacket } from '../own-packets.ts';
+import type { Packet } from '../packet.ts';
+import { hasQuorumOfAll } from '../quorum-verifier.ts';
+import {
+  decodeTestimony,
+  encodeTestimony,
+  isIndependent,
+  isSameDigest,
+  Opinion,
+  type Testimony,
+} from '../testimony.ts';
+import type { LeaderHost } from '../zab-host.ts';
+import type { LearnerHandler } from './learner-handler.ts';
+
+const MATCHED = 2;
+
+type Verdict = 'follower' | 'leader' | 'open';
+
+export class Disputes {
+  readonly #host: LeaderHost;
+  readonly #handlers: ReadonlyMap<number, LearnerHandler>;
+  /** Learners that wait for a verdict. */
+  readonly #open = new Set<LearnerHandler>();
+
+  constructor(host: LeaderHost, handlers: ReadonlyMap<number, LearnerHandler>) {
+    this.#host = host;
+    this.#handlers = handlers;
+  }
+
+  onTestimony(handler: LearnerHandler, packet: Packet): void {
+    const testimony = decodeTestimony(packet);
+    handler.testimony = testimony;
+    const isDispute = testimony?.opinion === Opinion.DIFFERS && handler.state === 'sync';
+    if (!isDispute) return;
+    this.#open.add(handler);
+    const where = `at zxid 0x${zxidToHex(packet.zxid)}`;
+    this.#host.log(
+      'error',
+      'Leader',
+      `The data of server ${handler.sid} differs from ours ${where}`,
+    );
+  }
+
+  /** Once a turn. Returns why our own tree is wrong, or null. */
+  tick(): string | null {
+    for (const handler of this.#open) {
+      const claim = this.#handlers.has(handler.link.id) ? handler.testimony : null;
+      const verdict = claim === null ? null : this.#judge(claim);
+      if (verdict === 'leader') {
+        const where = `at zxid 0x${zxidToHex(claim?.zxid ?? 0)}`;
+        return `the other members have found its data wrong ${where}`;
+      }
+      if (verdict === 'follower') handler.link.send(OwnPacket.DIVERGED, claim?.zxid ?? 0, null);
+      if (verdict !== 'open') this.#open.delete(handler);
+    }
+    return null;
+  }
+
+  #judge(claim: Testimony): Verdict {
+    const { sid, verifiers, witness } = this.#host;
+    // By sid, the standing of those on either side.
+    const forLeader = new Map(isIndependent(witness, claim) ? [[sid, witness.standing]] : []);
+    const forFollower = new Map<number, number>();
+    const heard = new Set([sid]);
+    for (const handler of this.#handlers.values()) {
+      if (handler.isObserver || !handler.isForwarded) continue;
+      const said = this.#hear(handler, claim.zxid);
+      if (said !== null || !handler.has(Since.DIGEST_CHECK)) heard.add(handler.sid);
+      const isWitness = said?.opinion === Opinion.AGREES && isIndependent(said, claim);
+      if (isWitness) forLeader.set(handler.sid, said.standing);
+      const isSame = said?.zxid === claim.zxid && isSameDigest(said, claim);
+      if (isSame && said.opinion === Opinion.DIFFERS) forFollower.set(handler.sid, said.standing);
+    }
+    if (hasQuorumOfAll(verifiers, (one) => forLeader.has(one))) return 'follower';
+    if (hasQuorumOfAll(verifiers, (one) => forFollower.has(one))) return 'leader';
+    if (!verifiers.every(({ voters }) => voters.every((one) => heard.has(one)))) return 'open';
+    if (claim.standing < 0) return 'open';
+    const [ours, theirs] = [
+      Math.max(witness.standing, ...forLeader.values()),
+      Math.max(...forFollower.values()),
+    ];
+    if (theirs > ours) return 'leader';
+    return theirs < MATCHED ? 'follower' : 'open';
+  }
+
+  /** An agreement from before that zxid says nothing: the follower is asked again. */
+  #hear(handler: LearnerHandler, zxid: number): Testimony | null {
+    const { testimony } = handler;
+    if (testimony === null) return null;
+    if (testimony.zxid >= zxid || testimony.opinion === Opinion.DIFFERS) return testimony;
+    if (handler.state === 'broadcast') {
+      handler.testimony = null;
+      const { lastProcessedZxid, witness } = this.#host;
+      handler.send(OwnPacket.DIGEST, lastProcessedZxid, encodeTestimony(witness));
+    }
+    return null;
+  }
+}

@@ -1,0 +1,80 @@
+/**
+ * What members tell each other about their trees, in DIGEST packets and with SNAP (ADR 32).
+ *
+ *   testimony = long digest, int standing, point copied, point agreed, int opinion
+ *   point     = zxid, long digest
+ */
+
+import { JuteReader, JuteWriter } from '@zabra/protocol';
+import { type Packet, readData } from './packet.ts';
+
+/** What a learner says about the leader's digest. */
+export const Opinion = { ABSTAINS: 0, AGREES: 1, DIFFERS: 2 } as const;
+
+/** Halves are int32; both are 0 while digests are off. */
+export interface Digest {
+  readonly hi: number;
+  readonly lo: number;
+}
+
+/** The digest of a tree at one zxid. The zxid is 0 if there is no such point. */
+export interface Point extends Digest {
+  readonly zxid: number;
+}
+
+export interface TreeWitness extends Digest {
+  /**
+   * How the tree compares with digests that others have computed: 0 contradicted, 1 unknown,
+   * 2 matched. Negative if that is older than the dispute, and so no evidence.
+   */
+  readonly standing: number;
+  /** Where this process took the tree from a leader's snapshot. */
+  readonly copied: Point;
+  /** Where it last had the digest of a transaction, or of a leader. */
+  readonly agreed: Point;
+}
+
+export interface Testimony extends TreeWitness {
+  readonly zxid: number;
+  readonly opinion: number;
+}
+
+export function encodeTestimony(
+  witness: TreeWitness,
+  opinion: number = Opinion.ABSTAINS,
+): Uint8Array {
+  const w = new JuteWriter(64);
+  w.long(witness.hi, witness.lo);
+  w.int(witness.standing);
+  for (const { zxid, hi, lo } of [witness.copied, witness.agreed]) {
+    w.zxid(zxid);
+    w.long(hi, lo);
+  }
+  w.int(opinion);
+  return w.toBytes();
+}
+
+/** Null if the packet has none. */
+export function decodeTestimony(packet: Packet): Testimony | null {
+  const r = readData(new JuteReader(), packet);
+  const point = (zxid: number): Point => {
+    r.long();
+    return { zxid, hi: r.hi, lo: r.lo };
+  };
+  const own = { ...point(packet.zxid), standing: r.int() };
+  const testimony = { ...own, copied: point(r.zxid()), agreed: point(r.zxid()), opinion: r.int() };
+  return r.failed ? null : testimony;
+}
+
+export function hasDigest({ hi, lo }: Digest): boolean {
+  return hi !== 0 || lo !== 0;
+}
+
+export function isSameDigest(a: Digest, b: Digest): boolean {
+  return a.hi === b.hi && a.lo === b.lo;
+}
+
+/** A copy is a witness against a member only if it was taken while that member still agreed. */
+export function isIndependent({ copied }: TreeWitness, { agreed }: TreeWitness): boolean {
+  return copied.zxid === 0 || copied.zxid < agreed.zxid || isSameDigest(copied, agreed);
+}
