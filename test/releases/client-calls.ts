@@ -176,6 +176,7 @@ const CONNECT_OPTIONS: Readonly<Record<string, Values>> = {
   replyBytesMax: LIMITS,
   auth: {
     null: null,
+    'an empty string': '',
     'a Set': new Set([DIGEST]),
     'entries with a comment': [{ ...DIGEST, comment: 'test' }],
     'an array of bytes': [{ ...DIGEST, auth: BYTES }],

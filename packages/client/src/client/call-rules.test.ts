@@ -238,6 +238,7 @@ test('connect and open accept loosely typed options and fields of the applicatio
   const untyped = open as (servers: string, options: unknown) => ZooKeeperClient;
   for (const options of [
     { appName: 'orders', timeout: 5, auth: null, readOnly: null, signal: null },
+    { auth: '' },
     { tls: 1 },
     { tls: { minVersion: 'TLSv1.1', passphrase: null, serverName: null, comment: 'x' } },
     { sasl: { username: 'bob', password: 1234, realm: 'x' } },

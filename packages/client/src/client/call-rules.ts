@@ -102,13 +102,18 @@ const SESSION_ID = rule('the sessionId of a client, a bigint', (value) => {
   return typeof value === 'bigint' && value >= -(2n ** 63n) && value < 2n ** 64n;
 });
 
+const IDENTITIES = optional(
+  listOf(record<options.Identity>({ scheme: TEXT, auth: orNull(SECRET) })),
+);
+
 const CONNECT = record<options.ConnectOptions>({
   ...CALL,
   sessionTimeoutMs: optional(whole(1, INT_MAX)),
   connectTimeoutMs: optional(MORE_THAN_0),
   readOnly: optional(FLAG),
   renew: optional(FLAG),
-  auth: optional(listOf(record<options.Identity>({ scheme: TEXT, auth: orNull(SECRET) }))),
+  // An empty string is what `secret && [identity]` gives without a secret.
+  auth: converting((value) => (value === '' ? undefined : convert(IDENTITIES, value)), IDENTITIES),
   sasl: optional(
     record<options.SaslIdentity>({ username: converting(toText, TEXT), password: SECRET_TEXT }),
   ),
