@@ -81,6 +81,26 @@ describe('zabra ensemble, refusing to start', () => {
     holder.close();
   });
 
+  for (const [obstacle, data, code, message] of [
+    ['file', 'file/data', 2, /^Cannot use the data directory ".*data": E.*another --data\n$/],
+    ['server-1/zoo.cfg/file', '', 2, /^Cannot use the data directory .*EISDIR.*\n$/],
+    ['server-1/server.log/file', '', 1, /^Cannot open the log of server 1: EISDIR.*\n$/],
+  ] as const) {
+    it(`says in one line that it cannot write, with "${obstacle}" in the way`, async () => {
+      fs.mkdirSync(path.dirname(path.join(root, obstacle)), { recursive: true });
+      fs.writeFileSync(path.join(root, obstacle), '');
+      const ensemble = start(
+        await freeBasePort(),
+        '--servers',
+        '1',
+        '--data',
+        path.join(root, data),
+      );
+      assert.equal((await ensemble.ended).code, code);
+      assert.match(ensemble.err, message);
+    });
+  }
+
   for (const [name, args] of [
     ['a base port without room above it', ['--base-port', String(BASE_PORT_MAX + 1)]],
     ['a base port that is no number', ['--base-port', 'x']],

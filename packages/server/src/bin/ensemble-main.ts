@@ -32,16 +32,27 @@ export async function runEnsemble(options: EnsembleOptions): Promise<void> {
   const plan = makePlan(options.data, basePort, serverCount);
   const taken = await findTakenPort(plan);
   if (taken !== null) fail(taken, EXIT_FAILED);
-  makeDirectory(plan.dataDirectory);
+  inData(plan, () => makeDirectory(plan.dataDirectory));
   const place = { log: plan.dataDirectory, snap: plan.dataDirectory };
   // Held until the process ends, however it does.
   await lockData(place, { log: say, onLost: say }).catch(({ message }: Error) => {
     fail(`${message}; choose another --data`);
   });
   // It writes over the configuration of whoever runs there.
-  const refusal = prepare(plan);
+  const refusal = inData(plan, () => prepare(plan));
   if (refusal !== null) fail(refusal);
   run(plan);
+}
+
+function inData<Result>({ dataDirectory }: Plan, action: () => Result): Result {
+  try {
+    return action();
+  } catch (error) {
+    const { message } = error as Error;
+    return fail(
+      `Cannot use the data directory "${dataDirectory}": ${message}; choose another --data`,
+    );
+  }
 }
 
 function run(plan: Plan): void {

@@ -6,6 +6,7 @@
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import fs from 'node:fs';
+import { orElse } from '../../config/attempt.ts';
 import { askWord, parseSrvr } from '../four-letter-word.ts';
 import { HOST, type Plan, type PlannedServer } from './plan.ts';
 import { changes, hints, isServing, screen, type ServerState } from './view.ts';
@@ -45,7 +46,8 @@ export class LocalEnsemble {
   }
 
   start(): void {
-    for (const server of this.#servers) server.start();
+    for (const server of this.#servers) if (!this.#isStopping) server.start();
+    if (this.#isStopping) return;
     if (!this.#screen.isTTY) {
       const ports = this.#plan.servers.map(({ clientPort }) => clientPort).join(', ');
       this.#screen.write(
@@ -177,11 +179,16 @@ class ChildServer {
   }
 
   start(): void {
-    const { logFile, configFile } = this.plan;
-    if ((fs.statSync(logFile, { throwIfNoEntry: false })?.size ?? 0) > LOG_BYTES_MAX) {
-      fs.rmSync(logFile);
+    const { sid, logFile, configFile } = this.plan;
+    let log = -1;
+    try {
+      if ((fs.statSync(logFile, { throwIfNoEntry: false })?.size ?? 0) > LOG_BYTES_MAX) {
+        fs.rmSync(logFile);
+      }
+      log = fs.openSync(logFile, 'a');
+    } catch (error) {
+      return this.#onGivenUp(`Cannot open the log of server ${sid}: ${(error as Error).message}`);
     }
-    const log = fs.openSync(logFile, 'a');
     const [program = '', ...args] = this.#command;
     const child = spawn(program, [...args, configFile], {
       detached: true,
@@ -218,7 +225,8 @@ class ChildServer {
     this.#quickEnds = isQuick ? this.#quickEnds + 1 : 0;
     const { sid, logFile } = this.plan;
     if (this.#quickEnds >= QUICK_ENDS_MAX) {
-      this.#onGivenUp(`Server ${sid} does not start: ${lastLine(logFile)} (${logFile})`);
+      const reason = orElse(how, () => lastLine(logFile)) || how;
+      this.#onGivenUp(`Server ${sid} does not start: ${reason} (${logFile})`);
       return;
     }
     this.#say(`server ${sid} ended (${how}); it is started again`);
