@@ -92,3 +92,29 @@ test("Keeper's writes are audited as the changes that they make", () => {
     'operation=multiOperation result=failure',
   ]);
 });
+
+test('each create of a multi has its own znode type, whatever precedes it', () => {
+  const { bed, client, changed } = audited(KEEPER);
+  for (const path of ['/a', '/a/b']) bed.ask(client, OpCode.create, createBody(path));
+  changed();
+  const request = { data: null, acl: OPEN_ACL_UNSAFE, path: '/a' };
+  const remove: MultiOp = {
+    type: OpCode.removeRecursive,
+    request: { path: '/a', nodesMax: 9 },
+  };
+  const ops: MultiOp[] = [
+    { type: OpCode.createIfNotExists, request: { ...request, flags: 0 } },
+    remove,
+    remove,
+    { type: OpCode.checkNotExists, request: { path: '/a', version: -1 } },
+    { type: OpCode.createIfNotExists, request: { ...request, flags: 1 } },
+    { type: OpCode.create, request: { ...request, path: '/c', flags: 0 } },
+  ];
+  bed.ask(client, OpCode.multi, multiBody(ops));
+  assert.deepEqual(changed(), [
+    'operation=delete znode=/a/b result=success',
+    'operation=delete znode=/a result=success',
+    'operation=create znode=/a znode_type=ephemeral result=success',
+    'operation=create znode=/c znode_type=persistent result=success',
+  ]);
+});

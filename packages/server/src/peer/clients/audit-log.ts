@@ -143,17 +143,19 @@ export class AuditLog {
   #ofParts({ opcode, buffer, start, end }: PendingRequest, { subResults }: ApplyResult): Change[] {
     const r = this.#reader.reset(buffer, start, end);
     const ops = opcode === OpCode.multi ? (readMultiRequest(r, opcode) ?? []) : [];
-    const creates = ops.flatMap(({ type, request }) =>
-      'flags' in request ? [{ ...request, isOptional: type === OpCode.createIfNotExists }] : [],
-    );
     let at = 0;
     return subResults.flatMap(({ type, path: znode }): Change[] => {
+      const op = ops[at];
+      // An operation has one result, but a removeRecursive has one for each znode, its own last.
+      const hasMore =
+        op?.type === OpCode.removeRecursive && type === OpCode.delete && znode !== op.request.path;
+      if (!hasMore) at++;
       if (type === OpCode.delete) return [{ operation: 'delete', znode }];
       if (type === OpCode.setData) return [{ operation: 'setData', znode }];
+      // Also the result of an operation that found nothing to do.
       if (type === OpCode.check) return [];
-      // A createIfNotExists that found its znode has created nothing.
-      while (creates[at]?.isOptional === true && creates[at]?.path !== znode) at++;
-      return [{ operation: 'create', znode, znode_type: ZNODE_TYPES[creates[at++]?.flags ?? 0] }];
+      const flags = op !== undefined && 'flags' in op.request ? op.request.flags : -1;
+      return [{ operation: 'create', znode, znode_type: ZNODE_TYPES[flags] }];
     });
   }
 
