@@ -79,7 +79,7 @@ before(() => {
   const commands = [
     ...Object.entries(SYSTEM).map((entry) => ['property', ...entry]),
     ...cases.flatMap(({ file, runs, id, day }) => [
-      ...[...FOREIGN, ...DATED].map((name) => ['seed', name, Date.parse(day), 'earlier;']),
+      ...[...FOREIGN, ...DATED].map((name) => ['seed', name, Date.parse(day), 'earlier']),
       ...runs.flatMap((run) => commandsOf(file, run)),
       ['collect', directory(`java/${id}`)],
     ]),
@@ -100,7 +100,7 @@ for (const { name, day, file, runs, id } of cases) {
     process.chdir(directory(`ours/${id}`));
     for (const seed of [...FOREIGN, ...DATED]) {
       fs.mkdirSync(dirname(seed), { recursive: true });
-      fs.writeFileSync(seed, 'earlier;');
+      fs.writeFileSync(seed, 'earlier\n');
     }
     touchAll(Date.parse(day));
     for (const run of runs) await play(file, run);

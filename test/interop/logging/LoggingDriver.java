@@ -59,7 +59,7 @@ public class LoggingDriver {
       case "seed" -> {
         Path file = Path.of(words[1]).toAbsolutePath();
         Files.createDirectories(file.getParent());
-        Files.writeString(file, words[3]);
+        Files.writeString(file, words[3] + "\n");
         Files.setLastModifiedTime(file, FileTime.fromMillis(Long.parseLong(words[2])));
       }
       case "start" -> start(words[1], Long.parseLong(words[2]));

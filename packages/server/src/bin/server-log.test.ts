@@ -61,6 +61,16 @@ it('prints warnings that no appender takes, and lines that no file takes', () =>
   assert.match(stderr, /^Logging.*<turboFilter>.*\nCannot write the log file.*\nkept\n$/);
 });
 
+it('diverts lines through the console, which counts what it loses', () => {
+  const appender = 'FileAppender"><file>logback.xml/${user.name}</file>';
+  const statements = `
+    const { stderr } = (await import(${urlOf('../io/log-console.js')})).logConsole();
+    const { write } = stderr;
+    stderr.write = (text) => write.call(stderr, text.replace('kept', 'through the console'));
+    say('kept');`;
+  assert.match(run(appender, '', statements).stderr, /\nthrough the console\n$/);
+});
+
 it('leaves the files of a running server alone when it exits before it owns the data', () => {
   const appender = 'FileAppender"><file>a.log</file><append>false</append>';
   const statements = '(await import("node:fs")).writeFileSync("a.log", "live"); say("refused");';

@@ -42,11 +42,12 @@ export class ServerLog {
       if (!isLogged) stderr.write(`${safeMessage(warning, false)}\n`);
     }
     if (this.#router.files.length === 0) return;
-    process.on('exit', () => {
+    process.prependListener('exit', () => {
+      // From here on it waits for its reader instead of dropping lines.
+      stderr.flush();
       this.#writer?.flush();
       if (this.#early.length === 0) return;
       stderr.write(this.#early.flatMap(([, lines]) => lines).join(''));
-      stderr.flush();
     });
   }
 

@@ -22,12 +22,13 @@ export class ActiveFile {
   readonly #divert: Divert;
   #fd = -1;
   #isFailing = false;
-  /** A full disk has cut off the last line. */
-  #isMidLine = false;
+  /** A full disk has cut off the last line, possibly in an earlier run. */
+  #isMidLine: boolean;
 
   constructor(file: string, divert: Divert) {
     this.path = file;
     this.#divert = divert;
+    this.#isMidLine = endsMidLine(file);
   }
 
   /** Also after the file was moved away. */
@@ -68,7 +69,9 @@ export class ActiveFile {
     const bytes = Buffer.from(text);
     let count = 0;
     try {
-      if (this.#isMidLine && this.measure() > 0) this.sizeBytes += fs.writeSync(this.#fd, '\n');
+      // A pattern without a line feed has no lines to keep apart.
+      const isCut = this.#isMidLine && bytes.includes(LINE_FEED) && this.measure() > 0;
+      if (isCut) this.sizeBytes += fs.writeSync(this.#fd, '\n');
       this.#isMidLine = false;
       while (count < bytes.length) count += fs.writeSync(this.#fd, bytes, count);
       if (this.#isFailing) this.#divert(`The log file "${this.path}" is being written again\n`);
@@ -90,6 +93,22 @@ export class ActiveFile {
         'until it can be written\n',
     );
   }
+}
+
+/** Whether a regular file has text after its last line feed; false if it cannot be read. */
+export function endsMidLine(file: string): boolean {
+  return orElse(false, () => {
+    const stats = fs.statSync(file);
+    if (!stats.isFile() || stats.size === 0) return false;
+    const last = Buffer.of(LINE_FEED);
+    const fd = fs.openSync(file, 'r');
+    try {
+      fs.readSync(fd, last, 0, 1, stats.size - 1);
+    } finally {
+      fs.closeSync(fd);
+    }
+    return last[0] !== LINE_FEED;
+  });
 }
 
 /** Creates the file and its directories if needed; throws the system's error. */

@@ -10,8 +10,17 @@ import { PIPE_CHARACTERS_MAX } from './log-pipe.ts';
 const LINE_LENGTH = 1000;
 const OVERFLOW_COUNT = Math.ceil(PIPE_CHARACTERS_MAX / LINE_LENGTH) + 5000;
 
+/** What a process that shares standard output does to it by exiting. */
+const BLOCKING = 'if (n === 0) process.stdout._handle.setBlocking(true)';
+
 /** Runs the statements for each `line` and exits; resolves before anything is read. */
-async function logging(t: TestContext, count: number, statements: string, redirection = '') {
+async function logging(
+  t: TestContext,
+  count: number,
+  statements: string,
+  redirection = '',
+  exitCode = 7,
+) {
   const program = `
     import fs from 'node:fs';
     import { logConsole } from ${JSON.stringify(new URL('log-console.js', import.meta.url).href)};
@@ -21,7 +30,7 @@ async function logging(t: TestContext, count: number, statements: string, redire
       ${statements};
     }
     fs.writeSync(3, 'queued');
-    process.exit(7);`;
+    process.exit(${exitCode});`;
   const script = `exec "$0" --input-type=module -e "$1" ${redirection}`;
   const child = spawn('sh', ['-c', script, process.execPath, program], {
     stdio: ['pipe', 'pipe', 'pipe', 'pipe'],
@@ -67,6 +76,46 @@ describe('LogConsole', { concurrency: true, timeout: 60_000 }, () => {
     const [, lost] = /exiting without (\d+) log lines\n$/.exec(await text(child.stderr)) ?? [];
     assert.equal(countOf(await text(child.stdout)) + Number(lost), 5000);
     assert.deepEqual(await child.exit, [7, null]);
+  });
+
+  it('does not wait for the reader of a blocking pipe, and loses nothing at exit', async (t) => {
+    const child = await logging(t, 5000, `${BLOCKING}; stdout.write(line)`);
+    assert.equal(countOf(await text(child.stdout)), 5000);
+    assert.deepEqual(await child.exit, [7, null]);
+  });
+
+  for (const [code, signal] of [
+    [143, 'SIGTERM'],
+    [7, 'SIGKILL'],
+  ] as const) {
+    it(`exits by ${signal} instead of code ${code} if a write stays blocked`, async (t) => {
+      const listener = `if (n === 0) process.once('exit', () => fs.writeSync(2, 'last'))`;
+      const child = await logging(
+        t,
+        5000,
+        `${BLOCKING}; ${listener}; stdout.write(line)`,
+        '',
+        code,
+      );
+      const [, lost] = /without (\d+) log lines\nlast$/.exec(await text(child.stderr)) ?? [];
+      assert.deepEqual(await child.exit, [null, signal]);
+      // The signal may complete the blocked write, which holds four lines.
+      assert.ok([5000, 5004].includes(countOf(await text(child.stdout)) + Number(lost)));
+    });
+  }
+
+  it('writes without a thread if it cannot start one', async () => {
+    const program = `
+      import fs from 'node:fs';
+      import { LogPipe } from ${JSON.stringify(new URL('log-pipe.js', import.meta.url).href)};
+      for (const stream of [process.stdout, process.stderr]) stream.write('');
+      try { for (;;) fs.openSync('/dev/null'); } catch {}
+      const pipe = new LogPipe(1, 'the pipe');
+      pipe.write('out of descriptors');
+      pipe.flush();`;
+    const script = 'ulimit -n 200; exec "$0" --input-type=module -e "$1"';
+    const child = spawn('sh', ['-c', script, process.execPath, program]);
+    assert.equal(await text(child.stdout), 'out of descriptors');
   });
 
   it('discards lines without a message if the reader is gone', async (t) => {

@@ -1,47 +1,65 @@
 /**
- * LogConsole: standard output and standard error of a server. Node.js writes files and terminals
- * synchronously; pipes and sockets get a `LogPipe`, which is flushed when the process exits.
+ * LogConsole: standard output and standard error of a server. Pipes, sockets and terminals get a
+ * `LogPipe`, which is flushed when the process exits; files are written synchronously.
  */
 
 import fs from 'node:fs';
+import os from 'node:os';
 import process from 'node:process';
 import { LogPipe } from './log-pipe.ts';
+import { LogRedirection } from './log-redirection.ts';
 
-type Output = Pick<LogPipe, 'write' | 'notify' | 'flush'>;
+type Output = LogPipe | LogRedirection;
 export type LogConsole = Readonly<Record<'stdout' | 'stderr', Output>>;
+
+const SIGNAL_EXIT_BASE = 128;
 
 let shared: LogConsole | null = null;
 
-/** There is one for the process, so that lines stay in order. */
+/** There is one for the process. An exit listener that writes to it must be prepended. */
 export function logConsole(): LogConsole {
   shared ??= openConsole();
   return shared;
 }
 
 function openConsole(): LogConsole {
-  const stderr = outputOf(process.stderr, 'standard error');
+  // Node.js writes its own warnings to these streams.
+  for (const stream of [process.stdout, process.stderr]) stream.on('error', () => {});
   const [one, other] = [fs.fstatSync(1), fs.fstatSync(2)];
-  // After `2>&1`, two queues would mix parts of their lines.
+  // After `2>&1`, two outputs would mix parts of their lines.
   const isSame = one.ino !== 0 && one.ino === other.ino && one.dev === other.dev;
-  const own = outputOf(process.stdout, 'standard output', (text) => stderr.notify(text));
-  const stdout = isSame && stderr instanceof LogPipe ? stderr : own;
-  process.on('exit', () => {
+  const stderr = outputOf(process.stderr, isSame ? 'standard output' : 'standard error');
+  const report = (text: string): void => stderr.notify(text);
+  const stdout = isSame ? stderr : outputOf(process.stdout, 'standard output', report);
+  const onExit = (code: number): void => {
     stdout.flush();
     stderr.flush();
-  });
+    if (![stdout, stderr].some((output) => output instanceof LogPipe && output.isBlocked)) return;
+    // The signal would skip the remaining listeners.
+    const listeners = process.listeners('exit');
+    for (const listener of listeners.slice(listeners.indexOf(onExit) + 1)) listener(code);
+    exitBySignal(code);
+  };
+  process.on('exit', onExit);
   return { stdout, stderr };
 }
 
-/** Node.js makes a pipe non-blocking when it creates the stream. */
 function outputOf(
-  stream: NodeJS.WriteStream & { fd: number },
+  { fd, isTTY }: NodeJS.WriteStream & { fd: number },
   name: string,
   report?: (text: string) => void,
 ): Output {
-  // A reader of the log that goes away must not end the server.
-  stream.on('error', () => {});
-  const stats = fs.fstatSync(stream.fd);
-  if (stats.isFIFO() || stats.isSocket()) return new LogPipe(stream.fd, name, report);
-  const write = (text: string): void => void stream.write(text);
-  return { write, notify: write, flush: () => {} };
+  const stats = fs.fstatSync(fd);
+  const hasReader = isTTY || stats.isFIFO() || stats.isSocket();
+  return hasReader ? new LogPipe(fd, name, report) : new LogRedirection(fd, name, report);
+}
+
+/** A normal exit would wait for the blocked thread, for as long as the reader stalls. */
+function exitBySignal(code: number): void {
+  for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP'] as const) {
+    if (code !== SIGNAL_EXIT_BASE + os.constants.signals[signal]) continue;
+    process.removeAllListeners(signal);
+    process.kill(process.pid, signal);
+  }
+  process.kill(process.pid, 'SIGKILL');
 }

@@ -1,9 +1,9 @@
 /**
- * LogPipe: writes log lines to a pipe or a socket without blocking. It keeps its own queue, because
- * that of a Node.js stream has no limit and cannot be written out while the process exits.
+ * LogPipe: the queue of log lines for a pipe, a socket or a terminal, which a `LogRelay` writes.
+ * The queue of a Node.js stream has no limit and cannot be written out while the process exits.
  */
 
-import fs from 'node:fs';
+import { LogRelay, sleep } from './log-relay.ts';
 
 export const PIPE_CHARACTERS_MAX = 32 << 20;
 /** The exit gives up after this long without progress. */
@@ -12,7 +12,9 @@ const BATCH_CHARACTERS = 1 << 16;
 const RETRY_MS_MAX = 50;
 
 export class LogPipe {
-  readonly #fd: number;
+  /** The exit has given up on a write that is still blocked in the kernel. */
+  isBlocked = false;
+  readonly #relay: LogRelay;
   readonly #name: string;
   readonly #report: (text: string) => void;
   /** What is being written; `#batches` and then `#newest` follow it. */
@@ -25,9 +27,9 @@ export class LogPipe {
   #timer: NodeJS.Timeout | null = null;
   #state: 'running' | 'exiting' | 'abandoned' = 'running';
 
-  /** `fd` must be non-blocking. Without `report`, losses are reported in the pipe itself. */
+  /** Without `report`, losses are reported in the pipe itself. */
   constructor(fd: number, name: string, report?: (text: string) => void) {
-    this.#fd = fd;
+    this.#relay = new LogRelay(fd);
     this.#name = name;
     this.#report = report ?? ((text) => this.notify(text));
   }
@@ -48,7 +50,7 @@ export class LogPipe {
     this.#newest += text;
     this.#characterCount += text.length;
     if (this.#newest.length >= BATCH_CHARACTERS) this.#batches.push(this.#takeNewest());
-    if (this.#state === 'exiting') return this.flush();
+    if (this.#state !== 'running') return this.flush();
     this.#drain();
     this.#retryLater(1);
   }
@@ -57,18 +59,21 @@ export class LogPipe {
   flush(): void {
     if (this.#state === 'abandoned') return;
     this.#state = 'exiting';
-    const sleeper = new Int32Array(new SharedArrayBuffer(4));
     let progressMs = performance.now();
-    while (!this.#isEmpty() && this.#state === 'exiting') {
-      if (this.#drain()) progressMs = performance.now();
-      else if (performance.now() - progressMs >= STALL_MS_MAX) this.#abandon();
-      else Atomics.wait(sleeper, 0, 0, 1);
+    let { progress } = this.#relay;
+    for (this.#drain(); !this.#isWritten() && this.#state === 'exiting'; this.#drain()) {
+      if (progress !== this.#relay.progress) {
+        [progress, progressMs] = [this.#relay.progress, performance.now()];
+      } else if (performance.now() - progressMs < STALL_MS_MAX) sleep(1);
+      else if (!this.#relay.replaceMissingThread()) return this.#abandon();
     }
   }
 
   #abandon(): void {
     this.#state = 'abandoned';
-    const lost = this.#droppedLineCount + lineCountOf(this.#discard());
+    const { rest, isBlocked } = this.#relay.stop();
+    this.isBlocked = isBlocked;
+    const lost = this.#droppedLineCount + lineCountOf(rest + this.#discard());
     this.#droppedLineCount = 0;
     this.#report(
       `The reader of ${this.#name} took nothing for ${STALL_MS_MAX} ms: ` +
@@ -76,23 +81,20 @@ export class LogPipe {
     );
   }
 
-  /** Writes as much as the pipe takes; false if that is nothing. */
+  /** Hands over as much as the relay takes; false if that is nothing. */
   #drain(): boolean {
     let hasWritten = false;
-    try {
-      while (!this.#isEmpty()) {
-        if (this.#bytes.length === 0) {
-          const batch = this.#batches.shift() ?? this.#takeNewest();
-          this.#characterCount -= batch.length;
-          this.#bytes = Buffer.from(batch);
-        }
-        this.#bytes = this.#bytes.subarray(fs.writeSync(this.#fd, this.#bytes));
-        hasWritten = true;
+    do {
+      if (this.#bytes.length === 0) {
+        const batch = this.#batches.shift() ?? this.#takeNewest();
+        this.#characterCount -= batch.length;
+        this.#bytes = Buffer.from(batch);
       }
-    } catch (error) {
-      // A reader that goes away must not end the server.
-      if ((error as NodeJS.ErrnoException).code !== 'EAGAIN') this.#discard();
-    }
+      const count = this.#relay.offer(this.#bytes);
+      if (count === 0) break;
+      this.#bytes = this.#bytes.subarray(count);
+      hasWritten = true;
+    } while (this.#bytes.length > 0 || this.#characterCount > 0);
     const dropped = this.#droppedLineCount;
     if (dropped > 0 && this.#characterCount <= PIPE_CHARACTERS_MAX / 2) {
       this.#droppedLineCount = 0;
@@ -102,15 +104,15 @@ export class LogPipe {
   }
 
   #retryLater(delayMs: number): void {
-    if (this.#timer !== null || this.#isEmpty()) return;
+    if (this.#timer !== null || this.#isWritten()) return;
     this.#timer = setTimeout(() => {
       this.#timer = null;
       this.#retryLater(this.#drain() ? 1 : Math.min(2 * delayMs, RETRY_MS_MAX));
     }, delayMs).unref();
   }
 
-  #isEmpty(): boolean {
-    return this.#bytes.length === 0 && this.#characterCount === 0;
+  #isWritten(): boolean {
+    return this.#bytes.length === 0 && this.#characterCount === 0 && this.#relay.isEmpty;
   }
 
   #takeNewest(): string {
@@ -128,7 +130,7 @@ export class LogPipe {
   }
 }
 
-function lineCountOf(text: string): number {
+export function lineCountOf(text: string): number {
   let count = 0;
   for (let at = text.indexOf('\n'); at >= 0; at = text.indexOf('\n', at + 1)) count++;
   return count;

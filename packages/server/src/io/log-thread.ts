@@ -3,7 +3,6 @@
  * order and reports its progress in shared memory, which the main thread can wait on at exit.
  */
 
-import fs from 'node:fs';
 import type { MessagePort } from 'node:worker_threads';
 import { parentPort, workerData } from 'node:worker_threads';
 import { realName } from '../config/log-files.ts';
@@ -28,6 +27,8 @@ export interface LogThreadData {
   readonly logFiles: readonly LogFilePlan[];
   readonly startMs: number;
   readonly backlog: Int32Array;
+  /** Takes text for standard error, which has one writer so that its losses are counted. */
+  readonly diverted: MessagePort;
 }
 
 export interface WriteCommand {
@@ -40,10 +41,7 @@ export interface WriteCommand {
 
 export type LogCommand = WriteCommand | 'reopen' | 'close';
 
-const STANDARD_ERROR = 2;
-const FULL_PIPE_WAIT_MS = 5;
-
-function serve(port: MessagePort, { logFiles, startMs, backlog }: LogThreadData): void {
+function serve(port: MessagePort, { logFiles, startMs, backlog, diverted }: LogThreadData): void {
   const isActive = (name: string): boolean => {
     const real = realName(name);
     return files.some((file) => realName(file.path) === real);
@@ -52,7 +50,8 @@ function serve(port: MessagePort, { logFiles, startMs, backlog }: LogThreadData)
     Atomics.add(backlog, Backlog.PROGRESS, 1);
     Atomics.notify(backlog, Backlog.PROGRESS);
   };
-  const divert = (text: string): void => writeToStandardError(text, onProgress);
+  // oxlint-disable-next-line unicorn/require-post-message-target-origin -- not a window
+  const divert = (text: string): void => diverted.postMessage(text);
   const surroundings = { divert, isActive, onProgress };
   const files = logFiles.map((plan) => new RollingFile(plan, startMs, surroundings));
   const handle = async (command: LogCommand): Promise<void> => {
@@ -70,20 +69,6 @@ function serve(port: MessagePort, { logFiles, startMs, backlog }: LogThreadData)
   port.on('message', (command: LogCommand) => {
     last = last.then(() => handle(command));
   });
-}
-
-/** `process.stderr` of a thread needs the main thread, which may be waiting for this one. */
-function writeToStandardError(text: string, onProgress: () => void): void {
-  const bytes = Buffer.from(text);
-  for (let count = 0; count < bytes.length; ) {
-    try {
-      count += fs.writeSync(STANDARD_ERROR, bytes, count);
-      onProgress();
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== 'EAGAIN') return;
-      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, FULL_PIPE_WAIT_MS);
-    }
-  }
 }
 
 const data = workerData as Partial<LogThreadData> | null | undefined;

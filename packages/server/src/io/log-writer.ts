@@ -3,7 +3,7 @@
  * or a compression never delays a client. Lines that the thread cannot take go to standard error.
  */
 
-import { Worker } from 'node:worker_threads';
+import { MessageChannel, receiveMessageOnPort, Worker } from 'node:worker_threads';
 import type { LogFilePlan } from '../config/log-plan.ts';
 import type { Divert } from './active-file.ts';
 import { STALL_MS_MAX } from './log-pipe.ts';
@@ -15,6 +15,8 @@ export class LogWriter {
   readonly #files: readonly LogFilePlan[];
   readonly #divert: Divert;
   readonly #thread: Worker;
+  /** From the thread, for standard error. */
+  readonly #diverted = new MessageChannel();
   readonly #backlog = new Int32Array(new SharedArrayBuffer(4 * Object.keys(Backlog).length));
   /** The latest commands, including all that the thread has not finished. */
   readonly #posted: LogCommand[] = [];
@@ -24,8 +26,16 @@ export class LogWriter {
   constructor(files: readonly LogFilePlan[], startMs: number, divert: Divert) {
     this.#files = files;
     this.#divert = divert;
-    const workerData: LogThreadData = { logFiles: files, startMs, backlog: this.#backlog };
-    this.#thread = new Worker(new URL(LOG_THREAD_URL), { workerData, execArgv: [] });
+    const { port1, port2: diverted } = this.#diverted;
+    port1.on('message', divert).unref();
+    const workerData: LogThreadData = {
+      logFiles: files,
+      startMs,
+      backlog: this.#backlog,
+      diverted,
+    };
+    const options = { workerData, transferList: [diverted], execArgv: [] };
+    this.#thread = new Worker(new URL(LOG_THREAD_URL), options);
     this.#thread.on('error', ({ message }) => {
       this.#takeBack(
         `Cannot write log files any more: ${message}. Their lines go to standard error until the ` +
@@ -53,7 +63,9 @@ export class LogWriter {
     this.#post('close');
     for (;;) {
       const progress = Atomics.load(this.#backlog, Backlog.PROGRESS);
-      if (Atomics.load(this.#backlog, Backlog.COMMANDS) === 0) return;
+      const isDone = Atomics.load(this.#backlog, Backlog.COMMANDS) === 0;
+      this.#receiveDiverted();
+      if (isDone) return;
       const result = Atomics.wait(this.#backlog, Backlog.PROGRESS, progress, STALL_MS_MAX);
       if (result === 'timed-out') break;
     }
@@ -67,10 +79,17 @@ export class LogWriter {
     this.#hasFailed = true;
     Atomics.store(this.#backlog, Backlog.ABANDONED, 1);
     this.#forgetFinished();
+    this.#receiveDiverted();
     this.#divert(`${message}\n`);
     for (const command of this.#posted.splice(0)) {
       if (typeof command !== 'string') this.#divert(command.lines.join(''));
     }
+  }
+
+  /** No events are delivered while the process exits. */
+  #receiveDiverted(): void {
+    const next = () => receiveMessageOnPort(this.#diverted.port1);
+    for (let one = next(); one !== undefined; one = next()) this.#divert(one.message as string);
   }
 
   #forgetFinished(): void {

@@ -1,0 +1,136 @@
+/**
+ * LogRelay: a buffer in shared memory, and a thread that copies it to a pipe, a socket or a
+ * terminal. The main thread must not write there itself: O_NONBLOCK belongs to the open file
+ * description, and any process that shares it can clear the flag, as Node.js does when it exits.
+ */
+
+import fs from 'node:fs';
+import { Worker, workerData } from 'node:worker_threads';
+
+/** A power of two, so that positions can overflow. */
+const RING_BYTES = 1 << 20;
+/** A pipe takes this much whole or not at all, so other writers cannot split such a line. */
+const WRITE_BYTES_MAX = 4096;
+const RETRY_MS_MAX = 50;
+/** A write that takes longer is considered blocked. */
+const WRITE_MS_MAX = 500;
+const LINE_FEED = 0x0a;
+
+/** Indexes of the shared counters: the bytes added and removed so far, and a `Phase`. */
+const Counter = { ADDED: 0, REMOVED: 1, PHASE: 2 } as const;
+const Phase = { STARTING: 0, IDLE: 1, WRITING: 2, STOPPED: 3 } as const;
+
+interface Relay {
+  readonly relayFd: number;
+  readonly ring: Uint8Array;
+  readonly counters: Int32Array;
+}
+
+export class LogRelay {
+  readonly #relay: Relay;
+  #hasThread = true;
+
+  constructor(fd: number) {
+    const ring = new Uint8Array(new SharedArrayBuffer(RING_BYTES));
+    const counters = new Int32Array(new SharedArrayBuffer(4 * Object.keys(Counter).length));
+    this.#relay = { relayFd: fd, ring, counters };
+    try {
+      const thread = new Worker(new URL(import.meta.url), {
+        workerData: this.#relay,
+        execArgv: [],
+      });
+      thread.on('error', () => this.replaceMissingThread()).unref();
+    } catch {
+      this.replaceMissingThread();
+    }
+  }
+
+  /** Changes whenever the reader takes something. */
+  get progress(): number {
+    return Atomics.load(this.#relay.counters, Counter.REMOVED);
+  }
+
+  get isEmpty(): boolean {
+    return waitingBytes(this.#relay) === 0;
+  }
+
+  /** Returns how many of the bytes it took. */
+  offer(bytes: Uint8Array): number {
+    const { ring, counters } = this.#relay;
+    const count = Math.min(bytes.length, RING_BYTES - waitingBytes(this.#relay));
+    const start = Atomics.load(counters, Counter.ADDED) & (RING_BYTES - 1);
+    const headCount = Math.min(count, RING_BYTES - start);
+    ring.set(bytes.subarray(0, headCount), start);
+    ring.set(bytes.subarray(headCount, count));
+    Atomics.add(counters, Counter.ADDED, count);
+    Atomics.notify(counters, Counter.ADDED);
+    if (!this.#hasThread) while (!this.isEmpty && writeSome(this.#relay));
+    return count;
+  }
+
+  /**
+   * A process at its limit of threads or descriptors cannot start the thread. `offer` then writes,
+   * since that error must be logged too. False if there is nothing to replace.
+   */
+  replaceMissingThread(): boolean {
+    const { counters } = this.#relay;
+    const phase = Atomics.compareExchange(counters, Counter.PHASE, Phase.STARTING, Phase.STOPPED);
+    if (phase === Phase.STARTING) this.#hasThread = false;
+    return phase === Phase.STARTING;
+  }
+
+  /** Returns what was not written, and whether the thread is blocked in the kernel. */
+  stop(): { rest: string; isBlocked: boolean } {
+    const { counters } = this.#relay;
+    const isWriting = (): boolean =>
+      Atomics.compareExchange(counters, Counter.PHASE, Phase.IDLE, Phase.STOPPED) === Phase.WRITING;
+    for (let ms = 0; ms < WRITE_MS_MAX && isWriting(); ms += 10) sleep(10);
+    return { isBlocked: isWriting(), rest: peek(this.#relay, RING_BYTES).toString() };
+  }
+}
+
+export function sleep(ms: number): void {
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
+}
+
+function waitingBytes({ counters }: Relay): number {
+  return (Atomics.load(counters, Counter.ADDED) - Atomics.load(counters, Counter.REMOVED)) | 0;
+}
+
+function peek(relay: Relay, bytesMax: number): Buffer {
+  const start = Atomics.load(relay.counters, Counter.REMOVED) & (RING_BYTES - 1);
+  const count = Math.min(waitingBytes(relay), bytesMax);
+  const head = relay.ring.subarray(start, start + count);
+  return Buffer.concat([head, relay.ring.subarray(0, count - head.length)]);
+}
+
+/** False if the descriptor is non-blocking and full. */
+function writeSome(relay: Relay): boolean {
+  const bytes = peek(relay, WRITE_BYTES_MAX);
+  let count = bytes.lastIndexOf(LINE_FEED) + 1 || bytes.length;
+  try {
+    count = fs.writeSync(relay.relayFd, bytes, 0, count);
+  } catch (error) {
+    // After any other error the reader is gone, which must not end the server.
+    if ((error as NodeJS.ErrnoException).code === 'EAGAIN') return false;
+  }
+  Atomics.add(relay.counters, Counter.REMOVED, count);
+  return true;
+}
+
+function serve(relay: Relay): void {
+  const { counters } = relay;
+  const enter = (from: number, to: number): boolean =>
+    Atomics.compareExchange(counters, Counter.PHASE, from, to) === from;
+  if (!enter(Phase.STARTING, Phase.IDLE)) return;
+  for (let delayMs = 0; ; ) {
+    Atomics.wait(counters, Counter.ADDED, Atomics.load(counters, Counter.REMOVED));
+    if (!enter(Phase.IDLE, Phase.WRITING)) return;
+    const hasWritten = waitingBytes(relay) === 0 || writeSome(relay);
+    enter(Phase.WRITING, Phase.IDLE);
+    delayMs = hasWritten ? 0 : Math.min(2 * delayMs + 1, RETRY_MS_MAX);
+    if (delayMs > 0) sleep(delayMs);
+  }
+}
+
+if ((workerData as Partial<Relay> | null)?.relayFd !== undefined) serve(workerData as Relay);
