@@ -17,6 +17,9 @@ interface Archive {
   readonly index: number;
 }
 
+/** By directory, then by the start of a name: the numbers that follow it in any name. */
+type Listings = Map<string, Map<string, Set<number>>>;
+
 /** How far beyond the kept periods the first cleanup looks, as in logback. */
 const FIRST_LOOKBACK_MS = 32 * DAY_MS;
 const FIRST_LOOKBACK_PERIODS_MAX = 336;
@@ -31,6 +34,8 @@ export class DatedArchives {
   readonly #periods: Periods;
   /** The start of the oldest kept period at the last cleanup. */
   #cleanedUpToMs: number | null = null;
+  /** No earlier period had an archive at the last cleanup. */
+  #oldestArchiveMs = 0;
 
   constructor(rolling: TimeRolling, periods: Periods) {
     this.nameOf = archiveNamer(rolling.archives);
@@ -45,6 +50,11 @@ export class DatedArchives {
   /** -1 if the period has no archive. */
   highestIndex(ms: number): number {
     return this.#ofPeriod(ms, new Map())[0]?.index ?? -1;
+  }
+
+  /** Call this when the period gets an archive. */
+  onArchived(ms: number): void {
+    this.#oldestArchiveMs = Math.min(this.#oldestArchiveMs, periodStart(this.#periods, ms, 0));
   }
 
   /** Applies `maxHistory` and `totalSizeCap`. Returns the errors of files that stay. */
@@ -64,31 +74,45 @@ export class DatedArchives {
 
   #surplus(nowMs: number): Set<string> {
     const { periodsMax, totalBytesMax } = this.#rolling;
-    const surplus = new Set<string>();
-    if (periodsMax === 0) return surplus;
-    const listings = new Map<string, string[]>();
-    const startOf = (age: number): number => periodStart(this.#periods, nowMs, -age);
-    // A format without the year gives an expired period the name of one that is kept.
+    if (periodsMax === 0) return new Set();
+    const listings: Listings = new Map();
+    const surplus = this.#expired(nowMs, listings);
+    // A long history has many periods, so those without archives are examined only when needed.
+    if (surplus.size === 0 && totalBytesMax === 0) return surplus;
+    const limitMs = surplus.size === 0 ? this.#oldestArchiveMs : 0;
     const kept = new Set<string>();
     let totalBytes = 0;
-    for (let age = 0; age <= periodsMax; age++) {
-      if (age > SCANNED_PERIODS_MAX || startOf(age) < 0) return surplus;
-      for (const { file } of this.#ofPeriod(startOf(age), listings)) {
+    for (let age = 0; age <= Math.min(periodsMax, SCANNED_PERIODS_MAX); age++) {
+      const startMs = periodStart(this.#periods, nowMs, -age);
+      if (age > 0 && startMs < limitMs) break;
+      const archives = this.#ofPeriod(startMs, listings);
+      if (age === 0 || archives.length > 0) this.#oldestArchiveMs = startMs;
+      for (const { file } of archives) {
         if (kept.has(file)) continue;
         kept.add(file);
+        // A format without the year gives an expired period the name of one that is kept.
+        surplus.delete(file);
         // Logback does not count the oldest period.
         if (totalBytesMax === 0 || age === periodsMax) continue;
         totalBytes += orElse(0, () => fs.statSync(file).size);
         if (totalBytes > totalBytesMax) surplus.add(file);
       }
     }
+    return surplus;
+  }
+
+  /** The archives of the periods that have left `maxHistory` since the last cleanup. */
+  #expired(nowMs: number, listings: Listings): Set<string> {
+    const { periodsMax } = this.#rolling;
+    const expired = new Set<string>();
+    const startOf = (age: number): number => periodStart(this.#periods, nowMs, -age);
+    if (periodsMax > SCANNED_PERIODS_MAX || startOf(periodsMax) < 0) return expired;
     const oldestMs = this.#cleanedUpToMs ?? startOf(periodsMax + this.#firstLookback(nowMs));
     for (let age = periodsMax + 1; age <= SCANNED_PERIODS_MAX && startOf(age) >= oldestMs; age++) {
-      const files = this.#ofPeriod(startOf(age), listings).map(({ file }) => file);
-      for (const file of files) if (!kept.has(file)) surplus.add(file);
+      for (const { file } of this.#ofPeriod(startOf(age), listings)) expired.add(file);
     }
     this.#cleanedUpToMs = startOf(periodsMax);
-    return surplus;
+    return expired;
   }
 
   #firstLookback(nowMs: number): number {
@@ -99,19 +123,16 @@ export class DatedArchives {
   }
 
   /** The highest index first. `listings` caches the contents of directories. */
-  #ofPeriod(ms: number, listings: Map<string, string[]>): Archive[] {
+  #ofPeriod(ms: number, listings: Listings): Archive[] {
     const { archives } = this.#rolling;
     let indexes = [0];
     if (hasIndex(archives)) {
       const [head = ''] = this.nameOf(ms, INDEX_MARK).split(INDEX_MARK);
       const directory = path.dirname(`${head}0`);
       const prefix = head.slice(head.lastIndexOf('/') + 1);
-      const names = listings.get(directory) ?? orElse([], () => fs.readdirSync(directory));
-      listings.set(directory, names);
-      const found = names
-        .filter((name) => name.startsWith(prefix))
-        .flatMap((name) => /^\d{1,15}/.exec(name.slice(prefix.length)) ?? []);
-      indexes = [...new Set(found.map(Number))].toSorted((one, other) => other - one);
+      const numbers = listings.get(directory) ?? numbersIn(directory);
+      listings.set(directory, numbers);
+      indexes = [...(numbers.get(prefix) ?? [])].toSorted((one, other) => other - one);
     }
     return indexes
       .map((index) => ({ file: this.nameOf(ms, index) + archives.compression, index }))
@@ -128,6 +149,19 @@ export class DatedArchives {
       fs.rmdirSync(one);
     }
   }
+}
+
+function numbersIn(directory: string): Map<string, Set<number>> {
+  const numbers = new Map<string, Set<number>>();
+  // Most directories of a long history do not exist, and an exception for each is slow.
+  const names = fs.existsSync(directory) ? orElse([], () => fs.readdirSync(directory)) : [];
+  for (const name of names) {
+    for (const { index, 1: digits } of name.matchAll(/(?=(\d{1,15}))/g)) {
+      const prefix = name.slice(0, index);
+      numbers.set(prefix, (numbers.get(prefix) ?? new Set<number>()).add(Number(digits)));
+    }
+  }
+  return numbers;
 }
 
 function isFile(file: string): boolean {

@@ -56,7 +56,7 @@ describe('a file without a size limit is not rolled at 10 MB', () => {
       await rig.log([event('1'), event('2')], START_MS);
       await rig.close();
       assert.deepEqual(fs.readdirSync('.'), ['a.log']);
-      assert.equal(fs.statSync('a.log').size, (30 << 20) + 4);
+      assert.equal(fs.statSync('a.log').size, (30 << 20) + '\n1\n2\n'.length);
     });
   }
 });
@@ -146,7 +146,32 @@ describe('rolling by time', () => {
   });
 });
 
+describe('a long history', () => {
+  const limits = '<maxHistory>36500</maxHistory>';
+
+  it('is not searched if nothing has expired', async (t) => {
+    const lstat = t.mock.method(fs, 'lstatSync');
+    await log(rigOf(rolling('TimeBased', 'a.%d', limits)), '1', DAY_MS);
+    assert.ok(lstat.mock.callCount() < 100, `${lstat.mock.callCount()} calls`);
+  });
+
+  it('is searched once for totalSizeCap, which also applies to a late archive', async (t) => {
+    seed({ 'a.log': 'too long\n' });
+    const cap = '<totalSizeCap>5</totalSizeCap><cleanHistoryOnStart>true</cleanHistoryOnStart>';
+    const rig = rigOf(rolling('TimeBased', 'a.%d', limits + cap), {}, START_MS + 3 * DAY_MS);
+    await rig.close();
+    const lstat = t.mock.method(fs, 'lstatSync');
+    assert.deepEqual(await log(rig, '1', 3 * DAY_MS), { 'a.log': '1\n' });
+    assert.ok(lstat.mock.callCount() < 100, `${lstat.mock.callCount()} calls`);
+  });
+});
+
 describe('after a failure', () => {
+  it('of an earlier run, its cut line is ended', async () => {
+    seed({ 'a.log': 'one\ntw' });
+    assert.deepEqual(await log(rigOf(PLAIN), 'three'), { 'a.log': 'one\ntw\nthree\n' });
+  });
+
   it('to open the file, lines go to standard error until it can be opened', async () => {
     fs.mkdirSync('a.log');
     const rig = rigOf(PLAIN);

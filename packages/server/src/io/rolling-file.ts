@@ -171,6 +171,7 @@ export class RollingFile {
         this.#surroundings.divert(`${taken}; the new one is "${target}"\n`);
       }
     }
+    dated.onArchived(this.#periodMs);
     if (isNewPeriod) this.#enterPeriod(nowMs);
     else if (hasIndex(archives)) this.#index++;
     this.#cleanLater(nowMs);
