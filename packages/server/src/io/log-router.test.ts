@@ -244,6 +244,13 @@ describe('the audit log', () => {
     const attached = `${log4j('FileAppender', 'File=a')}log4j.logger.${AUDIT}=INFO, A`;
     assert.deepEqual([required(own), required(attached)], [['own'], ['a']]);
     assert.deepEqual(required(own, {}), []);
+    const manual = fs.readFileSync(new URL('../../../../docs/logging.md', import.meta.url), 'utf8');
+    const [, example = ''] = /```xml\n([^`]*)/.exec(manual) ?? [];
+    const local = example.replaceAll('/var/log/zookeeper/', '');
+    assert.deepEqual(required(local), ['audit.log']);
+    assert.deepEqual(required(local.replace(/<root.*<\/root>/s, '')), []);
+    assert.deepEqual(required(local.replace(/<file>.*<\/file>/, '')), []);
+    assert.deepEqual(required(attached.replace('File=a', 'file=a')), []);
     assert.deepEqual(required(own, { ...isOn, name: 'flag' }), []);
     assert.deepEqual(required(attached.replace('=a', '=${user.dir}/a')), []);
   });
