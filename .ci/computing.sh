@@ -17,6 +17,7 @@ part "recipes from seed $seed" node test/dist/recipes/main.js "$seed" 5
 part "fuzz from seed $seed" node test/dist/fuzz/main.js --seed "$seed" --count 200000
 part 'simulated ensembles' \
   node scripts/run-tests.mjs packages/server/src/sim packages/server/dist/sim
+part 'table of disk damage' node scripts/run-tests.mjs test/damage test/dist/damage
 part 'mutations' node scripts/run-tests.mjs test/mutations test/dist/mutations 2 20
 part 'release' bash test/image/release.sh
 parts_end

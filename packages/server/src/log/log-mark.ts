@@ -16,14 +16,55 @@ import { type RecordKind, readRecord, writeRecord } from './side-record.ts';
 const BYTES_MAX = 512;
 const RECORD: RecordKind = { magic: 0x5a424e4c, version: 1, oldestReader: 1 };
 
-/** Call both only after the log file exists: a crash before that has lost nothing. */
-export function markLog(port: DiskPort, sequence: number): void {
-  port.replace('snap', LOG_MARK, utf8Encode(`${sequence}\n`), nothing);
+interface MarkOptions {
+  readonly isEnsemble: boolean;
+  readonly isLogDirectorySeparate: boolean;
 }
 
-export function markNewestLog(port: DiskPort, zxid: number): void {
-  const record = writeRecord(RECORD, (w) => w.zxid(zxid));
-  port.replace('snap', NEWEST_LOG_MARK, record, nothing);
+/** The two marks that each new log file rewrites. */
+export class LogMarks {
+  readonly #port: DiskPort;
+  readonly #options: MarkOptions;
+  /** What they say; null until this process has written them for the present history. */
+  #written: { readonly zxid: number; readonly sequence: number } | null = null;
+  #pendingCount = 0;
+
+  constructor(port: DiskPort, options: MarkOptions) {
+    this.#port = port;
+    this.#options = options;
+  }
+
+  /** Only after the log file exists: a crash before that has lost nothing. */
+  write(zxid: number, sequence: number): void {
+    this.#written = { zxid, sequence };
+    if (this.#options.isLogDirectorySeparate) this.#replace(LOG_MARK, utf8Encode(`${sequence}\n`));
+    if (!this.#options.isEnsemble) return;
+    this.#replace(
+      NEWEST_LOG_MARK,
+      writeRecord(RECORD, (w) => w.zxid(zxid)),
+    );
+  }
+
+  forget(): void {
+    this.#written = null;
+  }
+
+  /** For the scrub: writes them again if one is damaged, and returns its name; otherwise null. */
+  restore(): string | null {
+    if (this.#written === null || this.#pendingCount > 0) return null;
+    const { zxid, sequence } = this.#written;
+    const { reader } = this.#port;
+    const { isEnsemble, isLogDirectorySeparate } = this.#options;
+    const isNewestBad = isEnsemble && readNewestLog(reader) !== zxid;
+    if (!isNewestBad && (!isLogDirectorySeparate || readLogMark(reader) === sequence)) return null;
+    this.write(zxid, sequence);
+    return isNewestBad ? NEWEST_LOG_MARK : LOG_MARK;
+  }
+
+  #replace(name: string, bytes: Uint8Array): void {
+    this.#pendingCount++;
+    this.#port.replace('snap', name, bytes, () => this.#pendingCount--);
+  }
 }
 
 export function markDiverged(port: DiskPort, reason: string, onDone: () => void): void {
@@ -56,5 +97,3 @@ function readBytes(reader: DiskReader, name: string): Uint8Array | null {
   const bytes = new Uint8Array(BYTES_MAX);
   return bytes.subarray(0, reader.read('snap', name, 0, bytes, 0, BYTES_MAX));
 }
-
-function nothing(): void {}

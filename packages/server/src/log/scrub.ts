@@ -115,7 +115,9 @@ export class Scrub {
 
   /** Memory has everything that these small files hold. `epochs` is null if there are none. */
   #restoreSideFiles(epochs: SettledEpochs | null): void {
-    const { port, watermark } = this.#parts;
+    const { port, watermark, txnLog } = this.#parts;
+    const mark = txnLog.marks.restore();
+    if (mark !== null) this.#onRestored(mark);
     if (watermark.restore(port.reader)) this.#onRestored(WATERMARK_FILE);
     if (epochs === null) return;
     const found = readEpochs(port.reader);

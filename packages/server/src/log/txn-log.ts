@@ -14,7 +14,7 @@ import { assert, counterOf, type JuteWriter, RingQueue, ZXID_NONE } from '@zabra
 import type { DiskPort } from './disk-port.ts';
 import { segmentName } from './file-names.ts';
 import { ENTRY_HEAD_BYTES, LOG_HEADER_BYTES, writeLogHeader, zxidFollows } from './log-format.ts';
-import { markLog, markNewestLog } from './log-mark.ts';
+import { LogMarks } from './log-mark.ts';
 import { SlabWriter } from './slab.ts';
 import type { SnapshotTrigger } from './snapshot-trigger.ts';
 import type { LogEntry } from './storage-types.ts';
@@ -56,6 +56,7 @@ export interface TxnLogOptions {
 }
 
 export class TxnLog {
+  readonly marks: LogMarks;
   readonly #port: DiskPort;
   readonly #watermark: Watermark;
   readonly #options: TxnLogOptions;
@@ -101,6 +102,7 @@ export class TxnLog {
     this.#watermark = watermark;
     this.#options = options;
     this.#trigger = trigger;
+    this.marks = new LogMarks(port, options);
     this.onSnapshotDue = () => undefined;
     this.#onWritten = () => this.#complete();
   }
@@ -117,6 +119,7 @@ export class TxnLog {
     this.#countedBytes = 0;
     this.#rollNext = true;
     this.#isOpening = true;
+    this.marks.forget();
   }
 
   /**
@@ -250,8 +253,7 @@ export class TxnLog {
     this.#growAhead();
     const { sequence } = this.#watermark;
     this.#port.create('log', segmentName(zxid), this.#sizeBytes, bytes, () => {
-      if (this.#options.isLogDirectorySeparate) markLog(this.#port, sequence);
-      if (this.#options.isEnsemble) markNewestLog(this.#port, zxid);
+      this.marks.write(zxid, sequence);
       this.#complete();
     });
   }

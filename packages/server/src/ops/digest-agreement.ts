@@ -35,7 +35,7 @@ export class DigestAgreement {
   dependentEpoch = -1;
   /** A mismatch is put to the other members, so it does not count against us. */
   isDisputable = false;
-  /** Our digest differs from the leader's, and nobody has said yet who is wrong. */
+  /** Our digest differs from another member's, and nobody has said yet who is wrong. */
   isDisputed = false;
   /** The change of epochs since the last comparison. */
   #boundary: SuspectedGap | null = null;

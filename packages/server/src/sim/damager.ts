@@ -124,7 +124,7 @@ function targetsOf({ disk }: SimServer<Peer>): Target[] {
   return files.flatMap(([name, file]) => {
     if (
       file.damage?.isDeleted === true ||
-      !/^[a-z]+(?:Epoch|\.[0-9a-f]+|\.(?:watermark|newest-log))$/.test(name)
+      !/^[a-z]+(?:Epoch|\.[0-9a-f]+|\.(?:watermark|newest-log|log-elsewhere))$/.test(name)
     )
       return [];
     const isLog = zxidOfSegmentName(name) >= 0;

@@ -157,7 +157,7 @@ export function peerConfig(
     mayGoOnAlone: false,
     initializeMarker: false,
     dataDir: '/data',
-    dataLogDir: '/data',
+    dataLogDir: plan.isLogSeparate ? '/log' : '/data',
     dateText: String,
     versionText: 'simulated',
     environment: () => [],

@@ -108,7 +108,7 @@ export function drawPlan(prng: Prng) {
   const undeclared = wantsOwnKind ? [] : drawUndeclared(prng, voterCount + plan.observerCount);
   const faults = { ...plan.faults, strand, loseVolume, damage: 0 };
   // `diverges`: the tree of one member of the healed ensemble is changed behind its back.
-  return { ...plan, faults, undeclared, scrubIntervalMs: 0, diverges: false };
+  return { ...plan, faults, undeclared, scrubIntervalMs: 0, isLogSeparate: false, diverges: false };
 }
 
 /**
@@ -137,6 +137,7 @@ export function drawDamagePlan(prng: Prng): Plan {
     },
     scrubIntervalMs: prng.pick([200, 1000, 5000]),
     diverges: undeclared.length === 0 && prng.chance(1, 3),
+    isLogSeparate: prng.chance(1, 2),
   };
 }
 

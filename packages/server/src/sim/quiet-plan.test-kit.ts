@@ -44,6 +44,7 @@ export const QUIET_PLAN: Plan = {
     damage: 0,
   },
   scrubIntervalMs: 0,
+  isLogSeparate: false,
   diverges: false,
   handOverEveryUs: 0,
   crashAtDiskOneIn: 0,

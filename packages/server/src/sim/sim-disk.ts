@@ -163,6 +163,11 @@ export class SimDisk {
     return this.#channel(directory).names.durableFiles;
   }
 
+  /** Gone for the process and for the checkers. */
+  dropFile(directory: DiskDirectory, name: string): void {
+    this.#channel(directory).names.drop(name);
+  }
+
   /** Files that damage has deleted are gone for the checkers too. True if there was one. */
   dropDeleted(isChosen: (name: string) => boolean): boolean {
     let isAny = false;

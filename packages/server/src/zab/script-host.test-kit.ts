@@ -333,6 +333,8 @@ export class ScriptLeaderHost extends ScriptHost implements LeaderHost {
     this.deeds.push(`outgrown by ${acceptedEpoch}`);
   }
 
+  onDisputed(): void {}
+
   onSynchronise(): void {}
 
   onAcked(): void {}

@@ -262,6 +262,8 @@ export interface LeaderHost extends ZabHost {
   isWithoutHistory(sid: number): boolean;
   /** Epoch of the history that a server last voted for itself with, or `EPOCH_UNKNOWN`. */
   claimedEpochOf(sid: number): number;
+  /** True: a learner's tree differs from ours. False: the learner was the one that is wrong. */
+  onDisputed(isDisputed: boolean): void;
   /** A member has promised that epoch, so the next one must be above it. */
   onOutgrown(acceptedEpoch: number): void;
   /** A learner is about to be brought up to date, in this way; a DIFF may begin in log files. */

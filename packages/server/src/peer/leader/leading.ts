@@ -72,6 +72,11 @@ export class Leading extends RoleHost implements LeaderHost {
     return this.campaign.claimedEpochs.of(sid);
   }
 
+  onDisputed(isDisputed: boolean): void {
+    // Followers that agree with us make a quorum, so we may serve.
+    this.server.state.agreement.isDisputed = isDisputed && !this.leader.established;
+  }
+
   onOutgrown(acceptedEpoch: number): void {
     this.outgrownByEpoch = Math.max(this.outgrownByEpoch, acceptedEpoch);
   }

@@ -21,7 +21,8 @@ export class IntegrityView {
   /** Why the data may differ from that of the other members; null without a sign of that. */
   get divergence(): string | null {
     const { isMismatching, mismatchingSinceZxid, isDisputed } = this.#server.state.agreement;
-    if (isDisputed) return "Its digest differs from the leader's, and it is not known who is wrong";
+    if (isDisputed)
+      return "Its digest differs from another member's, and it is not known who is wrong";
     if (!isMismatching) return null;
     return `Digests have not matched since zxid 0x${zxidToHex(mismatchingSinceZxid)}`;
   }

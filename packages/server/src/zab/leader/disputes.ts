@@ -45,6 +45,7 @@ export class Disputes {
     const isDispute = testimony?.opinion === Opinion.DIFFERS && handler.state === 'sync';
     if (!isDispute) return;
     this.#open.add(handler);
+    this.#host.onDisputed(true);
     const where = `at zxid 0x${zxidToHex(packet.zxid)}`;
     this.#host.log(
       'error',
@@ -64,6 +65,7 @@ export class Disputes {
       }
       if (verdict === 'follower') handler.link.send(OwnPacket.DIVERGED, claim?.zxid ?? 0, null);
       if (verdict !== 'open') this.#open.delete(handler);
+      if (verdict === 'follower' && this.#open.size === 0) this.#host.onDisputed(false);
     }
     return null;
   }

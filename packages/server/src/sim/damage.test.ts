@@ -1,0 +1,208 @@
+/**
+ * Damaged disks in simulated ensembles (ADR 31). `test/damage` has each kind of file and damage;
+ * here are the cases with more to them, and the seeds that once failed.
+ */
+
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { utf8Encode } from '@zabra/protocol';
+import { DamageDrill } from './damage-drill.test-kit.ts';
+import { simulateDamage } from './simulation.ts';
+
+const DAMAGED = "This server's data is damaged";
+const REPAIRED = 'Repaired the history from the leader';
+
+function rolesOf(drill: DamageDrill): { leader: number; one: number; other: number } {
+  const leader = drill.leader();
+  const [one = 0, other = 0] = drill.sids.filter((sid) => sid !== leader);
+  return { leader, one, other };
+}
+
+describe('a member that has lost the last log file of an epoch', () => {
+  it('neither serves nor leads, not even for read-only clients or an empty member', () => {
+    const drill = new DamageDrill({ readOnlyAfterMs: 100 });
+    drill.killAll();
+    drill.damage(3, 'last log of an epoch', 'deleted');
+    drill.ensemble.loseVolume(drill.server(2));
+    drill.start(2, 3);
+    drill.run(35_000);
+    assert.equal(drill.leader(), -1);
+    assert.equal(drill.peer(3).status().readOnly, false);
+    assert.match(drill.peer(3).status().damage ?? '', /but it was written after 0x3/);
+    assert.equal(drill.metric(3, 'zabra_damaged'), 1);
+    assert.ok(drill.hasSaid(3, 'No leader to repair from'));
+    drill.start(1);
+    drill.settle();
+    drill.expectEverything();
+    assert.equal(drill.metric(3, 'zabra_damaged'), 0);
+    assert.ok(drill.namesIn(3, 'log').some((name) => name.startsWith('zabra.damaged.1.log.')));
+  });
+
+  it('is repaired by a leader that declares nothing, as Apache does', () => {
+    const drill = new DamageDrill({ undeclared: [1, 2] });
+    drill.killAll();
+    drill.damage(3, 'last log of an epoch', 'deleted');
+    drill.start();
+    drill.settle();
+    drill.expectEverything();
+    assert.ok(drill.hasSaid(3, REPAIRED));
+  });
+});
+
+it('a leader with a gap in its files sends a snapshot instead of a DIFF', () => {
+  const drill = new DamageDrill({ commitLogCount: 5, snapshotSizeFactor: 0 });
+  drill.server(1).kill();
+  // Two more epochs, each in a file of its own.
+  for (let count = 0; count < 2; count++) {
+    drill.killAll();
+    drill.start(2, 3);
+    drill.settle();
+    drill.writeSome();
+  }
+  const leader = drill.leader();
+  const { disk } = drill.server(leader);
+  const [lost = ''] = drill.namesIn(leader, 'log').filter((name) => name.startsWith('log.5'));
+  disk.dropFile('log', lost);
+  drill.dismissCheckers();
+  drill.start(1);
+  drill.settle();
+  drill.expectEverything();
+  assert.equal(drill.countOf(leader, /but it was written after 0x5/) > 0, true);
+  assert.equal(drill.peer(1).status().digestMismatchCount, 0);
+  assert.equal(drill.metric(leader, 'snap_count'), 1);
+});
+
+describe('a damaged member in a quorum of two', () => {
+  it('votes for a member that has everything, if it knows its own end', () => {
+    const drill = new DamageDrill();
+    drill.killAll();
+    drill.damage(3, 'last log of an epoch', 'flipped bit');
+    drill.start(1, 3);
+    drill.settle();
+    drill.expectEverything();
+  });
+
+  it('knows its end without the newest log after a clean stop, and not after a kill', () => {
+    for (const isClean of [true, false]) {
+      const drill = new DamageDrill();
+      const { leader, one, other } = rolesOf(drill);
+      if (isClean) drill.server(one).stop();
+      drill.run(100);
+      drill.killAll();
+      drill.damage(one, 'newest log', 'deleted');
+      drill.start(leader, one);
+      drill.run(5000);
+      assert.equal(drill.isSettled(), isClean);
+      drill.start(other);
+      drill.settle();
+      drill.expectEverything();
+    }
+  });
+
+  it('waits if its watermark is gone together with the newest log', () => {
+    const drill = new DamageDrill({ isLogSeparate: false });
+    const { leader, one, other } = rolesOf(drill);
+    drill.server(other).kill();
+    drill.writeSome();
+    drill.killAll();
+    drill.damage(one, 'newest log', 'deleted');
+    drill.damage(one, 'zabra.watermark', 'deleted');
+    drill.start(one, other);
+    drill.run(5000);
+    assert.equal(drill.leader(), -1);
+    assert.ok(drill.hasSaid(one, 'but a log file began at'));
+    drill.start(leader);
+    drill.settle();
+    drill.expectEverything();
+  });
+});
+
+it('two damaged members are repaired by the third, if they know their ends', () => {
+  const drill = new DamageDrill();
+  drill.killAll();
+  drill.damage(2, 'last log of an epoch', 'zeroed block');
+  drill.damage(3, 'last log of an epoch', 'truncated');
+  drill.start();
+  drill.settle();
+  drill.expectEverything();
+});
+
+it('three damaged members wait and change no file', () => {
+  const drill = new DamageDrill();
+  drill.killAll();
+  const names = () =>
+    drill.sids.map((sid) => [...drill.namesIn(sid, 'log'), ...drill.namesIn(sid, 'snap')]);
+  for (const sid of drill.sids) drill.damage(sid, 'last log of an epoch', 'flipped bit');
+  const before = names();
+  drill.start();
+  drill.run(35_000);
+  assert.equal(drill.leader(), -1);
+  assert.deepEqual(names(), before);
+  assert.ok(drill.sids.every((sid) => drill.hasSaid(sid, 'zabra recover --merge')));
+});
+
+it('a member whose log directory is lost is repaired', () => {
+  const drill = new DamageDrill();
+  const { one } = rolesOf(drill);
+  drill.server(one).kill();
+  for (const name of drill.namesIn(one, 'log')) drill.server(one).disk.dropFile('log', name);
+  drill.dismissCheckers();
+  drill.start();
+  drill.settle();
+  drill.expectEverything();
+  assert.ok(drill.hasSaid(one, `${DAMAGED}. The log directory (dataLogDir) is empty`));
+});
+
+it('the files of at most five repairs are kept', () => {
+  const drill = new DamageDrill();
+  const { one } = rolesOf(drill);
+  for (let count = 0; count < 7; count++) {
+    drill.writeSome();
+    drill.run(100);
+    drill.server(one).kill();
+    drill.damage(one, 'newest log', 'flipped bit');
+    drill.start();
+    drill.settle();
+  }
+  const names = [...drill.namesIn(one, 'log'), ...drill.namesIn(one, 'snap')];
+  const repairs = new Set(
+    names.flatMap((name) => /^zabra\.damaged\.(\d+)\./.exec(name)?.[1] ?? []),
+  );
+  assert.deepEqual([...repairs].sort(), ['3', '4', '5', '6', '7']);
+  assert.ok(drill.metric(one, 'zabra_set_aside_bytes') > 0);
+});
+
+describe('a member with a higher acceptedEpoch joins after one change of epoch', () => {
+  const rows = [
+    { voterCount: 3, epoch: 9, undeclared: [], electionsMax: 0 },
+    { voterCount: 5, epoch: 1025, undeclared: [], electionsMax: 0 },
+    { voterCount: 3, epoch: 1025, undeclared: [2], electionsMax: 1 },
+  ];
+  for (const { voterCount, epoch, undeclared, electionsMax } of rows) {
+    it(`of ${voterCount} voters, epoch ${epoch}, ${undeclared.length} like Apache`, () => {
+      const drill = new DamageDrill({ voterCount, undeclared });
+      const leader = drill.leader();
+      drill.server(1).kill();
+      const bytes = utf8Encode(String(epoch));
+      const request = { kind: 'replace', directory: 'snap', name: 'acceptedEpoch' } as const;
+      drill.server(1).disk.submit({ ...request, bytes, token: 0 });
+      drill.run(10);
+      drill.ensemble.checkers.durability.history(1).readAll();
+      drill.start();
+      drill.settle();
+      assert.equal(drill.peer(1).status().currentEpoch, epoch + 1);
+      assert.equal(drill.countOf(leader, /QuorumPeer: LOOKING/), electionsMax);
+    });
+  }
+});
+
+describe('seeds with disk damage that once failed', () => {
+  const rows: readonly [seed: number, what: string][] = [
+    [90, 'a copy is a witness if it was taken before the dispute'],
+    [206, 'an observer does not copy a leader that has diverged'],
+    [263, 'a damaged member without data stops nobody from leading'],
+  ];
+  for (const [seed, what] of rows) {
+    it(`${what} (seed ${seed})`, () => assert.equal(simulateDamage(seed, null).failure, null));
+  }
+});

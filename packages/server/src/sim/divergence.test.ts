@@ -1,0 +1,156 @@
+/**
+ * Members whose trees differ (ADR 32): who is found wrong, and who is left alone.
+ */
+
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { DamageDrill } from './damage-drill.test-kit.ts';
+import { diverge } from './divergence.ts';
+import { FileDamage } from './file-damage.ts';
+
+const WRONG = 'The history has diverged';
+const LINK_OFFSET = 8;
+
+/** Its files become those that Apache would have left: no links, and no side files. */
+function makeForeign(drill: DamageDrill, sid: number): void {
+  const { disk } = drill.server(sid);
+  for (const directory of ['log', 'snap'] as const) {
+    for (const name of drill.namesIn(sid, directory)) {
+      const file = disk.file(directory, name);
+      if (name.startsWith('zabra.')) disk.dropFile(directory, name);
+      if (!name.startsWith('log.') || file === null) continue;
+      file.damage ??= new FileDamage();
+      file.damage.overwrite(LINK_OFFSET, new Uint8Array(8));
+    }
+  }
+}
+
+function touchedSids(drill: DamageDrill): number[] {
+  return drill.sids.filter((sid) => drill.metric(sid, 'zabra_repairs') > 0);
+}
+
+describe('a member whose tree has changed without a transaction', () => {
+  for (const role of ['follower', 'leader']) {
+    it(`is the only one that is replaced, as a ${role}`, () => {
+      const drill = new DamageDrill();
+      const leader = drill.leader();
+      const victim = role === 'leader' ? leader : (leader % 3) + 1;
+      const { digest } = drill.peer(victim).status();
+      diverge(drill.ensemble, drill.peer(victim));
+      drill.read(leader, '/');
+      drill.waitFor('the repair', () => drill.hasSaid(victim, WRONG) && drill.isSettled());
+      assert.deepEqual(touchedSids(drill), [victim]);
+      assert.equal(drill.peer(victim).status().digest, digest);
+      assert.equal(drill.metric(victim, 'zabra_diverged'), 0);
+    });
+
+    it(`overwrites nobody as a ${role} while the third member is down`, () => {
+      const drill = new DamageDrill({ readOnlyAfterMs: 100 });
+      const leader = drill.leader();
+      const [follower = 0, third = 0] = drill.sids.filter((sid) => sid !== leader);
+      const victim = role === 'leader' ? leader : follower;
+      drill.server(third).kill();
+      diverge(drill.ensemble, drill.peer(victim));
+      drill.read(leader, '/');
+      drill.run(10_000);
+      assert.equal(drill.leader(), -1);
+      assert.ok(!drill.hasSaid(leader, WRONG) && !drill.hasSaid(follower, WRONG));
+      assert.equal(drill.metric(leader, 'zabra_diverged'), 1);
+      assert.equal(drill.metric(follower, 'zabra_diverged'), 1);
+      drill.start();
+      drill.settle();
+      assert.deepEqual(touchedSids(drill), [victim]);
+    });
+  }
+
+  it('does not serve a single request if it is elected with that tree', () => {
+    const drill = new DamageDrill();
+    drill.killAll();
+    drill.start(3);
+    drill.run(100);
+    // Unlike `diverge`, this leaves the checkers on their guard.
+    drill.peer(3).state.database.tree.setData('/zookeeper', Uint8Array.of(1), 0, 1, 1, 0, 0);
+    drill.ensemble.checkers.durability.onDamaged(3);
+    drill.start();
+    drill.settle();
+    assert.deepEqual(touchedSids(drill), [3]);
+  });
+
+  it('stays out after a restart until it is repaired', () => {
+    const drill = new DamageDrill();
+    const leader = drill.leader();
+    const victim = (leader % 3) + 1;
+    diverge(drill.ensemble, drill.peer(victim));
+    drill.client([leader], () => undefined);
+    drill.waitFor('the verdict', () => drill.hasSaid(victim, WRONG), 100);
+    drill.killAll();
+    drill.start(victim);
+    drill.run(100);
+    assert.match(drill.peer(victim).status().damage ?? '', /has diverged/);
+    drill.start();
+    drill.settle();
+    assert.ok(!drill.namesIn(victim, 'snap').includes('zabra.diverged'));
+  });
+});
+
+describe('a gap between epochs in files without links', () => {
+  for (const undeclared of [[], [1, 2]]) {
+    const others = undeclared.length === 0 ? 'Zabra' : 'Apache';
+    it(`is shown by the digests and repaired among members of ${others}`, () => {
+      const drill = new DamageDrill({ undeclared });
+      drill.killAll();
+      drill.damage(3, 'last log of an epoch', 'deleted');
+      makeForeign(drill, 3);
+      drill.dismissCheckers();
+      drill.start(3);
+      drill.run(100);
+      assert.equal(drill.metric(3, 'zabra_diverged'), 1);
+      drill.start(1);
+      drill.settle();
+      drill.expectEverything();
+      drill.start();
+      drill.settle();
+      assert.deepEqual(touchedSids(drill), [3]);
+    });
+  }
+
+  it('never leads an empty member', () => {
+    const drill = new DamageDrill();
+    drill.killAll();
+    drill.damage(3, 'last log of an epoch', 'deleted');
+    makeForeign(drill, 3);
+    drill.dismissCheckers();
+    drill.wipe(2);
+    drill.start(2, 3);
+    drill.run(30_000);
+    assert.equal(drill.leader(), -1);
+  });
+
+  it('causes no outage where all members have the same mismatches', () => {
+    const drill = new DamageDrill();
+    drill.killAll();
+    for (const sid of drill.sids) {
+      drill.damage(sid, 'last log of an epoch', 'deleted');
+      makeForeign(drill, sid);
+    }
+    drill.dismissCheckers();
+    drill.start();
+    drill.settle();
+    assert.deepEqual(touchedSids(drill), []);
+  });
+});
+
+it('a follower keeps its data and serves on under a leader of Apache that has diverged', () => {
+  const drill = new DamageDrill({ undeclared: [3] });
+  assert.equal(drill.leader(), 3);
+  drill.dismissCheckers();
+  const { digest } = drill.peer(1).status();
+  diverge(drill.ensemble, drill.peer(3));
+  drill.read(3, '/');
+  assert.ok(drill.isServing(1) && drill.hasSaid(1, 'Digests are not matching since'));
+  assert.equal(drill.metric(1, 'zabra_diverged'), 1);
+  drill.server(1).kill();
+  drill.start(1);
+  drill.waitFor('the follower', () => drill.isServing(1));
+  assert.equal(drill.peer(1).status().digest, digest);
+});
