@@ -92,10 +92,12 @@ export class GssApi {
   readonly #functions = new Map<string, Native>();
 
   #native(name: string, parameters: string): Native {
-    const known = this.#functions.get(name);
-    if (known !== undefined) return known;
-    const found = this.#library.func(`uint32_t ${name}(${MINOR}, ${parameters})`);
-    this.#functions.set(name, found);
+    return this.#declared(`uint32_t ${name}(${MINOR}, ${parameters})`);
+  }
+
+  #declared(prototype: string): Native {
+    const found = this.#functions.get(prototype) ?? this.#library.func(prototype);
+    this.#functions.set(prototype, found);
     return found;
   }
 
@@ -134,6 +136,14 @@ export class GssApi {
     return bytes;
   }
 
+  /** A call that fails may have written a token too. */
+  #discarding(output: readonly [Partial<GssBuffer>]): (error: Error) => never {
+    return (error) => {
+      this.#take(output);
+      throw error;
+    };
+  }
+
   /** To accept others as that principal, out of a keytab. */
   async acquire(principal: string, keytab: string): Promise<Pointer> {
     const elements = [{ key: 'keytab', value: keytab }];
@@ -143,11 +153,11 @@ export class GssApi {
     return await this.#acquire(principal, ACCEPT, elements);
   }
 
-  /** To go to others as that principal. The library gets tickets by the keytab, and new ones. */
-  async acquireToGo(principal: string, keytab: string): Promise<Pointer> {
+  /** To log in at others as that principal. Contacts the KDC, and fills the new `cache`. */
+  async acquireToGo(principal: string, keytab: string, cache: string): Promise<Pointer> {
     const elements = [
       { key: 'client_keytab', value: keytab },
-      { key: 'ccache', value: `MEMORY:${principal}` },
+      { key: 'ccache', value: cache },
     ];
     return await this.#acquire(principal, INITIATE, elements);
   }
@@ -207,7 +217,7 @@ export class GssApi {
       [0],
       [0],
       null,
-    );
+    ).catch(this.#discarding(answer));
     const isDone = (status & CONTINUE_NEEDED) === 0;
     return { isDone, answer: this.#take(answer), client: isDone ? this.#nameOf(client) : '' };
   }
@@ -218,16 +228,17 @@ export class GssApi {
     credentials: Pointer,
     target: Slot,
     token: Buffer,
-  ): Promise<{ isDone: boolean; answer: Buffer }> {
+  ): Promise<{ isDone: boolean; answer: Buffer; lifeMs: number }> {
     const native = this.#native(
       'gss_init_sec_context',
       'void *, _Inout_ void **, void *, void *, uint32_t, uint32_t, void *, gss_buffer *, ' +
-        'void *, _Out_ gss_buffer *, _Out_ uint32_t *, void *',
+        'void *, _Out_ gss_buffer *, _Out_ uint32_t *, _Out_ uint32_t *',
     );
     const answer: [Partial<GssBuffer>] = [{}];
     const given = { length: token.length, value: token };
     const [to, none] = [target[0], null];
     const granted: [number] = [0];
+    const seconds: [number] = [0];
     const status = await this.#call(
       native,
       credentials,
@@ -241,11 +252,11 @@ export class GssApi {
       none,
       answer,
       granted,
-      none,
-    );
+      seconds,
+    ).catch(this.#discarding(answer));
     const step = { isDone: (status & CONTINUE_NEEDED) === 0, answer: this.#take(answer) };
     if (step.isDone && (granted[0] & MUTUAL) === 0) throw new Error('it did not authenticate');
-    return step;
+    return { ...step, lifeMs: seconds[0] * 1000 };
   }
 
   releaseName(name: Slot): void {
@@ -254,6 +265,17 @@ export class GssApi {
 
   releaseCredentials(credentials: Slot): void {
     this.#native('gss_release_cred', '_Inout_ void **')([0], credentials);
+  }
+
+  /** A cache in memory outlives its credentials, and GSSAPI has no call to free it. */
+  destroyCache(name: string): void {
+    const [context, cache]: [Slot, Slot] = [[null], [null]];
+    if (this.#declared('int krb5_init_context(_Out_ void **)')(context) !== 0) return;
+    const resolve = this.#declared('int krb5_cc_resolve(void *, const char *, _Out_ void **)');
+    if (resolve(context[0], name, cache) === 0) {
+      this.#declared('int krb5_cc_destroy(void *, void *)')(context[0], cache[0]);
+    }
+    this.#declared('void krb5_free_context(void *)')(context[0]);
   }
 
   #nameOf(name: Slot): string {
@@ -286,7 +308,14 @@ export class GssApi {
       'void *, gss_buffer *, _Out_ gss_buffer *, _Out_ int *, _Out_ uint32_t *',
     );
     const bare: [Partial<GssBuffer>] = [{}];
-    await this.#call(native, context[0], { length: bytes.length, value: bytes }, bare, [0], [0]);
+    await this.#call(
+      native,
+      context[0],
+      { length: bytes.length, value: bytes },
+      bare,
+      [0],
+      [0],
+    ).catch(this.#discarding(bare));
     return this.#take(bare);
   }
 

@@ -10,6 +10,7 @@ import type { KerberosLogin } from '../config/jaas-sections.ts';
 import type { Output, SaslAnswer, SaslStep } from '../peer/ready.ts';
 import { CallLimit } from './call-limit.ts';
 import { GssApi } from './gssapi.ts';
+import { KerberosTickets } from './kerberos-tickets.ts';
 
 /** No layer, and so no size of its packets. */
 const NO_LAYER = Buffer.of(1, 0, 0, 0);
@@ -30,6 +31,8 @@ interface Word {
 
 interface Exchange {
   readonly context: Slot;
+  /** Waits for what the next step needs, without occupying a thread. */
+  prepare?(): Promise<void>;
   step(token: Buffer): Promise<Word>;
   release(): void;
 }
@@ -44,22 +47,27 @@ interface Visit {
 export class KerberosDoor {
   readonly #api: GssApi;
   readonly #credentials: Readonly<Record<Output['lane'], unknown>>;
-  readonly #dialing: KerberosLogin | null;
+  readonly #tickets: KerberosTickets | null;
+  /** This member's principal, if it logs in at the others. */
+  readonly #ownName: string | null;
   readonly #onAnswer: (answer: SaslAnswer) => void;
   readonly #accepts = new CallLimit(STEPS_MAX);
-  /** Separate, since these may wait for the KDC. */
+  /** Separate, so that an election does not wait for the logins of clients. */
   readonly #dials = new CallLimit(STEPS_MAX);
   readonly #visits = new Map<string, Visit>();
 
   private constructor(
     api: GssApi,
     credentials: Readonly<Record<Output['lane'], unknown>>,
-    dialing: KerberosLogin | null,
+    members: KerberosLogins['members'],
     onAnswer: (answer: SaslAnswer) => void,
+    warn: (message: string) => void,
   ) {
     this.#api = api;
     this.#credentials = credentials;
-    this.#dialing = dialing;
+    const dialing = members?.dialing ?? null;
+    this.#tickets = dialing === null ? null : new KerberosTickets(api, dialing, warn);
+    this.#ownName = members?.mustDial ? (members.accepting?.principal ?? null) : null;
     this.#onAnswer = onAnswer;
   }
 
@@ -67,6 +75,7 @@ export class KerberosDoor {
   static async open(
     { krb5, clients, members }: KerberosLogins,
     onAnswer: (answer: SaslAnswer) => void,
+    warn: (message: string) => void = () => {},
   ): Promise<KerberosDoor> {
     const api = new GssApi(krb5);
     const acquire = async (login: KerberosLogin | undefined | null): Promise<unknown> => {
@@ -78,7 +87,7 @@ export class KerberosDoor {
     const credentials = { client: await acquire(clients), link: await acquire(members?.accepting) };
     // Only to find a missing key now; tickets are obtained when a member is dialed.
     if (members?.mustDial) api.releaseCredentials([await acquire(members.dialing)]);
-    return new KerberosDoor(api, credentials, members?.dialing ?? null, onAnswer);
+    return new KerberosDoor(api, credentials, members, onAnswer, warn);
   }
 
   submit({ lane, connectionId, target, token }: SaslStep): void {
@@ -98,6 +107,7 @@ export class KerberosDoor {
         return;
       }
       if (failure !== null || word.userName !== null) this.forget(lane, connectionId);
+      if (lane === 'link' && word.userName !== null) this.#onMember(word.userName);
       this.#onAnswer({ lane, connectionId, ...word, failure });
     };
     // Copied at once: the token may lie in a read buffer that is reused before its turn.
@@ -106,7 +116,11 @@ export class KerberosDoor {
       if (visit.isOver) throw new Error('the connection has closed');
       return await visit.exchange.step(bytes);
     };
-    visit.limit.run(step).then(
+    const run = async (): Promise<Word> => {
+      await visit.exchange.prepare?.();
+      return await visit.limit.run(step);
+    };
+    run().then(
       (word) => answer(word, null),
       ({ message }: Error) => answer({ token: null, userName: null }, message),
     );
@@ -123,12 +137,22 @@ export class KerberosDoor {
     if (!visit.isBusy) visit.exchange.release();
   }
 
+  /**
+   * Of two members only one logs in for the election, but either may have to follow the other while
+   * the KDC is down.
+   */
+  #onMember(principal: string): void {
+    const serviceOf = (name: string): string => name.replace(/\/[^/@]+@/, '/@');
+    if (this.#ownName === null || serviceOf(principal) !== serviceOf(this.#ownName)) return;
+    this.#tickets?.prefetch(principal);
+  }
+
   #exchangeFor(lane: Output['lane'], target: string | null): Exchange {
     if (target === null) {
       return new AcceptedVisit(this.#api, this.#credentials[lane], lane === 'link');
     }
-    if (this.#dialing === null) throw new Error(`Cannot go to ${target}: there is no login`);
-    return new DialedVisit(this.#api, this.#dialing, target);
+    if (this.#tickets === null) throw new Error(`Cannot go to ${target}: there is no login`);
+    return new DialedVisit(this.#api, this.#tickets, target);
   }
 }
 
@@ -186,14 +210,19 @@ class AcceptedVisit implements Exchange {
 class DialedVisit implements Exchange {
   readonly context: Slot = [null];
   readonly #api: GssApi;
-  readonly #login: KerberosLogin;
+  readonly #tickets: KerberosTickets;
   readonly #target: string;
+  #hasSentTicket = false;
   #isEstablished = false;
 
-  constructor(api: GssApi, login: KerberosLogin, target: string) {
+  constructor(api: GssApi, tickets: KerberosTickets, target: string) {
     this.#api = api;
-    this.#login = login;
+    this.#tickets = tickets;
     this.#target = target;
+  }
+
+  async prepare(): Promise<void> {
+    if (!this.#hasSentTicket) await this.#tickets.obtain(this.#target);
   }
 
   async step(token: Buffer): Promise<Word> {
@@ -204,26 +233,14 @@ class DialedVisit implements Exchange {
   }
 
   async #initiate(token: Buffer): Promise<Buffer> {
-    const { principal, keytab } = this.#login;
-    const credentials: Slot = [await this.#api.acquireToGo(principal, keytab)];
-    let name: Slot = [null];
-    try {
-      name = await this.#api.importName(this.#target);
-      const { isDone, answer } = await this.#api.initiate(
-        this.context,
-        credentials[0],
-        name,
-        token,
-      );
-      this.#isEstablished = isDone;
-      return answer;
-    } finally {
-      this.#api.releaseName(name);
-      this.#api.releaseCredentials(credentials);
-    }
+    const { isDone, answer } = await this.#tickets.initiate(this.#target, this.context, token);
+    this.#hasSentTicket = true;
+    this.#isEstablished = isDone;
+    return answer;
   }
 
   release(): void {
+    if (this.#hasSentTicket && !this.#isEstablished) this.#tickets.onUnaccepted(this.#target);
     this.#api.release(this.context);
   }
 }
