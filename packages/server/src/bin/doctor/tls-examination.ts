@@ -17,6 +17,9 @@ import { memberOf } from '../../zab/ensemble-config.ts';
 import type { Findings } from './findings.ts';
 import { handshakeTest, revocationTest, selfTest } from './tls-self-test.ts';
 
+/** `serverAuth`, and `anyExtendedKeyUsage`, which Java accepts in its place. */
+const SERVER_PURPOSES = new Set(['1.3.6.1.5.5.7.3.1', '2.5.29.37.0']);
+
 /** Keys and certificates, as the server would read them; it would not start without. */
 export async function examineTls(settings: ServerSettings, findings: Findings): Promise<void> {
   const { tls, quorumTls } = settings.edge;
@@ -28,6 +31,7 @@ export async function examineTls(settings: ServerSettings, findings: Findings): 
       `No handshake succeeds with this key and ssl.ciphersuites: ${failure}`,
     );
   }
+  if (tls !== null && forClients !== null) examinePurpose(forClients, tls, findings);
   examineAdminFiles(settings, findings);
   const context = quorumTls === null ? null : examineFiles(quorumTls, findings);
   if (quorumTls === null || context === null) return;
@@ -50,6 +54,7 @@ function examineAdminFiles({ edge }: ServerSettings, findings: Findings): void {
     findings.add('CONFIG-WARNING', closedPortWarning('AdminServer', context.message));
   } else if (edge.quorumTls === null) {
     const staleness = files.staleness(context);
+    examinePurpose(context, tls, findings);
     if (staleness === null) examineExpiry(context, tls, findings);
     else findings.add('CONFIG-WARNING', staleness);
   }
@@ -61,6 +66,18 @@ function examineAdminFiles({ edge }: ServerSettings, findings: Findings): void {
   if (anchors instanceof ConfigError) {
     findings.add('CONFIG-WARNING', `The AdminServer refuses x509 logins: ${anchors.message}`);
   }
+}
+
+/** The clients' truststore is unknown, so no handshake can test this. */
+function examinePurpose(context: SecureContextOptions, tls: TlsIdentity, findings: Findings): void {
+  const own = new X509Certificate(String(context.cert));
+  // Node's `keyUsage` is the extended key usage.
+  if (own.keyUsage?.some((oid) => SERVER_PURPOSES.has(oid)) !== false) return;
+  findings.add(
+    'CONFIG-WARNING',
+    `Clients refuse the certificate of ${subjectOf(own)} (${tls.prefix}keyStore.location): ` +
+      'its extended key usage lacks serverAuth. Issue one that has it',
+  );
 }
 
 function examineExpiry(context: SecureContextOptions, tls: TlsIdentity, findings: Findings): void {
