@@ -5,7 +5,6 @@
  */
 
 import { X509Certificate } from 'node:crypto';
-import type { PeerCertificate, TLSSocket } from 'node:tls';
 import { orElse } from '../config/attempt.ts';
 import { certificateFields } from './x509-fields.ts';
 
@@ -20,32 +19,6 @@ const PEM_CERTIFICATE =
 export interface Link {
   readonly certificate: X509Certificate;
   readonly issuer: X509Certificate;
-}
-
-/** Before Node 24, `getPeerX509Certificate` returns the issuers only on its first call. */
-const chains = new WeakMap<TLSSocket, readonly X509Certificate[]>();
-
-/** Undefined if the peer presented none. Does not disturb `presentedChain`. */
-export function peerCertificate(socket: TLSSocket): X509Certificate | undefined {
-  const found: Partial<PeerCertificate> | null = socket.getPeerCertificate();
-  return found?.raw === undefined ? undefined : new X509Certificate(found.raw);
-}
-
-/**
- * The certificates that the peer sent, its own first. `getPeerCertificate(true)` cannot be used:
- * it drops issuers that are out of order.
- */
-export function presentedChain(socket: TLSSocket): readonly X509Certificate[] {
-  const known = chains.get(socket);
-  if (known !== undefined) return known;
-  const chain: X509Certificate[] = [];
-  let next = socket.getPeerX509Certificate();
-  while (next !== undefined) {
-    chain.push(next);
-    next = next.issuerCertificate;
-  }
-  chains.set(socket, chain);
-  return chain;
 }
 
 /**

@@ -6,14 +6,9 @@
 import type { X509Certificate } from 'node:crypto';
 import type { TLSSocket } from 'node:tls';
 import type { TlsTrust } from '../config/tls-settings.ts';
-import {
-  certificatesIn,
-  hasWeakKey,
-  mayIssue,
-  pathToAnchor,
-  presentedChain,
-} from './certificate-path.ts';
+import { certificatesIn, hasWeakKey, mayIssue, pathToAnchor } from './certificate-path.ts';
 import { mayConstrainPolicies, satisfiesPolicies } from './certificate-policies.ts';
+import { onChainRefused, presentedChain } from './presented-chain.ts';
 import { Revocation } from './revocation.ts';
 
 export class PeerTrust {
@@ -54,7 +49,7 @@ export class PeerTrust {
    * nothing to check, and never if the socket closes first.
    */
   check(socket: TLSSocket, onChecked: (objection: string | null) => void): void {
-    const chain = presentedChain(socket);
+    const chain = presentedChain(socket, this.#anchors);
     const isUnusual =
       this.#hasUnusualAnchor || chain.some(mayConstrainPolicies) || chain.some(hasWeakKey);
     if (this.#revocation === null && !isUnusual) {
@@ -64,6 +59,7 @@ export class PeerTrust {
     const onError = (): void => void socket.destroy();
     socket.on('error', onError);
     const onDone = (objection: string | null): void => {
+      if (objection !== null) onChainRefused(chain);
       if (socket.destroyed) {
         if (objection !== null) this.#warn(`A peer disconnected before its refusal: ${objection}`);
         return;

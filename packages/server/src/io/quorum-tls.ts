@@ -15,10 +15,10 @@ import type { QuorumTlsSettings } from '../config/tls-settings.ts';
 import type { LogLevel } from '../peer/ready.ts';
 import type { TlsStats } from '../peer/view/server-stats.ts';
 import { acceptedObjection, dialedObjection } from './certificate-hosts.ts';
-import { peerCertificate } from './certificate-path.ts';
 import type { LogSink } from './log-lines.ts';
 import { NameResolver } from './name-resolver.ts';
 import type { NetworkOptions, Preface } from './net.ts';
+import { guardAgainstCycles, peerCertificate } from './presented-chain.ts';
 import { TlsFront, tlsPrefaces } from './tls-front.ts';
 import { SECURE_OPTIONS } from './tls-server.ts';
 
@@ -141,6 +141,7 @@ export class QuorumTls {
         return undefined;
       },
     });
+    guardAgainstCycles(stream);
     let isReady = false;
     const { silenceMs } = this.#settings;
     const timer = setTimeout(

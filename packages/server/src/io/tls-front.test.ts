@@ -23,6 +23,7 @@ import {
   until,
   useSeats,
 } from './tls-seat.test-kit.ts';
+import { TlsServer } from './tls-server.ts';
 
 useSeats();
 
@@ -238,5 +239,13 @@ describe('TlsFront, a unified port', () => {
     }
     assert.equal(await hello(seat, alice), '<hello>');
     assert.match(openings(seat).join(), /^client over TLS x509/);
+  });
+});
+
+describe('TlsFront, at the start', () => {
+  it('builds the context of its server once', async ({ mock }) => {
+    const build = mock.method(TlsServer.prototype, 'setSecureContext');
+    await open();
+    assert.equal(build.mock.callCount(), 1);
   });
 });

@@ -15,13 +15,13 @@ import { Strangers } from '../peer/strangers.ts';
 import type { HandshakeCounts, TlsStats } from '../peer/view/server-stats.ts';
 import { ExpiryWatch, firstExpiry } from './certificate-expiry.ts';
 import { isNamed } from './certificate-hosts.ts';
-import { peerCertificate } from './certificate-path.ts';
 import { certificateSubject, identitiesOf } from './certificate-subject.ts';
 import { currentAnchors, nextChangeMs } from './current-anchors.ts';
 import type { LogSink } from './log-lines.ts';
 import type { NetworkOptions, Preface } from './net.ts';
 import { PeerTrust } from './peer-trust.ts';
 import { PemFiles } from './pem-files.ts';
+import { peerCertificate } from './presented-chain.ts';
 import { TlsServer } from './tls-server.ts';
 import { certificateFields, permitsUsage } from './x509-fields.ts';
 
@@ -97,8 +97,8 @@ export class TlsFront {
     });
     this.#files = new PemFiles(settings);
     const context = this.#files.read();
-    this.#context = context;
-    this.#server = new TlsServer(context, {
+    this.#context = withCurrentAnchors(context);
+    this.#server = new TlsServer(this.#context, {
       handshakeTimeout: HANDSHAKE_MS_MAX,
       requestCert: settings.clientAuth !== 'none',
     });
@@ -112,6 +112,7 @@ export class TlsFront {
       log(hasExpired ? 'error' : 'warn', `${message} (${settings.prefix}*Store). ${remedy}`);
     });
     this.#onLoaded(context);
+    this.#followAnchors(context);
     if (settings.reloadsFiles) this.#watch(context);
   }
 
@@ -143,19 +144,23 @@ export class TlsFront {
 
   /** For new connections; again whenever a trust anchor expires or becomes valid. */
   #use(loaded: SecureContextOptions): void {
-    const all = String(loaded.ca ?? '');
-    const ca = currentAnchors(all);
-    this.#context = all === '' ? loaded : { ...loaded, ca };
+    this.#context = withCurrentAnchors(loaded);
     this.#server.setSecureContext(this.#context);
-    this.trust.setAnchors(ca);
+    this.#followAnchors(loaded);
+  }
+
+  #followAnchors(loaded: SecureContextOptions): void {
+    const [all, current] = [String(loaded.ca ?? ''), String(this.#context.ca ?? '')];
+    this.trust.setAnchors(current);
     clearTimeout(this.#anchorTimer);
-    const delayMs = Math.min(nextChangeMs(all), TIMER_MS_MAX);
+    const nextMs = Math.min(nextChangeMs(all), TIMER_MS_MAX);
+    // An anchor may have changed its validity while the context was built.
+    const delayMs = currentAnchors(all) === current ? nextMs : 0;
     this.#anchorTimer = setTimeout(() => this.#use(loaded), delayMs).unref();
   }
 
   #onLoaded(context: SecureContextOptions): void {
     for (const warning of this.#files.warnings(context)) this.#log('warn', warning);
-    this.#use(context);
     const expiry = firstExpiry(context);
     this.#expiries?.set(this, expiry.atMs);
     this.#expiryWatch.watch(expiry);
@@ -283,12 +288,18 @@ export class TlsFront {
     this.#files.watch(loaded, {
       onChanged: (context: SecureContextOptions) => {
         this.#log('info', `New connections get the ${this.#files.describe(context)}`);
+        this.#use(context);
         this.#onLoaded(context);
       },
       onUnusable: (reason) =>
         this.#log('error', `Changed certificates are not used, the present ones stay: ${reason}`),
     });
   }
+}
+
+function withCurrentAnchors(loaded: SecureContextOptions): SecureContextOptions {
+  const all = String(loaded.ca ?? '');
+  return all === '' ? loaded : { ...loaded, ca: currentAnchors(all) };
 }
 
 /** OpenSSL also accepts a client's key that is only for key agreement, though it has signed. */

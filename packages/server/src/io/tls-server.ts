@@ -7,6 +7,7 @@
 
 import { constants } from 'node:crypto';
 import { type SecureContextOptions, Server, type TlsOptions } from 'node:tls';
+import { noteTruststore } from './presented-chain.ts';
 
 export const SECURE_OPTIONS = constants.SSL_OP_NO_TICKET | constants.SSL_OP_NO_RENEGOTIATION;
 
@@ -22,6 +23,7 @@ export class TlsServer extends Server {
 
   /** Node's constructor calls this as well. */
   override setSecureContext(context: SecureContextOptions): void {
+    noteTruststore(String(context.ca ?? ''));
     super.setSecureContext({ ...context, secureOptions: SECURE_OPTIONS });
     // `tls.Server` drops this option, and has no public way to take a prepared context.
     if (context.allowPartialTrustChain === true) {

@@ -48,6 +48,30 @@ const ROWS: readonly Row[] = [
     says: /as a client certificate: INVALID_PURPOSE/,
   },
   {
+    name: 'a certificate of the client port that is not for serverAuth',
+    ...memberWith({ extensions: [extendedKeyUsage('clientAuth')] }, 'root'),
+    set: 'standalone',
+    lines: [PORT, 'secureClientPort=0', 'ssl.clientAuth=none', 'ssl.keyStore.location=@ROOT@/own'],
+    found: ['CONFIG-WARNING'],
+    says: /"CN=zk" \(ssl\.keyStore\.location\): its extended key usage lacks serverAuth/,
+  },
+  {
+    name: 'an expiring certificate under CAs that have signed each other',
+    ...memberWith({}, 'root'),
+    spoil: (patient) => {
+      const [a, b] = [new Authority('A'), new Authority('B')];
+      const crossed = [
+        new Authority('A', { key: a.key }, b),
+        new Authority('B', { key: b.key }, a),
+      ];
+      patient.write('own', a.issue({ subject: [[CN, 'zk']], ips: ['127.0.0.1'], days: [-1, 9] }));
+      patient.write('ca', crossed.map(({ pem }) => pem).join(''));
+    },
+    found: ['TLS-EXPIRY'],
+    not: ['TLS-TRUST'],
+    says: /"CN=zk" expires/,
+  },
+  {
     name: 'a certificate of a member without a CRL, where revocation is checked',
     ...memberWith({}, 'root'),
     options: { flags: ['-Dzookeeper.ssl.quorum.crl=true'] },

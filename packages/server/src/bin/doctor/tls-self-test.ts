@@ -9,6 +9,7 @@ import type { TlsTrust } from '../../config/tls-settings.ts';
 import { certificatesIn } from '../../io/certificate-path.ts';
 import { currentAnchors } from '../../io/current-anchors.ts';
 import { PeerTrust } from '../../io/peer-trust.ts';
+import { guardAgainstCycles } from '../../io/presented-chain.ts';
 import { TlsServer } from '../../io/tls-server.ts';
 
 /** Why the certificate is refused, or null. */
@@ -41,6 +42,7 @@ function handshake(
     });
     server.emit('connection', far);
     const client = connect({ ...ofClient, socket: near, checkServerIdentity: () => undefined });
+    guardAgainstCycles(client);
     client.on('error', ({ message }) => resolve(`as a server certificate: ${message}`));
   }).finally(() => {
     near.destroy();
