@@ -29,13 +29,12 @@ describe('Kerberos tickets of a member', () => {
     else socket.pipe(net.connect(kdc.port, '127.0.0.1').on('error', () => {})).pipe(socket);
   });
 
-  /** Each dialed link talks to the client connection with the same number. */
+  /** Each dialed link talks to the accepted link with the negative of its number. */
   function onAnswer({ lane, connectionId, token, failure, userName }: SaslAnswer): void {
-    const other = lane === 'link' ? 'client' : 'link';
-    if (token !== null) door.submit({ lane: other, connectionId, target: null, token });
+    if (token !== null) door.submit({ lane, connectionId: -connectionId, target: null, token });
     else {
-      door.forget(other, connectionId);
-      results.set(connectionId, failure ?? userName ?? '');
+      door.forget(lane, -connectionId);
+      results.set(Math.abs(connectionId), failure ?? userName ?? '');
     }
   }
 
@@ -65,10 +64,11 @@ describe('Kerberos tickets of a member', () => {
     kdc = await Kdc.start([OWN, OTHER]);
     await once(relay.listen(0, '127.0.0.1'), 'listening');
     const own = { principal: OWN_NAME, keytab: kdc.keytabOf(OWN) };
+    const other = { principal: OTHER_NAME, keytab: kdc.keytabOf(OTHER) };
     const logins = {
       krb5: { files: [configure('1h')], isDefault: false, overrides: '', defaultRealm: REALM },
-      clients: { principal: OTHER_NAME, keytab: kdc.keytabOf(OTHER) },
-      members: { accepting: own, dialing: own, mustDial: true },
+      clients: null,
+      members: { accepting: other, dialing: own, mustDial: true },
     };
     door = await KerberosDoor.open(logins, onAnswer, (message) => warnings.push(message));
   });
@@ -96,6 +96,8 @@ describe('Kerberos tickets of a member', () => {
     await waitFor('the renewal', PATIENCE_MS, () => held.length > 0);
     const strangers = ['a', 'b', 'c', 'd', 'e'].map((host) => logIn(`zkquorum/${host}@${REALM}`));
     assert.equal(await logIn(), OWN_NAME);
+    // There is also a ticket for a member that has only connected to us. It is for another key.
+    assert.match(await logIn(OWN_NAME), /ticket isn't for us/);
     for (const failure of await Promise.all(strangers)) assert.match(failure, /KDC.*no answer/);
     assert.equal(held.length, 1, 'only one thread waits for the KDC');
     assert.equal(await logIn(), OWN_NAME);
