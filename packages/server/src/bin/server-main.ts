@@ -17,6 +17,7 @@ import {
 import { misplacedHistory, openDataDirectories } from '../config/data-directories.ts';
 import type { ServerSettings } from '../config/settings.ts';
 import { loadSettings } from '../config/zoo-cfg.ts';
+import { isAskingKdc } from '../io/kerberos-tickets.ts';
 import { logConsole } from '../io/log-console.ts';
 import { framesOf, type LogSink, safeMessage, type TracedEvent } from '../io/log-lines.ts';
 import type { LogLevel } from '../peer/ready.ts';
@@ -164,13 +165,13 @@ function askForProcessor(): void {
  * Ends the process with the code. A lookup of a name that nobody answers holds a thread for ten
  * seconds and more, for which the runtime would wait at its end; then the signal that this end
  * comes from ends the process itself, which gives its parent the same code. Process 1 of a
- * container cannot be ended so, and waits.
+ * container cannot be ended so, and waits. The same holds for a request to a silent KDC.
  */
 function leave(code: number): never {
   const isAsking = process.getActiveResourcesInfo().includes('GetAddrInfoReqWrap');
   const number = code - SIGNAL_EXIT_BASE;
   const signal = ENDING_SIGNALS.find((name) => os.constants.signals[name] === number);
-  if (isAsking && signal !== undefined) {
+  if ((isAsking || isAskingKdc()) && signal !== undefined) {
     process.emit('exit', code);
     process.removeAllListeners('exit');
     process.removeAllListeners(signal);

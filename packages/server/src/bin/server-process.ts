@@ -152,8 +152,10 @@ export class ServerProcess {
   async #openKerberos(): Promise<void> {
     const { kerberos } = this.#settings.edge;
     if (kerberos === null) return;
-    this.#kerberos = await KerberosDoor.open(kerberos, (answer) =>
-      this.#loop.onSaslAnswer(answer),
+    this.#kerberos = await KerberosDoor.open(
+      kerberos,
+      (answer) => this.#loop.onSaslAnswer(answer),
+      (message) => this.#say('warn', 'Login', message),
     ).catch(({ message }: Error) => {
       throw new ConfigError(`Cannot log in by Kerberos: ${message}`, EXIT_UNEXPECTED);
     });

@@ -41,6 +41,13 @@ interface Member {
   timer: NodeJS.Timeout | undefined;
 }
 
+let requestCount = 0;
+
+/** Whether a thread may be waiting for the KDC, which delays `process.exit`. */
+export function isAskingKdc(): boolean {
+  return requestCount > 0;
+}
+
 export class KerberosTickets {
   readonly #api: GssApi;
   readonly #login: KerberosLogin;
@@ -164,6 +171,7 @@ export class KerberosTickets {
     const ticket: Ticket = { cache, credentials: [null], name: [null], untilMs: 0, userCount: 1 };
     const { credentials, name } = ticket;
     const context: Slot = [null];
+    requestCount++;
     try {
       [name[0]] = await this.#api.importName(target);
       credentials[0] = await this.#api.acquireToGo(principal, keytab, cache);
@@ -175,6 +183,7 @@ export class KerberosTickets {
       this.#release(ticket);
       throw error;
     } finally {
+      requestCount--;
       this.#api.release(context);
     }
   }
