@@ -9,6 +9,7 @@ unset NODE_TEST_CONTEXT
 # Each has a function night_NAME.
 NIGHT_PARTS='simulation 5,000 simulation seeds
 damage 5,000 simulation seeds with disk damage
+chaos three and five real servers under faults and disk damage, 20 minutes (peers)
 ensembles simulated ensembles with a fault at every point, not at eight
 mutations every broken rule, including those that few seeds find
 fuzz ten million fuzzed inputs
@@ -27,6 +28,12 @@ night_simulation() {
 
 night_damage() {
   part "disk damage from seed $seed" bash scripts/simulation.sh "$seed" 5000 --damage
+}
+
+night_chaos() {
+  install_peers
+  part 'chaos' env ZABRA_CHAOS_SECONDS=1200 \
+    node scripts/run-tests.mjs test/chaos test/dist/chaos 1 "$FILE_MINUTES"
 }
 
 night_ensembles() {

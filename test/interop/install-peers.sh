@@ -3,7 +3,7 @@
 # shell (Debian), Apache ZooKeeper 3.9.5 and 3.10.0 and Curator (Maven Central), kazoo and its
 # published tests (PyPI) with pure-sasl, chdb (PyPI), node-zookeeper-client (npm), the tests of the
 # Go client (Go modules), the openssl command, which makes the certificates, systemd's containers
-# and Prometheus (Debian), and what renders manifests: kustomize and helm (Go modules).
+# and Prometheus (Debian), and kustomize, helm and Porcupine (Go modules).
 #
 # Knows package registries through their ordinary clients and nothing else. A peer that cannot be
 # had is an error, never a skip. All but Debian's packages go into a cache that the checkouts of
@@ -372,6 +372,14 @@ install_go_program() {
   touch "$target/.complete"
 }
 
+# Go's cache makes this quick unless the source has changed.
+install_porcupine() {
+  command -v go >/dev/null || apt_install golang-go
+  mkdir -p "$cache/porcupine"
+  (cd "$root/test/chaos/porcupine" &&
+    quietly env CGO_ENABLED=0 go build -buildvcs=false -o "$cache/porcupine/checker" .)
+}
+
 install_kustomize() {
   install_go_program kustomize sigs.k8s.io/kustomize/kustomize/v5 "$kustomize_version"
 }
@@ -410,5 +418,6 @@ timed 'containers with systemd (Debian)' install_machines
 timed "kazoo $kazoo_version, its tests" install_kazoo_suite
 timed "go-zookeeper $go_client_version" install_go_suite
 timed "curator $curator_version" install_curator
+timed 'Porcupine' install_porcupine
 timed "kustomize $kustomize_version" install_kustomize
 timed "helm $helm_version" install_helm

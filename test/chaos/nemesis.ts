@@ -1,0 +1,110 @@
+/**
+ * Nemesis: rounds of kills, pauses, partitions and disk damage on real servers. Any number of them
+ * may be down or cut off, but a majority always has intact files.
+ */
+
+import assert from 'node:assert/strict';
+import path from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Prng } from '@zabra/protocol';
+import type { TestEnsemble } from '../process/ensemble.ts';
+import { askWord } from '../process/four-letter-word.ts';
+import type { ServerProcess } from '../process/server-process.ts';
+import { waitFor } from '../process/wait-for.ts';
+import { damageOneFile } from './file-faults.ts';
+import type { ProxiedEnsemble } from './proxied-ensemble.ts';
+
+const HOLD_MS_MAX = 3000;
+const RECOVERY_MS_MAX = 120_000;
+/** A file was deleted while the server wrote to it. */
+const EXIT_WRITE = 10;
+
+export class Nemesis {
+  readonly counts = { kills: 0, pauses: 0, partitions: 0, damages: 0, exits: 0 };
+  /** What was done, for the report of a failure. */
+  readonly deeds: string[] = [];
+  readonly #servers: readonly ServerProcess[];
+  readonly #proxies: ProxiedEnsemble;
+  readonly #prng: Prng;
+  readonly #damaged = new Set<ServerProcess>();
+
+  constructor({ servers }: TestEnsemble, proxies: ProxiedEnsemble, prng: Prng) {
+    this.#servers = servers;
+    this.#proxies = proxies;
+    this.#prng = prng;
+  }
+
+  /** Two bouts of faults, the second while the first is being repaired; then a full recovery. */
+  async round(): Promise<void> {
+    for (let bout = 0; bout < 2; bout++) {
+      for (let count = 1 + this.#prng.below(3); count > 0; count--) await this.#strike();
+      await sleep(this.#prng.below(HOLD_MS_MAX));
+      await this.#heal();
+      await sleep(this.#prng.below(HOLD_MS_MAX / 3));
+    }
+    await this.#awaitRecovery();
+  }
+
+  async #strike(): Promise<void> {
+    const server = this.#prng.pick(this.#servers);
+    const fault = this.#prng.pick(['kill', 'pause', 'partition', 'damage', 'damage'] as const);
+    if (fault === 'damage') return await this.#damage(server);
+    const others = this.#servers.filter(() => this.#prng.chance(1, 4));
+    const victims = [...new Set([server, ...others])];
+    const sids = victims.map((victim) => this.#sidOf(victim));
+    this.#note(`${fault} ${sids.join()}`);
+    this.counts[`${fault}s`]++;
+    if (fault === 'partition') this.#proxies.partition(sids);
+    else if (fault === 'pause') for (const victim of victims) victim.freeze(true);
+    else await Promise.all(victims.map((victim) => victim.end('SIGKILL')));
+  }
+
+  async #damage(server: ServerProcess): Promise<void> {
+    const isBorne = 2 * (this.#damaged.size + 1) < this.#servers.length;
+    if (!isBorne || this.#damaged.has(server)) return;
+    if (this.#prng.chance(2, 3)) await server.end('SIGKILL');
+    const directory = path.join(path.dirname(server.configFile), 'data', 'version-2');
+    const damage = damageOneFile(directory, this.#prng);
+    if (damage === null) return;
+    this.#note(`damage ${this.#sidOf(server)}${server.running ? ', running' : ''}: ${damage}`);
+    this.counts.damages++;
+    this.#damaged.add(server);
+  }
+
+  async #heal(): Promise<void> {
+    this.#proxies.partition([]);
+    for (const server of this.#servers) {
+      server.freeze(false);
+      if (server.running) continue;
+      const code = await server.waitForExit();
+      const isExpected = code === null || (code === EXIT_WRITE && this.#damaged.has(server));
+      assert.ok(isExpected, `server ${this.#sidOf(server)} has exited with code ${code}`);
+      if (code !== null) this.counts.exits++;
+      server.start();
+    }
+  }
+
+  /** All serve, and the scrub of each damaged member has since made a whole pass without a fault. */
+  async #awaitRecovery(): Promise<void> {
+    const first = new Map<number, number>();
+    await waitFor('the recovery of all members', RECOVERY_MS_MAX, async () => {
+      await this.#heal();
+      for (const server of this.#servers) {
+        const text = await askWord(server.clientPort, 'mntr').catch(() => '');
+        const passes = Number(/^zk_zabra_scrub_passes\t(\d+)$/m.exec(text ?? '')?.[1]);
+        if (Number.isNaN(passes)) return false;
+        if (!first.has(server.pid)) first.set(server.pid, passes);
+        if (passes >= (first.get(server.pid) ?? 0) + 2) this.#damaged.delete(server);
+      }
+      return this.#damaged.size === 0;
+    });
+  }
+
+  #sidOf(server: ServerProcess): number {
+    return this.#servers.indexOf(server) + 1;
+  }
+
+  #note(deed: string): void {
+    this.deeds.push(`${new Date().toISOString()} ${deed}`);
+  }
+}

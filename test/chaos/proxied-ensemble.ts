@@ -1,0 +1,80 @@
+/**
+ * ProxiedEnsemble: real servers that reach each other through proxies in this process, so that a
+ * test can partition them without privileges. A blocked connection stays open and passes nothing.
+ */
+
+import { readFileSync, writeFileSync } from 'node:fs';
+import net from 'node:net';
+import type { TestEnsemble } from '../process/ensemble.ts';
+
+const SERVER_LINE = /^server\.(\d+)=127\.0\.0\.1:(\d+):(\d+)(.*)$/;
+
+interface Way {
+  readonly from: number;
+  readonly to: number;
+  readonly source: net.Socket;
+}
+
+export class ProxiedEnsemble {
+  readonly #listeners: net.Server[] = [];
+  readonly #ways = new Set<Way>();
+  /** The members on one side of the partition. */
+  #side: readonly number[] = [];
+
+  /** Rewrites each zoo.cfg; call it before the servers start. */
+  async interpose({ servers }: TestEnsemble): Promise<void> {
+    for (const [index, { configFile }] of servers.entries()) {
+      const lines: string[] = [];
+      for (const line of readFileSync(configFile, 'utf8').split('\n')) {
+        lines.push(await this.#redirect(index + 1, line));
+      }
+      writeFileSync(configFile, lines.join('\n'));
+    }
+  }
+
+  /** Separates these members from the others; none heals the partition. */
+  partition(side: readonly number[]): void {
+    this.#side = side;
+    for (const way of this.#ways) this.#regulate(way);
+  }
+
+  close(): void {
+    for (const listener of this.#listeners) listener.close();
+    for (const { source } of this.#ways) source.destroy();
+  }
+
+  async #redirect(from: number, line: string): Promise<string> {
+    const [, sid, quorumPort, electionPort, rest] = SERVER_LINE.exec(line) ?? [];
+    if (sid === undefined || Number(sid) === from) return line;
+    const quorum = await this.#listen(from, Number(sid), Number(quorumPort));
+    const election = await this.#listen(from, Number(sid), Number(electionPort));
+    return `server.${sid}=127.0.0.1:${quorum}:${election}${rest}`;
+  }
+
+  async #listen(from: number, to: number, port: number): Promise<number> {
+    const listener = net.createServer({ noDelay: true }, (near) => {
+      const far = net.connect({ port, host: '127.0.0.1', noDelay: true });
+      this.#forward({ from, to, source: near }, far);
+      this.#forward({ from: to, to: from, source: far }, near);
+    });
+    this.#listeners.push(listener);
+    await new Promise<void>((resolve) => void listener.listen(0, '127.0.0.1', resolve));
+    return (listener.address() as net.AddressInfo).port;
+  }
+
+  #forward(way: Way, target: net.Socket): void {
+    this.#ways.add(way);
+    way.source.on('data', (chunk) => target.write(chunk));
+    way.source.on('error', () => target.destroy());
+    way.source.on('close', () => {
+      this.#ways.delete(way);
+      target.end();
+    });
+    this.#regulate(way);
+  }
+
+  #regulate({ from, to, source }: Way): void {
+    if (this.#side.includes(from) === this.#side.includes(to)) source.resume();
+    else source.pause();
+  }
+}
