@@ -14,6 +14,7 @@
  */
 
 import fs from 'node:fs';
+import process from 'node:process';
 import { promisify } from 'node:util';
 
 const open = promisify(fs.open);
@@ -23,9 +24,17 @@ const read = promisify(fs.read);
 const write = promisify(fs.write);
 
 const { O_RDONLY, O_WRONLY } = fs.constants;
-/** 0 where the system has no such flags. */
+/** 0 where the system has no such flag. */
 const O_DIRECT = fs.constants.O_DIRECT ?? 0;
-const O_DSYNC = fs.constants.O_DSYNC ?? 0;
+export const O_DSYNC = durableWriteFlag(process.platform);
+
+/**
+ * The flag that makes each write durable, or 0. On macOS, O_DSYNC leaves the data in the drive's
+ * cache. Only F_FULLFSYNC flushes that, and libuv uses it for fsync and fdatasync.
+ */
+export function durableWriteFlag(platform: NodeJS.Platform): number {
+  return platform === 'darwin' ? 0 : (fs.constants.O_DSYNC ?? 0);
+}
 
 /** A multiple of the block of every device in use. */
 const BLOCK_BYTES = 4096;

@@ -3,8 +3,8 @@
  * that want a sync go through a descriptor opened with O_DSYNC: one trip to the thread pool
  * instead of two, and no turn of a busy loop between the bytes and their sync
  * (`docs/performance.md`). Those to a preallocated file pass by the page cache, see `direct-file`.
- * Where unsynced bytes are outstanding, or the system has no O_DSYNC, a write is followed by
- * fdatasync instead.
+ * Where unsynced bytes are outstanding, or the system has no durable O_DSYNC (macOS), a write is
+ * followed by fdatasync instead.
  *
  * After the first failure nothing more is carried out: whatever follows completes with the same
  * error, since order is a promise and a disk that failed once is not to be trusted again.
@@ -17,7 +17,7 @@ import { promisify } from 'node:util';
 import { unreachable } from '@zabra/protocol';
 import type { CreateFile, DiskChange, FinishFile, WriteFile } from '../log/disk.ts';
 import type { ReplaceFile, TruncateFile } from '../log/disk.ts';
-import { DirectFile, makeStage } from './direct-file.ts';
+import { DirectFile, makeStage, O_DSYNC } from './direct-file.ts';
 import type { Fence } from './lease.ts';
 
 const open = promisify(fs.open);
@@ -32,8 +32,6 @@ const unlink = promisify(fs.unlink);
 
 const { O_CREAT, O_RDONLY, O_TRUNC, O_WRONLY } = fs.constants;
 const NEW_FILE_MODE = 0o644;
-/** 0 where the system has no such flag. */
-const O_DSYNC = fs.constants.O_DSYNC ?? 0;
 
 /** A file that is being created has this before its name, which no reader of logs looks at. */
 export const CREATING_PREFIX = 'creating.';

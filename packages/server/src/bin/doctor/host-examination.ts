@@ -10,6 +10,7 @@ import path from 'node:path';
 import { distinctHosts, formatHostPort } from '@zabra/protocol';
 import type { DataDirectories } from '../../config/data-directories.ts';
 import type { ServerSettings } from '../../config/settings.ts';
+import { blockBytes } from '../../io/disk-space.ts';
 import { isSegmentName, LOG_MARK } from '../../log/file-names.ts';
 import { foreignAddressHint } from '../../peer/foreign-address.ts';
 import { type EnsembleConfig, memberOf } from '../../zab/ensemble-config.ts';
@@ -115,8 +116,8 @@ export function examineDiskSpace(
     [directories.snap, treeBytes],
     [directories.log, preAllocBytes],
   ] as const) {
-    const { bavail, bsize } = fs.statfsSync(directory);
-    const free = bavail * bsize;
+    const stats = fs.statfsSync(directory);
+    const free = stats.bavail * blockBytes(directory, stats);
     if (free >= wanted) continue;
     const sentence = `"${directory}" has ${mebibytes(free)} left, wanted ${mebibytes(wanted)}`;
     findings.add('DISK-SPACE', sentence);
