@@ -14,11 +14,14 @@ import type { ServerSettings } from '../config/settings.ts';
 import { loadSettings } from '../config/zoo-cfg.ts';
 import { carryOut } from './recover/carry-out.ts';
 import { copyKeptHistories } from './recover/data-copy.ts';
+import { merge } from './recover/merge.ts';
 import { afterText, makePlan, planText, type Wish } from './recover/plan.ts';
 import { claimData, examineSurvivor } from './recover/survivor.ts';
 import { versionText } from './version.ts';
 
 export interface RecoverCommandOptions {
+  readonly merge?: readonly string[];
+  readonly acceptLoss?: boolean;
   readonly keep?: string;
   readonly add: readonly string[];
   readonly epoch?: string;
@@ -30,6 +33,8 @@ export interface RecoverCommandOptions {
 const EXIT_REFUSED = 1;
 const USAGE =
   'Usage: zabra recover --kept <directory> <zoo.cfg>\n' +
+  '       zabra recover --merge [<place> [--merge <place>]...] [--accept-loss]\n' +
+  '         [--epoch <number>] [--backup <directory>] [--yes <confirmation>] <zoo.cfg>\n' +
   '       zabra recover [--keep <ids>] [--add <server line>]... [--epoch <number>]\n' +
   '         [--backup <directory>] [--yes <confirmation>] [-Dname=value]... <zoo.cfg>\n';
 
@@ -38,11 +43,14 @@ export async function runRecover(
   options: RecoverCommandOptions,
 ): Promise<void> {
   const flags = args.filter(isJvmFlag);
-  const [configFile, ...rest] = args.filter((argument) => !isJvmFlag(argument));
+  const places = options.merge ?? [];
+  // In `--merge zoo.cfg`, the only place is the server's own.
+  const alone = places.length === 1 ? places[0] : undefined;
+  const [configFile = alone, ...rest] = args.filter((argument) => !isJvmFlag(argument));
   const keep = options.keep?.split(',').map(numberOf) ?? null;
   const epoch = options.epoch === undefined ? null : numberOf(options.epoch);
   const isBad = configFile === undefined || rest.length > 0 || epoch === -1;
-  if (isBad || keep?.includes(-1) === true) {
+  if (isBad || isMixed(options) || keep?.includes(-1) === true) {
     process.stderr.write(USAGE);
     process.exitCode = EXIT_INVALID_CONFIG;
     return;
@@ -50,7 +58,8 @@ export async function runRecover(
   try {
     const file = path.resolve(configFile);
     const settings = loadSettings([...flags, file], process.env, versionText());
-    if (options.kept === undefined) {
+    if (places.length > 0) await runMerge(file, settings, epoch, options);
+    else if (options.kept === undefined) {
       await recover(file, settings, { keep, add: options.add, epoch }, options);
     } else {
       const to = path.resolve(options.kept);
@@ -60,6 +69,38 @@ export async function runRecover(
     process.stderr.write(`${(error as Error).message}\n`);
     const isInvalid = error instanceof ConfigError && error.exitCode === EXIT_INVALID_CONFIG;
     process.exitCode = isInvalid ? EXIT_INVALID_CONFIG : EXIT_REFUSED;
+  }
+}
+
+/** A merge keeps the server list, and only a merge can lose a part of this server's history. */
+function isMixed({ merge: places = [], keep, add, kept, acceptLoss }: RecoverCommandOptions) {
+  if (places.length === 0) return acceptLoss === true;
+  return keep !== undefined || kept !== undefined || add.length > 0;
+}
+
+async function runMerge(
+  configFile: string,
+  settings: ServerSettings,
+  epoch: number | null,
+  options: RecoverCommandOptions,
+): Promise<void> {
+  if (epoch !== null && settings.peer.ensemble === null) {
+    throw new ConfigError('A standalone server has no epoch: omit --epoch', EXIT_INVALID_CONFIG);
+  }
+  const lock = await claimData(configFile, settings);
+  try {
+    await merge({
+      settings,
+      fences: lock.fences,
+      places: options.merge ?? [],
+      epoch,
+      backup: options.backup ?? null,
+      acceptsLoss: options.acceptLoss === true,
+      confirm: (confirmation) => isConfirmed(confirmation, options.yes),
+      say: (text) => void process.stdout.write(text),
+    });
+  } finally {
+    await lock.release();
   }
 }
 

@@ -79,9 +79,11 @@ program
 
 program
   .command('recover')
-  .description('the way out of a permanent loss of quorum, on the stopped server that is left')
+  .description('recover a stopped server when most members are lost or damaged')
   .usage('[options] [-Dname=value ...] <zoo.cfg>')
-  .argument('<arguments...>')
+  .argument('[arguments...]')
+  .option('--merge <place>', "merge with another member's data; may be repeated", collect, [])
+  .option('--accept-loss', 'with --merge: go on although transactions are or may be lost')
   .option('--keep <ids>', 'members of the present list that go on; default: this server alone')
   .option('--add <line>', 'a server line of a member that joins; may be repeated', collect, [])
   .option('--epoch <number>', 'the new epoch; default: far enough above all that are known')

@@ -35,6 +35,8 @@ export interface StoreOptions {
   /** Its listener is replaced. */
   readonly storage: StorageOptions;
   readonly state: StateOptions;
+  /** A damaged history is not a failure: see `Storage.damage`. */
+  readonly toleratesDamage?: boolean;
 }
 
 const SEED = 1;
@@ -58,7 +60,7 @@ export function anyOptions(): StoreOptions {
 }
 
 /** Remembers what the snapshot was, and counts what the log adds to it. */
-class CountingRecovery extends StateRecovery {
+export class CountingRecovery extends StateRecovery {
   count = 0;
   baseZxid = ZXID_NONE;
   exactZxid = ZXID_NONE;
@@ -102,7 +104,7 @@ export class OfflineStore {
       onTruncated: () => {},
     };
     this.storage = new Storage(
-      { ...options.storage, awaitsRepair: false, listener },
+      { ...options.storage, awaitsRepair: options.toleratesDamage === true, listener },
       disk.reader,
       (request) => disk.submit(request),
       (level, _, message) => this.events.push({ level, message }),

@@ -8,8 +8,10 @@ import fs from 'node:fs';
 import path from 'node:path';
 import type { DataDirectories } from '../../config/data-directories.ts';
 import { makeDirectory, makeDurably, syncPath } from '../../config/make-directory.ts';
+import { FileReader } from '../../io/file-reader.ts';
 import { LOCK_FILE } from '../../io/lock-socket.ts';
 import { parseKeptName } from '../../log/file-names.ts';
+import { isMediaError, TolerantReader } from '../../log/media-errors.ts';
 
 const { COPYFILE_EXCL, COPYFILE_FICLONE } = fs.constants;
 
@@ -42,8 +44,29 @@ function copyDirectory(from: string, to: string): void {
 }
 
 function copyFile(from: string, to: string): void {
-  fs.copyFileSync(from, to, COPYFILE_EXCL | COPYFILE_FICLONE);
+  try {
+    fs.copyFileSync(from, to, COPYFILE_EXCL | COPYFILE_FICLONE);
+  } catch (error) {
+    if (!isMediaError((error as Error).message)) throw error;
+    copyReadable(from, to);
+  }
   syncPath(to);
+}
+
+/** Unreadable blocks become invalid bytes, so the copy is damaged in the same places. */
+function copyReadable(from: string, to: string): void {
+  const files = new FileReader({ log: path.dirname(from), snap: path.dirname(from) });
+  const reader = new TolerantReader(files);
+  const chunk = new Uint8Array(1 << 20);
+  fs.writeFileSync(to, '');
+  try {
+    for (let at = 0, count = chunk.length; count === chunk.length; at += count) {
+      count = reader.read('log', path.basename(from), at, chunk, 0, chunk.length);
+      fs.appendFileSync(to, chunk.subarray(0, count));
+    }
+  } finally {
+    files.close();
+  }
 }
 
 /**

@@ -12,6 +12,8 @@ import { OfflineStore, offlineOptions, RehearsalDisk } from '../offline/offline-
 import { type DataLock, lockData } from '../data-lock.ts';
 import { askServer, findRunningServer } from '../doctor/running-server.ts';
 
+const MERGE = 'To combine what is intact here and on the other members, use zabra recover --merge';
+
 export type Survivor = Awaited<ReturnType<typeof examineSurvivor>>;
 
 /** Changes nothing; throws ConfigError when there is nothing to recover, or it cannot be read. */
@@ -20,11 +22,12 @@ export async function examineSurvivor(settings: ServerSettings) {
   if (ensemble === null) refuse('this server is no member of an ensemble and needs no quorum');
   const disk = new RehearsalDisk(settings.edge.directories);
   const watermark = readWatermark(disk.reader);
-  const store = new OfflineStore(disk, offlineOptions(settings));
+  const store = new OfflineStore(disk, { ...offlineOptions(settings), toleratesDamage: true });
   try {
     const failure = await store.recover();
     if (failure !== null) refuse(failure.message);
     const { storage, state } = store;
+    if (storage.damage !== null) refuse(`${storage.damage.reason}. ${MERGE}`);
     if (storage.isEmpty) refuse('this server has no history; take a survivor that has');
     const { hi, lo } = state.digest();
     const isOwn = storage.ownSinceZxid <= storage.lastLoggedZxid;
