@@ -32,7 +32,7 @@ const FOUND: Readonly<Record<string, readonly FindingCode[]>> = {
   'derived-fuzzy-renamed': [],
   'derived-header-only-last-log': [],
   'derived-hole-in-middle-log': ['HISTORY-REFUSED'],
-  'derived-newest-snapshot-corrupt': ['SNAPSHOT-DAMAGED'],
+  'derived-newest-snapshot-corrupt': ['FILE-DAMAGED', 'SNAPSHOT-DAMAGED'],
   'derived-no-snapshot': ['HISTORY-INCOMPLETE', 'LOG-DIGEST'],
   'derived-torn-tail-no-end-marker': ['LOG-TORN'],
   'derived-torn-tail-short': ['LOG-TORN'],

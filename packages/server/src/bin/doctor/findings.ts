@@ -2,8 +2,9 @@
  * What the doctor may find: one table, from which its output, docs/migration.md and its tests
  * derive. The codes are for scripts: a code never changes its meaning.
  *
- * A blocker: the server would not start, would lose data, or would lack protection that is asked
- * for. A warning: it starts, and something will be missed. A note: nothing needs doing.
+ * A blocker: the server would not start, would lose data, has damaged data, or would lack
+ * protection that is asked for. A warning: it starts, and something will be missed. A note: nothing
+ * needs doing.
  */
 
 type Severity = 'blocker' | 'warning' | 'note';
@@ -148,6 +149,26 @@ export const FINDING_KINDS = {
     'there is no snapshot, and the logs do not reach back to the beginning',
     'take the data from another member or from a backup',
   ),
+  'HISTORY-GAP': blocker(
+    'transactions seem to be missing: no digest matches after a change of epoch',
+    'restore the log file, or take the data from another member or from a backup',
+  ),
+  'HISTORY-DIVERGED': blocker(
+    'the data differs from what its leader had, up to the end of the log',
+    'compare the members with zabra status; take the data from one that is right',
+  ),
+  'HISTORY-UNCHECKED': note(
+    'a log file that is missing at the end of an epoch would not be noticed',
+    'compare the number of znodes with another member',
+  ),
+  'FILE-DAMAGED': blocker(
+    'a log, a snapshot, an epoch file or the watermark is damaged',
+    'check the disk; move an old log or snapshot away once a newer snapshot is intact',
+  ),
+  'FILE-UNREAD': warning(
+    'a file could not be read, so it was not checked',
+    "run the doctor as the server's user",
+  ),
   'SNAPSHOT-DAMAGED': warning(
     'a snapshot is of no use; an older one and the log take its place',
     'nothing now; look for the reason',
@@ -167,6 +188,10 @@ export const FINDING_KINDS = {
   'LOG-DIGEST': warning(
     'transactions gave another digest than their proposer had',
     'compare with another member before this one may lead; take the data from one that is right',
+  ),
+  'LOG-DIGEST-ENDED': note(
+    'some digests differ, but later ones match again',
+    'nothing: the data is what the leader had',
   ),
   'EPOCH-HIGH': warning(
     'epochs are close to the highest that is supported, 2097151',

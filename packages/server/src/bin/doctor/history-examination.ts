@@ -18,6 +18,8 @@ import {
 import { readWatermark } from '../../log/watermark.ts';
 import type { ReplicatedState } from '../../ops/replicated-state.ts';
 import { OfflineStore, RehearsalDisk, type StoreOptions } from '../offline/offline-store.ts';
+import { ReadProgress } from '../offline/read-progress.ts';
+import { FileExamination } from './file-examination.ts';
 import { counted, type Findings, someOf } from './findings.ts';
 
 export type HistoryFacts = ReturnType<typeof factsOf> & {
@@ -33,6 +35,10 @@ interface ExaminedHistory {
   readonly voters: readonly number[] | null;
 }
 
+const REPAIRS =
+  'The member would repair itself from a leader; if most members are damaged, use ' +
+  'zabra recover --merge';
+const DOES_NOT_REPAIR = 'The member would not repair itself';
 const PLAUSIBLE_MAX = 100;
 /** Three quarters of the way. */
 const EPOCH_HIGH = Math.floor((EPOCH_MAX / 4) * 3);
@@ -46,7 +52,8 @@ export async function examineHistory(
   isLive: boolean,
   findings: Findings,
 ): Promise<ExaminedHistory> {
-  const disk = new RehearsalDisk(directories, isLive);
+  const { watch } = new ReadProgress();
+  const disk = new RehearsalDisk(directories, isLive, watch);
   const before = lookAround(disk.reader, isLive);
   const { survey } = before;
   const facts = { ...factsOf(survey), recovered: null };
@@ -68,6 +75,7 @@ export async function examineHistory(
   }
   let outcome = await rehearse(disk, storeOptions);
   const { storage } = storeOptions;
+  const isAsFound = outcome.failure === null;
   if (outcome.failure !== null && survey.snapshots.length === 0 && !storage.snapshotTrustEmpty) {
     const first = survey.segments[0];
     // Whoever trusts such logs loses what was before them.
@@ -75,16 +83,23 @@ export async function examineHistory(
       findings.add('HISTORY-INCOMPLETE', `No snapshot, and the first log is "${first.name}"`);
     } else findings.add('HISTORY-WITHOUT-SNAPSHOT', outcome.failure.message);
     // What else there is to say of it.
-    outcome = await rehearse(new RehearsalDisk(directories, isLive), {
+    outcome = await rehearse(new RehearsalDisk(directories, isLive, watch), {
       ...storeOptions,
       storage: { ...storage, snapshotTrustEmpty: true },
     });
   }
+  const { store } = outcome;
+  // The trial has changed its own view of the files.
+  const untouched = new RehearsalDisk(directories, false, watch);
+  const files = new FileExamination(untouched.reader, storage, findings);
+  files.run(store.storage.ownSinceZxid, isLive);
+  if (outcome.failure === null) files.noteUnchecked(store);
+  await untouched.close();
   if (outcome.failure !== null) {
     findings.add('HISTORY-REFUSED', outcome.failure.message);
     return { facts, state: null, voters: null };
   }
-  const { store } = outcome;
+  if (isAsFound) examineAgreement(store, storage, findings);
   examineRecovery(before, outcome, findings);
   const { voters } = store.storage.origin;
   return { facts: { ...facts, recovered: recoveredFacts(outcome) }, state: store.state, voters };
@@ -106,9 +121,14 @@ interface Outcome {
 }
 
 async function rehearse(disk: RehearsalDisk, options: StoreOptions): Promise<Outcome> {
-  const store = new OfflineStore(disk, options);
+  const { awaitsRepair, isEnsemble } = options.storage;
+  const store = new OfflineStore(disk, { ...options, toleratesDamage: awaitsRepair });
   try {
-    return { store, failure: await store.recover(), changes: disk.changes };
+    const refusal = await store.recover();
+    const reason = refusal?.message ?? store.storage.damage?.reason;
+    if (reason === undefined) return { store, failure: null, changes: disk.changes };
+    const repair = isEnsemble ? `. ${refusal === null ? REPAIRS : DOES_NOT_REPAIR}` : '';
+    return { store, failure: { code: 1, message: reason + repair }, changes: [] };
   } catch (error) {
     // A server that runs may purge what is about to be read.
     return { store, failure: { code: 1, message: (error as Error).message }, changes: [] };
@@ -156,7 +176,7 @@ function examineRecovery(
   }
   // Apache writes snapshots while it works: one may hold a transaction more than its digest says.
   // Where the digests behind it are right again, it was whole.
-  const isConfirmed = store.replayedCount > 0 && state.digestMismatchCount === 0;
+  const isConfirmed = store.replayedCount > 0 && !state.agreement.isMismatching;
   for (const { level, message } of events) {
     // The recovery of a history that is not refused complains of digests alone.
     if (level === 'error' && !isConfirmed) findings.add('SNAPSHOT-DIGEST', message);
@@ -167,10 +187,29 @@ function examineRecovery(
   if (state.digestMismatchCount > 0) {
     const first = zxidToHex(state.digestMismatchZxid);
     const count = counted(state.digestMismatchCount, 'transaction');
-    findings.add('LOG-DIGEST', `${count}, the first is 0x${first}`);
+    const code = state.agreement.isMismatching ? 'LOG-DIGEST' : 'LOG-DIGEST-ENDED';
+    findings.add(code, `${count}, the first is 0x${first}`);
   }
   const epoch = Math.max(storage.acceptedEpoch, epochOf(storage.lastLoggedZxid));
   if (epoch > EPOCH_HIGH) findings.add('EPOCH-HIGH', `acceptedEpoch is ${epoch}`);
+}
+
+function examineAgreement(
+  { state }: OfflineStore,
+  { awaitsRepair }: StoreOptions['storage'],
+  findings: Findings,
+): void {
+  const { gap, isMismatching, mismatchingSinceZxid } = state.agreement;
+  if (!isMismatching) return;
+  const repairIf = (condition: string): string =>
+    awaitsRepair ? `The member would repair itself if ${condition}` : 'It would not be repaired';
+  if (gap === null) {
+    const since = `No digest matches from 0x${zxidToHex(mismatchingSinceZxid)} on`;
+    findings.add('HISTORY-DIVERGED', `${since}. ${repairIf('a Zabra leader finds it wrong')}`);
+    return;
+  }
+  const between = `Between 0x${zxidToHex(gap.afterZxid)} and 0x${zxidToHex(gap.beforeZxid)}`;
+  findings.add('HISTORY-GAP', `${between}. ${repairIf('its leader has them')}`);
 }
 
 function recoveredFacts({ store, changes }: Outcome) {

@@ -10,6 +10,12 @@ import { askWord, parseSrvr } from '../four-letter-word.ts';
 import { parseZxid } from '../k8s/leave-plan.ts';
 import type { MemberPlace } from './members.ts';
 
+interface Integrity {
+  readonly isDamaged: boolean;
+  readonly isDiverged: boolean;
+  readonly scrubState: number;
+}
+
 export interface MemberState {
   readonly place: MemberPlace;
   readonly version: string | null;
@@ -22,34 +28,45 @@ export interface MemberState {
   readonly diskFreeBytes: number | null;
   /** Of the tree, by zxid in hex digits; empty where it does not say. */
   readonly digests: ReadonlyMap<string, string>;
+  /** The gauges `zabra_damaged`, `zabra_diverged` and `zabra_scrub_state`; null: not told. */
+  readonly integrity: Integrity | null;
   /** Why it does not serve; empty when it does. */
   readonly reason: string;
 }
 
 export interface AskOptions {
   readonly tls: ConnectionOptions | null;
-  readonly adminPort: number;
+  /** Null: members share the host, so it is not known whose AdminServer answers. */
+  readonly adminPort: number | null;
 }
 
 const ASK_MS_MAX = 3000;
+const NOTHING = {
+  watchCount: null,
+  dataBytes: null,
+  diskFreeBytes: null,
+  digests: new Map<string, string>(),
+  integrity: null,
+};
 
 export async function askMember(place: MemberPlace, options: AskOptions): Promise<MemberState> {
   const ask = (word: string): Promise<string> => {
     return askWord(place.host, place.port, word, ASK_MS_MAX, options.tls);
   };
-  const nothing = { watchCount: null, dataBytes: null, diskFreeBytes: null, digests: new Map() };
   let answer: string;
   try {
     answer = await ask('srvr');
   } catch (error) {
     const reason = (error as Error).message;
-    return { place, version: null, role: null, zxid: 0, clientCount: null, ...nothing, reason };
+    return { place, version: null, role: null, zxid: 0, clientCount: null, ...NOTHING, reason };
   }
   const { mode: role, version, zxid, clientCount } = parseSrvr(answer);
   const known = { place, version: version?.replace(/-[0-9a-f]{40}.*$|,.*$/, '') ?? null, role };
   if (role === null) {
-    const reason = 'it has no leader';
-    return { ...known, zxid: 0, clientCount: null, ...nothing, reason };
+    // Only the AdminServer answers while a member does not serve.
+    const integrity = integrityOf(await factsOf(place, ask, options.adminPort));
+    const reason = whyNotServing(integrity);
+    return { ...known, zxid: 0, clientCount: null, ...NOTHING, integrity, reason };
   }
   const [facts, digests] = await Promise.all([
     factsOf(place, ask, options.adminPort),
@@ -67,8 +84,24 @@ export async function askMember(place: MemberPlace, options: AskOptions): Promis
     dataBytes: number('approximate_data_size'),
     diskFreeBytes: number('zabra_disk_free_bytes'),
     digests,
+    integrity: integrityOf(facts),
     reason: '',
   };
+}
+
+function integrityOf(facts: ReadonlyMap<string, string>): Integrity | null {
+  if (!facts.has('zabra_damaged')) return null;
+  return {
+    isDamaged: Number(facts.get('zabra_damaged')) > 0,
+    isDiverged: Number(facts.get('zabra_diverged')) > 0,
+    scrubState: Number(facts.get('zabra_scrub_state')),
+  };
+}
+
+function whyNotServing(integrity: Integrity | null): string {
+  if (integrity === null) return 'it has no leader, or waits for a repair; see its log';
+  if (integrity.isDamaged) return 'its data is damaged, and it waits for a leader to repair it';
+  return integrity.isDiverged ? 'its data may differ from that of the others' : 'it has no leader';
 }
 
 type Ask = (word: string) => Promise<string>;
@@ -77,7 +110,7 @@ type Ask = (word: string) => Promise<string>;
 async function factsOf(
   place: MemberPlace,
   ask: Ask,
-  adminPort: number,
+  adminPort: number | null,
 ): Promise<ReadonlyMap<string, string>> {
   const text = await ask('mntr').catch(() => '');
   const lines = text.split('\n').filter((line) => line.startsWith('zk_'));
@@ -91,7 +124,7 @@ async function factsOf(
 async function digestsOf(
   place: MemberPlace,
   ask: Ask,
-  adminPort: number,
+  adminPort: number | null,
 ): Promise<ReadonlyMap<string, string>> {
   const text = await ask('hash').catch(() => '');
   const found = [...text.matchAll(/^([0-9a-f]+): (-?\d+)$/gm)];
@@ -108,9 +141,10 @@ async function digestsOf(
 /** Empty when there is none. */
 async function adminAnswer(
   { host }: MemberPlace,
-  port: number,
+  port: number | null,
   command: string,
 ): Promise<Readonly<Record<string, unknown>>> {
+  if (port === null) return {};
   try {
     const url = `http://${formatHostPort({ host, port })}/commands/${command}`;
     const answer = await fetch(url, { signal: AbortSignal.timeout(ASK_MS_MAX) });

@@ -6,6 +6,7 @@
 import fs from 'node:fs';
 import process from 'node:process';
 import { setTimeout as pause } from 'node:timers/promises';
+import { isSameHost } from '@zabra/protocol';
 import { Command } from 'commander';
 import { endWith } from '../refusal.ts';
 import { type SessionFlags, withSession } from '../session-flags.ts';
@@ -44,10 +45,15 @@ export async function runStatus(args: readonly string[]): Promise<void> {
 
 async function showMembers(servers: string, flags: StatusFlags): Promise<void> {
   const { json = false, watch = false, secure = false, adminPort } = flags;
-  const options = { tls: wordTls(secure), adminPort: Number(adminPort) };
+  const tls = wordTls(secure);
   for (;;) {
     const members = await findMembers(servers, flags);
-    const states = await Promise.all(members.map((member) => askMember(member, options)));
+    const states = await Promise.all(
+      members.map((member) => {
+        const isAlone = members.filter(({ host }) => isSameHost(host, member.host)).length === 1;
+        return askMember(member, { tls, adminPort: isAlone ? Number(adminPort) : null });
+      }),
+    );
     const judgement = judge(states);
     const text = json ? statusJson(states, judgement) : statusTable(states, judgement);
     if (watch && process.stdout.isTTY) writeUnescaped(process.stdout, CLEAR);

@@ -21,11 +21,13 @@ function member(sid: number, facts: Partial<MemberState> = {}): MemberState {
       ['100000080', '11'],
       ['100000100', '12'],
     ]),
+    integrity: null,
     reason: '',
     ...facts,
   };
 }
 
+const intact = { isDamaged: false, isDiverged: false, scrubState: 1 };
 const down: Partial<MemberState> = { role: null, reason: 'refused', digests: new Map() };
 
 describe('judge', () => {
@@ -47,6 +49,24 @@ describe('judge', () => {
       'whose data differs, at a zxid that all have',
       [member(1), member(2), member(3, { digests: new Map([['100000080', '13']]) })],
       [/^The data of zk3:2181 differs from that of the others$/],
+    ],
+    [
+      'whose data differs, although a third member has no zxid in common',
+      [
+        member(1, { digests: new Map([['1', '13']]) }),
+        member(2),
+        member(3, { digests: new Map([['100000080', '13']]) }),
+      ],
+      [/^The data of zk2:2181, zk3:2181 differs/],
+    ],
+    [
+      'who reports damage or divergence',
+      [
+        member(1, { integrity: { ...intact, isDamaged: true } }),
+        member(2, { integrity: intact }),
+        member(3, { integrity: { ...intact, isDiverged: true } }),
+      ],
+      [/^zk1:2181 has damaged files/, /^zk3:2181 reports that its data may have diverged/],
     ],
     [
       'nothing where no zxid is common',
@@ -76,6 +96,23 @@ it('statusTable has a row for each, and how far behind it is', () => {
   );
   assert.match(lines[2] ?? '', /leader +0x100000100 +0 .* same at 0x100000100$/);
   assert.match(lines[3] ?? '', / an epoch /);
+});
+
+it('says what it could not check', () => {
+  const states = [
+    member(1),
+    member(2, { integrity: intact }),
+    member(3, { integrity: { ...intact, scrubState: -1 }, digests: new Map([['1', '13']]) }),
+    member(4, { version: '3.9.5-zabra.0.3.0', watchCount: null }),
+  ];
+  const judgement = judge(states);
+  assert.deepEqual(JSON.parse(statusJson(states, judgement)).unchecked, [
+    "damage on zk1:2181: Apache's servers do not report it",
+    'the files of zk3:2181: the scrub cannot read all of them',
+    'the data of zk3:2181: no other member has a digest at the same zxid',
+    'damage on zk4:2181: mntr is not allowed',
+  ]);
+  assert.match(statusTable(states, judgement), /^Not checked: damage on zk1:2181/m);
 });
 
 it('statusJson says the same to programs', () => {

@@ -15,6 +15,8 @@ export interface Judgement {
   readonly digest: ReadonlyMap<MemberState, string>;
   /** Empty: all is well. */
   readonly faults: readonly string[];
+  /** What could not be checked, and why. */
+  readonly unchecked: readonly string[];
 }
 
 export function judge(states: readonly MemberState[]): Judgement {
@@ -22,6 +24,7 @@ export function judge(states: readonly MemberState[]): Judgement {
   for (const state of states) {
     const address = addressOf(state.place);
     if (state.role === null) faults.push(`${address} does not serve: ${state.reason}`);
+    faults.push(...integrityFaults(state));
     const { diskFreeBytes, dataBytes } = state;
     const wanted = Math.max(DISK_BYTES_MIN, DISK_FACTOR * (dataBytes ?? 0));
     if (diskFreeBytes !== null && diskFreeBytes < wanted) {
@@ -40,31 +43,63 @@ export function judge(states: readonly MemberState[]): Judgement {
     const who = wrong.map(([{ place }]) => addressOf(place)).join(', ');
     faults.push(`The data of ${who} differs from that of the others`);
   }
-  return { digest, faults };
+  const unchecked = states.flatMap((state) => uncheckedOf(state, digest.has(state)));
+  return { digest, faults, unchecked };
+}
+
+function integrityFaults({ place, role, integrity }: MemberState): string[] {
+  // For a member that does not serve, this is its reason.
+  if (role === null || integrity === null) return [];
+  const address = addressOf(place);
+  return [
+    ...(integrity.isDamaged ? [`${address} has damaged files that are not repaired yet`] : []),
+    ...(integrity.isDiverged ? [`${address} reports that its data may have diverged`] : []),
+  ];
+}
+
+function uncheckedOf(state: MemberState, isCompared: boolean): string[] {
+  const { place, role, version, integrity, digests } = state;
+  if (role === null) return [];
+  const address = addressOf(place);
+  const parts: string[] = [];
+  if (integrity === null) {
+    const isZabra = version?.includes('zabra') === true;
+    const silent = state.watchCount === null ? 'mntr is not allowed' : 'its version is too old';
+    parts.push(`damage on ${address}: ${isZabra ? silent : "Apache's servers do not report it"}`);
+  } else if (integrity.scrubState !== 1) {
+    const why = integrity.scrubState === 0 ? 'is off' : 'cannot read all of them';
+    parts.push(`the files of ${address}: the scrub ${why}`);
+  }
+  if (!isCompared && role !== 'standalone') {
+    const why =
+      digests.size === 0
+        ? 'hash is not allowed, digests are off, or it has recorded none yet'
+        : 'no other member has a digest at the same zxid';
+    parts.push(`the data of ${address}: ${why}`);
+  }
+  return parts;
 }
 
 /**
- * At the newest zxid of which all that say digests have one; of two that differ nobody is right.
+ * Each member is compared at the newest zxid that it shares with the most others. Of two that
+ * differ, neither is right.
  */
 function compareDigests(states: readonly MemberState[]): ReadonlyMap<MemberState, string> {
-  const saying = states.filter(({ digests }) => digests.size > 0);
-  const [first, ...others] = saying;
-  const common = [...(first?.digests.keys() ?? [])].findLast((zxid) => {
-    return others.every(({ digests }) => digests.has(zxid));
-  });
-  if (common === undefined || others.length === 0) return new Map();
-  const counts = new Map<string, number>();
-  for (const { digests } of saying) {
-    const digest = digests.get(common) ?? '';
-    counts.set(digest, (counts.get(digest) ?? 0) + 1);
+  const verdicts = new Map<MemberState, string>();
+  const digestsAt = (zxid: string) => states.flatMap(({ digests }) => digests.get(zxid) ?? []);
+  for (const state of states) {
+    let best: { zxid: string; own: string; all: string[] } | null = null;
+    for (const [zxid, own] of state.digests) {
+      const all = digestsAt(zxid);
+      if (all.length >= (best?.all.length ?? 2)) best = { zxid, own, all };
+    }
+    if (best === null) continue;
+    const { zxid, own, all } = best;
+    // The AdminServer's JSON numbers arrive rounded to doubles.
+    const isSame = all.filter((one) => Number(one) === Number(own)).length > all.length / 2;
+    verdicts.set(state, `${isSame ? 'same' : 'differs'} at 0x${zxid}`);
   }
-  const isMost = (digest: string): boolean => (counts.get(digest) ?? 0) > saying.length / 2;
-  return new Map(
-    saying.map((state) => {
-      const isSame = isMost(state.digests.get(common) ?? '');
-      return [state, `${isSame ? 'same' : 'differs'} at 0x${common}`];
-    }),
-  );
+  return verdicts;
 }
 
 /** Transactions behind the newest member; in words where an epoch lies between. */
@@ -88,7 +123,8 @@ const HEAD = [
 ];
 const RIGHT = [4, 5, 6, 7, 8];
 
-export function statusTable(states: readonly MemberState[], { digest, faults }: Judgement): string {
+export function statusTable(states: readonly MemberState[], judgement: Judgement): string {
+  const { digest, faults, unchecked } = judgement;
   const rows = states.map((state) => {
     const { place, version, role, zxid, clientCount, watchCount, dataBytes } = state;
     const isServing = role !== null;
@@ -107,11 +143,14 @@ export function statusTable(states: readonly MemberState[], { digest, faults }: 
   });
   const silent = states.some(({ role, watchCount }) => role !== null && watchCount === null);
   const hint = silent ? 'For "-" let members answer: 4lw.commands.whitelist=srvr,mntr,hash\n' : '';
-  const said = faults.map((fault) => `${fault}\n`).join('');
+  const said = [...faults, ...unchecked.map((what) => `Not checked: ${what}`)]
+    .map((line) => `${line}\n`)
+    .join('');
   return columns([HEAD, ...rows], RIGHT) + (said + hint === '' ? '' : `\n${said}${hint}`);
 }
 
-export function statusJson(states: readonly MemberState[], { digest, faults }: Judgement): string {
+export function statusJson(states: readonly MemberState[], judgement: Judgement): string {
+  const { digest, faults, unchecked } = judgement;
   const members = states.map((state) => {
     const { place, version, role, zxid, clientCount, watchCount } = state;
     const { dataBytes, diskFreeBytes, reason } = state;
@@ -119,5 +158,5 @@ export function statusJson(states: readonly MemberState[], { digest, faults }: J
     const at = { sid: place.sid, address: addressOf(place) };
     return { ...at, ...facts, zxid: `0x${zxidToHex(zxid)}`, digest: digest.get(state) ?? null };
   });
-  return `${JSON.stringify({ ok: faults.length === 0, members, faults }, null, 2)}\n`;
+  return `${JSON.stringify({ ok: faults.length === 0, members, faults, unchecked }, null, 2)}\n`;
 }

@@ -81,10 +81,14 @@ async function recovered(place: string, disk: RehearsalDisk): Promise<OfflineSto
   return store;
 }
 
+/** Mismatches that have ended again leave the tree that the leader had (ADR 32). */
 function digestFault({ state }: OfflineStore): string | null {
-  if (state.digestMismatchCount === 0) return null;
-  const first = `0x${zxidToHex(state.digestMismatchZxid)}`;
-  return `after the transaction ${first} the tree is not what its leader had`;
+  const { isMismatching, mismatchingSinceZxid, gap } = state.agreement;
+  if (!isMismatching) return null;
+  const first = `0x${zxidToHex(mismatchingSinceZxid)}`;
+  const cause =
+    gap === null ? '' : `; transactions after 0x${zxidToHex(gap.afterZxid)} are missing`;
+  return `after the transaction ${first} the tree is not what its leader had${cause}`;
 }
 
 /** A server that writes a snapshot goes on working, and some of what it does gets into the file. */

@@ -8,9 +8,10 @@ import fs from 'node:fs';
 import process from 'node:process';
 import { createInterface } from 'node:readline/promises';
 import { parseArgs } from 'node:util';
+import { ZXID_NONE } from '@zabra/protocol';
 import { EXIT_INVALID_CONFIG, EXIT_UNEXPECTED } from '../../config/config-error.ts';
+import { whyDiscontinuous } from '../../log/continuity.ts';
 import { zxidOfPayload } from '../../log/log-entry.ts';
-import { zxidFollows } from '../../log/log-format.ts';
 import { entryBytes, type TxnEntry, TxnFile } from './txn-file.ts';
 import { txnText } from './txn-text.ts';
 
@@ -157,7 +158,7 @@ function chop(file: TxnFile, name: string, zxid: bigint): void {
       break;
     }
     const at = zxidOf(entry);
-    if (last >= 0 && !zxidFollows(last, at)) {
+    if (last >= 0 && whyDiscontinuous(last, at, ZXID_NONE) !== null) {
       say(`There is intra-epoch gap between ${hex(last)} and ${hex(at)}`);
     }
     last = at;
