@@ -44,6 +44,39 @@ groups:
       severity: critical
     annotations:
       summary: The tree of {{ $labels.instance }} is not the leader's
+  - alert: ZooKeeperDataDamaged
+    expr: zabra_damaged{job="zookeeper"} > 0
+    for: 10m
+    labels:
+      severity: critical
+    annotations:
+      summary: The data of {{ $labels.instance }} is damaged and has not been repaired
+  - alert: ZooKeeperDataDiverged
+    expr: zabra_diverged{job="zookeeper"} > 0
+    for: 2m
+    labels:
+      severity: critical
+    annotations:
+      summary: The data of {{ $labels.instance }} may differ from that of the other members
+  - alert: ZooKeeperDataRepaired
+    expr: zabra_repairs{job="zookeeper"} > 0
+    labels:
+      severity: warning
+    annotations:
+      summary: The data of {{ $labels.instance }} was repaired since its start; check its disk
+  - alert: ZooKeeperScrubFoundDamage
+    expr: increase(zabra_scrub_faults{job="zookeeper"}[1h]) > 0
+    labels:
+      severity: warning
+    annotations:
+      summary: The scrub found damaged files on {{ $labels.instance }}; check its disk
+  - alert: ZooKeeperScrubCannotRead
+    expr: zabra_scrub_state{job="zookeeper"} < 0
+    for: 15m
+    labels:
+      severity: warning
+    annotations:
+      summary: The scrub cannot read all files of {{ $labels.instance }}
   - alert: ZooKeeperCertificateExpiring
     expr: (zabra_certificate_expiry_timestamp_seconds{job="zookeeper"} > 0) - time() < 30 * 86400
     labels:

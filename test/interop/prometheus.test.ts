@@ -136,3 +136,36 @@ it('the certificate alerts fire 30 and 3 days ahead, and never without TLS', (te
   writeFileSync(file, JSON.stringify({ rule_files: rules, tests }));
   assert.match(execFileSync('promtool', ['test', 'rules', file], { encoding: 'utf8' }), /SUCCESS/);
 });
+
+it('lasting damage and divergence page, and a repair only warns', (test) => {
+  const directory = mkdtempSync(join(tmpdir(), 'zabra-rules-'));
+  test.after(() => rmSync(directory, { recursive: true }));
+  const rows = [
+    ['zabra_damaged', 'DataDamaged', 'critical', '1x20', '0x14 1x5'],
+    ['zabra_diverged', 'DataDiverged', 'critical', '1x20', '0x19 1'],
+    // A repair at the start of a server precedes the first scrape, so there is no increase.
+    ['zabra_repairs', 'DataRepaired', 'warning', '1x20', '0x20'],
+    ['zabra_scrub_faults', 'ScrubFoundDamage', 'warning', '0x9 1x10', '3x20'],
+    ['zabra_scrub_state', 'ScrubCannotRead', 'warning', '-1x20', '0x20'],
+  ];
+  const tests = rows.map(([metric, alert, severity, bad, good]) => ({
+    interval: '1m',
+    input_series: Object.entries({ bad, good }).map(([instance, values]) => ({
+      series: `${metric}{job="zookeeper",instance="${instance}"}`,
+      values,
+    })),
+    promql_expr_test: [
+      {
+        expr:
+          'count by (instance, severity) ' +
+          `(ALERTS{alertname="ZooKeeper${alert}",alertstate="firing"})`,
+        eval_time: '20m',
+        exp_samples: [{ labels: `{instance="bad",severity="${severity}"}`, value: 1 }],
+      },
+    ],
+  }));
+  const file = join(directory, 'test.yml');
+  const rules = [join(ROOT, 'deploy/grafana/rules.yml')];
+  writeFileSync(file, JSON.stringify({ rule_files: rules, tests }));
+  assert.match(execFileSync('promtool', ['test', 'rules', file], { encoding: 'utf8' }), /SUCCESS/);
+});

@@ -12,6 +12,7 @@ const FUNCTIONS = new Set([
   'max',
   'min',
   'rate',
+  'increase',
   'absent',
   'time',
   'bool',

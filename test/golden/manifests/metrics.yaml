@@ -1,4 +1,4 @@
-# kustomize build deploy/kubernetes/production/overlays/metrics # sources 3718610c3600668d
+# kustomize build deploy/kubernetes/production/overlays/metrics # sources d154280760429660
 apiVersion: v1
 data:
   zoo.cfg: |
@@ -273,6 +273,40 @@ spec:
       expr: digest_mismatches_count{job="zk-hs"} > 0
       labels:
         severity: critical
+    - alert: ZooKeeperDataDamaged
+      annotations:
+        summary: The data of {{ $labels.pod }} is damaged and has not been repaired
+      expr: zabra_damaged{job="zk-hs"} > 0
+      for: 10m
+      labels:
+        severity: critical
+    - alert: ZooKeeperDataDiverged
+      annotations:
+        summary: The data of {{ $labels.pod }} may differ from that of the other members
+      expr: zabra_diverged{job="zk-hs"} > 0
+      for: 2m
+      labels:
+        severity: critical
+    - alert: ZooKeeperDataRepaired
+      annotations:
+        summary: The data of {{ $labels.pod }} was repaired since its start; check
+          its disk
+      expr: zabra_repairs{job="zk-hs"} > 0
+      labels:
+        severity: warning
+    - alert: ZooKeeperScrubFoundDamage
+      annotations:
+        summary: The scrub found damaged files on {{ $labels.pod }}; check its disk
+      expr: increase(zabra_scrub_faults{job="zk-hs"}[1h]) > 0
+      labels:
+        severity: warning
+    - alert: ZooKeeperScrubCannotRead
+      annotations:
+        summary: The scrub cannot read all files of {{ $labels.pod }}
+      expr: zabra_scrub_state{job="zk-hs"} < 0
+      for: 15m
+      labels:
+        severity: warning
     - alert: ZooKeeperCertificateExpiring
       annotations:
         summary: A TLS certificate of {{ $labels.pod }} expires in less than 30 days

@@ -1,4 +1,4 @@
-# kustomize build deploy/kubernetes/production/overlays/networkpolicy # sources 3718610c3600668d
+# kustomize build deploy/kubernetes/production/overlays/networkpolicy # sources d154280760429660
 apiVersion: v1
 data:
   zoo.cfg: |

@@ -1,4 +1,4 @@
-# kustomize build deploy/kubernetes/production/base # sources 3718610c3600668d
+# kustomize build deploy/kubernetes/production/base # sources d154280760429660
 apiVersion: v1
 data:
   zoo.cfg: |

@@ -1,4 +1,4 @@
-# kustomize build deploy/kubernetes/production/overlays/tls # sources 3718610c3600668d
+# kustomize build deploy/kubernetes/production/overlays/tls # sources d154280760429660
 apiVersion: v1
 data:
   tls.cfg: |

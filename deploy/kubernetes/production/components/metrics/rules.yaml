@@ -49,6 +49,39 @@ spec:
         severity: critical
       annotations:
         summary: The tree of {{ $labels.pod }} is not the leader's
+    - alert: ZooKeeperDataDamaged
+      expr: zabra_damaged{job="zk-hs"} > 0
+      for: 10m
+      labels:
+        severity: critical
+      annotations:
+        summary: The data of {{ $labels.pod }} is damaged and has not been repaired
+    - alert: ZooKeeperDataDiverged
+      expr: zabra_diverged{job="zk-hs"} > 0
+      for: 2m
+      labels:
+        severity: critical
+      annotations:
+        summary: The data of {{ $labels.pod }} may differ from that of the other members
+    - alert: ZooKeeperDataRepaired
+      expr: zabra_repairs{job="zk-hs"} > 0
+      labels:
+        severity: warning
+      annotations:
+        summary: The data of {{ $labels.pod }} was repaired since its start; check its disk
+    - alert: ZooKeeperScrubFoundDamage
+      expr: increase(zabra_scrub_faults{job="zk-hs"}[1h]) > 0
+      labels:
+        severity: warning
+      annotations:
+        summary: The scrub found damaged files on {{ $labels.pod }}; check its disk
+    - alert: ZooKeeperScrubCannotRead
+      expr: zabra_scrub_state{job="zk-hs"} < 0
+      for: 15m
+      labels:
+        severity: warning
+      annotations:
+        summary: The scrub cannot read all files of {{ $labels.pod }}
     - alert: ZooKeeperCertificateExpiring
       expr: (zabra_certificate_expiry_timestamp_seconds{job="zk-hs"} > 0) - time() < 30 * 86400
       labels:
