@@ -36,10 +36,10 @@ function mutatedCopy(mutation: Mutation): string {
 }
 
 /** Runs seeds in a process of its own until one fails; null when none does. */
-function hunt(root: string, seeds: number): Found | null {
+function hunt(root: string, { seeds, hasDamage }: Mutation): Found | null {
   const simulation = pathToFileURL(path.join(root, 'dist/sim/simulation.js')).href;
   const script = `
-    import { simulate } from ${JSON.stringify(simulation)};
+    import { ${hasDamage === true ? 'simulateDamage' : 'simulate'} as simulate } from ${JSON.stringify(simulation)};
     let found = null;
     for (let seed = 1; seed <= ${seeds} && found === null; seed++) {
       const { failure } = simulate(seed, null);
@@ -62,7 +62,7 @@ describe('simulate, with a rule broken on purpose', () => {
     it(`notices that it is broken: ${mutation.rule}`, () => {
       const root = mutatedCopy(mutation);
       try {
-        const found = hunt(root, mutation.seeds);
+        const found = hunt(root, mutation);
         assert.ok(found !== null, `none of ${mutation.seeds} seeds fails`);
         assert.match(found.property, mutation.property);
       } finally {

@@ -16,6 +16,8 @@ export interface Mutation {
   readonly property: RegExp;
   /** Within how many seeds it must be found; more than `SEEDS_QUICK` take a night. */
   readonly seeds: number;
+  /** The seeds are those with disk damage. */
+  readonly hasDamage?: true;
 }
 
 export const SEEDS_QUICK = 100;
@@ -153,6 +155,33 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'this.#decided = null;',
     property: /^A server in read-only mode takes no writes/,
     seeds: SEEDS_QUICK,
+  },
+  {
+    rule: 'A history is continuous across epochs',
+    file: 'log/continuity.js',
+    find: 'const isLinked = link === ZXID_NONE ||',
+    replace: 'const isLinked = true ||',
+    property: /^A server finds the digests|^An epoch has one past|^Servers at one zxid/,
+    seeds: SEEDS_QUICK,
+    hasDamage: true,
+  },
+  {
+    rule: 'Before its repair, a member votes only for a history that has all it acknowledged',
+    file: 'log/damage-survey.js',
+    find: 'const zxidMax = this.#isEndKnown ? zxidMin :',
+    replace: 'const zxidMax = true ? 0 :',
+    property: /^A damaged member never claims less/,
+    seeds: SEEDS_QUICK,
+    hasDamage: true,
+  },
+  {
+    rule: 'A member resynchronizes only from one that the evidence shows to be right',
+    file: 'zab/leader/disputes.js',
+    find: 'claim === null ? null : this.#judge(claim);',
+    replace: "claim === null ? null : 'follower';",
+    property: /^An intact member never gives up its data|^Servers at one zxid/,
+    seeds: SEEDS_QUICK,
+    hasDamage: true,
   },
   {
     rule: 'A vote waits for the epochs that it names',
