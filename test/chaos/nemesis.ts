@@ -84,7 +84,7 @@ export class Nemesis {
     }
   }
 
-  /** All serve, and the scrub of each damaged member has since made a whole pass without a fault. */
+  /** All serve, and the scrub of each damaged member has since made a clean pass. */
   async #awaitRecovery(): Promise<void> {
     const first = new Map<number, number>();
     await waitFor('the recovery of all members', RECOVERY_MS_MAX, async () => {

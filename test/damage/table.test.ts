@@ -1,6 +1,6 @@
 /**
  * Each kind of file by each kind of damage, in each situation, on a simulated ensemble. Every cell
- * must end in a repair without an operator. docs/formats.md has the table; ZABRA_REWRITE=1 writes it.
+ * must end in a repair without an operator. ZABRA_REWRITE=1 writes the table in docs/formats.md.
  */
 
 import assert from 'node:assert/strict';

@@ -14,6 +14,7 @@ import { ROOT, type ServerKind } from '../process/server-process.ts';
 import { waitFor } from '../process/wait-for.ts';
 import { runScript } from './client-script.ts';
 import { DocumentedSteps } from './documented-steps.ts';
+import { assertNoAlarm, EAGER_SCRUB } from '../process/alarms.ts';
 import { DrillLoad } from '../process/drill-load.ts';
 import { ExchangedServer } from './exchanged-server.ts';
 import { assertSameContents } from './member-contents.ts';
@@ -79,7 +80,7 @@ const isZabra = (version: string): boolean => version.includes('-zabra.');
 async function drill(apache: ServerKind, comesBack: boolean): Promise<void> {
   const ensemble = await TestEnsemble.create({
     kinds: [apache, apache, apache],
-    extra: ['snapCount=400', 'preAllocSize=64'],
+    extra: ['snapCount=400', 'preAllocSize=64', ...EAGER_SCRUB],
   });
   const steps = new DocumentedSteps(join(ROOT, 'docs/migration.md'));
   const ports = ensemble.servers.map(({ clientPort }) => clientPort);
@@ -107,6 +108,7 @@ async function drill(apache: ServerKind, comesBack: boolean): Promise<void> {
     const report = await load.end();
     const count = await assertSameContents(ports);
     process.stderr.write(`${report}\nkazoo: ${kazoo.facts.join('; ')}\n${count} znodes\n`);
+    assertNoAlarm(servers);
     if (comesBack) assert.deepEqual([...steps.done].sort(), [...steps.names].sort());
     failed = false;
   } finally {

@@ -9,6 +9,7 @@ import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { connect, type ZooKeeperClient } from '@zabra/client';
+import { assertNoAlarm, EAGER_SCRUB } from '../process/alarms.ts';
 import { type EnsembleOptions, TestEnsemble } from '../process/ensemble.ts';
 import { askSrvr } from '../process/four-letter-word.ts';
 import { readQuorum } from '../process/health.ts';
@@ -59,10 +60,12 @@ export class MixedEnsemble {
     options: EnsembleOptions & { readonly leader: number },
     drill: (ensemble: MixedEnsemble) => Promise<void>,
   ): Promise<void> {
-    await TestEnsemble.run(options, async (ensemble) => {
+    const extra = [...EAGER_SCRUB, ...(options.extra ?? [])];
+    await TestEnsemble.run({ ...options, extra }, async (ensemble) => {
       const mixed = new MixedEnsemble(ensemble);
       await mixed.#start(options);
       await drill(mixed);
+      assertNoAlarm(ensemble.servers);
     });
   }
 

@@ -38,8 +38,9 @@ function mutatedCopy(mutation: Mutation): string {
 /** Runs seeds in a process of its own until one fails; null when none does. */
 function hunt(root: string, { seeds, hasDamage }: Mutation): Found | null {
   const simulation = pathToFileURL(path.join(root, 'dist/sim/simulation.js')).href;
+  const name = hasDamage === true ? 'simulateDamage' : 'simulate';
   const script = `
-    import { ${hasDamage === true ? 'simulateDamage' : 'simulate'} as simulate } from ${JSON.stringify(simulation)};
+    import { ${name} as simulate } from ${JSON.stringify(simulation)};
     let found = null;
     for (let seed = 1; seed <= ${seeds} && found === null; seed++) {
       const { failure } = simulate(seed, null);

@@ -42,7 +42,7 @@ export async function backupUnderLoad(from: ServerKind, to: ServerKind): Promise
       '--schedule',
       '1s',
       '--keep',
-      '3',
+      '30',
     );
     await recorder.until(/^Follows into/m, PATIENCE_MS);
     const writes = await load(servers);

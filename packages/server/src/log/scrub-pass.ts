@@ -18,6 +18,8 @@ const CHUNK_BYTES = 128 * 1024;
 const OLDER_BYTES_MAX = 2 ** 30;
 /** Preallocated space is sparse and costs the disk nothing, so it counts less towards the rate. */
 const PADDING_DISCOUNT = 16;
+/** Old files may be from a time when `jute.maxbuffer` was larger. */
+const OLD_RECORD_BYTES_MAX = 256 << 20;
 /** A read error counts as damage only if it repeats. */
 const READ_ATTEMPTS = 3;
 
@@ -56,6 +58,7 @@ export class ScrubPass {
   #failedReads = 0;
   /** How far the needed files reach so far. */
   #reachedZxid: number;
+  #isNeededUnread = false;
   /** The first fault in the history that recovery would need. */
   #gap: string | null = null;
 
@@ -76,7 +79,11 @@ export class ScrubPass {
       });
     const older = [
       ...targets(synced.slice(0, synced.length - logs.length), 'log', false),
-      ...targets(this.#otherSnapshots(snapshots), 'snap', false),
+      ...targets(
+        snapshots.filter(({ zxid }) => zxid !== baseZxid),
+        'snap',
+        false,
+      ),
     ];
     const needed = [...targets(bases, 'snap', true), ...targets(logs, 'log', true)];
     this.#targets = [...needed, ...this.#withinBudget(older, olderBelowZxid)].reverse();
@@ -103,20 +110,10 @@ export class ScrubPass {
    * Once there is a newer snapshot it does not matter, and a purge may have removed those files.
    */
   gapAt(snapshotZxid: number): string | null {
-    if (snapshotZxid !== this.#baseZxid || this.error !== null) return null;
+    if (snapshotZxid !== this.#baseZxid || this.#isNeededUnread) return null;
     if (this.#gap !== null || this.#reachedZxid >= this.#syncedZxid) return this.#gap;
     const [reached, synced] = [zxidToHex(this.#reachedZxid), zxidToHex(this.#syncedZxid)];
     return `the log ends at zxid 0x${reached}, but 0x${synced} was written`;
-  }
-
-  /** Apache leaves an incomplete file behind when it is stopped during a snapshot. */
-  #otherSnapshots(snapshots: readonly NamedFile[]): NamedFile[] {
-    const { port, watermark } = this.#parts;
-    return snapshots.filter(
-      ({ name, zxid }) =>
-        zxid !== this.#baseZxid &&
-        (zxid >= watermark.ownSinceZxid - 1 || passesQuickTest(port.reader, name)),
-    );
   }
 
   #withinBudget(older: readonly Target[], belowZxid: number): Target[] {
@@ -139,11 +136,12 @@ export class ScrubPass {
     if (target === undefined) return null;
     const { watermark, options } = this.#parts;
     const { name, zxid, directory, untilZxid } = target;
+    const recordBytesMax = Math.max(options.recordBytesMax, OLD_RECORD_BYTES_MAX);
     const isOwn = zxid >= watermark.ownSinceZxid;
     const check =
       directory === 'snap'
         ? new SnapshotFileCheck(name)
-        : new LogFileCheck({ isOwn, untilZxid, recordBytesMax: options.recordBytesMax });
+        : new LogFileCheck({ isOwn, untilZxid, recordBytesMax });
     this.#position = 0;
     this.#isFileEnd = false;
     this.#failedReads = 0;
@@ -176,14 +174,24 @@ export class ScrubPass {
       this.#close(target, check, error);
       return;
     }
-    if (!isGone) this.error ??= error;
-    else if (target.isNeeded) this.#gap ??= `"${target.name}" is missing`;
+    if (!isGone) {
+      this.error ??= error;
+      this.#isNeededUnread ||= target.isNeeded;
+    } else if (target.isNeeded) this.#gap ??= `"${target.name}" is missing`;
     this.#current = null;
   }
 
-  #close({ directory, name, isNeeded }: Target, check: FileCheck, fault: string | null): void {
+  /** Apache leaves an incomplete file behind when it is stopped during a snapshot. */
+  #isLeftover({ directory, name, zxid, isNeeded }: Target): boolean {
+    const { port, watermark } = this.#parts;
+    const isForeign = directory === 'snap' && zxid < watermark.ownSinceZxid;
+    return isForeign && !isNeeded && !passesQuickTest(port.reader, name);
+  }
+
+  #close(target: Target, check: FileCheck, fault: string | null): void {
+    const { directory, name, isNeeded } = target;
     this.#current = null;
-    if (fault !== null) {
+    if (fault !== null && !this.#isLeftover(target)) {
       this.findings.push({ directory, name, message: `"${name}" is damaged: ${fault}` });
     }
     if (!isNeeded || !(check instanceof LogFileCheck)) return;

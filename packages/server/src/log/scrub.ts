@@ -90,10 +90,25 @@ export class Scrub {
 
   /** Once a turn while the server serves. True: call again soon. */
   tick(nowMs: number, snapshotZxid: number, epochs: SettledEpochs | null): boolean {
-    const { scrubIntervalMs, scrubBytesPerSecond } = this.#parts.options;
+    const { scrubIntervalMs } = this.#parts.options;
     if (scrubIntervalMs <= 0 || snapshotZxid === ZXID_NONE) return false;
     if (this.#nextPassMs < 0) this.#nextPassMs = nowMs + Math.min(scrubIntervalMs, FIRST_PASS_MS);
-    if (this.isRepairing) return this.#continueRepair();
+    try {
+      return this.isRepairing ? this.#continueRepair() : this.#read(nowMs, snapshotZxid, epochs);
+    } catch (error) {
+      // A directory or a small file cannot be read. The server itself may not need it.
+      if (!(error instanceof Error && 'code' in error)) throw error;
+      this.#pass = null;
+      this.#findings = [];
+      this.#isSettingAside = false;
+      this.#nextPassMs = nowMs + scrubIntervalMs;
+      this.#onUnread(error.message);
+      return false;
+    }
+  }
+
+  #read(nowMs: number, snapshotZxid: number, epochs: SettledEpochs | null): boolean {
+    const { scrubIntervalMs, scrubBytesPerSecond } = this.#parts.options;
     if (this.#pass === null) {
       if (nowMs < this.#nextPassMs) return false;
       this.#restoreSideFiles(epochs);
@@ -132,6 +147,11 @@ export class Scrub {
     }
   }
 
+  #onUnread(error: string): void {
+    this.stats.error = error;
+    this.#parts.log('warn', 'Scrub', `Cannot check all files: ${error}`);
+  }
+
   #onRestored(name: string): void {
     this.stats.faultCount++;
     this.stats.repairCount++;
@@ -142,8 +162,8 @@ export class Scrub {
     const { txnLog, log } = this.#parts;
     this.#pass = null;
     this.#olderBelowZxid = pass.resumeZxid;
-    this.stats.error = pass.error;
-    if (pass.error !== null) log('warn', 'Scrub', `Cannot check all files: ${pass.error}`);
+    this.stats.error = null;
+    if (pass.error !== null) this.#onUnread(pass.error);
     const findings = [...pass.findings];
     const gap = findings.length === 0 ? pass.gapAt(snapshotZxid) : null;
     if (gap !== null)

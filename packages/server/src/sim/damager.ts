@@ -3,13 +3,13 @@
  * A majority stays intact, and each fault leaves a trace (docs/formats.md, "Limits").
  */
 
-import type { Prng } from '@zabra/protocol';
+import { counterOf, type Prng } from '@zabra/protocol';
 import type { DiskDirectory } from '../log/disk.ts';
 import { zxidOfSegmentName, zxidOfSnapshotName } from '../log/file-names.ts';
 import { readWatermark } from '../log/watermark.ts';
 import type { Peer } from '../peer/peer.ts';
 import { durableReader, logBytesUpTo } from './checkers/durable-history.ts';
-import { DAMAGE_KINDS, damageFile } from './damage-kinds.ts';
+import { DAMAGE_KINDS, type DamageKind, damageFile } from './damage-kinds.ts';
 import { type DiskFile, SECTOR_BYTES } from './disk-file.ts';
 import type { SimEnsemble } from './ensemble.ts';
 import type { SimServer } from './sim-server.ts';
@@ -69,10 +69,7 @@ export class Damager {
     const all = targetsOf(server);
     const targets = all.filter(({ isEvidence }) => before === undefined || !isEvidence);
     if (targets.length === 0) return;
-    // The newest files matter most.
-    const pool = this.#prng.chance(1, 2) ? targets : needed(targets);
-    const { name, file, limitBytes, isEvidence } = this.#prng.pick(pool);
-    const kind = this.#prng.pick(DAMAGE_KINDS);
+    const [{ name, file, limitBytes, isEvidence }, kind] = this.#choose(targets);
     const isSecondSlot = file.sizeBytes > SLOT_BYTES && isEvidence && this.#prng.chance(1, 2);
     const position = this.#prng.below(limitBytes) + (isSecondSlot ? SLOT_BYTES : 0);
     const source = this.#prng.pick(all).file.content();
@@ -90,21 +87,34 @@ export class Damager {
     this.#injuries.set(server, injury);
     this.count++;
   }
+
+  /** The newest files matter most, and the loss of an epoch's end is the hardest to notice. */
+  #choose(targets: readonly Target[]): [Target, DamageKind] {
+    const logs = newest(targets, zxidOfSegmentName, 3);
+    const ending = logs.find(
+      (_, index) => counterOf(zxidOfSegmentName(logs[index - 1]?.name ?? 'log.0')) === 1,
+    );
+    if (ending !== undefined && this.#prng.chance(1, 3)) return [ending, 'deleted'];
+    const needed = [...newest(targets, zxidOfSnapshotName, 1), ...logs];
+    const pool = needed.length > 0 && this.#prng.chance(1, 2) ? needed : targets;
+    return [this.#prng.pick(pool), this.#prng.pick(DAMAGE_KINDS)];
+  }
 }
 
 function passesOf({ machine }: SimServer<Peer>): number {
   return machine?.metrics().find(({ name }) => name === 'zabra_scrub_passes')?.value ?? 0;
 }
 
-/** The newest snapshot and the last log files, or else all. */
-function needed(targets: readonly Target[]): readonly Target[] {
-  const newest = (zxidOf: (name: string) => number, count: number): Target[] =>
-    targets
-      .filter(({ name }) => zxidOf(name) >= 0)
-      .sort((a, b) => zxidOf(b.name) - zxidOf(a.name))
-      .slice(0, count);
-  const found = [...newest(zxidOfSnapshotName, 1), ...newest(zxidOfSegmentName, 3)];
-  return found.length > 0 ? found : targets;
+/** The newest first. */
+function newest(
+  targets: readonly Target[],
+  zxidOf: (name: string) => number,
+  count: number,
+): Target[] {
+  return targets
+    .filter(({ name }) => zxidOf(name) >= 0)
+    .sort((a, b) => zxidOf(b.name) - zxidOf(a.name))
+    .slice(0, count);
 }
 
 /** None without a watermark in force: then it is not known what was acknowledged. */

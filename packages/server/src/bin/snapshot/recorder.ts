@@ -142,6 +142,9 @@ function writeFiles(members: EnsembleConfig, options: RecorderOptions): string {
     standaloneEnabled: false,
     'zabra.healthAddress': '127.0.0.1',
     'zabra.healthPort': 0,
+    // A repair replaces old files, which are what a backup is for.
+    'zabra.autoRepair': false,
+    'zabra.scrubIntervalMs': 0,
     ...more,
   };
   // Nobody connects to a server that is in no list.

@@ -93,6 +93,7 @@ export class StateCheck implements LearnerStateCheck {
   onServing(): void {
     const { agreement } = this.#server.state;
     agreement.isDisputed = false;
+    agreement.gap = null;
     if (agreement.mismatchingSinceZxid !== this.#knownSinceZxid) this.#report();
   }
 

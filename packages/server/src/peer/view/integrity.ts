@@ -6,8 +6,12 @@ import { zxidToHex } from '@zabra/protocol';
 import { listAside } from '../../log/set-aside.ts';
 import type { ServerContext } from '../server-context.ts';
 
+/** Without autopurge the directories are large, so they are not listed for each request. */
+const LISTING_MS = 60_000;
+
 export class IntegrityView {
   readonly #server: ServerContext;
+  #aside = { bytes: 0, repairCount: -1, untilMs: 0 };
 
   constructor(server: ServerContext) {
     this.#server = server;
@@ -46,6 +50,11 @@ export class IntegrityView {
   }
 
   get setAsideBytes(): number {
-    return listAside(this.#server.reader).reduce((sum, { bytes }) => sum + bytes, 0);
+    const [nowMs, { repairCount }] = [this.#server.nowMs(), this];
+    if (nowMs >= this.#aside.untilMs || repairCount !== this.#aside.repairCount) {
+      const bytes = listAside(this.#server.reader).reduce((sum, file) => sum + file.bytes, 0);
+      this.#aside = { bytes, repairCount, untilMs: nowMs + LISTING_MS };
+    }
+    return this.#aside.bytes;
   }
 }
