@@ -61,7 +61,13 @@ class Trial {
   }
 
   /** A read that is asked for, of up to `count` bytes; the request when it is complete. */
-  async read(directory: DiskDirectory, name: string, at: number, count: number): Promise<ReadFile> {
+  async read(
+    directory: DiskDirectory,
+    name: string,
+    at: number,
+    count: number,
+    isUncached = false,
+  ): Promise<ReadFile> {
     const target = new Uint8Array(count).fill(9);
     const token = ++this.#lastToken;
     const request: ReadFile = {
@@ -71,7 +77,7 @@ class Trial {
       name,
       position: at,
       target,
-      isUncached: false,
+      isUncached,
       bytesRead: 0,
     };
     this.disk.submit(request);
@@ -367,6 +373,15 @@ function askedReads(trial: () => Trial): void {
     assert.deepEqual(await found(), [1, 2, 3, 4, 5, 0]);
     await trial().done({ ...write, position: 5, pieces: [bytes(6)], sync: true });
     assert.deepEqual(await found(), [1, 2, 3, 4, 5, 6]);
+  });
+
+  it('reads the same past the page cache, up to the end of the file', async () => {
+    const created = { kind: 'create', directory: 'log', name: 'log.1' } as const;
+    await trial().done({ ...created, preallocateBytes: 5000, bytes: bytes(1, 2) });
+    const first = await trial().read('log', 'log.1', 0, 4096, true);
+    assert.deepEqual([first.bytesRead, ...first.target.subarray(0, 3)], [4096, 1, 2, 0]);
+    assert.equal((await trial().read('log', 'log.1', 4096, 4096, true)).bytesRead, 904);
+    assert.equal((await trial().read('log', 'log.1', 8192, 4096, true)).bytesRead, 0);
   });
 
   it('refuses to read a file that is not there, and goes on', async () => {

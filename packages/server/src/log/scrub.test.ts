@@ -1,0 +1,91 @@
+/**
+ * The scrub of a standalone server: its repairs, its rate, and errors that are not damage.
+ * Simulated ensembles cover each kind of file and damage (`test/damage`).
+ */
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Host, restarted } from './ledger.test-kit.ts';
+import { MemoryDisk } from './memory-disk.test-kit.ts';
+
+const OPTIONS = { isEnsemble: false, scrubIntervalMs: 1000, preAllocBytes: 0 };
+const TURN_MS = 10;
+
+class Scrubbed {
+  readonly host: Host;
+  nowMs = 0;
+
+  constructor(count: number, bytes: number, scrubBytesPerSecond = 8 << 20) {
+    this.host = new Host(new MemoryDisk(), { ...OPTIONS, scrubBytesPerSecond });
+    assert.equal(this.host.recover(), null);
+    for (let index = 0; index < count; index++) this.host.append(bytes);
+    this.host.settle();
+  }
+
+  runUntil(isOver: () => boolean): void {
+    const { host } = this;
+    for (const untilMs = this.nowMs + 60_000; !isOver(); this.nowMs += TURN_MS) {
+      assert.ok(this.nowMs < untilMs, host.messages.join('\n'));
+      if (host.storage.wantsRepairSnapshot(host.storage.syncedZxid)) host.snapshot();
+      host.storage.scrub(this.nowMs);
+      host.settle();
+    }
+  }
+}
+
+test('the scrub saves a standalone server that could not have started again', () => {
+  const scrubbed = new Scrubbed(10, 20);
+  const { disk, storage, appended } = scrubbed.host;
+  const bytes = disk.bytes('log', 'log.1').slice();
+  bytes[100] = (bytes[100] as number) ^ 1;
+  disk.put('log', 'log.1', bytes);
+  scrubbed.runUntil(() => storage.hasDamagedFiles);
+  scrubbed.runUntil(() => storage.scrubStats.passCount === 1);
+  assert.deepEqual(storage.scrubStats, {
+    passCount: 1,
+    faultCount: 1,
+    repairCount: 1,
+    error: null,
+  });
+  assert.deepEqual(disk.bytes('log', 'zabra.damaged.1.log.1'), bytes);
+  assert.deepEqual(restarted(disk, OPTIONS).ledger.entries, appended);
+});
+
+test('the scrub reads no faster than its rate', () => {
+  const scrubbed = new Scrubbed(20, 50_000, 200_000);
+  scrubbed.runUntil(() => scrubbed.host.storage.scrubStats.passCount === 1);
+  const seconds = (scrubbed.nowMs - OPTIONS.scrubIntervalMs) / 1000;
+  assert.ok(seconds > 4 && seconds < 6, `a megabyte took ${seconds} s`);
+});
+
+test('an error that is not damage repairs nothing, and is reported until a pass succeeds', () => {
+  const scrubbed = new Scrubbed(10, 20);
+  const { disk, storage } = scrubbed.host;
+  const list = disk.list.bind(disk);
+  disk.list = () => {
+    throw Object.assign(new Error('EMFILE: too many open files'), { code: 'EMFILE' });
+  };
+  scrubbed.runUntil(() => storage.scrubStats.error !== null);
+  assert.match(storage.scrubStats.error ?? '', /EMFILE/);
+  disk.list = list;
+  scrubbed.runUntil(() => storage.scrubStats.passCount === 1);
+  assert.deepEqual(storage.scrubStats, {
+    passCount: 1,
+    faultCount: 0,
+    repairCount: 0,
+    error: null,
+  });
+});
+
+test('recovery refuses files that do not reproduce the checkpoint', () => {
+  const { host } = new Scrubbed(3, 20);
+  const { hi, lo } = restarted(host.disk, OPTIONS).ledger.digest;
+  for (const [digest, refusal] of [
+    [lo, /^$/],
+    [lo + 1, /^The files give the digest .* at zxid 0x3/],
+  ] as const) {
+    host.storage.checkpointBy(() => ({ zxid: 3, hi, lo: digest }));
+    host.await(host.storage.close());
+    assert.match(new Host(host.disk, OPTIONS).recover() ?? '', refusal);
+  }
+});
