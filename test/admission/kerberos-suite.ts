@@ -3,7 +3,7 @@
  * realm TEST.LOCAL is the servers' own, and trusts OTHER.LOCAL.
  */
 
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { freePorts } from '#server/bin/free-ports.test-kit.js';
 import { type Kdc, OTHER_REALM, REALM } from '../interop/kdc.ts';
@@ -64,7 +64,41 @@ function withKrb5(name: string, text: (kdc: Kdc) => string): Setup {
   });
 }
 
+/** The entries of a principal's keytab, with another key version number if one is given. */
+function entriesOf(kdc: Kdc, principal: string, version?: number): Buffer[] {
+  const keytab = readFileSync(kdc.keytabOf(principal));
+  const entries: Buffer[] = [];
+  for (let at = 2; at < keytab.length; at += 4 + keytab.readInt32BE(at)) {
+    const entry = keytab.subarray(at, at + 4 + keytab.readInt32BE(at));
+    // The number is there twice: in a byte after the name, its type and a time, and at the end.
+    const host = principal.split('/').at(-1) ?? '';
+    if (version !== undefined) {
+      entry[entry.indexOf(host) + host.length + 8] = version;
+      entry.writeUInt32BE(version, entry.length - 4);
+    }
+    entries.push(entry);
+  }
+  return entries;
+}
+
+/** Logins whose keytab has the keys of HTTP/localhost, then their own with version 1, not 2. */
+function renumbered(principal: string, ...sections: readonly string[]): (kdc: Kdc) => string {
+  return (kdc) => {
+    const file = join(kdc.directory, 'renumbered.keytab');
+    const entries = [...entriesOf(kdc, 'HTTP/localhost'), ...entriesOf(kdc, principal, 1)];
+    writeFileSync(file, Buffer.concat([Buffer.of(5, 2), ...entries]));
+    const logins = sections.map((section) => kdc.login(section, principal));
+    return logins.join('').replaceAll(kdc.keytabOf(principal), file);
+  };
+}
+
 const CLIENTS = [
+  clients(
+    'a shared keytab with another key version',
+    [],
+    { ...principals('alice'), ...BAD_TOKENS('alice') },
+    { jaas: renumbered(SERVICE, 'Server') },
+  ),
   clients('defaults', [], {
     ...USERS,
     ...principals('alice\\@corp'),
@@ -183,6 +217,11 @@ const BY_HOST = ['quorum.auth.kerberos.servicePrincipal=zkquorum/_HOST'];
 const FEW = principals(MEMBER, 'alice', 'zkquorum', 'zkquorum/elsewhere');
 
 const MEMBERS = [
+  memberScenario(
+    'Kerberos members, a shared keytab with another key version',
+    { ...members(MEMBER, BY_HOST), jaas: renumbered(MEMBER, 'QuorumServer', 'QuorumLearner') },
+    { ...principals(MEMBER, 'alice'), ...BAD_TOKENS(MEMBER) },
+  ),
   memberScenario('Kerberos members, _HOST', members(MEMBER, BY_HOST), {
     ...FEW,
     ...principals('zkquorum/127.0.0.2', 'zkquorum/LOCALHOST', 'zkquorum/localhost.', 'localhost'),

@@ -8,6 +8,7 @@ import fs from 'node:fs';
 import { createRequire } from 'node:module';
 import type * as Koffi from 'koffi';
 import type { Krb5Settings } from '../config/krb5-settings.ts';
+import { keytabFor } from './keytab.ts';
 
 const LIBRARIES = ['libgssapi_krb5.so.2', 'libgssapi_krb5.dylib', 'libgssapi.so.3'];
 /** Of a principal as Kerberos writes it. */
@@ -21,6 +22,8 @@ const [INITIATE, ACCEPT] = [1, 2];
 /** The other side proves itself too; no packet counts twice; what is signed can be checked. */
 const FLAGS = MUTUAL | 4 | 8 | 32;
 const [GSS_CODE, MECH_CODE] = [1, 2];
+/** MIT's minor statuses for BAD_INTEGRITY, NOT_US, BADKEYVER and NOKEY of RFC 4120. */
+const WRONG_KEY = new Set([31, 35, 44, 45].map((code) => 0x96c73a00 + code));
 
 type Library = Koffi.LibraryHandle;
 type Native = ReturnType<Library['func']>;
@@ -32,11 +35,33 @@ interface GssBuffer {
   value: Pointer;
 }
 
+export interface Acceptor {
+  readonly principal: string;
+  readonly keytab: string;
+  readonly credentials: Pointer;
+}
+
+interface AcceptStep {
+  readonly isDone: boolean;
+  readonly answer: Buffer;
+  readonly client: string;
+}
+
+class GssError extends Error {
+  readonly minor: number;
+
+  constructor(message: string, minor: number) {
+    super(message);
+    this.minor = minor;
+  }
+}
+
 const MINOR = '_Out_ uint32_t *';
 
 export class GssApi {
   readonly #koffi: typeof Koffi;
   readonly #library: Library;
+  #createMemoryFile: Native | null = null;
   /** Null where the library's default must do. */
   readonly #replayCache: string | null;
 
@@ -68,12 +93,19 @@ export class GssApi {
    * its replay cache only in a file, and a container may have no writable directory for it.
    */
   #memoryFile(text: string): string | null {
+    const fd = this.#openInMemory(Buffer.from(text));
+    return fd === null ? null : `/proc/self/fd/${fd}`;
+  }
+
+  #openInMemory(bytes: Buffer): number | null {
     if (process.platform !== 'linux' || !fs.existsSync('/proc/self/fd')) return null;
-    const create = this.#koffi.load(null).func('int memfd_create(const char *, unsigned int)');
-    const fd = create('zabra-kerberos', MFD_CLOEXEC) as number;
+    this.#createMemoryFile ??= this.#koffi
+      .load(null)
+      .func('int memfd_create(const char *, unsigned int)');
+    const fd = this.#createMemoryFile('zabra-kerberos', MFD_CLOEXEC) as number;
     if (fd < 0) return null;
-    fs.writeSync(fd, text);
-    return `/proc/self/fd/${fd}`;
+    fs.writeSync(fd, bytes);
+    return fd;
   }
 
   #open(): Library {
@@ -111,8 +143,9 @@ export class GssApi {
       });
     });
     if ((major & ~CONTINUE_NEEDED) === 0) return major;
-    throw new Error(
+    throw new GssError(
       `${this.#statusText(major, GSS_CODE)}: ${this.#statusText(minor[0], MECH_CODE)}`,
+      minor[0],
     );
   }
 
@@ -145,7 +178,12 @@ export class GssApi {
   }
 
   /** To accept others as that principal, out of a keytab. */
-  async acquire(principal: string, keytab: string): Promise<Pointer> {
+  async acquire(principal: string, keytab: string): Promise<Acceptor> {
+    return { principal, keytab, credentials: await this.#acquireToAccept(principal, keytab) };
+  }
+
+  /** Without a principal, for every key in the keytab. */
+  async #acquireToAccept(principal: string | null, keytab: string): Promise<Pointer> {
     const elements = [{ key: 'keytab', value: keytab }];
     if (this.#replayCache !== null) {
       elements.push({ key: 'rcache', value: `file2:${this.#replayCache}` });
@@ -172,11 +210,11 @@ export class GssApi {
   }
 
   async #acquire(
-    principal: string,
+    principal: string | null,
     usage: number,
     elements: readonly { readonly key: string; readonly value: string }[],
   ): Promise<Pointer> {
-    const name = await this.importName(principal);
+    const name: Slot = principal === null ? [null] : await this.importName(principal);
     const store = { count: elements.length, elements };
     const acquireFrom = this.#native(
       'gss_acquire_cred_from',
@@ -193,11 +231,50 @@ export class GssApi {
   }
 
   /** A step of the exchange; `context` is null before the first and replaced by it. */
-  async accept(
+  async accept(context: Slot, acceptor: Acceptor, token: Buffer): Promise<AcceptStep> {
+    const isFirst = context[0] === null;
+    try {
+      return await this.#accept(context, acceptor.credentials, token);
+    } catch (error) {
+      if (!isFirst || !(error instanceof GssError) || !WRONG_KEY.has(error.minor)) throw error;
+      this.release(context);
+      const step = await this.#acceptAnyVersion(context, acceptor, token);
+      if (step === null) throw error;
+      return step;
+    }
+  }
+
+  /**
+   * Java does not require a key to have the ticket's version number. The library does, unless it is
+   * given no principal, and then it tries every key. So it gets a copy of the keytab without the
+   * keys of other principals. Null if the system has no files in memory.
+   */
+  async #acceptAnyVersion(
     context: Slot,
-    credentials: Pointer,
+    { principal, keytab }: Acceptor,
     token: Buffer,
-  ): Promise<{ isDone: boolean; answer: Buffer; client: string }> {
+  ): Promise<AcceptStep | null> {
+    const bytes = await fs.promises.readFile(keytab.replace(/^(?:WR)?FILE:/, ''));
+    const fd = this.#openInMemory(keytabFor(principal, bytes));
+    if (fd === null) return null;
+    const credentials: Slot = [null];
+    try {
+      credentials[0] = await this.#acquireToAccept(null, `FILE:/proc/self/fd/${fd}`);
+      return await this.#accept(context, credentials[0], token);
+    } catch (error) {
+      if (!(error instanceof GssError) || !WRONG_KEY.has(error.minor)) throw error;
+      throw new Error(
+        `no key of "${principal}" in "${keytab}" decrypts the ticket: it is for another service, ` +
+          `or the keytab lacks its key or encryption type. Compare "klist -ke" with "kvno"`,
+        { cause: error },
+      );
+    } finally {
+      this.releaseCredentials(credentials);
+      fs.closeSync(fd);
+    }
+  }
+
+  async #accept(context: Slot, credentials: Pointer, token: Buffer): Promise<AcceptStep> {
     const native = this.#native(
       'gss_accept_sec_context',
       '_Inout_ void **, void *, gss_buffer *, void *, _Out_ void **, void *, ' +

@@ -9,7 +9,7 @@ import type { KerberosLogins } from '../config/kerberos-settings.ts';
 import type { KerberosLogin } from '../config/jaas-sections.ts';
 import type { Output, SaslAnswer, SaslStep } from '../peer/ready.ts';
 import { CallLimit } from './call-limit.ts';
-import { GssApi } from './gssapi.ts';
+import { type Acceptor, GssApi } from './gssapi.ts';
 import { KerberosTickets } from './kerberos-tickets.ts';
 
 /** No layer, and so no size of its packets. */
@@ -46,7 +46,7 @@ interface Visit {
 
 export class KerberosDoor {
   readonly #api: GssApi;
-  readonly #credentials: Readonly<Record<Output['lane'], unknown>>;
+  readonly #credentials: Readonly<Record<Output['lane'], Acceptor | null>>;
   readonly #tickets: KerberosTickets | null;
   /** This member's principal, if it logs in at the others. */
   readonly #ownName: string | null;
@@ -58,7 +58,7 @@ export class KerberosDoor {
 
   private constructor(
     api: GssApi,
-    credentials: Readonly<Record<Output['lane'], unknown>>,
+    credentials: Readonly<Record<Output['lane'], Acceptor | null>>,
     members: KerberosLogins['members'],
     onAnswer: (answer: SaslAnswer) => void,
     warn: (message: string) => void,
@@ -78,15 +78,17 @@ export class KerberosDoor {
     warn: (message: string) => void = () => {},
   ): Promise<KerberosDoor> {
     const api = new GssApi(krb5);
-    const acquire = async (login: KerberosLogin | undefined | null): Promise<unknown> => {
+    const acquire = async (login: KerberosLogin | undefined | null): Promise<Acceptor | null> => {
       if (login === undefined || login === null) return null;
       return await api.acquire(login.principal, login.keytab).catch(({ message }: Error) => {
-        throw new Error(`"${login.principal}" with "${login.keytab}": ${message}`);
+        const remedy = 'Check that "klist -k" lists the principal in the same letter case';
+        throw new Error(`"${login.principal}" with "${login.keytab}": ${message}. ${remedy}`);
       });
     };
     const credentials = { client: await acquire(clients), link: await acquire(members?.accepting) };
     // Only to find a missing key now; tickets are obtained when a member is dialed.
-    if (members?.mustDial) api.releaseCredentials([await acquire(members.dialing)]);
+    if (members?.mustDial)
+      api.releaseCredentials([(await acquire(members.dialing))?.credentials ?? null]);
     return new KerberosDoor(api, credentials, members, onAnswer, warn);
   }
 
@@ -160,12 +162,12 @@ export class KerberosDoor {
 class AcceptedVisit implements Exchange {
   readonly context: Slot = [null];
   readonly #api: GssApi;
-  readonly #credentials: unknown;
+  readonly #credentials: Acceptor | null;
   readonly #isMember: boolean;
   #state: 'context' | 'established' | 'offered' = 'context';
   #userName = '';
 
-  constructor(api: GssApi, credentials: unknown, isMember: boolean) {
+  constructor(api: GssApi, credentials: Acceptor | null, isMember: boolean) {
     this.#api = api;
     this.#credentials = credentials;
     this.#isMember = isMember;
