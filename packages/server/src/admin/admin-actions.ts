@@ -21,7 +21,7 @@ import type { StateLoad } from '../ops/whole-state.ts';
 import { X509_SCHEME } from '../ops/x509-provider.ts';
 import type { AdminDoor } from '../peer/admin-door.ts';
 import type { Json } from '../peer/view/json-text.ts';
-import { x509Identities } from './admin-identity.ts';
+import { AdminIdentity } from './admin-identity.ts';
 import { allowUpload } from './bounded-server.ts';
 
 /** What leaves: an answer in JSON, or the file of a snapshot. */
@@ -50,12 +50,18 @@ const NOT_SERVING = 'This ZooKeeper instance is not currently serving requests';
 export class AdminActions {
   readonly #door: AdminDoor;
   readonly #options: ActionOptions;
+  readonly #identity: AdminIdentity;
   #nextSnapshotMs = Number.NEGATIVE_INFINITY;
   #nextRestoreMs = Number.NEGATIVE_INFINITY;
 
   constructor(door: AdminDoor, options: ActionOptions) {
     this.#door = door;
     this.#options = options;
+    this.#identity = new AdminIdentity(options, options.warn);
+  }
+
+  close(): void {
+    this.#identity.close();
   }
 
   /** Null for a command that is none of these. */
@@ -98,7 +104,7 @@ export class AdminActions {
   }
 
   #x509Identities(socket: net.Socket, host: string): Promise<readonly Id[]> {
-    return x509Identities(socket, this.#options).catch(({ message }: Error) => {
+    return this.#identity.of(socket).catch(({ message }: Error) => {
       this.#options.warn(`Cannot authenticate ${host} by x509: ${message}`);
       return [];
     });

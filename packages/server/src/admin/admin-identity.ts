@@ -9,36 +9,54 @@ import type net from 'node:net';
 import { TLSSocket } from 'node:tls';
 import type { Id } from '@zabra/protocol';
 import type { AdminSettings } from '../config/admin-settings.ts';
-import type { TlsTrust } from '../config/tls-settings.ts';
 import { certificatesIn, pathToAnchor, pemBlocks } from '../io/certificate-path.ts';
 import { identitiesOf } from '../io/certificate-subject.ts';
-import { currentAnchors } from '../io/current-anchors.ts';
+import { LastGoodTrust } from '../io/last-good-trust.ts';
 import { checkConstraints } from '../io/path-constraints.ts';
 import { PeerTrust } from '../io/peer-trust.ts';
-import { readAuthorities } from '../io/pem-files.ts';
 import { onChainRefused, peerCertificate, presentedChain } from '../io/presented-chain.ts';
 
-/** Rejects with the reason when the caller has none. */
-export async function x509Identities(
-  socket: net.Socket,
-  { tls, clientTrust }: Pick<AdminSettings, 'tls' | 'clientTrust'>,
-): Promise<readonly Id[]> {
-  const isValidated = socket instanceof TLSSocket && socket.authorized;
-  const certificate = isValidated ? peerCertificate(socket) : undefined;
-  if (!isValidated || certificate === undefined || tls === null) {
-    throw new Error('it presented no certificate; that needs HTTPS and admin.needClientAuth=true');
+export class AdminIdentity {
+  readonly #isHttps: boolean;
+  /** Null if the port's own truststore is all that counts. */
+  readonly #stores: readonly [port: LastGoodTrust, clients: LastGoodTrust] | null;
+
+  constructor(
+    { tls, clientTrust }: Pick<AdminSettings, 'tls' | 'clientTrust'>,
+    warn: (message: string) => void,
+  ) {
+    this.#isHttps = tls !== null;
+    this.#stores =
+      tls === null || clientTrust === null
+        ? null
+        : [new LastGoodTrust(tls, warn), new LastGoodTrust(clientTrust, warn)];
   }
-  if (clientTrust !== null) await validateAsClient(socket, tls, clientTrust);
-  return identitiesOf(certificate);
+
+  /** Rejects with the reason when the caller has none. */
+  async of(socket: net.Socket): Promise<readonly Id[]> {
+    const isValidated = socket instanceof TLSSocket && socket.authorized;
+    const certificate = isValidated ? peerCertificate(socket) : undefined;
+    if (!isValidated || certificate === undefined || !this.#isHttps) {
+      throw new Error(
+        'it presented no certificate; that needs HTTPS and admin.needClientAuth=true',
+      );
+    }
+    if (this.#stores !== null) await validateAsClient(socket, ...this.#stores);
+    return identitiesOf(certificate);
+  }
+
+  close(): void {
+    for (const store of this.#stores ?? []) store.close();
+  }
 }
 
-async function validateAsClient(socket: TLSSocket, port: TlsTrust, clients: TlsTrust) {
+async function validateAsClient(socket: TLSSocket, port: LastGoodTrust, clients: LastGoodTrust) {
   // OpenSSL's trust settings may restrict a certificate, and are not evaluated here.
   const isPlain = (block: string) => !block.startsWith('-----BEGIN TRUSTED');
-  const clientCa = pemBlocks(trustedPem(clients)).filter(isPlain).join('');
-  const [ofPort, ofClients] = [certificatesIn(trustedPem(port)), certificatesIn(clientCa)];
+  const clientCa = pemBlocks(clients.anchors()).filter(isPlain).join('');
+  const [ofPort, ofClients] = [certificatesIn(port.anchors()), certificatesIn(clientCa)];
   const chain = presentedChain(socket, ofPort, ofClients);
-  const trust = new PeerTrust(clients.revocation);
+  const trust = new PeerTrust(clients.settings.revocation);
   trust.setAnchors(clientCa);
   try {
     const objection = await trust.objection(chain);
@@ -48,9 +66,4 @@ async function validateAsClient(socket: TLSSocket, port: TlsTrust, clients: TlsT
     onChainRefused(chain);
     throw error;
   }
-}
-
-/** These commands are rare, so the file is read each time and is never out of date. */
-function trustedPem({ prefix, trustFile, trustPassword }: TlsTrust): string {
-  return currentAnchors(readAuthorities(trustFile, `${prefix}trustStore`, trustPassword).ca);
 }

@@ -82,6 +82,7 @@ export class AdminServer {
 
   close(): void {
     this.#listener.close();
+    this.#actions.close();
     this.#http.closeAllConnections();
   }
 

@@ -6,6 +6,7 @@ import { describe, it } from 'node:test';
 import { Secret, type StorePassword } from '../config/tls-settings.ts';
 import type { TlsFrontSettings } from './tls-front.ts';
 import { Authority, CN, writePem } from './certificates.test-kit.ts';
+import { PemFiles } from './pem-files.ts';
 import { TlsFront } from './tls-front.ts';
 import {
   alice,
@@ -130,6 +131,41 @@ describe('PemFiles', () => {
     assert.match(seat.log[1] ?? '', /^warn Certificate 2 in ".*damaged.pem" .* is damaged/);
     assert.equal(await hello(seat, alice), '<hello>');
     assert.notEqual(await hello(seat, stranger), '<hello>');
+  });
+
+  it('reports a certificate whose markers are damaged, wherever it is in a truststore', () => {
+    const warnings = (text: string): string => {
+      const files = new PemFiles({
+        ...SETTINGS,
+        trustFile: writePem(directory, 'stray.pem', text),
+      });
+      return files.warnings(files.read()).join();
+    };
+    const { pem } = theirs;
+    for (const damaged of [
+      pem.slice(1),
+      pem.replace('-----\n', '----\n'),
+      pem.replace('-----END', '----END'),
+      pem.replace(/.*\n/, ''),
+      `${pem.replaceAll('\n', '\\n')}\n`,
+      `${pem.replaceAll('\n', ' ')}\n`,
+      `ca: ${pem}`,
+      `# A comment\n${pem.slice(1)}`,
+      '-----BEGIN CERT\n',
+    ]) {
+      assert.match(warnings(ours.pem + damaged), /is damaged/, damaged);
+      if (!damaged.includes('\n----END')) assert.match(warnings(damaged + ours.pem), /line \d+ of/);
+    }
+    for (const harmless of [
+      pem.replaceAll(/^(?=.)/gm, '// '),
+      `# ${pem.replaceAll('\n', ' ')}\n`,
+      '# Paste from -----BEGIN CERTIFICATE----- on\n',
+      pem.replaceAll('CERTIFICATE', 'CERTIFICATE REQUEST'),
+      pem.replaceAll('CERTIFICATE', 'X509 CRL'),
+      ours.pem,
+    ]) {
+      assert.equal(warnings(harmless + ours.pem + harmless), '', harmless);
+    }
   });
 
   it('reads changed files for new connections, and keeps the old when they are bad', async () => {

@@ -16,12 +16,15 @@ import { certificatesIn, isInValidity, pemBlocks, subjectOf } from './certificat
 import { isKeyStore, readKeyEntry, readTrustedEntries } from './key-store.ts';
 
 /** How often the files are looked at. */
-const POLL_MS = 2000;
+export const POLL_MS = 2000;
 /** Several files may change one behind the other, and one may be half written. */
 const SETTLE_MS = 300;
 const RETRY_MS_MAX = 3_600_000;
 const NO_KEY = 'it holds no key and certificate in PEM form';
 const ENCRYPTED = /-----BEGIN ENCRYPTED PRIVATE KEY-----|^Proc-Type: 4,ENCRYPTED/m;
+const MARKER = /(?:BEGIN|END)\s+(?:TRUSTED |X509 )?CERTIFICATE(?! REQUEST)|^-----B[A-Z ]*$/m;
+/** A certificate whose first line is commented out, or any other comment line. */
+const COMMENT = /^(?:#|;|\/\/)(?:.*-----BEGIN .*\n[^-]*-----END )?.*/gm;
 /** Keys of 1024 bits and more, as in Java. Node 20 has this level by default, Node 24 a higher. */
 const SECURITY_LEVEL = '@SECLEVEL=1';
 
@@ -90,13 +93,8 @@ export class PemFiles {
     return [this.#damage(context) ?? [], ambiguous, stale.length > 0 ? ignored : []].flat();
   }
 
-  /** Says which part of a PEM truststore OpenSSL skips; null if it reads all of it. */
   #damage({ ca = '' }: SecureContextOptions): string | null {
-    const readCount = certificatesIn(String(ca)).length;
-    if (readCount === pemBlocks(String(ca)).length) return null;
-    const { trustFile, prefix } = this.#settings;
-    const what = `Certificate ${readCount + 1} in "${trustFile}" (${prefix}trustStore.location)`;
-    return `${what} is damaged: it and the certificates after it are not trusted`;
+    return truststoreDamage(String(ca), this.#settings);
   }
 
   /** Why the own certificate has expired, or its chain is not valid yet; null if neither. */
@@ -169,6 +167,30 @@ export class PemFiles {
       this.#reloadIn(Math.min(earlyMs + POLL_MS, RETRY_MS_MAX), listener);
     }
   }
+}
+
+/** Says which part of a PEM truststore OpenSSL skips; null if it reads all of it. */
+export function truststoreDamage(
+  pem: string,
+  { trustFile, prefix }: Pick<TlsIdentity, 'trustFile' | 'prefix'>,
+): string | null {
+  const file = `"${trustFile}" (${prefix}trustStore.location)`;
+  const [readCount, blocks] = [certificatesIn(pem).length, pemBlocks(pem)];
+  if (readCount < blocks.length) {
+    const what = `Certificate ${readCount + 1} in ${file}`;
+    return `${what} is damaged: it and the certificates after it are not trusted`;
+  }
+  const blank = (text: string): string => text.replaceAll(/.+/g, '');
+  const rest = blocks.reduce(
+    (text, block) => text.replace(block, blank),
+    pem.replace(COMMENT, blank),
+  );
+  const at = rest.search(MARKER);
+  if (at < 0) return null;
+  return (
+    `The certificate at line ${rest.slice(0, at).split('\n').length} of ${file} is damaged and ` +
+    'not trusted: its BEGIN and END markers must be complete, and each on a line of its own'
+  );
 }
 
 /** A certificate of the chain that is not valid yet. */
