@@ -58,6 +58,9 @@ export function dialTls(options: TlsOptions): Dial {
         servername: serverName ?? (isIP(host) === 0 ? host : ''),
         ...(!verifyHostname ? { checkServerIdentity: () => undefined } : {}),
       });
+      // Node asks for the server's whole chain, and never returns if trusted CAs have signed each
+      // other. OpenSSL has validated the chain by then; the host check needs only its first link.
+      Object.assign(socket, { getPeerCertificate: socket.getPeerCertificate.bind(socket, false) });
       cancel = () => socket.destroy();
       socket.once('secureConnect', () => settle(socket, ''));
       socket.on('error', (error) => settle(null, error.message));

@@ -4,7 +4,7 @@
  */
 
 import net from 'node:net';
-import { connect as connectTls, type ConnectionOptions } from 'node:tls';
+import { connect as connectTls, type ConnectionOptions, TLSSocket } from 'node:tls';
 import { formatHostPort } from '@zabra/protocol';
 
 const ANSWER_BYTES_MAX = 16 * 1024 * 1024;
@@ -20,6 +20,10 @@ export function askWord(
     const chunks: Buffer[] = [];
     let bytes = 0;
     const socket = tls === null ? net.connect({ host, port }) : connectTls({ host, port, ...tls });
+    if (socket instanceof TLSSocket) {
+      // Node asks for the whole chain, and never returns if trusted CAs have signed each other.
+      Object.assign(socket, { getPeerCertificate: socket.getPeerCertificate.bind(socket, false) });
+    }
     const fail = (reason: string): void => {
       socket.destroy();
       reject(new Error(`${formatHostPort({ host, port })} does not answer ${word}: ${reason}`));
