@@ -97,7 +97,7 @@ describe('Kerberos tickets of a member', () => {
     const strangers = ['a', 'b', 'c', 'd', 'e'].map((host) => logIn(`zkquorum/${host}@${REALM}`));
     assert.equal(await logIn(), OWN_NAME);
     // There is also a ticket for a member that has only connected to us. It is for another key.
-    assert.match(await logIn(OWN_NAME), /ticket isn't for us/);
+    assert.match(await logIn(OWN_NAME), /no key of .* decrypts the ticket/);
     for (const failure of await Promise.all(strangers)) assert.match(failure, /KDC.*no answer/);
     assert.equal(held.length, 1, 'only one thread waits for the KDC');
     assert.equal(await logIn(), OWN_NAME);
