@@ -136,6 +136,8 @@ export interface HostOptions extends Partial<Omit<StorageOptions, 'listener'>> {
 export class Crashed extends Error {}
 
 export class Host implements StorageListener {
+  /** Of the ledgers that recovery fills; 0: digests are off. */
+  digest = { hi: 0, lo: 0 };
   readonly disk: MemoryDisk;
   readonly storage: Storage;
   readonly prng: Prng;
@@ -178,6 +180,7 @@ export class Host implements StorageListener {
   /** Recovers to the end, in slices; returns the failure's message or null. */
   recover(bytesMax = 700): string | null {
     this.ledger = new Ledger();
+    Object.assign(this.ledger.digest, this.digest);
     this.storage.recover(this.ledger);
     for (;;) {
       const step = this.storage.step(bytesMax);

@@ -25,7 +25,7 @@ const READ_ATTEMPTS = 3;
 
 export interface ScrubFinding {
   readonly directory: DiskDirectory;
-  /** Null: the fault is a gap or a missing file, so there is nothing to set aside. */
+  /** Null: the fault is a gap or a missing file. */
   readonly name: string | null;
   readonly message: string;
 }
@@ -59,7 +59,8 @@ export class ScrubPass {
   /** How far the needed files reach so far. */
   #reachedZxid: number;
   #isNeededUnread = false;
-  /** The first fault in the history that recovery would need. */
+  #isBaseMissing: boolean;
+  /** The first gap in the log files that recovery would need. */
   #gap: string | null = null;
 
   constructor(parts: StorageParts, baseZxid: number, olderBelowZxid: number) {
@@ -71,7 +72,7 @@ export class ScrubPass {
     const synced = segments.filter(({ zxid }) => zxid <= this.#syncedZxid);
     const logs = segmentsFrom(synced, baseZxid);
     const bases = snapshots.filter(({ zxid }) => zxid === baseZxid);
-    if (bases.length === 0) this.#gap = `"${snapshotName(baseZxid)}" is missing`;
+    this.#isBaseMissing = bases.length === 0;
     const targets = (files: readonly NamedFile[], directory: DiskDirectory, isNeeded: boolean) =>
       files.map((file) => {
         const isGrowing = directory === 'log' && file === synced.at(-1);
@@ -109,11 +110,14 @@ export class ScrubPass {
    * Why recovery could not rebuild the synced history, although no file that was read is damaged.
    * Once there is a newer snapshot it does not matter, and a purge may have removed those files.
    */
-  gapAt(snapshotZxid: number): string | null {
+  missingAt(snapshotZxid: number): ScrubFinding | null {
     if (snapshotZxid !== this.#baseZxid || this.#isNeededUnread) return null;
-    if (this.#gap !== null || this.#reachedZxid >= this.#syncedZxid) return this.#gap;
     const [reached, synced] = [zxidToHex(this.#reachedZxid), zxidToHex(this.#syncedZxid)];
-    return `the log ends at zxid 0x${reached}, but 0x${synced} was written`;
+    const short = `the log ends at zxid 0x${reached}, but 0x${synced} was written`;
+    const gap = this.#gap ?? (this.#reachedZxid < this.#syncedZxid ? short : null);
+    if (gap !== null) return { directory: 'log', name: null, message: `Data is missing: ${gap}` };
+    const message = `Data is missing: "${snapshotName(snapshotZxid)}" is missing`;
+    return this.#isBaseMissing ? { directory: 'snap', name: null, message } : null;
   }
 
   #withinBudget(older: readonly Target[], belowZxid: number): Target[] {
@@ -177,7 +181,8 @@ export class ScrubPass {
     if (!isGone) {
       this.error ??= error;
       this.#isNeededUnread ||= target.isNeeded;
-    } else if (target.isNeeded) this.#gap ??= `"${target.name}" is missing`;
+    } else if (target.isNeeded && target.directory === 'snap') this.#isBaseMissing = true;
+    else if (target.isNeeded) this.#gap ??= `"${target.name}" is missing`;
     this.#current = null;
   }
 

@@ -13,8 +13,8 @@ import {
   CURRENT_EPOCH_FILE,
   snapshotName,
   WATERMARK_FILE,
-  zxidOfSegmentName,
 } from './file-names.ts';
+import { type FilePlace, filesToSetAside } from './scrub-aside.ts';
 import { type ScrubFinding, ScrubPass } from './scrub-pass.ts';
 import { asideName, nextRepairNumber, trimAside } from './set-aside.ts';
 import type { StorageParts } from './storage-parts.ts';
@@ -50,6 +50,8 @@ export class Scrub {
   #neededZxid: number = ZXID_NONE;
   /** Of that snapshot, once it is written. */
   #writtenZxid: number = ZXID_NONE;
+  /** What is left to rename, one file at a time so that the log's writes get between them. */
+  #aside: { readonly repair: number; readonly files: FilePlace[] } | null = null;
   #isSettingAside = false;
 
   constructor(parts: StorageParts) {
@@ -85,7 +87,7 @@ export class Scrub {
   restart(): void {
     if (this.#pass !== null || this.isRepairing) this.#nextPassMs = 0;
     this.#pass = null;
-    if (!this.#isSettingAside) this.#findings = [];
+    this.#findings = [];
   }
 
   /** Once a turn while the server serves. True: call again soon. */
@@ -165,9 +167,9 @@ export class Scrub {
     this.stats.error = null;
     if (pass.error !== null) this.#onUnread(pass.error);
     const findings = [...pass.findings];
-    const gap = findings.length === 0 ? pass.gapAt(snapshotZxid) : null;
-    if (gap !== null)
-      findings.push({ directory: 'log', name: null, message: `Data is missing: ${gap}` });
+    const isLogDamaged = findings.some(({ directory }) => directory === 'log');
+    const missing = isLogDamaged ? null : pass.missingAt(snapshotZxid);
+    if (missing !== null) findings.push(missing);
     if (findings.length === 0) {
       if (pass.error === null) this.stats.passCount++;
       return;
@@ -177,34 +179,44 @@ export class Scrub {
     this.#findings = findings;
     this.#neededZxid = txnLog.lastLoggedZxid;
     this.#writtenZxid = ZXID_NONE;
+    this.#aside = null;
     txnLog.roll();
   }
 
   #continueRepair(): boolean {
-    const { port, txnLog, watermark } = this.#parts;
+    const { port, txnLog } = this.#parts;
     const isReady = this.#writtenZxid !== ZXID_NONE && txnLog.syncedZxid >= this.#neededZxid;
     if (!isReady || this.#isSettingAside) return false;
+    this.#aside ??= {
+      repair: nextRepairNumber(port.reader),
+      files: filesToSetAside(port.reader, this.#findings, this.#neededZxid, this.#writtenZxid),
+    };
+    const { repair, files } = this.#aside;
+    const file = files.shift();
+    const next = (): void => {
+      if (files.length === 0 && this.isRepairing) this.#finishRepair(repair);
+      else this.#isSettingAside = false;
+    };
     this.#isSettingAside = true;
-    const repair = nextRepairNumber(port.reader);
-    let { wholeSinceZxid } = watermark.fields;
-    for (const { directory, name } of this.#findings) {
-      // The new snapshot may have replaced the damaged one.
-      if (name === null || name === snapshotName(this.#writtenZxid)) continue;
-      if (port.reader.sizeBytes(directory, name) < 0) continue;
-      wholeSinceZxid = Math.max(wholeSinceZxid, zxidOfSegmentName(name) + 1);
-      port.finish(directory, name, asideName(repair, name), () => undefined);
-    }
+    if (file === undefined || port.reader.sizeBytes(file.directory, file.name) < 0) next();
+    else port.finish(file.directory, file.name, asideName(repair, file.name), next);
+    return false;
+  }
+
+  #finishRepair(repair: number): void {
+    const { port, watermark } = this.#parts;
     // Unless a new log file has begun, the snapshot is the whole end of the history.
     const isClosed = watermark.fields.segmentZxid <= this.#neededZxid;
-    watermark.rewrite({ wholeSinceZxid, isClosed }, () => {
+    watermark.rewrite({ isClosed }, () => {
       port.syncNames('snap', () => trimAside(port, () => this.#onRepaired(repair)));
     });
-    return false;
   }
 
   #onRepaired(repair: number): void {
     const isAnyAside = nextRepairNumber(this.#parts.port.reader) > repair;
-    const kept = isAnyAside ? `. The damaged files are kept as "${asideName(repair, '*')}"` : '';
+    const kept = isAnyAside
+      ? `. The files that it replaces are kept as "${asideName(repair, '*')}"`
+      : '';
     const snapshot = snapshotName(this.#writtenZxid);
     this.#parts.log('warn', 'Scrub', `Repaired: recovery starts from "${snapshot}" now${kept}`);
     this.#isSettingAside = false;

@@ -1,0 +1,45 @@
+/**
+ * Which files a repair by the scrub sets aside. What stays must be a history without a gap: after a
+ * rollback, Apache would replay across one and send followers a DIFF across it. So a damaged log
+ * file takes all older ones with it, and the snapshots that need them.
+ */
+
+import { ZXID_NONE } from '@zabra/protocol';
+import type { DiskDirectory, DiskReader } from './disk.ts';
+import { zxidOfSegmentName } from './file-names.ts';
+import type { ScrubFinding } from './scrub-pass.ts';
+import { surveyDirectories } from './survey.ts';
+
+export interface FilePlace {
+  readonly directory: DiskDirectory;
+  readonly name: string;
+}
+
+/**
+ * In an order that is safe to interrupt: snapshots first, then log files from the oldest. The log
+ * was rolled after `rolledZxid`, and the snapshot of `writtenZxid` covers it.
+ */
+export function filesToSetAside(
+  reader: DiskReader,
+  findings: readonly ScrubFinding[],
+  rolledZxid: number,
+  writtenZxid: number,
+): FilePlace[] {
+  const { segments, snapshots } = surveyDirectories(reader);
+  const damagedZxid = findings
+    .filter(({ directory }) => directory === 'log')
+    .map(({ name }) => (name === null ? rolledZxid : zxidOfSegmentName(name)))
+    .reduce((a, b) => Math.max(a, b), ZXID_NONE);
+  const logs = segments.filter(({ zxid }) => zxid <= damagedZxid);
+  const firstKeptZxid = Math.min(segments[logs.length]?.zxid ?? Infinity, rolledZxid + 1);
+  const isCutOff = (zxid: number) => damagedZxid !== ZXID_NONE && zxid < firstKeptZxid - 1;
+  const unusable = snapshots.filter(
+    ({ name, zxid }) =>
+      // The new snapshot may have replaced the damaged one.
+      zxid !== writtenZxid && (isCutOff(zxid) || findings.some((found) => found.name === name)),
+  );
+  return [
+    ...unusable.map(({ name }) => ({ directory: 'snap' as const, name })),
+    ...logs.map(({ name }) => ({ directory: 'log' as const, name })),
+  ];
+}
