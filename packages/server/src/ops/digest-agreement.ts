@@ -37,6 +37,8 @@ export class DigestAgreement {
   isDisputable = false;
   /** Our digest differs from another member's, and nobody has said yet who is wrong. */
   isDisputed = false;
+  /** Another match would change nothing but `agreed`, which the caller may then set itself. */
+  isSteady = false;
   /** The change of epochs since the last comparison. */
   #boundary: SuspectedGap | null = null;
 
@@ -51,6 +53,7 @@ export class DigestAgreement {
 
   /** The first transaction of an epoch was applied. */
   onEpoch(lastZxid: number, zxid: number): void {
+    this.isSteady = false;
     this.#boundary = { afterZxid: this.#boundary?.afterZxid ?? lastZxid, beforeZxid: zxid };
   }
 
@@ -58,6 +61,7 @@ export class DigestAgreement {
   onCompared(zxid: number, hi: number, lo: number, isMatch: boolean): void {
     const boundary = this.#boundary;
     this.#boundary = null;
+    this.isSteady = isMatch;
     const isIndependent = epochOf(zxid) !== this.dependentEpoch;
     if (isMatch) {
       this.#agree(zxid, hi, lo);
@@ -74,8 +78,14 @@ export class DigestAgreement {
   /** The leader has the same tree. */
   onConfirmed({ zxid, hi, lo }: Readonly<typeof NOWHERE>): void {
     this.#agree(zxid, hi, lo);
+    this.isSteady = false;
     this.isDisputed = false;
     if (this.standing === Standing.OUTDATED) this.standing = Standing.UNKNOWN;
+  }
+
+  onOutdated(): void {
+    this.standing = Standing.OUTDATED;
+    this.isSteady = false;
   }
 
   /** Another tree has replaced ours. */

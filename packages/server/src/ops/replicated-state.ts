@@ -351,6 +351,11 @@ export class ReplicatedState implements LoadOwner {
     r.long();
     const { digestHi, digestLo } = this.database.tree;
     const isMatch = r.hi >>> 0 === digestHi && r.lo >>> 0 === digestLo;
-    this.agreement.onCompared(zxid, digestHi, digestLo, isMatch);
+    const { isSteady, agreed } = this.agreement;
+    if (isMatch && isSteady) {
+      agreed.zxid = zxid;
+      agreed.hi = digestHi | 0;
+      agreed.lo = digestLo | 0;
+    } else this.agreement.onCompared(zxid, digestHi, digestLo, isMatch);
   }
 }

@@ -106,7 +106,7 @@ export class StateCheck implements LearnerStateCheck {
     this.#report();
     if (!agreement.isMismatching || !this.isDisputable) return null;
     agreement.isDisputed = true;
-    agreement.standing = Standing.OUTDATED;
+    agreement.onOutdated();
     return 'our data does not match its digests';
   }
 
