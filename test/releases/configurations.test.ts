@@ -48,8 +48,12 @@ for (const release of RELEASES) {
       release,
       'server/dist/config/accepted-keys.js',
     );
+    // Keys under "zabra." are ours to define: a release knew only those that it lists.
+    const shared = ALL_KEYS.filter(
+      ({ key, property }) => !/^(zookeeper\.)?zabra\./.test(key ?? property ?? ''),
+    );
     const keys = new Set(
-      [...ALL_KEYS, ...oldKeys.ACCEPTED_KEYS].map(({ key, property }) => key ?? `-D${property}`),
+      [...shared, ...oldKeys.ACCEPTED_KEYS].map(({ key, property }) => key ?? `-D${property}`),
     );
     const settings = [...keys].flatMap((key) => VALUES.map((value) => `${key}=${value}`));
     writeFileSync(join(directory, 'myid'), '1');
