@@ -209,10 +209,10 @@ function peerConfig(
     quorumListenOnAllIps: values.get('quorumListenOnAllIPs'),
     observerMasterPort: values.get('observerMasterPort'),
     observerMasterBytesMax: values.get('observerMaster.sizeLimit'),
-    // Who has no id is no member: a copy, to look into.
     autoRepair: values.get('zabra.autoRepair'),
     scrubIntervalMs: values.get('zabra.scrubIntervalMs'),
     scrubBytesPerSecond: values.get('zabra.scrubBytesPerSecond'),
+    // Who has no id is no member: a copy, to look into.
     mayGoOnAlone: identity.myid === null || values.get('zabra.alone'),
     emptyNeedsAllVoters: values.get('zabra.emptyNeedsAllVoters'),
     initializeMarker: fs.existsSync(initializeMarkerPath(directories)),

@@ -28,8 +28,8 @@ export interface Evidence {
   /** Null: no watermark is in force. */
   readonly slot: WatermarkSlot | null;
   readonly epochs: Epochs;
-  /** A log file with this zxid was written; ZXID_NONE: not known. */
-  readonly newestLogZxid: number;
+  /** The log had this transaction; ZXID_NONE: not known. */
+  readonly writtenZxid: number;
   /** The log directory was lost, or a change of the history was interrupted. */
   readonly isEndLost: boolean;
 }
@@ -52,13 +52,13 @@ export class DamageSurvey {
   step(bytesMax: number): HistoryDamage | null {
     const newest = this.#newest;
     if (newest !== null && !reachesEnd(newest, bytesMax)) return null;
-    const { survey, slot, newestLogZxid } = this.#evidence;
+    const { survey, slot, writtenZxid } = this.#evidence;
     const zxidMin = Math.max(
       0,
       newest?.lastZxid ?? 0,
       survey.snapshots[0]?.zxid ?? 0,
       slot?.syncedZxid ?? 0,
-      newestLogZxid,
+      writtenZxid,
     );
     const epochs = highestEpochs(this.#evidence.epochs, zxidMin, slot?.acceptedEpochMax ?? null);
     const zxidMax = this.#isEndKnown ? zxidMin : makeZxid(epochs.current, COUNTER_MAX);
@@ -66,12 +66,12 @@ export class DamageSurvey {
   }
 
   get #isEndKnown(): boolean {
-    const { survey, slot, newestLogZxid, isEndLost } = this.#evidence;
+    const { survey, slot, writtenZxid, isEndLost } = this.#evidence;
     if (isEndLost) return false;
-    if (slot?.isClosed === true && slot.syncedZxid >= newestLogZxid) return true;
+    if (slot?.isClosed === true && slot.syncedZxid >= writtenZxid) return true;
     const [file, newest] = [survey.segments.at(-1), this.#newest];
     if (file === undefined || newest === null || newest.lastZxid === ZXID_NONE) return false;
-    if (newest.lastZxid < newestLogZxid) return false;
+    if (newest.lastZxid < writtenZxid) return false;
     if (slot === null) {
       const snapshotZxid = survey.snapshots.find(({ zxid }) => counterOf(zxid) > 0)?.zxid ?? 0;
       return newest.isTailClean && newest.lastZxid >= snapshotZxid;

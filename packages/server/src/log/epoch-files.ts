@@ -3,8 +3,8 @@
  * storage-and-config.md 12.2). Each file is the decimal number and nothing else. One that is lost,
  * or that the history proves to be older than itself, is made anew where that breaks no promise:
  *
- *   accepted  a promise to follow no leader of a lower epoch. Too high breaks nothing, too low lets
- *             two leaders have one epoch. So: the bound that the watermark knows, or a leap.
+ *   accepted  a promise to follow no leader of a lower epoch. Too high costs an epoch, too low
+ *             lets two leaders have one. So: the bound that the watermark knows, or a leap.
  *   current   whose history this is. Too high puts it before one that has more, and so does too
  *             low when there were two epochs since. Where one epoch at most is in doubt, the lower
  *             one is right: whoever has a history of that epoch has all of ours.
@@ -21,6 +21,9 @@ const FILE_BYTES_MAX = 64;
  * few enough that the others find nothing strange in it.
  */
 export const EPOCH_LEAP = 1024;
+
+/** More elections than a member can have seen under Apache since it last ran Zabra. */
+const INTERLUDE_EPOCHS_MAX = 65_536;
 
 export interface Epochs {
   /** Null: no such file, or none that can be read. */
@@ -76,6 +79,15 @@ export function settleEpochs(
   if (bound !== null && bound <= lastEpoch + 1) return { accepted, current: lastEpoch };
   const range = bound === null ? `${lastEpoch} or more` : `${lastEpoch} to ${bound}`;
   return `Cannot tell the current epoch, which was ${range}: ${found.damage ?? 'it is lost'}`;
+}
+
+/** The whole ensemble would adopt an absurd acceptedEpoch, and could then run out of epochs. */
+export function plausibleEpochs(found: Epochs, acceptedMax: number): Epochs {
+  const { accepted, current } = found;
+  const knownMax = Math.max(acceptedMax, current ?? 0);
+  if (accepted === null || accepted <= knownMax + INTERLUDE_EPOCHS_MAX) return found;
+  const damage = `"${ACCEPTED_EPOCH_FILE}" holds ${accepted}, expected ${acceptedMax}`;
+  return { accepted: null, current, damage };
 }
 
 /**

@@ -22,6 +22,7 @@ import { DamageSurvey, type HistoryDamage } from './damage-survey.ts';
 import {
   correctedEpochs,
   type Epochs,
+  plausibleEpochs,
   readEpochs,
   type SettledEpochs,
   settleEpochs,
@@ -83,6 +84,8 @@ export class Recovery {
   #epochsOnDisk = this.#epochs;
   /** A log file with this zxid was written; ZXID_NONE: not known. */
   #newestLogZxid = ZXID_NONE;
+  /** From a watermark that is void only by its epoch: no leader truncates what was committed. */
+  #committedZxid = ZXID_NONE;
   /** Damage that hides where the history ended, found before anything was loaded. */
   #lostEnd: string | null = null;
   #damageSurvey: DamageSurvey | null = null;
@@ -192,16 +195,21 @@ export class Recovery {
 
   #judgeWatermark(): void {
     const { port, options, watermark } = this.#parts;
-    const { accepted, current } = this.#epochs;
-    const acceptedEpoch = Math.max(accepted ?? 0, current ?? 0);
     const aside = watermark.setUnreadAside();
     if (aside !== null) this.#log('warn', aside);
     const slot = readWatermark(port.reader);
+    if (slot !== null) this.#epochs = plausibleEpochs(this.#epochs, slot.acceptedEpochMax);
+    // A currentEpoch above acceptedEpoch is damage, not the work of another server.
+    const { accepted, current } = this.#epochs;
+    const acceptedEpoch = accepted ?? current ?? 0;
     const { segments } = this.#survey;
     const signature = readSignature(port.reader, segments, options.recordBytesMax);
     const reason = slot === null ? null : whyVoid(slot, signature, acceptedEpoch);
     this.#slot = reason === null ? slot : null;
-    watermark.adopt(this.#slot, acceptedEpoch);
+    watermark.adopt(this.#slot, Math.max(acceptedEpoch, current ?? 0));
+    if (options.isEnsemble && slot !== null && reason !== null) {
+      if (whyVoid(slot, signature, 0) === null) this.#committedZxid = slot.committedZxid;
+    }
     // Apache and earlier releases may have truncated the log without removing the mark.
     if (options.isEnsemble && reason === null && slot?.isLegacy !== true)
       this.#newestLogZxid = readNewestLog(port.reader);
@@ -309,6 +317,8 @@ export class Recovery {
     const found = `The history ends at zxid 0x${zxidToHex(lastZxid)}`;
     const syncedZxid = this.#slot?.syncedZxid ?? ZXID_NONE;
     if (lastZxid < syncedZxid) return `${found}, but 0x${zxidToHex(syncedZxid)} was acknowledged`;
+    const committed = this.#committedZxid;
+    if (lastZxid < committed) return `${found}, but 0x${zxidToHex(committed)} was committed`;
     const newest = this.#newestPlausibleZxid;
     if (lastZxid < newest) return `${found}, but there is a snapshot of 0x${zxidToHex(newest)}`;
     if (lastZxid >= this.#newestLogZxid) return null;
@@ -319,9 +329,15 @@ export class Recovery {
    * A snapshot may cover all that the watermark knows of. But if the open log file has lost
    * entries, it may have lost later ones too, which a member has acknowledged to its leader.
    */
-  #whyOpenLogIsShort({ seenZxid }: Replay): string | null {
+  #whyOpenLogIsShort({ seenZxid, cut }: Replay): string | null {
     const slot = this.#slot;
-    if (slot === null || slot.isClosed) return null;
+    if (slot === null) {
+      // The mark proves that there was a watermark. Only that could tell a torn write from damage.
+      const isOwn = this.#survey.segments.at(-1)?.zxid === this.#newestLogZxid;
+      if (!isOwn || cut === null || cut.reason === null) return null;
+      return `The watermark is lost, and the end of "${cut.name}" is damaged: ${cut.reason}`;
+    }
+    if (slot.isClosed) return null;
     if (this.#newestLogZxid !== slot.segmentZxid || slot.segmentZxid === ZXID_NONE) return null;
     const writtenZxid = Math.max(slot.syncedZxid, slot.segmentZxid);
     if (seenZxid >= writtenZxid) return null;
@@ -402,7 +418,7 @@ export class Recovery {
       survey: this.#survey,
       slot: this.#slot,
       epochs: this.#epochs,
-      newestLogZxid: this.#newestLogZxid,
+      writtenZxid: Math.max(this.#newestLogZxid, this.#committedZxid),
       isEndLost: this.#lostEnd !== null,
     };
     this.#damageSurvey = new DamageSurvey(port.reader, reason, evidence, options.recordBytesMax);

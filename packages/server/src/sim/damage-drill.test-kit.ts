@@ -6,6 +6,7 @@
 import assert from 'node:assert/strict';
 import { epochOf, ZXID_NONE } from '@zabra/protocol';
 import type { DiskDirectory } from '../log/disk.ts';
+import { encodeEpoch } from '../log/epoch-files.ts';
 import { INTENT_FILE, zxidOfSegmentName, zxidOfSnapshotName } from '../log/file-names.ts';
 import { encodeIntent } from '../log/intent.ts';
 import { readWatermark } from '../log/watermark.ts';
@@ -117,6 +118,13 @@ export class DamageDrill extends Drill {
     damageFile(file, { kind, position, bit: 0, stray: stray.slice(start) });
     this.ensemble.checkers.durability.onDamaged(sid);
     return file;
+  }
+
+  /** Of a member that is down. */
+  writeEpoch(sid: number, name: 'acceptedEpoch' | 'currentEpoch', epoch: number): void {
+    const bytes = encodeEpoch(epoch);
+    this.server(sid).disk.submit({ kind: 'replace', directory: 'snap', name, bytes, token: 0 });
+    this.run(10);
   }
 
   #nameOf(sid: number, what: FileKind): string {

@@ -5,7 +5,7 @@
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { utf8Encode } from '@zabra/protocol';
+import { EPOCH_MAX } from '@zabra/protocol';
 import { DamageDrill } from './damage-drill.test-kit.ts';
 import { simulateDamage } from './simulation.ts';
 
@@ -117,6 +117,77 @@ describe('a damaged member in a quorum of two', () => {
   });
 });
 
+describe('a damaged member with a second fault does not elect a lagging member', () => {
+  const rows: readonly [what: string, fault: (drill: DamageDrill, sid: number) => void][] = [
+    ['a higher acceptedEpoch', (drill, sid) => drill.writeEpoch(sid, 'acceptedEpoch', 6)],
+    ['a higher currentEpoch', (drill, sid) => drill.writeEpoch(sid, 'currentEpoch', 6)],
+    ['no watermark', (drill, sid) => drill.damage(sid, 'zabra.watermark', 'deleted')],
+  ];
+  for (const [what, fault] of rows) {
+    it(what, () => {
+      const drill = new DamageDrill({ isLogSeparate: false });
+      const { leader, one, other } = rolesOf(drill);
+      drill.server(other).kill();
+      for (let count = 0; count < 3; count++) drill.writeSome();
+      drill.run(2500);
+      drill.killAll();
+      drill.damage(one, 'newest log', 'truncated');
+      fault(drill, one);
+      drill.dismissCheckers();
+      drill.start(one, other);
+      drill.run(5000);
+      assert.equal(drill.leader(), -1);
+      drill.start(leader);
+      drill.settle();
+      drill.expectEverything();
+      assert.ok(drill.peer(one).status().currentEpoch < 10);
+    });
+  }
+});
+
+it('an absurd acceptedEpoch is replaced by that of the watermark', () => {
+  const drill = new DamageDrill();
+  const { one } = rolesOf(drill);
+  drill.server(one).kill();
+  drill.writeEpoch(one, 'acceptedEpoch', EPOCH_MAX);
+  drill.dismissCheckers();
+  drill.start();
+  drill.settle();
+  assert.ok(drill.hasSaid(one, `"acceptedEpoch" holds ${EPOCH_MAX}, expected 4`));
+  assert.equal(drill.peer(one).status().currentEpoch, 4);
+});
+
+it('the scrub leaves no gap in the files that stay', () => {
+  const drill = new DamageDrill({ scrubIntervalMs: 200 });
+  const { one } = rolesOf(drill);
+  drill.damage(one, 'last log of an epoch', 'flipped bit');
+  drill.waitFor('the repair', () => drill.hasSaid(one, 'Repaired: recovery starts from'));
+  const names = [...drill.namesIn(one, 'log'), ...drill.namesIn(one, 'snap')];
+  const epochs = names.flatMap((name) => /^(?:log|snapshot)\.(\d)/.exec(name)?.[1] ?? []);
+  assert.deepEqual([...new Set(epochs)], ['4']);
+  assert.equal(names.filter((name) => name.startsWith('zabra.damaged.1.log.')).length, 3);
+});
+
+it('an older snapshot under the name of the newest is skipped', () => {
+  const drill = new DamageDrill();
+  const { one } = rolesOf(drill);
+  const { disk } = drill.server(one);
+  drill.server(one).kill();
+  const [older = '', name = ''] = drill
+    .namesIn(one, 'snap')
+    .filter((file) => /^snapshot\.[12]0/.test(file))
+    .sort()
+    .slice(-2);
+  const bytes = disk.file('snap', older)?.content() ?? new Uint8Array();
+  disk.submit({ kind: 'replace', directory: 'snap', name, bytes, token: 0 });
+  drill.run(10);
+  drill.dismissCheckers();
+  drill.start();
+  drill.settle();
+  drill.expectEverything();
+  assert.ok(drill.hasSaid(one, `Cannot use "${name}", trying an older one: it holds the state at`));
+});
+
 it('two damaged members are repaired by the third, if they know their ends', () => {
   const drill = new DamageDrill();
   drill.killAll();
@@ -183,10 +254,7 @@ describe('a member with a higher acceptedEpoch joins after one change of epoch',
       const drill = new DamageDrill({ voterCount, undeclared });
       const leader = drill.leader();
       drill.server(1).kill();
-      const bytes = utf8Encode(String(epoch));
-      const request = { kind: 'replace', directory: 'snap', name: 'acceptedEpoch' } as const;
-      drill.server(1).disk.submit({ ...request, bytes, token: 0 });
-      drill.run(10);
+      drill.writeEpoch(1, 'acceptedEpoch', epoch);
       drill.ensemble.checkers.durability.history(1).readAll();
       drill.start();
       drill.settle();

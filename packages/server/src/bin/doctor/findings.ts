@@ -139,7 +139,7 @@ export const FINDING_KINDS = {
   ),
   'HISTORY-REFUSED': blocker(
     'the server would refuse this history',
-    'take the data from another member, by an empty version-2, or from a backup',
+    'a member repairs itself from the leader; otherwise run zabra recover --merge, or use a backup',
   ),
   'HISTORY-WITHOUT-SNAPSHOT': blocker(
     'there are logs and no snapshot, as after an upgrade from 3.4',

@@ -77,8 +77,11 @@ function boundsOf({ storage }: OfflineStore, reader: DiskReader, hasLog: boolean
   // An erased disk, or snapshots without their dataLogDir, look like a short intact history.
   const hasEvidence = hasLog || slot !== null;
   const isEndKnown = hasEvidence && (damage === null || damage.zxidMax === zxid);
+  // The epoch files have no checksum, so currentEpoch counts only if nothing contradicts it.
+  const { accepted, current } = readEpochs(reader);
+  const stored = (slot?.currentEpoch ?? -1) >= 0 ? slot?.currentEpoch : current;
   const isEpochKnown =
-    damage === null || [readEpochs(reader).current, slot?.currentEpoch].includes(currentEpoch);
+    damage === null || (stored === currentEpoch && currentEpoch <= (accepted ?? acceptedEpoch));
   return {
     damage: damage?.reason ?? (hasEvidence ? null : 'It has no log files'),
     acceptedEpoch,

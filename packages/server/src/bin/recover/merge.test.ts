@@ -158,6 +158,23 @@ describe('a merge', () => {
     assert.deepEqual(await stored(one), { digest: last.digest, historyId: 7 });
   });
 
+  it('does not follow a lagging member whose currentEpoch is damaged', async () => {
+    for (const hasWatermark of [true, false]) {
+      fs.rmSync(root, { recursive: true });
+      const [one, two, lagging] = [
+        await member(1),
+        await member(2),
+        await member(3, txns.slice(0, 4)),
+      ];
+      kit.damageEntry(one, second);
+      kit.damageEntry(two, txns[2] as kit.Txn);
+      fs.writeFileSync(path.join(lagging.snap, 'currentEpoch'), '6');
+      if (!hasWatermark) fs.rmSync(path.join(lagging.log, 'zabra.watermark'));
+      await run([one, two, lagging], true);
+      assert.deepEqual(await stored(one), { digest: last.digest, historyId: 7 });
+    }
+  });
+
   it('can be repeated after an interruption', async () => {
     const [one, two] = [await member(1), await member(2)];
     kit.damageEntry(one, second);
