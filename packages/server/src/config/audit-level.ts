@@ -3,6 +3,8 @@
 import { type AppenderPlan, Level, type LogPlan } from './log-plan.ts';
 import { AUDIT_PACKAGE, auditLoggerOf, effectiveLevel, lineageOf } from './logger-names.ts';
 
+const PREFIX = 'Logging configuration: audit.enable is true, but';
+
 interface Output {
   readonly isFile: boolean;
   readonly threshold: number;
@@ -13,11 +15,14 @@ export function hiddenAuditWarning({ loggers, threshold, forcedLevel }: LogPlan)
   const logger = auditLoggerOf(loggers);
   const all: Output[] = [];
   const ownFiles: Output[] = [];
+  let isDiscarded = false;
   for (const owner of lineageOf(logger)) {
     const outputs = loggers.get(owner)?.appenders.flatMap(outputsOf) ?? [];
     all.push(...outputs);
     if (owner.startsWith(AUDIT_PACKAGE)) ownFiles.push(...outputs.filter(({ isFile }) => isFile));
-    if (loggers.get(owner)?.isAdditive === false) break;
+    if (loggers.get(owner)?.isAdditive !== false) continue;
+    isDiscarded = true;
+    break;
   }
   if (forcedLevel !== null && ownFiles.length === 0) {
     const remedy = `Set it to info, or give "${logger}" a file of its own`;
@@ -27,6 +32,10 @@ export function hiddenAuditWarning({ loggers, threshold, forcedLevel }: LogPlan)
     return warning(`the level of "${logger}"`, 'Set the level of that logger to INFO');
   }
   const outputs = ownFiles.length > 0 ? ownFiles : all;
+  if (outputs.length === 0 && isDiscarded) {
+    const cause = `"${logger}" has additivity=false and no appender`;
+    return `${PREFIX} ${cause}, so no change is logged. Give it an appender`;
+  }
   if (outputs.length === 0 || outputs.some((one) => one.threshold <= Level.INFO)) return null;
   return warning(`the threshold of the appenders of "${logger}"`, 'Set one of them to INFO');
 }
@@ -42,8 +51,5 @@ function outputsOf(appender: AppenderPlan | null): Output[] {
 }
 
 function warning(cause: string, remedy: string): string {
-  return (
-    `Logging configuration: audit.enable is true, but ${cause} is above INFO, ` +
-    `so successful changes are not logged. ${remedy}`
-  );
+  return `${PREFIX} ${cause} is above INFO, ` + `so successful changes are not logged. ${remedy}`;
 }

@@ -213,6 +213,11 @@ describe('the audit log', () => {
     assert.match(warnings.join(), /audit\.enable is true, but the level/);
   });
 
+  it('causes a warning if its logger discards it', () => {
+    const { warnings } = rigOf(auditFile('a').replace('<appender-ref ref="F"/></logger', '</logger'), isOn).plan;
+    assert.match(warnings.join(), /additivity=false and no appender/);
+  });
+
   it('causes a warning exactly if zabra.logLevel or a threshold hides it', async () => {
     for (const [text, level, cause] of [
       ['', 'warn', 'zabra.logLevel'],

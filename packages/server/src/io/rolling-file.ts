@@ -182,7 +182,8 @@ export class RollingFile {
     if (plain !== this.path) move(this.path, plain);
     const { onProgress } = this.#surroundings;
     this.#background = compressFile(plain, target, onProgress).catch((error: unknown) => {
-      this.#report(`Cannot compress the log archive "${plain}"`, error, 'It stays as it is');
+      const consequence = 'It stays as it is and does not expire: compress or delete it by hand';
+      this.#report(`Cannot compress the log archive "${plain}"`, error, consequence);
     });
   }
 

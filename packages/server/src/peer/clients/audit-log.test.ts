@@ -118,3 +118,25 @@ test('each create of a multi has its own znode type, whatever precedes it', () =
     'operation=create znode=/c znode_type=persistent result=success',
   ]);
 });
+
+test('writes in flight at the end of a role are logged once, with an unknown result', () => {
+  const { bed, client, changed } = audited();
+  bed.ask(client, OpCode.create, createBody('/done'));
+  changed();
+  const request = { path: '/m', data: null, acl: OPEN_ACL_UNSAFE, flags: 1 };
+  const ops: MultiOp[] = [
+    { type: OpCode.create, request },
+    { type: OpCode.check, request: { path: '/done', version: -1 } },
+    { type: OpCode.delete, request: { path: '/done', version: -1 } },
+  ];
+  client.request(2, OpCode.setData, setDataBody('/done', 'x'));
+  client.request(3, OpCode.multi, multiBody(ops));
+  while (client.deliver());
+  bed.endRole();
+  bed.run();
+  assert.deepEqual(changed(), [
+    'operation=setData znode=/done result=invoked',
+    'operation=create znode=/m znode_type=ephemeral result=invoked',
+    'operation=delete znode=/done result=invoked',
+  ]);
+});

@@ -52,11 +52,14 @@ interface Change {
   readonly acl?: string;
 }
 
+/** `invoked`: this server does not learn the result. */
+type Outcome = 'success' | 'failure' | 'invoked';
+
 /** Of a server that starts or stops. */
 export function auditServer(
   user: string,
   operation: 'serverStart' | 'serverStop',
-  result: 'success' | 'failure' | 'invoked',
+  result: Outcome,
 ): string {
   return `user=${printable(user)}\toperation=${operation}\tresult=${result}`;
 }
@@ -66,6 +69,7 @@ export class AuditLog {
   readonly isOn: boolean;
   readonly #server: ServerContext;
   readonly #reader: JuteReader;
+  readonly #inFlight = new Set<PendingRequest>();
 
   constructor(server: ServerContext) {
     this.isOn = server.config.auditEnabled;
@@ -79,18 +83,43 @@ export class AuditLog {
     }
   }
 
+  /** A write goes to whoever orders it. */
+  onSubmitted(pending: PendingRequest): void {
+    if (pending.opcode !== OpCode.createSession) this.#inFlight.add(pending);
+  }
+
+  /** It was never ordered, and will not be submitted again. */
+  onWithdrawn(pending: PendingRequest): void {
+    this.#inFlight.delete(pending);
+  }
+
   /** A write was done, or has failed. */
   onApplied(pending: PendingRequest, result: ApplyResult): void {
     if (!this.isOn) return;
+    this.#inFlight.delete(pending);
+    const outcome = result.code === ErrorCode.OK ? 'success' : 'failure';
+    this.#writeAll(pending, this.#changes(pending, result), outcome);
+  }
+
+  /** The next leader may commit the writes in flight, and then nobody knows who asked for them. */
+  onRoleEnded(): void {
+    for (const pending of this.#inFlight) {
+      const isMulti = pending.opcode === OpCode.multi;
+      const changes = isMulti ? this.#ofRequested(pending) : this.#ofOne(pending, null);
+      this.#writeAll(pending, changes, 'invoked');
+    }
+    this.#inFlight.clear();
+  }
+
+  #writeAll(pending: PendingRequest, changes: readonly Change[], outcome: Outcome): void {
     const { connection, identities, sessionHi, sessionLo } = pending;
     const { providers } = this.#server.state.database;
     const who = { session: `0x${int64Hex(sessionHi, sessionLo)}`, ip: connection.remoteHost };
     let user = identities.map((identity) => providers.userName(identity)).join(',');
-    const isDone = result.code === ErrorCode.OK;
-    for (const [index, change] of this.#changes(pending, result).entries()) {
+    for (const [index, change] of changes.entries()) {
       // A multi has tens of thousands of lines at most, and each would repeat all identities.
       if (index === 1) user = truncated(printable(user), REPEATED_USER_LENGTH_MAX);
-      this.#write({ ...who, user, ...change }, isDone);
+      this.#write({ ...who, user, ...change }, outcome);
     }
   }
 
@@ -107,7 +136,7 @@ export class AuditLog {
   /** A session ended, and its ephemeral went with it. */
   #onEphemeralGone(session: string, znode: string): void {
     const operation = 'ephemeralZNodeDeletionOnSessionCloseOrExpire';
-    this.#write({ session, user: this.#server.config.userName, operation, znode }, true);
+    this.#write({ session, user: this.#server.config.userName, operation, znode }, 'success');
   }
 
   #ofOne({ opcode, buffer, start, end }: PendingRequest, path: string | null): Change[] {
@@ -139,6 +168,19 @@ export class AuditLog {
     }
   }
 
+  /** A line for each change that a multi asks for. */
+  #ofRequested({ opcode, buffer, start, end }: PendingRequest): Change[] {
+    const ops = readMultiRequest(this.#reader.reset(buffer, start, end), opcode) ?? [];
+    return ops.flatMap(({ type, request }): Change[] => {
+      const znode = request.path;
+      if ('flags' in request)
+        return [{ operation: 'create', znode, znode_type: ZNODE_TYPES[request.flags] }];
+      if (type === OpCode.setData) return [{ operation: 'setData', znode }];
+      const isDelete = type === OpCode.delete || type === OpCode.removeRecursive;
+      return isDelete ? [{ operation: 'delete', znode }] : [];
+    });
+  }
+
   /** A line for each change that a multi has made. */
   #ofParts({ opcode, buffer, start, end }: PendingRequest, { subResults }: ApplyResult): Change[] {
     const r = this.#reader.reset(buffer, start, end);
@@ -159,7 +201,7 @@ export class AuditLog {
     });
   }
 
-  #write(entry: Change & Readonly<Record<string, unknown>>, isDone: boolean): void {
+  #write(entry: Change & Readonly<Record<string, unknown>>, outcome: Outcome): void {
     const order = ['session', 'user', 'ip', 'operation', 'znode', 'znode_type', 'acl'];
     const parts = order.flatMap((key) => {
       const value = entry[key];
@@ -167,8 +209,8 @@ export class AuditLog {
         ? []
         : [`${key}=${printable(String(value), VALUE_LENGTH_MAX)}`];
     });
-    const text = [...parts, `result=${isDone ? 'success' : 'failure'}`].join('\t');
-    this.#server.logWhole(isDone ? 'info' : 'error', AUDIT_SOURCE, text);
+    const text = [...parts, `result=${outcome}`].join('\t');
+    this.#server.logWhole(outcome === 'failure' ? 'error' : 'info', AUDIT_SOURCE, text);
   }
 }
 

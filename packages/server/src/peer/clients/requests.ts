@@ -163,6 +163,7 @@ export class Requests implements OrderClient {
     for (const pending of [...writes, ...syncs]) {
       // Of a client that is gone only the end of its session is worth something.
       const isWanted = pending.connection.awaitsReply || pending.opcode === OpCode.closeSession;
+      this.#audit.onWithdrawn(pending);
       if (isWanted) this.#order(pending, pending);
       else this.#admission.onEnded(pending);
     }
@@ -178,6 +179,7 @@ export class Requests implements OrderClient {
   /** The role is over: what it was asked is answered by nobody, and every connection closes. */
   forgetAll(): void {
     this.#admission.forgetAll();
+    this.#audit.onRoleEnded();
   }
 
   /** From OrderClient. */
@@ -344,6 +346,7 @@ export class Requests implements OrderClient {
         // It stays so when another role orders it again: the session may have ended behind it.
         pending.isOfLocalSession ||= this.#locals.has(pending.sessionHi, pending.sessionLo);
       }
+      if (this.#audit.isOn) this.#audit.onSubmitted(pending);
       order.submit(pending, request);
     }
   }
