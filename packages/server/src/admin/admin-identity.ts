@@ -20,6 +20,8 @@ export class AdminIdentity {
   readonly #isHttps: boolean;
   /** Null if the port's own truststore is all that counts. */
   readonly #stores: readonly [port: LastGoodTrust, clients: LastGoodTrust] | null;
+  /** One for all requests, so that they share its CRLs. */
+  readonly #trust: PeerTrust | null;
 
   constructor(
     { tls, clientTrust }: Pick<AdminSettings, 'tls' | 'clientTrust'>,
@@ -30,6 +32,7 @@ export class AdminIdentity {
       tls === null || clientTrust === null
         ? null
         : [new LastGoodTrust(tls, warn), new LastGoodTrust(clientTrust, warn)];
+    this.#trust = clientTrust === null ? null : new PeerTrust(clientTrust.revocation, warn);
   }
 
   /** Rejects with the reason when the caller has none. */
@@ -41,7 +44,8 @@ export class AdminIdentity {
         'it presented no certificate; that needs HTTPS and admin.needClientAuth=true',
       );
     }
-    if (this.#stores !== null) await validateAsClient(socket, ...this.#stores);
+    if (this.#stores !== null && this.#trust !== null)
+      await validateAsClient(socket, this.#trust, ...this.#stores);
     return identitiesOf(certificate);
   }
 
@@ -50,13 +54,17 @@ export class AdminIdentity {
   }
 }
 
-async function validateAsClient(socket: TLSSocket, port: LastGoodTrust, clients: LastGoodTrust) {
+async function validateAsClient(
+  socket: TLSSocket,
+  trust: PeerTrust,
+  port: LastGoodTrust,
+  clients: LastGoodTrust,
+) {
   // OpenSSL's trust settings may restrict a certificate, and are not evaluated here.
   const isPlain = (block: string) => !block.startsWith('-----BEGIN TRUSTED');
   const clientCa = pemBlocks(clients.anchors()).filter(isPlain).join('');
   const [ofPort, ofClients] = [certificatesIn(port.anchors()), certificatesIn(clientCa)];
   const chain = presentedChain(socket, ofPort, ofClients);
-  const trust = new PeerTrust(clients.settings.revocation);
   trust.setAnchors(clientCa);
   try {
     const objection = await trust.objection(chain);

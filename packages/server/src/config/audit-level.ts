@@ -51,5 +51,5 @@ function outputsOf(appender: AppenderPlan | null): Output[] {
 }
 
 function warning(cause: string, remedy: string): string {
-  return `${PREFIX} ${cause} is above INFO, ` + `so successful changes are not logged. ${remedy}`;
+  return `${PREFIX} ${cause} is above INFO, so successful changes are not logged. ${remedy}`;
 }

@@ -13,6 +13,8 @@ export class LastGoodTrust {
   readonly #warn: (message: string) => void;
   readonly #files: readonly string[];
   #pem: string | null = null;
+  /** The files' content when `#pem` was taken: decrypting a store blocks for long. */
+  #content: string | null = null;
 
   constructor(settings: TlsTrust, warn: (message: string) => void) {
     this.settings = settings;
@@ -40,13 +42,24 @@ export class LastGoodTrust {
   readonly #read = (): string | null => {
     const { prefix, trustFile, trustPassword } = this.settings;
     try {
+      const content = this.#files.map(contentOf).join(' ');
+      if (content === this.#content) return null;
       const { ca } = readAuthorities(trustFile, `${prefix}trustStore`, trustPassword);
       const isChanged = this.#pem !== null && ca !== this.#pem;
       const damage = isChanged ? truststoreDamage(ca, this.settings) : null;
-      if (damage === null) this.#pem = ca;
+      if (damage === null) [this.#pem, this.#content] = [ca, content];
       return damage;
     } catch (error) {
       return (error as Error).message;
     }
   };
+}
+
+/** Empty if it cannot be read; the reader of the store then says why. */
+function contentOf(file: string): string {
+  try {
+    return fs.readFileSync(file, 'base64');
+  } catch {
+    return '';
+  }
 }

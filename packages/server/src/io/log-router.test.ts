@@ -214,7 +214,10 @@ describe('the audit log', () => {
   });
 
   it('causes a warning if its logger discards it', () => {
-    const { warnings } = rigOf(auditFile('a').replace('<appender-ref ref="F"/></logger', '</logger'), isOn).plan;
+    const { warnings } = rigOf(
+      auditFile('a').replace('<appender-ref ref="F"/></logger', '</logger'),
+      isOn,
+    ).plan;
     assert.match(warnings.join(), /additivity=false and no appender/);
   });
 

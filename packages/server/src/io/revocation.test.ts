@@ -78,6 +78,20 @@ describe('a revocation check', () => {
     assert.match(warnings.join('|'), /^The OCSP responder [^|]* is silent[^|]*$/);
   });
 
+  it('warns of a silent distribution point, and then asks the next one first', async (test) => {
+    const timeout = test.mock.method(AbortSignal, 'timeout');
+    timeout.mock.mockImplementationOnce(() =>
+      AbortSignal.abort(new DOMException('', 'TimeoutError')),
+    );
+    const warnings: string[] = [];
+    const trust = new PeerTrust('lists', (warning) => warnings.push(warning));
+    trust.setAnchors(lab.root.pem);
+    const leaf = lab.leaf({ crls: [crl(), listing()] });
+    assert.match(await verdict(trust, leaf), /is revoked$/);
+    assert.match(await verdict(trust, leaf), /is revoked$/);
+    assert.match(warnings.join('|'), /^The CRL at [^|]* is silent[^|]*$/);
+  });
+
   it('reads a list from a file URL, and refuses other schemes', async (test) => {
     const directory = fs.mkdtempSync(path.join(os.tmpdir(), 'zabra-crl-'));
     test.after(() => fs.rmSync(directory, { recursive: true }));

@@ -22,15 +22,17 @@ import { fetchCrl, fetchOcsp } from './revocation-fetch.ts';
 
 /** As in Java. */
 const CRL_CACHE_MS = 30_000;
-/** A peer may give up before a responder's timeout, and must get the CRL's answer next time. */
-const SILENT_RESPONDER_MS = 60_000;
+/** A peer may give up before a source's timeout, and must get another one's answer next time. */
+const SILENT_MS = 60_000;
+/** A firewall, a missing host or a gateway fails late, but before our own timeout. */
+const SLOW_FAILURE_MS = 2000;
 
 export class Revocation {
   readonly #usesOcsp: boolean;
   readonly #warn: (message: string) => void;
   /** By issuer and URL. Concurrent handshakes share one download. */
   readonly #crls = new Map<string, Promise<Crl>>();
-  /** Responders that did not answer in time. */
+  /** URLs of responders and lists that did not answer in time. */
   readonly #silent = new Set<string>();
 
   constructor(usesOcsp: boolean, warn: (message: string) => void) {
@@ -72,12 +74,14 @@ export class Revocation {
     if (this.#silent.has(url) && distributionPoints(link.certificate).length > 0) {
       throw new Error('the responder was silent a moment ago');
     }
+    const startMs = performance.now();
     return await fetchOcsp(url, ocspRequest(link)).catch((error: Error) => {
-      if (error.name === 'TimeoutError' && !this.#silent.has(url)) {
-        this.#silent.add(url);
-        setTimeout(() => this.#silent.delete(url), SILENT_RESPONDER_MS).unref();
-        this.#warn(`The OCSP responder ${url} is silent; using CRLs in its place for a minute`);
-      }
+      this.#onFailed(
+        url,
+        startMs,
+        error,
+        `The OCSP responder ${url} is silent; using CRLs in its place`,
+      );
       throw error;
     });
   }
@@ -85,20 +89,36 @@ export class Revocation {
   /** Null unless the lists together cover every reason for a revocation. */
   async #listedStatus({ certificate, issuer }: Link, failures: string[]): Promise<Status | null> {
     let reasons = 0;
-    for (const point of distributionPoints(certificate)) {
-      for (const url of point.urls) {
-        try {
-          const crl = await this.#crlAt(url, issuer);
-          reasons |= coveredReasons(crl, certificate, point);
-          if (isListed(crl, certificate)) return 'revoked';
-          if (reasons === ALL_REASONS) return 'good';
-          failures.push(`CRL at ${url}: it covers only some revocation reasons`);
-        } catch (error) {
-          failures.push(`CRL at ${url}: ${(error as Error).message}`);
-        }
+    const sources = distributionPoints(certificate)
+      .flatMap((point) => point.urls.map((url) => ({ point, url })))
+      .toSorted((a, b) => Number(this.#silent.has(a.url)) - Number(this.#silent.has(b.url)));
+    for (const { point, url } of sources) {
+      const startMs = performance.now();
+      try {
+        const crl = await this.#crlAt(url, issuer);
+        reasons |= coveredReasons(crl, certificate, point);
+        if (isListed(crl, certificate)) return 'revoked';
+        if (reasons === ALL_REASONS) return 'good';
+        failures.push(`CRL at ${url}: it covers only some revocation reasons`);
+      } catch (error) {
+        this.#onFailed(
+          url,
+          startMs,
+          error as Error,
+          `The CRL at ${url} is silent; trying others first`,
+        );
+        failures.push(`CRL at ${url}: ${(error as Error).message}`);
       }
     }
     return null;
+  }
+
+  #onFailed(url: string, startMs: number, error: Error, warning: string): void {
+    const isSlow = error.name === 'TimeoutError' || performance.now() - startMs > SLOW_FAILURE_MS;
+    if (!isSlow || this.#silent.has(url)) return;
+    this.#silent.add(url);
+    setTimeout(() => this.#silent.delete(url), SILENT_MS).unref();
+    this.#warn(`${warning} for a minute`);
   }
 
   #crlAt(url: string, issuer: X509Certificate): Promise<Crl> {
