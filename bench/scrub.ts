@@ -3,7 +3,7 @@
  * rate, as a ratio to three servers without a scrub. A second ensemble without one shows the noise.
  * The ensembles take turns, and those that wait are suspended.
  *
- *   npm run bench:scrub -- --rounds N (15)
+ *   npm run bench:scrub -- --rounds N (21) --rate BYTES (the server's default)
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -23,11 +23,14 @@ const SHAPES = FULL_SHAPES.filter(
   ({ name, servers }) => servers === 3 && / x 1, /.test(name) && name.startsWith('writes'),
 );
 
-const { values } = parseArgs({ options: { rounds: { type: 'string', default: '15' } } });
+const { values } = parseArgs({
+  options: { rounds: { type: 'string', default: '21' }, rate: { type: 'string' } },
+});
 const rounds = numberOf('rounds', values.rounds, 1);
 
 async function start(intervalMs: number): Promise<Side<TestEnsemble>> {
   const extra = [...PATIENT, 'snapCount=100000000', `zabra.scrubIntervalMs=${intervalMs}`];
+  if (values.rate !== undefined) extra.push(`zabra.scrubBytesPerSecond=${values.rate}`);
   const ensemble = await TestEnsemble.create({
     kinds: ['zabra', 'zabra', 'zabra'],
     syncLimit: 15,
@@ -64,8 +67,10 @@ try {
   for (const shape of SHAPES) {
     const [off, on, control]: [number[], number[], number[]] = [[], [], []];
     for (let round = 0; round < rounds; round++) {
-      for (const [index, figures] of [off, on, control].entries()) {
-        figures.push(await slice(sides[index] as Side<TestEnsemble>, shape, SLICE_MS));
+      // The order rotates, because a slice pays for the disk work that the one before has left.
+      for (const index of [0, 1, 2].map((place) => (place + round) % 3)) {
+        const figure = await slice(sides[index] as Side<TestEnsemble>, shape, SLICE_MS);
+        [off, on, control][index]?.push(figure);
       }
     }
     console.log(`${shape.name}: p99 without a scrub ${median(off).toFixed(2)} ms`);

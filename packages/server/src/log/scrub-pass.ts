@@ -16,8 +16,8 @@ import { type NamedFile, segmentsFrom, surveyDirectories } from './survey.ts';
 
 const CHUNK_BYTES = 128 * 1024;
 const OLDER_BYTES_MAX = 2 ** 30;
-/** Preallocated space is sparse and costs the disk nothing, so it counts less towards the rate. */
-const PADDING_DISCOUNT = 16;
+/** Preallocated space is sparse and costs only CPU, so it counts less towards the rate. */
+const PADDING_DISCOUNT = 4;
 /** Old files may be from a time when `jute.maxbuffer` was larger. */
 const OLD_RECORD_BYTES_MAX = 256 << 20;
 /** A read error counts as damage only if it repeats. */
