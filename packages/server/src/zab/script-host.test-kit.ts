@@ -349,6 +349,7 @@ export class ScriptLearnerHost extends ScriptHost implements LearnerHost {
     damagedZxidMax: null,
     opinionOn: () => 0,
     whySnapshotIsNeeded: () => null,
+    contestedZxid: null,
     onSnapshotAnnounced: () => {},
   };
   isObserver = false;

@@ -292,6 +292,8 @@ export interface LearnerStateCheck {
   opinionOn(theirs: Testimony): number;
   /** After DIFF or TRUNC: why only a snapshot can settle a doubt about our state, or null. */
   whySnapshotIsNeeded(): string | null;
+  /** Our zxid, if the announced snapshot matches digests that our tree contradicts; else null. */
+  readonly contestedZxid: number | null;
   /** Null: the leader does not say what it sends. */
   onSnapshotAnnounced(testimony: Testimony | null): void;
 }

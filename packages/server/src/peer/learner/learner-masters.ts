@@ -34,10 +34,13 @@ export class LearnerMasters {
     this.#prng = prng;
   }
 
-  /** For the next role as a learner of that leader. */
-  next(leaderSid: number): LearnerMaster {
+  /**
+   * For the next role as a learner of that leader. `isOutgrown`: we have accepted a later epoch than
+   * the leader's, and only the leader itself can begin a new one.
+   */
+  next(leaderSid: number, isOutgrown = false): LearnerMaster {
     const membership = this.#membership;
-    if (this.#port > 0 && membership.isObserver) {
+    if (this.#port > 0 && membership.isObserver && !isOutgrown) {
       const sid = this.#nextVoter(leaderSid);
       const onServing = (): void => {
         this.#keptSid = sid;

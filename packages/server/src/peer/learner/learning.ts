@@ -15,6 +15,7 @@ import { keptName } from '../../log/file-names.ts';
 import { txnTimeMs } from '../../log/log-entry.ts';
 
 import { Since } from '../../zab/declaration.ts';
+import type { Vote } from '../../zab/election/vote.ts';
 import { Learner } from '../../zab/learner/learner.ts';
 import type { LearnerHost, PacketLink } from '../../zab/zab-host.ts';
 import type { Packet } from '../../zab/packet.ts';
@@ -73,11 +74,11 @@ export class Learning extends RoleHost implements LearnerHost {
     parts: MemberContext,
     campaign: Campaign,
     onLeft: (reason: string) => void,
-    leaderSid: number,
+    { leader: leaderSid, peerEpoch }: Vote,
   ) {
     super(parts, campaign, onLeft, leaderSid);
     this.isObserver = parts.isObserver;
-    const master = parts.masters.next(leaderSid);
+    const master = parts.masters.next(leaderSid, this.storage.acceptedEpoch > peerEpoch);
     this.masterSid = master.sid;
     const { initLimitTicks } = this.limits;
     const isLeader = master.sid === leaderSid;

@@ -3,7 +3,7 @@
  * DIGEST, when it needs a snapshot to be sure, and whether a received one may replace its state.
  */
 
-import { int64Hex, zxidToHex } from '@zabra/protocol';
+import { epochOf, int64Hex, zxidToHex } from '@zabra/protocol';
 import type { OldFiles } from '../../log/storage.ts';
 import { Standing } from '../../ops/digest-agreement.ts';
 import { hasDigest, isSameDigest, Opinion, type Testimony } from '../../zab/testimony.ts';
@@ -63,6 +63,16 @@ export class StateCheck implements LearnerStateCheck {
 
   onSnapshotAnnounced(testimony: Testimony | null): void {
     this.#announced = testimony;
+  }
+
+  get contestedZxid(): number | null {
+    const { agreement, lastProcessedZxid } = this.#server.state;
+    const { isDisputed, isMismatching, mismatchingSinceZxid } = agreement;
+    if (!isDisputed || !isMismatching || !this.isDisputable || this.#isBehindMaster) return null;
+    // A leader with transactions of a later epoch has been accepted by a quorum since.
+    const agreedZxid = this.#announced?.agreed.zxid ?? 0;
+    const isSameEpoch = epochOf(agreedZxid) === epochOf(mismatchingSinceZxid);
+    return isSameEpoch && agreedZxid >= mismatchingSinceZxid ? lastProcessedZxid : null;
   }
 
   /** Why the received snapshot must not replace our state, or null. */

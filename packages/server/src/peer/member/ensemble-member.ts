@@ -304,7 +304,7 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
     const what = this.#parts.isObserver ? 'OBSERVING' : 'FOLLOWING';
     this.#server.log('info', 'QuorumPeer', `${what} ${vote.leader}`);
     this.#tellElection(what);
-    const role = new Learning(this.#parts, this.campaign, onLeft, vote.leader);
+    const role = new Learning(this.#parts, this.campaign, onLeft, vote);
     this.#role = role;
     role.learner.start();
   }

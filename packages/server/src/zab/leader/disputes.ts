@@ -82,8 +82,8 @@ export class Disputes {
       if (said !== null || !handler.has(Since.DIGEST_CHECK)) heard.add(handler.sid);
       const isWitness = said?.opinion === Opinion.AGREES && isIndependent(said, claim);
       if (isWitness) forLeader.set(handler.sid, said.standing);
-      const isSame = said?.zxid === claim.zxid && isSameDigest(said, claim);
-      if (isSame && said.opinion === Opinion.DIFFERS) forFollower.set(handler.sid, said.standing);
+      if (said?.opinion === Opinion.DIFFERS && isSameClaim(said, claim))
+        forFollower.set(handler.sid, said.standing);
     }
     if (hasQuorumOfAll(verifiers, (one) => forLeader.has(one))) return 'follower';
     if (hasQuorumOfAll(verifiers, (one) => forFollower.has(one))) return 'leader';
@@ -109,4 +109,10 @@ export class Disputes {
     }
     return null;
   }
+}
+
+/** Followers that refused a snapshot stand at different zxids, and only share where they parted. */
+function isSameClaim(a: Testimony, b: Testimony): boolean {
+  if (a.zxid === b.zxid) return isSameDigest(a, b);
+  return a.standing < 0 && b.standing < 0 && a.agreed.zxid === b.agreed.zxid;
 }

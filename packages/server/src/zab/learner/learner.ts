@@ -197,6 +197,14 @@ export class Learner {
       this.#leave('our history is another one, and holds what clients have written');
       return;
     }
+    const { stateCheck, witness } = this.#host;
+    const contestedZxid =
+      this.#wantsSnapshot || this.#isOtherHistory ? null : stateCheck.contestedZxid;
+    if (contestedZxid !== null) {
+      this.#link?.send(OwnPacket.DIGEST, contestedZxid, encodeTestimony(witness, Opinion.DIFFERS));
+      this.#step = 'disputing';
+      return;
+    }
     this.#link?.pause();
     this.#step = 'installing';
     this.#token = this.#host.installSnapshot();
