@@ -35,8 +35,8 @@ export class LearnerMasters {
   }
 
   /**
-   * For the next role as a learner of that leader. `isOutgrown`: we have accepted a later epoch than
-   * the leader's, and only the leader itself can begin a new one.
+   * For the next role as a learner of that leader. `isOutgrown`: we have accepted a later epoch
+   * than the leader's, and only the leader itself can begin a new one.
    */
   next(leaderSid: number, isOutgrown = false): LearnerMaster {
     const membership = this.#membership;
