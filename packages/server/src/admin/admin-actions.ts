@@ -37,6 +37,7 @@ export interface ActionOptions extends AdminSettings {
   /** Where snapshots are. */
   readonly directory: string;
   readonly warn: (message: string) => void;
+  readonly inform: (message: string) => void;
 }
 
 /** What is restored, as long as it is read. */
@@ -78,6 +79,8 @@ export class AdminActions {
     }
     const refusal = await this.#refusal(name, request);
     if (refusal !== null) return refusal;
+    const host = javaHost(request.socket.remoteAddress ?? '');
+    this.#options.inform(`Authorized the command "${action.name}" for ${host}`);
     if (action.name === 'snapshot') return await this.#snapshot(parameters);
     if (action.name === 'restore') return await this.#restore(request);
     return this.#shed(await bodyOf(request));

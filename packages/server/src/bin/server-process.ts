@@ -184,6 +184,7 @@ export class ServerProcess {
           preface: adminPreface(admin, this.#log, this.#peer.tlsStats),
           gate,
           warn: (message) => this.#say('warn', 'JettyAdminServer', message),
+          inform: (message) => this.#say('info', 'JettyAdminServer', message),
         });
       extras.push({ name: 'AdminServer', place: admin, make });
     }
