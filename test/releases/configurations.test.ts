@@ -15,6 +15,7 @@ import { ALL_KEYS } from '#server/config/accepted-keys.js';
 import type * as zooCfg from '#server/config/zoo-cfg.js';
 import { programIn, RELEASES } from '../process/releases.ts';
 import { ROOT } from '../process/server-process.ts';
+import { waitFor } from '../process/wait-for.ts';
 import { moduleOf, Standalone } from './standalone.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'zabra-configurations-'));
@@ -146,7 +147,9 @@ for (const [what, lines, reason] of CLOSED) {
       await server.start();
       assert.equal(await isOpen(port), false);
       if (version !== 'zabra') continue;
-      const log = server.process.log();
+      const log = await waitFor('the warning', 10_000, async () => {
+        return /port stays closed/.test(server.process.log()) ? server.process.log() : null;
+      });
       const warnings = log.match(/ - (?:WARN|ERROR) .*(?:AdminServer|metrics).*/g) ?? [];
       assert.equal(warnings.length, 1, log);
       assert.match(warnings[0], / - WARN .*port stays closed/);
