@@ -22,6 +22,7 @@ import { logConsole } from '../io/log-console.ts';
 import { framesOf, type LogSink, safeMessage, type TracedEvent } from '../io/log-lines.ts';
 import type { LogLevel } from '../peer/ready.ts';
 import { type DataLock, lockData } from './data-lock.ts';
+import { whyMergeUnfinished } from './recover/merge-mark.ts';
 import { PLAIN_LOG, ServerLog } from './server-log.ts';
 import { ServerProcess } from './server-process.ts';
 import { versionText } from './version.ts';
@@ -71,6 +72,8 @@ export async function runServer(args: readonly string[]): Promise<void> {
       log: (message) => say(log, 'warn', message),
       onLost: (reason) => fail(log, EXIT_DATA_DIRECTORY, reason),
     });
+    const unfinished = whyMergeUnfinished(settings.edge.directories.snap);
+    if (unfinished !== null) throw new Error(unfinished);
     serverLog.openFiles();
     await serve(settings, lock, serverLog);
   } catch (error) {

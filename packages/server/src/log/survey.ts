@@ -70,7 +70,9 @@ export function whyLogLost(reader: DiskReader, { logNames }: Survey): string | n
   const what = hasLog
     ? 'holds an older copy of the log that this server has written'
     : 'is empty, though this server has written logs';
-  const remedy = 'a member without both version-2 directories gets the data from the others';
+  const remedy =
+    'a member without both version-2 directories gets the data from the others, and a ' +
+    'standalone server needs a backup or "zabra recover --merge"';
   return `The log directory (dataLogDir) ${what}. Bring it back; if it is lost, ${remedy}`;
 }
 

@@ -19,6 +19,7 @@ import { readWatermark } from '../../log/watermark.ts';
 import type { ReplicatedState } from '../../ops/replicated-state.ts';
 import { OfflineStore, RehearsalDisk, type StoreOptions } from '../offline/offline-store.ts';
 import { ReadProgress } from '../offline/read-progress.ts';
+import { whyMergeUnfinished } from '../recover/merge-mark.ts';
 import { FileExamination } from './file-examination.ts';
 import { counted, type Findings, someOf } from './findings.ts';
 
@@ -95,8 +96,9 @@ export async function examineHistory(
   files.run(store.storage.ownSinceZxid, isLive);
   if (outcome.failure === null) files.noteUnchecked(store);
   await untouched.close();
-  if (outcome.failure !== null) {
-    findings.add('HISTORY-REFUSED', outcome.failure.message);
+  const refusal = whyMergeUnfinished(directories.snap) ?? outcome.failure?.message ?? null;
+  if (refusal !== null) {
+    findings.add('HISTORY-REFUSED', refusal);
     return { facts, state: null, voters: null };
   }
   if (isAsFound) examineAgreement(store, storage, findings);

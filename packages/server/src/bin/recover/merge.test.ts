@@ -10,6 +10,7 @@ import { UNFENCED } from '../../io/file-disk.ts';
 import { loadHistory } from '../offline/stored-history.ts';
 import * as kit from './merge.test-kit.ts';
 import { merge } from './merge.ts';
+import { whyMergeUnfinished } from './merge-mark.ts';
 
 const SEEDS = Number(process.env['ZABRA_MERGE_SEEDS'] ?? 8);
 
@@ -194,6 +195,32 @@ describe('a merge', () => {
     }
     assert.ok(failures > 2);
     assert.deepEqual(await stored(one), { digest: last.digest, historyId: 7 });
+  });
+
+  it('remembers an accepted loss, wherever it is interrupted', async () => {
+    for (let steps = 0, isDone = false; !isDone; steps += 4) {
+      fs.rmSync(root, { recursive: true });
+      const [one, two] = [await member(1), await member(2)];
+      for (const damaged of [one, two]) kit.damageEntry(damaged, second);
+      let left = steps;
+      const fence = { check: () => (left-- > 0 ? null : assert.fail('interrupted')) };
+      isDone = await run([one, two], true, { log: fence, snap: fence }).then(
+        () => true,
+        () => false,
+      );
+      if (!isDone) {
+        assert.match(whyMergeUnfinished(one.snap) ?? '', /interrupted/);
+        await assert.rejects(run([one, two]), /Cannot merge without loss/);
+        assert.match(await run([one, two], true), /^lost +.*has no intact copy/m);
+      }
+      assert.equal(whyMergeUnfinished(one.snap), null);
+      assert.ok(![0, 7].includes((await stored(one)).historyId));
+    }
+  });
+
+  it('refuses to write to an observer', async () => {
+    const observer = kit.configure(root, 4, 'server.4=127.0.0.1:2004:3004:observer');
+    await assert.rejects(run([observer, await member(1)], true), /server 4: it does not vote/);
   });
 
   it('refuses another history, by its id or by its transactions', async () => {

@@ -11,12 +11,15 @@ import { zxidToHex } from '@zabra/protocol';
 import type { DataDirectories } from '../../config/data-directories.ts';
 import type { ServerSettings } from '../../config/settings.ts';
 import type { Fences } from '../../io/file-disk.ts';
+import { snapshotName } from '../../log/file-names.ts';
 import { newHistoryId } from '../../peer/server-context.ts';
+import { makeVerifier } from '../../zab/quorum-verifier.ts';
 import { findRunningServer } from '../doctor/running-server.ts';
 import { OfflineStore, offlineOptions, RealDisk } from '../offline/offline-store.ts';
 import { ReadProgress } from '../offline/read-progress.ts';
 import { historyAt } from '../offline/stored-history.ts';
 import { copyData } from './data-copy.ts';
+import { type MergeMark, readMergeMark, removeMergeMark, writeMergeMark } from './merge-mark.ts';
 import { type MergePlan, mergePlanText, planMerge } from './merge-plan.ts';
 import { examineSource, type MergeSource } from './merge-source.ts';
 
@@ -48,19 +51,36 @@ export async function merge(order: MergeOrder): Promise<void> {
   say(`Copying the present files to "${backup}"\n`);
   copyData(backup, directories, []);
   say('Writing the merged snapshot\n');
+  if (plan.losses.length > 0) {
+    writeMergeMark(directories.snap, { ...plan, snapshotName: snapshotName(plan.zxid) });
+  }
   await install(plan, order);
+  removeMergeMark(directories.snap);
   const others = ', then the other members. They take their data from it';
   say(`Done. Start this server${plan.epoch === null ? '' : others}.\n`);
 }
 
 async function examine({ settings, places, epoch }: MergeOrder): Promise<MergePlan> {
   const { directories } = settings.edge;
-  const { ensemble } = settings.peer;
+  const { ensemble, sid } = settings.peer;
+  if (ensemble !== null && !makeVerifier(ensemble).voters.includes(sid)) {
+    throw new Error(
+      `Cannot merge into server ${sid}: it does not vote, so it cannot lead the others. ` +
+        'Run the merge on a voter, and name this directory with --merge',
+    );
+  }
   const options = offlineOptions(settings);
   const progress = new ReadProgress();
   const own = await examineSource(directories, options, progress);
   const sources: [MergeSource, ...MergeSource[]] = [own];
   try {
+    const mark = readMergeMark(directories.snap);
+    if (mark !== null && isInstalled(own, mark)) {
+      const { confirmation, losses } = mark;
+      const notes = ['the other directories: this finishes an interrupted merge'];
+      const plan = planMerge({ sources, ensemble, options, epoch: null });
+      return { ...plan, confirmation, losses: [...losses], notes };
+    }
     const seen = new Set([fs.realpathSync(directories.snap)]);
     for (const place of places) {
       const other = directoriesAt(place);
@@ -75,6 +95,10 @@ async function examine({ settings, places, epoch }: MergeOrder): Promise<MergePl
   } finally {
     for (const source of sources) await source.close();
   }
+}
+
+function isInstalled({ segments, snapshots }: MergeSource, mark: MergeMark): boolean {
+  return segments.length === 0 && snapshots.some(({ name }) => name === mark.snapshotName);
 }
 
 function directoriesAt(place: string): DataDirectories {
