@@ -45,7 +45,7 @@ export async function runRecover(
   const flags = args.filter(isJvmFlag);
   const places = options.merge ?? [];
   // In `--merge zoo.cfg`, the only place is the server's own.
-  const alone = places.length === 1 ? places[0] : undefined;
+  const alone = places.length === 1 && places[0] !== '' ? places[0] : undefined;
   const [configFile = alone, ...rest] = args.filter((argument) => !isJvmFlag(argument));
   const keep = options.keep?.split(',').map(numberOf) ?? null;
   const epoch = options.epoch === undefined ? null : numberOf(options.epoch);
@@ -92,7 +92,7 @@ async function runMerge(
     await merge({
       settings,
       fences: lock.fences,
-      places: options.merge ?? [],
+      places: options.merge?.filter((place) => place !== '') ?? [],
       epoch,
       backup: options.backup ?? null,
       acceptsLoss: options.acceptLoss === true,

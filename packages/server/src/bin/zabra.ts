@@ -4,7 +4,7 @@
  * starts without the simulator and a shell without the server.
  */
 
-import { Command } from 'commander';
+import { Command, Option } from 'commander';
 import type { DoctorCommandOptions } from './doctor-main.ts';
 import type { EnsembleOptions } from './ensemble-main.ts';
 import type { HandOverOptions } from './hand-over-main.ts';
@@ -82,7 +82,12 @@ program
   .description('recover a stopped server when most members are lost or damaged')
   .usage('[options] [-Dname=value ...] <zoo.cfg>')
   .argument('[arguments...]')
-  .option('--merge <place>', "merge with another member's data; may be repeated", collect, [])
+  .addOption(
+    new Option('--merge [place]', "merge with another member's data; may be repeated")
+      .argParser(collect)
+      .preset('')
+      .default([]),
+  )
   .option('--accept-loss', 'with --merge: go on although transactions are or may be lost')
   .option('--keep <ids>', 'members of the present list that go on; default: this server alone')
   .option('--add <line>', 'a server line of a member that joins; may be repeated', collect, [])

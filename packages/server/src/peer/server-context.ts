@@ -21,6 +21,7 @@ import type { StorageListener } from '../log/storage-types.ts';
 import { Storage } from '../log/storage.ts';
 import { ReplicatedState } from '../ops/replicated-state.ts';
 import type { Hashes } from '../ops/state-options.ts';
+import { newHistoryId } from '../zab/history-id.ts';
 import { CommittedLog } from '../zab/committed-log.ts';
 import type { Proposal } from '../zab/proposal.ts';
 import type { TreeWitness } from '../zab/testimony.ts';
@@ -33,16 +34,6 @@ import { StateRecovery } from './state-recovery.ts';
 import { MESSAGE_LENGTH_MAX } from './text-limits.ts';
 
 /** No ensemble of Apache's has more. */
-const SIDS = 256;
-
-/**
- * No other history has it. It tells apart what only looks alike: each new ensemble counts from
- * epoch 1, and a recovered one goes on from a history that others have gone on with as well.
- */
-export function newHistoryId(wallMs: number, sid: number): number {
-  return wallMs * SIDS + (sid % SIDS);
-}
-
 /** What a driver gives a new server. */
 export interface PeerSeed {
   /** Frozen: checked once by `config/`. */

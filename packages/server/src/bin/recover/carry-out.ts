@@ -12,7 +12,7 @@ import { backupPath, dynamicPath, dynamicText, nextPath } from '../../config/dyn
 import type { ServerSettings } from '../../config/settings.ts';
 import { ConfigFiles } from '../../io/config-files.ts';
 import type { Fences } from '../../io/file-disk.ts';
-import { newHistoryId } from '../../peer/server-context.ts';
+import { recoveredHistoryId } from '../../zab/history-id.ts';
 import { formatEnsembleText } from '../../zab/ensemble-text.ts';
 import { OfflineStore, offlineOptions, RealDisk } from '../offline/offline-store.ts';
 import { versionText } from '../version.ts';
@@ -55,7 +55,7 @@ async function rewriteHistory(order: Order): Promise<void> {
     await store.fulfil(storage.installSnapshot(state.openStream(), plan.zxid, digest));
     // Earlier, the old history would win elections with it, were this the last step.
     // Another history, and this server's own: no member is waited for that would know more.
-    const historyId = newHistoryId(wallMs, plan.survivor.sid);
+    const historyId = recoveredHistoryId(wallMs, plan.survivor.sid);
     await store.fulfil(storage.storeCurrentEpoch(plan.epoch, historyId, []));
     await store.fulfil(storage.settle());
   } finally {

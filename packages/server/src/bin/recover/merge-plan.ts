@@ -9,6 +9,7 @@ import { EPOCH_MAX, makeZxid } from '@zabra/protocol';
 import { EPOCH_LEAP } from '../../log/epoch-files.ts';
 import { shownConfig } from '../../peer/member/shown-config.ts';
 import type { EnsembleConfig } from '../../zab/ensemble-config.ts';
+import { recoveryTimeMs } from '../../zab/history-id.ts';
 import { makeVerifier } from '../../zab/quorum-verifier.ts';
 import type { StoreOptions } from '../offline/offline-store.ts';
 import { hex } from './merge-replay.ts';
@@ -75,10 +76,20 @@ function assertOneHistory(sources: readonly MergeSource[]): void {
 function whyUnrelated(one: MergeSource, other: MergeSource): string | null {
   const areNamed = one.historyId !== 0 && other.historyId !== 0;
   if (areNamed && one.historyId !== other.historyId) return 'their ids differ';
+  if (predatesRecovery(one, other) || predatesRecovery(other, one)) {
+    return 'one was recovered from a loss, and the other has no transaction since';
+  }
   for (const [zxid, timeMs] of one.times) {
     if ((other.times.get(zxid) ?? timeMs) !== timeMs) return `they differ at ${hex(zxid)}`;
   }
   return null;
+}
+
+/** For files without an id. */
+function predatesRecovery({ historyId, zxid, times }: MergeSource, other: MergeSource): boolean {
+  const recoveredMs = recoveryTimeMs(other.historyId);
+  if (historyId !== 0 || zxid === 0 || recoveredMs === null) return false;
+  return ![...times.values()].some((timeMs) => timeMs >= recoveredMs);
 }
 
 /** The quorum is judged by this server's list, so it must not have missed a reconfiguration. */

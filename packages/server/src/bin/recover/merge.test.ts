@@ -218,6 +218,22 @@ describe('a merge', () => {
     }
   });
 
+  it('refuses an intact copy from before an accepted loss, with or without an id', async () => {
+    for (const [sid, own] of [
+      [0, kit.extend([], 0, 4)],
+      [1, txns],
+    ] as const) {
+      fs.rmSync(root, { recursive: true });
+      const [one, copy] = [await member(sid, own), kit.configure(path.join(root, 'copy'), sid)];
+      fs.cpSync(one.snap, copy.snap, { recursive: true });
+      kit.damageEntry(one, own[1] as kit.Txn);
+      await run([one], true);
+      await assert.rejects(run([one, copy], true), /hold different histories/);
+      fs.rmSync(path.join(copy.log, 'zabra.watermark'));
+      await assert.rejects(run([one, copy], true), /one was recovered from a loss/);
+    }
+  });
+
   it('refuses to write to an observer', async () => {
     const observer = kit.configure(root, 4, 'server.4=127.0.0.1:2004:3004:observer');
     await assert.rejects(run([observer, await member(1)], true), /server 4: it does not vote/);

@@ -12,7 +12,7 @@ import type { DataDirectories } from '../../config/data-directories.ts';
 import type { ServerSettings } from '../../config/settings.ts';
 import type { Fences } from '../../io/file-disk.ts';
 import { snapshotName } from '../../log/file-names.ts';
-import { newHistoryId } from '../../peer/server-context.ts';
+import { recoveredHistoryId } from '../../zab/history-id.ts';
 import { makeVerifier } from '../../zab/quorum-verifier.ts';
 import { findRunningServer } from '../doctor/running-server.ts';
 import { OfflineStore, offlineOptions, RealDisk } from '../offline/offline-store.ts';
@@ -132,12 +132,12 @@ async function install(plan: MergePlan, { settings, fences }: MergeOrder): Promi
     state.lastProcessedZxid = zxid;
     const digest = settings.peer.digestEnabled ? state.digest() : null;
     await store.fulfil(storage.installSnapshot(state.openStream(), zxid, digest));
-    if (epoch !== null) {
-      // With another id, members that still have what was lost keep their files.
-      const isSame = plan.losses.length === 0;
-      const id = isSame ? plan.historyId : newHistoryId(Date.now(), settings.peer.sid);
+    // With another id, members that still have what was lost keep their files.
+    const isSame = plan.losses.length === 0;
+    const id = isSame ? plan.historyId : recoveredHistoryId(Date.now(), settings.peer.sid);
+    if (epoch !== null)
       await store.fulfil(storage.storeCurrentEpoch(epoch, id, isSame ? voters : []));
-    }
+    else if (!isSame) storage.nameOrigin({ id, voters: [] });
     await store.fulfil(storage.settle());
   } finally {
     await store.close();

@@ -28,6 +28,7 @@ import { LeaderTimeout } from './leader-timeout.ts';
 import { decodeLeaderInfo, encodeEpoch, encodeLearnerInfo } from '../learner-info.ts';
 import { type LearnerPhase, type LearnerStep, objectionToEpoch, phaseOf } from './learner-step.ts';
 import { LearnerTraffic } from './learner-traffic.ts';
+import { recoveryTimeMs } from '../history-id.ts';
 import { OwnPacket } from '../own-packets.ts';
 import type { ForwardedRequest, Packet } from '../packet.ts';
 import { decodeTestimony, encodeTestimony, Opinion } from '../testimony.ts';
@@ -338,10 +339,11 @@ export class Learner {
     }
   }
 
-  /** As far as both are known: one that was recovered from a loss is another one, too. */
+  /** One that was recovered from a loss is another one, even if ours has no id. */
   get #isOtherHistory(): boolean {
     const { historyId } = this.#host.storage;
-    return historyId !== 0 && this.#historyId !== 0 && historyId !== this.#historyId;
+    if (historyId === 0) return recoveryTimeMs(this.#historyId) !== null;
+    return this.#historyId !== 0 && historyId !== this.#historyId;
   }
 
   /** Why our history cannot be a part of the leader's, though the zxids would allow it; or null. */

@@ -1,0 +1,22 @@
+/**
+ * History ids tell apart what only looks alike: each new ensemble counts from epoch 1, and a
+ * recovered one continues a history that others may have continued as well. 0 means not known.
+ */
+
+const SIDS = 256;
+/** Added by a recovery that may have lost transactions. Times stay below it for five centuries. */
+const RECOVERED = 2 ** 52;
+
+export function newHistoryId(wallMs: number, sid: number): number {
+  return wallMs * SIDS + (sid % SIDS);
+}
+
+/** Files without an id, such as Apache's, may hold what this history has lost. */
+export function recoveredHistoryId(wallMs: number, sid: number): number {
+  return RECOVERED + newHistoryId(wallMs, sid);
+}
+
+/** Null for a history that did not begin with such a recovery. */
+export function recoveryTimeMs(id: number): number | null {
+  return id < RECOVERED ? null : Math.floor((id - RECOVERED) / SIDS);
+}
