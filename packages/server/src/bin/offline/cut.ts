@@ -126,7 +126,7 @@ export class CutReader implements DiskReader {
   }
 
   #isHidden(name: string): boolean {
-    if (name === WATERMARK_FILE || name === LOG_MARK) return true;
+    if (name === WATERMARK_FILE || name === LOG_MARK) return this.#cut.zxid !== ZXID_MAX;
     if (isSnapshotName(name)) return zxidOfSnapshotName(name) > this.#snapshotZxidMax;
     return isSegmentName(name) && zxidOfSegmentName(name) > this.#cut.zxid;
   }

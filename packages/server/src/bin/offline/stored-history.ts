@@ -11,7 +11,8 @@ import { readConfiguration } from '../../config/configuration.ts';
 import { type DataDirectories, dataDirectories } from '../../config/data-directories.ts';
 import { isSegmentName, isSnapshotName } from '../../log/file-names.ts';
 import type { DataTree } from '../../tree/data-tree.ts';
-import { type Cut, cutBeforeLog, CutReader, findCut, type Moment } from './cut.ts';
+import { listSegments } from '../../log/survey.ts';
+import { type Cut, cutBeforeLog, CutReader, findCut, firstBehind, type Moment } from './cut.ts';
 import { anyOptions, OfflineStore, RehearsalDisk } from './offline-store.ts';
 
 /** Whether it is the whole history of a server, and no single file of one. */
@@ -65,10 +66,36 @@ export async function loadHistory(place: string, moment: Moment | null): Promise
     if (lastProcessedZxid <= 0 || (!isInLog && lastChangeMs(database.tree) > cut.timeMs)) {
       throw new Error(`Cannot go back so far in "${place}": nothing there is as old`);
     }
-    if (!isAhead(store)) return { store, cut: isInLog ? cut : null };
+    if (!isAhead(store)) {
+      const isNamed = 'zxid' in moment && moment.zxid === lastProcessedZxid;
+      if (!isNamed) await assertNothingLost(place, paths, store);
+      return { store, cut: isInLog ? cut : null };
+    }
     // An older snapshot has nothing of what came behind the moment.
     snapshotZxidMax = store.baseZxid - 1;
   }
+}
+
+/**
+ * The search for a moment also stops at damage or at a gap, where earlier transactions may have
+ * been. So the history must be intact up to the next transaction, or to its end.
+ */
+async function assertNothingLost(
+  place: string,
+  paths: DataDirectories,
+  store: OfflineStore,
+): Promise<void> {
+  const last = store.state.lastProcessedZxid;
+  let isKnown = false;
+  const disk = new RehearsalDisk(paths, true, (reader) => {
+    const next = firstBehind(reader, last);
+    const hasLog = listSegments(reader).some(({ zxid }) => zxid <= last + 1);
+    // Before the log begins, only the snapshots are wanted.
+    isKnown = !hasLog || next?.zxid === last + 1;
+    return new CutReader(reader, next ?? { ...NO_CUT, zxid: ZXID_MAX }, store.baseZxid);
+  });
+  if (isKnown) await disk.close();
+  else await recovered(place, disk);
 }
 
 async function recovered(place: string, disk: RehearsalDisk): Promise<OfflineStore> {
