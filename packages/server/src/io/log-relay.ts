@@ -2,9 +2,11 @@
  * LogRelay: a buffer in shared memory, and a thread that copies it to a pipe, a socket or a
  * terminal. The main thread must not write there itself: O_NONBLOCK belongs to the open file
  * description, and any process that shares it can clear the flag, as Node.js does when it exits.
+ * A thread costs about 10 MiB, so a pipe is opened again instead where that is possible.
  */
 
 import fs from 'node:fs';
+import process from 'node:process';
 import { Worker, workerData } from 'node:worker_threads';
 
 /** A power of two, so that positions can overflow. */
@@ -33,7 +35,12 @@ export class LogRelay {
   constructor(fd: number) {
     const ring = new Uint8Array(new SharedArrayBuffer(RING_BYTES));
     const counters = new Int32Array(new SharedArrayBuffer(4 * Object.keys(Counter).length));
-    this.#relay = { relayFd: fd, ring, counters };
+    const ownFd = reopenPipe(fd);
+    this.#relay = { relayFd: ownFd ?? fd, ring, counters };
+    if (ownFd !== null) {
+      this.replaceMissingThread();
+      return;
+    }
     try {
       const thread = new Worker(new URL(import.meta.url), {
         workerData: this.#relay,
@@ -86,6 +93,16 @@ export class LogRelay {
       Atomics.compareExchange(counters, Counter.PHASE, Phase.IDLE, Phase.STOPPED) === Phase.WRITING;
     for (let ms = 0; ms < WRITE_MS_MAX && isWriting(); ms += 10) sleep(10);
     return { isBlocked: isWriting(), rest: peek(this.#relay, RING_BYTES).toString() };
+  }
+}
+
+/** On Linux this gives a description of our own, which stays non-blocking. Otherwise null. */
+function reopenPipe(fd: number): number | null {
+  try {
+    if (process.platform !== 'linux' || !fs.fstatSync(fd).isFIFO()) return null;
+    return fs.openSync(`/proc/self/fd/${fd}`, fs.constants.O_WRONLY | fs.constants.O_NONBLOCK);
+  } catch {
+    return null;
   }
 }
 
