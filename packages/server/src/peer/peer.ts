@@ -301,7 +301,8 @@ export class Peer {
   #mayStandAlone(): boolean {
     const { disk, state, config } = this.#server;
     const { gap } = state.agreement;
-    if (gap !== null) {
+    // With snapshot.trust.empty, the operator has accepted that the beginning may be missing.
+    if (gap !== null && !(gap.afterZxid === 0 && config.snapshotTrustEmpty)) {
       this.#end(EXIT_UNEXPECTED, standaloneGapText(gap));
       return false;
     }
