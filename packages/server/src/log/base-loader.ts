@@ -4,7 +4,14 @@
  * exact, so it must reproduce its digest. One of Apache's may be fuzzy: a mismatch is only logged.
  */
 
-import { DIGEST_VERSION, int64Equal, int64Hex, ZXID_MAX, zxidToHex } from '@zabra/protocol';
+import {
+  counterOf,
+  DIGEST_VERSION,
+  int64Equal,
+  int64Hex,
+  ZXID_MAX,
+  zxidToHex,
+} from '@zabra/protocol';
 import type { DiskReader } from './disk.ts';
 import type { SnapshotDigest } from './snapshot-format.ts';
 import { SnapshotReader } from './snapshot-reader.ts';
@@ -53,7 +60,9 @@ export class BaseLoader {
     if (result === 'bad') this.#reject(snapshot.error as string);
     if (result !== 'loaded') return 'more';
     const digest = snapshot.tail?.digest ?? null;
-    if (zxid >= this.#ownSinceZxid && digest !== null && digest.zxid > 0 && digest.zxid < zxid) {
+    // At the start of an epoch, Apache's digest is that of the last transaction before it.
+    const isComparable = zxid >= this.#ownSinceZxid && counterOf(zxid) > 0;
+    if (isComparable && digest !== null && !isUnknown(digest) && digest.zxid < zxid) {
       this.#reject(`it holds the state at zxid 0x${zxidToHex(digest.zxid)}`);
       return 'more';
     }

@@ -269,6 +269,8 @@ describe('seeds with disk damage that once failed', () => {
     [90, 'a copy is a witness if it was taken before the dispute'],
     [206, 'an observer does not copy a leader that has diverged'],
     [263, 'a damaged member without data stops nobody from leading'],
+    [1831, 'a misdirected block has put the first snapshot in place of a later one'],
+    [1845, 'only refused writes follow a divergence'],
     [2843, 'an observer with a higher acceptedEpoch goes past its master to the leader'],
     [3031, 'followers do not take the snapshot of a leader that they dispute'],
   ];

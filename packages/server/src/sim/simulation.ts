@@ -148,27 +148,36 @@ class Simulation {
     this.#nemesis.stop();
     this.#heal();
     this.#comeTogether(() => this.#hasLeader());
-    if (this.#plan.faults.damage > 0) this.#awaitRepairs();
+    const diverged = this.#plan.faults.damage > 0 ? this.#awaitRepairs() : null;
+    const divergedZxid = diverged?.machine?.status().lastProcessedZxid ?? 0;
     this.#run(EPILOGUE_US);
     this.#workload.stopAsking();
     this.#waitFor(ANSWERS, () => this.#workload.isAnswered);
     this.#idle();
     this.#waitFor(EXPIRY, () => this.#onlyLiveSessions());
+    // Refused writes have no digest. If nothing else has followed, only a connection compares them.
+    const hasCompared = ({ machine }: SimServer<Peer>) =>
+      (machine?.state.agreement.agreed.zxid ?? 0) > divergedZxid;
+    if (diverged !== null && !this.#ensemble.servers.some(hasCompared)) {
+      diverged.kill();
+      diverged.start();
+    }
     // One that was about to end when all was healed has found no way back since.
     this.#comeTogether(() => this.#isAgreed());
     if (this.#plan.faults.damage > 0) this.#restartAll();
   }
 
   /** Then perhaps a member diverges, which the others must notice and repair. */
-  #awaitRepairs(): void {
+  #awaitRepairs(): SimServer<Peer> | null {
     const ensemble = this.#ensemble;
     this.#waitFor(REPAIR, () => this.#damager.injuredSids.length === 0 && this.#hasLeader());
-    if (!this.#plan.diverges) return;
+    if (!this.#plan.diverges) return null;
     const leader = ensemble.servers.find(({ machine }) => machine?.status().role === 'leader');
     const other = this.#prng.pick(ensemble.servers);
     const victim = this.#prng.chance(1, 2) ? other : (leader ?? other);
     this.#trace.line('simulation', `server ${victim.sid} diverges`);
     diverge(ensemble, victim.machine as Peer);
+    return victim;
   }
 
   /** What the repairs have left on disk must be enough, without any help from the others. */
