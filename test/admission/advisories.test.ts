@@ -45,7 +45,7 @@ test('CVE-2026-100252: a Kerberos client cannot choose its authorization id', ()
 });
 
 test('CVE-2023-44981: the Kerberos principal of a user is not a member', () => {
-  expectRows(/Kerberos members, [^|]*\| alice$/, 9, 'refused');
+  expectRows(/Kerberos members, [^|]*\| alice$/, 11, 'refused');
 });
 
 test('CVE-2018-8012: a server that does not log in is refused where SASL is required', () => {

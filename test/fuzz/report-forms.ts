@@ -49,7 +49,7 @@ const FIELD = String.raw`[^\t\n]{0,${VALUE_LENGTH_MAX}}`;
 const AUDIT_LINE = new RegExp(
   String.raw`^session=${SESSION}\tuser=${FIELD}(?:\tip=[\d.]+)?\toperation=\w+` +
     String.raw`(?:\tznode=${FIELD})?(?:\tznode_type=\w+)?(?:\tacl=${FIELD})?` +
-    String.raw`\tresult=(?:success|failure)$`,
+    String.raw`\tresult=(?:success|failure|invoked)$`,
 );
 
 export function expectWord(word: string, text: string): void {

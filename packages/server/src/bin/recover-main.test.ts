@@ -156,7 +156,11 @@ describe('zabra recover, on what it must not touch', () => {
       'a history that a server would refuse',
       1,
       /less than the current epoch/,
-      () => fs.writeFileSync(path.join(root, 'data/version-2/currentEpoch'), '7'),
+      () => {
+        // The watermark would correct the file.
+        fs.rmSync(path.join(root, 'data/version-2/zabra.watermark'));
+        fs.writeFileSync(path.join(root, 'data/version-2/currentEpoch'), '7');
+      },
     ],
     ['a configuration that is none', 2, /tickTime/, () => configure('tickTime=fast', ...SERVERS)],
   ];
