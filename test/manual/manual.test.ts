@@ -65,7 +65,9 @@ describe('the commands of the manual', { concurrency: 1, timeout: 400_000 }, () 
     }
     // The log is followed until somebody ends that.
     const follow = 'journalctl -u zookeeper -f';
-    const start = operating.block('systemctl enable', { [follow]: `timeout 2 ${follow} || true` });
+    const start = operating.block('systemctl enable', {
+      [follow]: `timeout 20 ${follow} | sed /LOOKING/q || true`,
+    });
     for (const log of await onAll(() => start)) assert.match(log, /zabra\[\d+\]: .*LOOKING/);
     await onAll(() => IS_READY);
     await ask('create /hello world');

@@ -67,6 +67,9 @@ const EACH_TURN: ReadonlySet<string> = new Set([
   'zab/member-pace',
 ]);
 
+/** Timers that fire now and then: for the log line about our signal, and to count open files. */
+const TIMERS: ReadonlySet<string> = new Set(['io/log-pipe', 'io/open-files']);
+
 const fileOf = (place: string): string => place.split(' ')[0] ?? '';
 /** Where it is only counted. */
 const isCount = ({ to }: Entry): boolean => to.startsWith('peer/view/');
@@ -82,6 +85,7 @@ function stopsOf(entries: readonly Entry[], idle: readonly Entry[]): Entry[] {
     if (fileOf(from) === fileOf(to) || to.startsWith('tree/')) return false;
     if (EACH_TURN.has(to) || EACH_TURN.has(fileOf(to))) return false;
     if (fileOf(from) === 'log/watermark') return false;
+    if (TIMERS.has(fileOf(from)) || TIMERS.has(fileOf(to))) return false;
     const call = `${fileOf(from)}>${to}`;
     if (seen.has(call)) return false;
     seen.add(call);
