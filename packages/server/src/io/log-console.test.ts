@@ -84,6 +84,12 @@ describe('LogConsole', { concurrency: true, timeout: 60_000 }, () => {
     assert.deepEqual(await child.exit, [7, null]);
   });
 
+  // The pipes of `spawn` are sockets; that of a shell or a container is written without a thread.
+  it('does the same for a blocking FIFO', async (t) => {
+    const child = await logging(t, 5000, `${BLOCKING}; stdout.write(line)`, '| cat');
+    assert.equal(countOf(await text(child.stdout)), 5000);
+  });
+
   for (const [code, signal] of [
     [143, 'SIGTERM'],
     [7, 'SIGKILL'],
