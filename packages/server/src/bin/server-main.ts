@@ -18,7 +18,7 @@ import { misplacedHistory, openDataDirectories } from '../config/data-directorie
 import type { ServerSettings } from '../config/settings.ts';
 import { loadSettings } from '../config/zoo-cfg.ts';
 import { isAskingKdc } from '../io/kerberos-tickets.ts';
-import { logConsole } from '../io/log-console.ts';
+import { logConsole, SIGNAL_EXIT_BASE } from '../io/log-console.ts';
 import { framesOf, type LogSink, safeMessage, type TracedEvent } from '../io/log-lines.ts';
 import type { LogLevel } from '../peer/ready.ts';
 import { type DataLock, lockData } from './data-lock.ts';
@@ -27,7 +27,6 @@ import { PLAIN_LOG, ServerLog } from './server-log.ts';
 import { ServerProcess } from './server-process.ts';
 import { versionText } from './version.ts';
 
-const SIGNAL_EXIT_BASE = 128;
 const ENDING_SIGNALS = ['SIGTERM', 'SIGINT', 'SIGHUP'] as const;
 /** On Linux it weighs as much as six threads. */
 const NICENESS = -8;

@@ -4,12 +4,13 @@
  */
 
 import fs from 'node:fs';
+import { orElse } from '../config/attempt.ts';
 import type { TlsTrust } from '../config/tls-settings.ts';
 import { currentAnchors } from './current-anchors.ts';
 import { POLL_MS, readAuthorities, truststoreDamage } from './pem-files.ts';
 
 export class LastGoodTrust {
-  readonly settings: TlsTrust;
+  readonly #settings: TlsTrust;
   readonly #warn: (message: string) => void;
   readonly #files: readonly string[];
   #pem: string | null = null;
@@ -17,7 +18,7 @@ export class LastGoodTrust {
   #content: string | null = null;
 
   constructor(settings: TlsTrust, warn: (message: string) => void) {
-    this.settings = settings;
+    this.#settings = settings;
     this.#warn = warn;
     this.#files = [settings.trustFile, settings.trustPassword.file].filter((file) => file !== '');
     for (const file of this.#files) {
@@ -40,13 +41,13 @@ export class LastGoodTrust {
 
   /** Returns why the file was not applied, or null. As at a port, the first may be damaged. */
   readonly #read = (): string | null => {
-    const { prefix, trustFile, trustPassword } = this.settings;
+    const { prefix, trustFile, trustPassword } = this.#settings;
     try {
       const content = this.#files.map(contentOf).join(' ');
       if (content === this.#content) return null;
       const { ca } = readAuthorities(trustFile, `${prefix}trustStore`, trustPassword);
       const isChanged = this.#pem !== null && ca !== this.#pem;
-      const damage = isChanged ? truststoreDamage(ca, this.settings) : null;
+      const damage = isChanged ? truststoreDamage(ca, this.#settings) : null;
       if (damage === null) [this.#pem, this.#content] = [ca, content];
       return damage;
     } catch (error) {
@@ -57,9 +58,5 @@ export class LastGoodTrust {
 
 /** Empty if it cannot be read; the reader of the store then says why. */
 function contentOf(file: string): string {
-  try {
-    return fs.readFileSync(file, 'base64');
-  } catch {
-    return '';
-  }
+  return orElse('', () => fs.readFileSync(file, 'base64'));
 }

@@ -12,7 +12,7 @@ import { LogRedirection } from './log-redirection.ts';
 type Output = LogPipe | LogRedirection;
 export type LogConsole = Readonly<Record<'stdout' | 'stderr', Output>>;
 
-const SIGNAL_EXIT_BASE = 128;
+export const SIGNAL_EXIT_BASE = 128;
 
 let shared: LogConsole | null = null;
 

@@ -33,7 +33,6 @@ import { ServerStats } from './view/server-stats.ts';
 import { StateRecovery } from './state-recovery.ts';
 import { MESSAGE_LENGTH_MAX } from './text-limits.ts';
 
-/** No ensemble of Apache's has more. */
 /** What a driver gives a new server. */
 export interface PeerSeed {
   /** Frozen: checked once by `config/`. */

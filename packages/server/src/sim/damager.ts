@@ -24,7 +24,7 @@ const SLOT_BYTES = 4096;
 interface Injury {
   readonly life: number;
   readonly passCount: number;
-  /** The files that tell of other damage are affected, so there must be no other. */
+  /** It affects the files that reveal other damage, so it must be the only damage. */
   readonly hitsEvidence: boolean;
 }
 

@@ -47,7 +47,7 @@ export class DiskNames {
     if (this.files.has(name)) this.#change({ from: name, to: null, file: null });
   }
 
-  /** Gone at once, and for good. */
+  /** Removes it immediately and durably. */
   drop(name: string): void {
     this.files.delete(name);
     this.#durable.delete(name);

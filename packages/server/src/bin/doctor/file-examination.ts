@@ -136,7 +136,7 @@ export class FileExamination {
     const { damage } =
       slot === null ? found : correctedEpochs(found, slot.acceptedEpochMax, slot.currentEpoch);
     if (damage === null) return;
-    const repair = 'The server would write it anew, unless it refuses the history';
+    const repair = 'The server would rewrite it, unless it refuses the history';
     this.#findings.add('FILE-DAMAGED', `${damage}. ${repair}`);
   }
 }
