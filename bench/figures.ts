@@ -10,6 +10,12 @@ export const quantile = (numbers: readonly number[], q: number): number => {
 
 export const median = (numbers: readonly number[]): number => quantile(numbers, 0.5);
 
+/** The 95% confidence interval of the median, from order statistics. */
+export function medianInterval(numbers: readonly number[]): [number, number] {
+  const margin = Math.min(0.5, 0.98 / Math.sqrt(numbers.length));
+  return [quantile(numbers, 0.5 - margin), quantile(numbers, 0.5 + margin)];
+}
+
 /** What an option was given. */
 export function numberOf(option: string, text: string, least: number): number {
   const number = Number(text);

@@ -7,12 +7,17 @@ const MICROSECONDS_PER_TICK = 10_000;
 export interface Usage {
   readonly processorUs: number;
   readonly writtenBytes: number;
+  readonly readBytes: number;
 }
 
 export function usageOf(pids: readonly number[]): Usage {
   const sum = (ofOne: (pid: number) => number): number =>
     pids.reduce((total, pid) => total + ofOne(pid), 0);
-  return { processorUs: sum(processorUs), writtenBytes: sum(writtenBytes) };
+  return {
+    processorUs: sum(processorUs),
+    writtenBytes: sum((pid) => diskBytes(pid, 'write_bytes')),
+    readBytes: sum((pid) => diskBytes(pid, 'read_bytes')),
+  };
 }
 
 /** Fields 14 and 15 of proc_pid_stat(5): in user mode and in the kernel. */
@@ -21,9 +26,9 @@ function processorUs(pid: number): number {
   return (Number(fields[11]) + Number(fields[12])) * MICROSECONDS_PER_TICK;
 }
 
-/** What was handed on to the disk, or will be (proc_pid_io(5)). */
-function writtenBytes(pid: number): number {
-  return Number(/^write_bytes: (\d+)$/m.exec(textOf(`/proc/${pid}/io`))?.[1]);
+/** Bytes sent to the disk or fetched from it (proc_pid_io(5)). */
+function diskBytes(pid: number, field: 'write_bytes' | 'read_bytes'): number {
+  return Number(new RegExp(`^${field}: (\\d+)$`, 'm').exec(textOf(`/proc/${pid}/io`))?.[1]);
 }
 
 function textOf(file: string): string {

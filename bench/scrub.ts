@@ -1,91 +1,89 @@
 /**
- * The scrub benchmark: write latency of three servers whose scrub never pauses, at its default
- * rate, as a ratio to three servers without a scrub. A second ensemble without one shows the noise.
- * The ensembles take turns, and those that wait are suspended.
+ * The scrub benchmark: write latency of three servers while all of them scrub, as a ratio to the
+ * same servers while the scrub is paused. A second paused slice in each round shows the noise.
  *
- *   npm run bench:scrub -- --rounds N (21) --rate BYTES (the server's default)
+ *   npm run bench:scrub -- --rounds N (90) --rate BYTES (the server's default)
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { PATIENT, TestEnsemble } from '../test/process/ensemble.ts';
-import { askWord } from '../test/process/four-letter-word.ts';
-import { median, numberOf, quantile } from './figures.ts';
+import { median, medianInterval, numberOf } from './figures.ts';
+import { usageOf } from './process-usage.ts';
+import { PAUSE_SIGNAL, RESUME_SIGNAL } from './scrub-switch.ts';
 import { type BenchShape, FULL_SHAPES } from './shapes.ts';
 import { Side } from './side.ts';
 
-const SLICE_MS = 1000;
-/** After a suspension, timers catch up. */
-const WAKE_MS = 100;
-/** Writes this long make a log that takes the scrub several seconds. */
-const FILL_MS = 3000;
+const SLICE_MS = 500;
+/** The signal arrives, and a read in flight completes. */
+const SWITCH_MS = 20;
+/** Warms up the servers and makes a log that takes the scrub longer than the benchmark. */
+const FILL_MS = 10_000;
 const SHAPES = FULL_SHAPES.filter(
   ({ name, servers }) => servers === 3 && / x 1, /.test(name) && name.startsWith('writes'),
 );
+const MODES = ['paused', 'scrubbing', 'control'] as const;
+type Mode = (typeof MODES)[number];
+
+interface Sample {
+  readonly p99Ms: number;
+  /** From the medium, by one server. */
+  readonly readMibPerSecond: number;
+}
 
 const { values } = parseArgs({
-  options: { rounds: { type: 'string', default: '21' }, rate: { type: 'string' } },
+  options: { rounds: { type: 'string', default: '90' }, rate: { type: 'string' } },
 });
-const rounds = numberOf('rounds', values.rounds, 1);
+const rounds = numberOf('rounds', values.rounds, 6);
 
-async function start(intervalMs: number): Promise<Side<TestEnsemble>> {
-  const extra = [...PATIENT, 'snapCount=100000000', `zabra.scrubIntervalMs=${intervalMs}`];
+async function start(): Promise<Side<TestEnsemble>> {
+  const extra = [...PATIENT, 'snapCount=100000000', 'zabra.scrubIntervalMs=100'];
   if (values.rate !== undefined) extra.push(`zabra.scrubBytesPerSecond=${values.rate}`);
   const ensemble = await TestEnsemble.create({
     kinds: ['zabra', 'zabra', 'zabra'],
-    syncLimit: 15,
     extra,
+    environment: { NODE_OPTIONS: `--import=${new URL('scrub-switch.js', import.meta.url)}` },
   });
   await ensemble.start();
   return await Side.of(ensemble);
 }
 
-/** The p99 of one slice, ms. */
-async function slice(side: Side<TestEnsemble>, shape: BenchShape, ms: number): Promise<number> {
-  for (const server of side.ensemble.servers) server.freeze(false);
-  await side.connect(shape.connections);
-  await sleep(WAKE_MS);
-  const { p99Ms } = await side.run(shape, ms);
-  side.disconnect();
-  for (const server of side.ensemble.servers) server.freeze(true);
-  return p99Ms;
+async function sample(side: Side, shape: BenchShape, mode: Mode): Promise<Sample> {
+  const pids = side.ensemble.servers.map(({ pid }) => pid);
+  for (const pid of pids) process.kill(pid, mode === 'scrubbing' ? RESUME_SIGNAL : PAUSE_SIGNAL);
+  await sleep(SWITCH_MS);
+  const before = usageOf(pids).readBytes;
+  const { p99Ms } = await side.run(shape, SLICE_MS);
+  const readMib = (usageOf(pids).readBytes - before) / pids.length / (1 << 20);
+  return { p99Ms, readMibPerSecond: (readMib * 1000) / SLICE_MS };
 }
 
-function ratioText(figures: readonly number[], base: readonly number[]): string {
-  const ratios = figures.map((figure, round) => figure / (base[round] as number));
-  const [low, high] = [quantile(ratios, 0.25), quantile(ratios, 0.75)];
-  return `${median(ratios).toFixed(2)} (quartiles ${low.toFixed(2)} to ${high.toFixed(2)})`;
+function report(samples: readonly Sample[], base: readonly Sample[]): string {
+  const ratios = samples.map(({ p99Ms }, round) => p99Ms / (base[round] as Sample).p99Ms);
+  const interval = medianInterval(ratios).map((ratio) => ratio.toFixed(2));
+  const read = median(samples.map(({ readMibPerSecond }) => readMibPerSecond)).toFixed(2);
+  return `${median(ratios).toFixed(2)} (95%: ${interval.join(' to ')}), reading ${read} MiB/s`;
 }
 
-const sides: Side<TestEnsemble>[] = [];
-try {
-  for (const intervalMs of [0, 100, 0]) {
-    const side = await start(intervalMs);
-    sides.push(side);
-    await slice(side, SHAPES[0] as BenchShape, FILL_MS);
-  }
-  for (const shape of SHAPES) {
-    const [off, on, control]: [number[], number[], number[]] = [[], [], []];
+for (const shape of SHAPES) {
+  const side = await start();
+  try {
+    await side.connect(shape.connections);
+    await side.run(shape, FILL_MS);
+    const samples: Record<Mode, Sample[]> = { paused: [], scrubbing: [], control: [] };
     for (let round = 0; round < rounds; round++) {
-      // The order rotates, because a slice pays for the disk work that the one before has left.
-      for (const index of [0, 1, 2].map((place) => (place + round) % 3)) {
-        const figure = await slice(sides[index] as Side<TestEnsemble>, shape, SLICE_MS);
-        [off, on, control][index]?.push(figure);
+      // All six orders take turns, because a slice pays for work that the previous one has left.
+      const order = MODES.map((_, place) => MODES[(place + round) % MODES.length] as Mode);
+      for (const mode of round % 2 === 0 ? order : order.reverse()) {
+        samples[mode].push(await sample(side, shape, mode));
       }
     }
-    console.log(`${shape.name}: p99 without a scrub ${median(off).toFixed(2)} ms`);
-    console.log(`  with the scrub   ${ratioText(on, off)}`);
-    console.log(`  again without it ${ratioText(control, off)}`);
+    const baseMs = median(samples.paused.map(({ p99Ms }) => p99Ms));
+    console.log(`${shape.name}: p99 with the scrub paused ${baseMs.toFixed(2)} ms`);
+    console.log(`  scrubbing    ${report(samples.scrubbing, samples.paused)}`);
+    console.log(`  paused again ${report(samples.control, samples.paused)}`);
+  } finally {
+    side.disconnect();
+    await side.ensemble.end();
   }
-  const [scrubbed] = sides[1]?.ensemble.servers ?? [];
-  scrubbed?.freeze(false);
-  const metrics = await askWord(scrubbed?.clientPort ?? 0, 'mntr');
-  console.log(
-    metrics
-      .split('\n')
-      .filter((line) => line.startsWith('zk_zabra_scrub'))
-      .join('\n'),
-  );
-} finally {
-  for (const side of sides) await side.ensemble.end();
 }
