@@ -43,6 +43,9 @@ export function planMerge(input: MergeInput) {
   }
   const doubt = whyEndUnknown(input, head);
   if (doubt !== null) losses.push(doubt);
+  for (const { place } of sources.filter(({ hasWatermark }) => !hasWatermark)) {
+    merged.notes.push(`"${place}" has no watermark, so a lost end of its log leaves no trace`);
+  }
   return {
     ...merged,
     sources,

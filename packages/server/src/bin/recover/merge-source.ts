@@ -62,6 +62,8 @@ export async function examineSource(
     segments,
     snapshots,
     historyId: store.storage.historyId,
+    /** Apache's server records nowhere how far its log has reached. */
+    hasWatermark: slot !== null,
     checkpoint: slot?.checkpoint ?? null,
     /** Its entries are genuine, but its snapshots and the order of its files are not evidence. */
     isDiverged: readDiverged(reader) !== null,
