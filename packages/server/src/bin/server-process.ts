@@ -116,8 +116,8 @@ export class ServerProcess {
     if (backsUpConfig) await this.#configs?.backUp().catch(endWith(EXIT_WRITE));
     await this.#openKerberos();
     await watchOpenFiles((count, countMax) => this.#peer.onOpenFiles(count, countMax));
-    await watchDiskSpace([directories.log, directories.snap], (free, size) => {
-      this.#peer.onDiskSpace(free, size);
+    await watchDiskSpace([directories.log, directories.snap], (...space) => {
+      this.#peer.onDiskSpace(...space);
     });
     const isServing = () => this.#peer.status().serving;
     removeMarkerInTime(directories, isServing, (message) => this.#say('warn', 'Peer', message));

@@ -7,7 +7,8 @@
  * followed by fdatasync instead.
  *
  * After the first failure nothing more is carried out: whatever follows completes with the same
- * error, since order is a promise and a disk that failed once is not to be trusted again.
+ * error, since order is a promise and a disk that failed once is not to be trusted again. A request
+ * that may fail does not count.
  */
 
 import fs from 'node:fs';
@@ -16,7 +17,7 @@ import { performance } from 'node:perf_hooks';
 import { promisify } from 'node:util';
 import { unreachable } from '@zabra/protocol';
 import type { CreateFile, DiskChange, FinishFile, WriteFile } from '../log/disk.ts';
-import type { ReplaceFile, TruncateFile } from '../log/disk.ts';
+import { mayFail, type ReplaceFile, type TruncateFile } from '../log/disk.ts';
 import { DirectFile, makeStage, O_DSYNC } from './direct-file.ts';
 import type { Fence } from './lease.ts';
 
@@ -92,23 +93,29 @@ export class DiskChannel {
       const request = this.#waiting.shift();
       if (request === undefined) break;
       const startMs = performance.now();
-      await this.#attempt(request);
-      this.#onDone(request, this.#failure, performance.now() - startMs);
+      const error = await this.#attempt(request);
+      this.#onDone(request, error, performance.now() - startMs);
     }
     this.#running = null;
   }
 
-  async #attempt(request: DiskChange): Promise<void> {
-    if (this.#failure !== null) return;
+  async #attempt(request: DiskChange): Promise<string | null> {
+    if (this.#failure !== null) return this.#failure;
+    let isFatal = true;
     try {
       const isLate = this.#fence.check();
       if (isLate !== null) await isLate;
+      isFatal = !mayFail(request);
       await this.#carryOut(request);
+      isFatal = true;
       // It may have taken long, and whoever has the directory since does not know of it.
       const wasLate = this.#fence.check();
       if (wasLate !== null) await wasLate;
+      return null;
     } catch (error) {
-      this.#failure = describe(request, this.#directoryPath, error);
+      const failure = describe(request, this.#directoryPath, error);
+      if (isFatal) this.#failure = failure;
+      return failure;
     }
   }
 

@@ -10,7 +10,7 @@ const PAGE_BYTES = 4096;
 
 const unitsByDirectory = new Map<string, number>();
 
-export type OnDiskSpace = (freeBytes: number, sizeBytes: number) => void;
+export type OnDiskSpace = (freeBytes: number, sizeBytes: number, lastFreeBytes: number) => void;
 
 /** Resolves behind the first call of `onSpace`; the others come until the process ends. */
 export async function watchDiskSpace(
@@ -20,7 +20,8 @@ export async function watchDiskSpace(
   const look = async (): Promise<void> => {
     const found = await Promise.all(directories.map(spaceOf));
     const [fullest] = found.toSorted((one, other) => one.free - other.free);
-    if (fullest !== undefined && fullest.size > 0) onSpace(fullest.free, fullest.size);
+    if (fullest === undefined || fullest.size <= 0) return;
+    onSpace(fullest.free, fullest.size, found.at(-1)?.free ?? -1);
   };
   const lookAgain = async (): Promise<void> => {
     // A system that does not say it is no reason to stop.

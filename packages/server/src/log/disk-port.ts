@@ -2,7 +2,7 @@
  * DiskPort: where the log room's requests leave and their completions come back. It numbers the
  * requests, remembers who waits for each, and stops everything at the first failure: no request is
  * sent and no completion is believed after it, because nothing that follows could be relied upon.
- * A read that fails is the affair of whoever asked for it.
+ * A read or a draft that fails is reported only to its caller.
  *
  * Requests of one directory are carried out in the order of the calls; a caller that needs order
  * across the two directories waits for the completion in between.
@@ -15,6 +15,8 @@ import { TolerantReader } from './media-errors.ts';
 export type OnDone = () => void;
 /** The bytes that were read, or why they could not be. */
 export type OnRead = (bytesRead: number, error: string | null) => void;
+/** Null if the bytes were written. */
+export type OnDraft = (error: string | null) => void;
 
 interface Reading {
   readonly request: ReadFile;
@@ -28,6 +30,7 @@ export class DiskPort {
   readonly #submit: (request: DiskRequest) => void;
   readonly #waiting = new Map<number, OnDone>();
   readonly #readings = new Map<number, Reading>();
+  readonly #drafts = new Map<number, OnDraft>();
   #lastToken = 0;
   /** Reason of the first failed request. */
   failure: string | null = null;
@@ -39,7 +42,7 @@ export class DiskPort {
 
   /** Requests without completion, reads left out. */
   get pendingCount(): number {
-    return this.#waiting.size;
+    return this.#waiting.size + this.#drafts.size;
   }
 
   /** A number for a promise that is kept by several requests. */
@@ -69,6 +72,15 @@ export class DiskPort {
     const token = this.#expect(onDone);
     const { sync, growToBytes } = how;
     this.#send({ kind: 'write', token, directory, name, position, pieces, sync, growToBytes });
+  }
+
+  /** Writes part of a snapshot that nothing relies on yet. Position 0 creates the file. */
+  draft(name: string, position: number, bytes: Uint8Array, sync: boolean, onDraft: OnDraft): void {
+    const token = this.newToken();
+    const base = { token, directory: 'snap', name, mayFail: true } as const;
+    this.#drafts.set(token, onDraft);
+    if (position === 0) this.#send({ kind: 'create', ...base, preallocateBytes: 0, bytes });
+    else this.#send({ kind: 'write', ...base, position, pieces: [bytes], sync, growToBytes: 0 });
   }
 
   replace(directory: DiskDirectory, name: string, bytes: Uint8Array, onDone: OnDone): void {
@@ -131,11 +143,19 @@ export class DiskPort {
       return 'mine';
     }
     const onDone = this.#waiting.get(token);
-    if (onDone === undefined) return 'foreign';
+    if (onDone === undefined) return this.#onDraft(token, error);
     this.#waiting.delete(token);
     if (this.failure !== null) return 'mine';
     if (error === null) onDone();
     else this.failure = error;
+    return 'mine';
+  }
+
+  #onDraft(token: number, error: string | null): 'mine' | 'foreign' {
+    const onDraft = this.#drafts.get(token);
+    if (onDraft === undefined) return 'foreign';
+    this.#drafts.delete(token);
+    if (this.failure === null) onDraft(error);
     return 'mine';
   }
 

@@ -6,7 +6,8 @@
  * Requests of one channel are carried out and completed strictly in the order of submission;
  * the two channels ('log' and 'snap') are independent. A request completes only when all it
  * promises is on stable storage, directory entries included. A failed request is never retried:
- * the completion carries the error and the process ends (ADR 6).
+ * the completion carries the error and the process ends (ADR 6). The exception is a request that
+ * `mayFail`: nothing relies on its file yet, so the caller removes the file and continues.
  *
  * Reads that a serving machine asks for are requests as well, and stand beside the channels: they
  * hold up no write and wait for none, and one that fails says nothing about what is written.
@@ -27,6 +28,7 @@ export interface CreateFile extends DiskRequestBase {
   readonly name: string;
   readonly preallocateBytes: number;
   readonly bytes: Uint8Array;
+  readonly mayFail?: true;
 }
 
 /** Write ranges one after another at `position`; with `sync`, fdatasync before completing. */
@@ -38,6 +40,7 @@ export interface WriteFile extends DiskRequestBase {
   readonly sync: boolean;
   /** When the file must first grow (sparse) to this many bytes, else 0. */
   readonly growToBytes: number;
+  readonly mayFail?: true;
 }
 
 /** Replace a small file atomically: `<name>.tmp`, write, fsync, rename, fsync the directory. */
@@ -104,6 +107,11 @@ export type DiskRequest =
   | RemoveFiles
   | SyncFile
   | ReadFile;
+
+/** Whether later requests are still carried out after this one has failed. */
+export function mayFail(request: DiskChange): boolean {
+  return 'mayFail' in request;
+}
 
 /** Bounded synchronous reads. The caller slices its work; no read exceeds 1 MiB. */
 export interface DiskReader {

@@ -61,6 +61,11 @@ export class SnapshotJob {
     return this.#writer.sizeBytes;
   }
 
+  /** Why the disk did not take it. */
+  get error(): string | null {
+    return this.#writer.error;
+  }
+
   step(bytesMax: number): JobStep {
     if (this.#phase === 'writing') return this.#write(bytesMax);
     if (this.#phase === 'giving-up') return this.#clear();

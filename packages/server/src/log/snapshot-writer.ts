@@ -32,6 +32,8 @@ export interface SnapshotParts {
 export type WriterStep = 'more' | 'wait' | 'written' | 'failed';
 
 export class SnapshotWriter {
+  /** Why the disk did not take the file; null if it has taken everything so far. */
+  error: string | null = null;
   readonly #port: DiskPort;
   readonly #parts: SnapshotParts;
   readonly #free: JuteWriter[] = Array.from(
@@ -61,6 +63,7 @@ export class SnapshotWriter {
   }
 
   step(bytesMax: number): WriterStep {
+    if (this.error !== null) return 'failed';
     for (let done = 0; !this.#isComplete; ) {
       if (done >= bytesMax) return 'more';
       const w = this.#free.pop();
@@ -116,17 +119,14 @@ export class SnapshotWriter {
   #write(w: JuteWriter): void {
     const { name } = this.#parts;
     const bytes = w.buffer.subarray(0, w.position);
-    const onDone = () => {
+    this.#unsyncedBytes += bytes.length;
+    // The last write is synced too, so that a lack of space shows here and not when it is renamed.
+    const sync = this.#isComplete || this.#unsyncedBytes >= SYNC_BYTES;
+    if (sync) this.#unsyncedBytes = 0;
+    this.#port.draft(name, this.#position, bytes, sync, (error) => {
+      this.error ??= error;
       this.#free.push(w);
-    };
-    if (this.#position === 0) {
-      this.#port.create('snap', name, 0, bytes, onDone);
-    } else {
-      this.#unsyncedBytes += bytes.length;
-      const sync = this.#unsyncedBytes >= SYNC_BYTES;
-      if (sync) this.#unsyncedBytes = 0;
-      this.#port.write('snap', name, this.#position, [bytes], { sync, growToBytes: 0 }, onDone);
-    }
+    });
     this.#position += bytes.length;
   }
 }

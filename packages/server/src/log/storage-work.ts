@@ -59,6 +59,8 @@ export class StorageWork {
   /** No snapshot and no entries: nothing may be promised before the first snapshot. */
   lacksSnapshot = false;
   snapshotZxid = ZXID_NONE;
+  /** Regular snapshots in a row that the disk did not take. */
+  failedSnapshotCount = 0;
   /** A role has ended: whatever is given up now was not wanted any more. */
   #isSettling = false;
   #settled: (() => void)[] = [];
@@ -268,6 +270,7 @@ export class StorageWork {
       txnLog.hold(this.#installation !== null);
     }
     this.#hurry = 1;
+    this.failedSnapshotCount = 0;
     this.scrub.onSnapshot(job.zxid);
     this.#owner.onSnapshot();
     installation?.onStored();
@@ -276,6 +279,10 @@ export class StorageWork {
 
   #onJobGivenUp(job: SnapshotJob): void {
     this.#job = null;
+    if (job.error !== null) {
+      this.#onJobFailed(job, job.error);
+      return;
+    }
     this.#parts.log('warn', 'Storage', `Gave up a ${job.title}`);
     if (job.kind === 'install') {
       if (this.#isSettling) this.#stepBack(this.#installation as Installation);
@@ -290,6 +297,18 @@ export class StorageWork {
       this.#isSnapshotDue = true;
       this.#hurry = Math.min(2 * this.#hurry, HURRY_MAX);
     }
+    this.#goOn();
+  }
+
+  /** A regular snapshot can wait. Exiting would lose what only memory holds after damage. */
+  #onJobFailed(job: SnapshotJob, error: string): void {
+    if (job.kind === 'install' || this.lacksSnapshot) {
+      this.#owner.fail({ code: EXIT_WRITE, message: error });
+      return;
+    }
+    this.#parts.log('error', 'Storage', `${error}. The snapshot will be tried again`);
+    this.failedSnapshotCount++;
+    this.#isSnapshotDue = true;
     this.#goOn();
   }
 

@@ -120,6 +120,11 @@ export class Storage {
     return this.#work.snapshotZxid;
   }
 
+  /** Regular snapshots in a row that the disk did not take. */
+  get failedSnapshotCount(): number {
+    return this.#work.failedSnapshotCount;
+  }
+
   get acceptedEpoch(): number {
     return this.#epochs?.accepted ?? 0;
   }

@@ -19,6 +19,9 @@ import { WatchEvents } from './watch-events.ts';
 
 /** Of 16 MiB, kept between a tree that has ended and the next one. */
 const SLABS_KEPT_MAX = 16;
+/** In a snapshot: two lengths, the ACL's id and the Stat of a znode; a session's id and timeout. */
+const ZNODE_SNAPSHOT_BYTES = 76;
+const SESSION_SNAPSHOT_BYTES = 12;
 
 export class Database {
   readonly options: StateOptions;
@@ -45,6 +48,13 @@ export class Database {
     this.quota = new QuotaUsage(this);
     this.keeper = options.keeper ? new KeeperNodes(options.keeper) : null;
     this.tree = this.newTree();
+  }
+
+  /** The size that a snapshot would have now, approximately. */
+  get snapshotBytes(): number {
+    const { nodes, acls } = this.tree;
+    const treeBytes = nodes.contentBytes + nodes.count * ZNODE_SNAPSHOT_BYTES + acls.textBytes;
+    return treeBytes + this.sessions.size * SESSION_SNAPSHOT_BYTES;
   }
 
   /** Others in place of the present ones, of which the tree may not be used any more. */

@@ -201,8 +201,8 @@ export class Peer {
   }
 
   /** Where this server writes, of the whole disk. */
-  onDiskSpace(freeBytes: number, sizeBytes: number): void {
-    this.#server.room.onSpace(freeBytes, sizeBytes);
+  onDiskSpace(freeBytes: number, sizeBytes: number, snapshotFreeBytes: number): void {
+    this.#server.room.onSpace(freeBytes, sizeBytes, snapshotFreeBytes);
   }
 
   /** What was logged goes to `ready.disk` unless a write is under way; see `machine.ts`. */

@@ -7,8 +7,11 @@ import type { ServerContext } from './server-context.ts';
 
 /** Bytes of a snapshot written in one turn. */
 const SLICE_BYTES = 128 * 1024;
+/** The pause after a snapshot that could not be written doubles from the first to the last. */
+const RETRY_MS_MIN = 1000;
+const RETRY_MS_MAX = 60_000;
 
-/** Gets the zxid of the snapshot, or -1: this server does not serve any more. */
+/** Gets the zxid of the snapshot, or -1: it cannot be written, or the server stopped serving. */
 type OnSnapshot = (zxid: number) => void;
 
 interface Wish {
@@ -21,6 +24,9 @@ export class SnapshotKeeper {
   readonly #server: ServerContext;
   #purgeAtMs: number;
   #wishes: readonly Wish[] = [];
+  #retryAtMs = 0;
+  #retryMs = RETRY_MS_MIN;
+  #failedCount = 0;
 
   constructor(server: ServerContext) {
     this.#server = server;
@@ -40,8 +46,9 @@ export class SnapshotKeeper {
     if (this.#server.isLoading) return;
     const isFirst = disk.snapshotZxid < 0;
     // While a role is undecided the state may hold what was never committed (scenario S2).
-    if (this.#isWanted && (isFirst || isServing)) this.#server.startSnapshot();
+    if (this.#isWanted && (isFirst || isServing)) this.#start(isFirst);
     if (this.#server.stepWork(SLICE_BYTES)) ready.wantsTurn = true;
+    if (disk.failedSnapshotCount !== this.#failedCount) this.#onOutcome();
     if (isServing && disk.scrub(this.#server.nowMs())) ready.wantsTurn = true;
     if (this.#wishes.length > 0) this.#answer(isServing);
     const now = this.#server.nowMs();
@@ -49,6 +56,33 @@ export class SnapshotKeeper {
       this.#purgeAtMs = now + config.autopurgeIntervalMs;
       disk.purge(config.autopurgeRetainCount);
     }
+  }
+
+  /** A snapshot that fills the disk would make the next write to the log fail, which is fatal. */
+  #start(isFirst: boolean): void {
+    const server = this.#server;
+    if (server.nowMs() < this.#retryAtMs && this.#wishes.length === 0) return;
+    const lack = isFirst ? null : server.room.whyNoSnapshot(server.state.database.snapshotBytes);
+    server.stats.isSnapshotPostponed = lack !== null;
+    if (lack === null) {
+      server.startSnapshot();
+      return;
+    }
+    server.log('error', 'Storage', `Cannot write a snapshot: ${lack}. It will be tried again`);
+    this.#postpone();
+  }
+
+  #onOutcome(): void {
+    this.#failedCount = this.#server.disk.failedSnapshotCount;
+    if (this.#failedCount > 0) this.#postpone();
+  }
+
+  #postpone(): void {
+    const nowMs = this.#server.nowMs();
+    if (nowMs > this.#retryAtMs + RETRY_MS_MAX) this.#retryMs = RETRY_MS_MIN;
+    this.#retryAtMs = nowMs + this.#retryMs;
+    this.#retryMs = Math.min(2 * this.#retryMs, RETRY_MS_MAX);
+    this.#answer(false);
   }
 
   get #isWanted(): boolean {

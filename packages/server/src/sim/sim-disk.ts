@@ -11,7 +11,7 @@
  *   each unsynced change of a name is kept or undone (`disk-file`, `disk-names`).
  * - A sync fails: the request completes with an error without its later steps, and all that was
  *   not durable in that directory is as after a power cut, and read so. Requests behind it never
- *   complete; the process is to end.
+ *   complete; the process is to end. Of a request that may fail, only the later steps are lost.
  * - A read fails, and that is all that fails.
  * - Files are damaged from outside (`file-damage`).
  * - Requests take time, now and then very long.
@@ -23,6 +23,7 @@
 
 import { type Prng, assert } from '@zabra/protocol';
 import type { DiskChange, DiskDirectory, DiskReader, DiskRequest, ReadFile } from '../log/disk.ts';
+import { mayFail } from '../log/disk.ts';
 import type { DiskFile } from './disk-file.ts';
 import { DiskNames } from './disk-names.ts';
 import type { Planned, SimClock } from './sim-clock.ts';
@@ -237,7 +238,7 @@ export class SimDisk {
     if (this.#isFailed) return;
     const error = this.#carryOut(channel, request);
     channel.queue.shift();
-    if (error !== null && error === FAILED_SYNC) this.#isFailed = true;
+    if (error === FAILED_SYNC && !mayFail(request)) this.#isFailed = true;
     this.#begin(channel);
     this.#onCompletion(request, error);
   }
@@ -262,7 +263,7 @@ export class SimDisk {
       this.counts.failedSyncCount++;
       const failed = this.#prng.pick(syncIndexes);
       for (const step of steps.slice(0, failed)) take(channel.names, step);
-      this.#cut(channel.names);
+      if (!mayFail(request)) this.#cut(channel.names);
       return FAILED_SYNC;
     }
     for (const step of steps) take(channel.names, step);

@@ -24,10 +24,22 @@ export class AclTable {
   /** The list that came last and its id: creates of one client bring the same object again. */
   #lastAcl: readonly Acl[] | undefined;
   #lastId = 0;
+  #textBytes = 0;
+  #entryCount = 0;
 
   /** Lists in use. */
   get size(): number {
     return this.#ids.size;
+  }
+
+  /** The size of all lists in a snapshot, approximately. */
+  get textBytes(): number {
+    return this.#textBytes;
+  }
+
+  /** Entries of all lists. */
+  get entryCount(): number {
+    return this.#entryCount;
   }
 
   /** Undefined when nobody knows the list of that id: a damaged snapshot. */
@@ -89,7 +101,13 @@ export class AclTable {
     if (known !== undefined) return known;
     const id = this.#newId(acl);
     this.#ids.set(key, id);
+    this.#count(key, acl, 1);
     return id;
+  }
+
+  #count(key: string, acl: readonly Acl[], sign: 1 | -1): void {
+    this.#textBytes += sign * key.length;
+    this.#entryCount += sign * acl.length;
   }
 
   #newId(acl: readonly Acl[] | undefined): number {
@@ -101,7 +119,11 @@ export class AclTable {
 
   #drop(id: number): void {
     const acl = this.#acls[id];
-    if (acl !== undefined) this.#ids.delete(keyOf(acl));
+    if (acl !== undefined) {
+      const key = keyOf(acl);
+      this.#ids.delete(key);
+      this.#count(key, acl, -1);
+    }
     this.#acls[id] = undefined;
     this.#free.push(id);
     if (id === this.#lastId) this.#lastAcl = undefined;

@@ -36,6 +36,12 @@ export class IntegrityView {
     return this.damage !== null || this.#server.disk.hasDamagedFiles;
   }
 
+  /** The last snapshot that was due could not be written. */
+  get isSnapshotFailing(): boolean {
+    const { disk, stats } = this.#server;
+    return disk.failedSnapshotCount > 0 || stats.isSnapshotPostponed;
+  }
+
   get repairCount(): number {
     const { disk } = this.#server;
     return disk.repairCount + disk.scrubStats.repairCount;

@@ -204,6 +204,9 @@ const INTEGRITY_METRICS: readonly MetricSpec[] = [
   gauge('zabra_diverged', '1 while the data may differ from that of other members', (v) =>
     Number(v.integrity.divergence !== null),
   ),
+  gauge('zabra_snapshot_failing', '1 while a snapshot that is due cannot be written', (v) =>
+    Number(v.integrity.isSnapshotFailing),
+  ),
   viewCounter(
     'zabra_repairs',
     'Repairs of damaged or diverged data',

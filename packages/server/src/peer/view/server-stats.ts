@@ -70,6 +70,8 @@ export class ServerStats {
   readonly connectionTokenDeficit = new Summary();
   /** How long requests were held, ms. */
   readonly throttleQueueTimeMs = new Summary();
+  /** The last snapshot that was due was not begun, for lack of disk space. */
+  isSnapshotPostponed = false;
   throttleWaitCount = 0;
   throttledOps = 0;
   staleRequests = 0;

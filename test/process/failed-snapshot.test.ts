@@ -1,0 +1,61 @@
+/** A standalone server whose repair snapshot cannot be written keeps the only intact copy. */
+
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { it } from 'node:test';
+import { connect } from '@zabra/client';
+import { TestEnsemble } from './ensemble.ts';
+import { askWord } from './four-letter-word.ts';
+import { dataOf } from './recover-command.ts';
+import type { ServerProcess } from './server-process.ts';
+import { waitFor } from './wait-for.ts';
+
+const COUNT = 100;
+
+function limitFileSize({ pid }: ServerProcess, bytes: number | 'unlimited'): void {
+  execFileSync('prlimit', ['--pid', String(pid), `--fsize=${bytes}:unlimited`]);
+}
+
+async function waitForGauges(server: ServerProcess, value: 0 | 1): Promise<void> {
+  await waitFor(`both gauges at ${value}`, 30_000, async () => {
+    const text = await askWord(server.clientPort, 'mntr');
+    const names = ['zabra_damaged', 'zabra_snapshot_failing'];
+    return names.every((name) => text.includes(`zk_${name}\t${value}\n`));
+  });
+}
+
+// The first limit fails the creation of the file, the second one a later write.
+for (const limitBytes of [100_000, 600_000]) {
+  it(`serves on and repairs later when files may only have ${limitBytes} bytes`, async () => {
+    const extra = ['preAllocSize=64', 'zabra.scrubIntervalMs=100', 'zabra.scrubBytesPerSecond=64m'];
+    await TestEnsemble.run({ kinds: ['zabra'], extra }, async (ensemble) => {
+      const [server] = ensemble.servers as [ServerProcess];
+      await ensemble.start();
+      const client = await connect(ensemble.connectString);
+      for (let index = 0; index < COUNT; index++) {
+        await client.create(`/n${index}`, `<${index}>`.padEnd(10_000));
+      }
+      limitFileSize(server, limitBytes);
+      const log = join(dataOf(server), 'log.1');
+      const bytes = readFileSync(log);
+      bytes.write('#', bytes.indexOf('<50>'));
+      writeFileSync(log, bytes, { flag: 'r+' });
+
+      await waitForGauges(server, 1);
+      await client.create('/meanwhile', '');
+      await client.close();
+      assert.match(server.log(), /EFBIG.*The snapshot will be tried again/);
+      limitFileSize(server, 'unlimited');
+      await waitForGauges(server, 0);
+
+      await server.end('SIGKILL');
+      assert.ok(readdirSync(dataOf(server)).includes('zabra.damaged.1.log.1'));
+      await ensemble.start();
+      const reader = await connect(ensemble.connectString);
+      assert.equal((await reader.getChildren('/')).children.length, COUNT + 2);
+      await reader.close();
+    });
+  });
+}
