@@ -38,6 +38,7 @@ import {
   hasHistory,
   initializeMarkerPath,
 } from '../config/data-directories.ts';
+import { watchMemory } from './memory-watch.ts';
 
 type Tail<T extends readonly unknown[]> = T extends readonly [unknown, ...infer R] ? R : never;
 
@@ -116,9 +117,8 @@ export class ServerProcess {
     if (backsUpConfig) await this.#configs?.backUp().catch(endWith(EXIT_WRITE));
     await this.#openKerberos();
     await watchOpenFiles((count, countMax) => this.#peer.onOpenFiles(count, countMax));
-    await watchDiskSpace([directories.log, directories.snap], (...space) => {
-      this.#peer.onDiskSpace(...space);
-    });
+    await watchDiskSpace(directories, (spaces) => this.#peer.onDiskSpace(spaces));
+    watchMemory(this.#settings.edge.memoryLimitBytes, (sample) => this.#peer.onMemory(sample));
     const isServing = () => this.#peer.status().serving;
     removeMarkerInTime(directories, isServing, (message) => this.#say('warn', 'Peer', message));
     if (this.#health !== null) {

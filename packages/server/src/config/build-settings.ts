@@ -126,6 +126,7 @@ function edgeSettings(values: ConfigValues, identity: Identity): EdgeSettings {
     logFormat: values.get('zabra.log'),
     logPlan: logSettings(values),
     memoryBytes: values.get('zabra.memory'),
+    memoryLimitBytes: values.get('zabra.memoryLimit'),
   };
 }
 
@@ -219,6 +220,7 @@ function peerConfig(
     dataDir: directories.snap,
     dataLogDir: directories.log,
     versionText,
+    memoryBudgetBytes: edge.memoryBytes,
     ...processSurroundings(edge.memoryBytes),
   };
 }

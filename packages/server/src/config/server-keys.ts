@@ -146,6 +146,7 @@ const ROWS = {
   'logback.configurationFile': propertyKey(anyPath),
   'zabra.connectionLog': key(strictBool(false)),
   'zabra.memory': key(byteSize(0)),
+  'zabra.memoryLimit': key(byteSize(0)),
   'zabra.clientOutputBytesMax': key(byteSize(64 * MIB)),
   'zabra.emptyNeedsAllVoters': key(strictBool(false)),
   'zabra.autoRepair': key(strictBool(true)),

@@ -50,6 +50,8 @@ export interface EdgeSettings {
   readonly logPlan: LogPlan;
   /** 0 is none. */
   readonly memoryBytes: number;
+  /** `zabra.memoryLimit`; 0: that of the container or the machine. */
+  readonly memoryLimitBytes: number;
 }
 
 export interface ServerSettings {

@@ -1,8 +1,10 @@
 /** How much room there is where a server writes, as the system says: looked at each second. */
 
 import { execFileSync } from 'node:child_process';
-import { statfs } from 'node:fs/promises';
+import { stat, statfs } from 'node:fs/promises';
 import process from 'node:process';
+import type { DiskDirectory } from '../log/disk.ts';
+import type { DiskSpace, DiskSpaces } from '../peer/room/disk-room.ts';
 
 const INTERVAL_MS = 1000;
 const STAT_MS_MAX = 2000;
@@ -10,18 +12,17 @@ const PAGE_BYTES = 4096;
 
 const unitsByDirectory = new Map<string, number>();
 
-export type OnDiskSpace = (freeBytes: number, sizeBytes: number, lastFreeBytes: number) => void;
-
-/** Resolves behind the first call of `onSpace`; the others come until the process ends. */
+/** Resolves after the first call of `onSpaces`; the others come until the process ends. */
 export async function watchDiskSpace(
-  directories: readonly string[],
-  onSpace: OnDiskSpace,
+  directories: Readonly<Record<DiskDirectory, string>>,
+  onSpaces: (spaces: DiskSpaces) => void,
 ): Promise<void> {
+  let isShared: boolean | null = null;
   const look = async (): Promise<void> => {
-    const found = await Promise.all(directories.map(spaceOf));
-    const [fullest] = found.toSorted((one, other) => one.free - other.free);
-    if (fullest === undefined || fullest.size <= 0) return;
-    onSpace(fullest.free, fullest.size, found.at(-1)?.free ?? -1);
+    isShared ??= (await stat(directories.log)).dev === (await stat(directories.snap)).dev;
+    const log = await spaceOf(directories.log);
+    const snap = isShared ? log : await spaceOf(directories.snap);
+    if (log.sizeBytes > 0 && snap.sizeBytes > 0) onSpaces({ log, snap, isShared });
   };
   const lookAgain = async (): Promise<void> => {
     // A system that does not say it is no reason to stop.
@@ -32,12 +33,10 @@ export async function watchDiskSpace(
   await lookAgain();
 }
 
-async function spaceOf(
-  directory: string,
-): Promise<{ readonly free: number; readonly size: number }> {
+async function spaceOf(directory: string): Promise<DiskSpace> {
   const stats = await statfs(directory);
   const unit = blockBytes(directory, stats);
-  return { free: stats.bavail * unit, size: stats.blocks * unit };
+  return { freeBytes: stats.bavail * unit, sizeBytes: stats.blocks * unit };
 }
 
 /**

@@ -7,7 +7,6 @@
 import { type Acl, type Id, Perms } from '@zabra/protocol';
 import { DataTree } from '../tree/data-tree.ts';
 import { SessionTable } from '../tree/session-table.ts';
-import { SlabPool } from '../tree/slabs.ts';
 import { WatchTable } from '../tree/watch-table.ts';
 import { AuthProviders } from './auth.ts';
 import { DigestLog } from './digest-log.ts';
@@ -17,17 +16,26 @@ import { QuotaUsage } from './quota-usage.ts';
 import type { Hashes, ReconfigJudge, StateOptions } from './state-options.ts';
 import { WatchEvents } from './watch-events.ts';
 
-/** Of 16 MiB, kept between a tree that has ended and the next one. */
-const SLABS_KEPT_MAX = 16;
 /** In a snapshot: two lengths, the ACL's id and the Stat of a znode; a session's id and timeout. */
 const ZNODE_SNAPSHOT_BYTES = 76;
 const SESSION_SNAPSHOT_BYTES = 12;
+/** On the heap, approximately: the objects of a session and of an ACL entry, and an ACL's text. */
+const SESSION_BYTES = 400;
+const ACL_ENTRY_BYTES = 200;
+const ACL_TEXT_COPIES = 2;
+
+/** With its ACLs. */
+export function treeBytesOf({ bytes, acls }: DataTree): number {
+  return bytes + acls.entryCount * ACL_ENTRY_BYTES + acls.textBytes * ACL_TEXT_COPIES;
+}
 
 export class Database {
   readonly options: StateOptions;
   readonly providers: AuthProviders;
   /** The end of a session took an ephemeral with it; for the audit log. */
   onEphemeralGone: ((ownerHi: number, ownerLo: number, path: string) => void) | null = null;
+  /** Whether memory allows so many more watches, whose paths have so many bytes together. */
+  admitsWatches: (watcherId: number, pathBytes: number, count: number) => boolean = () => true;
   readonly watches: WatchTable;
   readonly events: WatchEvents;
   readonly quota: QuotaUsage;
@@ -38,7 +46,6 @@ export class Database {
   tree: DataTree;
   /** Judges reconfig requests; null where nobody may propose one: on a server that stands alone. */
   reconfigJudge: ReconfigJudge | null = null;
-  readonly #slabPool = new SlabPool(SLABS_KEPT_MAX);
 
   constructor(options: StateOptions, hashes: Hashes) {
     this.options = options;
@@ -48,6 +55,11 @@ export class Database {
     this.quota = new QuotaUsage(this);
     this.keeper = options.keeper ? new KeeperNodes(options.keeper) : null;
     this.tree = this.newTree();
+  }
+
+  /** Memory of the tree and the sessions. */
+  get dataBytes(): number {
+    return treeBytesOf(this.tree) + this.sessions.size * SESSION_BYTES;
   }
 
   /** The size that a snapshot would have now, approximately. */
@@ -65,11 +77,11 @@ export class Database {
     this.quota.recountAll();
   }
 
-  /** An empty one that may take the place of ours, in the memory of the last one that did. */
+  /** An empty one that may take the place of ours. */
   newTree(): DataTree {
     const { digestEnabled, extendedTypes, pathHash } = this.options;
     const hash = pathHash === undefined ? {} : { pathHash };
-    return new DataTree({ digestEnabled, extendedTypes, slabPool: this.#slabPool, ...hash });
+    return new DataTree({ digestEnabled, extendedTypes, ...hash });
   }
 
   /** A new tree, and nobody in session. */

@@ -26,6 +26,8 @@ export class DigestAgreement {
   /** The first of the mismatches that continue up to now; ZXID_NONE: the last digest matched. */
   mismatchingSinceZxid: number = ZXID_NONE;
   gap: SuspectedGap | null = null;
+  /** A snapshot has shown that nothing is missing before this zxid. It outlasts a reload. */
+  clearedGapZxid: number = ZXID_NONE;
   standing: number = Standing.UNKNOWN;
   /** Where the tree was taken from a leader's snapshot; halves of digests are int32. */
   copied: Readonly<typeof NOWHERE> = NOWHERE;
@@ -72,7 +74,7 @@ export class DigestAgreement {
     if (isIndependent && !this.isDisputable) this.standing = Standing.CONTRADICTED;
     if (this.isMismatching) return;
     this.mismatchingSinceZxid = zxid;
-    this.gap = boundary;
+    this.gap = boundary?.beforeZxid === this.clearedGapZxid ? null : boundary;
   }
 
   /** The leader has the same tree. */

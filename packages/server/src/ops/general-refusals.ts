@@ -46,9 +46,10 @@ export const GENERAL_REFUSALS = {
     of: 'any',
     when: 'what comes before the client has authenticated as it must, then the connection ends',
   },
-  THROTTLEDOP: {
+  THROTTLEDOP: { of: 'any', when: 'what was held too long' },
+  OPERATIONTIMEOUT: {
     of: 'any',
-    when: 'what was held too long, and writes that grow the data when the disk is nearly full',
+    when: 'a write or a new watch for which there is not enough memory or disk space',
   },
 } as const satisfies Partial<Record<ErrorName, GeneralRefusal>>;
 

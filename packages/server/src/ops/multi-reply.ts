@@ -83,6 +83,16 @@ export class MultiReply {
   }
 }
 
+/** The reply to a multi that was refused as a whole. The C client needs a result for each part. */
+export function writeRefusedMulti(w: JuteWriter, partCount: number, code: number): void {
+  for (let index = 0; index < partCount; index++) {
+    const partCode = index === 0 ? code : ErrorCode.RUNTIMEINCONSISTENCY;
+    writeMultiHeader(w, OpCode.error, false, partCode);
+    w.int(partCode);
+  }
+  writeMultiHeader(w, OpCode.error, true, -1);
+}
+
 /** Of a removal that begins at `first`: its own path goes last, if anything goes at all. */
 function lastPart(subs: readonly SubResult[], first: number, path: string): number {
   let last = first;

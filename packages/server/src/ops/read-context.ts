@@ -42,6 +42,8 @@ export class ReadContext {
   ref = 0;
   /** Entries of ACLs that were looked at, and znodes that were counted, for this request. */
   cost = 0;
+  /** The request wanted a watch that memory does not allow, so it fails as a whole. */
+  isWatchRefused = false;
   /** What was judged last for this request; null: nothing. Many znodes have the same ACL. */
   #judgedAclId: number | null = null;
   #judgedPerms = 0;
@@ -63,6 +65,7 @@ export class ReadContext {
     this.watcher = watcher;
     this.#replyStart = replyStart;
     this.cost = 0;
+    this.isWatchRefused = false;
     this.#judgedAclId = null;
   }
 
@@ -115,6 +118,8 @@ export class ReadContext {
     const { buffer } = this.reader;
     const { watcherId } = this.watcher;
     const { watches } = this.database;
+    this.isWatchRefused ||= !this.database.admitsWatches(watcherId, this.pathLength, 1);
+    if (this.isWatchRefused) return;
     // What is no UTF-8 has more than one spelling: whoever removes the watch says it by the text.
     if (isAscii(buffer, this.pathStart, this.pathEnd)) {
       watches.addBytes(buffer, this.pathStart, this.pathEnd, watcherId, mode);

@@ -30,6 +30,7 @@ import { Database } from './database.ts';
 import { DigestAgreement } from './digest-agreement.ts';
 import type { Hashes, StateOptions } from './state-options.ts';
 import { OperationTable } from './table.ts';
+import { TreeTrace } from './tree-trace.ts';
 import type { Watcher } from './watcher.ts';
 import { type LoadOwner, StateBody, StateLoad } from './whole-state.ts';
 
@@ -52,6 +53,8 @@ export class ReplicatedState implements LoadOwner {
   /** Of the last transaction applied; a new leader moves it to the start of its epoch. */
   lastProcessedZxid = 0;
   readonly agreement = new DigestAgreement();
+  /** Not null: the tree was released, and this state is unusable until another is installed. */
+  released: TreeTrace | null = null;
   readonly #preparation: PrepareContext;
   readonly #application: ApplyContext;
   readonly #result = new ApplyResult();
@@ -192,7 +195,8 @@ export class ReplicatedState implements LoadOwner {
     );
     const start = w.position;
     this.#reading.begin(request, watcher, start);
-    const code = op.read(this.#reading, w);
+    const found = op.read(this.#reading, w);
+    const code = this.#reading.isWatchRefused ? ErrorCode.OPERATIONTIMEOUT : found;
     if (code !== ErrorCode.OK) w.reset(start);
     return code;
   }
@@ -258,7 +262,19 @@ export class ReplicatedState implements LoadOwner {
     return new StateLoad(this, this.database);
   }
 
+  /** Frees the tree for a state that is being loaded. The files still have it. */
+  release(): void {
+    this.released = new TreeTrace(this.database.tree, this.lastProcessedZxid);
+    this.database.clear();
+  }
+
+  /** See `DataTree.writtenSince`. */
+  get writtenSince(): number {
+    return this.released?.writtenSince ?? this.database.tree.writtenSince(this.lastProcessedZxid);
+  }
+
   onInstalled(zxid: number, digestZxid: number): void {
+    this.released = null;
     this.discardPending();
     this.lastProcessedZxid = zxid;
     this.database.digests.clear();
@@ -278,7 +294,7 @@ export class ReplicatedState implements LoadOwner {
   }
 
   digest(): StateDigest {
-    const { digestHi, digestLo } = this.database.tree;
+    const { digestHi, digestLo } = this.released ?? this.database.tree;
     return { hi: digestHi, lo: digestLo, zxid: this.lastProcessedZxid };
   }
 

@@ -34,6 +34,11 @@ function read(c: ReadContext, hasPersistent: boolean): number {
   if (watcher === null) return ErrorCode.OK;
   const { watches } = c.database;
   const { watcherId } = watcher;
+  const lists = [data, exist, child, persistent, recursive];
+  const count = lists.reduce((sum, list) => sum + (list?.length ?? 0), 0);
+  const bytes = c.request.end - c.request.start;
+  c.isWatchRefused = count > 0 && !c.database.admitsWatches(watcherId, bytes, count);
+  if (c.isWatchRefused) return ErrorCode.OK;
   // A null list is found out only when its turn comes, as in the reference.
   if (data === null) return ErrorCode.MARSHALLINGERROR;
   for (const path of data) catchUpData(c, watcher, path, relativeZxid);

@@ -9,7 +9,8 @@ import type { DataTree } from '../tree/data-tree.ts';
 import { SessionTable } from '../tree/session-table.ts';
 import { StateStream } from '../tree/state-stream.ts';
 import { TreeLoader } from '../tree/tree-loader.ts';
-import type { Database } from './database.ts';
+import { type Database, treeBytesOf } from './database.ts';
+import type { TreeTrace } from './tree-trace.ts';
 
 /** A StateStream that knows which transactions it holds. */
 export class StateBody extends StateStream {
@@ -23,6 +24,8 @@ export class StateBody extends StateStream {
 }
 
 export interface LoadOwner {
+  readonly released: TreeTrace | null;
+  readonly writtenSince: number;
   /** The database holds another state now, that after `zxid`. */
   onInstalled(zxid: number, digestZxid: number): void;
 }
@@ -47,6 +50,11 @@ export class StateLoad {
     return this.#loader.ended;
   }
 
+  /** Memory of what was loaded so far. */
+  get bytes(): number {
+    return treeBytesOf(this.#tree);
+  }
+
   /** Why the bytes cannot be a state; null so far. */
   get error(): string | null {
     return this.#loader.error;
@@ -64,10 +72,12 @@ export class StateLoad {
    */
   continues(zxid: number): boolean {
     const present = this.#database.tree;
-    if (present.writtenSince(zxid) === 0) return true;
+    const { released, writtenSince } = this.#owner;
+    if (writtenSince === 0) return true;
     const { nodes } = this.#tree;
     const { oldest } = this.#loader;
     if (oldest === 0 || nodes.czxid(oldest) > zxid) return false;
+    if (released !== null) return released.had(nodes.czxid(oldest), nodes.ctimeMs(oldest));
     const same = present.nodes.find(nodes.path(oldest));
     return (
       same !== 0 &&

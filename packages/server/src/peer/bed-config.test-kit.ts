@@ -79,6 +79,7 @@ export function configOf(changes: Partial<PeerConfig> = {}): PeerConfig {
     emptyNeedsAllVoters: false,
     autoRepair: true,
     scrubIntervalMs: 0,
+    memoryBudgetBytes: 0,
     scrubBytesPerSecond: 8 << 20,
     mayGoOnAlone: false,
     initializeMarker: false,

@@ -109,6 +109,8 @@ export interface PeerConfig {
   readonly autoRepair: boolean;
   /** Pause between two passes of the scrub; 0: there is no scrub. */
   readonly scrubIntervalMs: number;
+  /** `-Xmx` or `zabra.memory`: more data than this is warned of; 0 for none. */
+  readonly memoryBudgetBytes: number;
   readonly scrubBytesPerSecond: number;
   /** A server that stands alone may do so with the history of an ensemble. */
   readonly mayGoOnAlone: boolean;

@@ -25,6 +25,9 @@ import { ServerContext, type PeerSeed } from './server-context.ts';
 import type { PeerStatus } from './peer-status.ts';
 import { PeerView } from './view/peer-view.ts';
 import type { LinkKind, ListenKind, Output, Ready, SaslAnswer } from './ready.ts';
+import type { DiskSpaces } from './room/disk-room.ts';
+import type { MemorySample } from './room/memory-room.ts';
+import { MemorySaver } from './room/memory-saver.ts';
 import { SnapshotKeeper } from './snapshot-keeper.ts';
 import { SoloServer } from './leader/solo-server.ts';
 
@@ -48,6 +51,7 @@ export class Peer {
   readonly #view: PeerView;
   readonly #farewell: GracefulShutdown;
   readonly #snapshots: SnapshotKeeper;
+  readonly #saver: MemorySaver;
   #isStopping = false;
   #restored: { readonly token: number; readonly whenOver: () => void } | null = null;
   #stopToken = 0;
@@ -64,6 +68,7 @@ export class Peer {
     this.#server = new ServerContext(seed, listener, nowMs, wallMs);
     this.ready = this.#server.ready;
     this.#snapshots = new SnapshotKeeper(this.#server);
+    this.#saver = new MemorySaver(this.#server);
     this.#clients = new Clients(this.#server, (word, tail) => this.#view.answer(word, tail));
     const { ensemble } = seed.config;
     this.#member =
@@ -200,9 +205,14 @@ export class Peer {
     this.#server.stats.openFileCountMax = countMax;
   }
 
-  /** Where this server writes, of the whole disk. */
-  onDiskSpace(freeBytes: number, sizeBytes: number, snapshotFreeBytes: number): void {
-    this.#server.room.onSpace(freeBytes, sizeBytes, snapshotFreeBytes);
+  onDiskSpace(spaces: DiskSpaces): void {
+    this.#server.room.disk.onSpaces(spaces);
+  }
+
+  onMemory(sample: MemorySample): void {
+    const { memory } = this.#server.room;
+    memory.onSample(sample);
+    if (memory.isPressed) this.#saver.shed(this.#view.lists.connections());
   }
 
   /** What was logged goes to `ready.disk` unless a write is under way; see `machine.ts`. */
@@ -218,6 +228,8 @@ export class Peer {
       this.#electionBindAtMs = -1;
       this.#member?.ports.openElection();
     }
+    server.room.tick(server.nowMs());
+    this.#saver.tick();
     this.#member?.tick();
     this.#solo?.tick();
     this.#farewell.tick();

@@ -128,6 +128,7 @@ export class ServerBed implements ClientHost {
   #endTurn(): void {
     const { server, clients } = this;
     server.loadStep(1 << 20);
+    server.room.tick(this.nowMs);
     this.#solo?.tick();
     const { syncedZxid } = server.disk;
     if (syncedZxid > this.#syncedZxid) this.#solo?.onSynced(syncedZxid);

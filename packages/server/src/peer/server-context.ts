@@ -26,9 +26,9 @@ import { CommittedLog } from '../zab/committed-log.ts';
 import type { Proposal } from '../zab/proposal.ts';
 import type { TreeWitness } from '../zab/testimony.ts';
 import { memberPace, stateOptions, storageOptions } from './options.ts';
-import { DiskRoom } from './disk-room.ts';
 import type { PeerConfig } from './peer-config.ts';
 import { type LogLevel, Ready } from './ready.ts';
+import { Headroom } from './room/headroom.ts';
 import { ServerStats } from './view/server-stats.ts';
 import { StateRecovery } from './state-recovery.ts';
 import { MESSAGE_LENGTH_MAX } from './text-limits.ts';
@@ -47,7 +47,7 @@ export class ServerContext {
   readonly config: PeerConfig;
   readonly ready = new Ready();
   readonly stats = new ServerStats((path) => this.state.database.tree.nodes.find(path) !== 0);
-  readonly room = new DiskRoom((...event) => this.log(...event));
+  readonly room: Headroom;
   readonly state: ReplicatedState;
   readonly disk: Storage;
   readonly reader: DiskReader;
@@ -82,6 +82,9 @@ export class ServerContext {
     this.config = config;
     this.state = new ReplicatedState(stateOptions(config, seed.seed), seed.hashes);
     this.state.database.events.onFired = (type) => this.stats.onWatchFired(type);
+    const { database } = this.state;
+    this.room = new Headroom(database, config.memoryBudgetBytes, (...event) => this.log(...event));
+    database.admitsWatches = (id, bytes, count) => this.room.admitsWatches(id, bytes, count);
     this.reader = seed.disk;
     this.hashes = seed.hashes;
     this.prng = new Prng(seed.seed);
@@ -139,7 +142,9 @@ export class ServerContext {
   }
 
   /** Applies what is committed. The result is good until the next call. */
-  apply({ buffer, start, end }: Proposal): ReturnType<ReplicatedState['apply']> {
+  apply(proposal: Proposal): ReturnType<ReplicatedState['apply']> {
+    const { buffer, start, end } = proposal;
+    this.room.onApplied(proposal);
     const result = this.state.apply(buffer, start, end);
     assert(!result.isMalformed, 'Cannot apply a committed transaction: it is malformed');
     this.stats.onApplied(txnType(buffer, start), buffer, start, end);

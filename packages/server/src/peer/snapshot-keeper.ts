@@ -3,6 +3,7 @@
  * is due, and when somebody asks for one.
  */
 
+import { Level } from './room/resource-room.ts';
 import type { ServerContext } from './server-context.ts';
 
 /** Bytes of a snapshot written in one turn. */
@@ -10,6 +11,8 @@ const SLICE_BYTES = 128 * 1024;
 /** The pause after a snapshot that could not be written doubles from the first to the last. */
 const RETRY_MS_MIN = 1000;
 const RETRY_MS_MAX = 60_000;
+/** While the disk is full, autopurge gets a new snapshot this often, or when the tree has halved. */
+const ROOM_SNAPSHOT_MS = 60_000;
 
 /** Gets the zxid of the snapshot, or -1: it cannot be written, or the server stopped serving. */
 type OnSnapshot = (zxid: number) => void;
@@ -27,6 +30,11 @@ export class SnapshotKeeper {
   #retryAtMs = 0;
   #retryMs = RETRY_MS_MIN;
   #failedCount = 0;
+  #isWantedForRoom = false;
+  /** The last snapshot that was written to make room. */
+  #forRoom = { atMs: Number.NEGATIVE_INFINITY, bytes: 0 };
+  /** The newest snapshot at the last purge. */
+  #purgedZxid = -1;
 
   constructor(server: ServerContext) {
     this.#server = server;
@@ -52,17 +60,35 @@ export class SnapshotKeeper {
     if (isServing && disk.scrub(this.#server.nowMs())) ready.wantsTurn = true;
     if (this.#wishes.length > 0) this.#answer(isServing);
     const now = this.#server.nowMs();
-    if (config.autopurgeIntervalMs > 0 && now >= this.#purgeAtMs) {
+    if (config.autopurgeIntervalMs <= 0) return;
+    const { level } = this.#server.room.disk;
+    if (level === Level.FULL && isServing) this.#makeRoom(now);
+    if (now >= this.#purgeAtMs || (level !== Level.AMPLE && disk.snapshotZxid > this.#purgedZxid)) {
       this.#purgeAtMs = now + config.autopurgeIntervalMs;
+      this.#purgedZxid = disk.snapshotZxid;
       disk.purge(config.autopurgeRetainCount);
     }
+  }
+
+  /** A purge can remove old files only after newer snapshots have replaced them. */
+  #makeRoom(nowMs: number): void {
+    const { disk, state } = this.#server;
+    if (!disk.maySnapshot || disk.lastLoggedZxid <= disk.snapshotZxid) return;
+    const bytes = state.database.snapshotBytes;
+    if (nowMs < this.#forRoom.atMs + ROOM_SNAPSHOT_MS && bytes > this.#forRoom.bytes / 2) return;
+    this.#forRoom = { atMs: nowMs, bytes };
+    this.#isWantedForRoom = true;
+    disk.txnLog.roll();
   }
 
   /** A snapshot that fills the disk would make the next write to the log fail, which is fatal. */
   #start(isFirst: boolean): void {
     const server = this.#server;
     if (server.nowMs() < this.#retryAtMs && this.#wishes.length === 0) return;
-    const lack = isFirst ? null : server.room.whyNoSnapshot(server.state.database.snapshotBytes);
+    const { snapshotBytes } = server.state.database;
+    const isRepair = server.disk.hasDamagedFiles;
+    const lack = isFirst ? null : server.room.disk.whyNoSnapshot(snapshotBytes, isRepair);
+    this.#isWantedForRoom = false;
     server.stats.isSnapshotPostponed = lack !== null;
     if (lack === null) {
       server.startSnapshot();
@@ -91,7 +117,7 @@ export class SnapshotKeeper {
     if (state.agreement.isInDoubt) return false;
     if (disk.wantsRepairSnapshot(state.lastProcessedZxid)) return true;
     const isWished = this.#wishes.some(({ zxid }) => disk.snapshotZxid < zxid);
-    return disk.wantsSnapshot() || (isWished && disk.maySnapshot);
+    return disk.wantsSnapshot() || ((isWished || this.#isWantedForRoom) && disk.maySnapshot);
   }
 
   #answer(isServing: boolean): void {

@@ -153,6 +153,7 @@ export function peerConfig(
     emptyNeedsAllVoters: plan.emptyNeedsAllVoters,
     autoRepair: true,
     scrubIntervalMs: plan.scrubIntervalMs,
+    memoryBudgetBytes: 0,
     scrubBytesPerSecond: 8 << 20,
     mayGoOnAlone: false,
     initializeMarker: false,

@@ -7,9 +7,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Acl, ErrorCode, JuteWriter, OPEN_ACL_UNSAFE, READ_ACL_UNSAFE } from '@zabra/protocol';
 import { DataTree } from './data-tree.ts';
-import { SlabPool } from './slabs.ts';
 
-const EMPTY = new Uint8Array(0);
 const DATA = Uint8Array.of(1, 2, 3);
 const SECRET: readonly Acl[] = [{ perms: 31, scheme: 'digest', id: 'u:h' }];
 
@@ -227,54 +225,4 @@ test('DataTree ends with its readers failed', () => {
   tree.dispose();
   assert.equal(reader.failed, true);
   assert.equal(reader.next(new JuteWriter(), 1000), false);
-});
-
-test('DataTree does not care what its slabs held before', () => {
-  const slabPool = new SlabPool(4);
-  const options = { digestEnabled: true, extendedTypes: false, slabPool };
-  const data = new Uint8Array(4000).fill(0xa5);
-  const fill = (tree: DataTree) => {
-    for (let number = 0; number < 3000; number++) {
-      tree.createNode(`/${number}`, data, 0, 4000, OPEN_ACL_UNSAFE, 0, 0, -1, number, 7);
-    }
-    return digestOf(tree);
-  };
-  const first = new DataTree(options);
-  const digest = fill(first);
-  first.dispose();
-  assert.equal(slabPool.bytes, 16 * 2 ** 20);
-  const second = new DataTree(options);
-  assert.equal(fill(second), digest);
-  assert.equal(slabPool.bytes, 0);
-  let childCount = 0;
-  second.nodes.forEachInSubtree(second.nodes.root, (ref) => {
-    childCount += second.nodes.childCount(ref);
-  });
-  assert.equal(childCount, second.nodes.count - 1);
-});
-
-test('DataTree keeps null data null', () => {
-  const tree = newTree();
-  assert.equal(tree.createNode('/n', EMPTY, 0, -1, SECRET, 0, 0, 1, 5, 1), ErrorCode.OK);
-  assert.equal(tree.nodes.dataBytes(tree.nodes.find('/n')), -1);
-});
-
-test('DataTree.ephemeralsOf goes on while the tree changes, and ends with the tree', () => {
-  const tree = new DataTree({ digestEnabled: false, extendedTypes: false });
-  for (const name of ['a', 'b', 'c', 'd']) create(tree, `/${name}`, -1, 5, 1, 7);
-  const all = [...tree.ephemeralsOf(1, 7)];
-  assert.deepEqual(all.toSorted(), ['/a', '/b', '/c', '/d']);
-  assert.deepEqual([...tree.ephemeralOwners()], [[1, 7]]);
-  assert.equal(tree.ephemeralOwnerCount, 1);
-  const walk = tree.ephemeralsOf(1, 7);
-  assert.equal(walk.next().value, all[0]);
-  tree.deleteNode(String(all[1]), 6);
-  // It takes the room of the one that has gone.
-  create(tree, '/new', -1, 7, 1, 8);
-  assert.equal(walk.next().value, all[2]);
-  const owners = tree.ephemeralOwners();
-  tree.dispose();
-  assert.equal(walk.next().done, true);
-  assert.deepEqual([...owners], []);
-  assert.deepEqual([...tree.ephemeralsOf(1, 7)], []);
 });

@@ -19,17 +19,17 @@ import {
   ZOOKEEPER_PATH,
 } from '@zabra/protocol';
 import { ACL_ID_OPEN, AclTable } from './acl-table.ts';
+import type { Compaction } from './compaction.ts';
 import { CRC_UNKNOWN, TreeDigest } from './digest.ts';
 import { EncodedPath } from './encoded-path.ts';
 import { NodeStore } from './node-store.ts';
 import { OwnedNodes } from './owned-nodes.ts';
 import { type PathHash, PLAIN_PATH_HASH } from './path-hash.ts';
 import type { RefsView } from './ref-set.ts';
-import type { SlabPool } from './slabs.ts';
 import type { TreeReader } from './tree-reader.ts';
 
 /** Default bound on what the oldest reader may keep alive, bytes. */
-const RETAINED_BYTES_MAX_DEFAULT = 256 * 1024 * 1024;
+export const RETAINED_BYTES_MAX_DEFAULT = 256 * 1024 * 1024;
 
 /** In the oldest transactions: one more than the parent's cversion is at apply. */
 const PARENT_CVERSION_NONE = -1;
@@ -43,8 +43,6 @@ export interface DataTreeOptions {
   readonly extendedTypes: boolean;
   /** Most that changes may keep alive for the oldest open reader, bytes; beyond, it fails. */
   readonly retainedBytesMax?: number;
-  /** Where full-size slabs come from and go to; they are made and dropped if absent. */
-  readonly slabPool?: SlabPool;
   /** A seeded one where clients choose the paths. */
   readonly pathHash?: PathHash;
 }
@@ -58,12 +56,11 @@ export class DataTree {
 
   /** With the four built-in znodes. */
   constructor(options: DataTreeOptions) {
-    const { digestEnabled, extendedTypes, retainedBytesMax, slabPool, pathHash } = options;
+    const { digestEnabled, extendedTypes, retainedBytesMax, pathHash } = options;
     this.nodes = new NodeStore(
       this.acls,
       digestEnabled,
       retainedBytesMax ?? RETAINED_BYTES_MAX_DEFAULT,
-      slabPool ?? null,
       pathHash ?? PLAIN_PATH_HASH,
     );
     this.#owned = new OwnedNodes(extendedTypes);
@@ -324,7 +321,16 @@ export class DataTree {
     return ref;
   }
 
-  /** Open readers fail; the memory goes back to the pool; nothing may be called after this. */
+  /** Only one may be in progress. */
+  beginCompaction(): Compaction {
+    const { nodes } = this;
+    return nodes.beginCompaction((from, to) => {
+      this.#owned.remove(from, nodes.ownerHi(to), nodes.ownerLo(to));
+      this.#owned.add(to, nodes.ownerHi(to), nodes.ownerLo(to));
+    });
+  }
+
+  /** Open readers fail; nothing may be called after this. */
   dispose(): void {
     this.nodes.dispose();
     // Walks that go on find nothing more.

@@ -1,7 +1,7 @@
 /**
  * NodeStore: all znodes by path. It joins the records, the index over their paths and the retention
  * for readers; reading a znode makes no object, and a request's path is looked up in the bytes it
- * came in. A `ref` names a znode from its creation to its deletion. What a transaction means is the
+ * came in. A `ref` names a znode until it is deleted or moved. What a transaction means is the
  * affair of `DataTree`, the only caller of the methods under "Changes".
  *
  * Paths are kept as UTF-8, the root's as the empty string, for which "/" is another name.
@@ -19,6 +19,7 @@ import {
   zxidLo,
 } from '@zabra/protocol';
 import type { AclTable } from './acl-table.ts';
+import { Compaction } from './compaction.ts';
 import { EncodedPath } from './encoded-path.ts';
 import type { PathHash } from './path-hash.ts';
 import { PathIndex } from './path-index.ts';
@@ -43,7 +44,7 @@ import {
 } from './record-layout.ts';
 import { Retention } from './retention.ts';
 import { linkChild, successor } from './sibling-links.ts';
-import { offsetOf, type SlabPool } from './slabs.ts';
+import { offsetOf } from './slabs.ts';
 import { loadStatPersisted, writeStat, writeStatPersisted } from './stat-bytes.ts';
 import { TreeReader } from './tree-reader.ts';
 import { ZnodeRecords } from './znode-records.ts';
@@ -62,15 +63,9 @@ export class NodeStore {
   #contentBytes = 0;
   readonly #encoded = new EncodedPath();
 
-  constructor(
-    acls: AclTable,
-    digestEnabled: boolean,
-    retainedBytesMax: number,
-    pool: SlabPool | null,
-    hash: PathHash,
-  ) {
+  constructor(acls: AclTable, digestEnabled: boolean, retainedBytesMax: number, hash: PathHash) {
     this.#acls = acls;
-    this.#records = new ZnodeRecords(acls, digestEnabled, pool);
+    this.#records = new ZnodeRecords(acls, digestEnabled);
     this.#index = new PathIndex(this.#records);
     this.#hash = hash;
     this.retention = new Retention(this.#records, retainedBytesMax);
@@ -94,6 +89,11 @@ export class NodeStore {
   /** Held by slabs, extents and index. */
   get bytes(): number {
     return this.#records.bytes + this.#index.bytes;
+  }
+
+  /** Of these, in free blocks of slabs. */
+  get freeBytes(): number {
+    return this.#records.slabs.freeBytes;
   }
 
   // Lookup.
@@ -361,7 +361,13 @@ export class NodeStore {
     this.#records.setWord(ref, ACL_ID, aclId);
   }
 
-  /** Readers fail, and the slabs go back to their pool; nothing of this may be used any more. */
+  /** Only one may be in progress. */
+  beginCompaction(onMoved: (from: number, to: number) => void): Compaction {
+    const [records, index, hash] = [this.#records, this.#index, this.#hash];
+    return new Compaction({ records, index, hash, retention: this.retention, onMoved });
+  }
+
+  /** Readers fail; nothing of this may be used any more. */
   dispose(): void {
     this.retention.failAll();
     this.#records.slabs.dispose();

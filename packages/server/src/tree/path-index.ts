@@ -30,6 +30,9 @@ const SLOTS_MIN = 4;
 /** A segment grows beyond three quarters. */
 const LOAD_NUMERATOR = 3;
 const LOAD_DENOMINATOR = 4;
+/** A segment of at least so many slots is halved when less than a quarter is in use. */
+const SHRINK_SLOTS_MIN = 64;
+const SHRINK_DIVISOR = 4;
 
 /** Stands for every segment without entries: one empty slot. */
 const EMPTY_SEGMENT = new Int32Array(2);
@@ -81,8 +84,10 @@ export class PathIndex {
     const number = hash >>> SEGMENT_SHIFT;
     let segment = this.#segments[number] as Int32Array;
     const count = (this.#counts[number] as number) + 1;
-    if (count * LOAD_DENOMINATOR > (segment.length >>> 1) * LOAD_NUMERATOR) {
-      segment = this.#grow(number, segment);
+    const slots = segment.length >>> 1;
+    if (count * LOAD_DENOMINATOR > slots * LOAD_NUMERATOR) {
+      const grown = slots < SLOTS_MIN ? SLOTS_MIN : slots + Math.max(slots >>> 2, SLOTS_MIN);
+      segment = this.#resize(number, segment, grown);
     }
     this.#counts[number] = count;
     place(segment, hash, ref);
@@ -92,28 +97,41 @@ export class PathIndex {
   remove(hash: number, ref: number): void {
     const number = hash >>> SEGMENT_SHIFT;
     const segment = this.#segments[number] as Int32Array;
-    const words = segment.length;
-    let hole = homeOf(hash, words);
-    while ((segment[hole + 1] as number) >>> 0 !== ref) {
-      hole += 2;
-      if (hole === words) hole = 0;
+    const count = (this.#counts[number] as number) - 1;
+    const slots = segment.length >>> 1;
+    this.#counts[number] = count;
+    closeHole(segment, offsetOfEntry(segment, hash, ref));
+    if (slots >= SHRINK_SLOTS_MIN && count * SHRINK_DIVISOR < slots) {
+      this.#resize(number, segment, slots >>> 1);
     }
-    this.#counts[number] = (this.#counts[number] as number) - 1;
-    closeHole(segment, hole);
   }
 
-  #grow(number: number, segment: Int32Array): Int32Array {
-    const slots = segment.length >>> 1;
-    const grownSlots = slots < SLOTS_MIN ? SLOTS_MIN : slots + Math.max(slots >>> 2, SLOTS_MIN);
-    const grown = new Int32Array(grownSlots * 2);
+  /** The record of the entry has moved. */
+  replace(hash: number, from: number, to: number): void {
+    const segment = this.#segments[hash >>> SEGMENT_SHIFT] as Int32Array;
+    segment[offsetOfEntry(segment, hash, from) + 1] = to;
+  }
+
+  #resize(number: number, segment: Int32Array, slots: number): Int32Array {
+    const resized = new Int32Array(slots * 2);
     for (let at = 0; at < segment.length; at += 2) {
       const ref = segment[at + 1] as number;
-      if (ref !== 0) place(grown, segment[at] as number, ref);
+      if (ref !== 0) place(resized, segment[at] as number, ref);
     }
-    this.#segments[number] = grown;
-    this.#bytes += grown.byteLength - (segment === EMPTY_SEGMENT ? 0 : segment.byteLength);
-    return grown;
+    this.#segments[number] = resized;
+    this.#bytes += resized.byteLength - (segment === EMPTY_SEGMENT ? 0 : segment.byteLength);
+    return resized;
   }
+}
+
+/** Of an entry that is in the segment, in words. */
+function offsetOfEntry(segment: Int32Array, hash: number, ref: number): number {
+  let at = homeOf(hash, segment.length);
+  while ((segment[at + 1] as number) >>> 0 !== ref) {
+    at += 2;
+    if (at === segment.length) at = 0;
+  }
+  return at;
 }
 
 /** Into the first empty slot from the home on. */

@@ -40,7 +40,8 @@ export interface RetainedReader {
 
 export class Retention {
   readonly #records: ZnodeRecords;
-  readonly #bytesMax: number;
+  /** The most that the oldest reader may keep alive. */
+  bytesMax: number;
   #epoch = 1;
   /** Ascending by epoch; beside each what had been retired when it was opened, bytes. */
   readonly #readers: RetainedReader[] = [];
@@ -51,7 +52,7 @@ export class Retention {
 
   constructor(records: ZnodeRecords, bytesMax: number) {
     this.#records = records;
-    this.#bytesMax = bytesMax;
+    this.bytesMax = bytesMax;
   }
 
   /** The epoch that changes belong to now. */
@@ -62,6 +63,11 @@ export class Retention {
   /** Copies and ghosts that are not freed yet. */
   get retiredCount(): number {
     return this.#queue.length;
+  }
+
+  /** No reader is open, and nothing is left of the last one. */
+  get isIdle(): boolean {
+    return this.#readers.length === 0 && this.#queue.length === 0;
   }
 
   /** Ends the epoch; the reader must carry its number. */
@@ -181,7 +187,7 @@ export class Retention {
 
   #checkBound(): void {
     while (this.#readers.length > 0) {
-      if (this.#retiredBytes - (this.#retiredBefore[0] as number) <= this.#bytesMax) return;
+      if (this.#retiredBytes - (this.#retiredBefore[0] as number) <= this.bytesMax) return;
       this.#failOldest();
     }
   }

@@ -38,6 +38,18 @@ export function unlinkChild(records: ZnodeRecords, child: number): void {
   records.setWord(next === 0 ? first : next, PREV, prev);
 }
 
+/** The record that was at `from` is at `to` now. It has a parent. */
+export function replaceLinks(records: ZnodeRecords, from: number, to: number): void {
+  const parent = records.word(to, PARENT);
+  const next = records.word(to, NEXT);
+  if (records.word(parent, FIRST_CHILD) === from) records.setWord(parent, FIRST_CHILD, to);
+  else records.setWord(records.word(to, PREV), NEXT, to);
+  records.setWord(next === 0 ? records.word(parent, FIRST_CHILD) : next, PREV, to);
+  for (let at = records.word(to, FIRST_CHILD); at !== 0; at = records.word(at, NEXT)) {
+    records.setWord(at, PARENT, to);
+  }
+}
+
 /**
  * The record that follows `ref` and all below it in a walk of parents before children; 0 where that
  * would leave the subtree of `top`, which is 0 for the whole.

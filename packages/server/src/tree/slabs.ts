@@ -1,20 +1,20 @@
 /**
  * Slabs: memory for many small records outside the JavaScript heap, so that the collector never
- * looks at a znode. Blocks are whole units of 16 bytes out of SharedArrayBuffers of up to 16 MiB,
- * which a worker could read too. A freed block goes on the free list of its size and is given out
- * again for that size only. So there are few sizes, up to 16 units each and then four for each
- * doubling: data that grows a little every day would else leave memory behind in every one.
+ * looks at a znode. Blocks are whole units of 16 bytes, and there are few sizes: each number of
+ * units up to 16, then four for each doubling. A slab has up to 256 KiB and holds blocks of one
+ * size. An empty slab is released, so that its memory can be used for anything else (ADR 33).
  *
- * A ref names a block: `slab * 2^20 + offset / 16`, 0 for none, so 32 bits reach 64 GiB. Nothing
+ * A ref names a block: `slab * 2^14 + offset / 16`, 0 for none, so 32 bits reach 64 GiB. Nothing
  * here knows what the blocks hold.
  *
- * The first slabs are small, since most trees are. Each slab has one view for its whole life:
- * resizable buffers and views by the record cost ten times as much.
+ * The first slabs of each size are small, since most trees are. Each slab has one view for its
+ * whole life: resizable buffers and views by the record cost ten times as much.
  *
- * Invariant: a free block's first word is the ref of the next free block of its size, 0 at the end.
+ * Invariants: a free block's first word is the ref of the next free block of its slab, 0 at the
+ * end. A slab with a free block is its size's `current`, is among its `partial`, or `isDraining`.
  */
 
-import { assert } from '@zabra/protocol';
+import { assert, EMPTY_BYTES } from '@zabra/protocol';
 
 export const UNIT_BYTES = 16;
 
@@ -23,14 +23,13 @@ export const BLOCK_UNITS_MAX = 512;
 
 /** Up to here there is a size for each number of units. */
 const EXACT_UNITS_MAX = 16;
-const SLAB_BYTES_MIN = 64 * 1024;
-const SLAB_BYTES_MAX = 16 * 1024 * 1024;
-/** Each of the first slabs is this many times the one before. */
-const SLAB_GROWTH = 4;
-const SLABS_MAX = 4096;
-const SLAB_SHIFT = 20;
-const UNIT_MASK = 0xfffff;
+const SLAB_BYTES_MIN = 4 * 1024;
+const SLAB_BYTES_MAX = 256 * 1024;
+const SLAB_SHIFT = 14;
+const SLABS_MAX = 2 ** (32 - SLAB_SHIFT);
+const UNIT_MASK = (1 << SLAB_SHIFT) - 1;
 const UNIT_SHIFT = 4;
+const NO_VIEW = new DataView(new ArrayBuffer(0));
 
 export function slabOf(ref: number): number {
   return ref >>> SLAB_SHIFT;
@@ -45,124 +44,159 @@ export function offsetOf(ref: number): number {
 export function unitsFor(bytes: number): number {
   const units = (bytes + UNIT_BYTES - 1) >>> UNIT_SHIFT;
   if (units <= EXACT_UNITS_MAX) return units;
-  const step = stepAt(units - 1);
+  // The distance between sizes is a quarter of the power of two below.
+  const step = 1 << (29 - Math.clz32(units - 1));
   return (units + step - 1) & -step;
 }
 
-/** Distance between sizes around `units`: a quarter of the power of two at or below. */
-function stepAt(units: number): number {
-  return 1 << (29 - Math.clz32(units));
+interface Slab {
+  readonly number: number;
+  readonly size: BlockSize;
+  readonly blockCount: number;
+  liveCount: number;
+  /** Blocks from this index on were never given out. */
+  freshIndex: number;
+  firstFree: number;
+  /** Its blocks are being moved to other slabs, so it gives out none. */
+  isDraining: boolean;
 }
 
-/**
- * Full-size slabs that nobody uses, for the next that needs some. V8 does not count shared memory
- * when it decides to collect, so slabs that were merely dropped may stay for hours; a tree that
- * ends gives its slabs to the pool, from which the tree after it takes them.
- */
-export class SlabPool {
-  readonly #slabsMax: number;
-  readonly #slabs: SharedArrayBuffer[] = [];
-
-  /** Keeps at most `slabsMax` slabs of 16 MiB. */
-  constructor(slabsMax: number) {
-    this.#slabsMax = slabsMax;
-  }
-
-  get bytes(): number {
-    return this.#slabs.length * SLAB_BYTES_MAX;
-  }
-
-  take(): SharedArrayBuffer {
-    return this.#slabs.pop() ?? new SharedArrayBuffer(SLAB_BYTES_MAX);
-  }
-
-  give(slab: SharedArrayBuffer): void {
-    if (this.#slabs.length < this.#slabsMax) this.#slabs.push(slab);
-  }
+interface BlockSize {
+  readonly units: number;
+  /** Gives out blocks. It is kept when it is empty. */
+  current: Slab | null;
+  readonly partial: Set<Slab>;
+  /** Of all its slabs. */
+  bytes: number;
 }
 
 export class Slabs {
-  /** By number of the slab. */
-  readonly views: DataView[] = [];
+  /** By number of the slab. Number 0 is not used, because ref 0 means none. */
+  readonly views: DataView[] = [NO_VIEW];
   /** The same memory byte by byte. */
-  readonly arrays: Uint8Array[] = [];
-  readonly #pool: SlabPool | null;
-  /** Head of the free list, by units. */
-  readonly #free = new Uint32Array(BLOCK_UNITS_MAX + 1);
+  readonly arrays: Uint8Array[] = [EMPTY_BYTES];
+  readonly #slabs: (Slab | null)[] = [null];
+  readonly #freeNumbers: number[] = [];
+  /** By units. */
+  readonly #sizes = new Array<BlockSize | null>(BLOCK_UNITS_MAX + 1).fill(null);
   #bytes = 0;
-  /** First offset of the last slab that was never given out, and its size, bytes. */
-  #end = 0;
-  #size = 0;
-
-  constructor(pool: SlabPool | null) {
-    this.#pool = pool;
-  }
+  #liveBytes = 0;
 
   /** Of all slabs. */
   get bytes(): number {
     return this.#bytes;
   }
 
+  /** Of their free blocks. */
+  get freeBytes(): number {
+    return this.#bytes - this.#liveBytes;
+  }
+
   /** A block of undefined content, `units` as `unitsFor` gives them, up to BLOCK_UNITS_MAX. */
   alloc(units: number): number {
-    const freed = this.#free[units] as number;
-    if (freed !== 0) {
-      this.#free[units] = (this.views[slabOf(freed)] as DataView).getUint32(offsetOf(freed), true);
-      return freed;
-    }
-    const bytes = units << UNIT_SHIFT;
-    if (this.#end + bytes > this.#size) this.#addSlab();
-    const ref = this.#refAt(this.#end);
-    this.#end += bytes;
+    let slab = this.#sizes[units]?.current ?? null;
+    if (slab === null || slab.liveCount === slab.blockCount) slab = this.#nextSlab(units);
+    slab.liveCount++;
+    this.#liveBytes += units << UNIT_SHIFT;
+    const ref = slab.firstFree;
+    if (ref === 0) return ((slab.number << SLAB_SHIFT) | (slab.freshIndex++ * units)) >>> 0;
+    slab.firstFree = (this.views[slab.number] as DataView).getUint32(offsetOf(ref), true);
     return ref;
   }
 
-  free(ref: number, units: number): void {
-    (this.views[slabOf(ref)] as DataView).setUint32(
-      offsetOf(ref),
-      this.#free[units] as number,
-      true,
-    );
-    this.#free[units] = ref;
+  free(ref: number): void {
+    const slab = this.#slabs[slabOf(ref)] as Slab;
+    const { size } = slab;
+    (this.views[slab.number] as DataView).setUint32(offsetOf(ref), slab.firstFree, true);
+    slab.firstFree = ref;
+    slab.liveCount--;
+    this.#liveBytes -= size.units << UNIT_SHIFT;
+    if (slab === size.current) return;
+    if (slab.liveCount === 0) this.#release(slab);
+    else if (slab.liveCount === slab.blockCount - 1) size.partial.add(slab);
+  }
+
+  /**
+   * Marks the emptiest slabs as draining, as many as the free blocks of the others can take in.
+   * Returns their size: that much is released once the owner has moved their blocks.
+   */
+  beginDraining(): number {
+    let bytes = 0;
+    for (const size of this.#sizes) {
+      if (size === null) continue;
+      const slabs = [...size.partial].sort((a, b) => a.liveCount - b.liveCount);
+      let freeCount = slabs.reduce((sum, slab) => sum + slab.blockCount - slab.liveCount, 0);
+      for (const slab of slabs) {
+        if (slab.blockCount > freeCount) continue;
+        freeCount -= slab.blockCount;
+        slab.isDraining = true;
+        size.partial.delete(slab);
+        bytes += (this.arrays[slab.number] as Uint8Array).length;
+      }
+    }
+    return bytes;
+  }
+
+  isDraining(ref: number): boolean {
+    return (this.#slabs[slabOf(ref)] as Slab).isDraining;
+  }
+
+  /** Slabs that still have blocks are used again. */
+  endDraining(): void {
+    for (const slab of this.#slabs) {
+      if (slab?.isDraining !== true) continue;
+      slab.isDraining = false;
+      slab.size.partial.add(slab);
+    }
   }
 
   /** Nothing of this object may be used any more. */
   dispose(): void {
-    for (const { buffer } of this.views) {
-      if (this.#pool !== null && buffer.byteLength === SLAB_BYTES_MAX) {
-        this.#pool.give(buffer as unknown as SharedArrayBuffer);
-      }
-    }
     this.views.length = 0;
     this.arrays.length = 0;
   }
 
-  #addSlab(): void {
-    const count = this.views.length;
-    assert(count < SLABS_MAX, `Cannot add a slab: there are ${count}`);
-    this.#keepRest();
-    const bytes = Math.min(SLAB_BYTES_MIN * SLAB_GROWTH ** count, SLAB_BYTES_MAX);
-    const full = bytes === SLAB_BYTES_MAX && this.#pool !== null;
-    const slab = full ? (this.#pool as SlabPool).take() : new SharedArrayBuffer(bytes);
-    this.views.push(new DataView(slab));
-    this.arrays.push(new Uint8Array(slab));
+  #nextSlab(units: number): Slab {
+    this.#sizes[units] ??= { units, current: null, partial: new Set(), bytes: 0 };
+    const size = this.#sizes[units];
+    const [partial] = size.partial;
+    if (partial !== undefined) size.partial.delete(partial);
+    size.current = partial ?? this.#addSlab(size);
+    return size.current;
+  }
+
+  #addSlab(size: BlockSize): Slab {
+    const number = this.#freeNumbers.pop() ?? this.#slabs.length;
+    assert(number < SLABS_MAX, `Cannot add a slab: there are ${number}`);
+    const blockBytes = size.units << UNIT_SHIFT;
+    const bytes = Math.min(Math.max(SLAB_BYTES_MIN, blockBytes, size.bytes), SLAB_BYTES_MAX);
+    const buffer = new ArrayBuffer(bytes);
+    const slab: Slab = {
+      number,
+      size,
+      blockCount: Math.floor(bytes / blockBytes),
+      liveCount: 0,
+      freshIndex: 0,
+      firstFree: 0,
+      isDraining: false,
+    };
+    this.#slabs[number] = slab;
+    this.views[number] = new DataView(buffer);
+    this.arrays[number] = new Uint8Array(buffer);
+    size.bytes += bytes;
     this.#bytes += bytes;
-    this.#size = bytes;
-    // Ref 0 means none, so the very first unit stays out of use.
-    this.#end = count === 0 ? UNIT_BYTES : 0;
+    return slab;
   }
 
-  /** What is left of the last slab becomes blocks of smaller sizes. */
-  #keepRest(): void {
-    while (this.#end < this.#size) {
-      const units = (this.#size - this.#end) >>> UNIT_SHIFT;
-      const whole = units <= EXACT_UNITS_MAX ? units : units & -stepAt(units);
-      this.free(this.#refAt(this.#end), whole);
-      this.#end += whole << UNIT_SHIFT;
-    }
-  }
-
-  #refAt(offset: number): number {
-    return ((this.views.length - 1) * (UNIT_MASK + 1) + (offset >>> UNIT_SHIFT)) >>> 0;
+  #release(slab: Slab): void {
+    const { number, size } = slab;
+    const bytes = (this.arrays[number] as Uint8Array).length;
+    size.partial.delete(slab);
+    size.bytes -= bytes;
+    this.#bytes -= bytes;
+    this.#slabs[number] = null;
+    this.views[number] = NO_VIEW;
+    this.arrays[number] = EMPTY_BYTES;
+    this.#freeNumbers.push(number);
   }
 }

@@ -43,7 +43,7 @@ const MODE_BITS = 4;
 const MODE_MASK = 0xf;
 
 export class WatchRecords implements PathHolder {
-  readonly #slabs = new Slabs(null);
+  readonly #slabs = new Slabs();
   readonly #extents = new Extents();
   readonly #index: PathIndex;
   readonly #hash: PathHash;
@@ -95,11 +95,11 @@ export class WatchRecords implements PathHolder {
       const extent = this.#extents.get(id);
       this.#index.remove(this.#hash.of(extent, 0, extent.length), path);
       this.#extents.release(id);
-      this.#slabs.free(path, unitsFor(LONG_PATH_END));
+      this.#slabs.free(path);
     } else {
       const start = offsetOf(path) + PATH;
       this.#index.remove(this.#hash.of(this.#slab(path), start, start + length), path);
-      this.#slabs.free(path, unitsFor(PATH + length));
+      this.#slabs.free(path);
     }
     this.#pathCount--;
   }
@@ -169,7 +169,7 @@ export class WatchRecords implements PathHolder {
     if (next !== 0) this.#set(next, PREV, prev);
     if (prev !== 0) this.#set(prev, NEXT, next);
     else this.#set(this.#get(ref, OWNER), FURTHER, next);
-    this.#slabs.free(ref, FURTHER_UNITS);
+    this.#slabs.free(ref);
   }
 
   slot(edge: number): number {
@@ -183,6 +183,11 @@ export class WatchRecords implements PathHolder {
   setModes(edge: number, modes: number): void {
     const ref = edge >>> 1;
     this.#set(ref, WATCHER, (this.#get(ref, WATCHER) & ~MODE_MASK) | modes);
+  }
+
+  /** False for an edge that has gone together with its slab: its record cannot be read. */
+  isReadable(edge: number): boolean {
+    return offsetOf(edge >>> 1) < this.#slab(edge >>> 1).length;
   }
 
   /** The path block of the edge. */

@@ -50,7 +50,7 @@ export class WatcherEdges {
 
   /** Also for an edge that has gone, whose record may be anything. */
   has(edge: number): boolean {
-    return this.find(this.#records.pathOf(edge)) === edge;
+    return this.#records.isReadable(edge) && this.find(this.#records.pathOf(edge)) === edge;
   }
 
   /** The edges as they are now, with zeros among them: for walks that go on while they change. */

@@ -4,8 +4,8 @@
  * neither the index nor what the links mean.
  *
  * Data lies behind the path where it fits, which is decided by its length alone; longer data has a
- * block, and above BLOCK_DATA_BYTES_MAX an extent. So a record never moves, and its ref is good for
- * the life of the znode.
+ * block, and above BLOCK_DATA_BYTES_MAX an extent. So a change never moves a record; only
+ * `compaction` does, between transactions.
  */
 
 import {
@@ -38,11 +38,11 @@ import {
   EXTENT_ID_BYTES,
   BLOCK_DATA_BYTES_MAX,
 } from './record-layout.ts';
-import { offsetOf, type SlabPool, Slabs, slabOf, UNIT_BYTES, unitsFor } from './slabs.ts';
+import { offsetOf, Slabs, slabOf, UNIT_BYTES, unitsFor } from './slabs.ts';
 import { copyWords, WORD_COPY_BYTES_MAX } from './word-copy.ts';
 
 export class ZnodeRecords implements PathHolder {
-  readonly slabs: Slabs;
+  readonly slabs = new Slabs();
   readonly views: DataView[];
   readonly arrays: Uint8Array[];
   readonly #acls: AclTable;
@@ -54,8 +54,7 @@ export class ZnodeRecords implements PathHolder {
   #foundStart = 0;
   #foundEnd = 0;
 
-  constructor(acls: AclTable, digestEnabled: boolean, pool: SlabPool | null) {
-    this.slabs = new Slabs(pool);
+  constructor(acls: AclTable, digestEnabled: boolean) {
     this.views = this.slabs.views;
     this.arrays = this.slabs.arrays;
     this.#acls = acls;
@@ -205,7 +204,20 @@ export class ZnodeRecords implements PathHolder {
     this.#acls.release(this.aclId(ref));
     this.#freeData(ref, this.#dataLength(ref));
     if (this.#pathField(ref) === LONG_PATH) this.#extents.release(this.word(ref, HEADER_BYTES));
-    this.slabs.free(ref, this.#unitsAndFlags(ref) & UNITS_MASK);
+    this.slabs.free(ref);
+  }
+
+  /** Returns the new ref of the record. The caller updates whatever points to it. */
+  move(ref: number): number {
+    return this.#moveBlock(ref, this.blockBytes(ref));
+  }
+
+  /** Concerns only data that has a block of its own. */
+  moveDataIfDraining(ref: number): void {
+    const length = this.#dataLength(ref);
+    if (length <= this.#capacity(ref) || length > BLOCK_DATA_BYTES_MAX) return;
+    const block = this.word(ref, DATA);
+    if (this.slabs.isDraining(block)) this.setWord(ref, DATA, this.#moveBlock(block, length));
   }
 
   // Path.
@@ -301,7 +313,15 @@ export class ZnodeRecords implements PathHolder {
     if (length <= this.#capacity(ref)) return;
     const at = this.word(ref, DATA);
     if (length > BLOCK_DATA_BYTES_MAX) this.#extents.release(at);
-    else this.slabs.free(at, unitsFor(length));
+    else this.slabs.free(at);
+  }
+
+  #moveBlock(from: number, bytes: number): number {
+    const to = this.slabs.alloc(unitsFor(bytes));
+    const start = offsetOf(from);
+    copyInto(this.#slab(to), offsetOf(to), this.#slab(from), start, start + bytes);
+    this.slabs.free(from);
+    return to;
   }
 
   /** Over path and data. */

@@ -12,7 +12,8 @@ const BYTES_MAX_DEFAULT = 64 * 1024 * 1024;
 
 export class CommittedLog {
   readonly #countMax: number;
-  readonly #bytesMax: number;
+  readonly #configuredBytesMax: number;
+  #bytesMax: number;
   /** Invariant: slots before `#head` are emptied, so that nothing dropped is kept alive. */
   #slots: (Proposal | null)[] = [];
   #head = 0;
@@ -20,7 +21,13 @@ export class CommittedLog {
 
   constructor(countMax: number, bytesMax = BYTES_MAX_DEFAULT) {
     this.#countMax = countMax;
+    this.#configuredBytesMax = bytesMax;
     this.#bytesMax = bytesMax;
+  }
+
+  /** A lower bound of the bytes, from the next transaction on. */
+  limitBytes(bytesMax: number): void {
+    this.#bytesMax = Math.min(this.#configuredBytesMax, bytesMax);
   }
 
   get length(): number {

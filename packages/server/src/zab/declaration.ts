@@ -20,6 +20,7 @@
  *      behind the declaration in LEADERINFO; DIFF and TRUNC carry the `joint` of two histories
  *   5  behind that in notifications: `zxid gap` (`peer/member/candidacy`); DIGEST and DIVERGED;
  *      SNAP carries the leader's `testimony`
+ *   6  HEADROOM and REFUSALS
  */
 
 import type { JuteReader, JuteWriter } from '@zabra/protocol';
@@ -28,7 +29,7 @@ import type { JuteReader, JuteWriter } from '@zabra/protocol';
 const MAGIC = 0x5a414252;
 
 /** Raised when Zabra members agree on something new. */
-export const ZABRA_VERSION = 5;
+export const ZABRA_VERSION = 6;
 
 /** The version from which on a member has it. */
 export const Since = {
@@ -40,6 +41,7 @@ export const Since = {
   TOLD_HISTORY: 4,
   JOINT: 4,
   DIGEST_CHECK: 5,
+  HEADROOM: 6,
 } as const;
 
 const DECLARATION_BYTES = 8;

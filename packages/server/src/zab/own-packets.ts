@@ -11,13 +11,16 @@
  *   KEPT_SESSION        learner to leader: it has kept that client across a hand-over; a
  *                       REVALIDATE answers, false when another server has it now
  *                                                                        data = long session
+ *   HEADROOM            follower to leader: the kinds of writes that it cannot afford, and how much
+ *                       growth it can take (ADR 33)                      data = int, long bytes
+ *   REFUSALS            leader to a learner: the kinds that it refuses   data = int
  *   DIGEST              leader to a learner: the digest of its tree at that zxid, before NEWLEADER
  *                       and during a dispute; the learner answers with its own
  *                                                                        data = `testimony`
  *   DIVERGED            leader to a learner that disputes: it is wrong   no data
  *
- * All but the last two follow UPTODATE. A follower says HAND_OVER and SESSION_MOVED to its
- * observers, and hears KEPT_SESSION, as a leader would.
+ * All but the last two follow UPTODATE. A follower says HAND_OVER, SESSION_MOVED and REFUSALS to
+ * its observers, and hears KEPT_SESSION, as a leader would.
  */
 
 export const OwnPacket = {
@@ -29,6 +32,8 @@ export const OwnPacket = {
   KEPT_SESSION: 0x5a06,
   DIGEST: 0x5a07,
   DIVERGED: 0x5a08,
+  HEADROOM: 0x5a09,
+  REFUSALS: 0x5a0a,
 } as const;
 
 export type OwnPacket = (typeof OwnPacket)[keyof typeof OwnPacket];

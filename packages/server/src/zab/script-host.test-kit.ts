@@ -345,6 +345,7 @@ export class ScriptLeaderHost extends ScriptHost implements LeaderHost {
 }
 
 export class ScriptLearnerHost extends ScriptHost implements LearnerHost {
+  refusals = 0;
   readonly stateCheck = {
     damagedZxidMax: null,
     opinionOn: () => 0,
@@ -411,6 +412,10 @@ export class ScriptLearnerHost extends ScriptHost implements LearnerHost {
     onReady();
   };
   onSessionMoved = (hi: number, lo: number): void => void this.deeds.push(`moved ${hi}.${lo}`);
+
+  onRefusals(refusals: number): void {
+    this.refusals = refusals;
+  }
 
   onSyncAnswer(): void {
     this.deeds.push('sync answered');

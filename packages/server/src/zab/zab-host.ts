@@ -312,6 +312,8 @@ export interface LearnerHost extends ZabHost {
   readonly yieldsHistory: boolean;
   /** Ticks until there must be a connection; at most initLimit. */
   readonly dialLimitTicks: number;
+  /** REFUSALS: the kinds of writes that the leader refuses now for lack of room. */
+  onRefusals(refusals: number): void;
   /** Dials the leader's quorum port; `onDialed` or `onLinkClosed` of the role follows. */
   dial(address: HostPort): PacketLink;
   /**

@@ -295,6 +295,8 @@ export class PendingRequest implements OpRequest {
   replyZxid: number = ZXID_CURRENT;
   /** Of the canned reply to a SASL token. */
   saslToken: Uint8Array | null = null;
+  /** Of a canned reply to a multi: so many results carry `err` in place of the header. */
+  partCount = 0;
   /** The connection closes behind the reply; always the last one in its queue. */
   closes = false;
   /** A write of a session that this server alone knew when the write came. */

@@ -5,6 +5,7 @@
  */
 
 import { copyBytes, ErrorCode, JuteWriter, OpCode } from '@zabra/protocol';
+import { writeRefusedMulti } from '../../ops/multi-reply.ts';
 import type { CurrentRequest } from '../../ops/request.ts';
 import type { ServerContext } from '../server-context.ts';
 import type { Admission } from './admission.ts';
@@ -45,7 +46,9 @@ export class Replies {
       state.catchUp(connection);
       this.#aside.reset();
       const code = state.read(request, connection, this.#aside);
-      connection.reply(request.cxid, state.lastProcessedZxid, code);
+      // Clients ignore the result, and would wait for events that never come.
+      if (code === ErrorCode.OPERATIONTIMEOUT) connection.closeNow();
+      else connection.reply(request.cxid, state.lastProcessedZxid, code);
     } else {
       const frame = connection.beginReply(request.cxid);
       const code = state.read(request, connection, connection.bytes);
@@ -135,7 +138,9 @@ export class Replies {
     const frame = connection.beginReply(cxid);
     // A failed exchange is answered with a body as well.
     if (opcode === OpCode.sasl) connection.bytes.bytes(canned.saslToken);
-    connection.endReply(frame, zxid, canned.err, true);
+    const { err, partCount } = canned;
+    if (partCount > 0) writeRefusedMulti(connection.bytes, partCount, err);
+    connection.endReply(frame, zxid, partCount > 0 ? ErrorCode.OK : err, true);
     if (opcode !== OpCode.auth && opcode !== OpCode.sasl) {
       const now = this.#server.nowMs();
       connection.answers.onAnswered(opcode, cxid, zxid, now, now - receivedMs);

@@ -16,6 +16,7 @@ import {
   ZXID_NONE,
 } from '@zabra/protocol';
 import type { ApplyResult } from '../../ops/apply-result.ts';
+import { partCountOf } from '../../ops/demand.ts';
 import { MultiForm } from '../../ops/multi-form.ts';
 import type { PeerCode } from '../../ops/peer-operations.ts';
 import { CurrentRequest, type OpRequest } from '../../ops/request.ts';
@@ -274,12 +275,22 @@ export class Requests implements OrderClient {
       this.#log('PrepRequestProcessor', message);
       return this.#answer(this.#canned(connection, request, ErrorCode.MARSHALLINGERROR));
     }
+    if (this.#server.room.refusesWrite(request)) return this.#refuseForRoom(connection, request);
     // A fault to us is to be one to whoever orders it, who may know more operations than we speak.
     if (form === MultiForm.LOGGED_FAULT) request.end = start;
     // Behind the path there may be bytes that are no part of the record.
     const bodyEnd = opcode === OpCode.sync ? this.#reader.rangeEnd : request.end;
     const pending = this.#enqueueWrite(connection, request, bodyEnd);
     return !pending.closes && this.#readsOn(connection);
+  }
+
+  /** Without a transaction, so that retries use no disk space. */
+  #refuseForRoom(connection: ClientConnection, request: OpRequest): boolean {
+    const canned = this.#canned(connection, request, ErrorCode.OPERATIONTIMEOUT);
+    if (request.opcode === OpCode.multi) {
+      canned.partCount = partCountOf(this.#server.state.database, request);
+    }
+    return this.#answer(canned);
   }
 
   /** Whether its body can be decoded: what is at fault must get no zxid, but for some multis. */

@@ -75,6 +75,7 @@ export class LeaderSequencer implements WriteSequencer, CommitSink {
     this.#reaper = new NodeReaper(server, (request) => this.#order(request, null, this));
     const { localSessionsEnabled, ensemble } = server.config;
     this.#closed = localSessionsEnabled && ensemble !== null ? new ClosedSessions() : null;
+    server.room.reset();
     // A new reign gives every session its whole time again.
     server.state.database.sessions.forEach((hi, lo, timeoutMs) => {
       this.#tracker.track(hi, lo, timeoutMs, server.nowMs());
@@ -222,21 +223,23 @@ export class LeaderSequencer implements WriteSequencer, CommitSink {
     if (this.#isOver) return;
     assert(!this.#isPaused, 'Cannot order a request during a hand-over');
     const { state, stats, room } = this.#server;
-    const refusal = room.isShort ? room.refusalOf(request.opcode) : ErrorCode.OK;
-    const code = this.#checkSession(request, owner) || refusal;
+    const code = this.#checkSession(request, owner);
     const isLocal =
       code === ErrorCode.SESSIONEXPIRED && this.#isOfLocalSession(request, pending, owner);
     const zxid = this.#proposer.lastProposed + 1;
     const { txnLog } = this.#server.disk;
     const entry = txnLog.begin(request.end - request.start + TXN_MORE_BYTES);
     const start = entry.position;
-    const sessionError = isLocal ? ErrorCode.OK : code;
-    const ephemeralError = isLocal && owner === this ? ErrorCode.EPHEMERALONLOCALSESSION : code;
+    const refusal = room.refusesWrite(request) ? ErrorCode.OPERATIONTIMEOUT : ErrorCode.OK;
+    const sessionError = (isLocal ? ErrorCode.OK : code) || refusal;
+    const ephemeralError =
+      isLocal && owner === this ? ErrorCode.EPHEMERALONLOCALSESSION : code || refusal;
     state.prepare(request, sessionError, zxid, this.#server.wallMs(), entry, ephemeralError);
     stats.proposalCount++;
     if (pending !== null) stats.orderWaitMs.add(this.#server.nowMs() - pending.receivedMs);
     stats.proposalBytes.add(entry.position - start);
     const proposal = txnLog.end(zxid);
+    room.onOrdered(proposal);
     this.#origins.push(pending);
     this.#proposer.propose(proposal);
   }

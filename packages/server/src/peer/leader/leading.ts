@@ -22,6 +22,7 @@ import { LeaderSequencer } from './leader-sequencer.ts';
 import { judgeReconfig, type ReconfigContext } from '../member/reconfig-judge.ts';
 import type { Campaign } from '../member/campaign.ts';
 import type { MemberContext } from '../member/member-context.ts';
+import { QuorumRoom } from '../room/quorum-room.ts';
 import { RoleHost } from '../member/role-host.ts';
 
 export class Leading extends RoleHost implements LeaderHost {
@@ -35,6 +36,7 @@ export class Leading extends RoleHost implements LeaderHost {
   /** Where our log stood on disk when it last came forward, and when that was. */
   #syncedZxid: number;
   #syncedAtMs: number;
+  readonly #room = new QuorumRoom(this.server.room, this);
 
   constructor(parts: MemberContext, campaign: Campaign, onLeft: (reason: string) => void) {
     super(parts, campaign, onLeft, parts.membership.sid);
@@ -212,6 +214,7 @@ export class Leading extends RoleHost implements LeaderHost {
 
   tick(): void {
     this.leader.tick();
+    if (this.order !== null) this.#room.tick(this.leader.handlers);
     this.order?.tick();
     this.#watchDisk();
   }

@@ -18,6 +18,7 @@ export class SoloServer implements Proposer {
   readonly #clients: Clients;
   readonly #proposals: Proposals;
   readonly #verifiers: readonly QuorumVerifier[];
+  #roomVersion = -1;
 
   constructor(server: ServerContext, clients: Clients) {
     this.#server = server;
@@ -64,6 +65,11 @@ export class SoloServer implements Proposer {
   }
 
   tick(): void {
+    const { room } = this.#server;
+    if (room.version !== this.#roomVersion) {
+      this.#roomVersion = room.version;
+      room.decide(room.ownRefusals, room.appliedCost + room.slackBytes, 'memory or disk is full');
+    }
     this.order.tick();
   }
 

@@ -28,6 +28,7 @@ import type { Campaign } from '../member/campaign.ts';
 import type { MemberContext } from '../member/member-context.ts';
 import type { Unanswered } from '../clients/write-sequencer.ts';
 import { RoleHost } from '../member/role-host.ts';
+import { RoomReport } from '../room/room-report.ts';
 import { SnapshotIntake } from './snapshot-intake.ts';
 import { StateCheck } from './state-check.ts';
 
@@ -64,6 +65,8 @@ export class Learning extends RoleHost implements LearnerHost {
   readonly #beganMs = this.server.nowMs();
   #intake: SnapshotIntake | null = null;
   #installToken = 0;
+  /** Null until UPTODATE, and where the leader does not want it. */
+  #roomReport: RoomReport | null = null;
   /** What we have is not the leader's history, as far as it told. */
   #isHistoryStrange = false;
   #truncationEnd: TruncationEnd = 'none';
@@ -199,6 +202,7 @@ export class Learning extends RoleHost implements LearnerHost {
     const intake = this.#intake;
     if (intake === null) return end - start;
     const taken = intake.push(buffer, start, end);
+    this.#makeRoomFor(intake);
     if (intake.error !== null) {
       this.#intake = null;
       this.learner.onSnapshotReceived(`the snapshot is malformed: ${intake.error}`);
@@ -209,9 +213,17 @@ export class Learning extends RoleHost implements LearnerHost {
     return taken;
   }
 
+  /** Our tree goes first if both do not fit. Should the snapshot fail, we read our files again. */
+  #makeRoomFor(intake: SnapshotIntake): void {
+    const { state, room } = this.server;
+    if (state.released !== null || intake.bytes < room.memory.headroomBytes) return;
+    this.log('info', 'Learner', 'Releasing our tree from memory to make room for the snapshot');
+    this.isMemoryUnbacked = true;
+    state.release();
+  }
+
   get writtenSince(): number {
-    const { database, lastProcessedZxid } = this.server.state;
-    return database.tree.writtenSince(lastProcessedZxid);
+    return this.server.state.writtenSince;
   }
 
   keepHistory(): void {
@@ -294,6 +306,7 @@ export class Learning extends RoleHost implements LearnerHost {
       this.leaderVersion,
     );
     this.commits = this.order;
+    this.#beginRoomReports();
     // The leader knows only the master, and would tell nobody that a session has left us.
     if (this.#isBehindMaster && !this.order.claimsKept) {
       this.closeKept('our master does not know them');
@@ -308,6 +321,21 @@ export class Learning extends RoleHost implements LearnerHost {
       'Learner',
       `Serving clients in epoch ${epoch}; last transaction is of epoch ${seen}`,
     );
+  }
+
+  #beginRoomReports(): void {
+    const { room } = this.server;
+    room.reset();
+    this.onRefusals(0);
+    if (this.isObserver || this.leaderVersion < Since.HEADROOM) return;
+    this.#roomReport = new RoomReport(room, (...report) => {
+      this.learner.handOver?.sayHeadroom(...report);
+    });
+  }
+
+  onRefusals(refusals: number): void {
+    const who = 'memory or disk is full on the leader or on too many members';
+    this.server.room.decide(refusals, Number.POSITIVE_INFINITY, who);
   }
 
   #serveObservers(order: LearnerSequencer, epoch: number): void {
@@ -364,7 +392,8 @@ export class Learning extends RoleHost implements LearnerHost {
       this.#sayReady = null;
     }
     this.learner.tick();
-    this.observers?.master.tick();
+    this.observers?.master.tick(this.server.room.refusals);
+    this.#roomReport?.tick();
     const doubt = this.learner.serving ? this.stateCheck.tick() : null;
     if (doubt !== null) this.leave(doubt);
   }

@@ -51,6 +51,10 @@ export class SnapshotIntake {
     return this.#load.continues(zxid);
   }
 
+  get bytes(): number {
+    return this.#load.bytes;
+  }
+
   get digest(): StateLoad['digest'] {
     return this.#load.digest;
   }

@@ -86,6 +86,7 @@ export class StateCheck implements LearnerStateCheck {
     if (!this.#isProbing || gap === null) return null;
     if (intake.hasChangeBetween(gap.afterZxid, gap.beforeZxid)) return null;
     agreement.gap = null;
+    agreement.clearedGapZxid = gap.beforeZxid;
     return 'its snapshot has no transaction that we lack, so our data stays';
   }
 

@@ -2,6 +2,7 @@
  * What a row of the table of metrics is, and the words that the tables are written in.
  */
 
+import type { Headroom } from '../room/headroom.ts';
 import type { IntegrityView } from './integrity.ts';
 import type { ServerStats } from './server-stats.ts';
 import type { Summary } from './summary.ts';
@@ -22,6 +23,7 @@ export interface MetricView {
   readonly localSessionCount: number;
   readonly digestMismatchCount: number;
   readonly integrity: Pick<IntegrityView, keyof IntegrityView>;
+  readonly room: Headroom;
   readonly uptimeMs: number;
   readonly quorumSize: number;
   readonly learnerCount: number;

@@ -19,6 +19,7 @@ import {
   viewCounter,
 } from './metric-spec.ts';
 import { PIPELINE_METRICS } from './pipeline-metrics.ts';
+import { ROOM_METRICS } from './room-metrics.ts';
 
 export interface MetricRow {
   readonly name: string;
@@ -237,6 +238,7 @@ const INTEGRITY_METRICS: readonly MetricSpec[] = [
 export const METRICS: readonly MetricSpec[] = [
   ...OWN_METRICS,
   ...INTEGRITY_METRICS,
+  ...ROOM_METRICS,
   ...PIPELINE_METRICS,
 ];
 

@@ -257,7 +257,11 @@ export class PeerView implements AdminView, MetricView {
   }
 
   get diskFreeBytes(): number {
-    return this.#server.room.freeBytes;
+    return this.#server.room.disk.freeBytes;
+  }
+
+  get room(): ServerContext['room'] {
+    return this.#server.room;
   }
 
   get zxidsLeft(): number {

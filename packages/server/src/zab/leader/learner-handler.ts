@@ -90,6 +90,9 @@ export class LearnerHandler implements LearnerOwner {
   searchUntilMs = 0;
   /** Its answer to the last DIGEST; null until that has come. */
   testimony: Testimony | null = null;
+  /** Its last HEADROOM; the host clears `isNew`. */
+  readonly headroom = { refusals: 0, slackBytes: 0, isNew: false };
+  #toldRefusals = 0;
   #body: LearnerBody | null = null;
   /** What was outstanding when a body began to leave, and NEWLEADER. */
   readonly #behindBody = new WaitingPackets();
@@ -233,6 +236,16 @@ export class LearnerHandler implements LearnerOwner {
     const w = new JuteWriter(8);
     w.number(successorSid);
     this.sendRange(OwnPacket.HAND_OVER, zxid, w.buffer, 0, w.position);
+  }
+
+  /** Sends REFUSALS unless it knows these already. */
+  tellRefusals(refusals: number): void {
+    if (refusals === this.#toldRefusals) return;
+    if (!this.has(Since.HEADROOM) || this.state !== 'broadcast') return;
+    this.#toldRefusals = refusals;
+    const w = new JuteWriter(4);
+    w.int(refusals);
+    this.sendRange(OwnPacket.REFUSALS, ZXID_NONE, w.buffer, 0, w.position);
   }
 
   /** One of its sessions belongs to another server now: whoever takes over must not mix them up. */

@@ -26,6 +26,7 @@ const SESSION_BYTES = 8;
 /** Session, cxid and opcode before the client's own bytes. */
 const REQUEST_HEAD_BYTES = 16;
 const REVALIDATE_BYTES = 12;
+const HEADROOM_BYTES = 12;
 const TOUCH_BYTES = 12;
 /** Unanswered syncs of one learner before it is closed: more than its clients may have. */
 const SYNCS_MAX = 65536;
@@ -77,6 +78,9 @@ export class LearnerRequests {
       case OwnPacket.KEPT_SESSION:
         this.#onKeptSession(handler, packet);
         return;
+      case OwnPacket.HEADROOM:
+        this.#onHeadroom(handler, packet);
+        return;
       case OwnPacket.READY:
         this.#handOver?.onReady(handler);
         return;
@@ -91,6 +95,17 @@ export class LearnerRequests {
           `${handler.sid} sent ${packetName(type)}: ignored`,
         );
     }
+  }
+
+  #onHeadroom(handler: LearnerHandler, { buffer, start, end }: Packet): void {
+    if (start < 0 || end - start < HEADROOM_BYTES) {
+      this.#owner.drop(handler, 'its HEADROOM is too short');
+      return;
+    }
+    const r = this.#reader.reset(buffer, start, end);
+    handler.headroom.refusals = r.int();
+    handler.headroom.slackBytes = Math.max(0, r.number());
+    handler.headroom.isNew = true;
   }
 
   #onLeadershipWanted({ sid }: LearnerHandler): void {

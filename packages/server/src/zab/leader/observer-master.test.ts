@@ -77,7 +77,7 @@ class MasterRig {
 
   after(ms: number): void {
     this.host.now += ms;
-    this.master.tick();
+    this.master.tick(0);
   }
 }
 

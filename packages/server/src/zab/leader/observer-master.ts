@@ -151,12 +151,13 @@ export class ObserverMaster {
   }
 
   /** In every turn, after its other inputs. */
-  tick(): void {
+  tick(refusals: number): void {
     const { limits, pace, lastProcessedZxid } = this.#host;
     const now = this.#host.nowMs();
     for (const handler of this.handlers.values()) {
       if (handler.isSearching) this.#synchronise(handler);
       this.#connections.stream(handler);
+      handler.tellRefusals(refusals);
       const isLate = handler.state === 'synced-wait' && now > handler.deadlineMs;
       const why = isLate ? 'it is ahead of us' : lateness(handler, limits, pace, now);
       if (why !== null) this.drop(handler, why);

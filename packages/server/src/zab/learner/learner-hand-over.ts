@@ -1,7 +1,7 @@
 /**
  * LearnerHandOver: what a learner makes of the packets that only leaders of our own kind send
- * (`own-packets`): it gets ready to lead, follows whoever leads next, and hears of sessions that
- * have moved on.
+ * (`own-packets`): it gets ready to lead, follows whoever leads next, hears of sessions that
+ * have moved on, and of writes that are refused for lack of room.
  */
 
 import {
@@ -18,6 +18,7 @@ import { OwnPacket } from '../own-packets.ts';
 import type { Packet } from '../packet.ts';
 import type { LearnerHost, PacketLink } from '../zab-host.ts';
 
+const INT_BYTES = 4;
 const LONG_BYTES = 8;
 
 export class LearnerHandOver {
@@ -45,6 +46,8 @@ export class LearnerHandOver {
         return this.#onHandOver(packet);
       case OwnPacket.SESSION_MOVED:
         return this.#onSessionMoved(packet);
+      case OwnPacket.REFUSALS:
+        return this.#onRefusals(packet);
       default:
         return `it sent ${packetName(type)}, which is for leaders`;
     }
@@ -62,6 +65,19 @@ export class LearnerHandOver {
     const w = new JuteWriter(LONG_BYTES);
     w.long(sessionHi, sessionLo);
     this.#link.sendRange(OwnPacket.KEPT_SESSION, ZXID_NONE, w.buffer, 0, w.position);
+  }
+
+  sayHeadroom(refusals: number, slackBytes: number): void {
+    const w = new JuteWriter(INT_BYTES + LONG_BYTES);
+    w.int(refusals);
+    w.number(slackBytes);
+    this.#link.sendRange(OwnPacket.HEADROOM, ZXID_NONE, w.buffer, 0, w.position);
+  }
+
+  #onRefusals({ buffer, start, end }: Packet): Outcome {
+    if (start < 0 || end - start < INT_BYTES) return 'its REFUSALS is too short';
+    this.#host.onRefusals(this.#reader.reset(buffer, start, end).int());
+    return null;
   }
 
   #onHandOver({ zxid, buffer, start, end }: Packet): Outcome {

@@ -1,0 +1,138 @@
+/**
+ * Demand: what a write asks of memory and disk, so that a server that is short of either can refuse
+ * the costly kinds and serve the rest (ADR 33). It is judged by the committed tree, on any member,
+ * and says nothing about whether the write is valid.
+ */
+
+import { CreateMode, isEphemeralMode, isSequentialMode, JuteReader, OpCode } from '@zabra/protocol';
+import { skipAcl } from './acl-memo.ts';
+import type { Database } from './database.ts';
+import type { OpRequest } from './request.ts';
+
+/** Bits, so that a set of refused demands is one number. Members exchange such sets. */
+export const Demand = {
+  /** Deletes of existing znodes, sessions, reconfiguration: never refused. */
+  ESSENTIAL: 0,
+  /** Makes the tree larger. */
+  GROWING: 1,
+  /** A large write that only makes the log larger. */
+  BULKY: 2,
+  /** A small one. */
+  NEUTRAL: 4,
+  /** A small ephemeral, container or ACL: what elections, locks and cleaning up need. */
+  RESERVE: 8,
+} as const;
+
+/** Of a small request. */
+export const SMALL_BYTES_MAX = 2048;
+/** A session with so many ephemerals may be what fills the server, so it gets no reserve. */
+export const RESERVE_EPHEMERALS_MAX = 1000;
+/** Memory of a znode beside its path and data, approximately. */
+export const ZNODE_BYTES = 160;
+
+/** Those of a path and of data in a request. */
+const LENGTHS_BYTES = 8;
+
+const PATH_OPCODES: ReadonlySet<number> = new Set([
+  OpCode.delete,
+  OpCode.removeRecursive,
+  OpCode.check,
+  OpCode.checkNotExists,
+]);
+const CREATE_OPCODES: ReadonlySet<number> = new Set([
+  OpCode.create,
+  OpCode.create2,
+  OpCode.createContainer,
+  OpCode.createTTL,
+  OpCode.createIfNotExists,
+]);
+
+export function demandOf(database: Database, request: OpRequest): number {
+  const { opcode, buffer, start, end, sessionHi, sessionLo } = request;
+  const isSmall = end - start <= SMALL_BYTES_MAX;
+  if (opcode === OpCode.setACL) return isSmall ? Demand.RESERVE : Demand.GROWING;
+  const tally = new Tally(database, new JuteReader(end - start).reset(buffer, start, end));
+  if (opcode === OpCode.multi) tally.addMulti();
+  else if (!tally.add(opcode, false)) return Demand.ESSENTIAL;
+  if (tally.growthBytes > 0) {
+    const hasReserve = database.tree.ephemeralCount(sessionHi, sessionLo) < RESERVE_EPHEMERALS_MAX;
+    return isSmall && tally.isTransient && hasReserve ? Demand.RESERVE : Demand.GROWING;
+  }
+  if (tally.growthBytes < 0 && tally.isDeletion) return Demand.ESSENTIAL;
+  return isSmall ? Demand.NEUTRAL : Demand.BULKY;
+}
+
+/** The number of operations in a multi. */
+export function partCountOf(database: Database, { buffer, start, end }: OpRequest): number {
+  return new Tally(database, new JuteReader(end - start).reset(buffer, start, end)).addMulti();
+}
+
+class Tally {
+  growthBytes = 0;
+  /** It creates a znode that goes away by itself. */
+  isTransient = false;
+  /** It only deletes existing znodes and checks. */
+  isDeletion = true;
+  readonly #nodes: Database['tree']['nodes'];
+  readonly #reader: JuteReader;
+  /** Znodes whose present size has been subtracted. */
+  readonly #credited = new Set<number>();
+
+  constructor(database: Database, reader: JuteReader) {
+    this.#nodes = database.tree.nodes;
+    this.#reader = reader;
+  }
+
+  addMulti(): number {
+    const r = this.#reader;
+    for (let count = 0; ; count++) {
+      const opcode = r.int();
+      const isDone = r.bool();
+      r.int();
+      if (isDone || r.failed || !this.add(opcode, true)) return count;
+    }
+  }
+
+  /** False if that is not an operation on a znode. */
+  add(opcode: number, isPart: boolean): boolean {
+    const isCreate = CREATE_OPCODES.has(opcode);
+    if (!isCreate && opcode !== OpCode.setData && !PATH_OPCODES.has(opcode)) return false;
+    const r = this.#reader;
+    const start = r.position;
+    const pathBytes = r.range();
+    const ref = pathBytes > 0 ? this.#nodes.findBytes(r.buffer, r.rangeStart, r.rangeEnd) : 0;
+    if (isCreate) this.#addCreate(opcode, start, ref !== 0 && !isPart);
+    else if (opcode === OpCode.setData) {
+      this.growthBytes += Math.max(r.range(), 0) - this.#credit(ref, 0);
+      this.isDeletion = false;
+    } else if (opcode === OpCode.delete || opcode === OpCode.removeRecursive) {
+      this.growthBytes -= this.#credit(ref, pathBytes + ZNODE_BYTES);
+      this.isDeletion &&= ref !== 0;
+    }
+    // The version, or the most znodes to remove.
+    if (!isCreate) r.int();
+    return true;
+  }
+
+  #addCreate(opcode: number, start: number, exists: boolean): void {
+    const r = this.#reader;
+    r.range();
+    const aclStart = r.position;
+    skipAcl(r);
+    // The usual ACLs are shared between znodes.
+    const aclBytes = r.position - aclStart > ZNODE_BYTES ? r.position - aclStart : 0;
+    const flags = r.int();
+    if (opcode === OpCode.createTTL) r.long();
+    this.isDeletion = false;
+    // It will fail with NODEEXISTS, which applications rely on when they start.
+    if (exists && !isSequentialMode(flags)) return;
+    this.growthBytes += aclStart - start - LENGTHS_BYTES + aclBytes + ZNODE_BYTES;
+    this.isTransient ||= isEphemeralMode(flags) || flags === CreateMode.CONTAINER;
+  }
+
+  #credit(ref: number, moreBytes: number): number {
+    if (ref === 0 || this.#credited.has(ref)) return 0;
+    this.#credited.add(ref);
+    return Math.max(this.#nodes.dataBytes(ref), 0) + moreBytes;
+  }
+}

@@ -1,0 +1,185 @@
+/**
+ * Headroom: the one place that decides which writes and watches are refused because memory or disk
+ * is scarce (ADR 33). Each member measures its own; the leader decides for the ensemble.
+ *
+ * Growth is tracked as a running cost, an estimate in bytes of what transactions add. Measuring
+ * happens at intervals, and sooner when the cost has risen by a part of the headroom.
+ */
+
+import { OpCode, TXN_HEADER_BYTES } from '@zabra/protocol';
+import { txnType } from '../../log/log-entry.ts';
+import type { Database } from '../../ops/database.ts';
+import { Demand, demandOf, ZNODE_BYTES } from '../../ops/demand.ts';
+import type { OpRequest } from '../../ops/request.ts';
+import type { Proposal } from '../../zab/proposal.ts';
+import { DiskRoom } from './disk-room.ts';
+import { MemoryRoom } from './memory-room.ts';
+import { Level, mibText, type RoomLog } from './resource-room.ts';
+
+const MEASURE_MS = 100;
+const MEASURE_COST_MIN = 16 * 1024;
+/** Blocks of slabs are up to a quarter larger than their content. */
+const BLOCK_FACTOR = 1.25;
+/** Memory of a watch beside its path, approximately. */
+const WATCH_BYTES = 48;
+/** A connection with fewer watches, on short paths, may use the reserve. */
+export const RESERVE_WATCHES_MAX = 100;
+const RESERVE_PATH_BYTES_MAX = 1024;
+/** Parts of the capacity: what watches may always have, and what they leave for writes. */
+const WATCH_SHARE = 1 / 8;
+const WATCH_MARGIN = 1 / 20;
+const WATCH_LOG_MS = 60_000;
+
+export class Headroom {
+  readonly disk: DiskRoom;
+  readonly memory: MemoryRoom;
+  /** The demands that are refused now, by the decision of the leader or a standalone server. */
+  refusals = 0;
+  /** Rises with each measurement. */
+  version = 0;
+  appliedCost = 0;
+  refusedWriteCount = 0;
+  refusedWatchCount = 0;
+  readonly #database: Database;
+  readonly #log: RoomLog;
+  /** `-Xmx` or `zabra.memory`, which only warn; 0 for none. */
+  readonly #budgetBytes: number;
+  #isOverBudget = false;
+  /** Includes what this server has proposed and not applied yet. */
+  #orderedCost = 0;
+  /** Beyond this cost, the writes in flight would use up the headroom. */
+  #costMax = Number.POSITIVE_INFINITY;
+  #measureAtMs = 0;
+  #measureAtCost = 0;
+  /** What new watches may add before the next measurement. */
+  #watchAllowance = Number.POSITIVE_INFINITY;
+  #nowMs = 0;
+  #watchLogAtMs = 0;
+
+  constructor(database: Database, budgetBytes: number, log: RoomLog) {
+    this.#database = database;
+    this.#budgetBytes = budgetBytes;
+    this.#log = log;
+    this.disk = new DiskRoom(log);
+    this.memory = new MemoryRoom(log);
+  }
+
+  /** The demands that this server cannot afford. */
+  get ownRefusals(): number {
+    return this.disk.refusals | this.memory.refusals;
+  }
+
+  /** The cost that this server can still take. */
+  get slackBytes(): number {
+    return Math.max(0, Math.min(this.disk.slackBytes, this.memory.slackBytes));
+  }
+
+  get memoryLevel(): number {
+    return Math.max(this.memory.level, this.#isOverBudget ? Level.LOW : Level.AMPLE);
+  }
+
+  /** Once a turn. */
+  tick(nowMs: number): void {
+    this.#nowMs = nowMs;
+    if (nowMs >= this.#measureAtMs || this.appliedCost >= this.#measureAtCost) this.measure();
+  }
+
+  measure(): void {
+    const { dataBytes, snapshotBytes, watches } = this.#database;
+    this.disk.measure(snapshotBytes);
+    this.memory.measure(dataBytes, watches.bytes);
+    this.#checkBudget();
+    this.version++;
+    this.#measureAtMs = this.#nowMs + MEASURE_MS;
+    this.#measureAtCost = this.appliedCost + Math.max(MEASURE_COST_MIN, this.slackBytes / 8);
+    this.#watchAllowance = Math.max(MEASURE_COST_MIN, this.memory.headroomBytes / 8);
+  }
+
+  onOrdered(proposal: Proposal): void {
+    this.#orderedCost = Math.max(this.#orderedCost, this.appliedCost) + costOf(proposal);
+  }
+
+  onApplied(proposal: Proposal): void {
+    this.appliedCost += costOf(proposal);
+    this.disk.onLogged(proposal.end - proposal.start);
+  }
+
+  /** A role begins, and nothing that this server proposed earlier is in flight. */
+  reset(): void {
+    this.#orderedCost = 0;
+    this.#costMax = Number.POSITIVE_INFINITY;
+  }
+
+  /** `who` names the members that are short, for the log. */
+  decide(refusals: number, costMax: number, who: string): void {
+    const wasRefusing = this.refusals !== 0;
+    this.refusals = refusals;
+    this.#costMax = costMax;
+    if (wasRefusing === (refusals !== 0)) return;
+    const refusing = `Refusing writes that grow the data with OPERATIONTIMEOUT: ${who}`;
+    if (wasRefusing) this.#log('info', 'Headroom', 'Accepting all writes again');
+    else this.#log('error', 'Headroom', `${refusing}. Reads, deletes and sessions continue`);
+  }
+
+  /** Counts the write if it is refused. */
+  refusesWrite(request: OpRequest): boolean {
+    const isOverdrawn = this.#orderedCost > this.#costMax;
+    if (this.refusals === 0 && !isOverdrawn) return false;
+    const refusals = isOverdrawn ? this.refusals | Demand.GROWING : this.refusals;
+    if ((demandOf(this.#database, request) & refusals) === 0) return false;
+    this.refusedWriteCount++;
+    return true;
+  }
+
+  /** Counts the refusal otherwise. `pathBytes` may be those of many paths. */
+  admitsWatches(watcherId: number, pathBytes: number, count: number): boolean {
+    if (this.#watchAllowance < 0) this.measure();
+    const { memory } = this;
+    const isAdmitted =
+      memory.headroomBytes > memory.capacityBytes * WATCH_MARGIN ||
+      memory.level === Level.AMPLE ||
+      (memory.hasReserve && this.#isModest(watcherId, pathBytes, count));
+    if (isAdmitted) this.#watchAllowance -= pathBytes + count * WATCH_BYTES;
+    else this.#onWatchRefused();
+    return isAdmitted;
+  }
+
+  #isModest(watcherId: number, pathBytes: number, count: number): boolean {
+    const { watchBytes, capacityBytes } = this.memory;
+    if (watchBytes < capacityBytes * WATCH_SHARE) return true;
+    const total = this.#database.watches.watchCountOf(watcherId) + count;
+    return total <= RESERVE_WATCHES_MAX && pathBytes <= count * RESERVE_PATH_BYTES_MAX;
+  }
+
+  #onWatchRefused(): void {
+    this.refusedWatchCount++;
+    if (this.#nowMs < this.#watchLogAtMs) return;
+    this.#watchLogAtMs = this.#nowMs + WATCH_LOG_MS;
+    const { watchBytes, usedBytes, capacityBytes } = this.memory;
+    const used = `${mibText(usedBytes)} of ${mibText(capacityBytes)} of memory are in use`;
+    const why = `${used}, ${mibText(watchBytes)} by watches (see zabra.memoryLimit)`;
+    this.#log('error', 'Headroom', `Refusing new watches with OPERATIONTIMEOUT: ${why}`);
+  }
+
+  #checkBudget(): void {
+    const budget = this.#budgetBytes;
+    const { usedBytes } = this.memory;
+    const wasOver = this.#isOverBudget;
+    this.#isOverBudget = budget > 0 && usedBytes > (wasOver ? budget - budget / 64 : budget);
+    if (wasOver || !this.#isOverBudget) return;
+    const over = `more than the budget of ${mibText(budget)} (-Xmx, zabra.memory)`;
+    this.#log('warn', 'Headroom', `Data and watches use ${over}. Nothing is refused for that`);
+  }
+}
+
+function costOf({ buffer, start, end }: Proposal): number {
+  const at = start + TXN_HEADER_BYTES;
+  const isMulti = txnType(buffer, start) === OpCode.multi;
+  // The low three bytes of the number of its parts.
+  const count = isMulti
+    ? ((buffer[at + 1] as number) << 16) |
+      ((buffer[at + 2] as number) << 8) |
+      (buffer[at + 3] as number)
+    : 1;
+  return (end - start) * BLOCK_FACTOR + count * ZNODE_BYTES;
+}

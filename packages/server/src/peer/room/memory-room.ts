@@ -1,0 +1,99 @@
+/**
+ * MemoryRoom: how much data and how many watches this server can still take (ADR 33). They are
+ * counted against a capacity, which is the limit less what the runtime, buffers and snapshots need.
+ * The size of the process is a second guard, for memory that is not counted.
+ */
+
+import { Demand } from '../../ops/demand.ts';
+import { Level, mibText, ResourceRoom, type RoomLog } from './resource-room.ts';
+
+const MIB = 1 << 20;
+/** Parts of the limit. */
+const RESERVE_PART = 1 / 16;
+const PRESSED_PART = 0.92;
+const RELIEVED_PART = 0.88;
+
+export interface MemorySample {
+  readonly limitBytes: number;
+  /** Where the limit comes from, for messages. */
+  readonly source: string;
+  readonly residentBytes: number;
+  /** Of heap and buffers. It falls when memory is freed, which the resident size need not. */
+  readonly allocatedBytes: number;
+}
+
+/** What data and watches may use of a limit. */
+export function capacityOf(limitBytes: number): number {
+  const keptBytes = Math.min(96 * MIB + limitBytes / 5, 768 * MIB + limitBytes / 20);
+  return Math.floor(Math.max(limitBytes - keptBytes, limitBytes / 4));
+}
+
+export class MemoryRoom extends ResourceRoom {
+  /** Infinity until the first sample, like the capacity. */
+  limitBytes = Number.POSITIVE_INFINITY;
+  capacityBytes = Number.POSITIVE_INFINITY;
+  usedBytes = 0;
+  watchBytes = 0;
+  #sample: MemorySample | null = null;
+  /** The sample at which the process was too large, while that lasts. */
+  #pressed: MemorySample | null = null;
+  /** Up to this size the process reuses memory that it has freed. */
+  #pressedResidentBytes = 0;
+
+  constructor(log: RoomLog) {
+    super('Memory', log);
+  }
+
+  /** The process is close to its limit, whatever the data needs. */
+  get isPressed(): boolean {
+    return this.#pressed !== null;
+  }
+
+  get hasReserve(): boolean {
+    return this.headroomBytes > -this.limitBytes * RESERVE_PART;
+  }
+
+  get refusals(): number {
+    if (this.level !== Level.FULL) return 0;
+    return this.hasReserve ? Demand.GROWING : Demand.GROWING | Demand.RESERVE;
+  }
+
+  get slackBytes(): number {
+    return this.headroomBytes + (this.limitBytes * RESERVE_PART) / 4;
+  }
+
+  onSample(sample: MemorySample): void {
+    const { limitBytes, residentBytes, allocatedBytes } = sample;
+    this.#sample = sample;
+    this.limitBytes = limitBytes;
+    this.capacityBytes = capacityOf(limitBytes);
+    const pressedBytes = Math.max(limitBytes * PRESSED_PART, this.#pressedResidentBytes);
+    if (residentBytes < limitBytes * RELIEVED_PART) {
+      this.#pressed = null;
+      this.#pressedResidentBytes = 0;
+    } else if (residentBytes > pressedBytes) {
+      this.#pressed = sample;
+      this.#pressedResidentBytes = residentBytes + limitBytes / 256;
+    } else if (allocatedBytes < (this.#pressed?.allocatedBytes ?? 0) - limitBytes / 32) {
+      this.#pressed = null;
+    }
+  }
+
+  measure(dataBytes: number, watchBytes: number): void {
+    this.usedBytes = dataBytes + watchBytes;
+    this.watchBytes = watchBytes;
+    if (this.#sample === null) return;
+    const capacity = this.capacityBytes;
+    const free = capacity - this.usedBytes;
+    const thresholds = { lowBytes: capacity / 5, marginBytes: capacity / 64 };
+    this.setHeadroom(this.isPressed ? Math.min(free, 0) : free, thresholds);
+  }
+
+  protected describe(): string {
+    const { limitBytes, source, residentBytes } = this.#sample as MemorySample;
+    const data = `data uses ${mibText(this.usedBytes - this.watchBytes)}`;
+    const used = `${data} and watches ${mibText(this.watchBytes)} of ${mibText(this.capacityBytes)}`;
+    const limit = `the process ${mibText(residentBytes)} of ${mibText(limitBytes)} (${source})`;
+    return `${used}, ${limit}. Delete znodes, end clients with many watches, or raise the limit`;
+  }
+}

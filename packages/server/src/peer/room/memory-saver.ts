@@ -1,0 +1,82 @@
+/**
+ * MemorySaver: what a server does to get by on its memory (ADR 33). It scales the buffers to the
+ * limit, compacts the tree when deletions have left holes, and closes the clients that hoard output
+ * when the process is about to be killed.
+ */
+
+import type { Compaction } from '../../tree/compaction.ts';
+import { type DataTree, RETAINED_BYTES_MAX_DEFAULT } from '../../tree/data-tree.ts';
+import type { ClientConnection } from '../clients/client-connection.ts';
+import type { ServerContext } from '../server-context.ts';
+import { Level, mibText } from './resource-room.ts';
+
+/** Parts of the limit. */
+const COMMITTED_LOG_PART = 1 / 32;
+const RETAINED_PART = 1 / 16;
+const OUTPUT_PART = 1 / 16;
+/** Holes of this part of the capacity are worth a compaction. */
+const HOLES_PART = 1 / 64;
+const COMPACTION_PAUSE_MS = 1000;
+
+export class MemorySaver {
+  readonly #server: ServerContext;
+  #version = -1;
+  #pass: { readonly tree: DataTree; readonly compaction: Compaction } | null = null;
+  #nextPassMs = 0;
+  /** The fewest bytes in holes since the last pass, which could not close those. */
+  #leftBytes = 0;
+
+  constructor(server: ServerContext) {
+    this.#server = server;
+  }
+
+  /** Once a turn. */
+  tick(): void {
+    if (this.#pass !== null) this.#compact(this.#pass.tree, this.#pass.compaction);
+    if (this.#version === this.#server.room.version) return;
+    const { room, state, committedLog } = this.#server;
+    this.#version = room.version;
+    const { tree } = state.database;
+    const { level, limitBytes, capacityBytes } = room.memory;
+    const isScarce = level !== Level.AMPLE;
+    committedLog.limitBytes(limitBytes * COMMITTED_LOG_PART);
+    // A snapshot that would keep more than this alive is given up and begun again.
+    const spareBytes = limitBytes * RETAINED_PART + Math.max(0, room.memory.headroomBytes);
+    tree.nodes.retention.bytesMax = Math.min(RETAINED_BYTES_MAX_DEFAULT, spareBytes);
+    this.#leftBytes = Math.min(this.#leftBytes, tree.nodes.freeBytes);
+    const hasHoles = tree.nodes.freeBytes > this.#leftBytes + capacityBytes * HOLES_PART;
+    if (isScarce && hasHoles && this.#pass === null && this.#server.nowMs() >= this.#nextPassMs) {
+      this.#pass = { tree, compaction: tree.beginCompaction() };
+    }
+  }
+
+  /** The process is close to its limit. */
+  shed(connections: Iterable<ClientConnection>): void {
+    const bytesMax = this.#server.room.memory.limitBytes * OUTPUT_PART;
+    const bytesOf = ({ bytes, unsentBytes }: ClientConnection): number =>
+      bytes.position + unsentBytes;
+    const waiting = [...connections].filter((one) => !one.destroy && bytesOf(one) > 0);
+    let total = waiting.reduce((sum, one) => sum + bytesOf(one), 0);
+    for (const connection of waiting.sort((a, b) => bytesOf(b) - bytesOf(a))) {
+      if (total <= bytesMax) return;
+      const why = `memory is full (see zabra.memoryLimit), and it has not read`;
+      const message = `Closing ${connection.address}: ${why} ${mibText(bytesOf(connection))}`;
+      this.#server.log('warn', 'Headroom', message);
+      this.#server.stats.slowReaderCount++;
+      total -= bytesOf(connection);
+      connection.closeNow();
+    }
+  }
+
+  #compact(tree: DataTree, compaction: Compaction): void {
+    const { state, ready } = this.#server;
+    const isCurrent = tree === state.database.tree;
+    const step = isCurrent ? compaction.step() : 'done';
+    if (step === 'more') ready.wantsTurn = true;
+    if (step !== 'done') return;
+    this.#pass = null;
+    this.#nextPassMs = this.#server.nowMs() + COMPACTION_PAUSE_MS;
+    // Znodes that were deleted during the pass are worth another one.
+    this.#leftBytes = isCurrent ? Math.min(compaction.keptBytes, tree.nodes.freeBytes) : 0;
+  }
+}

@@ -1,0 +1,65 @@
+/**
+ * Compaction: one pass that moves znodes out of sparse slabs, so that the memory of deleted znodes
+ * can be used for znodes of any size (ADR 33). A moved znode gets a new ref and is otherwise
+ * unchanged. The pass pauses while a reader of a past state is open.
+ */
+
+import { PATH_INDEX_PARTS, type PathIndex } from './path-index.ts';
+import type { PathHash } from './path-hash.ts';
+import { CHILD_COUNT } from './record-layout.ts';
+import type { Retention } from './retention.ts';
+import { replaceLinks } from './sibling-links.ts';
+import type { ZnodeRecords } from './znode-records.ts';
+
+/** Znodes that one step looks at, at least. */
+const STEP_COUNT = 4096;
+/** Each child points to its parent, so a znode with more children than this stays. */
+const CHILDREN_MAX = 10_000;
+
+export interface CompactionParts {
+  readonly records: ZnodeRecords;
+  readonly index: PathIndex;
+  readonly hash: PathHash;
+  readonly retention: Retention;
+  readonly onMoved: (from: number, to: number) => void;
+}
+
+export class Compaction {
+  /** Bytes in free blocks that this pass cannot release. */
+  readonly keptBytes: number;
+  readonly #parts: CompactionParts;
+  #part: number;
+
+  constructor(parts: CompactionParts) {
+    this.#parts = parts;
+    const { slabs } = parts.records;
+    const drainingBytes = slabs.beginDraining();
+    this.keptBytes = slabs.freeBytes - drainingBytes;
+    this.#part = drainingBytes > 0 ? 0 : PATH_INDEX_PARTS;
+  }
+
+  step(): 'more' | 'wait' | 'done' {
+    const { records, index, retention } = this.#parts;
+    if (this.#part < PATH_INDEX_PARTS && !retention.isIdle) return 'wait';
+    const refs: number[] = [];
+    while (this.#part < PATH_INDEX_PARTS && refs.length < STEP_COUNT) {
+      index.forEachIn(this.#part++, (ref) => refs.push(ref));
+    }
+    for (const ref of refs) {
+      records.moveDataIfDraining(ref);
+      const isMovable = records.statInt(ref, CHILD_COUNT) <= CHILDREN_MAX;
+      if (isMovable && records.slabs.isDraining(ref)) this.#move(ref);
+    }
+    if (this.#part < PATH_INDEX_PARTS) return 'more';
+    records.slabs.endDraining();
+    return 'done';
+  }
+
+  #move(from: number): void {
+    const { records, index, hash, onMoved } = this.#parts;
+    const to = records.move(from);
+    index.replace(records.pathHash(to, hash), from, to);
+    replaceLinks(records, from, to);
+    onMoved(from, to);
+  }
+}
