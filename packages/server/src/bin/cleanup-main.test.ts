@@ -58,6 +58,25 @@ describe('zkCleanup.sh', () => {
     assert.match(lines[0] ?? '', new RegExp(`^Removing file: ${date}\t${file}$`));
   });
 
+  it('keeps the newest whole snapshot, and removes nothing if there is none', () => {
+    const damage = (zxid: string): void => {
+      const file = path.join(root, 'data', 'version-2', `snapshot.${zxid}`);
+      const bytes = fs.readFileSync(file);
+      bytes[40] = (bytes[40] as number) ^ 1;
+      fs.writeFileSync(file, bytes);
+    };
+    fill(['1', '2', '3', '4', '5']);
+    for (const zxid of ['3', '4', '5']) damage(zxid);
+    assert.match(String(cleanup('-n', '3').stderr), /"snapshot.5" is damaged/);
+    const kept = ['2', '3', '4', '5'].flatMap((zxid) => [`log.${zxid}`, `snapshot.${zxid}`]);
+    assert.deepEqual(left(), kept.toSorted());
+    damage('2');
+    const { status, stderr } = cleanup('-n', '3');
+    assert.equal(status, 1);
+    assert.match(String(stderr), /no snapshot is whole, so nothing was removed/);
+    assert.deepEqual(left(), kept.toSorted());
+  });
+
   it('takes the directories from its arguments', () => {
     fill(['1', '2', '3', '4']);
     fs.rmSync(path.join(root, 'zoo.cfg'));

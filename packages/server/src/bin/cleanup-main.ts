@@ -7,11 +7,16 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import process from 'node:process';
+import { ZXID_MAX } from '@zabra/protocol';
 import { ConfigError } from '../config/config-error.ts';
 import { readConfiguration } from '../config/configuration.ts';
 import { dataDirectories } from '../config/data-directories.ts';
 import { FileReader } from '../io/file-reader.ts';
+import { checkFile, SnapshotFileCheck } from '../log/file-checks.ts';
 import { planPurge, RETAIN_COUNT_MIN } from '../log/retention.ts';
+import { passesQuickTest } from '../log/snapshot-source.ts';
+import { surveyDirectories } from '../log/survey.ts';
+import { readWatermark } from '../log/watermark.ts';
 import { dateText } from '../config/calendar.ts';
 
 const USAGE =
@@ -68,13 +73,29 @@ export function purge(snapDir: string, logDir: string, count: number): void {
   for (const directory of [directories.snap, directories.log]) fs.readdirSync(directory);
   const reader = new FileReader(directories);
   try {
-    const { snapshotNames, segmentNames } = planPurge(reader, count);
+    const counted = planPurge(reader, count, ZXID_MAX);
+    if (counted.snapshotNames.length + counted.segmentNames.length === 0) return;
+    const { snapshotNames, segmentNames } = planPurge(reader, count, newestWholeZxid(reader));
     // Snapshots first: one without its log files must never be what is left.
     for (const name of snapshotNames) remove(path.join(directories.snap, name));
     for (const name of segmentNames) remove(path.join(directories.log, name));
   } finally {
     reader.close();
   }
+}
+
+/** Older files may be the only intact copy, so they go only if a newer snapshot is whole. */
+function newestWholeZxid(reader: FileReader): number {
+  const ownSinceZxid = readWatermark(reader)?.ownSinceZxid ?? ZXID_MAX;
+  for (const { name, zxid } of surveyDirectories(reader).snapshots) {
+    // A server may be writing it.
+    if (!passesQuickTest(reader, name)) continue;
+    const check = new SnapshotFileCheck(name, zxid >= ownSinceZxid - 1);
+    const fault = checkFile(reader, 'snap', name, check);
+    if (fault === null) return zxid;
+    process.stderr.write(`"${name}" is damaged: ${fault}. An older snapshot is kept for it\n`);
+  }
+  throw new Error('no snapshot is whole, so nothing was removed. Run "zabra doctor"');
 }
 
 function remove(file: string): void {

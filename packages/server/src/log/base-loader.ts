@@ -4,22 +4,18 @@
  * exact, so it must reproduce its digest. One of Apache's may be fuzzy: a mismatch is only logged.
  */
 
-import {
-  counterOf,
-  DIGEST_VERSION,
-  int64Equal,
-  int64Hex,
-  ZXID_MAX,
-  zxidToHex,
-} from '@zabra/protocol';
+import { DIGEST_VERSION, int64Equal, int64Hex, ZXID_MAX } from '@zabra/protocol';
 import type { DiskReader } from './disk.ts';
-import type { SnapshotDigest } from './snapshot-format.ts';
+import type { ScrubFinding } from './scrub-pass.ts';
+import { isUnknown, type SnapshotDigest, whyMisnamed } from './snapshot-format.ts';
 import { SnapshotReader } from './snapshot-reader.ts';
 import { SnapshotSource } from './snapshot-source.ts';
 import type { LogLevel, RecoverySink } from './storage-types.ts';
 import type { NamedFile } from './survey.ts';
 
 export class BaseLoader {
+  /** Snapshots of our own that could not be used. */
+  readonly findings: ScrubFinding[] = [];
   readonly #reader: DiskReader;
   readonly #sink: RecoverySink;
   readonly #log: (level: LogLevel, message: string) => void;
@@ -60,10 +56,9 @@ export class BaseLoader {
     if (result === 'bad') this.#reject(snapshot.error as string);
     if (result !== 'loaded') return 'more';
     const digest = snapshot.tail?.digest ?? null;
-    // At the start of an epoch, Apache's digest is that of the last transaction before it.
-    const isComparable = zxid >= this.#ownSinceZxid && counterOf(zxid) > 0;
-    if (isComparable && digest !== null && !isUnknown(digest) && digest.zxid < zxid) {
-      this.#reject(`it holds the state at zxid 0x${zxidToHex(digest.zxid)}`);
+    const misnamed = zxid >= this.#ownSinceZxid ? whyMisnamed(zxid, digest) : null;
+    if (misnamed !== null) {
+      this.#reject(misnamed);
       return 'more';
     }
     this.#sink.installBody(zxid, exactFrom(zxid, digest));
@@ -77,7 +72,10 @@ export class BaseLoader {
   }
 
   #reject(reason: string): void {
-    this.#log('warn', `Cannot use "${this.file.name}", trying an older one: ${reason}`);
+    const { name, zxid } = this.file;
+    this.#log('warn', `Cannot use "${name}", trying an older one: ${reason}`);
+    const message = `"${name}" is damaged: ${reason}`;
+    if (zxid >= this.#ownSinceZxid) this.findings.push({ directory: 'snap', name, message });
     this.#snapshot = null;
   }
 
@@ -109,9 +107,4 @@ export class BaseLoader {
 function exactFrom(zxid: number, digest: SnapshotDigest | null): number {
   if (digest === null || zxid === 0) return zxid;
   return isUnknown(digest) ? ZXID_MAX : Math.max(zxid, digest.zxid);
-}
-
-/** What Apache writes as long as it has applied nothing, and we in place of what we do not know. */
-function isUnknown({ hi, lo }: SnapshotDigest): boolean {
-  return hi === 0 && lo === 0;
 }

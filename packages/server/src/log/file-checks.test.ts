@@ -105,8 +105,22 @@ test('SnapshotFileCheck accepts a snapshot in any chunks, and finds any flipped 
   const property = fc.property(SIZES, CHUNK, fc.nat(), (sizes, chunkBytes, bit) => {
     const name = `snapshot.${sizes.length}`;
     const bytes = written(sizes).bytes('snap', name);
-    assert.equal(faultOf(new SnapshotFileCheck(name), bytes, chunkBytes), null);
-    assert.notEqual(faultOf(new SnapshotFileCheck(name), flipped(bytes, 0, bit), chunkBytes), null);
+    assert.equal(faultOf(new SnapshotFileCheck(name, true), bytes, chunkBytes), null);
+    assert.notEqual(
+      faultOf(new SnapshotFileCheck(name, true), flipped(bytes, 0, bit), chunkBytes),
+      null,
+    );
+  });
+  fc.assert(property, RUNS);
+});
+
+test('SnapshotFileCheck finds a snapshot of ours under the name of a later one', () => {
+  const property = fc.property(SIZES, CHUNK, (sizes, chunkBytes) => {
+    const bytes = written(sizes).bytes('snap', `snapshot.${sizes.length}`);
+    const faultAs = (isOwn: boolean) =>
+      faultOf(new SnapshotFileCheck('snapshot.ff', isOwn), bytes, chunkBytes);
+    assert.equal(faultAs(true), `it holds the state at zxid 0x${sizes.length}`);
+    assert.equal(faultAs(false), null);
   });
   fc.assert(property, RUNS);
 });

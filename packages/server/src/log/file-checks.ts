@@ -6,6 +6,8 @@
 import { EMPTY_BYTES, ZXID_NONE, zxidToHex } from '@zabra/protocol';
 import { whyDiscontinuous } from './continuity.ts';
 import type { Decompressor } from './decompressor.ts';
+import type { DiskDirectory, DiskReader } from './disk.ts';
+import { zxidOfSnapshotName } from './file-names.ts';
 import { type Damage, damageOf, zxidOfPayload } from './log-entry.ts';
 import {
   ENTRY_HEAD_BYTES,
@@ -14,10 +16,12 @@ import {
   LOG_HEADER_BYTES,
   readLink,
 } from './log-format.ts';
+import { whyMisnamed } from './snapshot-format.ts';
 import { SealCheck } from './snapshot-reader.ts';
 import { decompressorFor } from './snapshot-source.ts';
 
 const PLAIN_CHUNK_BYTES = 128 * 1024;
+const WHOLE_CHUNK_BYTES = 1 << 20;
 
 export interface FileCheck {
   /** Why the file is damaged; null so far. */
@@ -38,8 +42,11 @@ export class SnapshotFileCheck implements FileCheck {
   readonly #seal = new SealCheck();
   readonly #decompressor: Decompressor | null;
   readonly #plain: Uint8Array;
+  /** Null for one of Apache's, which may be ahead of its name or lack a digest. */
+  readonly #ownZxid: number | null;
 
-  constructor(name: string) {
+  constructor(name: string, isOwn: boolean) {
+    this.#ownZxid = isOwn ? zxidOfSnapshotName(name) : null;
     this.#decompressor = decompressorFor(name);
     this.#plain = this.#decompressor === null ? EMPTY_BYTES : new Uint8Array(PLAIN_CHUNK_BYTES);
   }
@@ -59,6 +66,7 @@ export class SnapshotFileCheck implements FileCheck {
   end(): void {
     if (this.#decompressor?.ended === false) this.fault ??= 'the compressed stream is cut off';
     if (!this.#seal.isSealed) this.fault ??= 'its checksum is wrong';
+    if (this.#ownZxid !== null) this.fault ??= whyMisnamed(this.#ownZxid, this.#seal.digest);
   }
 }
 
@@ -198,4 +206,25 @@ function areZeros(bytes: Uint8Array): boolean {
   }
   for (let at = wordCount * 4; at < bytes.length; at++) if (bytes[at] !== 0) return false;
   return true;
+}
+
+/** Runs a check over a whole file at once, for the commands. Returns its fault. */
+export function checkFile(
+  reader: DiskReader,
+  directory: DiskDirectory,
+  name: string,
+  check: FileCheck,
+): string | null {
+  const chunk = new Uint8Array(WHOLE_CHUNK_BYTES);
+  for (let position = 0; !check.isDone && check.fault === null; ) {
+    const count = reader.read(directory, name, position, chunk, 0, chunk.length);
+    if (count === 0) {
+      check.end();
+      break;
+    }
+    position += count;
+    check.push(chunk.subarray(0, count));
+    while (check.fault === null && check.work());
+  }
+  return check.fault;
 }

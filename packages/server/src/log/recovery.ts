@@ -18,6 +18,7 @@
 
 import { ZXID_MAX, ZXID_NONE, zxidToHex } from '@zabra/protocol';
 import { BaseLoader } from './base-loader.ts';
+import type { ScrubFinding } from './scrub-pass.ts';
 import { DamageSurvey, type HistoryDamage } from './damage-survey.ts';
 import {
   correctedEpochs,
@@ -64,6 +65,8 @@ export interface Recovered {
   readonly entryCount: number;
   /** A snapshot was skipped because it is damaged. */
   readonly hasSkipped: boolean;
+  /** Those that we wrote and that failed to load. */
+  readonly findings: readonly ScrubFinding[];
   /** Not null: the state is empty, and the files wait for a repair. */
   readonly damage: HistoryDamage | null;
 }
@@ -91,6 +94,7 @@ export class Recovery {
   #damageSurvey: DamageSurvey | null = null;
   #newestPlausibleZxid = ZXID_NONE;
   #loader: BaseLoader | null = null;
+  #findings: readonly ScrubFinding[] = [];
   /** Null: there is no snapshot. */
   #base: NamedFile | null = null;
   #replay: Replay | null = null;
@@ -269,6 +273,7 @@ export class Recovery {
     const result = loader.step(bytesMax);
     if (result === 'more') return;
     this.#loader = null;
+    this.#findings = loader.findings;
     if (result === 'none') {
       if (this.#hasWholeLog) this.#beginWithoutSnapshot();
       else this.#refuse('None of the snapshots is whole');
@@ -393,6 +398,7 @@ export class Recovery {
         epochs,
         entryCount: replay.appliedCount,
         hasSkipped: this.#base !== (this.#survey.snapshots[0] ?? null),
+        findings: this.#findings,
         damage: null,
       };
       this.#tell(replay);
@@ -430,7 +436,14 @@ export class Recovery {
     const damage = (this.#damageSurvey as DamageSurvey).step(bytesMax);
     if (damage === null) return;
     const nothing = { snapshotZxid: ZXID_NONE, newestSegmentZxid: ZXID_NONE, entryCount: 0 };
-    this.recovered = { ...nothing, lastZxid: 0, epochs: damage.epochs, hasSkipped: false, damage };
+    this.recovered = {
+      ...nothing,
+      lastZxid: 0,
+      epochs: damage.epochs,
+      hasSkipped: false,
+      findings: [],
+      damage,
+    };
     this.#phase = 'done';
   }
 

@@ -8,6 +8,7 @@ import { makeZxid, Prng } from '@zabra/protocol';
 import { Host } from './ledger.test-kit.ts';
 import { MemoryDisk } from './memory-disk.test-kit.ts';
 import { planPurge } from './retention.ts';
+import { surveyDirectories } from './survey.ts';
 import { SnapshotTrigger } from './snapshot-trigger.ts';
 
 const WHOLE = Buffer.from([0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 0x2f]);
@@ -80,7 +81,7 @@ for (const row of rows) {
     for (const name of row.others ?? []) {
       disk.put(name.startsWith('log') ? 'log' : 'snap', name, Buffer.from(''));
     }
-    const { snapshotNames, segmentNames } = planPurge(disk, row.retainCount);
+    const { snapshotNames, segmentNames } = planPurge(disk, row.retainCount, Infinity);
     assert.deepEqual([...snapshotNames, ...segmentNames].sort(), [...row.gone].sort());
   });
 }
@@ -88,7 +89,7 @@ for (const row of rows) {
 test('planPurge takes a compressed snapshot for whole by its first bytes', () => {
   const disk = new MemoryDisk();
   for (const zxid of ['1', '2', '3', '4']) disk.put('snap', `snapshot.${zxid}.gz`, GZIP);
-  assert.deepEqual(planPurge(disk, 3).snapshotNames, ['snapshot.1.gz']);
+  assert.deepEqual(planPurge(disk, 3, 4).snapshotNames, ['snapshot.1.gz']);
 });
 
 test('Storage purges and still recovers, whenever the power goes', () => {
@@ -115,6 +116,29 @@ test('Storage purges and still recovers, whenever the power goes', () => {
     assert.equal(last.recover(), null);
     assert.deepEqual(last.ledger.entries, host.appended);
   }
+});
+
+test('Storage does not purge the snapshot that it had to fall back to', () => {
+  const disk = new MemoryDisk();
+  const host = new Host(disk, { isEnsemble: false, snapCount: 8 });
+  assert.equal(host.recover(), null);
+  for (let zxid = 1; zxid <= 80; zxid++) {
+    host.append(50, zxid);
+    host.settle();
+  }
+  for (const { name } of surveyDirectories(disk).snapshots.slice(0, 3)) {
+    const bytes = disk.bytes('snap', name);
+    bytes[40] = (bytes[40] as number) ^ 1;
+    disk.put('snap', name, bytes);
+  }
+  const next = new Host(disk, { isEnsemble: false });
+  assert.equal(next.recover(), null);
+  next.storage.purge(3);
+  next.settle();
+  assert.equal(surveyDirectories(disk).snapshots.length, 4);
+  const last = new Host(disk, { isEnsemble: false });
+  assert.equal(last.recover(), null);
+  assert.deepEqual(last.ledger.entries, host.appended);
 });
 
 test('SnapshotTrigger stays within its limits and below none of them', () => {

@@ -26,21 +26,30 @@ export interface PurgePlan {
 
 const NOTHING: PurgePlan = { snapshotNames: [], segmentNames: [] };
 
-/** Log files from `heldZxid` on stay whatever else is decided. */
-export function planPurge(reader: DiskReader, retainCount: number, heldZxid = ZXID_MAX): PurgePlan {
+/**
+ * The snapshot of `wholeZxid` is known to be whole, so it stays with its log files, also if it is
+ * older than those that the count keeps. Log files from `heldZxid` on stay in any case.
+ */
+export function planPurge(
+  reader: DiskReader,
+  retainCount: number,
+  wholeZxid: number,
+  heldZxid = ZXID_MAX,
+): PurgePlan {
   const { logNames, snapNames, snapshots, segments } = surveyDirectories(reader);
   const count = Math.max(RETAIN_COUNT_MIN, retainCount);
-  const oldestKept = plausibleSnapshots(reader, snapshots, count).at(-1);
-  if (oldestKept === undefined) return NOTHING;
-  const firstNeeded = segments.findLast(({ zxid }) => zxid <= oldestKept.zxid);
+  const oldestCounted = plausibleSnapshots(reader, snapshots, count).at(-1);
+  if (oldestCounted === undefined) return NOTHING;
+  const keptZxid = Math.min(oldestCounted.zxid, wholeZxid);
+  const firstNeeded = segments.findLast(({ zxid }) => zxid <= keptZxid);
   return {
     snapshotNames: snapNames.filter(
-      (name) => isSnapshotName(name) && zxidOfSnapshotName(name) < oldestKept.zxid,
+      (name) => isSnapshotName(name) && zxidOfSnapshotName(name) < keptZxid,
     ),
     segmentNames: logNames.filter(
       (name) =>
         isSegmentName(name) &&
-        zxidOfSegmentName(name) < Math.min(oldestKept.zxid, heldZxid) &&
+        zxidOfSegmentName(name) < Math.min(keptZxid, heldZxid) &&
         name !== firstNeeded?.name,
     ),
   };

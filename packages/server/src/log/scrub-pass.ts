@@ -144,7 +144,8 @@ export class ScrubPass {
     const isOwn = zxid >= watermark.ownSinceZxid;
     const check =
       directory === 'snap'
-        ? new SnapshotFileCheck(name)
+        ? // The first snapshot of our own precedes the first log file.
+          new SnapshotFileCheck(name, zxid >= watermark.ownSinceZxid - 1)
         : new LogFileCheck({ isOwn, untilZxid, recordBytesMax });
     this.#position = 0;
     this.#isFileEnd = false;

@@ -5,6 +5,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { isSegmentName } from './file-names.ts';
 import { Host, restarted } from './ledger.test-kit.ts';
 import { MemoryDisk } from './memory-disk.test-kit.ts';
 
@@ -14,6 +15,7 @@ const TURN_MS = 10;
 class Scrubbed {
   readonly host: Host;
   nowMs = 0;
+  hasRoom = true;
 
   constructor(count: number, bytes: number, scrubBytesPerSecond = 8 << 20) {
     this.host = new Host(new MemoryDisk(), { ...OPTIONS, scrubBytesPerSecond });
@@ -27,7 +29,7 @@ class Scrubbed {
     for (const untilMs = this.nowMs + 60_000; !isOver(); this.nowMs += TURN_MS) {
       assert.ok(this.nowMs < untilMs, host.messages.join('\n'));
       if (host.storage.wantsRepairSnapshot(host.storage.syncedZxid)) host.snapshot();
-      host.storage.scrub(this.nowMs);
+      host.storage.scrub(this.nowMs, () => this.hasRoom);
       host.settle();
     }
   }
@@ -49,6 +51,34 @@ test('the scrub saves a standalone server that could not have started again', ()
   });
   assert.deepEqual(disk.bytes('log', 'zabra.damaged.1.log.1'), bytes);
   assert.deepEqual(restarted(disk, OPTIONS).ledger.entries, appended);
+});
+
+test('a repair opens no new log file until its snapshot fits', () => {
+  const scrubbed = new Scrubbed(10, 20);
+  const { host } = scrubbed;
+  const bytes = host.disk.bytes('log', 'log.1');
+  bytes[100] = (bytes[100] as number) ^ 1;
+  host.disk.put('log', 'log.1', bytes);
+  scrubbed.hasRoom = false;
+  scrubbed.runUntil(() => host.storage.hasDamagedFiles);
+  host.append(20);
+  scrubbed.runUntil(() => scrubbed.nowMs > 5000);
+  assert.deepEqual(host.disk.list('log').filter(isSegmentName), ['log.1']);
+  scrubbed.hasRoom = true;
+  scrubbed.runUntil(() => !host.storage.hasDamagedFiles);
+  assert.deepEqual(restarted(host.disk, OPTIONS).ledger.entries, host.appended);
+});
+
+test('a snapshot that recovery could not use counts as damage at once', () => {
+  const { host } = new Scrubbed(10, 20);
+  host.snapshot();
+  host.settle();
+  const bytes = host.disk.bytes('snap', 'snapshot.a');
+  bytes[40] = (bytes[40] as number) ^ 1;
+  host.disk.put('snap', 'snapshot.a', bytes);
+  const { storage } = restarted(host.disk, OPTIONS);
+  storage.scrub(0, () => true);
+  assert.equal(storage.hasDamagedFiles, true);
 });
 
 test('the scrub reads no faster than its rate', () => {

@@ -46,7 +46,9 @@ export class Scrub {
   #tickMs = 0;
   /** What waits for its repair. */
   #findings: readonly ScrubFinding[] = [];
-  /** The repair needs a snapshot of at least this zxid. */
+  /** Found by recovery; the next tick takes them up. */
+  #reported: readonly ScrubFinding[] = [];
+  /** The repair needs a snapshot of at least this zxid; ZXID_MAX until it has begun. */
   #neededZxid: number = ZXID_NONE;
   /** Of that snapshot, once it is written. */
   #writtenZxid: number = ZXID_NONE;
@@ -68,6 +70,16 @@ export class Scrub {
     return this.#isSettingAside;
   }
 
+  /** A repair has not begun: it needs a new log file, which a full disk would make fatal. */
+  get awaitsRoom(): boolean {
+    return this.isRepairing && this.#neededZxid === ZXID_MAX;
+  }
+
+  beginRepair(): void {
+    this.#neededZxid = this.#parts.txnLog.lastLoggedZxid;
+    this.#parts.txnLog.roll();
+  }
+
   /** A snapshot of the state after that transaction would complete the repair. */
   wantsSnapshotOf(zxid: number): boolean {
     return this.isRepairing && this.#writtenZxid === ZXID_NONE && zxid >= this.#neededZxid;
@@ -78,7 +90,8 @@ export class Scrub {
   }
 
   /** Another part has met damage, so the next pass starts now. */
-  hurry(): void {
+  hurry(findings: readonly ScrubFinding[] = []): void {
+    this.#reported = [...this.#reported, ...findings];
     this.#nextPassMs = 0;
     this.#olderBelowZxid = ZXID_MAX;
   }
@@ -88,6 +101,7 @@ export class Scrub {
     if (this.#pass !== null || this.isRepairing) this.#nextPassMs = 0;
     this.#pass = null;
     this.#findings = [];
+    this.#reported = [];
   }
 
   /** Once a turn while the server serves. True: call again soon. */
@@ -95,6 +109,7 @@ export class Scrub {
     const { scrubIntervalMs } = this.#parts.options;
     if (scrubIntervalMs <= 0 || snapshotZxid === ZXID_NONE) return false;
     if (this.#nextPassMs < 0) this.#nextPassMs = nowMs + Math.min(scrubIntervalMs, FIRST_PASS_MS);
+    if (this.#reported.length > 0 && !this.isRepairing) this.#onFindings(this.#reported);
     try {
       return this.isRepairing ? this.#continueRepair() : this.#read(nowMs, snapshotZxid, epochs);
     } catch (error) {
@@ -161,7 +176,6 @@ export class Scrub {
   }
 
   #endPass(pass: ScrubPass, snapshotZxid: number): void {
-    const { txnLog, log } = this.#parts;
     this.#pass = null;
     this.#olderBelowZxid = pass.resumeZxid;
     this.stats.error = null;
@@ -170,17 +184,19 @@ export class Scrub {
     const isLogDamaged = findings.some(({ directory }) => directory === 'log');
     const missing = isLogDamaged ? null : pass.missingAt(snapshotZxid);
     if (missing !== null) findings.push(missing);
-    if (findings.length === 0) {
-      if (pass.error === null) this.stats.passCount++;
-      return;
-    }
+    if (findings.length > 0) this.#onFindings(findings);
+    else if (pass.error === null) this.stats.passCount++;
+  }
+
+  #onFindings(findings: readonly ScrubFinding[]): void {
+    const { log } = this.#parts;
+    this.#reported = [];
     for (const { message } of findings) log('error', 'Scrub', `${message}. Writing a new snapshot`);
     this.stats.faultCount += findings.length;
     this.#findings = findings;
-    this.#neededZxid = txnLog.lastLoggedZxid;
+    this.#neededZxid = ZXID_MAX;
     this.#writtenZxid = ZXID_NONE;
     this.#aside = null;
-    txnLog.roll();
   }
 
   #continueRepair(): boolean {

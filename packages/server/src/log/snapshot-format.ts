@@ -13,7 +13,14 @@
  * goes by its own flags instead, so a writer never emits the zxid section without the digest.
  */
 
-import { adler32, DIGEST_VERSION, type JuteReader, type JuteWriter } from '@zabra/protocol';
+import {
+  adler32,
+  counterOf,
+  DIGEST_VERSION,
+  JuteReader,
+  type JuteWriter,
+  zxidToHex,
+} from '@zabra/protocol';
 
 export const SNAPSHOT_HEADER_BYTES = 16;
 export const SNAPSHOT_MAGIC = 0x5a4b534e;
@@ -23,6 +30,7 @@ export const ZXID_SECTION_BYTES = 8;
 export const TAIL_BYTES_MAX = 256;
 
 const SNAPSHOT_VERSION = 2;
+const DIGEST_SECTION_BYTES = 20;
 
 export function writeSnapshotHeader(w: JuteWriter): void {
   w.int(SNAPSHOT_MAGIC);
@@ -74,6 +82,39 @@ export function readTail(r: JuteReader, sum: number): SnapshotTail | string {
     if (!seals.next()) return 'the checksum of the zxid section is wrong';
   }
   return { digest, lastProcessedZxid };
+}
+
+/** What `digestAtEnd` looks at. */
+export const END_BYTES = 3 * SEAL_BYTES + DIGEST_SECTION_BYTES + ZXID_SECTION_BYTES;
+
+/** The digest section among the last bytes of a sealed file; null if it has none of version 2. */
+export function digestAtEnd(end: Uint8Array): SnapshotDigest | null {
+  const r = new JuteReader();
+  const isSeal = (at: number): boolean => {
+    if (at < 0) return false;
+    r.reset(end, at, at + SEAL_BYTES).long();
+    return r.hi === 0 && r.string() === '/' && !r.failed;
+  };
+  for (const restBytes of [ZXID_SECTION_BYTES + SEAL_BYTES, 0]) {
+    const stop = end.length - restBytes - SEAL_BYTES;
+    const start = stop - DIGEST_SECTION_BYTES;
+    if (isSeal(start - SEAL_BYTES) && isSeal(stop)) {
+      return readDigestSection(r.reset(end, start, stop));
+    }
+  }
+  return null;
+}
+
+/** What Apache writes as long as it has applied nothing, and we in place of what we do not know. */
+export function isUnknown({ hi, lo }: SnapshotDigest): boolean {
+  return hi === 0 && lo === 0;
+}
+
+/** Why a snapshot of ours with that digest cannot be the one of `zxid`; null if it can. */
+export function whyMisnamed(zxid: number, digest: SnapshotDigest | null): string | null {
+  // At the start of an epoch, Apache's digest is that of the last transaction before it.
+  if (counterOf(zxid) === 0 || digest === null || isUnknown(digest)) return null;
+  return digest.zxid < zxid ? `it holds the state at zxid 0x${zxidToHex(digest.zxid)}` : null;
 }
 
 /** Version 1, of servers that were never released, has the digest as text; nobody compares it. */

@@ -6,10 +6,13 @@
 
 import { adler32, EMPTY_BYTES, JuteReader } from '@zabra/protocol';
 import {
+  digestAtEnd,
+  END_BYTES,
   readTail,
   SEAL_BYTES,
   SNAPSHOT_HEADER_BYTES,
   SNAPSHOT_MAGIC,
+  type SnapshotDigest,
   type SnapshotTail,
   TAIL_BYTES_MAX,
 } from './snapshot-format.ts';
@@ -117,6 +120,7 @@ export class SnapshotReader {
 export class SealCheck {
   /** The last bytes so far, which are not in the sum. */
   #tail: Uint8Array = EMPTY_BYTES;
+  #end: Uint8Array = EMPTY_BYTES;
   #sum = 1;
 
   /** The next plain bytes. */
@@ -126,6 +130,12 @@ export class SealCheck {
     const ofTail = Math.min(summed, tail.length);
     this.#sum = adler32(bytes, 0, summed - ofTail, adler32(tail, 0, ofTail, this.#sum));
     this.#tail = Uint8Array.of(...tail.subarray(ofTail), ...bytes.subarray(summed - ofTail));
+    this.#end = Uint8Array.of(...this.#end, ...bytes.subarray(-END_BYTES)).subarray(-END_BYTES);
+  }
+
+  /** Of a file that is sealed. */
+  get digest(): SnapshotDigest | null {
+    return digestAtEnd(this.#end);
   }
 
   get isSealed(): boolean {

@@ -180,10 +180,11 @@ export class StorageWork {
     const { port, log } = this.#parts;
     if (this.#purgesPending > 0 || this.isTruncating || this.#installation !== null) return;
     // A purge counts damaged snapshots as good ones.
-    if (this.scrub.isRepairing) return;
+    if (this.scrub.isRepairing || this.snapshotZxid === ZXID_NONE) return;
     const { snapshotNames, segmentNames } = planPurge(
       port.reader,
       retainCount,
+      this.snapshotZxid,
       this.#history.heldZxid,
     );
     for (const name of [...snapshotNames, ...segmentNames])
@@ -200,9 +201,11 @@ export class StorageWork {
   }
 
   /** See `Storage.scrub`. It rests while anything else removes files. */
-  stepScrub(nowMs: number, epochs: SettledEpochs | null): boolean {
+  stepScrub(nowMs: number, epochs: SettledEpochs | null, hasRoom: () => boolean): boolean {
     if (this.#purgesPending > 0 || this.#installation !== null || this.isTruncating) return false;
-    return this.scrub.tick(nowMs, this.snapshotZxid, epochs);
+    const isMoreWanted = this.scrub.tick(nowMs, this.snapshotZxid, epochs);
+    if (this.scrub.awaitsRoom && hasRoom()) this.scrub.beginRepair();
+    return isMoreWanted;
   }
 
   /** Calls back when nothing runs any more; what can be given up is given up. */

@@ -290,10 +290,11 @@ export class Storage {
     return this.maySnapshot && this.#work.scrub.wantsSnapshotOf(zxid);
   }
 
-  /** Once a turn while the server serves; true: call again soon. */
-  scrub(nowMs: number): boolean {
+  /** Once a turn while the server serves; true: call again soon. A repair waits for `hasRoom`. */
+  scrub(nowMs: number, hasRoom: () => boolean): boolean {
     if (this.failure !== null || this.#sink !== null || this.#epochStoresPending > 0) return false;
-    return this.#work.stepScrub(nowMs, this.#parts.options.isEnsemble ? this.#epochs : null);
+    const epochs = this.#parts.options.isEnsemble ? this.#epochs : null;
+    return this.#work.stepScrub(nowMs, epochs, hasRoom);
   }
 
   get scrubStats(): Readonly<ScrubStats> {
@@ -409,7 +410,7 @@ export class Storage {
     const { lastZxid, snapshotZxid, newestSegmentZxid, epochs, entryCount, damage } = recovered;
     this.damage = damage;
     this.#isReplacing = false;
-    if (recovered.hasSkipped) this.#work.scrub.hurry();
+    if (recovered.hasSkipped) this.#work.scrub.hurry(recovered.findings);
     this.#sink = null;
     this.#recovery = null;
     this.#epochs = epochs;

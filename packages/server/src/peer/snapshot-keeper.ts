@@ -57,7 +57,7 @@ export class SnapshotKeeper {
     if (this.#isWanted && (isFirst || isServing)) this.#start(isFirst);
     if (this.#server.stepWork(SLICE_BYTES)) ready.wantsTurn = true;
     if (disk.failedSnapshotCount !== this.#failedCount) this.#onOutcome();
-    if (isServing && disk.scrub(this.#server.nowMs())) ready.wantsTurn = true;
+    if (isServing && disk.scrub(this.#server.nowMs(), this.#mayWrite)) ready.wantsTurn = true;
     if (this.#wishes.length > 0) this.#answer(isServing);
     const now = this.#server.nowMs();
     if (config.autopurgeIntervalMs <= 0) return;
@@ -78,25 +78,27 @@ export class SnapshotKeeper {
     if (nowMs < this.#forRoom.atMs + ROOM_SNAPSHOT_MS && bytes > this.#forRoom.bytes / 2) return;
     this.#forRoom = { atMs: nowMs, bytes };
     this.#isWantedForRoom = true;
-    disk.txnLog.roll();
+  }
+
+  #start(isFirst: boolean): void {
+    if (!isFirst && !this.#mayWrite()) return;
+    if (this.#isWantedForRoom) this.#server.disk.txnLog.roll();
+    this.#isWantedForRoom = false;
+    this.#server.startSnapshot();
   }
 
   /** A snapshot that fills the disk would make the next write to the log fail, which is fatal. */
-  #start(isFirst: boolean): void {
+  readonly #mayWrite = (): boolean => {
     const server = this.#server;
-    if (server.nowMs() < this.#retryAtMs && this.#wishes.length === 0) return;
+    if (server.nowMs() < this.#retryAtMs && this.#wishes.length === 0) return false;
     const { snapshotBytes } = server.state.database;
-    const isRepair = server.disk.hasDamagedFiles;
-    const lack = isFirst ? null : server.room.disk.whyNoSnapshot(snapshotBytes, isRepair);
-    this.#isWantedForRoom = false;
+    const lack = server.room.disk.whyNoSnapshot(snapshotBytes, server.disk.hasDamagedFiles);
     server.stats.isSnapshotPostponed = lack !== null;
-    if (lack === null) {
-      server.startSnapshot();
-      return;
-    }
+    if (lack === null) return true;
     server.log('error', 'Storage', `Cannot write a snapshot: ${lack}. It will be tried again`);
     this.#postpone();
-  }
+    return false;
+  };
 
   #onOutcome(): void {
     this.#failedCount = this.#server.disk.failedSnapshotCount;

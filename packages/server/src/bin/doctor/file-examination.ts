@@ -6,7 +6,7 @@
 import { epochOf, makeZxid, ZXID_MAX, ZXID_NONE, zxidToHex } from '@zabra/protocol';
 import type { DiskDirectory, DiskReader } from '../../log/disk.ts';
 import { correctedEpochs, readEpochs } from '../../log/epoch-files.ts';
-import { type FileCheck, LogFileCheck, SnapshotFileCheck } from '../../log/file-checks.ts';
+import { checkFile, LogFileCheck, SnapshotFileCheck } from '../../log/file-checks.ts';
 import { compressionOfName, WATERMARK_FILE } from '../../log/file-names.ts';
 import { isMediaError } from '../../log/media-errors.ts';
 import { SalvageReader } from '../../log/salvage-reader.ts';
@@ -19,13 +19,10 @@ import { readWatermark, whyWatermarkUnread } from '../../log/watermark.ts';
 import type { OfflineStore } from '../offline/offline-store.ts';
 import type { Findings } from './findings.ts';
 
-const CHUNK_BYTES = 1 << 20;
-
 export class FileExamination {
   readonly #reader: DiskReader;
   readonly #options: StorageOptions;
   readonly #findings: Findings;
-  readonly #chunk = new Uint8Array(CHUNK_BYTES);
 
   constructor(reader: DiskReader, options: StorageOptions, findings: Findings) {
     this.#reader = reader;
@@ -90,7 +87,7 @@ export class FileExamination {
   #logFault(file: NamedFile, isOwn: boolean): string | null {
     const { recordBytesMax } = this.#options;
     const check = new LogFileCheck({ isOwn, untilZxid: Infinity, recordBytesMax });
-    const fault = this.#feed('log', file.name, check);
+    const fault = checkFile(this.#reader, 'log', file.name, check);
     if (fault !== null || isOwn) return fault;
     // The check takes some damage in Apache's files for a torn end. No entry follows such an end.
     const salvage = new SalvageReader(this.#reader, file, recordBytesMax);
@@ -104,24 +101,10 @@ export class FileExamination {
 
   /** Apache writes a snapshot under its final name, so one may be incomplete. */
   #snapshotFault(name: string, isOwn: boolean): string | null {
-    const fault = this.#feed('snap', name, new SnapshotFileCheck(name));
+    const fault = checkFile(this.#reader, 'snap', name, new SnapshotFileCheck(name, isOwn));
     if (fault === null || isOwn) return fault;
     const isCut = compressionOfName(name) !== 'none' && fault.includes('cut off');
     return isCut || !passesQuickTest(this.#reader, name) ? null : fault;
-  }
-
-  #feed(directory: DiskDirectory, name: string, check: FileCheck): string | null {
-    for (let position = 0; !check.isDone && check.fault === null; ) {
-      const count = this.#reader.read(directory, name, position, this.#chunk, 0, CHUNK_BYTES);
-      if (count === 0) {
-        check.end();
-        break;
-      }
-      position += count;
-      check.push(this.#chunk.subarray(0, count));
-      while (check.fault === null && check.work());
-    }
-    return check.fault;
   }
 
   /** `mayCompare`: the watermark is in force, and nobody writes it meanwhile. */

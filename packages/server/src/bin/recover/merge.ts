@@ -106,7 +106,9 @@ function directoriesAt(place: string): DataDirectories {
   const found = historyAt(place);
   const missing = [found.snap, found.log].find((directory) => !fs.existsSync(directory));
   if (missing === undefined) return found;
-  if (missing === found.snap) throw new Error(`Cannot merge: "${missing}" does not exist`);
+  if (missing === found.snap) {
+    throw new Error(`Cannot merge: "${place}" has no snapshots or log files, and no "${missing}"`);
+  }
   process.stderr.write(`"${missing}" does not exist; only the snapshots of "${place}" are used\n`);
   return { snap: found.snap, log: found.snap };
 }
