@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
 # Installs every peer that the interop tests talk to: Apache ZooKeeper 3.8.0 and the C client's
-# shell (Debian), Apache ZooKeeper 3.9.5 and 3.10.0 and Curator (Maven Central), kazoo and its
-# published tests (PyPI) with pure-sasl, chdb (PyPI), node-zookeeper-client (npm), the tests of the
-# Go client (Go modules), the openssl command, which makes the certificates, systemd's containers
-# and Prometheus (Debian), and kustomize, helm and Porcupine (Go modules).
+# shell (Debian), Apache ZooKeeper 3.9.5 and 3.10.0, older Java clients and Curator (Maven
+# Central), kazoo and its published tests (PyPI) with pure-sasl, chdb (PyPI), node-zookeeper-client
+# (npm), the Go client and its tests (Go modules), the openssl command, which makes the certificates,
+# systemd's containers and Prometheus (Debian), and kustomize, helm and Porcupine (Go modules).
 #
 # Knows package registries through their ordinary clients and nothing else. A peer that cannot be
 # had is an error, never a skip. All but Debian's packages go into a cache that the checkouts of
@@ -21,6 +21,7 @@ chdb_version=26.9.0
 node_client_version=1.1.3
 go_client_version=v1.0.4
 apache_versions=(3.9.5 3.10.0)
+old_java_client_versions=(3.4.12 3.5.10 3.6.4 3.7.2)
 logback_version=1.3.15
 reload4j_version=1.2.25
 curator_version=5.9.0
@@ -309,6 +310,27 @@ install_curator() {
   touch "$target/.complete"
 }
 
+install_java_client() {
+  local target=$cache/java-client-$1
+  if [ -e "$target/.complete" ]; then return 0; fi
+  command -v mvn >/dev/null || apt_install maven
+  rm -rf "$target"
+  mkdir -p "$target/lib"
+  {
+    pom_head
+    dependency org.apache.zookeeper zookeeper "$1"
+    pom_tail
+  } >"$target/pom.xml"
+  quietly mvn -B -q -f "$target/pom.xml" "$dependency_plugin:copy-dependencies" \
+    -DincludeScope=runtime -DoutputDirectory="$target/lib"
+  touch "$target/.complete"
+}
+
+install_c_library() {
+  command -v cc >/dev/null || apt_install gcc libc6-dev
+  if [ ! -e /usr/include/zookeeper/zookeeper.h ]; then apt_install libzookeeper-mt-dev; fi
+}
+
 install_c_shell() {
   if [ ! -x /usr/lib/zookeeper/bin/cli_mt ]; then apt_install zookeeper-bin; fi
   test -x /usr/lib/zookeeper/bin/cli_mt
@@ -380,6 +402,13 @@ install_porcupine() {
     quietly env CGO_ENABLED=0 go build -buildvcs=false -o "$cache/porcupine/checker" .)
 }
 
+install_go_refusals() {
+  command -v go >/dev/null || apt_install golang-go
+  mkdir -p "$cache/go-refusals"
+  (cd "$root/test/limits/clients/go" &&
+    quietly env CGO_ENABLED=0 go build -buildvcs=false -o "$cache/go-refusals/refusals" .)
+}
+
 install_kustomize() {
   install_go_program kustomize sigs.k8s.io/kustomize/kustomize/v5 "$kustomize_version"
 }
@@ -409,15 +438,20 @@ timed "node-zookeeper-client $node_client_version" install_node_client
 for version in "${apache_versions[@]}"; do
   timed "apache-zookeeper $version" install_apache "$version"
 done
+for version in "${old_java_client_versions[@]}"; do
+  timed "Java client $version" install_java_client "$version"
+done
 timed "logback $logback_version" install_logback
 timed "reload4j $reload4j_version" install_reload4j
 timed "kafka-clients $kafka_version" install_kafka_clients
 timed "node $newer_node_version" install_newer_node
 timed 'C client shell (Debian)' install_c_shell
+timed 'C client library (Debian)' install_c_library
 timed 'containers with systemd (Debian)' install_machines
 timed "kazoo $kazoo_version, its tests" install_kazoo_suite
 timed "go-zookeeper $go_client_version" install_go_suite
 timed "curator $curator_version" install_curator
+timed 'Go client program' install_go_refusals
 timed 'Porcupine' install_porcupine
 timed "kustomize $kustomize_version" install_kustomize
 timed "helm $helm_version" install_helm

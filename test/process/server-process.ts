@@ -35,6 +35,8 @@ export class ServerProcess {
   readonly clientPort: number;
   /** Variables that it is started with beside ours. */
   readonly environment: Record<string, string> = {};
+  /** A command that runs the server's command in its own process, such as in a control group. */
+  launcher: readonly string[] = [];
   #child: ChildProcess | null = null;
   #exit: Promise<number | null> = Promise.resolve(null);
 
@@ -57,7 +59,7 @@ export class ServerProcess {
     if (this.#child !== null) throw new Error(`Server on port ${this.clientPort} runs already`);
     const [command, args] = commandOf(this.kind, this.configFile);
     // All kinds with the same niceness: ours would ask for more where it finds the usual one.
-    const child = spawn('nice', ['-n', '1', command, ...args], {
+    const child = spawn('nice', ['-n', '1', ...this.launcher, command, ...args], {
       stdio: ['ignore', 'pipe', 'pipe'],
       env: { ...process.env, ...this.environment },
     });

@@ -75,7 +75,7 @@ export const ERROR_TABLE: readonly ErrorEntry[] = [
   entry('CONNECTIONLOSS', 'unknown', 'The connection was lost before the reply arrived'),
   entry('MARSHALLINGERROR', 'not-applied', 'The request could not be decoded'),
   entry('UNIMPLEMENTED', 'not-applied', 'The server does not offer this operation'),
-  entry('OPERATIONTIMEOUT', 'unknown', 'The operation took too long'),
+  entry('OPERATIONTIMEOUT', 'unknown', 'The server is short of memory or disk space, or timed out'),
   entry('BADARGUMENTS', 'not-applied', 'An argument is not acceptable'),
   entry('INVALIDSTATE', 'not-applied', 'The client is in no state to send requests'),
   entry('UNKNOWNSESSION', 'not-applied', 'The server does not know the session'),

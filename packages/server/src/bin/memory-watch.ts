@@ -3,12 +3,14 @@
  * the garbage collector, because V8 does not know how little room there is for dead buffers.
  */
 
+import fs from 'node:fs';
 import os from 'node:os';
 import process from 'node:process';
 import v8 from 'node:v8';
 import vm from 'node:vm';
 import type { MemorySample } from '../peer/room/memory-room.ts';
 import { memoryLimitBytes } from './memory-limit.ts';
+import { orElse } from './refusal.ts';
 
 const FAR_MS = 250;
 const NEAR_MS = 25;
@@ -56,7 +58,14 @@ function limitOf(configuredBytes: number): Pick<MemorySample, 'limitBytes' | 'so
 
 function usageNow(): Pick<MemorySample, 'residentBytes' | 'allocatedBytes'> {
   const { total_physical_size: heapBytes, external_memory: bufferBytes } = v8.getHeapStatistics();
-  return { residentBytes: process.memoryUsage.rss(), allocatedBytes: heapBytes + bufferBytes };
+  return { residentBytes: privateBytes(), allocatedBytes: heapBytes + bufferBytes };
+}
+
+/** The resident size, on Linux without mapped files: the kernel can reclaim those. */
+function privateBytes(): number {
+  const status = orElse('', () => fs.readFileSync('/proc/self/status', 'latin1'));
+  const kib = /^RssAnon:\s*(\d+) kB$/m.exec(status)?.[1];
+  return kib === undefined ? orElse(0, process.memoryUsage.rss) : Number(kib) * 1024;
 }
 
 let collector: (() => void) | null = null;

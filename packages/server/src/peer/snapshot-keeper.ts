@@ -4,6 +4,7 @@
  */
 
 import { Level } from './room/resource-room.ts';
+import { RoomSnapshots } from './room/room-snapshots.ts';
 import type { ServerContext } from './server-context.ts';
 
 /** Bytes of a snapshot written in one turn. */
@@ -11,8 +12,6 @@ const SLICE_BYTES = 128 * 1024;
 /** The pause after a snapshot that could not be written doubles from the first to the last. */
 const RETRY_MS_MIN = 1000;
 const RETRY_MS_MAX = 60_000;
-/** While the disk is full, autopurge gets a new snapshot this often, or when the tree has halved. */
-const ROOM_SNAPSHOT_MS = 60_000;
 
 /** Gets the zxid of the snapshot, or -1: it cannot be written, or the server stopped serving. */
 type OnSnapshot = (zxid: number) => void;
@@ -31,14 +30,14 @@ export class SnapshotKeeper {
   #retryMs = RETRY_MS_MIN;
   #failedCount = 0;
   #isWantedForRoom = false;
-  /** The last snapshot that was written to make room. */
-  #forRoom = { atMs: Number.NEGATIVE_INFINITY, bytes: 0 };
+  readonly #forRoom: RoomSnapshots;
   /** The newest snapshot at the last purge. */
   #purgedZxid = -1;
 
   constructor(server: ServerContext) {
     this.#server = server;
     this.#purgeAtMs = server.nowMs();
+    this.#forRoom = new RoomSnapshots(server);
   }
 
   /** One that is there and holds all of the present state does. */
@@ -62,22 +61,13 @@ export class SnapshotKeeper {
     const now = this.#server.nowMs();
     if (config.autopurgeIntervalMs <= 0) return;
     const { level } = this.#server.room.disk;
-    if (level === Level.FULL && isServing) this.#makeRoom(now);
+    if (level !== Level.FULL) this.#forRoom.reset();
+    else if (isServing && this.#forRoom.isDue()) this.#isWantedForRoom = true;
     if (now >= this.#purgeAtMs || (level !== Level.AMPLE && disk.snapshotZxid > this.#purgedZxid)) {
       this.#purgeAtMs = now + config.autopurgeIntervalMs;
       this.#purgedZxid = disk.snapshotZxid;
       disk.purge(config.autopurgeRetainCount);
     }
-  }
-
-  /** A purge can remove old files only after newer snapshots have replaced them. */
-  #makeRoom(nowMs: number): void {
-    const { disk, state } = this.#server;
-    if (!disk.maySnapshot || disk.lastLoggedZxid <= disk.snapshotZxid) return;
-    const bytes = state.database.snapshotBytes;
-    if (nowMs < this.#forRoom.atMs + ROOM_SNAPSHOT_MS && bytes > this.#forRoom.bytes / 2) return;
-    this.#forRoom = { atMs: nowMs, bytes };
-    this.#isWantedForRoom = true;
   }
 
   #start(isFirst: boolean): void {

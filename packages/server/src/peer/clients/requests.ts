@@ -275,7 +275,7 @@ export class Requests implements OrderClient {
       this.#log('PrepRequestProcessor', message);
       return this.#answer(this.#canned(connection, request, ErrorCode.MARSHALLINGERROR));
     }
-    if (this.#server.room.refusesWrite(request)) return this.#refuseForRoom(connection, request);
+    if (this.#server.room.refusesEarly(request)) return this.#refuseForRoom(connection, request);
     // A fault to us is to be one to whoever orders it, who may know more operations than we speak.
     if (form === MultiForm.LOGGED_FAULT) request.end = start;
     // Behind the path there may be bytes that are no part of the record.

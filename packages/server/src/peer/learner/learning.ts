@@ -192,6 +192,7 @@ export class Learning extends RoleHost implements LearnerHost {
   receiveSnapshot(link: PacketLink, zxid: number): void {
     this.closeKept('the leader sends a snapshot');
     this.log('info', 'Learner', `Getting a snapshot from leader 0x${zxidToHex(zxid)}`);
+    this.server.room.measure();
     this.#intake = new SnapshotIntake(this.server.state.beginLoad(), zxid);
     (link as QuorumLink).packets.enterRaw();
   }

@@ -12,6 +12,7 @@ import type { Database } from '../../ops/database.ts';
 import { Demand, demandOf, ZNODE_BYTES } from '../../ops/demand.ts';
 import type { OpRequest } from '../../ops/request.ts';
 import type { Proposal } from '../../zab/proposal.ts';
+import type { PeerConfig } from '../peer-config.ts';
 import { DiskRoom } from './disk-room.ts';
 import { MemoryRoom } from './memory-room.ts';
 import { Level, mibText, type RoomLog } from './resource-room.ts';
@@ -28,7 +29,10 @@ const RESERVE_PATH_BYTES_MAX = 1024;
 /** Parts of the capacity: what watches may always have, and what they leave for writes. */
 const WATCH_SHARE = 1 / 8;
 const WATCH_MARGIN = 1 / 20;
+const PASS_MS = 1000;
 const WATCH_LOG_MS = 60_000;
+
+type RoomConfig = Pick<PeerConfig, 'memoryBudgetBytes' | 'autopurgeIntervalMs'>;
 
 export class Headroom {
   readonly disk: DiskRoom;
@@ -55,10 +59,13 @@ export class Headroom {
   #watchAllowance = Number.POSITIVE_INFINITY;
   #nowMs = 0;
   #watchLogAtMs = 0;
+  readonly #hasAutopurge: boolean;
+  #passAtMs = 0;
 
-  constructor(database: Database, budgetBytes: number, log: RoomLog) {
+  constructor(database: Database, config: RoomConfig, log: RoomLog) {
     this.#database = database;
-    this.#budgetBytes = budgetBytes;
+    this.#budgetBytes = config.memoryBudgetBytes;
+    this.#hasAutopurge = config.autopurgeIntervalMs > 0;
     this.#log = log;
     this.disk = new DiskRoom(log);
     this.memory = new MemoryRoom(log);
@@ -121,14 +128,30 @@ export class Headroom {
     else this.#log('error', 'Headroom', `${refusing}. Reads, deletes and sessions continue`);
   }
 
+  /**
+   * For a client's own server. With autopurge, one refused write a second goes to the leader and
+   * is logged: only a new zxid allows the snapshot that lets a purge free the disk.
+   */
+  refusesEarly(request: OpRequest): boolean {
+    if (!this.#isRefused(request)) return false;
+    const isPassed = this.#hasAutopurge && this.#nowMs >= this.#passAtMs;
+    if (isPassed) this.#passAtMs = this.#nowMs + PASS_MS;
+    else this.refusedWriteCount++;
+    return !isPassed;
+  }
+
   /** Counts the write if it is refused. */
   refusesWrite(request: OpRequest): boolean {
+    const isRefused = this.#isRefused(request);
+    if (isRefused) this.refusedWriteCount++;
+    return isRefused;
+  }
+
+  #isRefused(request: OpRequest): boolean {
     const isOverdrawn = this.#orderedCost > this.#costMax;
     if (this.refusals === 0 && !isOverdrawn) return false;
     const refusals = isOverdrawn ? this.refusals | Demand.GROWING : this.refusals;
-    if ((demandOf(this.#database, request) & refusals) === 0) return false;
-    this.refusedWriteCount++;
-    return true;
+    return (demandOf(this.#database, request) & refusals) !== 0;
   }
 
   /** Counts the refusal otherwise. `pathBytes` may be those of many paths. */

@@ -220,6 +220,10 @@ export class Sessions {
     const where = () => `${record.name}: ${describe(request)} with xid ${request.xid}`;
     // A session that is closing may be refused before anything is proposed.
     if (txn === null && request.code === ErrorCode.SESSIONEXPIRED) return;
+    if (txn === null && request.code === ErrorCode.OPERATIONTIMEOUT) {
+      record.refused.add(request.xid);
+      return;
+    }
     expectThat(!record.isReadOnly, READ_ONLY, () => `${where()} was answered`);
     expectThat(
       txn !== null,

@@ -96,6 +96,8 @@ export function judgeWrite(
 ): void {
   // The session moved to another server before the request came: refused whatever it says.
   if (txn.err === ErrorCode.SESSIONMOVED) return;
+  // So is a write that reached the leader as it began to refuse for lack of room.
+  if (txn.err === ErrorCode.OPERATIONTIMEOUT) return;
   const where = `${zxidToHex(txn.zxid)} of ${describe(request)}`;
   if (!model.sessions.has(txn.session)) {
     if (localSessions === 'none' || model.hasClosed(txn.session)) {

@@ -1,0 +1,256 @@
+/** What a standalone server refuses when memory or disk is scarce, and what it keeps serving. */
+
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import {
+  CreateMode,
+  JuteReader,
+  type JuteWriter,
+  OPEN_ACL_UNSAFE,
+  OpCode,
+  writeCreateRequest,
+  writeStringVector,
+} from '@zabra/protocol';
+import { RESERVE_EPHEMERALS_MAX } from '../../ops/demand.ts';
+import type { BedClient } from '../bed-client.test-kit.ts';
+import type { PeerConfig } from '../peer-config.ts';
+import { ServerBed } from '../server-bed.test-kit.ts';
+import { RESERVE_WATCHES_MAX } from './headroom.ts';
+import { capacityOf, MemoryRoom } from './memory-room.ts';
+import { Level } from './resource-room.ts';
+
+const MIB = 2 ** 20;
+const GIB = 2 ** 30;
+const REFUSED = 'OPERATIONTIMEOUT';
+
+type Op = readonly [opcode: number, write: (w: JuteWriter) => void];
+
+const create = (path: string, bytes = 1, flags: number = CreateMode.PERSISTENT): Op => [
+  OpCode.create,
+  (w) => writeCreateRequest(w, { path, data: new Uint8Array(bytes), acl: OPEN_ACL_UNSAFE, flags }),
+];
+const versioned = (opcode: number, path: string, bytes = -1): Op => [
+  opcode,
+  (w) => {
+    w.string(path);
+    if (bytes >= 0) w.bytes(new Uint8Array(bytes));
+    w.int(-1);
+  },
+];
+const set = (path: string, bytes: number): Op => versioned(OpCode.setData, path, bytes);
+const erase = (path: string): Op => versioned(OpCode.delete, path);
+const exists = (path: string, watch: boolean): Op => [
+  OpCode.exists,
+  (w) => {
+    w.string(path);
+    w.bool(watch);
+  },
+];
+const multi = (...parts: readonly Op[]): Op => [
+  OpCode.multi,
+  (w) => {
+    for (const [opcode, write] of [...parts, [-1, () => undefined] as Op]) {
+      w.int(opcode);
+      w.bool(opcode === -1);
+      w.int(-1);
+      write(w);
+    }
+  },
+];
+
+class RoomBed extends ServerBed {
+  readonly user = this.client(40_000);
+  #xid = 0;
+
+  constructor(changes: Partial<PeerConfig> = {}) {
+    super(changes);
+    for (const op of [create('/small', 10), create('/large', 10_000)]) this.ask(op);
+  }
+
+  /** Of a multi: the result of its first part. */
+  ask([opcode, write]: Op, client: BedClient = this.user): string {
+    client.request(++this.#xid, opcode, write);
+    this.run();
+    const reply = client.replies().find(({ xid }) => xid === this.#xid) ?? assert.fail('no reply');
+    if (opcode !== OpCode.multi) return reply.err;
+    const r = new JuteReader().reset(reply.body, 0, reply.body.length);
+    const isError = r.int() === OpCode.error;
+    r.bool();
+    return isError ? ({ [-7]: REFUSED }[r.int()] ?? 'FAILED') : reply.err;
+  }
+
+  setFree(freeBytes: number): void {
+    const space = { freeBytes, sizeBytes: 50 * GIB };
+    this.server.room.disk.onSpaces({ log: space, snap: space, isShared: true });
+    this.pass(200);
+  }
+
+  setLimit(limitBytes: number): void {
+    this.server.room.memory.onSample({
+      limitBytes,
+      source: '',
+      residentBytes: 0,
+      allocatedBytes: 0,
+    });
+    this.pass(200);
+  }
+
+  /** Returns how many were accepted. */
+  repeat(opOf: (index: number) => Op, client: BedClient = this.user): number {
+    for (let index = 0; index < 100_000; index++) {
+      if (this.ask(opOf(index), client) === REFUSED) return index;
+    }
+    return assert.fail('nothing was refused');
+  }
+}
+
+/** Each write, and the most free disk space in MiB at which it is refused; 0: never. */
+const WRITES: readonly (readonly [name: string, op: Op, refusedAtMib: number])[] = [
+  ['a create', create('/new'), 250],
+  ['a larger setData', set('/small', 11), 250],
+  ['a large ephemeral', create('/new', 3000, CreateMode.EPHEMERAL), 250],
+  ['a sequential twin', create('/small', 1, CreateMode.PERSISTENT_SEQUENTIAL), 250],
+  ['a multi that adds', multi(erase('/small'), create('/new', 500)), 250],
+  ['a multi that frees twice', multi(set('/large', 0), set('/large', 0), create('/n', 15e3)), 250],
+  ['a large setData of the same size', set('/large', 10_000), 250],
+  ['a small setData of the same size', set('/small', 10), 100],
+  ['a multi that shrinks', multi(erase('/large'), create('/new', 500)), 100],
+  ['a create of what exists', create('/small'), 100],
+  ['a delete of nothing', erase('/none'), 100],
+  ['a small ephemeral', create('/new', 100, CreateMode.EPHEMERAL_SEQUENTIAL), 50],
+  ['an election', multi(create('/new', 50, CreateMode.EPHEMERAL), set('/small', 11)), 50],
+  ['a delete', erase('/small'), 0],
+  ['L2: a multi of deletes', multi(versioned(OpCode.check, '/'), erase('/small')), 0],
+  ['a read', exists('/small', true), 0],
+];
+
+describe('a full disk', () => {
+  for (const [name, op, refusedAtMib] of WRITES) {
+    it(`refuses ${name} ${refusedAtMib === 0 ? 'never' : `at ${refusedAtMib} MiB`}`, () => {
+      for (const freeMib of [300, 250, 100, 50]) {
+        const bed = new RoomBed();
+        bed.setFree(freeMib * MIB);
+        assert.equal(bed.ask(op) === REFUSED, freeMib <= refusedAtMib, `at ${freeMib} MiB`);
+      }
+    });
+  }
+
+  it('L1: logs nothing for a refusal, opens sessions, and takes writes when there is room', () => {
+    const bed = new RoomBed();
+    bed.setFree(100 * MIB);
+    const other = bed.client();
+    const { lastLoggedZxid } = bed.server.disk;
+    for (const op of [create('/a'), multi(create('/a'), create('/b'))]) {
+      assert.equal(bed.ask(op, other), REFUSED);
+    }
+    assert.equal(bed.server.disk.lastLoggedZxid, lastLoggedZxid);
+    assert.equal(bed.server.room.refusedWriteCount, 2);
+    bed.setFree(300 * MIB);
+    assert.equal(bed.ask(create('/a')), REFUSED);
+    bed.setFree(330 * MIB);
+    assert.equal(bed.ask(create('/a')), 'OK');
+    assert.equal(bed.server.room.disk.level, Level.LOW);
+  });
+
+  it('counts what was logged since the system reported the space', () => {
+    const bed = new RoomBed();
+    bed.setFree(258 * MIB);
+    // 2 MiB of headroom, and less than a twentieth of the reserve.
+    assert.ok(bed.repeat(() => set('/large', 10_000)) < 1500);
+  });
+
+  it('begins no snapshot that would take the reserve of the log', () => {
+    const bed = new RoomBed();
+    const { disk } = bed.server.room;
+    bed.setFree(200 * MIB);
+    assert.equal(disk.whyNoSnapshot(50 * MIB, false), null);
+    assert.match(disk.whyNoSnapshot(100 * MIB, false) ?? '', /needs 228 MiB in dataDir/);
+    assert.equal(disk.whyNoSnapshot(100 * MIB, true), null);
+  });
+});
+
+describe('full memory', () => {
+  const LIMIT = 4 * MIB;
+  const filled = (): RoomBed => {
+    const bed = new RoomBed();
+    bed.setLimit(LIMIT);
+    bed.repeat((index) => create(`/fill${index}`, 10_000));
+    return bed;
+  };
+
+  it('refuses only what grows, and ends by itself after deletes', () => {
+    const bed = filled();
+    assert.ok(Math.abs(bed.server.room.memory.usedBytes - capacityOf(LIMIT)) < 40_000);
+    const accepted = WRITES.filter(([, op]) => filled().ask(op) !== REFUSED).map(([name]) => name);
+    const growing = WRITES.slice(0, 6).map(([name]) => name);
+    assert.deepEqual(accepted, WRITES.map(([name]) => name).slice(growing.length));
+    for (let index = 0; index < 10; index++) assert.equal(bed.ask(erase(`/fill${index}`)), 'OK');
+    bed.pass(200);
+    assert.equal(bed.ask(create('/new')), 'OK');
+  });
+
+  it('keeps the reserve from a session that hoards ephemerals, and bounds it for all', () => {
+    const bed = new RoomBed();
+    bed.setLimit(2 * LIMIT);
+    bed.repeat((index) => create(`/fill${index}`, 100_000));
+    const ephemeral = (bytes: number) => () => create('/e', bytes, CreateMode.EPHEMERAL_SEQUENTIAL);
+    assert.equal(bed.repeat(ephemeral(0)), RESERVE_EPHEMERALS_MAX);
+    const count = bed.repeat(ephemeral(1500), bed.client());
+    assert.ok(count > 0 && count < 400, `${count}`);
+  });
+
+  it('refuses the watches of a hoarder before any write, and leaves others theirs', () => {
+    const bed = new RoomBed();
+    bed.setLimit(LIMIT);
+    const count = bed.repeat((index) => exists(`/${index}`.padEnd(5000, 'w'), true));
+    assert.equal(bed.server.state.database.watches.pathCount, count);
+    assert.equal(bed.ask(exists('/small', false)), 'OK');
+    assert.equal(bed.ask(create('/new')), 'OK');
+    const others = bed.repeat((index) => exists(`/${index}`, true), bed.client());
+    assert.equal(others, RESERVE_WATCHES_MAX);
+  });
+
+  it('closes a connection whose watches cannot be restored', () => {
+    const bed = new RoomBed();
+    bed.setLimit(LIMIT);
+    bed.repeat((index) => exists(`/${index}`.padEnd(5000, 'w'), true));
+    const client = bed.client();
+    const paths = Array.from({ length: 200 }, (_, index) => `/${index}`);
+    client.request(-8, OpCode.setWatches, (w) => {
+      w.zxid(0);
+      for (const list of [[], paths, []]) writeStringVector(w, list);
+    });
+    bed.run();
+    assert.deepEqual([client.replies(), client.connection.destroy], [[], true]);
+  });
+
+  it('only warns of the budget', () => {
+    const bed = new RoomBed({ memoryBudgetBytes: 10_000 });
+    bed.setLimit(GIB);
+    assert.equal(bed.server.room.memoryLevel, Level.LOW);
+    assert.equal(bed.ask(create('/new', 100_000)), 'OK');
+  });
+
+  it('counts as full while the process is near its limit, until memory is freed', () => {
+    const room = new MemoryRoom(() => undefined);
+    const levelAt = (residentMib: number, allocatedMib: number): number => {
+      const [residentBytes, allocatedBytes] = [residentMib * MIB, allocatedMib * MIB];
+      room.onSample({ limitBytes: 1000 * MIB, source: '', residentBytes, allocatedBytes });
+      room.measure(MIB, 0);
+      return room.level;
+    };
+    const samples = [
+      [900, 800],
+      [930, 800],
+      [930, 790],
+      [930, 700],
+      [931, 800],
+      [940, 800],
+      [870, 800],
+    ] as const;
+    assert.deepEqual(
+      samples.map(([resident, allocated]) => levelAt(resident, allocated)),
+      [0, 2, 2, 0, 0, 2, 0],
+    );
+  });
+});

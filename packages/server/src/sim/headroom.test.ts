@@ -1,0 +1,155 @@
+/** Scarce memory and disk in an ensemble (ADR 33): who decides, and how a full member rejoins. */
+
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { ErrorCode, Prng } from '@zabra/protocol';
+import { DamageDrill } from './damage-drill.test-kit.ts';
+import { createRequest } from './drill.test-kit.ts';
+
+const MIB = 2 ** 20;
+const RELEASING = 'Releasing our tree';
+
+class RoomDrill extends DamageDrill {
+  #count = 0;
+
+  get followers(): number[] {
+    return this.sids.filter((sid) => sid !== this.leader());
+  }
+
+  setFree(sid: number, freeMib: number): void {
+    const space = { freeBytes: freeMib * MIB, sizeBytes: 50_000 * MIB };
+    this.peer(sid).onDiskSpace({ log: space, snap: space, isShared: true });
+    this.run(300);
+  }
+
+  setLimit(sid: number, limitBytes: number): void {
+    this.peer(sid).onMemory({ limitBytes, source: '', residentBytes: 0, allocatedBytes: 0 });
+  }
+
+  takesGrowth(sid: number, bytes = 1): boolean {
+    const request = createRequest(`/grown${this.#count++}`, 'x'.repeat(bytes));
+    const code = this.ask(request, sid)?.code;
+    assert.ok(code === ErrorCode.OK || code === ErrorCode.OPERATIONTIMEOUT, `${code}`);
+    return code === ErrorCode.OK;
+  }
+
+  /** The member misses more than its leader can send as transactions, and starts with the limit. */
+  restartBehind(sid: number, limitBytes: number): void {
+    this.server(sid).kill();
+    this.run(100);
+    for (const other of this.sids.filter((one) => one !== sid)) {
+      this.server(other).kill();
+      this.start(other);
+    }
+    this.settle();
+    this.writeSome();
+    this.start(sid);
+    this.setLimit(sid, limitBytes);
+  }
+}
+
+describe('followers that are short of room', () => {
+  it('stop growth only when the others are no quorum', () => {
+    const drill = new RoomDrill();
+    const [first = 0, second = 0] = drill.followers;
+    drill.setFree(first, 200);
+    assert.ok(drill.sids.every((sid) => drill.takesGrowth(sid)));
+    drill.setFree(second, 200);
+    assert.ok(drill.sids.every((sid) => !drill.takesGrowth(sid)));
+    // Each member has refused its own client, without a transaction.
+    assert.deepEqual(
+      drill.sids.map((sid) => drill.metric(sid, 'zabra_refused_writes')),
+      [1, 1, 1],
+    );
+    assert.ok(drill.hasSaid(drill.leader(), `full on server ${first}, ${second}`));
+    drill.setFree(second, 1000);
+    assert.ok(drill.sids.every((sid) => drill.takesGrowth(sid)));
+    drill.server(second).kill();
+    drill.run(1000);
+    assert.ok(!drill.takesGrowth(first));
+  });
+
+  it('are not overrun by a leader that has more memory', () => {
+    const drill = new RoomDrill();
+    const [leader, followers] = [drill.leader(), drill.followers];
+    for (const sid of followers) drill.setLimit(sid, 4 * MIB);
+    drill.run(300);
+    const client = drill.client([leader], () => undefined);
+    for (let count = 0; count < 40; count++) {
+      client.submit(createRequest(`/burst${count}`, 'x'.repeat(100_000)));
+    }
+    drill.run(1000);
+    for (const sid of followers) {
+      const part = drill.metric(sid, 'zabra_memory_used_bytes') / MIB;
+      assert.ok(part > 0.7 && part < 1.25, `${part} of the capacity`);
+    }
+  });
+
+  it('break no guarantee while room comes and goes under load and failures', () => {
+    const drill = new RoomDrill();
+    const prng = new Prng(1);
+    let refusingCount = 0;
+    for (const sid of drill.sids) drill.load([sid, (sid % 3) + 1], 5000);
+    for (let step = 0; step < 40; step++) {
+      const sid = prng.pick(drill.sids);
+      if (prng.chance(1, 5)) drill.cut(sid);
+      drill.setFree(sid, prng.pick([50, 100, 200, 1000, 1000]));
+      refusingCount += drill.metric(sid, 'zabra_refusing_writes');
+    }
+    drill.endLoads();
+    for (const sid of drill.sids) drill.setFree(sid, 1000);
+    drill.settle();
+    assert.ok(refusingCount > 5 && refusingCount < 35, `${refusingCount}`);
+    assert.ok(drill.sids.every((sid) => drill.takesGrowth(sid)));
+  });
+
+  it('are heeded by a new leader', () => {
+    const drill = new RoomDrill();
+    const leader = drill.leader();
+    for (const sid of drill.followers) drill.setFree(sid, 200);
+    drill.server(leader).kill();
+    drill.start(leader);
+    drill.settle();
+    drill.run(300);
+    assert.ok(drill.sids.every((sid) => !drill.takesGrowth(sid)));
+  });
+});
+
+describe('a member whose memory does not hold two trees', () => {
+  const PLAN = { commitLogCount: 2, snapshotSizeFactor: -1 };
+  const filled = (): [RoomDrill, number] => {
+    const drill = new RoomDrill(PLAN);
+    for (let count = 0; count < 7; count++) assert.ok(drill.takesGrowth(drill.leader(), 100_000));
+    return [drill, drill.followers[0] as number];
+  };
+
+  for (const [limitMib, isReleased] of [
+    [4, true],
+    [16, false],
+  ] as const) {
+    it(`${isReleased ? 'releases' : 'keeps'} its own within ${limitMib} MiB, and rejoins`, () => {
+      const [drill, sid] = filled();
+      drill.restartBehind(sid, limitMib * MIB);
+      drill.settle();
+      assert.ok(drill.hasSaid(sid, 'Getting a snapshot'));
+      assert.equal(drill.hasSaid(sid, RELEASING), isReleased);
+      assert.ok(!drill.hasSaid(sid, 'is not ours'));
+      drill.expectEverything();
+    });
+  }
+
+  it('has its history again if the snapshot does not arrive', () => {
+    const [drill, sid] = filled();
+    const { digest } = drill.peer(sid).status();
+    drill.restartBehind(sid, 4 * MIB);
+    drill.waitFor('the release', () => drill.hasSaid(sid, RELEASING), 20);
+    drill.isolate(sid);
+    drill.cut(sid);
+    drill.run(3000);
+    assert.equal(drill.peer(sid).status().digest, digest);
+    assert.notEqual(drill.peer(sid).state.database.tree.nodes.find('/grown6'), 0);
+    drill.heal();
+    drill.settle();
+    drill.expectEverything();
+  });
+});

@@ -1,0 +1,153 @@
+/**
+ * Three members in control groups are filled until they refuse. None is killed, each restarts and
+ * takes a snapshot within its limit, and writes resume after the data is deleted. ZABRA_LIMIT_MIB
+ * sets the limit; `npm run night -- limits` uses 512.
+ */
+
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { it, type TestContext } from 'node:test';
+import type { ZooKeeperClient } from '@zabra/client';
+import { PATIENT, TestEnsemble } from '../process/ensemble.ts';
+import type { ServerProcess } from '../process/server-process.ts';
+import { waitFor } from '../process/wait-for.ts';
+import { connectTo, Filling, fillWithWatches, gaugeOf, isAccepted } from './filling.ts';
+import { MemoryGroup } from './memory-group.ts';
+
+const MIB = 1 << 20;
+const LIMIT_MIB = Number(process.env['ZABRA_LIMIT_MIB'] ?? 192);
+const PATIENCE_MS = 180_000;
+/** A member that has missed more writes than the leader has in memory gets a snapshot. */
+const EXTRA = [...PATIENT, 'snapshotSizeFactor=-1'];
+const MISSED_COUNT = 510;
+
+class Trial {
+  readonly #ensemble: TestEnsemble;
+  readonly #context: TestContext;
+  #peakMib = 0;
+
+  constructor(ensemble: TestEnsemble, context: TestContext) {
+    this.#ensemble = ensemble;
+    this.#context = context;
+  }
+
+  get servers(): readonly ServerProcess[] {
+    return this.#ensemble.servers;
+  }
+
+  async withClient<T>(use: (client: ZooKeeperClient) => Promise<T>): Promise<T> {
+    const client = await connectTo(await this.#ensemble.leader(PATIENCE_MS));
+    try {
+      return await use(client);
+    } finally {
+      await client.close();
+    }
+  }
+
+  /** Returns the part of the capacity that the new znodes' data has. */
+  async fill(filling: Filling, dataBytes: number): Promise<number> {
+    await this.withClient(async (client) => {
+      await waitFor('a lasting refusal', PATIENCE_MS, async () => {
+        await filling.fill(client);
+        return (await gaugeOf(await this.#ensemble.leader(), 'zabra_refusing_writes')) === 1;
+      });
+      await client.create('/ephemeral', 'elected', { ephemeral: true });
+    });
+    this.#checkAlive(`${filling.count} znodes of ${dataBytes} bytes`);
+    const leader = await this.#ensemble.leader();
+    assert.match(leader.log(), /Memory is low[\s\S]*Refusing writes that grow the data/);
+    return (filling.count * dataBytes) / (await gaugeOf(leader, 'zabra_memory_capacity_bytes'));
+  }
+
+  async restartEach(): Promise<void> {
+    for (const server of this.servers) {
+      await server.end('SIGKILL');
+      await this.withClient((client) =>
+        Promise.all(Array.from({ length: MISSED_COUNT }, () => client.setData('/', ''))),
+      );
+      const seen = server.log().length;
+      server.start();
+      await server.waitUntilServing(PATIENCE_MS);
+      assert.match(server.log().slice(seen), /Getting a snapshot from leader/);
+      this.#checkAlive('a restart');
+    }
+  }
+
+  async deleteAndWrite(filling: Filling, keepsEvery = 0): Promise<void> {
+    await this.withClient(async (client) => {
+      await filling.delete(client, keepsEvery);
+      const startMs = performance.now();
+      await waitFor('a write', 5000, () =>
+        isAccepted(client.create('/again', new Uint8Array(1e5))),
+      );
+      this.#checkAlive(`writes resumed after ${Math.round(performance.now() - startMs)} ms`);
+      await client.delete('/again');
+    });
+  }
+
+  #checkAlive(what: string): void {
+    for (const server of this.servers) {
+      assert.ok(server.running, `A member was killed: ${what}`);
+      const peak = /VmHWM:\s*(\d+)/.exec(readFileSync(`/proc/${server.pid}/status`, 'utf8'));
+      this.#peakMib = Math.max(this.#peakMib, Math.round(Number(peak?.[1]) / 1024));
+    }
+    this.#context.diagnostic(
+      `${what}; peak RSS, with mapped files, ${this.#peakMib} of ${LIMIT_MIB} MiB`,
+    );
+  }
+}
+
+function trial(name: string, run: (trial: Trial) => Promise<void>): void {
+  it(name, async (context) => {
+    const groups = [1, 2, 3].map((sid) => new MemoryGroup(`${sid}`, LIMIT_MIB * MIB));
+    try {
+      const options = { kinds: ['zabra', 'zabra', 'zabra'], initLimit: 60, syncLimit: 15 } as const;
+      await TestEnsemble.run({ ...options, extra: EXTRA }, async (ensemble) => {
+        for (const [index, server] of ensemble.servers.entries()) {
+          server.launcher = (groups[index] as MemoryGroup).launcher;
+        }
+        await ensemble.start();
+        await run(new Trial(ensemble, context));
+      });
+    } finally {
+      for (const group of groups) group.remove();
+    }
+  });
+}
+
+trial('L3: small znodes are refused in time, and large ones can use their memory', async (t) => {
+  const small = new Filling('/small', 100);
+  await t.fill(small, 100);
+  await t.restartEach();
+  await t.deleteAndWrite(small, 10);
+  const large = new Filling('/large', 500_000);
+  assert.ok((await t.fill(large, 500_000)) > 0.7);
+});
+
+trial('L3: large znodes are refused in time, and small ones can use their memory', async (t) => {
+  const large = new Filling('/large', 10_000);
+  assert.ok((await t.fill(large, 10_000)) > 0.8);
+  await t.restartEach();
+  await t.deleteAndWrite(large);
+  assert.ok((await t.fill(new Filling('/small', 1000), 1000)) > 0.6);
+});
+
+trial('watches are refused in time, and leave other clients theirs', async (t) => {
+  const hoarders = await Promise.all(t.servers.map(connectTo));
+  const filling = new Filling('/data', 10_000);
+  try {
+    const counts = await Promise.all(hoarders.map((client) => fillWithWatches(client, 1000)));
+    assert.ok(Math.min(...counts) > 10_000);
+    await t.withClient(async (client) => {
+      await client.create('/lock', '');
+      await client.getData('/lock', { watch: () => undefined });
+    });
+    await t.fill(filling, 10_000);
+    await t.deleteAndWrite(filling);
+    await t.fill(filling, 10_000);
+    await t.restartEach();
+    await t.deleteAndWrite(filling);
+  } finally {
+    for (const hoarder of hoarders) hoarder.abandon();
+  }
+});
