@@ -349,7 +349,7 @@ const UNSENDABLE: readonly [string, (client: ZooKeeperClient) => Promise<unknown
     (c) => c.multi([{ op: 'delete', path: '/a/' }]),
   ],
   [
-    'Cannot create "/a": the request has 249 bytes, the limit is 200',
+    'Cannot create "/a": the request has 249 bytes, the limit is 200 (requestBytesMax)',
     (c) => c.create('/a', 'x'.repeat(200)),
   ],
 ];

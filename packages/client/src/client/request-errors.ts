@@ -28,7 +28,10 @@ export function errorOf(request: Request, failure: string, childCount = 0): ZooK
   const version = versionOf(request);
   const details = { code: codeName(code), op, path, zxid: zxidOf(request) };
   const message = describe({ code, op, path, fault: request.fault, wasSent, version, childCount });
-  return makeError(message, { ...details, ...lossDetails(code, wasSent, failure) });
+  // Unlike other losses of a connection, this one recurs until a setting is changed.
+  const isLimit = code === ErrorCode.CONNECTIONLOSS && failure.endsWith('(replyBytesMax)');
+  const text = isLimit ? `${message}: ${failure}` : message;
+  return makeError(text, { ...details, ...lossDetails(code, wasSent, failure) });
 }
 
 /** The wire has several numbers for what callers know by one name. */

@@ -63,13 +63,18 @@ export class SessionInput {
   }
 
   #makeFrames(): FrameReader {
+    const limit = `${this.#replyBytesMax} (replyBytesMax)`;
     return new FrameReader(this.#replyBytesMax, {
       onFrame: (buffer, start, end) => {
         this.#onFrame(buffer, start, end);
         return this.#isOpen;
       },
       onFrameError: (fault, length) =>
-        this.#answers.onFault(`the server sent a frame of ${length} bytes (${fault})`),
+        this.#answers.onFault(
+          fault === 'oversized' && this.#hasConnectResponse
+            ? `the oversized reply has ${length} bytes, the limit is ${limit}`
+            : `the server sent a frame of ${length} bytes (${fault})`,
+        ),
     });
   }
 

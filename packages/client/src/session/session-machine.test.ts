@@ -138,7 +138,7 @@ test('SessionMachine refuses a request that no server would read', () => {
   const request = new CreateRequest(OpCode.create, '/a', new Uint8Array(90), [], 0);
   peer.submit(request, new SyncRequest('/b'));
   assert.deepEqual(peer.take(), ['> sync xid=2', 'reply create /a BADARGUMENTS zxid=0']);
-  assert.match(request.fault, /^the request has \d+ bytes, the limit is 100$/);
+  assert.match(request.fault, /^the request has \d+ bytes, the limit is 100 \(requestBytesMax\)$/);
 });
 
 const STRAY_REPLIES: readonly [string, (peer: ScriptedPeer) => void, RegExp][] = [

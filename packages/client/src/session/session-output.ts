@@ -55,7 +55,8 @@ export class SessionOutput {
     }
     const length = this.#bytes.position - start - LENGTH_BYTES;
     if (length > this.#requestBytesMax) {
-      request.fault = `the request has ${length} bytes, the limit is ${this.#requestBytesMax}`;
+      const limit = `${this.#requestBytesMax} (requestBytesMax)`;
+      request.fault = `the request has ${length} bytes, the limit is ${limit}`;
       this.#bytes.reset(start);
       return false;
     }

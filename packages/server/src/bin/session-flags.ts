@@ -8,7 +8,7 @@ import process from 'node:process';
 import { connect, type Identity, type ZooKeeperClient } from '@zabra/client';
 import { type Command, Option } from 'commander';
 import { attempt } from './refusal.ts';
-import { clientSecurity, clientTls, requestBytesMax } from './shell/client-configuration.ts';
+import { clientLimits, clientSecurity, clientTls } from './shell/client-configuration.ts';
 
 export interface SessionFlags {
   readonly auth: readonly string[];
@@ -29,7 +29,6 @@ export async function openSession(
   connectTimeoutMs = CONNECT_MS_MAX,
 ): Promise<ZooKeeperClient> {
   const { tls, sasl } = clientSecurity('', process.env);
-  const requestBytes = requestBytesMax(process.env);
   const isSecure = flags.secure === true;
   return await connect(servers, {
     connectTimeoutMs,
@@ -37,7 +36,7 @@ export async function openSession(
     auth: identities(flags),
     ...(isSecure || tls !== null ? { tls: tls ?? clientTls(process.env) } : {}),
     ...(sasl === null ? {} : { sasl }),
-    ...(requestBytes === null ? {} : { requestBytesMax: requestBytes }),
+    ...clientLimits('', process.env),
   });
 }
 

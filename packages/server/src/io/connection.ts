@@ -9,14 +9,14 @@
 
 import type net from 'node:net';
 import { JuteWriter } from '@zabra/protocol';
-import type { ListenKind, Output } from '../peer/ready.ts';
+import type { ListenKind, Output, SharedBytes } from '../peer/ready.ts';
 
 /** Reads of bare sockets land here; the machine consumes or copies before the callback returns. */
 const sharedReadBuffer = Buffer.allocUnsafeSlow(64 * 1024);
 /** The same bytes as a plain array: ranges of a Buffer cost more, and whoever reads makes many. */
 const sharedReadBytes = new Uint8Array(sharedReadBuffer.buffer);
 
-/** A client's output buffer that grew beyond this is not kept for the next reply, bytes. */
+/** A client's output buffer that grew beyond this is kept only while replies need it, bytes. */
 const KEPT_OUTPUT_BYTES_MAX = 64 * 1024;
 const FRESH_OUTPUT_BYTES = 1024;
 
@@ -44,6 +44,8 @@ export class Connection {
   #isClosing = false;
   #isClosed = false;
   #isPaused = false;
+  /** A large write was made since the last sweep. */
+  #needsLargeBuffer = false;
   #reason = 'closed by the peer';
   /** Bytes still unsent at the last look, and until when that may stay so; only while closing. */
   #lingerBytes = 0;
@@ -103,9 +105,26 @@ export class Connection {
       if (output.closeAfterFlush) this.cut('closed by this server');
       return;
     }
-    if (output.bytes.position > 0 && !this.#isClosing) this.#write(socket);
+    this.send();
     if (output.closeAfterFlush && !this.#isClosing) this.#closeGently(socket, nowMs);
     if (!this.#isClosing) this.#setPaused(socket, output.pauseReading);
+  }
+
+  /** Writes what the output holds. */
+  send(): void {
+    const { output } = this;
+    const socket = this.#socket;
+    if (socket === null || this.#isClosing || output.destroy || output.bytes.position === 0) return;
+    if (output.shared) this.#writeShared(socket, output.shared);
+    else this.#write(socket);
+  }
+
+  /** Every few milliseconds: frees a large buffer that was not needed since the last call. */
+  trim(): void {
+    const { lane, bytes } = this.output;
+    const isLarge = lane === 'client' && bytes.buffer.length > KEPT_OUTPUT_BYTES_MAX;
+    if (isLarge && !this.#needsLargeBuffer && bytes.position === 0) this.#renewBuffer();
+    this.#needsLargeBuffer = false;
   }
 
   /** Cuts a connection that is closing and gets nowhere. */
@@ -141,13 +160,31 @@ export class Connection {
     const chunk = isBehind
       ? Buffer.from(bytes.buffer.subarray(0, bytes.position))
       : Buffer.from(bytes.buffer.buffer, bytes.buffer.byteOffset, bytes.position);
+    if (bytes.position > KEPT_OUTPUT_BYTES_MAX) this.#needsLargeBuffer = true;
     bytes.reset();
     socket.write(chunk, this.#onWritten);
     const unsentBytes = socket.writableLength;
     this.output.unsentBytes = unsentBytes;
     const isLent = !isBehind && unsentBytes > 0;
-    const isTooBig = this.output.lane === 'client' && bytes.buffer.length > KEPT_OUTPUT_BYTES_MAX;
-    if (isLent || isTooBig) this.#renewBuffer();
+    if (isLent) this.#renewBuffer();
+  }
+
+  /** One gathering write. Only the bytes between the shared ones are copied. */
+  #writeShared(socket: net.Socket, shared: readonly SharedBytes[]): void {
+    const { output } = this;
+    const own = output.bytes.toBytes();
+    output.bytes.reset();
+    output.shared = null;
+    let from = 0;
+    socket.cork();
+    for (const { at, bytes } of shared) {
+      socket.write(own.subarray(from, at));
+      socket.write(bytes);
+      from = at;
+    }
+    socket.write(own.subarray(from), this.#onWritten);
+    socket.uncork();
+    output.unsentBytes = socket.writableLength;
   }
 
   /** Taken whole by the system, the buffer is free again; else the socket keeps it. */

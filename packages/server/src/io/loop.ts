@@ -68,6 +68,11 @@ export class Loop implements NetworkEvents {
     this.#parts = parts;
     this.#machine = parts.machine;
     this.#network = new Network(parts.network, this);
+    const { ready } = parts.machine;
+    ready.takesShared = true;
+    ready.flushLinks = () => {
+      for (const output of ready.outputs) if (output.lane === 'link') this.#network.send(output);
+    };
   }
 
   start(): void {
@@ -166,7 +171,7 @@ export class Loop implements NetworkEvents {
 
   #onTimer(): void {
     this.#openTurn();
-    this.#network.checkLingering(this.#nowMs);
+    this.#network.sweep(this.#nowMs);
   }
 
   #openTurn(): void {
@@ -209,11 +214,19 @@ export class Loop implements NetworkEvents {
     for (const step of ready.sasl) this.#parts.sasl?.submit(step);
     for (const dial of ready.dials) this.#network.dial(dial);
     for (const listen of ready.listens) this.#network.listen(listen);
-    for (const output of ready.outputs) this.#network.flush(output, this.#nowMs);
+    // Heartbeats and commits do not wait for the replies of thousands of clients.
+    this.#flush('link');
+    this.#flush('client');
     if (ready.events.length > 0) this.#parts.onEvents(ready.events);
     ready.clear();
     if (exit !== null) this.#exit(exit);
     else if (wantsTurn) this.#openTurn();
+  }
+
+  #flush(lane: Output['lane']): void {
+    for (const output of this.#machine.ready.outputs) {
+      if (output.lane === lane) this.#network.flush(output, this.#nowMs);
+    }
   }
 
   /** Ends at once, as a process that is killed does: the machine hears of nothing any more. */

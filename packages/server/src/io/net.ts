@@ -130,13 +130,22 @@ export class Network {
     this.#connections.get(output)?.flush(nowMs);
   }
 
+  /** Writes what the output holds, in the middle of a turn; its flags wait for `flush`. */
+  send(output: Output): void {
+    this.#connections.get(output)?.send();
+  }
+
   /** The connection has ended; its output is not touched any more. */
   forget(connection: Connection): void {
     this.#connections.delete(connection.output);
   }
 
-  checkLingering(nowMs: number): void {
-    for (const connection of this.#connections.values()) connection.checkLinger(nowMs);
+  /** Cuts connections that do not finish closing, and frees buffers that are no longer needed. */
+  sweep(nowMs: number): void {
+    for (const connection of this.#connections.values()) {
+      connection.checkLinger(nowMs);
+      connection.trim();
+    }
   }
 
   /** The end of the process: nothing is accepted any more. */

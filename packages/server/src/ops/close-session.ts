@@ -17,12 +17,19 @@ import type { PendingNode } from './pending-node.ts';
 import type { PrepareContext } from './prepare-context.ts';
 import { replyNothing } from './reply.ts';
 
+/** Ending a session, with its log line and its connection, in units of `BulkWork`. */
+const SESSION_WORK = 4;
+
 function skip(): boolean {
   return true;
 }
 
 function prepare(p: PrepareContext): number {
+  const { bulk, tree } = p.database;
+  const committed = tree.ephemeralCount(p.sessionHi, p.sessionLo);
+  bulk.beforeChanges(SESSION_WORK + committed);
   const doomed = ephemeralsOf(p);
+  bulk.beforeChanges(Math.max(0, doomed.length - committed));
   if (p.database.options.closeSessionTxn) writeTxn(p, doomed);
   for (const node of doomed) p.pending.remove(node, p.zxid);
   return ErrorCode.OK;
@@ -63,6 +70,7 @@ function writeTxn(p: PrepareContext, doomed: readonly PendingNode[]): void {
 
 function apply(a: ApplyContext): number {
   const { database, sessionHi, sessionLo } = a;
+  database.bulk.beforeChanges(SESSION_WORK + database.tree.ephemeralCount(sessionHi, sessionLo));
   const { paths } = readCloseSessionTxn(a.reader);
   if (a.reader.failed) return ErrorCode.MARSHALLINGERROR;
   database.sessions.remove(sessionHi, sessionLo);

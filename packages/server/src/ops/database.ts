@@ -10,6 +10,7 @@ import { SessionTable } from '../tree/session-table.ts';
 import { SlabPool } from '../tree/slabs.ts';
 import { WatchTable } from '../tree/watch-table.ts';
 import { AuthProviders } from './auth.ts';
+import { BulkWork } from './bulk-work.ts';
 import { DigestLog } from './digest-log.ts';
 import { KeeperNodes } from './keeper-nodes.ts';
 import { isPermitted } from './permission.ts';
@@ -31,6 +32,7 @@ export class Database {
   readonly watches: WatchTable;
   readonly events: WatchEvents;
   readonly quota: QuotaUsage;
+  readonly bulk = new BulkWork();
   readonly digests = new DigestLog();
   /** Null where Keeper's extensions are off. */
   readonly keeper: KeeperNodes | null;

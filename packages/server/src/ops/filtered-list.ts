@@ -63,6 +63,7 @@ function checkChildren(c: ReadContext): number {
   const { database, request } = c;
   const { nodes } = database.tree;
   let aclId = -1;
+  c.willVisit(nodes.childCount(c.ref));
   for (let ref = nodes.firstChild(c.ref); ref !== 0; ref = nodes.nextSibling(ref)) {
     // Siblings mostly share one ACL.
     if (nodes.aclId(ref) === aclId) continue;
@@ -79,7 +80,7 @@ function writeNames(c: ReadContext, listType: number, w: JuteWriter): number {
   const { nodes } = c.database.tree;
   let count = nodes.childCount(c.ref);
   if (listType === ListType.ALL) {
-    nodes.writeChildren(c.ref, w);
+    c.writeChildren(w);
   } else {
     count = 0;
     const countOffset = w.reserve(4);
@@ -97,6 +98,7 @@ function forEachListed(c: ReadContext, listType: number, visit: (ref: number) =>
   const { nodes } = c.database.tree;
   const { extendedTypes } = c.database.options;
   const wantsEphemeral = listType === ListType.EPHEMERAL_ONLY;
+  c.willVisit(nodes.childCount(c.ref));
   for (let ref = nodes.firstChild(c.ref); ref !== 0; ref = nodes.nextSibling(ref)) {
     const kind = nodeKind(nodes.ownerHi(ref), nodes.ownerLo(ref), extendedTypes);
     const isListed = listType === ListType.ALL || (kind === NodeKind.EPHEMERAL) === wantsEphemeral;

@@ -15,6 +15,8 @@ const PERMISSION: Permission = { perms: Perms.READ, on: 'znode' };
 
 /** Length of `/`; its alias is empty. */
 const ROOT_PATH_BYTES = 1;
+/** The size of a subtree is not known before the walk, so it is charged in steps. */
+const VISITS_AT_ONCE = 64;
 
 function read(c: ReadContext, w: JuteWriter): number {
   c.readPath();
@@ -32,8 +34,8 @@ function descendantCount(c: ReadContext): number {
   let count = -1;
   c.database.tree.nodes.forEachInSubtree(c.ref, () => {
     count++;
+    if (count % VISITS_AT_ONCE === 0) c.willVisit(VISITS_AT_ONCE);
   });
-  c.cost += count;
   return count;
 }
 

@@ -20,7 +20,7 @@ function readNames(c: ReadContext, w: JuteWriter): number {
   const code = c.locate(PERMISSION.perms);
   if (code !== ErrorCode.OK) return code;
   if (watches) c.watch(WatchMode.CHILD);
-  c.database.tree.nodes.writeChildren(c.ref, w);
+  c.writeChildren(w);
   return ErrorCode.OK;
 }
 

@@ -19,6 +19,7 @@ function read(c: ReadContext, w: JuteWriter): number {
   const wantsAll = bare === '' || bare === ROOT_PATH;
   const countOffset = w.reserve(4);
   let count = 0;
+  c.willVisit(c.database.tree.ephemeralCount(c.request.sessionHi, c.request.sessionLo));
   c.database.tree.forEachEphemeral(c.request.sessionHi, c.request.sessionLo, (path) => {
     if (!wantsAll && !path.startsWith(prefix)) return;
     w.string(path);

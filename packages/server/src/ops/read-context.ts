@@ -10,12 +10,17 @@ import {
   JUTE_BYTES_MAX_DEFAULT,
   JuteReader,
   type JuteWriter,
+  OpCode,
   utf8Decode,
 } from '@zabra/protocol';
+import { CACHED_CHILDREN_MIN } from '../tree/child-lists.ts';
 import type { WatchMode } from '../tree/watch-mode.ts';
 import type { OpRequest } from './request.ts';
 import type { Database } from './database.ts';
 import type { Watcher } from './watcher.ts';
+
+/** A shorter list is copied faster than the network takes a separate piece. */
+const SHARED_BYTES_MIN = 16 * 1024;
 
 const NO_REQUEST: OpRequest = {
   sessionHi: 0,
@@ -40,7 +45,7 @@ export class ReadContext {
   pathEnd = 0;
   /** Of the znode found last, 0 for none; valid until the tree changes. */
   ref = 0;
-  /** Entries of ACLs that were looked at, and znodes that were counted, for this request. */
+  /** Entries of ACLs that were looked at, and znodes that were visited, for this request. */
   cost = 0;
   /** What was judged last for this request; null: nothing. Many znodes have the same ACL. */
   #judgedAclId: number | null = null;
@@ -107,6 +112,35 @@ export class ReadContext {
     if (acl === null) return ErrorCode.MARSHALLINGERROR;
     this.cost += acl.length;
     return database.permits(acl, wanted, request.identities) ? ErrorCode.OK : ErrorCode.NOAUTH;
+  }
+
+  /** Must precede a walk over so many znodes. */
+  willVisit(count: number): void {
+    this.cost += count;
+    this.database.bulk.beforeVisits(count);
+  }
+
+  /** Writes the names of the children of the znode found last. */
+  writeChildren(w: JuteWriter): void {
+    const { nodes, childLists } = this.database.tree;
+    const count = nodes.childCount(this.ref);
+    const isLong = count >= CACHED_CHILDREN_MIN;
+    const list = isLong ? childLists.find(this.ref) : null;
+    if (list !== null) {
+      if (!this.#share(w, list)) w.raw(list, 0, list.length);
+      return;
+    }
+    const start = w.position;
+    if (isLong) this.willVisit(count);
+    nodes.writeChildren(this.ref, w);
+    if (isLong) childLists.add(this.ref, w.buffer, start, w.position);
+  }
+
+  /** Not within a multiRead, which measures its reply in `w` and may take it back. */
+  #share(w: JuteWriter, list: Uint8Array): boolean {
+    const { opcode } = this.request;
+    if (opcode !== OpCode.getChildren && opcode !== OpCode.getChildren2) return false;
+    return list.length >= SHARED_BYTES_MIN && this.watcher?.share?.(w, list) === true;
   }
 
   /** Sets a watch on the path read last. */

@@ -129,6 +129,7 @@ class Found {
   }
 
   #add(node: PendingNode): boolean {
+    this.#p.database.bulk.beforeChanges(1);
     this.nodes.push(node);
     // At least: a character may take more than one byte.
     this.#bytesLeft -= DELETE_BYTES + node.path.length;

@@ -43,9 +43,6 @@ export interface StateDigest {
   readonly zxid: number;
 }
 
-/** Entries of ACLs and znodes that a read may look at before it counts as costly. */
-const READ_COST_MAX = 2000;
-
 export class ReplicatedState implements LoadOwner {
   readonly database: Database;
   readonly operations: OperationTable;
@@ -112,6 +109,7 @@ export class ReplicatedState implements LoadOwner {
   ): number {
     const p = this.#preparation;
     const start = entry.position;
+    this.database.bulk.beforeWrite(request.end - request.start, request.opcode === OpCode.multi);
     entry.long(request.sessionHi, request.sessionLo);
     entry.int(request.cxid);
     entry.zxid(zxid);
@@ -197,9 +195,9 @@ export class ReplicatedState implements LoadOwner {
     return code;
   }
 
-  /** Whether the last read took milliseconds: the next one of that client is for another turn. */
-  get wasReadCostly(): boolean {
-    return this.#reading.cost > READ_COST_MAX;
+  /** Entries of ACLs and znodes that the last read visited. */
+  get readCost(): number {
+    return this.#reading.cost;
   }
 
   authenticate(
@@ -245,7 +243,9 @@ export class ReplicatedState implements LoadOwner {
 
   /** The connection is gone, and all its watches with it. */
   removeWatcher(watcher: Watcher): void {
-    this.database.events.remove(watcher);
+    const { bulk, watches, events } = this.database;
+    bulk.beforeVisits(watches.watchCountOf(watcher.watcherId));
+    events.remove(watcher);
   }
 
   /** The state as it is now, to be read while it changes. */
@@ -296,6 +296,7 @@ export class ReplicatedState implements LoadOwner {
     const r = a.reader.reset(buffer, start, end);
     result.reset();
     this.#readHeader(r);
+    this.database.bulk.beforeWrite(end - start, result.type === OpCode.multi);
     a.firesEvents = firesEvents;
     a.path = '';
     const code = this.#change(a, result.type);

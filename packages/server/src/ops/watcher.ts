@@ -4,7 +4,7 @@
  * never to the session, and die with it (client-protocol.md 11.1).
  */
 
-import type { Id } from '@zabra/protocol';
+import type { Id, JuteWriter } from '@zabra/protocol';
 
 export interface Watcher {
   /** Unique among the connections of this server. */
@@ -18,4 +18,9 @@ export interface Watcher {
    * ZXID_NONE for an event that setWatches made up. Must not call back into the state.
    */
   onWatchEvent(type: number, path: string, zxid: number): void;
+  /**
+   * Appends immutable bytes to the reply in `w` by reference. False if that is not possible: the
+   * caller copies them then.
+   */
+  share?(w: JuteWriter, bytes: Uint8Array): boolean;
 }

@@ -2,7 +2,7 @@
  * What the rooms below want to know of the configuration, each in its own words.
  */
 
-import { Prng } from '@zabra/protocol';
+import { JUTE_MAXBUFFER_DEFAULT, Prng } from '@zabra/protocol';
 import type { StorageListener, StorageOptions } from '../log/storage-types.ts';
 import type { StateOptions } from '../ops/state-options.ts';
 import { drawPathHash } from '../tree/path-hash.ts';
@@ -13,6 +13,15 @@ import type { PeerConfig } from './peer-config.ts';
 /** Longest data of a quorum packet: a request of the largest size and what is added to it. */
 export function packetBytesMax(config: PeerConfig): number {
   return config.juteMaxBufferBytes + config.juteExtraBytes;
+}
+
+/** Earlier replies that may still be waiting when a reply of the largest size is written. */
+const EARLIER_OUTPUT_BYTES = 2 * 1024 * 1024;
+
+/** Most output that may wait for one client. A raised `jute.maxbuffer` makes room for its replies. */
+export function outputBytesMax({ clientOutputBytesMax, juteMaxBufferBytes }: PeerConfig): number {
+  const isRaised = juteMaxBufferBytes > Math.max(JUTE_MAXBUFFER_DEFAULT, clientOutputBytesMax);
+  return isRaised ? juteMaxBufferBytes + EARLIER_OUTPUT_BYTES : clientOutputBytesMax;
 }
 
 /** `seed` is the server's own, which no client knows; its draws for other ends stay as they are. */
@@ -28,7 +37,7 @@ export function stateOptions(config: PeerConfig, seed: number): StateOptions {
     closeSessionTxn: config.closeSessionTxnEnabled,
     reconfigEnabled: config.reconfigEnabled,
     txnBytesMax: packetBytesMax(config),
-    replyBytesMax: config.clientOutputBytesMax,
+    replyBytesMax: outputBytesMax(config),
     pathHash: drawPathHash(new Prng(-1 - seed)),
   };
 }

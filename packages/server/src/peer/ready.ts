@@ -22,11 +22,19 @@ export function isLinkKind(kind: ListenKind): kind is LinkKind {
   return kind === 'election' || kind === 'quorum' || kind === 'observerMaster';
 }
 
+/** Immutable bytes that belong at offset `at` of an output's `bytes`, and were not copied there. */
+export interface SharedBytes {
+  readonly at: number;
+  readonly bytes: Uint8Array;
+}
+
 /** One connection's pending output. The driver takes `bytes` and resets it. */
 export interface Output {
   readonly id: number;
   readonly lane: 'client' | 'link';
   readonly bytes: JuteWriter;
+  /** In the order of their offsets; only with `Ready.takesShared`. The driver sets it to null. */
+  shared?: SharedBytes[] | null;
   /** Close the connection once everything written so far has left. */
   closeAfterFlush: boolean;
   /** An answer is being written that ends the connection, though the other side says no more. */
@@ -117,6 +125,13 @@ export class Ready {
   readonly events: LogEvent[] = [];
   wantsTurn = false;
   exit: Exit | null = null;
+  /** Set by a driver that writes `Output.shared`. */
+  takesShared = false;
+  /**
+   * Set by a driver in whose world computing takes time. Called before long work, it writes the
+   * outputs of links at once instead of after the turn, and does not call the machine.
+   */
+  flushLinks: () => void = () => undefined;
 
   /** Marks an output as having something for the driver to do this turn. */
   touch(output: Output): void {

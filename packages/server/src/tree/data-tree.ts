@@ -19,6 +19,7 @@ import {
   ZOOKEEPER_PATH,
 } from '@zabra/protocol';
 import { ACL_ID_OPEN, AclTable } from './acl-table.ts';
+import { ChildLists } from './child-lists.ts';
 import { CRC_UNKNOWN, TreeDigest } from './digest.ts';
 import { EncodedPath } from './encoded-path.ts';
 import { NodeStore } from './node-store.ts';
@@ -52,6 +53,7 @@ export interface DataTreeOptions {
 export class DataTree {
   readonly nodes: NodeStore;
   readonly acls = new AclTable();
+  readonly childLists = new ChildLists();
   readonly #owned: OwnedNodes;
   readonly #digest = new TreeDigest();
   readonly #encoded = new EncodedPath();
@@ -85,6 +87,11 @@ export class DataTree {
   /** Memory held by slabs, extents and index. */
   get bytes(): number {
     return this.nodes.bytes;
+  }
+
+  /** Memory held by encoded child lists; not part of `bytes`. */
+  get cacheBytes(): number {
+    return this.childLists.bytes;
   }
 
   /**
@@ -139,6 +146,7 @@ export class DataTree {
       return ErrorCode.NODEEXISTS;
     }
     this.#raise(parent, parentCversion, zxid);
+    this.childLists.drop(parent);
     const ref = nodes.insert(parent, bytes, 0, length, buffer, dataStart, dataLength, aclId);
     nodes.setCreated(ref, zxid, timeMs, ownerHi, ownerLo);
     this.#owned.add(ref, ownerHi, ownerLo);
@@ -329,6 +337,7 @@ export class DataTree {
     this.nodes.dispose();
     // Walks that go on find nothing more.
     this.#owned.clear();
+    this.childLists.clear();
   }
 
   #raise(parent: number, parentCversion: number, zxid: number): void {
@@ -354,6 +363,7 @@ export class DataTree {
       const parent = nodes.parent(at);
       this.#digest.subtract(nodes.nodeDigest(at));
       this.#owned.remove(at, nodes.ownerHi(at), nodes.ownerLo(at));
+      this.childLists.drop(parent);
       nodes.remove(at);
       if (at === ref) return;
       at = parent;
@@ -362,6 +372,7 @@ export class DataTree {
 
   #addBuiltIn(parent: number, path: string, aclId: number): number {
     const { bytes, length } = this.#encoded.set(path);
+    this.childLists.drop(parent);
     const ref = this.nodes.insert(parent, bytes, 0, length, EMPTY_BYTES, 0, 0, aclId);
     this.#digest.add(this.nodes.nodeDigest(ref));
     return ref;

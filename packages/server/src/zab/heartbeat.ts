@@ -8,7 +8,8 @@
  *   data of its answer = touch table, int floorMs
  *
  * `floorMs` is the sender's `MemberPace.floorMs`: its own pauses may last half of that. Our own
- * pauses are no silence of the other end: what came meanwhile has not been read yet.
+ * pauses are no silence of the other end: what came meanwhile has not been read yet. Before a long
+ * turn either end sends a PING out of schedule, with a floor of syncLimit (ADR 34).
  */
 
 import type { MemberPace } from './member-pace.ts';
@@ -24,6 +25,10 @@ export class Heartbeat {
 
   constructor(nowMs: number) {
     this.#heardMs = nowMs;
+  }
+
+  get isAgreed(): boolean {
+    return this.#peerFloorMs >= 0;
   }
 
   onHeard(nowMs: number): void {

@@ -15,6 +15,12 @@ const LATE_MS = 100;
 /** Slots of one generation; the measure covers the present one and the one before. */
 const GENERATION_SLOTS = 1024;
 
+/**
+ * How long an announcement outlasts its turn, ms. It covers the rest of the operation (transfer,
+ * commit, garbage collection), and members of earlier releases, which apply it without announcing.
+ */
+export const ANNOUNCEMENT_MS = 5000;
+
 /** Upper bounds of the buckets, ms: 0, 1, 2, 3, 4, 6, 8, 12, ... */
 const BOUNDS: readonly number[] = boundsUpTo(1 << 20);
 
@@ -31,10 +37,16 @@ export class MemberPace {
   lagMs = 0;
   /** All time that the machine did not let this process run, ms: what makes turns clearly late. */
   lostMs = 0;
-  /** Twice the pause that is exceeded once in a thousand slots, ms. */
+  /** The silence that is tolerated from and by this member, ms: measured or announced. */
   floorMs = 0;
   /** Connections that were closed because of a silence that Java would have borne. */
   silenceCount = 0;
+  /** Twice the pause that is exceeded once in a thousand slots, ms. */
+  #measuredMs = 0;
+  /** The silence that was announced, ms; 0 while no announcement is in force. */
+  #announcedMs = 0;
+  /** When the announcement ends; -1 during a long turn. */
+  #announcedUntilMs = 0;
   #slotEndMs = 0;
   #slotPauseMs = 0;
   #present: number[];
@@ -48,6 +60,15 @@ export class MemberPace {
     this.#before = emptyBuckets();
   }
 
+  /** This turn may take up to `silenceMs`. True if the peers do not know that yet. */
+  onLongTurn(silenceMs: number): boolean {
+    const isNew = this.#announcedMs === 0;
+    this.#announcedMs = silenceMs;
+    this.#announcedUntilMs = -1;
+    this.floorMs = Math.max(this.#measuredMs, silenceMs);
+    return isNew && this.detectionMs > 0;
+  }
+
   /** Time between two PINGs to a learner of our own kind, ms: several are lost before it counts. */
   get pingMs(): number {
     return Math.max(Math.floor(this.detectionMs / 6), 1);
@@ -58,6 +79,8 @@ export class MemberPace {
     this.lagMs = Math.max(0, sinceMs - TURN_MS);
     this.lostMs += Math.max(0, this.lagMs - LATE_MS);
     this.#onPause(this.lagMs);
+    if (this.#announcedUntilMs < 0) this.#announcedUntilMs = nowMs + ANNOUNCEMENT_MS;
+    else if (this.#announcedMs > 0 && nowMs >= this.#announcedUntilMs) this.#endAnnouncement();
     if (nowMs < this.#slotEndMs) return;
     this.#slotEndMs = nowMs + SLOT_MS;
     this.#closeSlot();
@@ -66,6 +89,11 @@ export class MemberPace {
   /** A sync of the log took so long. */
   onSync(elapsedMs: number): void {
     this.#onPause(elapsedMs);
+  }
+
+  #endAnnouncement(): void {
+    this.#announcedMs = 0;
+    this.floorMs = this.#measuredMs;
   }
 
   #onPause(ms: number): void {
@@ -77,7 +105,8 @@ export class MemberPace {
     this.#slotPauseMs = 0;
     this.#present[index] = (this.#present[index] ?? 0) + 1;
     this.#presentCount++;
-    this.floorMs = 2 * this.#rareMs();
+    this.#measuredMs = 2 * this.#rareMs();
+    this.floorMs = Math.max(this.#measuredMs, this.#announcedMs);
     if (this.#presentCount < GENERATION_SLOTS) return;
     this.#before = this.#present;
     this.#beforeCount = this.#presentCount;

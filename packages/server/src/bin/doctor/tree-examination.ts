@@ -5,6 +5,7 @@
 
 import type { ReplicatedState } from '../../ops/replicated-state.ts';
 import { NodeKind, nodeKind } from '../../ops/owner.ts';
+import { outputBytesMax } from '../../peer/options.ts';
 import type { PeerConfig } from '../../peer/peer-config.ts';
 import { counted, type Findings, someOf } from './findings.ts';
 
@@ -60,7 +61,7 @@ function takeCensus({ database }: ReplicatedState, replyBytes: number) {
 }
 
 export function examineTree(state: ReplicatedState, config: PeerConfig, findings: Findings) {
-  const census = takeCensus(state, config.clientOutputBytesMax);
+  const census = takeCensus(state, outputBytesMax(config));
   const { tree, sessions } = state.database;
   if (census.ttls > 0 && !config.extendedTypesEnabled) {
     findings.add('TTL-OFF', counted(census.ttls, 'znode'));
@@ -82,14 +83,14 @@ export function examineTree(state: ReplicatedState, config: PeerConfig, findings
 }
 
 function examineSizes(census: Census, config: PeerConfig, findings: Findings): void {
-  const { juteMaxBufferBytes, clientOutputBytesMax } = config;
+  const { juteMaxBufferBytes } = config;
   const data = census.largestData;
   if (data.bytes > juteMaxBufferBytes) {
     const sentence = `"${data.path}" has ${counted(data.bytes, 'byte')} of data`;
     findings.add('ZNODE-LARGE', `${sentence}, jute.maxbuffer is ${juteMaxBufferBytes}`);
   }
   const children = census.largestChildren;
-  if (children.bytes > clientOutputBytesMax) {
+  if (children.bytes > outputBytesMax(config)) {
     const sentence = `the children of "${children.path}" make a reply of ${children.bytes} bytes`;
     findings.add('CHILDREN-MANY', sentence);
   }

@@ -20,6 +20,13 @@ export type ClientTls = ReturnType<typeof tlsOf>;
 /** Null for what the connection is to be without. */
 export type ClientSecurity = ReturnType<typeof clientSecurity>;
 
+export interface ClientLimits {
+  readonly requestBytesMax?: number;
+  readonly replyBytesMax?: number;
+}
+
+/** The client's default. */
+const REPLY_BYTES_MIN = 64 * 1024 * 1024;
 const SECURE = 'zookeeper.client.secure';
 const JAAS = 'java.security.auth.login.config';
 const SASL = 'zookeeper.sasl.client';
@@ -55,10 +62,20 @@ export function clientTls(environment: Environment): ClientTls {
   return tlsOf(new ConfigValues(new Map(), clientProperties('', environment)));
 }
 
-/** `jute.maxbuffer`, which Java's clients are given where servers take more; null: not set. */
-export function requestBytesMax(environment: Environment): number | null {
-  const bytes = Number(clientProperties('', environment).get('jute.maxbuffer'));
-  return bytes > 0 ? bytes : null;
+/** The client options for `jute.maxbuffer`. It raises the limit of replies and never lowers it. */
+export function clientLimits(
+  file: string,
+  environment: Environment,
+  warn: (message: string) => void = () => {},
+): ClientLimits {
+  const text = clientProperties(file, environment).get('jute.maxbuffer');
+  if (text === undefined) return {};
+  const bytes = Number(text);
+  if (!Number.isSafeInteger(bytes) || bytes <= 0) {
+    warn(`Ignoring jute.maxbuffer: it is "${text}", expected a number of bytes above 0`);
+    return {};
+  }
+  return { requestBytesMax: bytes, replyBytesMax: Math.max(bytes, REPLY_BYTES_MIN) };
 }
 
 function clientProperties(file: string, environment: Environment): Map<string, string> {

@@ -6,7 +6,7 @@
 import process from 'node:process';
 import { open } from '@zabra/client';
 import { ConfigError } from '../../config/config-error.ts';
-import { clientSecurity } from './client-configuration.ts';
+import { clientLimits, clientSecurity } from './client-configuration.ts';
 import type { OpenClient, ShellClient } from './command.ts';
 import { runInteractive, ShellOutput } from './interactive.ts';
 import { Printer } from './printer.ts';
@@ -37,10 +37,11 @@ export async function runShell(
   printer.line(`Connecting to ${options.servers}`);
   let shell: Shell;
   try {
-    const security = clientSecurity(options.configurationFile, process.env, (warning) =>
-      printer.errorLine(warning),
-    );
-    shell = new Shell(options, printer, openClient, security);
+    const warn = (warning: string): void => printer.errorLine(warning);
+    const security = clientSecurity(options.configurationFile, process.env, warn);
+    const limits = clientLimits(options.configurationFile, process.env, warn);
+    const openLimited: OpenClient = (servers, rest) => openClient(servers, { ...rest, ...limits });
+    shell = new Shell(options, printer, openLimited, security);
   } catch (error) {
     printer.errorLine(error instanceof Error ? error.message : failureLine(error));
     return error instanceof ConfigError ? error.exitCode : EXIT_FAILURE;

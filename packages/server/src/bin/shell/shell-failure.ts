@@ -107,6 +107,16 @@ export function failureLine(error: unknown): string {
   return WHOLE_LINES[code] ?? keeperLine(code, path);
 }
 
+/** A second line for a request or reply that was too large; null for other errors. */
+export function limitLine(error: unknown): string | null {
+  if (!isZooKeeperError(error)) return null;
+  const found = /the ([a-z ]+ has \d+ bytes, the limit is \d+) \(re\w+BytesMax\)$/.exec(
+    error.message,
+  );
+  if (found === null) return null;
+  return `The ${found[1]}. To raise it, add -Djute.maxbuffer=BYTES to CLIENT_JVMFLAGS`;
+}
+
 export function exitCodeOf(error: unknown): number {
   return error instanceof ShellFailure ? error.exitCode : EXIT_FAILURE;
 }

@@ -16,6 +16,7 @@ import {
   EXIT_UNKNOWN_COMMAND,
   exitCodeOf,
   failureLine,
+  limitLine,
   ShellFailure,
 } from './shell-failure.ts';
 import type { ShellOptions } from './shell-options.ts';
@@ -97,6 +98,8 @@ export class Shell {
       const line = failureLine(error);
       // A command that has said what failed leaves nothing to add.
       if (line !== '') this.printer.errorLine(line);
+      const advice = limitLine(error);
+      if (advice !== null) this.printer.errorLine(advice);
       this.exitCode = exitCodeOf(error);
     }
   }

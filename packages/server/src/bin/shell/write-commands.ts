@@ -16,6 +16,10 @@ const TTL_MAX = 1099511627775n;
 
 /** Znodes that one transaction of deleteall deletes, unless told otherwise. */
 const DELETE_BATCH_DEFAULT = 1000;
+/** Leaves room below 1 MiB for a chroot before each path. */
+const DELETE_BATCH_BYTES_MAX = 768 * 1024;
+/** A delete in a multi without its path: header, length and version. */
+const DELETE_BYTES = 17;
 
 const SET_OPTIONS = `
  -b         Supply data in base64 format
@@ -159,11 +163,28 @@ async function deleteInBatches(
   batch: number,
 ): Promise<boolean> {
   let isWhole = true;
-  for (let start = 0; start < paths.length; start += batch) {
-    const ops = paths.slice(start, start + batch).map((path) => ({ op: 'delete', path }) as const);
+  for (const some of batchesOf(paths, batch)) {
+    const ops = some.map((path) => ({ op: 'delete', path }) as const);
     if ((await refusalOf(client.multi(ops))) !== null) isWhole = false;
   }
   return isWhole;
+}
+
+/** Long paths make a batch smaller, so that it fits the default `jute.maxbuffer`. */
+function* batchesOf(paths: readonly string[], countMax: number): Generator<string[]> {
+  let batch: string[] = [];
+  let bytes = 0;
+  for (const path of paths) {
+    const more = DELETE_BYTES + Buffer.byteLength(path);
+    if (batch.length === countMax || (batch.length > 0 && bytes + more > DELETE_BATCH_BYTES_MAX)) {
+      yield batch;
+      batch = [];
+      bytes = 0;
+    }
+    batch.push(path);
+    bytes += more;
+  }
+  if (batch.length > 0) yield batch;
 }
 
 /** Null when nothing is to change. */

@@ -40,6 +40,8 @@ export class Admission {
   #orderedBytes = 0;
   /** Requests in the queues that need only their turn: reads, and replies that are known. */
   #restingCount = 0;
+  /** Connections whose queue is not empty. */
+  #busyCount = 0;
 
   constructor(server: ServerContext) {
     const { throttle, juteMaxBufferBytes, ensemble } = server.config;
@@ -73,6 +75,7 @@ export class Admission {
   /** Into the queue of its connection; a held one also into that of all. */
   enqueue(pending: PendingRequest): void {
     const { connection, frameBytes } = pending;
+    if (connection.queue.length === 0) this.#busyCount++;
     connection.queue.push(pending);
     this.#server.stats.queueLength.add(connection.queue.length);
     connection.queuedBytes += pending.bytes;
@@ -91,6 +94,7 @@ export class Admission {
   dequeue(connection: ClientConnection): void {
     const pending = connection.queue.shift();
     if (pending === undefined) return;
+    if (connection.queue.length === 0) this.#busyCount--;
     connection.queuedBytes -= pending.bytes;
     if (pending.frameBytes > this.#smallBytesMax) this.#largeBytes -= pending.frameBytes;
     if (pending.isResting) this.#restingCount--;
@@ -112,6 +116,7 @@ export class Admission {
         if (pending.isResting) this.#restingCount--;
       }
     }
+    if (connection.queue.length > 0) this.#busyCount--;
     connection.queue.clear();
     connection.queuedBytes = 0;
   }
@@ -123,6 +128,7 @@ export class Admission {
     this.#largeBytes = 0;
     this.#orderedBytes = 0;
     this.#restingCount = 0;
+    this.#busyCount = 0;
     this.#server.stats.outstandingRequests = 0;
   }
 
@@ -181,12 +187,14 @@ export class Admission {
 
   /**
    * Too much is in process for the connection to be read on. What is held counts like what is in
-   * process, each for itself, as in the reference; and nobody may fill our memory alone.
+   * process, each for itself, as in the reference; and nobody may fill our memory alone. A
+   * connection with less than half of an equal part is not kept out by those that fill the limit.
    */
   mustWait({ queue, queuedBytes }: ClientConnection): boolean {
     const { globalOutstandingLimit: most } = this.#server.config;
     if (queue.length === 0) return false;
-    if (this.#inProcess > most || this.#held.length > most) return true;
+    if (this.#held.length > most) return true;
+    if (this.#inProcess > most && 2 * queue.length * this.#busyCount >= most) return true;
     return queue.length > most || queuedBytes > this.#queuedBytesMax;
   }
 

@@ -22,7 +22,8 @@ import type { ReplicatedState } from '../../ops/replicated-state.ts';
 import type { OpRequest } from '../../ops/request.ts';
 import type { Watcher } from '../../ops/watcher.ts';
 import { AnswerStats } from './answer-stats.ts';
-import type { Output, Ready } from '../ready.ts';
+import type { Shareholder } from './fair-shares.ts';
+import type { Output, Ready, SharedBytes } from '../ready.ts';
 import type { ServerStats } from '../view/server-stats.ts';
 
 /** Length, xid, zxid and error code. */
@@ -86,10 +87,11 @@ export interface ConnectionOwner {
   ): void;
 }
 
-export class ClientConnection implements Output, Watcher, FrameSink {
+export class ClientConnection implements Output, Watcher, FrameSink, Shareholder {
   readonly id: number;
   readonly lane = 'client';
   readonly bytes = new JuteWriter(256);
+  shared: SharedBytes[] | null = null;
   closeAfterFlush = false;
   isAnswering = false;
   destroy = false;
@@ -121,6 +123,11 @@ export class ClientConnection implements Output, Watcher, FrameSink {
   queuedBytes = 0;
   /** True while the outstanding limit keeps it from being read. */
   throttled = false;
+  workMark = 0;
+  excessWork = 0;
+  awaitsShare = false;
+  /** Of the reply that is being written. */
+  #sharedBytes = 0;
   readonly #owner: ConnectionOwner;
 
   constructor(
@@ -196,17 +203,34 @@ export class ClientConnection implements Output, Watcher, FrameSink {
     return frame;
   }
 
+  share(w: JuteWriter, bytes: Uint8Array): boolean {
+    if (w !== this.bytes || !this.#owner.ready.takesShared) return false;
+    this.shared ??= [];
+    this.shared.push({ at: w.position, bytes });
+    this.#sharedBytes += bytes.length;
+    // They count against the limits of output from now on.
+    this.unsentBytes += bytes.length;
+    return true;
+  }
+
+  /** The length so far of the reply begun at `frame`, with what it shares. */
+  replyBytes(frame: number): number {
+    return this.bytes.position - frame + this.#sharedBytes;
+  }
+
   /** Completes the frame begun at `frame`; with an error the body is dropped, unless it is kept. */
   endReply(frame: number, zxid: number, err: number, keepsBody = false): void {
     const w = this.bytes;
     if (err !== 0 && !keepsBody) w.reset(frame + REPLY_HEAD_BYTES);
     const end = w.position;
-    w.patchInt(frame, end - frame - 4);
+    const length = this.replyBytes(frame);
+    this.#sharedBytes = 0;
+    w.patchInt(frame, length - 4);
     w.reset(frame + 8);
     w.zxid(zxid);
     w.int(err);
     w.reset(end);
-    this.#owner.stats.onResponse(end - frame);
+    this.#owner.stats.onResponse(length);
     this.onSent();
   }
 

@@ -96,7 +96,7 @@ export class ClientConnections {
       if (connection.destroy || connection.closeAfterFlush) continue;
       const { session, address } = connection;
       // Whom we do not read because too much is in process cannot be heard.
-      if (connection.throttled) {
+      if (connection.throttled || connection.awaitsShare) {
         connection.heardMs = now;
         onThrottled(connection);
       }

@@ -44,6 +44,7 @@ export class Clients implements ConnectionOwner {
   readonly #reading: Reading;
   readonly #strangers: Strangers;
   readonly #reader: JuteReader;
+  readonly #goOn = (connection: ClientConnection): void => this.requests.goOn(connection);
   #lastId = 0;
 
   constructor(server: ServerContext, answerWord: AnswerWord) {
@@ -132,7 +133,7 @@ export class Clients implements ConnectionOwner {
     const { reader } = connection;
     connection.heardMs = this.#server.nowMs();
     this.stats.bytesReceived += end - start;
-    if (connection.state === 'open') reading.mayRead(connection);
+    if (connection.state === 'open') reading.onInput(connection, end - start);
     reader.push(buffer, start, end);
     if (reading.isWaiting(connection)) {
       // Its requests wait for their turn, but whoever says something is there.
@@ -147,7 +148,7 @@ export class Clients implements ConnectionOwner {
   onClosed(id: number): void {
     const connection = this.#connections.get(id);
     if (connection === undefined) return;
-    this.#reading.hearLast(connection);
+    this.#reading.hearLast(connection, this.#goOn);
     this.#connections.remove(connection);
     this.#reading.forget(connection);
     this.#words.onClosed(connection);
@@ -227,15 +228,15 @@ export class Clients implements ConnectionOwner {
     const reading = this.#reading;
     this.#connections.tick((connection) => {
       // Of whom we do not read we cannot know; but who does not take its answers may be gone.
-      if (!reading.isWaiting(connection)) this.#keepAlive(connection);
+      if (!reading.isUnread(connection)) this.#keepAlive(connection);
     });
     this.#words.tick();
     this.locals.expire((hi, lo) => this.requests.onSessionClosed(hi, lo));
-    reading.unchoke((connection) => this.requests.goOn(connection));
+    reading.unchoke(this.#goOn);
     this.#handshake.tick();
     if (!this.kept.isHeld) this.requests.resume();
     reading.tellEvents();
-    reading.readOn();
+    reading.readOn(this.#goOn);
     if (this.state.deliverEvents(this.#server.nowMs())) this.ready.wantsTurn = true;
   }
 

@@ -6,24 +6,33 @@
  *   - more watch events wait for it than the turn has room for: a request must not be answered
  *     before them, so it waits, unread. Without this a herd that speaks all at once, by pings say,
  *     would be told of everything in one long turn
+ *   - it has used up its share of the turn (`fair-shares`)
  *   - its server hands over (`isHeld`)
  *   - too much is in process, which `admission` knows
  *
  * Whoever reads too slowly for our memory is closed.
  */
 
+import { outputBytesMax } from '../options.ts';
 import type { ServerContext } from '../server-context.ts';
 import type { ClientConnection } from './client-connection.ts';
+import { FairShares } from './fair-shares.ts';
 
 /** Output, bytes, above which a connection is neither answered nor read. */
 const OUTPUT_HIGH_BYTES = 1 << 20;
 /** Input that is still taken from such a connection, so that its pings are heard, bytes. */
 const CHOKED_INPUT_BYTES = 1 << 16;
+/** A ping with its length. No request that causes work fits in so few bytes. */
+const PING_BYTES = 12;
 
 export class Reading {
   /** Nothing is read from sessions. */
   isHeld = false;
   readonly #server: ServerContext;
+  readonly #outputBytesMax: number;
+  readonly #shares = new FairShares<ClientConnection>();
+  /** It is gone, and its last requests cannot wait. */
+  #leaving: ClientConnection | null = null;
   /** So much output is nobody's concern. */
   readonly #quietBytes: number;
   /** Read on at the end of the turn. */
@@ -36,7 +45,8 @@ export class Reading {
 
   constructor(server: ServerContext) {
     this.#server = server;
-    this.#quietBytes = Math.min(OUTPUT_HIGH_BYTES, server.config.clientOutputBytesMax);
+    this.#outputBytesMax = outputBytesMax(server.config);
+    this.#quietBytes = Math.min(OUTPUT_HIGH_BYTES, this.#outputBytesMax);
   }
 
   /** Reads on at the end of the turn, outside of whatever runs now. */
@@ -76,8 +86,37 @@ export class Reading {
     return true;
   }
 
-  /** It was choked in this turn or before, and is not read on yet. */
+  charge(connection: ClientConnection, work: number): void {
+    this.#shares.charge(connection, work);
+  }
+
+  isOverShare(connection: ClientConnection): boolean {
+    return this.#shares.mustWait(connection) && connection !== this.#leaving;
+  }
+
+  /** True, and its reader is paused, when its next request has to wait for its next share. */
+  defers(connection: ClientConnection): boolean {
+    if (!this.isOverShare(connection)) return false;
+    connection.reader.pause();
+    this.#shares.enqueue(connection);
+    this.#server.ready.wantsTurn = true;
+    return true;
+  }
+
+  /** So many bytes have come from a session. A ping with nothing before it never waits. */
+  onInput(connection: ClientConnection, bytes: number): void {
+    // Whatever has paused its reader also decides when it resumes.
+    if (!this.mayRead(connection) || connection.reader.paused) return;
+    if (bytes > PING_BYTES || connection.reader.bytesHeld > 0) this.defers(connection);
+  }
+
+  /** It was choked or deferred in this turn or before, and is not read on yet. */
   isWaiting(connection: ClientConnection): boolean {
+    return connection.awaitsShare || this.#choked.has(connection);
+  }
+
+  /** Its output waits for the network. */
+  isUnread(connection: ClientConnection): boolean {
     return this.#choked.has(connection);
   }
 
@@ -92,14 +131,14 @@ export class Reading {
   boundOutput(connection: ClientConnection): void {
     const waitingBytes = connection.bytes.position + connection.unsentBytes;
     if (waitingBytes <= this.#quietBytes) return;
-    const { config, stats } = this.#server;
-    if (waitingBytes > config.clientOutputBytesMax && !connection.destroy) {
-      stats.slowReaderCount++;
+    if (waitingBytes > this.#outputBytesMax && !connection.destroy) {
+      this.#server.stats.slowReaderCount++;
       this.#server.log(
         'warn',
         'NIOServerCnxn',
-        `Closing ${connection.address}: it does not read, ${waitingBytes} bytes wait for it, at ` +
-          `most ${config.clientOutputBytesMax} may`,
+        `Closing ${connection.address}: ${waitingBytes} bytes of replies and events are waiting ` +
+          `for it, and the limit is ${this.#outputBytesMax}. The client reads too slowly or asked ` +
+          'for a larger reply. To allow more, raise zabra.clientOutputBytesMax',
       );
       connection.closeNow();
       return;
@@ -108,10 +147,14 @@ export class Reading {
   }
 
   /** The connection is gone. Whatever had come still counts, a closeSession above all. */
-  hearLast(connection: ClientConnection): void {
-    if (!this.#untold.delete(connection) || this.isHeld) return;
+  hearLast(connection: ClientConnection, answer: (connection: ClientConnection) => void): void {
+    const isDeferred = connection.awaitsShare && connection.state === 'open';
+    if (!(this.#untold.delete(connection) || isDeferred) || this.isHeld) return;
     this.#server.state.catchUp(connection);
-    connection.reader.resume();
+    this.#leaving = connection;
+    if (isDeferred) answer(connection);
+    if (!isDeferred || !this.#choked.has(connection)) connection.reader.resume();
+    this.#leaving = null;
   }
 
   forget(connection: ClientConnection): void {
@@ -156,24 +199,36 @@ export class Reading {
     if (this.#untold.size > 0) ready.wantsTurn = true;
   }
 
-  /** Reads on with those that are due. */
-  readOn(): void {
+  /** Reads on with those that are due, then with those whose share has come. */
+  readOn(answer: (connection: ClientConnection) => void): void {
     const { ready } = this.#server;
     // Reading may postpone again: those wait for the next turn.
     const due = this.#due;
     this.#due = [];
-    for (const connection of due) {
-      const { state, throttled } = connection;
-      if (state === 'closing' || throttled) continue;
-      if (state === 'open' && !this.mayRead(connection)) continue;
-      const isChoked = this.#choked.has(connection);
-      if (isChoked && connection.reader.bytesHeld > CHOKED_INPUT_BYTES) continue;
-      connection.pauseReading = false;
-      ready.touch(connection);
-      if (isChoked) continue;
-      connection.reader.resume();
-      this.boundOutput(connection);
-    }
-    if (this.#due.length > 0) ready.wantsTurn = true;
+    for (const connection of due) this.#resume(connection);
+    this.#shares.endTurn(hasWork, (connection) => {
+      answer(connection);
+      this.#resume(connection);
+    });
+    if (this.#due.length > 0 || this.#shares.hasWaiting) ready.wantsTurn = true;
   }
+
+  #resume(connection: ClientConnection): void {
+    const { state, throttled, reader } = connection;
+    if (state === 'closing' || throttled) return;
+    if (state === 'open' && !this.mayRead(connection)) return;
+    if (state === 'open' && reader.bytesHeld > 0) this.defers(connection);
+    const isWaiting = this.isWaiting(connection);
+    if (isWaiting && reader.bytesHeld > CHOKED_INPUT_BYTES) return;
+    connection.pauseReading = false;
+    this.#server.ready.touch(connection);
+    if (isWaiting) return;
+    reader.resume();
+    this.boundOutput(connection);
+  }
+}
+
+/** It has input that was not read, or a request that needs only its turn. */
+function hasWork({ state, reader, queue }: ClientConnection): boolean {
+  return (state === 'open' && reader.bytesHeld > 0) || queue.peek()?.isResting === true;
 }

@@ -9,6 +9,7 @@ import type { CurrentRequest } from '../../ops/request.ts';
 import type { ServerContext } from '../server-context.ts';
 import type { Admission } from './admission.ts';
 import { type ClientConnection, type PendingRequest, ZXID_CURRENT } from './client-connection.ts';
+import { ENTRY_WORK } from './fair-shares.ts';
 import type { Reading } from './reading.ts';
 
 /** Their requests begin with the path that they are about. */
@@ -18,6 +19,9 @@ const READS_OF_PATHS: ReadonlySet<number> = new Set([
   OpCode.getChildren,
   OpCode.getChildren2,
 ]);
+
+/** A short path and its length, for an estimate of how many a request holds. */
+const PATH_BYTES_MIN = 8;
 
 export class Replies {
   readonly #server: ServerContext;
@@ -40,9 +44,11 @@ export class Replies {
   ): void {
     const { state, stats } = this.#server;
     const { opcode } = request;
+    let bytes = 0;
     if (opcode === OpCode.setWatches || opcode === OpCode.setWatches2) {
       // The events that it makes up must precede its reply, so the frame is begun behind them.
       state.catchUp(connection);
+      state.database.bulk.beforeVisits((request.end - request.start) / PATH_BYTES_MIN);
       this.#aside.reset();
       const code = state.read(request, connection, this.#aside);
       connection.reply(request.cxid, state.lastProcessedZxid, code);
@@ -50,16 +56,14 @@ export class Replies {
       const frame = connection.beginReply(request.cxid);
       const code = state.read(request, connection, connection.bytes);
       if (code === ErrorCode.MARSHALLINGERROR) stats.malformedRequestCount++;
+      bytes = connection.replyBytes(frame);
       if (code === ErrorCode.OK && READS_OF_PATHS.has(opcode)) {
-        const bytes = connection.bytes.position - frame;
         stats.readBytes.add(request.buffer, request.start, request.end, bytes);
       }
       connection.endReply(frame, state.lastProcessedZxid, code);
     }
     this.#count(connection, request, receivedMs, stats.readLatencyMs);
-    if (!state.wasReadCostly) return;
-    connection.reader.pause();
-    this.#reading.later(connection);
+    this.#reading.charge(connection, bytes + state.readCost * ENTRY_WORK);
   }
 
   /** Ends the reply begun at `frame`; kept aside when an earlier request is not answered yet. */
@@ -84,7 +88,7 @@ export class Replies {
     while (!connection.destroy) {
       const next = connection.queue.peek();
       if (next === undefined || next.isAwaiting) return;
-      if (this.#reading.isChoked(connection)) {
+      if (this.#reading.isChoked(connection) || this.#defers(next)) {
         if (!hasAwaiting(connection)) return;
         // A write of this client is on its way: what was asked before must not see it, so it is
         // read now, at the cost of memory, and whoever asks for too much of that is closed.
@@ -106,6 +110,13 @@ export class Replies {
       this.#writeCanned(next);
       if (connection.closeAfterFlush) return;
     }
+  }
+
+  /** A read waits for the next share of its connection, unless a write follows it. */
+  #defers({ kind, connection }: PendingRequest): boolean {
+    const reading = this.#reading;
+    if (kind !== 'read' || !reading.isOverShare(connection)) return false;
+    return !hasAwaiting(connection) && reading.defers(connection);
   }
 
   /** A reply that needs no work but its turn. */

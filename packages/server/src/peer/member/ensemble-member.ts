@@ -13,6 +13,7 @@ import { Campaign } from './campaign.ts';
 import type { Clients } from '../clients/clients.ts';
 import { Leading } from '../leader/leading.ts';
 import { Learning } from '../learner/learning.ts';
+import { announceLongTurn } from './long-turn.ts';
 import { MemberContext } from './member-context.ts';
 import { MemberPorts } from './member-ports.ts';
 import type { Membership } from './membership.ts';
@@ -67,6 +68,7 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
     this.ports = new MemberPorts(this.#parts, this.campaign.mesh);
     this.#parts.reconfiguration.owner = this.ports;
     this.gate = new LinkAuthenticator(server, this.links, this.campaign.mesh, this);
+    server.state.database.bulk.onLongTurn = () => announceLongTurn(server, this);
   }
 
   get membership(): Membership {
@@ -118,6 +120,7 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
 
   /** First of all in a turn, so long after the last one. */
   onTurn(sinceMs: number): void {
+    this.#server.state.database.bulk.onTurn();
     if (!(this.#role instanceof Leading)) return;
     const { syncLimitTicks, tickTimeMs } = this.#server.config;
     // Whoever followed us has given us up by now: no read may be answered as if nothing was.

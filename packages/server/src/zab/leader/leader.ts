@@ -165,6 +165,10 @@ export class Leader implements BroadcastOwner, ReignTimersOwner {
     this.#broadcast?.sync(answer);
   }
 
+  announcePace(): void {
+    if (!this.isOver) this.#clock.announcePace();
+  }
+
   /** In every turn, after its other inputs, at least every 20 ms; sends on with bodies too. */
   tick(): void {
     if (this.isOver) return;

@@ -164,6 +164,10 @@ export class ObserverMaster {
     this.#pulse.beat(this.handlers.values(), lastProcessedZxid);
   }
 
+  announcePace(): void {
+    this.#pulse.announce(this.handlers.values(), this.#host.lastProcessedZxid);
+  }
+
   /**
    * Our leader hands over, and all that it has committed is told: observers may keep their clients
    * as we do. Older ones could not say afterwards whom they have kept.

@@ -50,6 +50,14 @@ export class PingSchedule {
     return isDue && this.#isFullTick;
   }
 
+  /** Tells members of our own kind the present floor, out of schedule. */
+  announce(handlers: Iterable<LearnerHandler>, lastProposed: number): void {
+    const data = this.#floor(this.#host.pace.floorMs);
+    for (const handler of handlers) {
+      if (handler.has(Since.FAST_DETECTION)) handler.ping(lastProposed, data);
+    }
+  }
+
   #floor(ms: number): Uint8Array {
     this.#data.reset();
     this.#data.int(ms);

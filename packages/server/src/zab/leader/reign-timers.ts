@@ -51,6 +51,11 @@ export class ReignTimers {
     this.#pulse.restart();
   }
 
+  announcePace(): void {
+    const { handlers, lastProposed } = this.#owner;
+    if (lastProposed >= 0) this.#pulse.announce(handlers.values(), lastProposed);
+  }
+
   /** A reconfiguration ends the reign: learners go where they were told, and then we do. */
   retire(reason: string): void {
     this.#retirement.begin(reason, this.#host.nowMs());

@@ -77,6 +77,15 @@ export class LearnerTraffic {
     this.#link.send(PacketType.PING, zxid, touches, auth);
   }
 
+  /** Tells a leader of our own kind the present floor without being asked; no touches go along. */
+  announcePace(): void {
+    if (!this.#heartbeat.isAgreed) return;
+    // Not `#request`, which may be in use.
+    const w = new JuteWriter(FLOOR_BYTES);
+    w.int(this.#host.pace.floorMs);
+    this.#link.send(PacketType.PING, this.history.lastSeen, w.toBytes());
+  }
+
   /** A packet that carries or commits a transaction; any other is logged and passed over. */
   onTransaction(packet: Packet): Outcome {
     const { type, zxid } = packet;

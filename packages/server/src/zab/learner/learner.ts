@@ -224,6 +224,10 @@ export class Learner {
     if (late !== null) this.#leave(late);
   }
 
+  announcePace(): void {
+    this.#traffic?.announcePace();
+  }
+
   /** Ends the role; the peer settles the disk. */
   stop(reason: string): void {
     this.#step = 'over';

@@ -1,0 +1,192 @@
+/**
+ * The overload benchmark: the p99 latency of a well-behaved client while others flood the same
+ * follower, on three servers of ours and three of Apache's in alternating rounds. It fails if ours
+ * hold an election or lose a session or a connection; a missed latency goal is only reported.
+ *
+ *   npm run bench:overload -- --only SCENARIO --rounds N (5) --seconds S (3)
+ */
+
+import { type ChildProcess, fork } from 'node:child_process';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { parseArgs } from 'node:util';
+import { TestEnsemble } from '../test/process/ensemble.ts';
+import { askSrvr } from '../test/process/four-letter-word.ts';
+import type { ServerKind } from '../test/process/server-process.ts';
+import { javaVersion, median, numberOf } from './figures.ts';
+import type { Outcome } from './overload-loads.ts';
+import { usageOf } from './process-usage.ts';
+
+/** `goal`: the highest acceptable ratio of our p99 to Apache's. */
+const SCENARIOS = [
+  { name: 'small-writes', goal: 1, what: '10 clients with 500 writes of 100 B in flight each' },
+  { name: 'large-writes', goal: 1, what: '4 clients with 8 writes of 500 kB in flight each' },
+  { name: 'large-reads', goal: 1, what: '1 client with 100 reads of 500 kB in flight' },
+  { name: 'lists', goal: 0.25, what: '10 clients listing 50,000 children' },
+  { name: 'reconnects', goal: 1, what: '9,000 sessions moving to another server at once' },
+] as const;
+type Scenario = (typeof SCENARIOS)[number];
+
+/** The test harness starts a JVM for a short life; a benchmark needs the production settings. */
+const JAVA_OPTIONS = '-XX:TieredStopAtLevel=4 -XX:-UseSerialGC -XX:+UseG1GC -Xmx1g';
+/** Background work that one side's round has left does not reach into the other's. */
+const REST_MS = 300;
+
+const { values } = parseArgs({
+  options: {
+    only: { type: 'string' },
+    rounds: { type: 'string', default: '5' },
+    seconds: { type: 'string', default: '3' },
+  },
+});
+const rounds = numberOf('rounds', values.rounds, 1);
+const roundMs = numberOf('seconds', values.seconds, 0.5) * 1000;
+const chosen = SCENARIOS.filter(({ name }) => values.only === undefined || name === values.only);
+if (chosen.length === 0) {
+  const names = SCENARIOS.map(({ name }) => name).join(', ');
+  throw new Error(`Cannot measure: only is "${values.only}", expected one of ${names}`);
+}
+
+interface Round {
+  readonly readP99Ms: number;
+  readonly writeP99Ms: number;
+  readonly floodPerSecond: number;
+  /** Of the three servers, for each operation of the flood. */
+  readonly cpuUs: number;
+}
+
+function nextOutcome(child: ChildProcess): Promise<Outcome> {
+  return new Promise((resolve, reject) => {
+    const onExit = (): void => reject(new Error('A load process exited'));
+    child.once('exit', onExit);
+    child.once('message', (message: Outcome | { error: string }) => {
+      child.off('exit', onExit);
+      if ('error' in message) reject(new Error(message.error));
+      else resolve(message);
+    });
+  });
+}
+
+class Contender {
+  readonly rounds: Round[] = [];
+  /** An election, or a lost session or connection; no more rounds are run then. */
+  failure: string | null = null;
+  readonly #ensemble: TestEnsemble;
+  readonly #loads: ChildProcess[] = [];
+  #leadership = '';
+
+  private constructor(ensemble: TestEnsemble) {
+    this.#ensemble = ensemble;
+  }
+
+  static async create(kind: ServerKind): Promise<Contender> {
+    const ensemble = await TestEnsemble.create({
+      kinds: [kind, kind, kind],
+      extra: ['clientPortListenBacklog=4096'],
+      environment: { _JAVA_OPTIONS: JAVA_OPTIONS },
+    });
+    return new Contender(ensemble);
+  }
+
+  async start({ name }: Scenario): Promise<void> {
+    await this.#ensemble.start();
+    const leader = await this.#ensemble.leader();
+    const followers = this.#ensemble.servers.filter((server) => server !== leader);
+    const ports = [...followers, leader].map(({ clientPort }) => String(clientPort));
+    for (const load of ['probe', name]) {
+      const child = fork(new URL('overload-process.js', import.meta.url), [load, ...ports]);
+      this.#loads.push(child);
+      await nextOutcome(child);
+    }
+    this.#leadership = await this.#readLeadership();
+  }
+
+  async runRound(isWarmUp: boolean): Promise<void> {
+    if (this.failure !== null) return;
+    try {
+      const round = await this.#measure();
+      if (!isWarmUp) this.rounds.push(round);
+    } catch (error) {
+      this.failure = (error as Error).message;
+    }
+    await sleep(REST_MS);
+    const leadership = await this.#readLeadership();
+    if (leadership !== this.#leadership) this.failure = 'There was an election';
+  }
+
+  async end(): Promise<void> {
+    for (const child of this.#loads) child.kill();
+    await this.#ensemble.end();
+  }
+
+  /** The probe runs until the flood's last request is answered. */
+  async #measure(): Promise<Round> {
+    const [probe, flood] = this.#loads as [ChildProcess, ChildProcess];
+    const pids = this.#ensemble.servers.map(({ pid }) => pid);
+    const before = usageOf(pids).processorUs;
+    const startMs = performance.now();
+    for (const child of this.#loads) child.send('start');
+    const timer = setTimeout(() => flood.send('stop'), roundMs);
+    const [{ count }, { readP99Ms = Number.NaN, writeP99Ms = Number.NaN }] = await Promise.all([
+      nextOutcome(flood).finally(() => probe.send('stop')),
+      nextOutcome(probe),
+    ]).finally(() => {
+      clearTimeout(timer);
+      flood.send('stop');
+    });
+    const floodPerSecond = (count * 1000) / (performance.now() - startMs);
+    const cpuUs = (usageOf(pids).processorUs - before) / count;
+    return { readP99Ms, writeP99Ms, floodPerSecond, cpuUs };
+  }
+
+  /** Each server's mode and epoch: every election changes the epoch. */
+  async #readLeadership(): Promise<string> {
+    const states = this.#ensemble.servers.map(async (server) => {
+      const zxid = await askSrvr(server.clientPort, 'Zxid');
+      return `${await server.mode()} ${zxid?.slice(0, -8)}`;
+    });
+    return (await Promise.all(states)).join();
+  }
+}
+
+function report({ name, what, goal }: Scenario, ours: Contender, apache: Contender): void {
+  console.log(`${name}: ${what}`);
+  const both = (key: keyof Round, digits: number): string =>
+    [ours, apache]
+      .map((side) => median(side.rounds.map((round) => round[key])).toFixed(digits))
+      .join(' against ');
+  for (const [label, key] of [
+    ['read ', 'readP99Ms'],
+    ['write', 'writeP99Ms'],
+  ] as const) {
+    const pairs = ours.rounds.slice(0, apache.rounds.length);
+    const ratios = pairs.map((round, index) => round[key] / (apache.rounds[index] as Round)[key]);
+    if (ratios.length === 0) continue;
+    const range = `${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)}`;
+    const verdict = `goal ${goal} ${median(ratios) <= goal ? 'met' : 'MISSED'}`;
+    const ratio = `${median(ratios).toFixed(2)} of Apache's (${range})`;
+    console.log(`  ${label} p99  ${ratio}, ${both(key, 1)} ms, ${verdict}`);
+  }
+  console.log(
+    `  flood      ${both('floodPerSecond', 0)} per s, ${both('cpuUs', 0)} µs of CPU each`,
+  );
+  console.log(`  Zabra      ${ours.failure ?? 'no election, no lost session'}`);
+  console.log(`  Apache     ${apache.failure ?? 'no election, no lost session'}`);
+}
+
+console.log(`Zabra on Node ${process.versions.node} against Apache 3.9.5 on ${javaVersion()}`);
+for (const scenario of chosen) {
+  const ours = await Contender.create('zabra');
+  const apache = await Contender.create('apache-3.9.5');
+  try {
+    await ours.start(scenario);
+    await apache.start(scenario);
+    for (let round = 0; round <= rounds; round++) {
+      const order = round % 2 === 0 ? [ours, apache] : [apache, ours];
+      for (const side of order) await side.runRound(round === 0);
+    }
+    report(scenario, ours, apache);
+    if (ours.failure !== null) process.exitCode = 1;
+  } finally {
+    await Promise.all([ours.end(), apache.end()]);
+  }
+}

@@ -1,0 +1,116 @@
+/** Large operations: each is announced before its work, and an unchanged list is encoded once. */
+
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { JuteReader, type JuteWriter, OpCode, Prng } from '@zabra/protocol';
+import { CACHED_CHILDREN_MIN } from '../tree/child-lists.ts';
+import { WatchMode } from '../tree/watch-mode.ts';
+import { LONG_TURN_WORK } from './bulk-work.ts';
+import { keeperBed } from './keeper-bed.test-kit.ts';
+import { ALICE, TestWatcher, StateBed } from './state-bed.test-kit.ts';
+
+const CHILDREN = 600;
+/** The work that the turn has left before it is a long one. */
+const ROOM = 50;
+const EPHEMERAL = 1;
+
+const list = (path: string) => (w: JuteWriter) => {
+  w.string(path);
+  w.bool(false);
+};
+
+function checks(w: JuteWriter): void {
+  for (let n = 0; n < CHILDREN; n++) {
+    w.int(OpCode.check);
+    w.bool(false);
+    w.int(-1);
+    w.string('/p');
+    w.int(-1);
+  }
+  w.int(-1);
+  w.bool(true);
+  w.int(-1);
+}
+
+function removal(w: JuteWriter): void {
+  w.string('/p');
+  w.int(CHILDREN + 1);
+}
+
+/** Each row prepares its operation and returns it. */
+const OPERATIONS: Record<string, (bed: StateBed) => () => unknown> = {
+  'preparing closeSession': (bed) => () => bed.prepare(OpCode.closeSession, () => {}),
+  'preparing a multi': (bed) => () => bed.prepare(OpCode.multi, checks),
+  'preparing removeRecursive': (bed) => () => bed.prepare(OpCode.removeRecursive, removal),
+  'applying closeSession': (bed) => applying(bed, OpCode.closeSession, () => {}),
+  'applying removeRecursive': (bed) => applying(bed, OpCode.removeRecursive, removal),
+  getChildren: (bed) => () => bed.read(OpCode.getChildren, list('/p')),
+  getEphemerals: (bed) => () => bed.read(OpCode.getEphemerals, (w) => w.string('/')),
+  getAllChildrenNumber: (bed) => () => bed.read(OpCode.getAllChildrenNumber, (w) => w.string('/p')),
+  'removing the watches of a connection': ({ state }) => {
+    const watcher = new TestWatcher(1);
+    state.addWatcher(watcher);
+    for (let n = 0; n < CHILDREN; n++) state.database.watches.add(`/p/${n}`, 1, WatchMode.CHILD);
+    return () => state.removeWatcher(watcher);
+  },
+};
+
+function applying(bed: StateBed, opcode: number, body: (w: JuteWriter) => void): () => unknown {
+  const prepared = bed.prepare(opcode, body, ALICE);
+  return () => bed.apply(prepared);
+}
+
+describe('BulkWork', () => {
+  it('does not count ordinary requests', () => {
+    const bed = new StateBed();
+    const { bulk } = bed.state.database;
+    bulk.onLongTurn = () => assert.fail('a long turn was announced');
+    bulk.beforeChanges(LONG_TURN_WORK - 1);
+    bed.create('/p', { data: new Uint8Array(500_000) });
+    assert.equal(bed.read(OpCode.getChildren, list('/')).err, 'OK');
+  });
+
+  for (const [name, prepare] of Object.entries(OPERATIONS)) {
+    it(`announces a long turn once, before the tree changes: ${name}`, () => {
+      const bed = keeperBed();
+      bed.create('/p');
+      for (let n = 0; n < CHILDREN; n++) bed.create(`/p/${n}`, { flags: EPHEMERAL });
+      const run = prepare(bed);
+      const { bulk, tree } = bed.state.database;
+      const counts: number[] = [];
+      bulk.onTurn();
+      bulk.onLongTurn = () => counts.push(tree.nodes.count);
+      bulk.beforeChanges(LONG_TURN_WORK - ROOM);
+      assert.equal(counts.length, 0);
+      const before = tree.nodes.count;
+      run();
+      assert.deepEqual(counts, [before]);
+    });
+  }
+});
+
+describe('a long child list', () => {
+  it('is current after any change, and is encoded only after one', () => {
+    const bed = new StateBed();
+    const prng = new Prng(26);
+    const model = new Set<string>();
+    const toggle = (name: string): void => {
+      if (model.delete(name)) return bed.delete(`/p/${name}`);
+      model.add(name);
+      bed.create(`/p/${name}`);
+    };
+    bed.create('/p');
+    for (let n = 0; n < CACHED_CHILDREN_MIN + 20; n++) toggle(`c${n}`);
+    for (let step = 0; step < 100; step++) {
+      const changes = step === 0 ? 1 : prng.below(3);
+      for (let n = 0; n < changes; n++) toggle(`c${prng.below(10)}`);
+      if (changes > 0) assert.equal(bed.state.database.tree.cacheBytes, 0);
+      const { body } = bed.read(OpCode.getChildren, list('/p'));
+      const r = new JuteReader().reset(body, 0, body.length);
+      const names = Array.from({ length: r.int() }, () => r.string());
+      assert.deepEqual(names, [...model]);
+      assert.equal(bed.state.readCost >= model.size, changes > 0);
+      assert.ok(bed.state.database.tree.cacheBytes > body.length);
+    }
+  });
+});

@@ -1,0 +1,45 @@
+/**
+ * BulkWork: counts the work of operations whose size has no small bound, before they do it. They
+ * are atomic and cannot be spread over turns, so a member warns its peers that it will be silent
+ * (ADR 34). The unit is the deletion of one znode, a few microseconds. Ordinary requests are not
+ * counted.
+ */
+
+/** Work in one turn from which the turn is a long one: some tens of milliseconds on an idle CPU. */
+export const LONG_TURN_WORK = 10_000;
+/** So many names are listed, znodes visited or watches removed in the time of one unit. */
+const VISITS_PER_UNIT = 8;
+/** A multi has at most one operation in so many bytes. */
+const MULTI_BYTES_PER_UNIT = 16;
+/** So many bytes are copied, checksummed and sent in the time of one unit. */
+const BYTES_PER_UNIT = 1024;
+/** A transaction up to this size is ordinary, unless it is a multi. */
+const ORDINARY_BYTES_MAX = 1 << 20;
+/** So is a multi up to this size. */
+const ORDINARY_MULTI_BYTES_MAX = 4096;
+
+export class BulkWork {
+  /** Called at most once a turn, in the middle of an operation. Must not touch the state. */
+  onLongTurn: () => void = () => undefined;
+  #work = 0;
+
+  onTurn(): void {
+    this.#work = 0;
+  }
+
+  beforeChanges(count: number): void {
+    const before = this.#work;
+    this.#work += count;
+    if (before < LONG_TURN_WORK && this.#work >= LONG_TURN_WORK) this.onLongTurn();
+  }
+
+  beforeVisits(count: number): void {
+    if (count >= VISITS_PER_UNIT) this.beforeChanges(Math.floor(count / VISITS_PER_UNIT));
+  }
+
+  /** Before a write request or a transaction of that size is processed. */
+  beforeWrite(bytes: number, isMulti: boolean): void {
+    if (bytes <= (isMulti ? ORDINARY_MULTI_BYTES_MAX : ORDINARY_BYTES_MAX)) return;
+    this.beforeChanges(Math.floor(bytes / (isMulti ? MULTI_BYTES_PER_UNIT : BYTES_PER_UNIT)));
+  }
+}

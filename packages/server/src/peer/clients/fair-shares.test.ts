@@ -1,0 +1,165 @@
+/** Fair shares as clients see them: who is answered in which turn, and that nothing is lost. */
+
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { JuteWriter, OpCode, Xid } from '@zabra/protocol';
+import type { BedClient } from '../bed-client.test-kit.ts';
+import { ServerBed } from '../server-bed.test-kit.ts';
+import { SHARE_WORK, TURN_WORK_MAX } from './fair-shares.ts';
+
+const LARGE = 300_000;
+
+function bedWith(sizes: Readonly<Record<string, number>>): ServerBed {
+  const bed = new ServerBed();
+  const client = bed.client();
+  for (const [path, bytes] of Object.entries(sizes)) client.create(1, path, new Uint8Array(bytes));
+  bed.run();
+  return bed;
+}
+
+/** Reads with the xids 1 to `count`, which reach the server in one read. */
+function pipeline(client: BedClient, count: number, path: string): void {
+  const w = new JuteWriter();
+  for (let xid = 1; xid <= count; xid++) {
+    const frame = w.reserve(4);
+    w.int(xid);
+    w.int(OpCode.getData);
+    w.string(path);
+    w.bool(false);
+    w.patchInt(frame, w.position - frame - 4);
+  }
+  client.sendRaw(w.toBytes());
+}
+
+const upTo = (count: number): number[] => Array.from({ length: count }, (_, n) => n + 1);
+
+describe('fair shares', () => {
+  it('answer a light client in every turn, and one large read of ten flooding clients', () => {
+    const bed = bedWith({ '/large': LARGE, '/small': 10 });
+    const floods = upTo(10).map(() => bed.client());
+    const light = bed.client();
+    for (const client of floods) pipeline(client, 4, '/large');
+    bed.turn();
+    for (const client of floods) client.raw();
+    const served: number[] = [];
+    for (let xid = 1; xid <= 20; xid++) {
+      light.getData(xid, '/small');
+      bed.turn();
+      assert.deepEqual(light.xids(), [xid]);
+      served.push(...floods.flatMap((client, index) => client.xids().map(() => index)));
+      assert.equal(served.length, xid);
+    }
+    for (const index of floods.keys()) assert.equal(served.filter((n) => n === index).length, 2);
+  });
+
+  it('divide bytes, not requests, among clients that flood', () => {
+    const bed = bedWith({ '/large': 2 * LARGE, '/medium': LARGE / 10 });
+    const [large, medium] = [bed.client(), bed.client()];
+    pipeline(large, 100, '/large');
+    pipeline(medium, 1000, '/medium');
+    for (let turn = 0; turn < 30; turn++) bed.turn();
+    const ratio = large.raw().length / medium.raw().length;
+    assert.ok(ratio > 0.75 && ratio < 1.33, `ratio ${ratio}`);
+  });
+
+  it('spread the reads that waited for a write over turns, in order', () => {
+    const bed = bedWith({ '/large': LARGE });
+    const client = bed.client();
+    bed.disk.isLogStuck = true;
+    client.create(0, '/a');
+    pipeline(client, 8, '/large');
+    bed.run();
+    bed.disk.isLogStuck = false;
+    const xids: number[] = [];
+    for (let turn = 0; turn < 12; turn++) {
+      bed.turn();
+      const now = client.xids();
+      assert.ok(now.filter((xid) => xid > 0).length <= 2, now.join());
+      xids.push(...now);
+    }
+    assert.deepEqual(xids, [0, ...upTo(8)]);
+  });
+
+  it('never let a deferred read see a later write of its client', () => {
+    const bed = bedWith({ '/large': LARGE });
+    const client = bed.client();
+    client.create(0, '/a');
+    pipeline(client, 6, '/large');
+    client.setData(7, '/large', new Uint8Array(1));
+    bed.run();
+    const sizes = client.replies().map(({ body }) => body.length > LARGE);
+    assert.deepEqual(sizes, [false, true, true, true, true, true, true, false]);
+  });
+
+  it('bound a turn in which many clients ask at once, but not for pings and returning sessions', () => {
+    const bed = bedWith({ '/large': 1_000_000 });
+    const crowd = upTo(24).map(() => bed.client());
+    const pinging = bed.client();
+    const session = bed.connect().handshake();
+    const returning = bed.connect();
+    for (const client of crowd) client.getData(1, '/large');
+    pinging.request(Xid.PING, OpCode.ping);
+    returning.greet({ session });
+    bed.turn();
+    const answered = crowd.filter((client) => client.raw().length > 0).length;
+    assert.ok(answered <= TURN_WORK_MAX / 1_000_000 + 2, `${answered} were answered`);
+    assert.deepEqual(pinging.xids(), [Xid.PING]);
+    assert.equal(returning.response()?.sessionLo, session?.sessionLo);
+    bed.run();
+    assert.equal(crowd.filter((client) => client.raw().length > 0).length, 24 - answered);
+  });
+
+  it('keep reading a light writer while another fills globalOutstandingLimit', () => {
+    const bed = new ServerBed({ globalOutstandingLimit: 100 });
+    const [flood, light] = [bed.client(), bed.client()];
+    bed.disk.isLogStuck = true;
+    for (const client of [flood, light]) {
+      for (const xid of upTo(200)) client.setData(xid, '/', new Uint8Array(1));
+      bed.run();
+    }
+    assert.deepEqual([flood.connection.queue.length, light.connection.queue.length], [101, 25]);
+    bed.disk.isLogStuck = false;
+    bed.run();
+    assert.deepEqual([flood.xids(), light.xids()], [upTo(200), upTo(200)]);
+  });
+
+  it('still run the deferred requests of a client that hangs up', () => {
+    const bed = bedWith({ '/large': SHARE_WORK, '/a': 0 });
+    const client = bed.client();
+    const w = new JuteWriter();
+    for (const opcode of [OpCode.getData, OpCode.closeSession]) {
+      w.int(19);
+      w.int(1);
+      w.int(opcode);
+      w.string('/large');
+      w.bool(false);
+    }
+    const { sessions } = bed.server.state.database;
+    const before = sessions.size;
+    bed.onClientBytes(client.connection.id, w.toBytes());
+    assert.ok(client.connection.awaitsShare);
+    client.hangUp();
+    bed.run();
+    assert.equal(sessions.size, before - 1);
+  });
+});
+
+describe('a raised jute.maxbuffer', () => {
+  for (const [juteMaxBufferBytes, closed] of [
+    [0xfffff, 'cut'],
+    [4 << 20, ''],
+  ] as const) {
+    it(`of ${juteMaxBufferBytes} ${closed ? 'leaves' : 'raises'} the limit of output`, () => {
+      const bed = new ServerBed({ juteMaxBufferBytes, clientOutputBytesMax: 100_000 });
+      const client = bed.client();
+      client.create(1, '/a', new Uint8Array(LARGE));
+      bed.run();
+      const logged: string[] = [];
+      bed.server.log = (_level, _source, message) => logged.push(message);
+      client.getData(2, '/a');
+      bed.run();
+      assert.equal(client.closed, closed);
+      assert.equal(/raise zabra\.clientOutputBytesMax/.test(logged.join()), closed === 'cut');
+    });
+  }
+});

@@ -1,0 +1,95 @@
+/**
+ * FairShares: which connection is served next when some cause much more work than others (ADR 34).
+ * This is start-time fair queuing. Work is measured in bytes, and entries are converted to bytes.
+ * Each connection's work advances its `workMark`; a virtual clock advances by up to a share per turn.
+ * A connection within a share of the clock is served as soon as its bytes arrive. Any other waits for
+ * the end of a turn, where the lowest marks go first until the turn's budget is used.
+ *
+ * No capacity is left unused: every turn serves at least one waiting connection. This file knows
+ * neither requests nor sockets.
+ */
+
+/** Work that one connection may cause in a turn without waiting; about a millisecond. */
+export const SHARE_WORK = 256 * 1024;
+/** Work in one turn beyond which every connection waits, so that many shares cannot add up. */
+export const TURN_WORK_MAX = 64 * SHARE_WORK;
+/** Work of a request apart from its bytes. */
+export const REQUEST_WORK = 128;
+/** Work of visiting one znode or ACL entry. */
+export const ENTRY_WORK = 128;
+
+export interface Shareholder {
+  /** The virtual time at which its work so far is paid for. */
+  workMark: number;
+  /** The work that took it over its share; 0 while it is within its share. */
+  excessWork: number;
+  /** It is in the queue. */
+  awaitsShare: boolean;
+}
+
+export class FairShares<Holder extends Shareholder> {
+  #clock = 0;
+  #turnWork = 0;
+  #waiting: Holder[] = [];
+  #isServing = false;
+
+  get hasWaiting(): boolean {
+    return this.#waiting.length > 0;
+  }
+
+  charge(holder: Holder, work: number): void {
+    const mark = Math.max(holder.workMark, this.#clock) + work;
+    holder.workMark = mark;
+    this.#turnWork += work;
+    if (mark - this.#clock > SHARE_WORK) holder.excessWork = work;
+  }
+
+  /** Whether its next request has to wait. */
+  mustWait(holder: Holder): boolean {
+    if (holder.excessWork > 0 || holder.awaitsShare) return true;
+    return this.#turnWork > TURN_WORK_MAX && !this.#isServing;
+  }
+
+  enqueue(holder: Holder): void {
+    if (holder.awaitsShare) return;
+    holder.awaitsShare = true;
+    this.#waiting.push(holder);
+  }
+
+  /**
+   * Once a turn. `hasWork` tells whether a connection has anything to be served; one that has not
+   * leaves the queue and keeps its debt. `serve` may charge and enqueue again.
+   */
+  endTurn(hasWork: (holder: Holder) => boolean, serve: (holder: Holder) => void): void {
+    if (this.#waiting.length > 0) this.#serveWaiting(hasWork, serve);
+    // Idle turns do not count, so that the clock stays far below 2^53.
+    this.#clock += Math.min(this.#turnWork, SHARE_WORK);
+    this.#turnWork = 0;
+  }
+
+  #serveWaiting(hasWork: (holder: Holder) => boolean, serve: (holder: Holder) => void): void {
+    // The sort is stable, so equal marks keep the order of arrival.
+    const waiting = this.#waiting.sort((a, b) => a.workMark - b.workMark);
+    this.#waiting = [];
+    let budget = SHARE_WORK;
+    for (const holder of waiting) {
+      const isDue = hasWork(holder);
+      if (isDue && budget <= 0) {
+        this.#waiting.push(holder);
+        continue;
+      }
+      holder.awaitsShare = false;
+      // A large request that is still arriving is charged later: assume it is like the last one.
+      const expected = isDue ? holder.excessWork : 0;
+      if (isDue) {
+        this.#clock = Math.max(this.#clock, holder.workMark);
+        holder.excessWork = 0;
+      }
+      const before = this.#turnWork;
+      this.#isServing = true;
+      serve(holder);
+      this.#isServing = false;
+      budget -= Math.max(this.#turnWork - before, expected);
+    }
+  }
+}

@@ -1,0 +1,56 @@
+/**
+ * ChildLists: encoded child lists that have not changed since they were last read. The tree drops a
+ * list when a child comes or goes, so a list that is here is current. The least recently used lists
+ * make room. The bytes are never modified, so that any number of replies can refer to them.
+ */
+
+import { copyBytes } from '@zabra/protocol';
+
+/** A shorter list is encoded in a few microseconds. */
+export const CACHED_CHILDREN_MIN = 128;
+export const CHILD_LIST_BYTES_MAX = 16 * 1024 * 1024;
+/** The map's entry and the array's headers, approximately. */
+const ENTRY_BYTES = 256;
+
+export class ChildLists {
+  /** By the parent's ref. The order of insertion is the order of use. */
+  readonly #lists = new Map<number, Uint8Array>();
+  #bytes = 0;
+
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  find(parent: number): Uint8Array | null {
+    const list = this.#lists.get(parent);
+    if (list === undefined) return null;
+    this.#lists.delete(parent);
+    this.#lists.set(parent, list);
+    return list;
+  }
+
+  /** Keeps a copy of buffer[start, end), unless it exceeds the whole cache. */
+  add(parent: number, buffer: Uint8Array, start: number, end: number): void {
+    const bytes = end - start + ENTRY_BYTES;
+    if (bytes > CHILD_LIST_BYTES_MAX) return;
+    this.drop(parent);
+    for (const oldest of this.#lists.keys()) {
+      if (this.#bytes + bytes <= CHILD_LIST_BYTES_MAX) break;
+      this.drop(oldest);
+    }
+    this.#lists.set(parent, copyBytes(buffer, start, end));
+    this.#bytes += bytes;
+  }
+
+  drop(parent: number): void {
+    const list = this.#bytes === 0 ? undefined : this.#lists.get(parent);
+    if (list === undefined) return;
+    this.#lists.delete(parent);
+    this.#bytes -= list.length + ENTRY_BYTES;
+  }
+
+  clear(): void {
+    this.#lists.clear();
+    this.#bytes = 0;
+  }
+}

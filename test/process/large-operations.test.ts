@@ -1,0 +1,79 @@
+/** Operations that take seconds or tens of megabytes, on real servers. */
+
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { test } from 'node:test';
+import { connect } from '@zabra/client';
+import { TestEnsemble } from './ensemble.ts';
+import { expireLargeSession } from './large-session.ts';
+import { programIn } from './releases.ts';
+import { ROOT } from './server-process.ts';
+
+const JUTE_MAXBUFFER = 200_000_000;
+
+test('a session with 300,000 ephemerals expires without an election', async () => {
+  const extra = ['maxSessionTimeout=4000', 'snapCount=1000000'];
+  await TestEnsemble.run({ kinds: ['zabra', 'zabra', 'zabra'], extra }, async (ensemble) => {
+    await ensemble.start();
+    await expireLargeSession(ensemble, 300_000);
+  });
+});
+
+function shell(servers: string, flags: string, ...words: string[]) {
+  const args = [programIn(ROOT), 'shell', '-server', servers, ...words];
+  const options = { env: { ...process.env, CLIENT_JVMFLAGS: flags }, maxBuffer: JUTE_MAXBUFFER };
+  return new Promise<{ failed: boolean; stdout: string; stderr: string }>((resolve) => {
+    execFile(process.execPath, args, options, (error, stdout, stderr) =>
+      resolve({ failed: error !== null, stdout, stderr }),
+    );
+  });
+}
+
+test('a child list of 73 MB is listed and deleted once jute.maxbuffer allows it', async () => {
+  const environment = { JVMFLAGS: `-Djute.maxbuffer=${JUTE_MAXBUFFER}` };
+  await TestEnsemble.run({ kinds: ['zabra'], environment }, async (ensemble) => {
+    await ensemble.start();
+    const servers = ensemble.connectString;
+    const client = await connect(servers);
+    try {
+      await client.create('/list', null);
+      const names = Array.from({ length: 7300 }, (_, n) => String(n).padStart(10_000, 'x'));
+      await Promise.all(names.map((name) => client.create(`/list/${name}`, null)));
+      await assert.rejects(client.getChildren('/list'), /limit is 67108864 \(replyBytesMax\)/);
+      const refused = await shell(servers, '', 'ls', '/list');
+      assert.match(refused.stderr, /has 730\d{5} bytes.*add -Djute\.maxbuffer/);
+      const listed = await shell(servers, environment.JVMFLAGS, 'ls', '/list');
+      assert.ok(listed.stdout.includes(`[${names.toSorted().join(', ')}]`), listed.stderr);
+      const deleted = await shell(servers, environment.JVMFLAGS, 'deleteall', '/list');
+      assert.equal(deleted.failed, false, deleted.stderr);
+      assert.equal(await client.exists('/list'), null);
+    } finally {
+      await client.close();
+    }
+  });
+});
+
+test('readers of a cached child list get whole replies, between others and across changes', async () => {
+  await TestEnsemble.run({ kinds: ['zabra'] }, async (ensemble) => {
+    await ensemble.start();
+    const client = await connect(ensemble.connectString);
+    try {
+      await client.create('/list', 'data');
+      const names = Array.from({ length: 300 }, (_, n) => String(n).padStart(200, 'x'));
+      await Promise.all(names.map((name) => client.create(`/list/${name}`, null)));
+      const calls: Promise<unknown>[] = [];
+      for (let step = 0; step < 200; step++) {
+        if (step % 50 === 49) calls.push(client.delete(`/list/${names.pop()}`));
+        const expected = [...names];
+        const listing = client.getChildren('/list').then(({ children, stat }) => {
+          assert.deepEqual(children, expected);
+          assert.equal(stat.numChildren, expected.length);
+        });
+        calls.push(listing, client.getData('/list'));
+      }
+      await Promise.all(calls);
+    } finally {
+      await client.close();
+    }
+  });
+});
