@@ -16,7 +16,9 @@ process.on('message', (message) => {
   if (isOver) return;
   load
     .run(() => isOver)
-    .catch((error: Error) => ({ error: error.message }))
-    .then((outcome) => process.send?.(outcome));
+    .then(
+      (outcome) => process.send?.(outcome),
+      (error: Error) => process.send?.({ error: error.message }),
+    );
 });
 process.send?.({ count: 0 });

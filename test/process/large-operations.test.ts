@@ -53,7 +53,7 @@ test('a child list of 73 MB is listed and deleted once jute.maxbuffer allows it'
   });
 });
 
-test('readers of a cached child list get whole replies, between others and across changes', async () => {
+test('a cached child list arrives whole, between other replies and across changes', async () => {
   await TestEnsemble.run({ kinds: ['zabra'] }, async (ensemble) => {
     await ensemble.start();
     const client = await connect(ensemble.connectString);
@@ -61,15 +61,15 @@ test('readers of a cached child list get whole replies, between others and acros
       await client.create('/list', 'data');
       const names = Array.from({ length: 300 }, (_, n) => String(n).padStart(200, 'x'));
       await Promise.all(names.map((name) => client.create(`/list/${name}`, null)));
+      const expectList = async (expected: readonly string[]): Promise<void> => {
+        const { children, stat } = await client.getChildren('/list');
+        assert.deepEqual(children, expected);
+        assert.equal(stat.numChildren, expected.length);
+      };
       const calls: Promise<unknown>[] = [];
       for (let step = 0; step < 200; step++) {
         if (step % 50 === 49) calls.push(client.delete(`/list/${names.pop()}`));
-        const expected = [...names];
-        const listing = client.getChildren('/list').then(({ children, stat }) => {
-          assert.deepEqual(children, expected);
-          assert.equal(stat.numChildren, expected.length);
-        });
-        calls.push(listing, client.getData('/list'));
+        calls.push(expectList([...names]), client.getData('/list'));
       }
       await Promise.all(calls);
     } finally {

@@ -16,12 +16,11 @@ export async function expireLargeSession(ensemble: TestEnsemble, count: number):
   const epoch = async () => (await askSrvr(leader.clientPort, 'Zxid'))?.slice(0, -8);
   const epochBefore = await epoch();
   const owner = await connect(`127.0.0.1:${leader.clientPort}`);
-  let next = 0;
   try {
     await owner.create('/large', null);
-    const fill = async (): Promise<void> => {
-      while (next < count) {
-        const paths = Array.from({ length: BATCH }, () => `/large/ephemeral-${next++}`);
+    const fill = async (_: unknown, lane: number): Promise<void> => {
+      for (let first = lane * BATCH; first < count; first += BATCH * BATCHES_IN_FLIGHT) {
+        const paths = Array.from({ length: BATCH }, (__, n) => `/large/ephemeral-${first + n}`);
         await owner.multi(paths.map((path) => ({ op: 'create', path, ephemeral: true })));
       }
     };

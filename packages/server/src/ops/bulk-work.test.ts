@@ -11,7 +11,7 @@ import { ALICE, TestWatcher, StateBed } from './state-bed.test-kit.ts';
 
 const CHILDREN = 600;
 /** The work that the turn has left before it is a long one. */
-const ROOM = 50;
+const ROOM = 30;
 const EPHEMERAL = 1;
 
 const list = (path: string) => (w: JuteWriter) => {

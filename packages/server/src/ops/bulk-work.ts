@@ -8,15 +8,11 @@
 /** Work in one turn from which the turn is a long one: some tens of milliseconds on an idle CPU. */
 export const LONG_TURN_WORK = 10_000;
 /** So many names are listed, znodes visited or watches removed in the time of one unit. */
-const VISITS_PER_UNIT = 8;
-/** A multi has at most one operation in so many bytes. */
-const MULTI_BYTES_PER_UNIT = 16;
+const VISITS_PER_UNIT = 16;
 /** So many bytes are copied, checksummed and sent in the time of one unit. */
 const BYTES_PER_UNIT = 1024;
-/** A transaction up to this size is ordinary, unless it is a multi. */
+/** A transaction up to this size is ordinary. */
 const ORDINARY_BYTES_MAX = 1 << 20;
-/** So is a multi up to this size. */
-const ORDINARY_MULTI_BYTES_MAX = 4096;
 
 export class BulkWork {
   /** Called at most once a turn, in the middle of an operation. Must not touch the state. */
@@ -37,9 +33,8 @@ export class BulkWork {
     if (count >= VISITS_PER_UNIT) this.beforeChanges(Math.floor(count / VISITS_PER_UNIT));
   }
 
-  /** Before a write request or a transaction of that size is processed. */
-  beforeWrite(bytes: number, isMulti: boolean): void {
-    if (bytes <= (isMulti ? ORDINARY_MULTI_BYTES_MAX : ORDINARY_BYTES_MAX)) return;
-    this.beforeChanges(Math.floor(bytes / (isMulti ? MULTI_BYTES_PER_UNIT : BYTES_PER_UNIT)));
+  /** Before a request or a transaction of that size is processed. */
+  beforeBytes(bytes: number): void {
+    if (bytes > ORDINARY_BYTES_MAX) this.beforeChanges(Math.floor(bytes / BYTES_PER_UNIT));
   }
 }

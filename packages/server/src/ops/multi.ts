@@ -80,6 +80,7 @@ export class Multi {
     p.inMulti = true;
     while (this.#next(r) && !this.#done) {
       count++;
+      p.database.bulk.beforeChanges(1);
       const op = this.find(this.#type);
       if (op === null) continue;
       if (refusal === ErrorCode.OK) {
@@ -121,6 +122,7 @@ export class Multi {
       if (type === OpCode.error && refusal === ErrorCode.OK) refusal = errorAt(r);
     }
     if (r.failed) return ErrorCode.MARSHALLINGERROR;
+    a.database.bulk.beforeChanges(count);
     const { end } = r;
     r.position = bodyStart;
     for (let index = 0; index < count; index++) {

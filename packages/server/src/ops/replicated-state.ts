@@ -109,7 +109,7 @@ export class ReplicatedState implements LoadOwner {
   ): number {
     const p = this.#preparation;
     const start = entry.position;
-    this.database.bulk.beforeWrite(request.end - request.start, request.opcode === OpCode.multi);
+    this.database.bulk.beforeBytes(request.end - request.start);
     entry.long(request.sessionHi, request.sessionLo);
     entry.int(request.cxid);
     entry.zxid(zxid);
@@ -296,7 +296,7 @@ export class ReplicatedState implements LoadOwner {
     const r = a.reader.reset(buffer, start, end);
     result.reset();
     this.#readHeader(r);
-    this.database.bulk.beforeWrite(end - start, result.type === OpCode.multi);
+    this.database.bulk.beforeBytes(end - start);
     a.firesEvents = firesEvents;
     a.path = '';
     const code = this.#change(a, result.type);

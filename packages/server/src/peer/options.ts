@@ -18,7 +18,7 @@ export function packetBytesMax(config: PeerConfig): number {
 /** Earlier replies that may still be waiting when a reply of the largest size is written. */
 const EARLIER_OUTPUT_BYTES = 2 * 1024 * 1024;
 
-/** Most output that may wait for one client. A raised `jute.maxbuffer` makes room for its replies. */
+/** Most output that may wait for one client. A larger `jute.maxbuffer` raises it. */
 export function outputBytesMax({ clientOutputBytesMax, juteMaxBufferBytes }: PeerConfig): number {
   const isRaised = juteMaxBufferBytes > Math.max(JUTE_MAXBUFFER_DEFAULT, clientOutputBytesMax);
   return isRaised ? juteMaxBufferBytes + EARLIER_OUTPUT_BYTES : clientOutputBytesMax;

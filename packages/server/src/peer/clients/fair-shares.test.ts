@@ -91,7 +91,7 @@ describe('fair shares', () => {
     assert.deepEqual(sizes, [false, true, true, true, true, true, true, false]);
   });
 
-  it('bound a turn in which many clients ask at once, but not for pings and returning sessions', () => {
+  it('bound a turn in which many ask at once, except for pings and returning sessions', () => {
     const bed = bedWith({ '/large': 1_000_000 });
     const crowd = upTo(24).map(() => bed.client());
     const pinging = bed.client();

@@ -1,9 +1,9 @@
 /**
  * FairShares: which connection is served next when some cause much more work than others (ADR 34).
  * This is start-time fair queuing. Work is measured in bytes, and entries are converted to bytes.
- * Each connection's work advances its `workMark`; a virtual clock advances by up to a share per turn.
- * A connection within a share of the clock is served as soon as its bytes arrive. Any other waits for
- * the end of a turn, where the lowest marks go first until the turn's budget is used.
+ * Each connection's work advances its `workMark`; a virtual clock advances by up to a share per
+ * turn. A connection within a share of the clock is served as soon as its bytes arrive. Any other
+ * waits for the end of a turn, where the lowest marks go first until the turn's budget is used.
  *
  * No capacity is left unused: every turn serves at least one waiting connection. This file knows
  * neither requests nor sockets.

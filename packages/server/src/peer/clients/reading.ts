@@ -13,10 +13,11 @@
  * Whoever reads too slowly for our memory is closed.
  */
 
+import { OpCode } from '@zabra/protocol';
 import { outputBytesMax } from '../options.ts';
 import type { ServerContext } from '../server-context.ts';
 import type { ClientConnection } from './client-connection.ts';
-import { FairShares } from './fair-shares.ts';
+import { ENTRY_WORK, FairShares, REQUEST_WORK } from './fair-shares.ts';
 
 /** Output, bytes, above which a connection is neither answered nor read. */
 const OUTPUT_HIGH_BYTES = 1 << 20;
@@ -24,6 +25,8 @@ const OUTPUT_HIGH_BYTES = 1 << 20;
 const CHOKED_INPUT_BYTES = 1 << 16;
 /** A ping with its length. No request that causes work fits in so few bytes. */
 const PING_BYTES = 12;
+/** Every operation of a multi is an entry, and takes at least 16 bytes. */
+const MULTI_WORK_PER_BYTE = ENTRY_WORK / 16;
 
 export class Reading {
   /** Nothing is read from sessions. */
@@ -86,6 +89,17 @@ export class Reading {
     return true;
   }
 
+  beforeRequest(connection: ClientConnection, opcode: number, bytes: number): void {
+    const work = opcode === OpCode.multi ? bytes * MULTI_WORK_PER_BYTE : bytes;
+    this.#shares.charge(connection, REQUEST_WORK + work);
+    this.#server.state.database.bulk.beforeBytes(bytes);
+  }
+
+  /** After a request: whether the next one of that connection may follow in this turn. */
+  takesMore(connection: ClientConnection): boolean {
+    return !this.isChoked(connection) && !this.defers(connection);
+  }
+
   charge(connection: ClientConnection, work: number): void {
     this.#shares.charge(connection, work);
   }
@@ -136,9 +150,9 @@ export class Reading {
       this.#server.log(
         'warn',
         'NIOServerCnxn',
-        `Closing ${connection.address}: ${waitingBytes} bytes of replies and events are waiting ` +
-          `for it, and the limit is ${this.#outputBytesMax}. The client reads too slowly or asked ` +
-          'for a larger reply. To allow more, raise zabra.clientOutputBytesMax',
+        `Closing ${connection.address}: ${waitingBytes} bytes of output are waiting ` +
+          `for it, and the limit is ${this.#outputBytesMax}. The client reads too slowly or ` +
+          'asked for a larger reply. To allow more, raise zabra.clientOutputBytesMax',
       );
       connection.closeNow();
       return;

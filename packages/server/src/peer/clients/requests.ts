@@ -28,7 +28,6 @@ import type { Authentication } from './authentication.ts';
 import type { BoundSessions } from './bound-sessions.ts';
 import { type ClientConnection, PendingRequest } from './client-connection.ts';
 import type { ClientConnections } from './client-connections.ts';
-import { ENTRY_WORK, REQUEST_WORK } from './fair-shares.ts';
 import type { LocalSessions } from './local-sessions.ts';
 import type { Reading } from './reading.ts';
 import { Replies } from './replies.ts';
@@ -100,12 +99,8 @@ export class Requests implements OrderClient {
     const request = this.#current;
     const { hi, lo } = session;
     request.set(hi, lo, xid, opcode, buffer, r.position, end, connection.identities);
-    const reading = this.#reading;
-    // Every operation of a multi is an entry, and takes at least 16 bytes.
-    const weight = opcode === OpCode.multi ? ENTRY_WORK / 16 : 1;
-    reading.charge(connection, REQUEST_WORK + (end - start) * weight);
-    if (!this.#onRequest(connection, request)) return false;
-    return !reading.isChoked(connection) && !reading.defers(connection);
+    this.#reading.beforeRequest(connection, opcode, end - start);
+    return this.#onRequest(connection, request) && this.#reading.takesMore(connection);
   }
 
   #onRequest(connection: ClientConnection, request: CurrentRequest): boolean {
@@ -272,7 +267,6 @@ export class Requests implements OrderClient {
       this.#log('PrepRequestProcessor', message);
       return this.#answer(this.#canned(connection, request, ErrorCode.UNIMPLEMENTED));
     }
-    state.database.bulk.beforeWrite(end - start, opcode === OpCode.multi);
     const form = this.#formOf(request);
     if (form === MultiForm.FREE_FAULT) {
       stats.malformedRequestCount++;

@@ -175,8 +175,7 @@ export class Learner {
 
   /** Our log is on stable storage up to `zxid`. */
   onSynced(zxid: number): void {
-    if (this.#step === 'over') return;
-    if (this.#traffic?.onSynced(zxid) === true) this.watch.onHeard();
+    if (this.#step !== 'over' && this.#traffic?.onSynced(zxid) === true) this.watch.onHeard();
   }
 
   /** What became of `LearnerHost.truncate`. */
