@@ -303,8 +303,7 @@ export class Requests implements OrderClient {
 
   /** A reply that needs no work but its turn. */
   #canned(connection: ClientConnection, request: OpRequest, code: PeerCode): PendingRequest {
-    const now = this.#server.nowMs();
-    const canned = new PendingRequest(connection, 'canned', request, NO_BODY, now);
+    const canned = new PendingRequest(connection, 'canned', request, NO_BODY, this.#server.nowMs());
     canned.err = code;
     return canned;
   }
