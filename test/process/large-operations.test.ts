@@ -53,6 +53,25 @@ test('a child list of 73 MB is listed and deleted once jute.maxbuffer allows it'
   });
 });
 
+test('pipelined large replies arrive whole while their buffers are reused', async () => {
+  await TestEnsemble.run({ kinds: ['zabra'] }, async (ensemble) => {
+    await ensemble.start();
+    const client = await connect(ensemble.connectString);
+    try {
+      const values = [1, 2, 3, 4, 5].map((n) => Buffer.alloc(400_000 + n * 50_000, n));
+      await Promise.all(values.map((value, n) => client.create(`/${n}`, value)));
+      const expectValue = async (_: unknown, index: number): Promise<void> => {
+        const n = index % values.length;
+        const { data } = await client.getData(`/${n}`);
+        assert.ok(data !== null && values[n]?.equals(data), `reply ${index} differs`);
+      };
+      await Promise.all(Array.from({ length: 300 }, expectValue));
+    } finally {
+      await client.close();
+    }
+  });
+});
+
 test('a cached child list arrives whole, between other replies and across changes', async () => {
   await TestEnsemble.run({ kinds: ['zabra'] }, async (ensemble) => {
     await ensemble.start();

@@ -8,7 +8,6 @@
  */
 
 import type net from 'node:net';
-import { JuteWriter } from '@zabra/protocol';
 import type { ListenKind, Output, SharedBytes } from '../peer/ready.ts';
 
 /** Reads of bare sockets land here; the machine consumes or copies before the callback returns. */
@@ -33,6 +32,12 @@ export interface ConnectionEvents {
   onClosed(connection: Connection, reason: string): void;
 }
 
+/** A buffer that is mostly empty is not worth holding while the network is behind. */
+function fillsLargeBuffer({ lane, bytes }: Output): boolean {
+  const isLarge = lane === 'client' && bytes.position > KEPT_OUTPUT_BYTES_MAX;
+  return isLarge && bytes.position * 4 > bytes.buffer.length;
+}
+
 export class Connection {
   readonly kind: ListenKind;
   readonly output: Output;
@@ -46,6 +51,8 @@ export class Connection {
   #isPaused = false;
   /** A large write was made since the last sweep. */
   #needsLargeBuffer = false;
+  /** Large buffers that the socket has given back; null unless large replies are being sent. */
+  #spares: Uint8Array[] | null = null;
   #reason = 'closed by the peer';
   /** Bytes still unsent at the last look, and until when that may stay so; only while closing. */
   #lingerBytes = 0;
@@ -116,6 +123,7 @@ export class Connection {
     const socket = this.#socket;
     if (socket === null || this.#isClosing || output.destroy || output.bytes.position === 0) return;
     if (output.shared) this.#writeShared(socket, output.shared);
+    else if (fillsLargeBuffer(output)) this.#writeLarge(socket);
     else this.#write(socket);
   }
 
@@ -123,7 +131,10 @@ export class Connection {
   trim(): void {
     const { lane, bytes } = this.output;
     const isLarge = lane === 'client' && bytes.buffer.length > KEPT_OUTPUT_BYTES_MAX;
-    if (isLarge && !this.#needsLargeBuffer && bytes.position === 0) this.#renewBuffer();
+    if (!this.#needsLargeBuffer) {
+      this.#spares = null;
+      if (isLarge && bytes.position === 0) this.#renewBuffer();
+    }
     this.#needsLargeBuffer = false;
   }
 
@@ -160,13 +171,32 @@ export class Connection {
     const chunk = isBehind
       ? Buffer.from(bytes.buffer.subarray(0, bytes.position))
       : Buffer.from(bytes.buffer.buffer, bytes.buffer.byteOffset, bytes.position);
-    if (bytes.position > KEPT_OUTPUT_BYTES_MAX) this.#needsLargeBuffer = true;
     bytes.reset();
     socket.write(chunk, this.#onWritten);
     const unsentBytes = socket.writableLength;
     this.output.unsentBytes = unsentBytes;
     const isLent = !isBehind && unsentBytes > 0;
     if (isLent) this.#renewBuffer();
+  }
+
+  /**
+   * Lends the buffer to the socket and uses it again afterwards. A new buffer for each large reply
+   * causes several full garbage collections per second, and every client waits for those.
+   */
+  #writeLarge(socket: net.Socket): void {
+    const { output } = this;
+    const { buffer, position } = output.bytes;
+    let isLent = false;
+    output.bytes.reset();
+    this.#needsLargeBuffer = true;
+    this.#spares ??= [];
+    socket.write(buffer.subarray(0, position), () => {
+      if (isLent) this.#spares?.push(buffer);
+      this.#onWritten();
+    });
+    output.unsentBytes = socket.writableLength;
+    isLent = output.unsentBytes > 0;
+    if (isLent) this.#renewBuffer(this.#spares.pop());
   }
 
   /** One gathering write. Only the bytes between the shared ones are copied. */
@@ -188,11 +218,10 @@ export class Connection {
   }
 
   /** Taken whole by the system, the buffer is free again; else the socket keeps it. */
-  #renewBuffer(): void {
+  #renewBuffer(buffer: Uint8Array = new Uint8Array(FRESH_OUTPUT_BYTES)): void {
     const { bytes } = this.output;
-    const fresh = new JuteWriter(FRESH_OUTPUT_BYTES);
-    bytes.buffer = fresh.buffer;
-    bytes.view = fresh.view;
+    bytes.buffer = buffer;
+    bytes.view = new DataView(buffer.buffer);
   }
 
   readonly #onWritten = (): void => {
