@@ -71,8 +71,14 @@ const EACH_TURN: ReadonlySet<string> = new Set([
 const TIMERS: ReadonlySet<string> = new Set(['io/log-pipe', 'io/open-files']);
 
 const fileOf = (place: string): string => place.split(' ')[0] ?? '';
+/** These count the work of a request, and answer whether its connection may go on. */
+const METERS: ReadonlySet<string> = new Set([
+  'ops/bulk-work',
+  'peer/clients/fair-shares',
+  'peer/clients/reading',
+]);
 /** Where it is only counted. */
-const isCount = ({ to }: Entry): boolean => to.startsWith('peer/view/');
+const isCount = ({ to }: Entry): boolean => to.startsWith('peer/view/') || METERS.has(fileOf(to));
 
 /** The stops of `entries` without what is in `idle` too, in the order of the first time. */
 function stopsOf(entries: readonly Entry[], idle: readonly Entry[]): Entry[] {
