@@ -8,15 +8,14 @@
  */
 
 import type net from 'node:net';
-import { JuteWriter } from '@zabra/protocol';
-import type { ListenKind, Output } from '../peer/ready.ts';
+import type { ListenKind, Output, SharedBytes } from '../peer/ready.ts';
 
 /** Reads of bare sockets land here; the machine consumes or copies before the callback returns. */
 const sharedReadBuffer = Buffer.allocUnsafeSlow(64 * 1024);
 /** The same bytes as a plain array: ranges of a Buffer cost more, and whoever reads makes many. */
 const sharedReadBytes = new Uint8Array(sharedReadBuffer.buffer);
 
-/** A client's output buffer that grew beyond this is not kept for the next reply, bytes. */
+/** A client's output buffer that grew beyond this is kept only while replies need it, bytes. */
 const KEPT_OUTPUT_BYTES_MAX = 64 * 1024;
 const FRESH_OUTPUT_BYTES = 1024;
 
@@ -33,6 +32,12 @@ export interface ConnectionEvents {
   onClosed(connection: Connection, reason: string): void;
 }
 
+/** A buffer that is mostly empty is not worth holding while the network is behind. */
+function fillsLargeBuffer({ lane, bytes }: Output): boolean {
+  const isLarge = lane === 'client' && bytes.position > KEPT_OUTPUT_BYTES_MAX;
+  return isLarge && bytes.position * 4 > bytes.buffer.length;
+}
+
 export class Connection {
   readonly kind: ListenKind;
   readonly output: Output;
@@ -44,6 +49,10 @@ export class Connection {
   #isClosing = false;
   #isClosed = false;
   #isPaused = false;
+  /** A large write was made since the last sweep. */
+  #needsLargeBuffer = false;
+  /** Large buffers that the socket has given back; null unless large replies are being sent. */
+  #spares: Uint8Array[] | null = null;
   #reason = 'closed by the peer';
   /** Bytes still unsent at the last look, and until when that may stay so; only while closing. */
   #lingerBytes = 0;
@@ -103,9 +112,30 @@ export class Connection {
       if (output.closeAfterFlush) this.cut('closed by this server');
       return;
     }
-    if (output.bytes.position > 0 && !this.#isClosing) this.#write(socket);
+    this.send();
     if (output.closeAfterFlush && !this.#isClosing) this.#closeGently(socket, nowMs);
     if (!this.#isClosing) this.#setPaused(socket, output.pauseReading);
+  }
+
+  /** Writes what the output holds. */
+  send(): void {
+    const { output } = this;
+    const socket = this.#socket;
+    if (socket === null || this.#isClosing || output.destroy || output.bytes.position === 0) return;
+    if (output.shared) this.#writeShared(socket, output.shared);
+    else if (fillsLargeBuffer(output)) this.#writeLarge(socket);
+    else this.#write(socket);
+  }
+
+  /** Every few milliseconds: frees a large buffer that was not needed since the last call. */
+  trim(): void {
+    const { lane, bytes } = this.output;
+    const isLarge = lane === 'client' && bytes.buffer.length > KEPT_OUTPUT_BYTES_MAX;
+    if (!this.#needsLargeBuffer) {
+      this.#spares = null;
+      if (isLarge && bytes.position === 0) this.#renewBuffer();
+    }
+    this.#needsLargeBuffer = false;
   }
 
   /** Cuts a connection that is closing and gets nowhere. */
@@ -146,16 +176,52 @@ export class Connection {
     const unsentBytes = socket.writableLength;
     this.output.unsentBytes = unsentBytes;
     const isLent = !isBehind && unsentBytes > 0;
-    const isTooBig = this.output.lane === 'client' && bytes.buffer.length > KEPT_OUTPUT_BYTES_MAX;
-    if (isLent || isTooBig) this.#renewBuffer();
+    if (isLent) this.#renewBuffer();
+  }
+
+  /**
+   * Lends the buffer to the socket and uses it again afterwards. A new buffer for each large reply
+   * causes several full garbage collections per second, and every client waits for those.
+   */
+  #writeLarge(socket: net.Socket): void {
+    const { output } = this;
+    const { buffer, position } = output.bytes;
+    let isLent = false;
+    output.bytes.reset();
+    this.#needsLargeBuffer = true;
+    this.#spares ??= [];
+    socket.write(buffer.subarray(0, position), () => {
+      if (isLent) this.#spares?.push(buffer);
+      this.#onWritten();
+    });
+    output.unsentBytes = socket.writableLength;
+    isLent = output.unsentBytes > 0;
+    if (isLent) this.#renewBuffer(this.#spares.pop());
+  }
+
+  /** One gathering write. Only the bytes between the shared ones are copied. */
+  #writeShared(socket: net.Socket, shared: readonly SharedBytes[]): void {
+    const { output } = this;
+    const own = output.bytes.toBytes();
+    output.bytes.reset();
+    output.shared = null;
+    let from = 0;
+    socket.cork();
+    for (const { at, bytes } of shared) {
+      socket.write(own.subarray(from, at));
+      socket.write(bytes);
+      from = at;
+    }
+    socket.write(own.subarray(from), this.#onWritten);
+    socket.uncork();
+    output.unsentBytes = socket.writableLength;
   }
 
   /** Taken whole by the system, the buffer is free again; else the socket keeps it. */
-  #renewBuffer(): void {
+  #renewBuffer(buffer: Uint8Array = new Uint8Array(FRESH_OUTPUT_BYTES)): void {
     const { bytes } = this.output;
-    const fresh = new JuteWriter(FRESH_OUTPUT_BYTES);
-    bytes.buffer = fresh.buffer;
-    bytes.view = fresh.view;
+    bytes.buffer = buffer;
+    bytes.view = new DataView(buffer.buffer);
   }
 
   readonly #onWritten = (): void => {

@@ -100,7 +100,8 @@ export class Requests implements OrderClient {
     const request = this.#current;
     const { hi, lo } = session;
     request.set(hi, lo, xid, opcode, buffer, r.position, end, connection.identities);
-    return this.#onRequest(connection, request) && !this.#reading.isChoked(connection);
+    this.#reading.beforeRequest(connection, opcode, end - start);
+    return this.#onRequest(connection, request) && this.#reading.takesMore(connection);
   }
 
   #onRequest(connection: ClientConnection, request: CurrentRequest): boolean {
@@ -313,8 +314,7 @@ export class Requests implements OrderClient {
 
   /** A reply that needs no work but its turn. */
   #canned(connection: ClientConnection, request: OpRequest, code: PeerCode): PendingRequest {
-    const now = this.#server.nowMs();
-    const canned = new PendingRequest(connection, 'canned', request, NO_BODY, now);
+    const canned = new PendingRequest(connection, 'canned', request, NO_BODY, this.#server.nowMs());
     canned.err = code;
     return canned;
   }

@@ -175,8 +175,7 @@ export class Learner {
 
   /** Our log is on stable storage up to `zxid`. */
   onSynced(zxid: number): void {
-    if (this.#step === 'over') return;
-    if (this.#traffic?.onSynced(zxid) === true) this.watch.onHeard();
+    if (this.#step !== 'over' && this.#traffic?.onSynced(zxid) === true) this.watch.onHeard();
   }
 
   /** What became of `LearnerHost.truncate`. */
@@ -222,6 +221,10 @@ export class Learner {
     if (this.#isWaitingForDisk) return;
     const late = this.watch.lateness(this.#step);
     if (late !== null) this.#leave(late);
+  }
+
+  announcePace(): void {
+    this.#traffic?.announcePace();
   }
 
   /** Ends the role; the peer settles the disk. */
