@@ -92,6 +92,28 @@ describe('a leader whose name the others do not know', { concurrency: 1 }, () =>
   });
 });
 
+describe('members without DNS', { concurrency: 1 }, () => {
+  const outages = { fails: { '*': 'failing' }, hangs: { '*': 'silent' }, 'knows no name': {} };
+  for (const [what, outage] of Object.entries(outages)) {
+    it(`elect a new leader while it ${what}`, async () => {
+      const hostsOf = (sid: number) => [`member-${sid}.test`];
+      await TestEnsemble.run({ kinds: ZABRA, hostsOf }, async (ensemble) => {
+        const file = join(ensemble.directory, 'names');
+        writeNames(file, Object.fromEntries([1, 2, 3].map((sid) => [hostsOf(sid), '127.0.0.1'])));
+        for (const server of ensemble.servers) Object.assign(server.environment, namedBy(file));
+        await ensemble.start();
+        const leader = await ensemble.leader();
+        writeNames(file, outage);
+        await leader.end('SIGKILL');
+        const next = await ensemble.leader(20_000);
+        const zk = await connect(`127.0.0.1:${next.clientPort}`, { sessionTimeoutMs: 10_000 });
+        await zk.create('/written', 'x');
+        await zk.close();
+      });
+    });
+  }
+});
+
 describe('members with IPv6 addresses', { concurrency: 1 }, () => {
   it('form an ensemble at ::1', async () => {
     await TestEnsemble.run({ kinds: ZABRA, hostsOf: () => ['[::1]'] }, async (ensemble) => {

@@ -2,7 +2,7 @@
  * Names as a file says them, for servers whose names appear, move and disappear while they run. A
  * server that is started with `--import` of this module looks names that end in `.test` up in the
  * file that ZABRA_TEST_NAMES names, at each look-up anew: lines of a name and an address. Others go
- * to the system.
+ * to the system. The name `*` with `failing` or `silent` simulates an outage of DNS.
  */
 
 import dns from 'node:dns';
@@ -12,6 +12,8 @@ import { promisify } from 'node:util';
 
 const VARIABLE = 'ZABRA_TEST_NAMES';
 const SUFFIX = '.test';
+/** Longer than any test waits. */
+const SILENT_MS = 120_000;
 
 /** The variables of a server that goes by that file. */
 export function namedBy(file: string): Record<string, string> {
@@ -42,8 +44,13 @@ function install(file: string): void {
     }
     const done = last ?? (options as Done);
     const address = addressOf(file, name);
-    if (address === null) {
-      process.nextTick(done, new Error(`getaddrinfo ENOTFOUND ${name}`));
+    const outage = addressOf(file, '*');
+    const fail = (code: string): void =>
+      done(Object.assign(new Error(`getaddrinfo ${code} ${name}`), { code }));
+    if (outage !== null) {
+      setTimeout(fail, outage === 'silent' ? SILENT_MS : 0, 'EAI_AGAIN').unref();
+    } else if (address === null) {
+      process.nextTick(fail, 'ENOTFOUND');
     } else if (last !== undefined && (options as dns.LookupOptions).all === true) {
       process.nextTick(done, null, [{ address, family: 4 }]);
     } else {

@@ -31,7 +31,7 @@ export async function listenAt(
 ): Promise<net.AddressInfo> {
   // Without a host Node takes both families, or IPv4 alone on a machine without IPv6.
   if (isEveryHost(host)) return await bind(server, options);
-  const addresses = await resolver.resolve(host);
+  const addresses = await resolver.resolve(host, { isOwn: true });
   if (!isWanted()) throw new Error('It is not wanted any more');
   let first: Error | null = null;
   for (const address of addresses) {

@@ -1,8 +1,8 @@
-/** Names are asked for anew each time, once at a time, and literals never. */
+/** Names are looked up each time, once at a time; without an answer, the last one is used. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { NameResolver } from './name-resolver.ts';
+import { NameCache, NameResolver } from './name-resolver.ts';
 
 describe('NameResolver', () => {
   for (const [host, wanted] of [
@@ -15,17 +15,60 @@ describe('NameResolver', () => {
     });
   }
 
-  it('answers everybody who waits for a name, IPv4 first, and asks again later', async () => {
-    const resolver = new NameResolver();
-    const first = resolver.resolve('localhost');
-    assert.equal(resolver.resolve('localhost'), first);
-    assert.equal((await first)[0], '127.0.0.1');
-    const second = resolver.resolve('localhost');
-    assert.notEqual(second, first);
-    assert.deepEqual(await second, await first);
+  it('puts IPv4 first', async () => {
+    assert.equal((await new NameResolver().resolve('localhost'))[0], '127.0.0.1');
   });
 
   it('gives a reason for a name that nobody knows', async () => {
     await assert.rejects(new NameResolver().resolve('no-such-host.invalid'), /no-such-host/);
+  });
+});
+
+/** Two resolvers of one process, which know "zk" at 10.0.0.1; the test answers further lookups. */
+async function knownName() {
+  const lookups: { resolve(found: string[]): void; reject(error: Error): void }[] = [];
+  const cache = new NameCache(
+    () => new Promise((resolve, reject) => void lookups.push({ resolve, reject })),
+  );
+  const warnings: string[] = [];
+  const resolver = new NameResolver((message) => void warnings.push(message), cache);
+  const answered = async (found: Promise<readonly string[]>, answer: string): Promise<string> => {
+    assert.equal(lookups.length, 1);
+    const lookup = lookups.shift();
+    if (answer.startsWith('E')) lookup?.reject(Object.assign(new Error(answer), { code: answer }));
+    else lookup?.resolve([answer]);
+    return await found.then(String, (error: Error) => error.message);
+  };
+  await answered(new NameResolver(null, cache).resolve('zk'), '10.0.0.1');
+  return { resolver, answered, warnings };
+}
+
+describe('NameResolver without DNS', () => {
+  it('uses the last address, warns once, and takes a new one with the first answer', async () => {
+    const { resolver, answered, warnings } = await knownName();
+    for (let round = 0; round < 2; round++) {
+      assert.equal(await answered(resolver.resolve('zk'), 'EAI_AGAIN'), '10.0.0.1');
+    }
+    assert.deepEqual(warnings, [
+      'Cannot resolve "zk": EAI_AGAIN. Using its last known address 10.0.0.1',
+    ]);
+    assert.equal(await answered(resolver.resolve('other'), 'EAI_AGAIN'), 'EAI_AGAIN');
+    assert.equal(await answered(resolver.resolve('zk'), '10.0.0.2'), '10.0.0.2');
+  });
+
+  it('does not wait for a lookup that hangs, starts no other, and keeps its answer', async () => {
+    const { resolver, answered } = await knownName();
+    for (let round = 0; round < 2; round++)
+      assert.deepEqual(await resolver.resolve('zk'), ['10.0.0.1']);
+    await answered(Promise.resolve([]), '10.0.0.2');
+    await new Promise(setImmediate);
+    assert.equal(await answered(resolver.resolve('zk'), 'EAI_AGAIN'), '10.0.0.2');
+  });
+
+  it('trusts that a name was removed, except for its own listeners', async () => {
+    const { resolver, answered } = await knownName();
+    assert.equal(await answered(resolver.resolve('zk'), 'ENOTFOUND'), 'ENOTFOUND');
+    assert.equal(await answered(resolver.resolve('zk'), 'EAI_AGAIN'), 'EAI_AGAIN');
+    assert.equal(await answered(resolver.resolve('zk', { isOwn: true }), 'ENOTFOUND'), '10.0.0.1');
   });
 });

@@ -1,32 +1,117 @@
 /**
- * Names to addresses, anew for each dial, since the address behind a name changes when a member
- * moves. The system's resolver blocks a thread of the pool that the disk uses as well, so a name
- * is asked for once at a time, however many dials wait for it. IPv4 comes first, as Java has it.
+ * Names to addresses, looked up for each dial, because the address of a name changes when a member
+ * moves. The system's resolver blocks a thread of the pool that the disk uses as well, so there is
+ * one lookup of a name at a time, however many dials wait for it. IPv4 comes first, as in Java.
+ *
+ * An election must not depend on DNS: when a lookup fails or is slow, the last known addresses are
+ * used, and its answer, if one comes, serves the next caller. An answer that the name does not
+ * exist is trusted, because its old address may belong to another host by now.
  */
 
 import dns from 'node:dns/promises';
 import net from 'node:net';
 import { unbracketed } from '@zabra/protocol';
 
-export class NameResolver {
-  readonly #asked = new Map<string, Promise<readonly string[]>>();
+/** How long a lookup may delay callers for whom there is a known address. */
+const LOOKUP_WAIT_MS = 100;
+/** The names that were resolved least recently are forgotten. */
+const NAMES_MAX = 1024;
 
-  /** Rejects with the reason why there is no address. */
-  resolve(host: string): Promise<readonly string[]> {
-    const literal = unbracketed(host);
-    // No name has a colon; `net.isIP` would compile its pattern for IPv6 to find that out.
-    if (literal.includes(':') || net.isIPv4(literal)) return Promise.resolve([literal]);
-    const asked = this.#asked.get(host) ?? this.#lookUp(host);
-    this.#asked.set(host, asked);
-    return asked;
+type Addresses = readonly string[];
+
+interface Known {
+  readonly addresses: Addresses;
+  /** DNS has since answered that the name does not exist. */
+  isRemoved: boolean;
+  /** These addresses were used in place of an answer, and that was logged. */
+  isReported: boolean;
+}
+
+interface Lookup {
+  readonly answer: Promise<Addresses>;
+  /** The same, but it rejects after LOOKUP_WAIT_MS. */
+  readonly prompt: Promise<Addresses>;
+}
+
+/** What the resolvers of a process share: listeners, dials and certificate checks use one name. */
+export class NameCache {
+  readonly known = new Map<string, Known>();
+  readonly #lookups = new Map<string, Lookup>();
+  readonly #query: (host: string) => Promise<Addresses>;
+
+  constructor(query = querySystem) {
+    this.#query = query;
   }
 
-  async #lookUp(host: string): Promise<readonly string[]> {
+  lookUp(host: string): Lookup {
+    const running = this.#lookups.get(host);
+    if (running !== undefined) return running;
+    const answer = this.#record(host).finally(() => this.#lookups.delete(host));
+    const prompt = new Promise<Addresses>((resolve, reject) => {
+      const late = new Error(`no answer within ${LOOKUP_WAIT_MS} ms`);
+      const timer = setTimeout(reject, LOOKUP_WAIT_MS, late);
+      void answer.then(resolve, reject).finally(() => clearTimeout(timer));
+    });
+    // Callers without a known address wait only for `answer`.
+    prompt.catch(() => undefined);
+    this.#lookups.set(host, { answer, prompt });
+    return { answer, prompt };
+  }
+
+  async #record(host: string): Promise<Addresses> {
+    const { known } = this;
     try {
-      const found = await dns.lookup(host, { all: true, order: 'ipv4first' });
-      return found.map(({ address }) => address);
-    } finally {
-      this.#asked.delete(host);
+      const addresses = await this.#query(host);
+      known.delete(host);
+      known.set(host, { addresses, isRemoved: false, isReported: false });
+      const [oldest] = known.keys();
+      if (known.size > NAMES_MAX && oldest !== undefined) known.delete(oldest);
+      return addresses;
+    } catch (error) {
+      const last = known.get(host);
+      const { code } = error as NodeJS.ErrnoException;
+      if (last !== undefined && code === 'ENOTFOUND') last.isRemoved = true;
+      throw error;
     }
   }
+}
+
+const PROCESS_CACHE = new NameCache();
+
+export class NameResolver {
+  readonly #warn: ((message: string) => void) | null;
+  readonly #cache: NameCache;
+
+  constructor(warn: ((message: string) => void) | null = null, cache = PROCESS_CACHE) {
+    this.#warn = warn;
+    this.#cache = cache;
+  }
+
+  /**
+   * Rejects with the reason why there is no address. With `isOwn`, for a listener, a name that was
+   * removed keeps its addresses too, since binding validates them.
+   */
+  async resolve(host: string, { isOwn = false } = {}): Promise<Addresses> {
+    const literal = unbracketed(host);
+    // No name has a colon; `net.isIP` would compile its pattern for IPv6 to find that out.
+    if (literal.includes(':') || net.isIPv4(literal)) return [literal];
+    const { answer, prompt } = this.#cache.lookUp(host);
+    try {
+      return await prompt;
+    } catch (error) {
+      const last = this.#cache.known.get(host);
+      if (last === undefined || (last.isRemoved && !isOwn)) return await answer;
+      if (!last.isReported && this.#warn !== null) {
+        last.isReported = true;
+        const used = `Using its last known address ${last.addresses.join(', ')}`;
+        this.#warn(`Cannot resolve "${host}": ${(error as Error).message}. ${used}`);
+      }
+      return last.addresses;
+    }
+  }
+}
+
+async function querySystem(host: string): Promise<Addresses> {
+  const found = await dns.lookup(host, { all: true, order: 'ipv4first' });
+  return found.map(({ address }) => address);
 }
