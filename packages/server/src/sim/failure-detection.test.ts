@@ -36,13 +36,13 @@ function run(seed: number, plan: Plan): Seen {
   const late: string[] = [];
   const onLine = (_atUs: number, where: string, what: string): void => {
     if (!where.startsWith('server')) return;
-    const fast = /nothing was heard of (it|the leader) for (\d+) ms$/.exec(what);
+    const fast = /nothing was heard of (it|the leader) for (\d+) ms /.exec(what);
     if (fast !== null && what.includes('Closing learner')) {
       silencesMs.learner.push(Number(fast[2]));
     } else if (fast !== null && what.includes('Stopping to follow')) {
       silencesMs.leader.push(Number(fast[2]));
     }
-    if (/was silent for \d+ ms$/.test(what)) late.push(what);
+    if (/was silent for \d+ ms /.test(what)) late.push(what);
   };
   const { failure, counts } = simulate(seed, { onLine }, plan);
   assert.equal(failure, null);

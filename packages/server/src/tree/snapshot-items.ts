@@ -80,7 +80,11 @@ export class ItemSizes {
   #field(view: DataView, start: number, end: number): number {
     if (start + COUNT_BYTES > end) return INCOMPLETE;
     const length = view.getInt32(start);
-    if (length < -1 || length > this.#bytesMax) return this.#refuse(`A length of ${length}`);
+    if (length < -1) return this.#refuse(`A length of ${length}`);
+    if (length > this.#bytesMax) {
+      const limit = `jute.maxbuffer and jute.maxbuffer.extrasize allow ${this.#bytesMax}`;
+      return this.#refuse(`A length of ${length} (${limit})`);
+    }
     this.#fieldEnd = start + COUNT_BYTES + Math.max(length, 0);
     return COUNT_BYTES;
   }

@@ -170,7 +170,9 @@ describe('a learner with fast failure detection', () => {
     passLearner(rig, DETECTION_MS - NOTICE_MS);
     assert.deepEqual(rig.host.takeDeeds(), []);
     passLearner(rig, 20);
-    assert.deepEqual(rig.host.takeDeeds(), ['leave: nothing was heard of the leader for 580 ms']);
+    assert.deepEqual(rig.host.takeDeeds(), [
+      'leave: nothing was heard of the leader for 580 ms (zabra.failureDetectionMs)',
+    ]);
   });
 
   it('waits for syncLimit when the leader is none of ours, or detection is off', () => {

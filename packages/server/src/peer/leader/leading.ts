@@ -230,6 +230,7 @@ export class Leading extends RoleHost implements LeaderHost {
       return;
     }
     const stuckMs = now - this.#syncedAtMs;
-    if (stuckMs > syncLimitTicks * tickTimeMs) this.leave(`our disk is stuck for ${stuckMs} ms`);
+    if (stuckMs > syncLimitTicks * tickTimeMs)
+      this.leave(`our disk is stuck for ${stuckMs} ms (syncLimit)`);
   }
 }

@@ -121,7 +121,8 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
     if (!(this.#role instanceof Leading)) return;
     const { syncLimitTicks, tickTimeMs } = this.#server.config;
     // Whoever followed us has given us up by now: no read may be answered as if nothing was.
-    if (sinceMs > syncLimitTicks * tickTimeMs) this.#leave(`we stood still for ${sinceMs} ms`);
+    if (sinceMs > syncLimitTicks * tickTimeMs)
+      this.#leave(`we stood still for ${sinceMs} ms (syncLimit)`);
   }
 
   /** From LinkAuthenticatorOwner. */

@@ -141,7 +141,10 @@ describe('a quorum link', () => {
     const bytes = packet(PacketType.PING, 1);
     bytes[12] = 0x7f;
     link.onBytes(bytes, 0, bytes.length);
-    assert.match(owner.take().join(), /^A quorum packet of b:2 has data-length/);
+    assert.match(
+      owner.take().join(),
+      /^A quorum packet of b:2 has data-length \d+, but jute.maxbuffer .* on all members$/,
+    );
     assert.equal(link.output.destroy, true);
   });
 });

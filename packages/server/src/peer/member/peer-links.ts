@@ -143,6 +143,7 @@ export interface QuorumLinkOwner {
 export class QuorumLink extends PeerLink implements PacketLink, QuorumPacketSink {
   readonly packets: QuorumPacketReader;
   readonly #owner: QuorumLinkOwner;
+  readonly #dataBytesMax: number;
 
   constructor(
     owner: QuorumLinkOwner,
@@ -154,6 +155,7 @@ export class QuorumLink extends PeerLink implements PacketLink, QuorumPacketSink
   ) {
     super(kind, host, id, remote);
     this.#owner = owner;
+    this.#dataBytesMax = dataBytesMax;
     this.packets = new QuorumPacketReader(dataBytesMax, this);
   }
 
@@ -214,7 +216,12 @@ export class QuorumLink extends PeerLink implements PacketLink, QuorumPacketSink
 
   onPacketError(reason: PacketFault, found: number): void {
     const what = reason === 'zxid' ? 'the impossible epoch' : reason;
-    this.#owner.onLinkFault(this, `A quorum packet of ${this.remote} has ${what} ${found}`);
+    const limit =
+      reason === 'data-length' && found > 0
+        ? `, but jute.maxbuffer and jute.maxbuffer.extrasize allow ${this.#dataBytesMax} ` +
+          'bytes on this server. Set both to the same values on all members'
+        : '';
+    this.#owner.onLinkFault(this, `A quorum packet of ${this.remote} has ${what} ${found}${limit}`);
   }
 }
 

@@ -117,7 +117,7 @@ describe('a learner that lacks more than memory holds', () => {
     pass(initLimitMs - 50);
     assert.equal(link.closedFor, null);
     pass(100);
-    assert.equal(link.closedFor, 'no word from it in "sync"');
+    assert.equal(link.closedFor, 'no word from it in "sync" within initLimit');
     assert.equal(history.state, 'closed');
   });
 

@@ -22,17 +22,19 @@ export function lateness(
     case 'hello':
     case 'ack-epoch':
     case 'sync':
-      return nowMs > handler.deadlineMs ? `no word from it in "${handler.state}"` : null;
+      return nowMs > handler.deadlineMs
+        ? `no word from it in "${handler.state}" within initLimit`
+        : null;
     case 'broadcast': {
       const silentMs = nowMs - handler.lastPacketMs;
-      if (silentMs > syncLimitMs) return `it was silent for ${silentMs} ms`;
+      if (silentMs > syncLimitMs) return `it was silent for ${silentMs} ms (syncLimit)`;
       const tooLongMs = handler.heartbeat.tooLongMs(pace, nowMs);
       if (tooLongMs > 0) {
         pace.silenceCount++;
-        return `nothing was heard of it for ${tooLongMs} ms`;
+        return `nothing was heard of it for ${tooLongMs} ms (zabra.failureDetectionMs)`;
       }
       const isStuck = handler.unackedSinceMs >= 0 && nowMs - handler.unackedSinceMs > syncLimitMs;
-      return isStuck ? 'it leaves a proposal without its ACK' : null;
+      return isStuck ? 'it leaves a proposal without its ACK beyond syncLimit' : null;
     }
     default:
       // It waits for us.

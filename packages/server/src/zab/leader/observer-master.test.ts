@@ -232,7 +232,7 @@ describe('an observer in step', () => {
     for (let count = 0; count < 4; count++) rig.after(50);
     assert.deepEqual(link.take(), Array<string>(4).fill('PING 200000003'));
     rig.after(301);
-    assert.equal(link.closedFor, 'it was silent for 501 ms');
+    assert.equal(link.closedFor, 'it was silent for 501 ms (syncLimit)');
   });
 
   it('has its touches, requests and revalidations passed on, and its syncs answered', () => {

@@ -45,11 +45,14 @@ export class LeaderTimeout {
     const { limits, pace } = this.#host;
     const ticks = isSynchronised(step) ? limits.syncLimitTicks : limits.initLimitTicks;
     const { silentMs } = this;
-    if (silentMs > ticks * limits.tickTimeMs) return `the leader was silent for ${silentMs} ms`;
+    if (silentMs > ticks * limits.tickTimeMs) {
+      const setting = isSynchronised(step) ? 'syncLimit' : 'initLimit';
+      return `the leader was silent for ${silentMs} ms (${setting})`;
+    }
     if (step !== 'serving') return null;
     const tooLongMs = this.#heartbeat.tooLongMs(pace, this.#host.nowMs());
     if (tooLongMs === 0) return null;
     pace.silenceCount++;
-    return `nothing was heard of the leader for ${tooLongMs} ms`;
+    return `nothing was heard of the leader for ${tooLongMs} ms (zabra.failureDetectionMs)`;
   }
 }
