@@ -9,6 +9,7 @@ import { BARRED_BEFORE_3_10 } from './barred-before-3-10.ts';
 import { BARRED_BEFORE_3_9 } from './barred-before-3-9.ts';
 import { BARRED_IN_ENSEMBLES } from './barred-in-ensembles.ts';
 import type { ApachePeer } from './apache-peer.ts';
+import { QUOTA_ROOT } from './paths.ts';
 import type { Request } from './program.ts';
 import { aclOf, flagsOf, hasNullPath, partsOf, pathsOf } from './request-parts.ts';
 
@@ -83,7 +84,14 @@ export const BARRED: readonly BarredInput[] = [
   },
   {
     name: 'sequence-overflow',
-    reason: 'Java gives pipelined creates past 2147483647 negative numbers; we answer -110',
+    reason: 'Java repeats 2147483647, and gives pipelined creates negative numbers; we answer -8',
+  },
+  {
+    name: 'quota-in-a-multi',
+    reason: 'Java checks each operation against the usage before the multi; we count earlier ones',
+    bars: (request) =>
+      request.opcode === OpCode.multi &&
+      pathsOf(request).filter((path) => path.startsWith(QUOTA_ROOT)).length > 1,
   },
 ];
 

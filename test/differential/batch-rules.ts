@@ -14,11 +14,8 @@ import { aclEntriesOf, isWrite, partsOf, pathsOf } from './request-parts.ts';
 export const ALONE: readonly BarredInput[] = [
   {
     name: 'quota-in-a-pipeline',
-    reason:
-      'Java judges hard quotas by what is applied, so writes that wait count or not; so do we',
-    bars: (request) => {
-      return isWrite(request.opcode) && pathsOf(request).some((path) => path.includes(QUOTA_ROOT));
-    },
+    reason: 'Java checks hard quotas against what its leader has applied; we count pending writes',
+    bars: isQuotaWrite,
   },
   {
     name: 'null-acl-id-in-a-pipelined-multi',
@@ -52,6 +49,10 @@ export const LAST: readonly BarredInput[] = [
       'Java drops them, or refuses them with a zxid, as its threads happen to meet; we drop them',
   },
 ];
+
+export function isQuotaWrite(request: Request): boolean {
+  return isWrite(request.opcode) && pathsOf(request).some((path) => path.includes(QUOTA_ROOT));
+}
 
 export function mustStandAlone(request: Request): boolean {
   return ALONE.some(({ bars }) => bars?.(request, 0) === true);

@@ -4,12 +4,17 @@
  */
 
 import { counterOf } from '@zabra/protocol';
+import { askSrvr } from '../process/four-letter-word.ts';
+import { waitFor } from '../process/wait-for.ts';
 import type { ApachePeer } from './apache-peer.ts';
+import { isQuotaWrite } from './batch-rules.ts';
 import { forgive } from './differences.ts';
 import { HiddenPaths } from './hidden-paths.ts';
-import type { Program, Step } from './program.ts';
+import type { Program, Request, Step } from './program.ts';
 import { ServerRun } from './server-run.ts';
 import { renderEntry, type StepTranscript } from './transcript.ts';
+
+const APPLY_MS_MAX = 30_000;
 
 export interface PerformedStep {
   readonly step: Step;
@@ -35,6 +40,8 @@ export interface RunResult {
 export interface Ports {
   readonly real: number;
   readonly ours: number;
+  /** The client port of Apache's leader, where clients speak to its follower. */
+  readonly realLeader?: number;
 }
 
 export async function compareRun(
@@ -52,6 +59,9 @@ export async function compareRun(
   const hidden = new HiddenPaths();
   for (const step of program) {
     hidden.learn(step);
+    if (ports.realLeader !== undefined && requestsOf(step).some(isQuotaWrite)) {
+      await waitUntilApplied(ports.realLeader, real.lastZxid);
+    }
     const [seenReal, seenOurs] = await Promise.all([real.perform(step), ours.perform(step)]);
     const done = { step, real: seenReal, ours: seenOurs };
     performed.push(done);
@@ -60,6 +70,21 @@ export async function compareRun(
   }
   await Promise.all([real.end(), ours.end()]);
   return { performed, mismatch, isInStep: counterOf(real.lastZxid) === counterOf(ours.lastZxid) };
+}
+
+function requestsOf(step: Step): readonly Request[] {
+  if (step.kind === 'batch') return step.parts.flatMap(({ requests }) => requests);
+  return step.kind === 'connect' ? step.requests : [];
+}
+
+/**
+ * Apache's leader sends COMMIT before another of its threads applies the transaction, so a follower
+ * can answer first. The next write is then checked against the limits and usage from before.
+ */
+async function waitUntilApplied(leaderPort: number, zxid: number): Promise<void> {
+  await waitFor(`zxid ${zxid} on the leader`, APPLY_MS_MAX, async () => {
+    return Number(await askSrvr(leaderPort, 'Zxid')) >= zxid;
+  });
 }
 
 export function compareStep(

@@ -76,7 +76,9 @@ export class ServerPair {
     const real = await create(realKind, [...lines, ...realExtra]);
     const ours = await create('zabra', lines);
     await Promise.all([real.start(), ours.start()]);
-    return new ServerPair(real, ours, { real: await portOf(real), ours: await portOf(ours) });
+    const ports = { real: await portOf(real), ours: await portOf(ours) };
+    if (MEMBER_COUNT[peer] === 1) return new ServerPair(real, ours, ports);
+    return new ServerPair(real, ours, { ...ports, realLeader: (await real.leader()).clientPort });
   }
 
   /** Prints the log of a server that has ended by itself. */
