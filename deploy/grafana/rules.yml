@@ -89,3 +89,29 @@ groups:
       severity: critical
     annotations:
       summary: A TLS certificate of {{ $labels.instance }} expires in less than 3 days
+  - alert: ZooKeeperQuotaAlmostUsed
+    expr: zabra_quota_used_ratio{job="zookeeper"} > 0.9
+    for: 15m
+    labels:
+      severity: warning
+    annotations:
+      summary: A quota on {{ $labels.instance }} is more than 90% used
+  - alert: ZooKeeperSequenceHigh
+    expr: zabra_sequence_used_ratio{job="zookeeper"} > 0.75
+    labels:
+      severity: warning
+    annotations:
+      summary: A sequence counter has used 75% of its range; the log of {{ $labels.instance }} names the znode
+  - alert: ZooKeeperSequenceAlmostExhausted
+    expr: zabra_sequence_used_ratio{job="zookeeper"} > 0.95
+    labels:
+      severity: critical
+    annotations:
+      summary: Sequential creates will soon fail; the log of {{ $labels.instance }} names the znode
+  - alert: ZooKeeperChildListLarge
+    expr: zabra_child_list_used_ratio{job="zookeeper"} > 0.75
+    for: 5m
+    labels:
+      severity: warning
+    annotations:
+      summary: A child list takes 75% of jute.maxbuffer; the log of {{ $labels.instance }} names the znode

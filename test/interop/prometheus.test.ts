@@ -137,7 +137,7 @@ it('the certificate alerts fire 30 and 3 days ahead, and never without TLS', (te
   assert.match(execFileSync('promtool', ['test', 'rules', file], { encoding: 'utf8' }), /SUCCESS/);
 });
 
-it('lasting damage and divergence page, and a repair only warns', (test) => {
+it('damage, divergence and near limits fire alerts of their severity', (test) => {
   const directory = mkdtempSync(join(tmpdir(), 'zabra-rules-'));
   test.after(() => rmSync(directory, { recursive: true }));
   const rows = [
@@ -147,6 +147,10 @@ it('lasting damage and divergence page, and a repair only warns', (test) => {
     ['zabra_repairs', 'DataRepaired', 'warning', '1x20', '0x20'],
     ['zabra_scrub_faults', 'ScrubFoundDamage', 'warning', '0x9 1x10', '3x20'],
     ['zabra_scrub_state', 'ScrubCannotRead', 'warning', '-1x20', '0x20'],
+    ['zabra_quota_used_ratio', 'QuotaAlmostUsed', 'warning', '0.91x20', '0.89x14 1x5'],
+    ['zabra_sequence_used_ratio', 'SequenceHigh', 'warning', '0.76x20', '0.74x20'],
+    ['zabra_sequence_used_ratio', 'SequenceAlmostExhausted', 'critical', '0.96x20', '0.94x20'],
+    ['zabra_child_list_used_ratio', 'ChildListLarge', 'warning', '0.76x20', '0.74x18 1x1'],
   ];
   const tests = rows.map(([metric, alert, severity, bad, good]) => ({
     interval: '1m',

@@ -35,7 +35,7 @@ export const CLIENT_TRAPS: readonly string[] = [
   // Tree.
   'cversion is shown as creates and deletes, suffixes count creates',
   'any create advances the sequence; deletes and failed multis do not',
-  'at its end the suffix sticks and pzxid stands still',
+  'at its end no number is given twice, and pzxid stands still',
   'versions wrap at 32 bits, and -1 means any',
   'flags 4 make a container inside a multi only',
   'createTTL without TTL flags is refused before it is logged',

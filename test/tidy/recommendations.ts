@@ -53,11 +53,11 @@ export const RECOMMENDATIONS: readonly Recommendation[] = [
   },
   {
     section: '7.6',
-    theirs: 'gives pipelined sequential creates negative numbers past 2147483647',
-    ours: 'refuses them with -110',
+    theirs: 'repeats the sequence number 2147483647, and gives pipelined creates negative ones',
+    ours: 'refuses sequential creates with -8 once the counter is there',
     test: [
       `${OPS}/sequence.test.ts`,
-      'trap 25: at the end of the counter the suffix sticks and pzxid stands still',
+      'trap 25: at the end of the counter no number is given twice, and pzxid stands still',
     ],
   },
   {

@@ -1,4 +1,4 @@
-# kustomize build deploy/kubernetes/production/overlays/metrics # sources d154280760429660
+# kustomize build deploy/kubernetes/production/overlays/metrics # sources ffa31f1ad5f22a87
 apiVersion: v1
 data:
   zoo.cfg: |
@@ -321,6 +321,35 @@ spec:
         < 3 * 86400
       labels:
         severity: critical
+    - alert: ZooKeeperQuotaAlmostUsed
+      annotations:
+        summary: A quota on {{ $labels.pod }} is more than 90% used
+      expr: zabra_quota_used_ratio{job="zk-hs"} > 0.9
+      for: 15m
+      labels:
+        severity: warning
+    - alert: ZooKeeperSequenceHigh
+      annotations:
+        summary: A sequence counter has used 75% of its range; the log of {{ $labels.pod
+          }} names the znode
+      expr: zabra_sequence_used_ratio{job="zk-hs"} > 0.75
+      labels:
+        severity: warning
+    - alert: ZooKeeperSequenceAlmostExhausted
+      annotations:
+        summary: Sequential creates will soon fail; the log of {{ $labels.pod }} names
+          the znode
+      expr: zabra_sequence_used_ratio{job="zk-hs"} > 0.95
+      labels:
+        severity: critical
+    - alert: ZooKeeperChildListLarge
+      annotations:
+        summary: A child list takes 75% of jute.maxbuffer; the log of {{ $labels.pod
+          }} names the znode
+      expr: zabra_child_list_used_ratio{job="zk-hs"} > 0.75
+      for: 5m
+      labels:
+        severity: warning
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor

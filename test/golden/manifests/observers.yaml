@@ -1,4 +1,4 @@
-# kustomize build deploy/kubernetes/production/overlays/observers # sources d154280760429660
+# kustomize build deploy/kubernetes/production/overlays/observers # sources ffa31f1ad5f22a87
 apiVersion: v1
 data:
   zoo.cfg: |

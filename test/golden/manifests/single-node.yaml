@@ -1,4 +1,4 @@
-# kustomize build deploy/kubernetes/production/overlays/single-node # sources d154280760429660
+# kustomize build deploy/kubernetes/production/overlays/single-node # sources ffa31f1ad5f22a87
 apiVersion: v1
 data:
   zoo.cfg: |

@@ -1,4 +1,4 @@
-# kustomize build deploy/kubernetes/production/overlays/tls # sources d154280760429660
+# kustomize build deploy/kubernetes/production/overlays/tls # sources ffa31f1ad5f22a87
 apiVersion: v1
 data:
   tls.cfg: |

@@ -25,6 +25,13 @@ export class AclFixUp {
     this.#bytesMax = bytesMax;
   }
 
+  /** True once after an ACL was refused because it became longer than a transaction may be. */
+  takeOversized(): boolean {
+    const isOversized = this.#bytes > this.#bytesMax;
+    this.#bytes = 0;
+    return isOversized;
+  }
+
   /**
    * OK, INVALIDACL, or MARSHALLINGERROR for a null id where the scheme needs one, and for a list
    * that no transaction holds.

@@ -24,6 +24,7 @@ import {
   Perms,
   sequentialName,
 } from '@zabra/protocol';
+import { SEQUENCE_MAX } from '../tree/large-parents.ts';
 import { skipAcl } from './acl-memo.ts';
 import type { ApplyContext } from './apply-context.ts';
 import type { WriteOperation } from './operation.ts';
@@ -33,6 +34,7 @@ import { ttlOwnerHi, ttlOwnerLo } from './owner.ts';
 import { checkFullRule, checkHasParent, isFatalToApache } from './path-rules.ts';
 import type { PendingNode } from './pending-node.ts';
 import type { PrepareContext } from './prepare-context.ts';
+import { checkQuota } from './quota-check.ts';
 import { isBadQuota } from './quota-usage.ts';
 import { replyPath, replyPathAndStat } from './reply.ts';
 
@@ -50,8 +52,6 @@ export const CREATE_ERRORS: readonly ErrorCode[] = [
   ErrorCode.NOCHILDRENFOREPHEMERALS,
   ErrorCode.QUOTAEXCEEDED,
 ];
-/** The largest value of a stored cversion: from there on the counter stands still. */
-const CVERSION_MAX = 0x7fffffff;
 /** Stands for the ttl that a request does not carry. */
 const NO_TTL = -1;
 
@@ -88,10 +88,11 @@ function prepare(p: PrepareContext, opcode: number): number {
   if (parent === null) return ErrorCode.NONODE;
   code = p.checkPermission(parent, CREATE_PERMISSION.perms);
   if (code !== ErrorCode.OK) return code;
+  if (isSequentialMode(flags) && parent.cversion >= SEQUENCE_MAX) return refuseSequence(p, parent);
   const finalPath = isSequentialMode(flags) ? sequentialName(path, parent.cversion) : path;
   code = checkPlace(p, parent, finalPath, dataStart, dataLength);
   if (code !== ErrorCode.OK) return code;
-  const parentCversion = Math.min(parent.cversion + 1, CVERSION_MAX);
+  const parentCversion = Math.min(parent.cversion + 1, SEQUENCE_MAX);
   writeTxn(p, finalPath, dataStart, dataLength, flags, parentCversion, ttlInForce);
   if (!p.fits()) return ErrorCode.MARSHALLINGERROR;
   const node = p.pending.add(finalPath, parent, parentCversion, p.zxid, p.timeMs);
@@ -99,6 +100,15 @@ function prepare(p: PrepareContext, opcode: number): number {
   setOwner(p, node, flags, ttlInForce);
   p.pending.sealWith(node, r.buffer, dataStart, dataLength);
   return ErrorCode.OK;
+}
+
+/** The counter stays at its maximum, so that number may have been given already. */
+function refuseSequence(p: PrepareContext, { path }: PendingNode): number {
+  const message =
+    `Refusing a sequential create under "${path}": its sequence counter has reached ` +
+    `${SEQUENCE_MAX}. Delete and create this znode again, or use another parent`;
+  p.database.onLimit?.('sequence', path, message);
+  return ErrorCode.BADARGUMENTS;
 }
 
 /** A multi turns containers by flag into createContainer, and createTTL without TTL into create. */
@@ -133,7 +143,7 @@ function checkPlace(
     return ErrorCode.NOCHILDRENFOREPHEMERALS;
   }
   if (isBadQuota(path, p.reader.buffer, dataStart, dataLength)) return ErrorCode.BADARGUMENTS;
-  return p.database.quota.check(path, Math.max(dataLength, 0), 1);
+  return checkQuota(p, path, 1, Math.max(dataLength, 0));
 }
 
 function writeTxn(

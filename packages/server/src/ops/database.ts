@@ -28,6 +28,10 @@ export class Database {
   readonly providers: AuthProviders;
   /** The end of a session took an ephemeral with it; for the audit log. */
   onEphemeralGone: ((ownerHi: number, ownerLo: number, path: string) => void) | null = null;
+  /** A write has reached a limit. `kind` is a constant; `subject` tells warnings of it apart. */
+  onLimit: ((kind: string, subject: string, message: string) => void) | null = null;
+  /** A hard quota has refused a write. */
+  onQuotaRefusal: ((quota: string) => void) | null = null;
   readonly watches: WatchTable;
   readonly events: WatchEvents;
   readonly quota: QuotaUsage;

@@ -13,6 +13,7 @@ import { parentPath } from '@zabra/protocol';
 import type { DataTree } from '../tree/data-tree.ts';
 import { CRC_UNKNOWN, TreeDigest } from '../tree/digest.ts';
 import { contentCrc, digestOf, PendingNode } from './pending-node.ts';
+import { PendingUsage, type QuotaIndex } from './pending-usage.ts';
 
 const SLASH = 0x2f;
 
@@ -24,6 +25,7 @@ const DEAD_ENTRIES_MAX = 1024;
 
 export interface TreeHolder {
   readonly tree: DataTree;
+  readonly quota: QuotaIndex;
 }
 
 interface Undo {
@@ -33,6 +35,7 @@ interface Undo {
 }
 
 export class PendingChanges {
+  readonly usage: PendingUsage;
   readonly #holder: TreeHolder;
   readonly #digestEnabled: boolean;
   readonly #nodes = new Map<string, PendingNode>();
@@ -49,11 +52,13 @@ export class PendingChanges {
   /** Null outside a multi. */
   #undo: Undo[] | null = null;
   #undoQueueLength = 0;
+  #undoUsageMark = 0;
   #undoDigestHi = 0;
   #undoDigestLo = 0;
 
   constructor(holder: TreeHolder, digestEnabled: boolean) {
     this.#holder = holder;
+    this.usage = new PendingUsage(holder.quota);
     this.#digestEnabled = digestEnabled;
   }
 
@@ -131,6 +136,7 @@ export class PendingChanges {
 
   /** Ends a change by which the node has new data; the bytes are read now and not kept. */
   sealWith(node: PendingNode, data: Uint8Array, start: number, length: number): void {
+    this.usage.add(node.zxid, node.path, 0, Math.max(length, 0) - Math.max(node.dataBytes, 0));
     node.dataBytes = length;
     node.contentCrc = this.#digestEnabled
       ? contentCrc(node.path, data, start, length)
@@ -182,6 +188,8 @@ export class PendingChanges {
     node.cversion = 0;
     node.aversion = 0;
     node.childCount = 0;
+    node.dataBytes = 0;
+    this.usage.add(zxid, path, 1, 0);
     return node;
   }
 
@@ -196,6 +204,7 @@ export class PendingChanges {
     }
     this.change(node, zxid);
     node.exists = false;
+    this.usage.add(zxid, node.path, -1, -Math.max(node.dataBytes, 0));
     this.seal(node);
   }
 
@@ -212,6 +221,7 @@ export class PendingChanges {
   beginMulti(): void {
     this.#undo = [];
     this.#undoQueueLength = this.#queueNodes.length;
+    this.#undoUsageMark = this.usage.mark;
     this.#undoDigestHi = this.#digest.hi;
     this.#undoDigestLo = this.#digest.lo;
   }
@@ -233,6 +243,7 @@ export class PendingChanges {
         this.#letGo(node);
       }
     }
+    this.usage.rollBack(this.#undoUsageMark);
     this.#queueNodes.length = this.#undoQueueLength;
     this.#queueZxids.length = this.#undoQueueLength;
     this.#queueCrcs.length = this.#undoQueueLength;
@@ -242,6 +253,7 @@ export class PendingChanges {
 
   /** Transactions up to `zxid` are applied: what only they changed is read from the tree again. */
   drop(zxid: number): void {
+    this.usage.drop(zxid);
     const zxids = this.#queueZxids;
     let head = this.#queueHead;
     while (head < zxids.length && (zxids[head] as number) <= zxid) {
@@ -256,6 +268,7 @@ export class PendingChanges {
   clear(): void {
     this.#nodes.clear();
     this.#owned.clear();
+    this.usage.clear();
     this.#queueBase += this.#queueNodes.length;
     this.#queueNodes = [];
     this.#queueZxids = [];

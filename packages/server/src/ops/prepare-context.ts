@@ -7,6 +7,7 @@
 import {
   ErrorCode,
   type Id,
+  int64Hex,
   JUTE_BYTES_MAX_DEFAULT,
   JuteReader,
   JuteWriter,
@@ -50,6 +51,7 @@ export class PrepareContext {
   /** A refusal that is part of a complete transaction: of a multi that failed. */
   refusal: number = ErrorCode.OK;
   readonly txnBytesMax: number;
+  #isOversized = false;
 
   constructor(database: Database) {
     this.database = database;
@@ -71,6 +73,7 @@ export class PrepareContext {
     this.inMulti = false;
     this.txnType = request.opcode;
     this.refusal = ErrorCode.OK;
+    this.#isOversized = false;
   }
 
   /** OK or NOAUTH; MARSHALLINGERROR for a znode whose ACL nobody knows, as in the reference. */
@@ -89,7 +92,20 @@ export class PrepareContext {
   fits(packetBytes = 0): boolean {
     const bodyBytes = this.entry.position - this.entryStart;
     const entryBytes = TXN_HEADER_BYTES + bodyBytes + TXN_DIGEST_BYTES;
-    return packetBytes + entryBytes <= this.txnBytesMax;
+    if (packetBytes + entryBytes <= this.txnBytesMax) return true;
+    this.#isOversized = true;
+    return false;
+  }
+
+  /** The request was refused. Clients get only the code, so the log names the limit. */
+  onRefused(code: number): void {
+    const isOversized = this.fixUp.takeOversized() || this.#isOversized;
+    if (code !== ErrorCode.MARSHALLINGERROR || !isOversized) return;
+    const session = int64Hex(this.sessionHi, this.sessionLo);
+    const message =
+      `Refusing a write of session 0x${session}: its transaction ` +
+      `exceeds ${this.txnBytesMax} bytes, the sum of jute.maxbuffer and jute.maxbuffer.extrasize`;
+    this.database.onLimit?.('transaction', session, message);
   }
 }
 

@@ -1,21 +1,14 @@
 /**
- * QuotaUsage: which subtrees have a quota, what they use, and whether a write would exceed it
+ * QuotaUsage: which subtrees have a quota, and what they use in the committed tree
  * (client-protocol.md 14, storage-and-config.md 6.4). Usage is the text of a znode, rewritten
  * behind the back of its Stat with every write below the quota; it is not logged, and recounted
- * after a load. Only the deepest quota above a path is looked at. The limits and the usage are read
- * from the committed tree, so that pipelined writes may overshoot, as in ZooKeeper.
+ * after a load. Only the deepest quota above a path is looked at.
  */
 
-import {
-  baseName,
-  ErrorCode,
-  JuteWriter,
-  parentPath,
-  QUOTA_PATH,
-  utf8Write,
-} from '@zabra/protocol';
+import { baseName, JuteWriter, parentPath, QUOTA_PATH, utf8Write } from '@zabra/protocol';
 import type { DataTree } from '../tree/data-tree.ts';
-import { isQuotaText, parseQuota, QUOTA_NONE, type QuotaNumbers, usageText } from './quota-text.ts';
+import type { QuotaIndex } from './pending-usage.ts';
+import { isQuotaText, parseQuota, type QuotaNumbers, usageText } from './quota-text.ts';
 
 const LIMITS_NAME = 'zookeeper_limits';
 const STATS_NAME = 'zookeeper_stats';
@@ -26,7 +19,8 @@ export interface QuotaHolder {
   readonly options: { readonly enforceQuota: boolean };
 }
 
-export class QuotaUsage {
+export class QuotaUsage implements QuotaIndex {
+  generation = 0;
   readonly #holder: QuotaHolder;
   /** Paths that have a limits znode; never the root. */
   readonly #paths = new Set<string>();
@@ -41,23 +35,20 @@ export class QuotaUsage {
     return this.#paths.size === 0;
   }
 
-  clear(): void {
-    this.#paths.clear();
+  /** An enforced quota must also count the writes that are in flight when it is set. */
+  get needsPending(): boolean {
+    return !this.isIdle || this.#holder.options.enforceQuota;
   }
 
-  /** OK or QUOTAEXCEEDED. */
-  check(path: string, bytesMore: number, countMore: number): number {
-    if (this.isIdle || !this.#holder.options.enforceQuota) return ErrorCode.OK;
-    const quota = this.#deepest(path);
-    if (quota === '') return ErrorCode.OK;
+  get paths(): ReadonlySet<string> {
+    return this.#paths;
+  }
+
+  /** The committed limits and usage of a quota; null when one of its two znodes is missing. */
+  read(quota: string): { readonly limits: QuotaNumbers; readonly used: QuotaNumbers } | null {
     const limits = this.#numbersAt(limitsPath(quota));
     const used = this.#numbersAt(statsPath(quota));
-    if (limits === null || used === null) return ErrorCode.OK;
-    // A soft limit is only a wish, and what does not grow or shrink is not measured at all.
-    const exceeds =
-      (countMore !== 0 && isAbove(used.count + countMore, limits.countHardLimit)) ||
-      (bytesMore !== 0 && isAbove(used.bytes + bytesMore, limits.byteHardLimit));
-    return exceeds ? ErrorCode.QUOTAEXCEEDED : ErrorCode.OK;
+    return limits === null || used === null ? null : { limits, used };
   }
 
   onCreated(path: string, dataBytes: number): void {
@@ -67,7 +58,7 @@ export class QuotaUsage {
 
   onDeleted(path: string, dataBytes: number): void {
     if (this.isIdle) return;
-    if (isLimitsPath(path)) this.#paths.delete(quotedPath(path));
+    if (isLimitsPath(path) && this.#paths.delete(quotedPath(path))) this.generation++;
     this.#add(path, -dataBytes, -1);
   }
 
@@ -77,6 +68,7 @@ export class QuotaUsage {
 
   /** Finds all quotas of a tree that was just loaded, and counts afresh what they use. */
   recountAll(): void {
+    this.generation++;
     this.#paths.clear();
     const { nodes } = this.#holder.tree;
     const limits: string[] = [];
@@ -96,12 +88,16 @@ export class QuotaUsage {
     const quoted = quotedPath(path);
     if (quoted === '') return;
     const name = baseName(path);
-    if (name === LIMITS_NAME) this.#paths.add(quoted);
+    if (name === LIMITS_NAME) {
+      this.#paths.add(quoted);
+      this.generation++;
+    }
     if (name === STATS_NAME) this.#recount(quoted);
   }
 
   /** The nearest path with a quota, the path itself included; empty when there is none. */
-  #deepest(path: string): string {
+  quotaOf(path: string): string {
+    if (this.isIdle) return '';
     let candidate = path;
     while (candidate.length > 1) {
       if (this.#paths.has(candidate)) return candidate;
@@ -111,7 +107,7 @@ export class QuotaUsage {
   }
 
   #add(path: string, bytesMore: number, countMore: number): void {
-    const quota = this.#deepest(path);
+    const quota = this.quotaOf(path);
     if (quota === '') return;
     const stats = statsPath(quota);
     const used = this.#numbersAt(stats);
@@ -161,10 +157,6 @@ export function isBadQuota(path: string, data: Uint8Array, start: number, length
   const name = baseName(path);
   if (name !== LIMITS_NAME && name !== STATS_NAME) return false;
   return quotedPath(path) === '' || length < 0 || !isQuotaText(data, start, start + length);
-}
-
-function isAbove(used: number, limit: number): boolean {
-  return limit > QUOTA_NONE && used > limit;
 }
 
 function isLimitsPath(path: string): boolean {

@@ -4,16 +4,27 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type ErrorName, type MultiOp, OpCode, readMultiResponse } from '@zabra/protocol';
+import {
+  ErrorCode,
+  type ErrorName,
+  type MultiOp,
+  OpCode,
+  Prng,
+  readMultiResponse,
+} from '@zabra/protocol';
 import { isQuotaText, parseQuota, usageText } from './quota-text.ts';
 import {
+  type Body,
   createBody,
   multiBody,
   NO_BODY,
+  pathVersionBody,
   pathWatchBody,
+  type Prepared,
   reader,
   setDataBody,
   StateBed,
+  worldAcl,
 } from './state-bed.test-kit.ts';
 
 const LIMITS = 'zookeeper_limits';
@@ -239,26 +250,80 @@ test('trap 42: a setData that shrinks is refused while usage stays above the lim
   assert.deepEqual([set('1234'), set('87654321'), set('123')], ['QUOTAEXCEEDED', 'OK', 'OK']);
 });
 
-test('pipelined writes may overshoot, for usage is what is committed', () => {
+test('pipelined writes count against a hard quota until they are applied or discarded', () => {
   const bed = new StateBed({ enforceQuota: true });
   bed.create('/q');
   setQuota(bed, '/q', 'countHardLimit=2');
-  const both = ['/q/a', '/q/b'].map((path) => bed.prepare(OpCode.create, createBody(path)));
-  assert.deepEqual(
-    both.map((one) => bed.commit(one).err),
-    ['OK', 'OK'],
-  );
-  assert.equal(bed.write(OpCode.create, createBody('/q/c')).err, 'QUOTAEXCEEDED');
-});
-
-test('the growth of pipelined data is measured from what is on its way', () => {
-  const bed = new StateBed({ enforceQuota: true });
-  bed.create('/q', { data: '1234' });
-  setQuota(bed, '/q', 'byteHardLimit=6');
-  const texts = ['123456', '12345678', '12345678901'];
-  const prepared = texts.map((text) => bed.prepare(OpCode.setData, setDataBody('/q', text)));
+  const create = (path: string) => bed.prepare(OpCode.create, createBody(path));
+  assert.deepEqual([create('/q/a').code, create('/q/b').code], [0, ErrorCode.QUOTAEXCEEDED]);
+  bed.state.discardPending();
+  const prepared = [
+    create('/q/c'),
+    bed.prepare(OpCode.delete, pathVersionBody('/q/c', -1)),
+    create('/q/d'),
+    create('/q/e'),
+  ];
   assert.deepEqual(
     prepared.map((one) => bed.commit(one).err),
-    ['OK', 'OK', 'QUOTAEXCEEDED'],
+    ['OK', 'OK', 'OK', 'QUOTAEXCEEDED'],
   );
+});
+
+test('the operations of a multi count against a hard quota, and not once it has failed', () => {
+  const bed = new StateBed({ enforceQuota: true });
+  bed.create('/q');
+  setQuota(bed, '/q', 'countHardLimit=3');
+  const multi = (...names: string[]): number =>
+    bed.prepare(OpCode.multi, multiBody(names.map((name) => createOp(`/q/${name}`, 0)))).code;
+  assert.deepEqual([multi('a', 'b', 'c'), multi('a', 'b')], [ErrorCode.QUOTAEXCEEDED, 0]);
+});
+
+test('a quota counts the writes that were in flight when it was set', () => {
+  const bed = new StateBed({ enforceQuota: true });
+  for (const path of ['/q', '/zookeeper/quota/q']) bed.create(path);
+  bed.create(`/zookeeper/quota/q/${STATS}`);
+  const limits = createBody(`/zookeeper/quota/q/${LIMITS}`, { data: 'countHardLimit=2' });
+  const setting = bed.prepare(OpCode.create, limits);
+  bed.prepare(OpCode.create, createBody('/q/a'));
+  bed.commit(setting);
+  assert.equal(bed.prepare(OpCode.create, createBody('/q/b')).code, ErrorCode.QUOTAEXCEEDED);
+});
+
+function createOp(path: string, bytes: number, flags = 0): MultiOp {
+  const request = { path, data: new Uint8Array(bytes), acl: worldAcl(31), flags };
+  return { type: OpCode.create, request };
+}
+
+function randomWrite(prng: Prng): readonly [opcode: number, body: Body] {
+  if (prng.chance(1, 20)) return [OpCode.closeSession, NO_BODY];
+  const ops = Array.from({ length: 1 + prng.below(3) }, (): MultiOp => {
+    const path = `${prng.pick(['/q', '/q/inner', '/free'])}/${prng.below(4)}`;
+    const data = prng.chance(1, 8) ? null : new Uint8Array(prng.below(12));
+    return prng.pick<MultiOp>([
+      createOp(path, prng.below(12), prng.below(2)),
+      { type: OpCode.setData, request: { path, data, version: -1 } },
+      { type: OpCode.delete, request: { path, version: -1 } },
+    ]);
+  });
+  return [OpCode.multi, multiBody(ops)];
+}
+
+test('hard quotas give the same answers at any depth of the pipeline', () => {
+  const answers = (depthMax: number): number[] => {
+    const bed = new StateBed({ enforceQuota: true });
+    for (const path of ['/q', '/q/inner', '/free']) bed.create(path);
+    setQuota(bed, '/q', 'countHardLimit=4;byteHardLimit=15');
+    setQuota(bed, '/q/inner', 'countHardLimit=3;byteHardLimit=12');
+    const [writes, depths] = [new Prng(1), new Prng(2)];
+    const inFlight: Prepared[] = [];
+    return Array.from({ length: 2000 }, () => {
+      const prepared = bed.prepare(...randomWrite(writes));
+      inFlight.push(prepared);
+      while (inFlight.length > depths.below(depthMax + 1)) bed.commit(inFlight.shift() as Prepared);
+      return prepared.code;
+    });
+  };
+  const oneByOne = answers(0);
+  assert.ok(oneByOne.filter((code) => code === ErrorCode.QUOTAEXCEEDED).length > 50);
+  for (const depthMax of [5, 300]) assert.deepEqual(answers(depthMax), oneByOne);
 });

@@ -123,6 +123,7 @@ export class ReplicatedState implements LoadOwner {
     p.ephemeralError = ephemeralError;
     const code = this.operations.find(request.opcode)?.prepare(p) ?? ErrorCode.UNIMPLEMENTED;
     if (code !== ErrorCode.OK) {
+      p.onRefused(code);
       entry.reset(bodyStart);
       entry.patchInt(start + TYPE_OFFSET, OpCode.error);
       entry.int(code);

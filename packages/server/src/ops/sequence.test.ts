@@ -81,20 +81,26 @@ test('pipelined sequential creates count each other', () => {
   assert.deepEqual(names, ['/s/n0000000000', '/s/n0000000001', '/s/n0000000002']);
 });
 
-test('trap 25: at the end of the counter the suffix sticks and pzxid stands still', () => {
+test('trap 25: at the end of the counter no number is given twice, and pzxid stands still', () => {
   const bed = new StateBed();
   bed.create('/s');
-  bed.state.database.tree.raiseParent('/s', 0x7fffffff, bed.zxid);
+  bed.state.database.tree.raiseParent('/s', 0x7ffffffe, bed.zxid);
+  const prepared = ['/s/a', '/s/b', '/s/a'].map((path) =>
+    bed.prepare(OpCode.create, createBody(path, { flags: 3 })),
+  );
+  assert.deepEqual(
+    prepared.map((one) => bed.commit(one).err),
+    ['OK', 'BADARGUMENTS', 'BADARGUMENTS'],
+  );
   const { pzxid } = bed.mustStat('/s');
-  assert.equal(bed.create('/s/n', { flags: 2 }), '/s/n2147483647');
   bed.create('/s/plain');
   assert.equal(bed.mustStat('/s').pzxid, pzxid);
-  assert.equal(bed.write(OpCode.create, createBody('/s/n', { flags: 2 })).err, 'NODEEXISTS');
-  bed.delete('/s/n2147483647');
-  assert.equal(bed.create('/s/n', { flags: 2 }), '/s/n2147483647');
-  const both = [0, 1].map(() => bed.prepare(OpCode.create, createBody('/s/m', { flags: 2 })));
-  assert.deepEqual(
-    both.map(({ code }) => errorName(code)),
-    ['OK', 'NODEEXISTS'],
-  );
+  bed.delete('/s/a2147483646');
+  const inMulti = bed.prepare(OpCode.multi, multiBody([createOp('/s/a', 2)]));
+  assert.equal(errorName(inMulti.code), 'BADARGUMENTS');
+  bed.commit(inMulti);
+  bed.delete('/s/plain');
+  bed.delete('/s');
+  bed.create('/s');
+  assert.equal(bed.create('/s/a', { flags: 2 }), '/s/a0000000000');
 });

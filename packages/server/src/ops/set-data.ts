@@ -12,6 +12,7 @@ import type { WriteOperation } from './operation.ts';
 import type { Permission } from './operation-facts.ts';
 import { checkFullRule } from './path-rules.ts';
 import { isExpected, nextVersion, type PrepareContext } from './prepare-context.ts';
+import { checkQuota } from './quota-check.ts';
 import { isBadQuota } from './quota-usage.ts';
 import { replyStat } from './reply.ts';
 
@@ -42,7 +43,7 @@ function prepare(p: PrepareContext): number {
   if (code !== ErrorCode.OK) return code;
   if (isBadQuota(path, r.buffer, dataStart, dataLength)) return ErrorCode.BADARGUMENTS;
   const growth = Math.max(dataLength, 0) - Math.max(node.dataBytes, 0);
-  const quotaCode = p.database.quota.check(path, growth, 0);
+  const quotaCode = checkQuota(p, path, 0, growth);
   if (quotaCode !== ErrorCode.OK) return quotaCode;
   if (!isExpected(expected, node.version)) return ErrorCode.BADVERSION;
   const version = nextVersion(node.version);

@@ -20,6 +20,7 @@ import {
 } from '@zabra/protocol';
 import type { AclTable } from './acl-table.ts';
 import { EncodedPath } from './encoded-path.ts';
+import { LargeParents } from './large-parents.ts';
 import type { PathHash } from './path-hash.ts';
 import { PathIndex } from './path-index.ts';
 import {
@@ -56,6 +57,7 @@ export class NodeStore {
   readonly #hash: PathHash;
   /** Copies and deleted records that are still held for readers, or not given back yet. */
   readonly retention: Retention;
+  readonly large: LargeParents = new LargeParents(this);
   readonly #acls: AclTable;
   #root = 0;
   #count = 0;
@@ -117,6 +119,11 @@ export class NodeStore {
 
   path(ref: number): string {
     return ref === this.#root ? '/' : this.#records.pathFrom(ref, 0);
+  }
+
+  /** Of the last part of the path; not for the root. */
+  nameBytes(ref: number): number {
+    return this.#records.pathBytes(ref) - this.#records.pathBytes(this.parent(ref)) - 1;
   }
 
   /** 0 for the root. */
@@ -282,6 +289,7 @@ export class NodeStore {
       this.#index.insert(this.#hash.of(path, pathStart, pathEnd), ref);
       linkChild(records, parent, ref);
       records.setStatInt(parent, CHILD_COUNT, this.childCount(parent) + 1);
+      this.large.onInserted(parent, ref);
     }
     this.#count++;
     this.#contentBytes += pathEnd - pathStart + Math.max(dataLength, 0);
@@ -297,6 +305,7 @@ export class NodeStore {
     } else {
       this.#index.remove(this.#records.pathHash(ref, this.#hash), ref);
       this.#records.setStatInt(parent, CHILD_COUNT, this.childCount(parent) - 1);
+      this.large.onRemoved(parent, ref);
     }
     this.#count--;
     this.#contentBytes -= this.#records.pathBytes(ref) + this.#records.statInt(ref, DATA_LENGTH);
@@ -317,6 +326,7 @@ export class NodeStore {
   /** The first Stat of a znode of a snapshot: the StatPersisted at `position`. */
   setLoaded(ref: number, source: DataView, position: number): void {
     loadStatPersisted(this.#records, ref, source, position);
+    this.large.onCversion(ref, this.cversion(ref));
   }
 
   /** `contentCrc`: over path and data where it is known, else CRC_UNKNOWN. */
@@ -342,6 +352,7 @@ export class NodeStore {
   changeCversion(ref: number, cversion: number): void {
     this.retention.beforeChange(ref);
     this.#records.setStatInt(ref, CVERSION, cversion);
+    this.large.onCversion(ref, cversion);
   }
 
   changePzxid(ref: number, pzxid: number): void {

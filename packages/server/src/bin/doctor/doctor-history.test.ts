@@ -40,6 +40,19 @@ describe('the doctor and a history that no client can make', () => {
     assert.equal(report.history?.recovered?.ownSince, '0x1');
   });
 
+  it('finds sequence counters and child lists near their limits', async () => {
+    await writeHistory(patient.versionDir, [
+      { zxid: 1, path: '/locks' },
+      { zxid: 2, path: '/locks/a', parentCversion: 2_000_000_000 },
+      { zxid: 3, path: `/${'x'.repeat(800_000)}`, parentCversion: 1_000_000_000 },
+    ]);
+    patient.configure('clientPort=0');
+    const report = await patient.examine();
+    assert.deepEqual(codesOf(report), ['CHILDREN-NEAR-LIMIT', 'SEQUENCE-NEAR-LIMIT']);
+    assert.match(sentenceOf(report, 'SEQUENCE-NEAR-LIMIT'), /"\/locks" is at 2000000000 of/);
+    assert.match(sentenceOf(report, 'CHILDREN-NEAR-LIMIT'), /"\/" takes 800114 bytes, jute/);
+  });
+
   it('finds a snapshot that is not what its writer had', async () => {
     const snapshotDigest = { hi: 1, lo: 2 };
     const history = [{ zxid: 1, path: '/a' }];

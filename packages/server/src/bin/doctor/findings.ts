@@ -221,6 +221,14 @@ export const FINDING_KINDS = {
     'the names of some children are more than may wait for one client',
     'raise zabra.clientOutputBytesMax: asking for them would cost the connection',
   ),
+  'CHILDREN-NEAR-LIMIT': warning(
+    'a child list takes at least 75% of jute.maxbuffer',
+    'delete children, or raise jute.maxbuffer on clients and servers',
+  ),
+  'SEQUENCE-NEAR-LIMIT': warning(
+    'a sequence counter has used at least 75% of its range',
+    'create the znode again, or use another parent: sequential creates fail at the limit',
+  ),
   MEMORY: warning(
     'the tree may not fit into the memory there is',
     'give the server more memory, or a smaller tree',

@@ -6,6 +6,14 @@
 import type { ReplicatedState } from '../../ops/replicated-state.ts';
 import { NodeKind, nodeKind } from '../../ops/owner.ts';
 import type { PeerConfig } from '../../peer/peer-config.ts';
+import {
+  highestSequences,
+  listText,
+  longestLists,
+  type ParentUsage,
+  sequenceText,
+  WARNING_RATIO,
+} from '../../peer/view/parent-limits.ts';
 import { counted, type Findings, someOf } from './findings.ts';
 
 export type TreeFacts = ReturnType<typeof examineTree>;
@@ -66,6 +74,7 @@ export function examineTree(state: ReplicatedState, config: PeerConfig, findings
     findings.add('TTL-OFF', counted(census.ttls, 'znode'));
   }
   examineSizes(census, config, findings);
+  examineParents(state, config, findings);
   examineOwners(state, findings);
   return {
     // The root among them.
@@ -92,6 +101,18 @@ function examineSizes(census: Census, config: PeerConfig, findings: Findings): v
   if (children.bytes > clientOutputBytesMax) {
     const sentence = `the children of "${children.path}" make a reply of ${children.bytes} bytes`;
     findings.add('CHILDREN-MANY', sentence);
+  }
+}
+
+function examineParents(state: ReplicatedState, config: PeerConfig, findings: Findings): void {
+  const { nodes } = state.database.tree;
+  const { juteMaxBufferBytes } = config;
+  const isNear = ({ ratio }: ParentUsage): boolean => ratio >= WARNING_RATIO;
+  for (const usage of longestLists(nodes, juteMaxBufferBytes).filter(isNear)) {
+    findings.add('CHILDREN-NEAR-LIMIT', listText(usage, juteMaxBufferBytes));
+  }
+  for (const usage of highestSequences(nodes).filter(isNear)) {
+    findings.add('SEQUENCE-NEAR-LIMIT', sequenceText(usage));
   }
 }
 

@@ -16,6 +16,13 @@ interface Integrity {
   readonly scrubState: number;
 }
 
+/** The highest usage of each kind of limit, as a part of it. */
+export interface LimitRatios {
+  readonly quota: number;
+  readonly sequence: number;
+  readonly childList: number;
+}
+
 export interface MemberState {
   readonly place: MemberPlace;
   readonly version: string | null;
@@ -30,6 +37,8 @@ export interface MemberState {
   readonly digests: ReadonlyMap<string, string>;
   /** The gauges `zabra_damaged`, `zabra_diverged` and `zabra_scrub_state`; null: not told. */
   readonly integrity: Integrity | null;
+  /** Null where it does not report them. */
+  readonly limits: LimitRatios | null;
   /** Why it does not serve; empty when it does. */
   readonly reason: string;
 }
@@ -47,6 +56,7 @@ const NOTHING = {
   diskFreeBytes: null,
   digests: new Map<string, string>(),
   integrity: null,
+  limits: null,
 };
 
 export async function askMember(place: MemberPlace, options: AskOptions): Promise<MemberState> {
@@ -85,6 +95,7 @@ export async function askMember(place: MemberPlace, options: AskOptions): Promis
     diskFreeBytes: number('zabra_disk_free_bytes'),
     digests,
     integrity: integrityOf(facts),
+    limits: limitsOf(facts),
     reason: '',
   };
 }
@@ -95,6 +106,15 @@ function integrityOf(facts: ReadonlyMap<string, string>): Integrity | null {
     isDamaged: Number(facts.get('zabra_damaged')) > 0,
     isDiverged: Number(facts.get('zabra_diverged')) > 0,
     scrubState: Number(facts.get('zabra_scrub_state')),
+  };
+}
+
+function limitsOf(facts: ReadonlyMap<string, string>): LimitRatios | null {
+  if (!facts.has('zabra_sequence_used_ratio')) return null;
+  return {
+    quota: Number(facts.get('zabra_quota_used_ratio')),
+    sequence: Number(facts.get('zabra_sequence_used_ratio')),
+    childList: Number(facts.get('zabra_child_list_used_ratio')),
   };
 }
 

@@ -22,6 +22,7 @@ function member(sid: number, facts: Partial<MemberState> = {}): MemberState {
       ['100000100', '12'],
     ]),
     integrity: null,
+    limits: null,
     reason: '',
     ...facts,
   };
@@ -131,5 +132,29 @@ it('statusJson says the same to programs', () => {
     reason: '',
     zxid: '0x100000100',
     digest: 'same at 0x100000100',
+  });
+});
+
+describe('limits', () => {
+  const near = (quota: number, sequence: number, childList: number): MemberState[] => [
+    member(1),
+    member(2, { limits: { quota: 0, sequence: 0, childList: 0 } }),
+    member(3, { limits: { quota, sequence, childList } }),
+  ];
+
+  it('that are near are warnings, which leave the status ok', () => {
+    assert.deepEqual(judge(near(0.89, 0.74, 0.74)).warnings, []);
+    const states = near(0.9, 0.75, 1.2);
+    const judgement = judge(states);
+    assert.match(
+      statusTable(states, judgement),
+      /^Warning: A sequence .* 75% .*zk3.*\nWarning: .* 120% of jute.maxbuffer.*\nWarning: .* 90%/m,
+    );
+    const { ok, warnings } = JSON.parse(statusJson(states, judgement));
+    assert.deepEqual([ok, warnings.length], [true, 3]);
+  });
+
+  it('are a fault when a sequence counter is almost at its end', () => {
+    assert.match(judge(near(0, 0.95, 0)).faults.join(), /^A sequence counter is at 95% /);
   });
 });

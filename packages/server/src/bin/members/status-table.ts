@@ -3,18 +3,25 @@
  */
 
 import { counterOf, epochOf, zxidToHex } from '@zabra/protocol';
+import { WARNING_RATIO } from '../../peer/view/parent-limits.ts';
 import { columns, sizeText } from '../progress.ts';
-import type { MemberState } from './member-state.ts';
+import type { LimitRatios, MemberState } from './member-state.ts';
 import { addressOf } from './members.ts';
 
 /** Less than this part of what a member holds is soon full: a snapshot alone takes as much. */
 const DISK_FACTOR = 4;
 const DISK_BYTES_MIN = 1 << 30;
 
+/** The alert rules have these too. */
+const QUOTA_WARNING_RATIO = 0.9;
+const SEQUENCE_FAULT_RATIO = 0.95;
+
 export interface Judgement {
   readonly digest: ReadonlyMap<MemberState, string>;
   /** Empty: all is well. */
   readonly faults: readonly string[];
+  /** Limits that are near; they do not change the exit code. */
+  readonly warnings: readonly string[];
   /** What could not be checked, and why. */
   readonly unchecked: readonly string[];
 }
@@ -44,7 +51,37 @@ export function judge(states: readonly MemberState[]): Judgement {
     faults.push(`The data of ${who} differs from that of the others`);
   }
   const unchecked = states.flatMap((state) => uncheckedOf(state, digest.has(state)));
-  return { digest, faults, unchecked };
+  const limits = judgeLimits(states);
+  return { digest, faults: [...faults, ...limits.faults], warnings: limits.warnings, unchecked };
+}
+
+/** All members have the same data, so each limit is named once, for the member closest to it. */
+function judgeLimits(states: readonly MemberState[]): Pick<Judgement, 'faults' | 'warnings'> {
+  const highest = (kind: keyof LimitRatios) => {
+    const ratio = Math.max(0, ...states.map(({ limits }) => limits?.[kind] ?? 0));
+    const state = states.find(({ limits }) => limits?.[kind] === ratio);
+    const address = state === undefined ? '' : addressOf(state.place);
+    return { ratio, percent: `${Math.floor(Math.round(ratio * 10_000) / 100)}%`, address };
+  };
+  const [quota, sequence, list] = [highest('quota'), highest('sequence'), highest('childList')];
+  const faults: string[] = [];
+  const warnings: string[] = [];
+  if (sequence.ratio >= WARNING_RATIO) {
+    (sequence.ratio >= SEQUENCE_FAULT_RATIO ? faults : warnings).push(
+      `A sequence counter is at ${sequence.percent} of 2147483647, where sequential creates ` +
+        `fail; the log of ${sequence.address} names the znode`,
+    );
+  }
+  if (list.ratio >= WARNING_RATIO) {
+    warnings.push(
+      `A child list takes ${list.percent} of jute.maxbuffer; the log of ${list.address} names ` +
+        'the znode',
+    );
+  }
+  if (quota.ratio >= QUOTA_WARNING_RATIO) {
+    warnings.push(`A quota is ${quota.percent} used; mntr shows the usage by namespace`);
+  }
+  return { faults, warnings };
 }
 
 function integrityFaults({ place, role, integrity }: MemberState): string[] {
@@ -124,7 +161,7 @@ const HEAD = [
 const RIGHT = [4, 5, 6, 7, 8];
 
 export function statusTable(states: readonly MemberState[], judgement: Judgement): string {
-  const { digest, faults, unchecked } = judgement;
+  const { digest, faults, warnings, unchecked } = judgement;
   const rows = states.map((state) => {
     const { place, version, role, zxid, clientCount, watchCount, dataBytes } = state;
     const isServing = role !== null;
@@ -143,14 +180,18 @@ export function statusTable(states: readonly MemberState[], judgement: Judgement
   });
   const silent = states.some(({ role, watchCount }) => role !== null && watchCount === null);
   const hint = silent ? 'For "-" let members answer: 4lw.commands.whitelist=srvr,mntr,hash\n' : '';
-  const said = [...faults, ...unchecked.map((what) => `Not checked: ${what}`)]
+  const said = [
+    ...faults,
+    ...warnings.map((what) => `Warning: ${what}`),
+    ...unchecked.map((what) => `Not checked: ${what}`),
+  ]
     .map((line) => `${line}\n`)
     .join('');
   return columns([HEAD, ...rows], RIGHT) + (said + hint === '' ? '' : `\n${said}${hint}`);
 }
 
 export function statusJson(states: readonly MemberState[], judgement: Judgement): string {
-  const { digest, faults, unchecked } = judgement;
+  const { digest, faults, warnings, unchecked } = judgement;
   const members = states.map((state) => {
     const { place, version, role, zxid, clientCount, watchCount } = state;
     const { dataBytes, diskFreeBytes, reason } = state;
@@ -158,5 +199,6 @@ export function statusJson(states: readonly MemberState[], judgement: Judgement)
     const at = { sid: place.sid, address: addressOf(place) };
     return { ...at, ...facts, zxid: `0x${zxidToHex(zxid)}`, digest: digest.get(state) ?? null };
   });
-  return `${JSON.stringify({ ok: faults.length === 0, members, faults, unchecked }, null, 2)}\n`;
+  const status = { ok: faults.length === 0, members, faults, warnings, unchecked };
+  return `${JSON.stringify(status, null, 2)}\n`;
 }

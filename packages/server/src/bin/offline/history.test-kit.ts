@@ -26,6 +26,8 @@ export interface Creation {
   readonly acl?: readonly Acl[];
   /** Owner of an ephemeral; there is no such session. */
   readonly session?: number;
+  /** The sequence counter of the parent afterwards. */
+  readonly parentCversion?: number;
 }
 
 export interface HistoryOptions {
@@ -82,6 +84,7 @@ function encode({
   data = '',
   acl = OPEN_ACL_UNSAFE,
   session = 0,
+  parentCversion = -1,
 }: Creation): Uint8Array {
   const w = new JuteWriter();
   const type = OpCode.create;
@@ -91,7 +94,7 @@ function encode({
     data: utf8Encode(data),
     acl: [...acl],
     ephemeral: session !== 0,
-    parentCversion: -1,
+    parentCversion,
   });
   return w.toBytes();
 }

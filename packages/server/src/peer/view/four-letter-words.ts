@@ -5,6 +5,7 @@
  */
 
 import { int64Decimal, JuteReader, printable, zxidToHex } from '@zabra/protocol';
+import { activityText } from './activity-report.ts';
 import { LEADERSHIP_WORDS, type LeadershipView } from './leadership-words.ts';
 import {
   briefConnections,
@@ -97,6 +98,8 @@ const SERVING: Readonly<Record<string, Word>> = {
     view.stats.reset();
     return 'Server stats reset.\n';
   },
+  topc: ({ stats }) => activityText(stats.activity.last, false),
+  topp: ({ stats }) => activityText(stats.activity.last, true),
   wchc: ({ lists }) => wchc(lists),
   wchp: ({ lists }) => wchp(lists),
   wchs: ({ lists }) => wchs(lists),
@@ -109,7 +112,9 @@ export function answerWord(word: string, view: WordView, tail: Uint8Array): Word
   const answer = always ?? ofLead ?? wordIn(SERVING, word);
   if (answer === undefined) return null;
   const enabled = view.config.fourLetterWords;
-  const isEnabled = enabled.has(word) || (enabled.has('*') && ofLead === undefined);
+  // `topp` shows paths and users regardless of ACLs, so the operator has to name it.
+  const mustBeNamed = ofLead !== undefined || word === 'topp';
+  const isEnabled = enabled.has(word) || (enabled.has('*') && !mustBeNamed);
   if (word !== 'srvr' && !isEnabled) {
     return `${word} is not executed because it is not in the whitelist.\n`;
   }
@@ -212,7 +217,7 @@ export function* monitorEntries(
   for (const row of view.metrics()) {
     const { value, summary, isDetailed, key } = row;
     const name = key === null ? row.name : `${key}_${row.name}`;
-    if (summary === null) yield [name, plain(name, value)];
+    if (summary === null) yield [name, plain(row.name, value)];
     else yield* summaryEntries(name, summary, isDetailed);
   }
 }

@@ -3,6 +3,7 @@
  */
 
 import type { IntegrityView } from './integrity.ts';
+import type { LimitMonitor } from './limit-monitor.ts';
 import type { ServerStats } from './server-stats.ts';
 import type { Summary } from './summary.ts';
 
@@ -22,6 +23,7 @@ export interface MetricView {
   readonly localSessionCount: number;
   readonly digestMismatchCount: number;
   readonly integrity: Pick<IntegrityView, keyof IntegrityView>;
+  readonly limits: Pick<LimitMonitor, 'quotas' | 'quotaRefusals' | 'sequences' | 'lists'>;
   readonly uptimeMs: number;
   readonly quorumSize: number;
   readonly learnerCount: number;
@@ -57,6 +59,8 @@ export type SummaryView = Pick<
 /** One for each key. */
 export type SummarySet = ReadonlyMap<string, SummaryView>;
 
+export type NumberSet = ReadonlyMap<string, number>;
+
 /** `observers`: where observers are served. */
 type When = 'always' | 'ensemble' | 'leader' | 'observers';
 
@@ -67,7 +71,7 @@ export interface MetricSpec {
   readonly when: When;
   /** A summary that `mntr` shows with percentiles, as Apache does. */
   readonly isDetailed: boolean;
-  readonly read: (view: MetricView) => number | SummaryView | SummarySet;
+  readonly read: (view: MetricView) => number | SummaryView | SummarySet | NumberSet;
 }
 
 const ALWAYS = { when: 'always', isDetailed: false } as const;
@@ -87,6 +91,19 @@ export function counter(
 /** A counter that is not one of `ServerStats`. */
 export function viewCounter(...parts: Parameters<typeof gauge>): MetricSpec {
   return { ...gauge(...parts), kind: 'counter' };
+}
+
+/** A gauge for each key. */
+export function gaugeSet(
+  name: string,
+  help: string,
+  read: (view: MetricView) => NumberSet,
+): MetricSpec {
+  return { ...ALWAYS, name, help, kind: 'gauge', read };
+}
+
+export function counterSet(...parts: Parameters<typeof gaugeSet>): MetricSpec {
+  return { ...gaugeSet(...parts), kind: 'counter' };
 }
 
 export function summary(

@@ -1,5 +1,5 @@
 /**
- * The table of metrics: with `pipeline-metrics` the only list of names, from which `mntr` and
+ * The table of metrics: with the `*-metrics` files the only list of names, from which `mntr` and
  * `/metrics` derive. Names and meanings are ZooKeeper 3.9's (operations.md 3.4); those beginning
  * with `zabra_` are ours. A row reads its value from the view when somebody asks; nothing is
  * computed before.
@@ -12,12 +12,14 @@ import {
   type MetricKind,
   type MetricSpec,
   type MetricView,
+  type NumberSet,
   only,
   summary,
   type SummarySet,
   type SummaryView,
   viewCounter,
 } from './metric-spec.ts';
+import { LIMIT_METRICS } from './limit-metrics.ts';
 import { PIPELINE_METRICS } from './pipeline-metrics.ts';
 
 export interface MetricRow {
@@ -237,6 +239,7 @@ const INTEGRITY_METRICS: readonly MetricSpec[] = [
 export const METRICS: readonly MetricSpec[] = [
   ...OWN_METRICS,
   ...INTEGRITY_METRICS,
+  ...LIMIT_METRICS,
   ...PIPELINE_METRICS,
 ];
 
@@ -248,12 +251,13 @@ export function readMetrics(view: MetricView): MetricRow[] {
     if (when === 'leader' && view.mode !== 'leader') continue;
     if (when === 'observers' && !view.servesObservers) continue;
     const found = read(view);
-    const row = { name, help, kind, isDetailed, key: null };
-    if (typeof found === 'number') rows.push({ ...row, value: found, summary: null });
-    else if (!isSet(found)) rows.push({ ...row, value: found.count, summary: found });
-    else for (const [key, one] of found) rows.push({ ...row, value: one.count, summary: one, key });
+    for (const [key, one] of isSet(found) ? found : [[null, found] as const]) {
+      const row = { name, help, kind, isDetailed, key };
+      if (typeof one === 'number') rows.push({ ...row, value: one, summary: null });
+      else rows.push({ ...row, value: one.count, summary: one });
+    }
   }
   return rows;
 }
 
-const isSet = (found: SummaryView | SummarySet): found is SummarySet => found instanceof Map;
+const isSet = (found: unknown): found is SummarySet | NumberSet => found instanceof Map;

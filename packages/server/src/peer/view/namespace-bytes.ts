@@ -10,7 +10,7 @@ import { bytesBeyond, NAMESPACE_LENGTH_MAX } from '../text-limits.ts';
 import { Summary } from './summary.ts';
 
 /** More are not told apart: each costs some KiB. */
-const NAMESPACES_MAX = 1000;
+export const NAMESPACES_MAX = 1000;
 const NAME_BYTES_MAX = bytesBeyond(NAMESPACE_LENGTH_MAX);
 const SLASH = 0x2f;
 const WITHOUT_DATA: ReadonlySet<number> = new Set([OpCode.delete, OpCode.deleteContainer]);
@@ -88,7 +88,7 @@ export class NamespaceBytes {
   }
 }
 
-function intAt(buffer: Uint8Array, at: number): number {
+export function intAt(buffer: Uint8Array, at: number): number {
   const [a = 0, b = 0, c = 0, d = 0] = [buffer[at], buffer[at + 1], buffer[at + 2], buffer[at + 3]];
   return (a << 24) | (b << 16) | (c << 8) | d;
 }

@@ -12,6 +12,7 @@ import type { EnsembleMember } from '../member/ensemble-member.ts';
 import type { AdminView } from './admin-commands.ts';
 import { answerWord, TRACE_MASK_DEFAULT, type TraceMask } from './four-letter-words.ts';
 import { IntegrityView } from './integrity.ts';
+import { LimitMonitor } from './limit-monitor.ts';
 import { ListView } from './list-view.ts';
 import type { MetricView } from './metric-spec.ts';
 import { type MetricRow, readMetrics } from './metrics.ts';
@@ -31,6 +32,7 @@ export class PeerView implements AdminView, MetricView {
   readonly lists: ListView;
   readonly guard: ReportGuard;
   readonly integrity: IntegrityView;
+  readonly limits: LimitMonitor;
   readonly traceMask: TraceMask = { hi: 0, lo: TRACE_MASK_DEFAULT };
   #servingSinceMs = -1;
 
@@ -40,6 +42,7 @@ export class PeerView implements AdminView, MetricView {
     this.#member = member;
     this.lists = new ListView(server, clients);
     this.integrity = new IntegrityView(server);
+    this.limits = new LimitMonitor(server);
     this.guard = new ReportGuard(server);
   }
 
@@ -91,8 +94,10 @@ export class PeerView implements AdminView, MetricView {
     return readMetrics(this);
   }
 
-  /** Once a turn: remembers since when clients are served. */
+  /** Once a turn. */
   tick(): void {
+    this.limits.tick();
+    this.stats.activity.tick(this.#server.nowMs());
     if (!this.serving && !this.isReadOnly) this.#servingSinceMs = -1;
     else if (this.#servingSinceMs < 0) this.#servingSinceMs = this.#server.nowMs();
   }

@@ -5,6 +5,8 @@
  */
 
 import { EventType, OpCode } from '@zabra/protocol';
+import type { OpRequest } from '../../ops/request.ts';
+import { Activity, type ActivitySource } from './activity.ts';
 import { NamespaceBytes } from './namespace-bytes.ts';
 import { OperationCounts } from './operation-counts.ts';
 import { Summary } from './summary.ts';
@@ -61,6 +63,7 @@ export class ServerStats {
   readonly queueLength = new Summary();
   readonly proposalBytes = new Summary();
   readonly operations = new OperationCounts();
+  readonly activity = new Activity();
   ttlNodesCreatedCount = 0;
   readonly readBytes: NamespaceBytes;
   readonly writtenBytes: NamespaceBytes;
@@ -153,6 +156,12 @@ export class ServerStats {
   constructor(exists: (path: string) => boolean = () => true) {
     this.readBytes = new NamespaceBytes(exists);
     this.writtenBytes = new NamespaceBytes(exists);
+  }
+
+  /** A client has sent a request. */
+  onRequest(source: ActivitySource, request: OpRequest): void {
+    this.operations.add(request.opcode);
+    this.activity.onRequest(source, request);
   }
 
   /** A transaction was applied. */

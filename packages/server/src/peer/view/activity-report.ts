@@ -1,0 +1,144 @@
+/**
+ * The busiest hosts, clients and paths of one server, from a window of its samples. This is the
+ * JSON of the four-letter words `topc` and `topp`. It has no session ids, not even in part: the
+ * other digits of an id can be derived from any session on the same server.
+ */
+
+import { formatHostPort, type Id, opName, printable } from '@zabra/protocol';
+import type { ActivityWindow, Sample } from './activity.ts';
+
+/** A table has this many rows by requests, and as many by bytes. */
+export const ROWS_MAX = 50;
+const USER_LENGTH_MAX = 128;
+
+/** Per second. */
+export interface Rates {
+  requests: number;
+  requestBytes: number;
+  /** Of reads. */
+  replyBytes: number;
+}
+
+export interface HostRow extends Rates {
+  readonly host: string;
+}
+
+export interface PathRow extends Rates {
+  readonly operation: string;
+  /** Null where paths are hidden, and for operations without one. */
+  readonly path: string | null;
+}
+
+/** Operation and path are those that it requests most. */
+export interface ClientRow extends PathRow {
+  readonly address: string;
+  /** Its first identity other than its address; null also where paths are hidden. */
+  readonly user: string | null;
+}
+
+export interface ActivityReport {
+  readonly windowMs: number;
+  readonly showsPaths: boolean;
+  readonly total: Rates;
+  readonly hosts: readonly HostRow[];
+  readonly clients: readonly ClientRow[];
+  readonly paths: readonly PathRow[];
+}
+
+export type Order = 'requests' | 'bytes';
+
+/** Every client can ask for a report at any rate, so each is computed once. */
+const TEXTS = [new WeakMap<ActivityWindow, string>(), new WeakMap<ActivityWindow, string>()];
+
+export function activityText(window: ActivityWindow, showsPaths: boolean): string {
+  const texts = TEXTS[Number(showsPaths)];
+  const text = texts?.get(window) ?? `${JSON.stringify(activityReport(window, showsPaths))}\n`;
+  texts?.set(window, text);
+  return text;
+}
+
+export function activityReport(window: ActivityWindow, showsPaths: boolean): ActivityReport {
+  const { durationMs, samples } = window;
+  const rates = (group: Rates): Rates => {
+    const perSecond = (sum: number): number =>
+      Math.round((sum * 100_000) / Math.max(1, durationMs)) / 100;
+    return {
+      requests: perSecond(group.requests),
+      requestBytes: perSecond(group.requestBytes),
+      replyBytes: perSecond(group.replyBytes),
+    };
+  };
+  const targetKey = ({ opcode, path }: Sample): string => `${opcode} ${showsPaths ? path : ''}`;
+  const target = ({ opcode, path }: Sample) => ({
+    operation: opName(opcode),
+    path: showsPaths && path !== '' ? printable(path) : null,
+  });
+  const client = (group: Group<Sample>): ClientRow => {
+    const last = group.rows.at(-1) ?? group.first;
+    const [busiest = group] = sortedBy('requests', groupsOf(group.rows, targetKey));
+    const address = formatHostPort({ host: last.remoteHost, port: last.remotePort });
+    const user = showsPaths ? userOf(last.identities) : null;
+    return { address, user, ...target(busiest.first), ...rates(group) };
+  };
+  const [total = { requests: 0, requestBytes: 0, replyBytes: 0 }] = groupsOf(samples, () => '');
+  return {
+    windowMs: Math.round(durationMs),
+    showsPaths,
+    total: rates(total),
+    hosts: busiestOf(samples, ({ remoteHost }) => remoteHost).map((group) => {
+      return { host: group.first.remoteHost, ...rates(group) };
+    }),
+    clients: busiestOf(samples, (one) => `${one.remoteHost} ${one.remotePort}`).map(client),
+    paths: busiestOf(samples, targetKey).map((group) => {
+      return { ...target(group.first), ...rates(group) };
+    }),
+  };
+}
+
+/** Rows with one key, and their sums. */
+export interface Group<Row> extends Rates {
+  readonly first: Row;
+  readonly rows: Row[];
+}
+
+export function groupsOf<Row extends Readonly<Rates>>(
+  rows: readonly Row[],
+  keyOf: (row: Row) => string,
+): Group<Row>[] {
+  const groups = new Map<string, Group<Row>>();
+  for (const row of rows) {
+    const key = keyOf(row);
+    let group = groups.get(key);
+    if (group === undefined) {
+      group = { first: row, rows: [], requests: 0, requestBytes: 0, replyBytes: 0 };
+      groups.set(key, group);
+    }
+    group.rows.push(row);
+    group.requests += row.requests;
+    group.requestBytes += row.requestBytes;
+    group.replyBytes += row.replyBytes;
+  }
+  return [...groups.values()];
+}
+
+/** The busiest first. */
+export function sortedBy<Row extends Rates>(order: Order, rows: readonly Row[]): Row[] {
+  const load = (row: Row): number =>
+    order === 'requests' ? row.requests : row.requestBytes + row.replyBytes;
+  return rows.toSorted((a, b) => load(b) - load(a));
+}
+
+function busiestOf(samples: readonly Sample[], keyOf: (one: Sample) => string): Group<Sample>[] {
+  const groups = groupsOf(samples, keyOf);
+  const top = (order: Order): Group<Sample>[] => sortedBy(order, groups).slice(0, ROWS_MAX);
+  return [...new Set([...top('requests'), ...top('bytes')])];
+}
+
+function userOf(identities: readonly Id[]): string | null {
+  const found = identities.find(({ scheme, id }) => scheme !== 'ip' && id !== null && id !== '');
+  if (found === undefined) return null;
+  const id = found.id ?? '';
+  // The rest of a digest id is the hash of the password.
+  const name = found.scheme === 'digest' ? id.split(':', 1)[0] : id;
+  return printable(`${found.scheme}:${name}`, USER_LENGTH_MAX);
+}

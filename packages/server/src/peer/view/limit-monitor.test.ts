@@ -1,0 +1,188 @@
+/** Warnings and metrics of quotas, sequence counters, child lists and transaction sizes. */
+
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { CreateMode, OpCode, utf8Encode } from '@zabra/protocol';
+import { createBody, pathVersionBody } from '../../ops/state-bed.test-kit.ts';
+import type { PeerConfig } from '../peer-config.ts';
+import { ReportBed } from '../report-bed.test-kit.ts';
+
+const HOUR_MS = 3_600_000;
+
+class LimitBed extends ReportBed {
+  #client = this.client();
+
+  constructor(changes: Partial<PeerConfig> = {}) {
+    super(changes);
+    this.events.length = 0;
+  }
+
+  /** Pipelined; returns how many succeeded. */
+  create(paths: readonly string[], data = '', flags = 0): number {
+    for (const path of paths) this.#client.create(1, path, utf8Encode(data), flags);
+    this.run();
+    return this.#client.replies().filter(({ err }) => err === 'OK').length;
+  }
+
+  write(opcode: number, body: Parameters<ReportBed['ask']>[2]): string {
+    return this.ask(this.#client, opcode, body);
+  }
+
+  /** The session does not survive that, so there is a new one. */
+  wait(ms: number): void {
+    this.stall(ms);
+    this.run();
+    this.#client = this.client();
+  }
+
+  setQuota(path: string, limits: string): void {
+    const parts = path.split('/').slice(1);
+    const paths = parts.map((_, index) => `/${parts.slice(0, index + 1).join('/')}`);
+    this.create([...paths, ...paths.map((one) => `/zookeeper/quota${one}`)]);
+    this.create([`/zookeeper/quota${path}/zookeeper_limits`], limits);
+    this.create([`/zookeeper/quota${path}/zookeeper_stats`], 'count=0,bytes=0');
+  }
+
+  /** Since the last call. */
+  warnings(): string[] {
+    const events = this.events.splice(0);
+    return events.filter(({ level }) => level === 'warn').map(({ message }) => message);
+  }
+
+  mntr(pattern: RegExp): string[] {
+    return this.word('mntr')
+      .split('\n')
+      .filter((line) => pattern.test(line));
+  }
+}
+
+const children = (parent: string, count: number, first = 0): string[] =>
+  Array.from(
+    { length: count },
+    (_, index) => `${parent}/${String(first + index).padStart(6, '0')}`,
+  );
+
+describe('a quota', () => {
+  for (const enforceQuota of [true, false]) {
+    it(`that is soft is logged once a minute, with enforceQuota=${enforceQuota}`, () => {
+      const bed = new LimitBed({ enforceQuota });
+      bed.setQuota('/q', 'count=10,bytes=-1');
+      assert.equal(bed.create(children('/q', 50)), 50);
+      assert.deepEqual(bed.warnings(), [
+        'Quota exceeded: /q [current count=11, softCountLimit=10]',
+      ]);
+      bed.wait(60_000);
+      bed.create(['/q/late']);
+      assert.deepEqual(bed.warnings(), [
+        'Quota exceeded: /q [current count=52, softCountLimit=10] ' +
+          '(similar warnings suppressed: 40)',
+      ]);
+    });
+  }
+
+  it('that is hard refuses, after the warning of the soft one, and is counted', () => {
+    const bed = new LimitBed({ enforceQuota: true });
+    bed.setQuota('/app/a', 'count=-1,bytes=4=;byteHardLimit=10');
+    bed.setQuota('/app/b', 'count=7,bytes=100');
+    assert.equal(bed.create(children('/app/a', 100), 'xx'), 5);
+    assert.deepEqual(bed.warnings(), [
+      'Quota exceeded: /app/a [current bytes=6, softByteLimit=4]',
+      'Quota exceeded: /app/a [current bytes=12, hardByteLimit=10]',
+    ]);
+    assert.deepEqual(bed.mntr(/^zk_(app|zabra)_quota/), [
+      'zk_app_quota_count_limit_per_namespace\t6',
+      'zk_app_quota_bytes_limit_per_namespace\t110',
+      'zk_app_quota_count_usage_per_namespace\t7',
+      'zk_app_quota_bytes_usage_per_namespace\t10',
+      'zk_app_quota_exceeded_error_per_namespace\t95',
+      'zk_zabra_quota_used_ratio\t1',
+    ]);
+  });
+
+  it('that is hard and not enforced names the setting', () => {
+    const bed = new LimitBed();
+    bed.setQuota('/q', 'countHardLimit=1');
+    assert.equal(bed.create(['/q/a']), 1);
+    assert.match(bed.warnings().join(), /hardCountLimit=1\]\. .* enforceQuota is off$/);
+    assert.deepEqual(bed.mntr(/quota_exceeded/), []);
+  });
+
+  it('among many that are exceeded does not flood the log', () => {
+    const bed = new LimitBed();
+    for (const path of children('/many', 40)) {
+      bed.setQuota(path, 'count=1');
+      bed.create([`${path}/a`]);
+    }
+    assert.equal(bed.warnings().length, 10);
+  });
+});
+
+describe('a sequence counter', () => {
+  it('is logged hourly from 75%, and at its end, until its znode is deleted', () => {
+    const bed = new LimitBed();
+    const raise = (cversion: number): void => {
+      const { database, lastProcessedZxid } = bed.server.state;
+      database.tree.raiseParent('/locks', cversion, lastProcessedZxid);
+      bed.wait(1000);
+    };
+    bed.create(['/locks']);
+    raise(2 ** 30);
+    assert.deepEqual(bed.warnings(), []);
+    assert.deepEqual(bed.mntr(/sequence/), ['zk_zabra_sequence_used_ratio\t0.5']);
+    raise(1_700_000_000);
+    bed.wait(1000);
+    const near = /^Approaching a limit: .* "\/locks" is at 1700000000 of 2147483647\. [^\n]*$/;
+    assert.match(bed.warnings().join('\n'), near);
+    bed.wait(HOUR_MS);
+    assert.match(bed.warnings().join('\n'), near);
+    raise(0x7fffffff);
+    assert.match(bed.warnings().join(), /^Reached a limit: the sequence counter/);
+    assert.equal(bed.create(['/locks/n', '/locks/m'], '', CreateMode.EPHEMERAL_SEQUENTIAL), 0);
+    assert.match(bed.warnings().join('\n'), /^Refusing a sequential create under "\/locks".*$/);
+    bed.write(OpCode.delete, pathVersionBody('/locks', -1));
+    assert.deepEqual(bed.mntr(/sequence/), ['zk_zabra_sequence_used_ratio\t0']);
+  });
+});
+
+describe('a child list', () => {
+  it('is logged from 75% of jute.maxbuffer, with the size of its reply', () => {
+    const bed = new LimitBed({ juteMaxBufferBytes: 40_000 });
+    const wide = children('/p', 300).map((path) => path.padEnd('/p/'.length + 96, 'x'));
+    bed.create(['/p', ...wide.slice(1)]);
+    bed.wait(1000);
+    assert.deepEqual(bed.warnings(), []);
+    bed.create(wide.slice(0, 1));
+    bed.wait(1000);
+    const reader = bed.client();
+    reader.request(1, OpCode.getChildren2, (w) => {
+      w.string('/p');
+      w.bool(false);
+    });
+    bed.run();
+    const bytes = reader.frames()[0]?.length;
+    const expected = `"/p" takes ${bytes} bytes, jute.maxbuffer is 40000`;
+    assert.match(bed.warnings().join(), new RegExp(`^Approaching a limit: .*${expected}`));
+    assert.deepEqual(bed.mntr(/child_list/), ['zk_zabra_child_list_used_ratio\t0.7522']);
+  });
+});
+
+describe('a transaction that is too large', () => {
+  it('is logged with the settings, and a malformed request is not', () => {
+    const bed = new LimitBed({ juteMaxBufferBytes: 2000, juteExtraBytes: 1024 });
+    const client = bed.client();
+    bed.authenticate(client, 'digest', `${'u'.repeat(1500)}:password`);
+    assert.equal(bed.ask(client, OpCode.create, createBody(null)), 'MARSHALLINGERROR');
+    assert.deepEqual(bed.warnings(), []);
+    const auth = (perms: number) => ({ perms, scheme: 'auth', id: '' });
+    // The ACL alone is too large; then only together with the data.
+    for (const options of [
+      { acl: [1, 2, 4].map(auth) },
+      { acl: [auth(1)], data: 'x'.repeat(1900) },
+    ]) {
+      const writer = bed.client();
+      bed.authenticate(writer, 'digest', `${'u'.repeat(1500)}:password`);
+      assert.equal(bed.ask(writer, OpCode.create, createBody('/a', options)), 'MARSHALLINGERROR');
+      assert.match(bed.warnings().join(), /exceeds 3024 bytes, the sum of jute.maxbuffer and/);
+    }
+  });
+});

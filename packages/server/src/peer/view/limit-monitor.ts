@@ -1,0 +1,96 @@
+/**
+ * LimitMonitor: how close the data is to its limits, for the log and the metrics. Writes report the
+ * limits that they reach on the server that prepares them. Sequence counters and child lists are
+ * checked periodically on every member, so also after a restart and under an Apache leader.
+ */
+
+import type { ServerContext } from '../server-context.ts';
+import { LimitLog } from './limit-log.ts';
+import {
+  highestSequences,
+  listText,
+  longestLists,
+  type ParentUsage,
+  sequenceText,
+  WARNING_RATIO,
+} from './parent-limits.ts';
+import { addTo, namespaceOf, type QuotaTotals, quotaTotals } from './quota-totals.ts';
+
+const CHECK_INTERVAL_MS = 1000;
+const WRITE_LOG_INTERVAL_MS = 60_000;
+const STATE_LOG_INTERVAL_MS = 3_600_000;
+/** In that interval. */
+const STATE_WARNINGS_MAX = 100;
+
+const SEQUENCE_ADVICE =
+  'Sequential creates fail at the limit. Delete and create this znode again, or use another parent';
+const LIST_ADVICE =
+  'Java clients with this limit cannot list a longer one. Delete children, or raise ' +
+  'jute.maxbuffer on clients and servers';
+
+export class LimitMonitor {
+  /** Writes that a hard quota has refused on this server, by namespace. */
+  readonly quotaRefusals = new Map<string, number>();
+  readonly #server: ServerContext;
+  /** When each standing warning was last logged, by kind and path. */
+  readonly #loggedMs = new Map<string, number>();
+  #nextCheckMs = 0;
+  /** Several metrics read the totals in one report. */
+  #totals: { readonly nowMs: number; readonly zxid: number; readonly value: QuotaTotals } | null =
+    null;
+
+  constructor(server: ServerContext) {
+    this.#server = server;
+    const { database } = server.state;
+    const log = new LimitLog(WRITE_LOG_INTERVAL_MS, (message) => this.#warn(message));
+    database.onLimit = (kind, subject, message) => log.warn(server.nowMs(), kind, subject, message);
+    database.onQuotaRefusal = (quota) => addTo(this.quotaRefusals, namespaceOf(quota), 1);
+  }
+
+  get quotas(): QuotaTotals {
+    const { state, clock } = this.#server;
+    const [nowMs, zxid] = [clock.nowMs, state.lastProcessedZxid];
+    if (this.#totals?.nowMs !== nowMs || this.#totals.zxid !== zxid) {
+      this.#totals = { nowMs, zxid, value: quotaTotals(state.database.quota) };
+    }
+    return this.#totals.value;
+  }
+
+  get sequences(): readonly ParentUsage[] {
+    return highestSequences(this.#server.state.database.tree.nodes);
+  }
+
+  get lists(): readonly ParentUsage[] {
+    const { state, config } = this.#server;
+    return longestLists(state.database.tree.nodes, config.juteMaxBufferBytes);
+  }
+
+  /** Once a turn. */
+  tick(): void {
+    const { clock, config, isLoading } = this.#server;
+    if (clock.nowMs < this.#nextCheckMs || isLoading) return;
+    this.#nextCheckMs = clock.nowMs + CHECK_INTERVAL_MS;
+    for (const [key, atMs] of this.#loggedMs) {
+      if (clock.nowMs - atMs >= STATE_LOG_INTERVAL_MS) this.#loggedMs.delete(key);
+    }
+    for (const usage of this.sequences) {
+      this.#report('sequence', usage, `${sequenceText(usage)}. ${SEQUENCE_ADVICE}`);
+    }
+    for (const usage of this.lists) {
+      this.#report('list', usage, `${listText(usage, config.juteMaxBufferBytes)}. ${LIST_ADVICE}`);
+    }
+  }
+
+  #report(kind: string, { path, ratio }: ParentUsage, text: string): void {
+    const stage = ratio < 1 ? 'Approaching a limit' : 'Reached a limit';
+    const key = `${kind} ${stage} ${path}`;
+    if (ratio < WARNING_RATIO || this.#loggedMs.has(key)) return;
+    if (this.#loggedMs.size >= STATE_WARNINGS_MAX) return;
+    this.#loggedMs.set(key, this.#server.nowMs());
+    this.#warn(`${stage}: ${text}`);
+  }
+
+  #warn(message: string): void {
+    this.#server.log('warn', 'ZooKeeperServer', message);
+  }
+}

@@ -1,0 +1,65 @@
+/**
+ * The two limits that a znode approaches as it gets children: the end of its sequence counter, and
+ * the size of a reply that clients accept. The server's log and metrics, `zabra status` and `zabra
+ * doctor` share these thresholds and texts.
+ */
+
+import { printable, REPLY_HEADER_BYTES, STAT_BYTES } from '@zabra/protocol';
+import { SEQUENCE_MAX } from '../../tree/large-parents.ts';
+import type { NodeStore } from '../../tree/node-store.ts';
+
+/** The used part of a limit from which there is a warning. The alert rules have it too. */
+export const WARNING_RATIO = 0.75;
+
+/** A getChildren2 reply without its names: header, count and Stat. */
+const LIST_OVERHEAD_BYTES = REPLY_HEADER_BYTES + 4 + STAT_BYTES;
+const PATH_LENGTH_MAX = 1024;
+/** Of each limit. */
+const NAMED_MAX = 5;
+
+export interface ParentUsage {
+  readonly path: string;
+  /** The counter, or the bytes of the reply. */
+  readonly value: number;
+  /** Of the limit. */
+  readonly ratio: number;
+}
+
+/** The highest counters, in descending order. */
+export function highestSequences(nodes: NodeStore): ParentUsage[] {
+  return largest(nodes, nodes.large.sequences, (ref) => nodes.cversion(ref), SEQUENCE_MAX);
+}
+
+/** The longest child lists, in descending order. */
+export function longestLists(nodes: NodeStore, juteMaxBufferBytes: number): ParentUsage[] {
+  const { listBytes } = nodes.large;
+  const replyBytes = (ref: number): number => LIST_OVERHEAD_BYTES + (listBytes.get(ref) ?? 0);
+  return largest(nodes, listBytes.keys(), replyBytes, juteMaxBufferBytes);
+}
+
+export function sequenceText({ path, value }: ParentUsage): string {
+  return `the sequence counter of "${path}" is at ${value} of ${SEQUENCE_MAX}`;
+}
+
+export function listText({ path, value }: ParentUsage, juteMaxBufferBytes: number): string {
+  const limit = `jute.maxbuffer is ${juteMaxBufferBytes}`;
+  return `the child list of "${path}" takes ${value} bytes, ${limit}`;
+}
+
+function largest(
+  nodes: NodeStore,
+  refs: Iterable<number>,
+  valueOf: (ref: number) => number,
+  limit: number,
+): ParentUsage[] {
+  const best: { ref: number; value: number }[] = [];
+  for (const ref of refs) {
+    const value = valueOf(ref);
+    if (value <= (best[NAMED_MAX - 1]?.value ?? 0)) continue;
+    best.push({ ref, value });
+    best.sort((a, b) => b.value - a.value).splice(NAMED_MAX);
+  }
+  return best.map(({ ref, value }) => {
+    return { path: printable(nodes.path(ref), PATH_LENGTH_MAX), value, ratio: value / limit };
+  });
+}

@@ -1,0 +1,63 @@
+/**
+ * Limits and usage of all quotas, summed by namespace (the first part of the path) as in Apache's
+ * metrics: a hard limit takes the place of a soft one, and a missing limit is added as -1.
+ */
+
+import { printable } from '@zabra/protocol';
+import { QUOTA_NONE } from '../../ops/quota-text.ts';
+import type { QuotaUsage } from '../../ops/quota-usage.ts';
+import { NAMESPACE_LENGTH_MAX } from '../text-limits.ts';
+import { NAMESPACES_MAX } from './namespace-bytes.ts';
+
+/** Reading one takes microseconds, and clients wait meanwhile. */
+const QUOTAS_MAX = 10_000;
+
+export interface QuotaTotals {
+  readonly countLimit: Map<string, number>;
+  readonly bytesLimit: Map<string, number>;
+  readonly countUsage: Map<string, number>;
+  readonly bytesUsage: Map<string, number>;
+  /** The highest usage of a single quota, as a part of its limit. */
+  ratioMax: number;
+}
+
+export function quotaTotals(quotas: QuotaUsage): QuotaTotals {
+  const totals: QuotaTotals = {
+    countLimit: new Map(),
+    bytesLimit: new Map(),
+    countUsage: new Map(),
+    bytesUsage: new Map(),
+    ratioMax: 0,
+  };
+  let count = 0;
+  for (const quota of quotas.paths) {
+    if (++count > QUOTAS_MAX) break;
+    const found = quotas.read(quota);
+    if (found === null) continue;
+    const { limits, used } = found;
+    const countLimit = limits.countHardLimit > QUOTA_NONE ? limits.countHardLimit : limits.count;
+    const bytesLimit = limits.byteHardLimit > QUOTA_NONE ? limits.byteHardLimit : limits.bytes;
+    const ratio = Math.max(ratioOf(used.count, countLimit), ratioOf(used.bytes, bytesLimit));
+    totals.ratioMax = Math.max(totals.ratioMax, ratio);
+    const namespace = namespaceOf(quota);
+    addTo(totals.countLimit, namespace, countLimit);
+    addTo(totals.bytesLimit, namespace, bytesLimit);
+    addTo(totals.countUsage, namespace, used.count);
+    addTo(totals.bytesUsage, namespace, used.bytes);
+  }
+  return totals;
+}
+
+export function namespaceOf(path: string): string {
+  return printable(path.split('/', 2)[1] ?? '', NAMESPACE_LENGTH_MAX);
+}
+
+/** Namespaces beyond the bound are left out. */
+export function addTo(sums: Map<string, number>, namespace: string, value: number): void {
+  const sum = sums.get(namespace);
+  if (sum !== undefined || sums.size < NAMESPACES_MAX) sums.set(namespace, (sum ?? 0) + value);
+}
+
+function ratioOf(used: number, limit: number): number {
+  return limit > QUOTA_NONE ? used / Math.max(1, limit) : 0;
+}

@@ -1,0 +1,59 @@
+/**
+ * Sampler: selects events of a stream so that their weights sum to an unbiased estimate of the
+ * stream, with a number of samples that grows only with the logarithm of its length.
+ *
+ * Each event covers `units` on a line. The line is cut into blocks, and one random point in each
+ * block selects the event that covers it, so large events are selected more often and a periodic
+ * workload cannot stay hidden. Blocks begin with one unit, which selects every event with weight 1,
+ * and double whenever SAMPLES_PER_SIZE more events were selected.
+ */
+
+import { Prng } from '@zabra/protocol';
+
+export const SAMPLES_PER_SIZE = 512;
+const BLOCK_UNITS_MAX = 1 << 29;
+
+export class Sampler {
+  readonly #prng: Prng;
+  /** Units up to and including the next point; at least 1 between calls. */
+  #gap = 1;
+  /** Of the block that has this point: its size, and its units after the point. */
+  #blockUnits = 1;
+  #restUnits = 0;
+  #nextBlockUnits = 1;
+  #sampleCount = 0;
+
+  constructor(seed: number) {
+    this.#prng = new Prng(seed);
+  }
+
+  /** How many events this one stands for; 0 for most. `units` is a positive integer. */
+  weigh(units: number): number {
+    this.#gap -= units;
+    return this.#gap > 0 ? 0 : this.#select(units);
+  }
+
+  /** A new stream begins. */
+  reset(): void {
+    this.#gap = 1;
+    this.#blockUnits = 1;
+    this.#restUnits = 0;
+    this.#nextBlockUnits = 1;
+    this.#sampleCount = 0;
+  }
+
+  #select(units: number): number {
+    let covered = 0;
+    while (this.#gap <= 0) {
+      covered += this.#blockUnits;
+      this.#blockUnits = this.#nextBlockUnits;
+      const point = 1 + this.#prng.below(this.#blockUnits);
+      this.#gap += this.#restUnits + point;
+      this.#restUnits = this.#blockUnits - point;
+    }
+    if (++this.#sampleCount % SAMPLES_PER_SIZE === 0) {
+      this.#nextBlockUnits = Math.min(2 * this.#nextBlockUnits, BLOCK_UNITS_MAX);
+    }
+    return covered / units;
+  }
+}

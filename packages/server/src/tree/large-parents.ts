@@ -1,0 +1,69 @@
+/**
+ * LargeParents: the znodes whose child list is long or whose sequence counter is high, so that the
+ * server can warn of a limit without walking the tree. Znode records have no room for the size of
+ * a child list, so it is measured once, when the list may have become long, and then kept current.
+ */
+
+/**
+ * A list is measured when as many names of the newest one's size would take this many bytes. A
+ * list that is never measured is less than ten times as long, whatever the sizes of its names.
+ */
+const MEASURED_BYTES_MIN = 16 * 1024;
+/** Before each name in a reply. */
+const LENGTH_BYTES = 4;
+
+/** The largest stored cversion: the sequence counter of a parent stops here. */
+export const SEQUENCE_MAX = 0x7fffffff;
+/** Less than one percent of it. */
+const SEQUENCE_TRACKED_MIN = 1 << 24;
+
+export interface Children {
+  childCount(ref: number): number;
+  /** 0 for none. */
+  firstChild(ref: number): number;
+  nextSibling(ref: number): number;
+  /** Of the last part of its path. */
+  nameBytes(ref: number): number;
+}
+
+export class LargeParents {
+  /** Bytes that the names of the children take in a reply, by ref. */
+  readonly listBytes = new Map<number, number>();
+  /** Refs of the znodes with a high counter. */
+  readonly sequences = new Set<number>();
+  readonly #nodes: Children;
+
+  constructor(nodes: Children) {
+    this.#nodes = nodes;
+  }
+
+  /** `ref` is among the children of `parent` now. */
+  onInserted(parent: number, ref: number): void {
+    const nodes = this.#nodes;
+    const entryBytes = LENGTH_BYTES + nodes.nameBytes(ref);
+    const known = this.listBytes.get(parent);
+    if (known !== undefined) {
+      this.listBytes.set(parent, known + entryBytes);
+    } else if (nodes.childCount(parent) * entryBytes >= MEASURED_BYTES_MIN) {
+      let bytes = 0;
+      for (let at = nodes.firstChild(parent); at !== 0; at = nodes.nextSibling(at)) {
+        bytes += LENGTH_BYTES + nodes.nameBytes(at);
+      }
+      this.listBytes.set(parent, bytes);
+    }
+  }
+
+  /** The record of `ref` must still be readable. */
+  onRemoved(parent: number, ref: number): void {
+    if (this.sequences.size > 0) this.sequences.delete(ref);
+    const known = this.listBytes.get(parent);
+    if (known === undefined) return;
+    const bytes = known - LENGTH_BYTES - this.#nodes.nameBytes(ref);
+    if (bytes > 0) this.listBytes.set(parent, bytes);
+    else this.listBytes.delete(parent);
+  }
+
+  onCversion(ref: number, cversion: number): void {
+    if (cversion >= SEQUENCE_TRACKED_MIN) this.sequences.add(ref);
+  }
+}
