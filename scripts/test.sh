@@ -15,6 +15,7 @@ UNIT_SUITES=(
   packages/server/src/bin/image
   packages/server/src/bin/k8s
   packages/server/src/bin/members
+  packages/server/src/bin/top
   packages/server/src/bin/perf
   packages/server/src/bin/recover
   packages/server/src/bin/shell

@@ -67,6 +67,23 @@ describe('the commands of docs/tools.md', { concurrency: 1 }, () => {
     assert.match(table, / leader +0x/);
   });
 
+  it('show the busiest clients', async () => {
+    const client = await connect(servers.connectString);
+    try {
+      const said = await waitFor('a busy client', 60_000, async () => {
+        const running = run('zabra top');
+        const poller = setInterval(() => void client.exists('/polled').catch(() => null), 10);
+        const text = await running.finally(() => clearInterval(poller));
+        return /^ +[\d.]+ .* exists +-$/m.test(text) ? text : null;
+      });
+      assert.equal(said.match(/^Paths and users of .* are hidden/gm)?.length, 3, said);
+      assert.equal(JSON.parse(said.trimEnd().split('\n').at(-1) ?? '').members.length, 3);
+      assert.doesNotMatch(said, /polled/);
+    } finally {
+      await client.close();
+    }
+  });
+
   it('look into a tree', async () => {
     const said = await run('tree put');
     assert.equal(fs.readFileSync(`${home}/config.json`, 'utf8'), '{"limit": 100}\n');

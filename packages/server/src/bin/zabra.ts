@@ -124,6 +124,11 @@ reader('status', 'all members of an ensemble in one table, found from one addres
   .helpOption(false)
   .action(async (args: string[]) => (await import('./members/members-main.ts')).runStatus(args));
 
+reader('top', 'the busiest hosts, clients and paths of all members, live')
+  .usage('[--json] [--once] [--sort bytes] [host:port]')
+  .helpOption(false)
+  .action(async (args: string[]) => (await import('./top/top-main.ts')).runTop(args));
+
 reader('tree', 'znodes on servers, in snapshots and in texts: look, search, compare, copy')
   .usage('ls | get | put | cp | mv | diff | find | grep | top | export | import | watch | watchers')
   .helpOption(false)

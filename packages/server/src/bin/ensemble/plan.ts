@@ -84,7 +84,7 @@ function configText({ servers }: Plan, server: PlannedServer): string {
     clientPortAddress: HOST,
     maxClientCnxns: 0,
     'autopurge.purgeInterval': 1,
-    '4lw.commands.whitelist': '*',
+    '4lw.commands.whitelist': '*,topp',
     'zabra.emptyNeedsAllVoters': true,
     'zabra.healthPort': server.healthPort,
     'zabra.healthAddress': HOST,
