@@ -37,6 +37,10 @@ export class Database {
   onEphemeralGone: ((ownerHi: number, ownerLo: number, path: string) => void) | null = null;
   /** Whether memory allows so many more watches, whose paths have so many bytes together. */
   admitsWatches: (watcherId: number, pathBytes: number, count: number) => boolean = () => true;
+  /** A write has reached a limit. `kind` is a constant; `subject` tells warnings of it apart. */
+  onLimit: ((kind: string, subject: string, message: string) => void) | null = null;
+  /** A hard quota has refused a write. */
+  onQuotaRefusal: ((quota: string) => void) | null = null;
   readonly watches: WatchTable;
   readonly events: WatchEvents;
   readonly quota: QuotaUsage;
