@@ -10,6 +10,7 @@ unset NODE_TEST_CONTEXT
 NIGHT_PARTS='simulation 5,000 simulation seeds
 damage 5,000 simulation seeds with disk damage
 chaos three and five real servers under faults and disk damage, 20 minutes (peers)
+limits three servers in control groups of 512 MiB, filled until they refuse (root)
 ensembles simulated ensembles with a fault at every point, not at eight
 mutations every broken rule, including those that few seeds find
 fuzz ten million fuzzed inputs
@@ -34,6 +35,11 @@ night_chaos() {
   install_peers
   part 'chaos' env ZABRA_CHAOS_SECONDS=1200 \
     node scripts/run-tests.mjs test/chaos test/dist/chaos 1 "$FILE_MINUTES"
+}
+
+night_limits() {
+  part 'memory limits' env ZABRA_LIMIT_MIB=512 node scripts/run-tests.mjs \
+    test/limits/memory.test.ts test/dist/limits/memory.test.js 1 "$FILE_MINUTES"
 }
 
 night_ensembles() {

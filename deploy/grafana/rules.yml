@@ -115,3 +115,36 @@ groups:
       severity: warning
     annotations:
       summary: A child list takes 75% of jute.maxbuffer; the log of {{ $labels.instance }} names the znode
+  - alert: ZooKeeperMemoryLow
+    expr: zabra_memory_state{job="zookeeper"} > 0
+    for: 5m
+    labels:
+      severity: warning
+    annotations:
+      summary: Memory is low on {{ $labels.instance }}; growth will be refused
+  - alert: ZooKeeperDiskLow
+    expr: zabra_disk_state{job="zookeeper"} > 0
+    for: 5m
+    labels:
+      severity: warning
+    annotations:
+      summary: Disk space is low on {{ $labels.instance }}; growth will be refused
+  - alert: ZooKeeperRefusingWrites
+    expr: zabra_refusing_writes{job="zookeeper"} > 0
+    labels:
+      severity: critical
+    annotations:
+      summary: Writes that grow the data are refused on {{ $labels.instance }}, for lack of memory or disk space
+  - alert: ZooKeeperRefusingWatches
+    expr: increase(zabra_refused_watches{job="zookeeper"}[15m]) > 0
+    labels:
+      severity: critical
+    annotations:
+      summary: New watches are refused on {{ $labels.instance }}, for lack of memory
+  - alert: ZooKeeperSnapshotFailing
+    expr: zabra_snapshot_failing{job="zookeeper"} > 0
+    for: 5m
+    labels:
+      severity: warning
+    annotations:
+      summary: Snapshots cannot be written on {{ $labels.instance }}

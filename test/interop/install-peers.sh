@@ -2,8 +2,9 @@
 # Installs every peer that the interop tests talk to: Apache ZooKeeper 3.8.0 and the C client's
 # shell (Debian), Apache ZooKeeper 3.9.5 and 3.10.0, older Java clients and Curator (Maven
 # Central), kazoo and its published tests (PyPI) with pure-sasl, chdb (PyPI), node-zookeeper-client
-# (npm), the Go client and its tests (Go modules), the openssl command, which makes the certificates,
-# systemd's containers and Prometheus (Debian), and kustomize, helm and Porcupine (Go modules).
+# (npm), the Go client and its tests (Go modules), the openssl command, which makes the
+# certificates, systemd's containers and Prometheus (Debian), and kustomize, helm and Porcupine (Go
+# modules).
 #
 # Knows package registries through their ordinary clients and nothing else. A peer that cannot be
 # had is an error, never a skip. All but Debian's packages go into a cache that the checkouts of

@@ -151,6 +151,11 @@ it('damage, divergence and near limits fire alerts of their severity', (test) =>
     ['zabra_sequence_used_ratio', 'SequenceHigh', 'warning', '0.76x20', '0.74x20'],
     ['zabra_sequence_used_ratio', 'SequenceAlmostExhausted', 'critical', '0.96x20', '0.94x20'],
     ['zabra_child_list_used_ratio', 'ChildListLarge', 'warning', '0.76x20', '0.74x18 1x1'],
+    ['zabra_memory_state', 'MemoryLow', 'warning', '1x20', '0x18 1x1'],
+    ['zabra_disk_state', 'DiskLow', 'warning', '1x20', '0x18 1x1'],
+    ['zabra_refusing_writes', 'RefusingWrites', 'critical', '1x20', '0x20'],
+    ['zabra_refused_watches', 'RefusingWatches', 'critical', '0x9 1x10', '3x20'],
+    ['zabra_snapshot_failing', 'SnapshotFailing', 'warning', '1x20', '0x18 1x1'],
   ];
   const tests = rows.map(([metric, alert, severity, bad, good]) => ({
     interval: '1m',

@@ -45,7 +45,7 @@ class Trial {
   }
 
   /** Returns the part of the capacity that the new znodes' data has. */
-  async fill(filling: Filling, dataBytes: number): Promise<number> {
+  async fillUp(filling: Filling, dataBytes: number): Promise<number> {
     await this.withClient(async (client) => {
       await waitFor('a lasting refusal', PATIENCE_MS, async () => {
         await filling.fill(client);
@@ -117,19 +117,19 @@ function trial(name: string, run: (trial: Trial) => Promise<void>): void {
 
 trial('L3: small znodes are refused in time, and large ones can use their memory', async (t) => {
   const small = new Filling('/small', 100);
-  await t.fill(small, 100);
+  await t.fillUp(small, 100);
   await t.restartEach();
   await t.deleteAndWrite(small, 10);
   const large = new Filling('/large', 500_000);
-  assert.ok((await t.fill(large, 500_000)) > 0.7);
+  assert.ok((await t.fillUp(large, 500_000)) > 0.7);
 });
 
 trial('L3: large znodes are refused in time, and small ones can use their memory', async (t) => {
   const large = new Filling('/large', 10_000);
-  assert.ok((await t.fill(large, 10_000)) > 0.8);
+  assert.ok((await t.fillUp(large, 10_000)) > 0.8);
   await t.restartEach();
   await t.deleteAndWrite(large);
-  assert.ok((await t.fill(new Filling('/small', 1000), 1000)) > 0.6);
+  assert.ok((await t.fillUp(new Filling('/small', 1000), 1000)) > 0.6);
 });
 
 trial('watches are refused in time, and leave other clients theirs', async (t) => {
@@ -142,9 +142,9 @@ trial('watches are refused in time, and leave other clients theirs', async (t) =
       await client.create('/lock', '');
       await client.getData('/lock', { watch: () => undefined });
     });
-    await t.fill(filling, 10_000);
+    await t.fillUp(filling, 10_000);
     await t.deleteAndWrite(filling);
-    await t.fill(filling, 10_000);
+    await t.fillUp(filling, 10_000);
     await t.restartEach();
     await t.deleteAndWrite(filling);
   } finally {

@@ -1,4 +1,4 @@
-# kustomize build deploy/kubernetes/production/overlays/all # sources ffa31f1ad5f22a87
+# kustomize build deploy/kubernetes/production/overlays/all # sources fb316ce4a844a1db
 apiVersion: v1
 data:
   tls.cfg: |
@@ -675,6 +675,40 @@ spec:
         summary: A child list takes 75% of jute.maxbuffer; the log of {{ $labels.pod
           }} names the znode
       expr: zabra_child_list_used_ratio{job="zk-hs"} > 0.75
+      for: 5m
+      labels:
+        severity: warning
+    - alert: ZooKeeperMemoryLow
+      annotations:
+        summary: Memory is low on {{ $labels.pod }}; growth will be refused
+      expr: zabra_memory_state{job="zk-hs"} > 0
+      for: 5m
+      labels:
+        severity: warning
+    - alert: ZooKeeperDiskLow
+      annotations:
+        summary: Disk space is low on {{ $labels.pod }}; growth will be refused
+      expr: zabra_disk_state{job="zk-hs"} > 0
+      for: 5m
+      labels:
+        severity: warning
+    - alert: ZooKeeperRefusingWrites
+      annotations:
+        summary: Writes that grow the data are refused on {{ $labels.pod }}, for lack
+          of memory or disk space
+      expr: zabra_refusing_writes{job="zk-hs"} > 0
+      labels:
+        severity: critical
+    - alert: ZooKeeperRefusingWatches
+      annotations:
+        summary: New watches are refused on {{ $labels.pod }}, for lack of memory
+      expr: increase(zabra_refused_watches{job="zk-hs"}[15m]) > 0
+      labels:
+        severity: critical
+    - alert: ZooKeeperSnapshotFailing
+      annotations:
+        summary: Snapshots cannot be written on {{ $labels.pod }}
+      expr: zabra_snapshot_failing{job="zk-hs"} > 0
       for: 5m
       labels:
         severity: warning

@@ -1,4 +1,4 @@
-# kustomize build deploy/kubernetes/production/overlays/tls # sources ffa31f1ad5f22a87
+# kustomize build deploy/kubernetes/production/overlays/tls # sources fb316ce4a844a1db
 apiVersion: v1
 data:
   tls.cfg: |

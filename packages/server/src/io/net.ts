@@ -65,7 +65,7 @@ export interface NetworkOptions {
 export class Network {
   readonly #options: NetworkOptions;
   readonly #events: NetworkEvents;
-  readonly #resolver = new NameResolver();
+  readonly #resolver = new NameResolver((text) => this.#events.log('warn', 'QuorumPeer', text));
   readonly #servers = new Map<string, net.Server>();
   readonly #connections = new Map<Output, Connection>();
 

@@ -86,7 +86,8 @@ export class SegmentReader {
     const length = this.#view.getInt32(at + 8);
     if (length === 0) return 'end';
     if (length < 0 || length > this.#recordBytesMax) {
-      return this.#damaged('bad', `an entry has a length of ${length}`);
+      const limit = ` (jute.maxbuffer and its extrasize allow ${this.#recordBytesMax})`;
+      return this.#damaged('bad', `an entry has a length of ${length}${length < 0 ? '' : limit}`);
     }
     return this.#readEntry(length);
   }

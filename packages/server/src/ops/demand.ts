@@ -62,8 +62,9 @@ export function demandOf(database: Database, request: OpRequest): number {
   return isSmall ? Demand.NEUTRAL : Demand.BULKY;
 }
 
-/** The number of operations in a multi. */
-export function partCountOf(database: Database, { buffer, start, end }: OpRequest): number {
+/** The number of operations in a multi; 0 for any other request. */
+export function partCountOf(database: Database, { opcode, buffer, start, end }: OpRequest): number {
+  if (opcode !== OpCode.multi) return 0;
   return new Tally(database, new JuteReader(end - start).reset(buffer, start, end)).addMulti();
 }
 

@@ -90,3 +90,26 @@ test('a compaction waits while a reader is open', () => {
   reader.close();
   assert.equal(compaction.step(), 'done');
 });
+
+test('what is kept by ref follows a moved znode, or is dropped', () => {
+  const tree = new DataTree({ digestEnabled: true, extendedTypes: true });
+  const { nodes, childLists } = tree;
+  const create = (path: string, cversion: number) =>
+    tree.createNode(path, DATA, 0, 0, OPEN_ACL_UNSAFE, 0, 0, cversion, 1, 1);
+  const paths = Array.from({ length: 5000 }, (_, index) => `/${index}`);
+  for (const path of paths) create(path, -1);
+  const kept = paths.filter((_, index) => index % 50 === 0);
+  for (const path of kept) create(`${path}/`.padEnd(20_000, 'c'), 2 ** 30);
+  for (const path of paths) if (!kept.includes(path)) tree.deleteNode(path, 2);
+  const before = kept.map((path) => nodes.find(path));
+  for (const ref of before) childLists.add(ref, DATA, 0, 10);
+  const compaction = tree.beginCompaction();
+  while (compaction.step() === 'more');
+  const after = kept.map((path) => nodes.find(path));
+  assert.notDeepEqual(after, before);
+  for (const [index, ref] of before.entries()) {
+    assert.equal(childLists.find(ref) !== null, ref === after[index]);
+  }
+  assert.deepEqual(nodes.large.sequences, new Set(after));
+  assert.ok(after.every((ref) => nodes.large.listBytes.has(ref)));
+});

@@ -333,6 +333,7 @@ export class DataTree {
   beginCompaction(): Compaction {
     const { nodes } = this;
     return nodes.beginCompaction((from, to) => {
+      this.childLists.drop(from);
       this.#owned.remove(from, nodes.ownerHi(to), nodes.ownerLo(to));
       this.#owned.add(to, nodes.ownerHi(to), nodes.ownerLo(to));
     });

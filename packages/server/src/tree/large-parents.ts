@@ -63,6 +63,13 @@ export class LargeParents {
     else this.listBytes.delete(parent);
   }
 
+  onMoved(from: number, to: number): void {
+    if (this.sequences.delete(from)) this.sequences.add(to);
+    const bytes = this.listBytes.get(from);
+    this.listBytes.delete(from);
+    if (bytes !== undefined) this.listBytes.set(to, bytes);
+  }
+
   onCversion(ref: number, cversion: number): void {
     if (cversion >= SEQUENCE_TRACKED_MIN) this.sequences.add(ref);
   }

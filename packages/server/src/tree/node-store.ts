@@ -375,7 +375,11 @@ export class NodeStore {
   /** Only one may be in progress. */
   beginCompaction(onMoved: (from: number, to: number) => void): Compaction {
     const [records, index, hash] = [this.#records, this.#index, this.#hash];
-    return new Compaction({ records, index, hash, retention: this.retention, onMoved });
+    const onEach = (from: number, to: number): void => {
+      this.large.onMoved(from, to);
+      onMoved(from, to);
+    };
+    return new Compaction({ records, index, hash, retention: this.retention, onMoved: onEach });
   }
 
   /** Readers fail; nothing of this may be used any more. */

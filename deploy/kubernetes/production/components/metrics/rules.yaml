@@ -120,3 +120,36 @@ spec:
         severity: warning
       annotations:
         summary: A child list takes 75% of jute.maxbuffer; the log of {{ $labels.pod }} names the znode
+    - alert: ZooKeeperMemoryLow
+      expr: zabra_memory_state{job="zk-hs"} > 0
+      for: 5m
+      labels:
+        severity: warning
+      annotations:
+        summary: Memory is low on {{ $labels.pod }}; growth will be refused
+    - alert: ZooKeeperDiskLow
+      expr: zabra_disk_state{job="zk-hs"} > 0
+      for: 5m
+      labels:
+        severity: warning
+      annotations:
+        summary: Disk space is low on {{ $labels.pod }}; growth will be refused
+    - alert: ZooKeeperRefusingWrites
+      expr: zabra_refusing_writes{job="zk-hs"} > 0
+      labels:
+        severity: critical
+      annotations:
+        summary: Writes that grow the data are refused on {{ $labels.pod }}, for lack of memory or disk space
+    - alert: ZooKeeperRefusingWatches
+      expr: increase(zabra_refused_watches{job="zk-hs"}[15m]) > 0
+      labels:
+        severity: critical
+      annotations:
+        summary: New watches are refused on {{ $labels.pod }}, for lack of memory
+    - alert: ZooKeeperSnapshotFailing
+      expr: zabra_snapshot_failing{job="zk-hs"} > 0
+      for: 5m
+      labels:
+        severity: warning
+      annotations:
+        summary: Snapshots cannot be written on {{ $labels.pod }}

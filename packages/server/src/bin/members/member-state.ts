@@ -23,6 +23,14 @@ export interface LimitRatios {
   readonly childList: number;
 }
 
+/** States are 0 for ample, 1 for low and 2 for full. */
+interface Room {
+  readonly memory: number;
+  readonly disk: number;
+  readonly isRefusing: boolean;
+  readonly isSnapshotFailing: boolean;
+}
+
 export interface MemberState {
   readonly place: MemberPlace;
   readonly version: string | null;
@@ -39,6 +47,8 @@ export interface MemberState {
   readonly integrity: Integrity | null;
   /** Null where it does not report them. */
   readonly limits: LimitRatios | null;
+  /** Null where it does not report it. */
+  readonly room: Room | null;
   /** Why it does not serve; empty when it does. */
   readonly reason: string;
 }
@@ -57,6 +67,7 @@ const NOTHING = {
   digests: new Map<string, string>(),
   integrity: null,
   limits: null,
+  room: null,
 };
 
 export async function askMember(place: MemberPlace, options: AskOptions): Promise<MemberState> {
@@ -96,6 +107,7 @@ export async function askMember(place: MemberPlace, options: AskOptions): Promis
     digests,
     integrity: integrityOf(facts),
     limits: limitsOf(facts),
+    room: roomOf(facts),
     reason: '',
   };
 }
@@ -115,6 +127,16 @@ function limitsOf(facts: ReadonlyMap<string, string>): LimitRatios | null {
     quota: Number(facts.get('zabra_quota_used_ratio')),
     sequence: Number(facts.get('zabra_sequence_used_ratio')),
     childList: Number(facts.get('zabra_child_list_used_ratio')),
+  };
+}
+
+function roomOf(facts: ReadonlyMap<string, string>): Room | null {
+  if (!facts.has('zabra_memory_state')) return null;
+  return {
+    memory: Number(facts.get('zabra_memory_state')),
+    disk: Number(facts.get('zabra_disk_state')),
+    isRefusing: Number(facts.get('zabra_refusing_writes')) > 0,
+    isSnapshotFailing: Number(facts.get('zabra_snapshot_failing')) > 0,
   };
 }
 

@@ -23,6 +23,7 @@ function member(sid: number, facts: Partial<MemberState> = {}): MemberState {
     ]),
     integrity: null,
     limits: null,
+    room: null,
     reason: '',
     ...facts,
   };

@@ -3,6 +3,7 @@
  */
 
 import { counterOf, epochOf, zxidToHex } from '@zabra/protocol';
+import { Level } from '../../peer/room/resource-room.ts';
 import { WARNING_RATIO } from '../../peer/view/parent-limits.ts';
 import { columns, sizeText } from '../progress.ts';
 import type { LimitRatios, MemberState } from './member-state.ts';
@@ -52,7 +53,31 @@ export function judge(states: readonly MemberState[]): Judgement {
   }
   const unchecked = states.flatMap((state) => uncheckedOf(state, digest.has(state)));
   const limits = judgeLimits(states);
-  return { digest, faults: [...faults, ...limits.faults], warnings: limits.warnings, unchecked };
+  const room = judgeRoom(states);
+  const warnings = [...room.warnings, ...limits.warnings];
+  return { digest, faults: [...faults, ...room.faults, ...limits.faults], warnings, unchecked };
+}
+
+function judgeRoom(states: readonly MemberState[]): Pick<Judgement, 'faults' | 'warnings'> {
+  const faults: string[] = [];
+  const warnings: string[] = [];
+  for (const { place, room } of states) {
+    if (room === null) continue;
+    const address = addressOf(place);
+    for (const resource of ['memory', 'disk'] as const) {
+      const line = (state: string) =>
+        `${address}: ${resource} is ${state}; its log has the figures`;
+      if (room[resource] === Level.LOW) warnings.push(line('low'));
+      if (room[resource] === Level.FULL) faults.push(line('full'));
+    }
+    if (room.isSnapshotFailing) faults.push(`${address} cannot write a snapshot; see its log`);
+  }
+  if (states.some(({ room }) => room?.isRefusing === true)) {
+    faults.push(
+      'Writes that grow the data are refused. Delete znodes, or add memory or disk space',
+    );
+  }
+  return { faults, warnings };
 }
 
 /** All members have the same data, so each limit is named once, for the member closest to it. */

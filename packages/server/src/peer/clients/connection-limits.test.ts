@@ -10,8 +10,14 @@ describe('ConnectionLimits', () => {
     const limits = new ConnectionLimits(3, 2);
     assert.equal(limits.onOpen('a'), null);
     assert.equal(limits.onOpen('a'), null);
-    assert.match(limits.onOpen('a')?.reason ?? '', /^Too many connections from a - max is 2$/);
-    assert.match(limits.onOpen('b')?.reason ?? '', /^Too many connections 3 - max is 3$/);
+    assert.match(
+      limits.onOpen('a')?.reason ?? '',
+      /^Too many connections from a - max is 2 \(maxClientCnxns\)$/,
+    );
+    assert.match(
+      limits.onOpen('b')?.reason ?? '',
+      /^Too many connections 3 - max is 3 \(maxCnxns\)$/,
+    );
     for (const host of ['a', 'a', 'b']) limits.onClosed(host);
     assert.equal(limits.onOpen('a'), null);
     assert.equal(limits.onOpen('b'), null);

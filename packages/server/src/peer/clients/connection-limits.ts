@@ -29,10 +29,16 @@ export class ConnectionLimits {
     this.#count++;
     const isOfHost = this.#perHostMax > 0 && fromHost >= this.#perHostMax;
     if (this.#countMax > 0 && all >= this.#countMax) {
-      return { isOfHost, reason: `Too many connections ${all} - max is ${this.#countMax}` };
+      return {
+        isOfHost,
+        reason: `Too many connections ${all} - max is ${this.#countMax} (maxCnxns)`,
+      };
     }
     if (!isOfHost) return null;
-    return { isOfHost, reason: `Too many connections from ${host} - max is ${this.#perHostMax}` };
+    return {
+      isOfHost,
+      reason: `Too many connections from ${host} - max is ${this.#perHostMax} (maxClientCnxns)`,
+    };
   }
 
   onClosed(host: string): void {

@@ -215,7 +215,8 @@ export class Handshake implements SessionOpener {
     const kind = this.#locals.isEnabled ? 'local' : 'new';
     if (!throttle.admits(isNew ? kind : 'renew', this.#server.nowMs())) {
       stats.connectionRejectedCount++;
-      this.#log('warn', `Closing ${connection.address}: too many sessions connect at once`);
+      const reason = 'too many sessions connect at once (connection_throttle_tokens)';
+      this.#log('warn', `Closing ${connection.address}: ${reason}`);
       connection.closeNow();
       return false;
     }

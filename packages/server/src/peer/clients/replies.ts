@@ -64,6 +64,7 @@ export class Replies {
         stats.readBytes.add(request.buffer, request.start, request.end, bytes);
       }
       connection.endReply(frame, state.lastProcessedZxid, code);
+      stats.activity.onReply(connection, request, connection.bytes.position - frame);
     }
     this.#count(connection, request, receivedMs, stats.readLatencyMs);
     this.#reading.charge(connection, bytes + state.readCost * ENTRY_WORK);

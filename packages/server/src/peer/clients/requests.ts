@@ -32,6 +32,7 @@ import type { ClientConnections } from './client-connections.ts';
 import type { LocalSessions } from './local-sessions.ts';
 import type { Reading } from './reading.ts';
 import { Replies } from './replies.ts';
+import { formOf } from './write-form.ts';
 import type { OrderClient, WriteSequencer, Unanswered } from './write-sequencer.ts';
 
 const NO_BODY = new Uint8Array(0);
@@ -114,7 +115,7 @@ export class Requests implements OrderClient {
       return false;
     }
     if (!this.admits(connection, request.end - request.start)) return false;
-    stats.operations.add(opcode);
+    stats.onRequest(connection, request);
     // Before its watches or identities change.
     if (state.owesEvents) state.catchUp(connection);
     if (opcode === OpCode.auth) return this.#onAuth(connection, request);
@@ -145,7 +146,8 @@ export class Requests implements OrderClient {
   admits(connection: ClientConnection, requestBytes: number): boolean {
     if (this.#admission.takes(requestBytes)) return true;
     this.#server.stats.largeRequestsRejected++;
-    this.#log('NIOServerCnxn', `Closing ${connection.address}: Rejecting large request`);
+    const reason = 'Rejecting large request (largeRequestMaxBytes)';
+    this.#log('NIOServerCnxn', `Closing ${connection.address}: ${reason}`);
     connection.closeNow();
     return false;
   }
@@ -268,7 +270,7 @@ export class Requests implements OrderClient {
       this.#log('PrepRequestProcessor', message);
       return this.#answer(this.#canned(connection, request, ErrorCode.UNIMPLEMENTED));
     }
-    const form = this.#formOf(request);
+    const form = formOf(state.operations, this.#reader, request);
     if (form === MultiForm.FREE_FAULT) {
       stats.malformedRequestCount++;
       const why = `its ${end - start} bytes cannot be decoded`;
@@ -288,21 +290,8 @@ export class Requests implements OrderClient {
   /** Without a transaction, so that retries use no disk space. */
   #refuseForRoom(connection: ClientConnection, request: OpRequest): boolean {
     const canned = this.#canned(connection, request, ErrorCode.OPERATIONTIMEOUT);
-    if (request.opcode === OpCode.multi) {
-      canned.partCount = partCountOf(this.#server.state.database, request);
-    }
+    canned.partCount = partCountOf(this.#server.state.database, request);
     return this.#answer(canned);
-  }
-
-  /** Whether its body can be decoded: what is at fault must get no zxid, but for some multis. */
-  #formOf({ opcode, buffer, start, end }: OpRequest): MultiForm {
-    const { operations } = this.#server.state;
-    const r = this.#reader.reset(buffer, start, end);
-    if (opcode === OpCode.multi) return operations.formOfMulti(r);
-    // A null path of a sync would be echoed as a null string, which some clients cannot read.
-    const isSound =
-      opcode === OpCode.sync ? r.range() >= 0 && !r.failed : operations.find(opcode)?.skip(r);
-    return isSound === true ? MultiForm.SOUND : MultiForm.FREE_FAULT;
   }
 
   /** False when the connection has to wait until less is in process. */

@@ -92,7 +92,8 @@ export class MemoryRoom extends ResourceRoom {
   protected describe(): string {
     const { limitBytes, source, residentBytes } = this.#sample as MemorySample;
     const data = `data uses ${mibText(this.usedBytes - this.watchBytes)}`;
-    const used = `${data} and watches ${mibText(this.watchBytes)} of ${mibText(this.capacityBytes)}`;
+    const watches = `watches ${mibText(this.watchBytes)}`;
+    const used = `${data} and ${watches} of ${mibText(this.capacityBytes)}`;
     const limit = `the process ${mibText(residentBytes)} of ${mibText(limitBytes)} (${source})`;
     return `${used}, ${limit}. Delete znodes, end clients with many watches, or raise the limit`;
   }

@@ -52,6 +52,7 @@ export class MemorySaver {
 
   /** The process is close to its limit. */
   shed(connections: Iterable<ClientConnection>): void {
+    this.#server.state.database.tree.childLists.clear();
     const bytesMax = this.#server.room.memory.limitBytes * OUTPUT_PART;
     const bytesOf = ({ bytes, unsentBytes }: ClientConnection): number =>
       bytes.position + unsentBytes;
