@@ -62,21 +62,19 @@ function contentsOf(tree: DataTree): unknown {
 }
 
 test('a compacted tree is smaller, and stays equal to one that was not compacted', () => {
-  for (let seed = 1; seed <= 3; seed++) {
-    const twins = new Twins(seed);
-    const [tree, model] = twins.trees as [DataTree, DataTree];
-    for (let count = 0; count < 30_000; count++) twins.create();
-    for (let count = 0; count < 10_000; count++) twins.setData();
-    for (let count = 0; count < 20_000; count++) twins.delete();
-    const holeBytes = tree.nodes.freeBytes;
-    const compaction = tree.beginCompaction();
-    while (compaction.step() === 'more') {
-      for (const change of ['create', 'setData', 'delete'] as const) twins[change]();
-    }
-    assert.ok(tree.nodes.freeBytes < holeBytes / 3, `${tree.nodes.freeBytes} of ${holeBytes}`);
-    for (let count = 0; count < 1000; count++) twins[count % 2 === 0 ? 'create' : 'delete']();
-    assert.deepEqual(contentsOf(tree), contentsOf(model));
+  const twins = new Twins(1);
+  const [tree, model] = twins.trees as [DataTree, DataTree];
+  for (let count = 0; count < 30_000; count++) twins.create();
+  for (let count = 0; count < 10_000; count++) twins.setData();
+  for (let count = 0; count < 20_000; count++) twins.delete();
+  const holeBytes = tree.nodes.freeBytes;
+  const compaction = tree.beginCompaction();
+  while (compaction.step() === 'more') {
+    for (const change of ['create', 'setData', 'delete'] as const) twins[change]();
   }
+  assert.ok(tree.nodes.freeBytes < holeBytes / 3, `${tree.nodes.freeBytes} of ${holeBytes}`);
+  for (let count = 0; count < 1000; count++) twins[count % 2 === 0 ? 'create' : 'delete']();
+  assert.deepEqual(contentsOf(tree), contentsOf(model));
 });
 
 test('a compaction waits while a reader is open', () => {

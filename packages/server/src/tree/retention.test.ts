@@ -137,7 +137,8 @@ test('What many changes kept is freed bit by bit with later changes', () => {
     left = tree.nodes.retention.retiredCount;
   }
   for (let number = 0; number < 5000; number++) create(tree, `/p/${number}`);
-  assert.equal(tree.bytes, bytes);
+  // Small slabs that were released come back as one of full size.
+  assert.ok(tree.bytes <= bytes + 256 * 1024);
 });
 
 test('What a reader kept goes in a few turns, and costs a list of children nothing', () => {

@@ -74,7 +74,8 @@ test('Slabs stays small when data grows a little each time', () => {
     for (const ref of blocks) slabs.free(ref);
     blocks = Array.from({ length: 1000 }, () => slabs.alloc(unitsFor(bytes)));
   }
-  assert.ok(slabs.bytes < 9e6, `${slabs.bytes} bytes for 4 MB`);
+  // Each of the twenty sizes keeps one slab.
+  assert.ok(slabs.bytes < 10e6, `${slabs.bytes} bytes for 4 MB`);
 });
 
 test('Slabs releases all empty slabs but one', () => {

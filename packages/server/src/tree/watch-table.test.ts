@@ -149,7 +149,7 @@ test('WatchTable has paths of any length and forgets them', () => {
 test('WatchTable costs at most 40 bytes beside the path for a watch', () => {
   const table = new WatchTable();
   // So many that the slabs are nearly full, and with ten watchers again.
-  const count = 28_600;
+  const count = 32_700;
   const pathOf = (number: number) =>
     `/services/${'n'.repeat(number % 16)}${String(number).padStart(13, '0')}`;
   let pathBytes = 0;

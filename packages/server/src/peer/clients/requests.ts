@@ -92,10 +92,8 @@ export class Requests implements OrderClient {
     const xid = r.int();
     const opcode = r.int();
     if (r.failed || session === null) {
-      this.#connections.fault(
-        connection,
-        `Closing ${connection.address}: a frame of ${end - start} bytes holds no request header`,
-      );
+      const why = `a frame of ${end - start} bytes holds no request header`;
+      this.#connections.fault(connection, `Closing ${connection.address}: ${why}`);
       return false;
     }
     const request = this.#current;
