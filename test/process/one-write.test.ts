@@ -76,6 +76,7 @@ const METERS: ReadonlySet<string> = new Set([
   'ops/bulk-work',
   'peer/clients/fair-shares',
   'peer/clients/reading',
+  'peer/room/headroom',
 ]);
 /** Where it is only counted. */
 const isCount = ({ to }: Entry): boolean => to.startsWith('peer/view/') || METERS.has(fileOf(to));

@@ -61,8 +61,7 @@ export class SnapshotKeeper {
     const now = this.#server.nowMs();
     if (config.autopurgeIntervalMs <= 0) return;
     const { level } = this.#server.room.disk;
-    if (level !== Level.FULL) this.#forRoom.reset();
-    else if (isServing && this.#forRoom.isDue()) this.#isWantedForRoom = true;
+    if (isServing && this.#forRoom.isDue()) this.#isWantedForRoom = true;
     if (now >= this.#purgeAtMs || (level !== Level.AMPLE && disk.snapshotZxid > this.#purgedZxid)) {
       this.#purgeAtMs = now + config.autopurgeIntervalMs;
       this.#purgedZxid = disk.snapshotZxid;

@@ -16,9 +16,7 @@ import {
   ZXID_NONE,
 } from '@zabra/protocol';
 import type { ApplyResult } from '../../ops/apply-result.ts';
-import { partCountOf } from '../../ops/demand.ts';
 import { MultiForm } from '../../ops/multi-form.ts';
-import type { PeerCode } from '../../ops/peer-operations.ts';
 import { CurrentRequest, type OpRequest } from '../../ops/request.ts';
 import { RequestKind } from '../../ops/table.ts';
 import type { ServerContext } from '../server-context.ts';
@@ -27,17 +25,13 @@ import { AuditLog } from './audit-log.ts';
 import type { SaslAnswer as WorldAnswer } from '../ready.ts';
 import type { Authentication } from './authentication.ts';
 import type { BoundSessions } from './bound-sessions.ts';
+import { CannedReplies, NO_BODY, ZXID_OF_AUTH } from './canned.ts';
 import { type ClientConnection, PendingRequest } from './client-connection.ts';
 import type { ClientConnections } from './client-connections.ts';
 import type { LocalSessions } from './local-sessions.ts';
 import type { Reading } from './reading.ts';
 import { Replies } from './replies.ts';
-import { formOf } from './write-form.ts';
 import type { OrderClient, WriteSequencer, Unanswered } from './write-sequencer.ts';
-
-const NO_BODY = new Uint8Array(0);
-/** Of auth and sasl replies, which no transaction stands behind. */
-const ZXID_OF_AUTH = 0;
 
 /** Who waits for a session to be made, or to be found alive. */
 export interface SessionOpener {
@@ -70,6 +64,7 @@ export class Requests implements OrderClient {
   readonly #admission: Admission;
   readonly #replies: Replies;
   readonly #audit: AuditLog;
+  readonly #canned: CannedReplies;
 
   constructor(parts: RequestParts) {
     const { server } = parts;
@@ -83,6 +78,7 @@ export class Requests implements OrderClient {
     this.#admission = new Admission(server);
     this.#replies = new Replies(server, this.#admission, parts.reading);
     this.#audit = new AuditLog(server);
+    this.#canned = new CannedReplies(server);
   }
 
   /** From ConnectionOwner: one frame of an open connection; false pauses its reader. */
@@ -124,7 +120,7 @@ export class Requests implements OrderClient {
     if (!isLocal && !order.touch(session, opcode)) return connection.state === 'open';
     if (opcode === OpCode.ping) {
       request.cxid = Xid.PING;
-      return this.#answer(this.#canned(connection, request, ErrorCode.OK));
+      return this.#answer(this.#canned.of(connection, request, ErrorCode.OK));
     }
     const kind = opcode === OpCode.sync ? RequestKind.WRITE : state.operations.kindOf(opcode);
     if (kind === RequestKind.UNKNOWN) return this.#onUnknown(connection, request);
@@ -132,7 +128,7 @@ export class Requests implements OrderClient {
       if (!order.isReadOnly || this.#closesLocally(request)) {
         return this.#onWrite(connection, request);
       }
-      return this.#answer(this.#canned(connection, request, ErrorCode.NOTREADONLY));
+      return this.#answer(this.#canned.of(connection, request, ErrorCode.NOTREADONLY));
     }
     if (this.#admission.isFull) this.#wait(connection, request, 'held');
     else if (connection.queue.length > 0) this.#wait(connection, request, 'read');
@@ -260,23 +256,25 @@ export class Requests implements OrderClient {
   }
 
   #onWrite(connection: ClientConnection, request: CurrentRequest): boolean {
-    const { state, stats } = this.#server;
+    const { state, stats, room } = this.#server;
     const { opcode, start, end } = request;
     if (!state.isOrderable(opcode)) {
       const why = 'the leader is of another kind and does not know it';
       const message = `Refusing a ${opName(opcode)} of ${connection.address}: ${why}`;
       this.#log('PrepRequestProcessor', message);
-      return this.#answer(this.#canned(connection, request, ErrorCode.UNIMPLEMENTED));
+      return this.#answer(this.#canned.of(connection, request, ErrorCode.UNIMPLEMENTED));
     }
-    const form = formOf(state.operations, this.#reader, request);
+    const form = this.#formOf(request);
     if (form === MultiForm.FREE_FAULT) {
       stats.malformedRequestCount++;
       const why = `its ${end - start} bytes cannot be decoded`;
       const message = `Refusing a ${opName(opcode)} of ${connection.address}: ${why}`;
       this.#log('PrepRequestProcessor', message);
-      return this.#answer(this.#canned(connection, request, ErrorCode.MARSHALLINGERROR));
+      return this.#answer(this.#canned.of(connection, request, ErrorCode.MARSHALLINGERROR));
     }
-    if (this.#server.room.refusesEarly(request)) return this.#refuseForRoom(connection, request);
+    if (room.isRefusing && room.refusesEarly(request)) {
+      return this.#answer(this.#canned.refusal(connection, request));
+    }
     // A fault to us is to be one to whoever orders it, who may know more operations than we speak.
     if (form === MultiForm.LOGGED_FAULT) request.end = start;
     // Behind the path there may be bytes that are no part of the record.
@@ -285,11 +283,15 @@ export class Requests implements OrderClient {
     return !pending.closes && this.#readsOn(connection);
   }
 
-  /** Without a transaction, so that retries use no disk space. */
-  #refuseForRoom(connection: ClientConnection, request: OpRequest): boolean {
-    const canned = this.#canned(connection, request, ErrorCode.OPERATIONTIMEOUT);
-    canned.partCount = partCountOf(this.#server.state.database, request);
-    return this.#answer(canned);
+  /** Whether its body can be decoded: what is at fault must get no zxid, but for some multis. */
+  #formOf({ opcode, buffer, start, end }: OpRequest): MultiForm {
+    const { operations } = this.#server.state;
+    const r = this.#reader.reset(buffer, start, end);
+    if (opcode === OpCode.multi) return operations.formOfMulti(r);
+    // A null path of a sync would be echoed as a null string, which some clients cannot read.
+    const isSound =
+      opcode === OpCode.sync ? r.range() >= 0 && !r.failed : operations.find(opcode)?.skip(r);
+    return isSound === true ? MultiForm.SOUND : MultiForm.FREE_FAULT;
   }
 
   /** False when the connection has to wait until less is in process. */
@@ -297,13 +299,6 @@ export class Requests implements OrderClient {
     const mustWait = this.#admission.mustWait(connection);
     if (mustWait) this.#admission.putOff(connection);
     return !mustWait;
-  }
-
-  /** A reply that needs no work but its turn. */
-  #canned(connection: ClientConnection, request: OpRequest, code: PeerCode): PendingRequest {
-    const canned = new PendingRequest(connection, 'canned', request, NO_BODY, this.#server.nowMs());
-    canned.err = code;
-    return canned;
   }
 
   /** False when nothing more is read of its connection for now. */
@@ -400,7 +395,7 @@ export class Requests implements OrderClient {
       connection.closeNow();
       return false;
     }
-    return this.#answer(this.#ofAuth(connection, request, code, code !== ErrorCode.OK));
+    return this.#answer(this.#canned.ofAuth(connection, request, code, code !== ErrorCode.OK));
   }
 
   #onSasl(connection: ClientConnection, request: CurrentRequest): boolean {
@@ -424,7 +419,12 @@ export class Requests implements OrderClient {
       return false;
     }
     const answer = this.#authentication.onSasl(connection, token);
-    const canned = this.#ofAuth(connection, request, answer.code, answer.code !== ErrorCode.OK);
+    const canned = this.#canned.ofAuth(
+      connection,
+      request,
+      answer.code,
+      answer.code !== ErrorCode.OK,
+    );
     canned.saslToken = answer.token;
     return this.#answer(canned);
   }
@@ -447,26 +447,14 @@ export class Requests implements OrderClient {
     const what = `${connection.address} after a ${opName(request.opcode)}`;
     this.#log('AuthenticationHelper', `Closing ${what}: it has not authenticated`);
     const code = ErrorCode.SESSIONCLOSEDREQUIRESASLAUTH;
-    return this.#answer(this.#ofAuth(connection, request, code, true));
-  }
-
-  #ofAuth(
-    connection: ClientConnection,
-    request: OpRequest,
-    code: PeerCode,
-    closes: boolean,
-  ): PendingRequest {
-    const canned = this.#canned(connection, request, code);
-    canned.replyZxid = ZXID_OF_AUTH;
-    canned.closes = closes;
-    return canned;
+    return this.#answer(this.#canned.ofAuth(connection, request, code, true));
   }
 
   #onUnknown(connection: ClientConnection, request: CurrentRequest): boolean {
     this.#server.stats.unknownOpcodeCount++;
     const what = `a request of unknown type ${request.opcode}`;
     this.#log('ZooKeeperServer', `Closing ${connection.address} after ${what}`);
-    const canned = this.#canned(connection, request, ErrorCode.UNIMPLEMENTED);
+    const canned = this.#canned.of(connection, request, ErrorCode.UNIMPLEMENTED);
     canned.replyZxid = ZXID_NONE;
     canned.closes = true;
     return this.#answer(canned);

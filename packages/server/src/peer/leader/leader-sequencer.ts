@@ -230,7 +230,8 @@ export class LeaderSequencer implements WriteSequencer, CommitSink {
     const { txnLog } = this.#server.disk;
     const entry = txnLog.begin(request.end - request.start + TXN_MORE_BYTES);
     const start = entry.position;
-    const refusal = room.refusesWrite(request) ? ErrorCode.OPERATIONTIMEOUT : ErrorCode.OK;
+    const isRefused = room.isRefusing && room.refusesWrite(request);
+    const refusal = isRefused ? ErrorCode.OPERATIONTIMEOUT : ErrorCode.OK;
     const sessionError = (isLocal ? ErrorCode.OK : code) || refusal;
     const ephemeralError =
       isLocal && owner === this ? ErrorCode.EPHEMERALONLOCALSESSION : code || refusal;

@@ -31,7 +31,7 @@ function reserveOf({ sizeBytes }: DiskSpace): number {
 export class DiskRoom extends ResourceRoom {
   #spaces: DiskSpaces | null = null;
   /** Logged since the system reported the spaces. */
-  #loggedBytes = 0;
+  loggedBytes = 0;
   #snapshotBytes = 0;
 
   constructor(log: RoomLog) {
@@ -47,7 +47,7 @@ export class DiskRoom extends ResourceRoom {
   get refusals(): number {
     if (this.#spaces === null || this.level !== Level.FULL) return 0;
     const { log } = this.#spaces;
-    const reserveLeft = (log.freeBytes - this.#loggedBytes) / reserveOf(log);
+    const reserveLeft = (log.freeBytes - this.loggedBytes) / reserveOf(log);
     const bulky = reserveLeft < 1 ? Demand.BULKY : 0;
     const neutral = reserveLeft < 1 / 2 ? Demand.NEUTRAL : 0;
     return Demand.GROWING | bulky | neutral | (reserveLeft < 1 / 4 ? Demand.RESERVE : 0);
@@ -59,18 +59,14 @@ export class DiskRoom extends ResourceRoom {
 
   onSpaces(spaces: DiskSpaces): void {
     this.#spaces = spaces;
-    this.#loggedBytes = 0;
-  }
-
-  onLogged(bytes: number): void {
-    this.#loggedBytes += bytes;
+    this.loggedBytes = 0;
   }
 
   measure(snapshotBytes: number): void {
     if (this.#spaces === null) return;
     const { log, snap } = this.#spaces;
     this.#snapshotBytes = snapshotBytes;
-    const ofLog = log.freeBytes - this.#loggedBytes - reserveOf(log);
+    const ofLog = log.freeBytes - this.loggedBytes - reserveOf(log);
     const ofSnap = this.#snapFreeBytes(this.#spaces) - snapshotBytes - reserveOf(snap);
     const reserve = reserveOf(ofLog < ofSnap ? log : snap);
     const thresholds = { lowBytes: 2 * reserve + snapshotBytes, marginBytes: reserve / 4 };
@@ -93,7 +89,7 @@ export class DiskRoom extends ResourceRoom {
     const free = ({ freeBytes }: DiskSpace, name: string): string =>
       `${mibText(freeBytes)} are free in ${name}`;
     const places = isShared
-      ? [free({ ...snap, freeBytes: snap.freeBytes - this.#loggedBytes }, 'dataDir')]
+      ? [free({ ...snap, freeBytes: snap.freeBytes - this.loggedBytes }, 'dataDir')]
       : [free(snap, 'dataDir'), free(log, 'dataLogDir')];
     const kept = `${mibText(reserveOf(log))} and a snapshot of ${mibText(this.#snapshotBytes)}`;
     const remedy = 'Enlarge the disk, set autopurge.purgeInterval, or delete znodes';
@@ -101,6 +97,6 @@ export class DiskRoom extends ResourceRoom {
   }
 
   #snapFreeBytes({ snap, isShared }: DiskSpaces): number {
-    return snap.freeBytes - (isShared ? this.#loggedBytes : 0);
+    return snap.freeBytes - (isShared ? this.loggedBytes : 0);
   }
 }

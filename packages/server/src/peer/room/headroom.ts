@@ -7,7 +7,6 @@
  */
 
 import { OpCode, TXN_HEADER_BYTES } from '@zabra/protocol';
-import { txnType } from '../../log/log-entry.ts';
 import type { Database } from '../../ops/database.ts';
 import { Demand, demandOf, ZNODE_BYTES } from '../../ops/demand.ts';
 import type { OpRequest } from '../../ops/request.ts';
@@ -81,6 +80,11 @@ export class Headroom {
     return Math.max(0, Math.min(this.disk.slackBytes, this.memory.slackBytes));
   }
 
+  /** False: no write needs to be judged. */
+  get isRefusing(): boolean {
+    return this.refusals !== 0 || this.#orderedCost > this.#costMax;
+  }
+
   get memoryLevel(): number {
     return Math.max(this.memory.level, this.#isOverBudget ? Level.LOW : Level.AMPLE);
   }
@@ -108,7 +112,7 @@ export class Headroom {
 
   onApplied(proposal: Proposal): void {
     this.appliedCost += costOf(proposal);
-    this.disk.onLogged(proposal.end - proposal.start);
+    this.disk.loggedBytes += proposal.end - proposal.start;
   }
 
   /** A role begins, and nothing that this server proposed earlier is in flight. */
@@ -149,7 +153,6 @@ export class Headroom {
 
   #isRefused(request: OpRequest): boolean {
     const isOverdrawn = this.#orderedCost > this.#costMax;
-    if (this.refusals === 0 && !isOverdrawn) return false;
     const refusals = isOverdrawn ? this.refusals | Demand.GROWING : this.refusals;
     return (demandOf(this.#database, request) & refusals) !== 0;
   }
@@ -197,8 +200,8 @@ export class Headroom {
 
 function costOf({ buffer, start, end }: Proposal): number {
   const at = start + TXN_HEADER_BYTES;
-  const isMulti = txnType(buffer, start) === OpCode.multi;
-  // The low three bytes of the number of its parts.
+  // The header ends with the type, and a multi begins with the number of its parts.
+  const isMulti = buffer[at - 1] === OpCode.multi;
   const count = isMulti
     ? ((buffer[at + 1] as number) << 16) |
       ((buffer[at + 2] as number) << 8) |

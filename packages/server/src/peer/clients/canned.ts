@@ -1,0 +1,45 @@
+/** Replies that need no work and only wait for their turn. */
+
+import { ErrorCode } from '@zabra/protocol';
+import { partCountOf } from '../../ops/demand.ts';
+import type { PeerCode } from '../../ops/peer-operations.ts';
+import type { OpRequest } from '../../ops/request.ts';
+import type { ServerContext } from '../server-context.ts';
+import { type ClientConnection, PendingRequest } from './client-connection.ts';
+
+export const NO_BODY = new Uint8Array(0);
+/** Of auth and sasl replies, which have no transaction. */
+export const ZXID_OF_AUTH = 0;
+
+export class CannedReplies {
+  readonly #server: ServerContext;
+
+  constructor(server: ServerContext) {
+    this.#server = server;
+  }
+
+  of(connection: ClientConnection, request: OpRequest, code: PeerCode): PendingRequest {
+    const canned = new PendingRequest(connection, 'canned', request, NO_BODY, this.#server.nowMs());
+    canned.err = code;
+    return canned;
+  }
+
+  ofAuth(
+    connection: ClientConnection,
+    request: OpRequest,
+    code: PeerCode,
+    closes: boolean,
+  ): PendingRequest {
+    const canned = this.of(connection, request, code);
+    canned.replyZxid = ZXID_OF_AUTH;
+    canned.closes = closes;
+    return canned;
+  }
+
+  /** For lack of memory or disk space. It has no transaction, so that retries use no disk space. */
+  refusal(connection: ClientConnection, request: OpRequest): PendingRequest {
+    const canned = this.of(connection, request, ErrorCode.OPERATIONTIMEOUT);
+    canned.partCount = partCountOf(this.#server.state.database, request);
+    return canned;
+  }
+}
