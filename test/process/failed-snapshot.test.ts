@@ -28,12 +28,13 @@ async function waitForGauges(server: ServerProcess, value: 0 | 1): Promise<void>
 
 // The first limit fails the creation of the file, the second one a later write.
 for (const limitBytes of [100_000, 600_000]) {
-  it(`serves on and repairs later when files may only have ${limitBytes} bytes`, async () => {
+  it(`serves on and repairs later when files may only have ${limitBytes} bytes`, async (context) => {
     const extra = ['preAllocSize=64', 'zabra.scrubIntervalMs=100', 'zabra.scrubBytesPerSecond=64m'];
     await TestEnsemble.run({ kinds: ['zabra'], extra }, async (ensemble) => {
       const [server] = ensemble.servers as [ServerProcess];
       await ensemble.start();
       const client = await connect(ensemble.connectString);
+      context.after(() => client.abandon());
       for (let index = 0; index < COUNT; index++) {
         await client.create(`/n${index}`, `<${index}>`.padEnd(10_000));
       }
@@ -44,10 +45,11 @@ for (const limitBytes of [100_000, 600_000]) {
       writeFileSync(log, bytes, { flag: 'r+' });
 
       await waitForGauges(server, 1);
-      await client.create('/meanwhile', '');
-      await client.close();
+      assert.equal((await client.getData('/n50')).data?.length, 10_000);
       assert.match(server.log(), /EFBIG.*The snapshot will be tried again/);
       limitFileSize(server, 'unlimited');
+      await client.create('/meanwhile', '');
+      await client.close();
       await waitForGauges(server, 0);
 
       await server.end('SIGKILL');

@@ -28,8 +28,9 @@ class Scrubbed {
     const { host } = this;
     for (const untilMs = this.nowMs + 60_000; !isOver(); this.nowMs += TURN_MS) {
       assert.ok(this.nowMs < untilMs, host.messages.join('\n'));
-      if (host.storage.wantsRepairSnapshot(host.storage.syncedZxid)) host.snapshot();
-      host.storage.scrub(this.nowMs, () => this.hasRoom);
+      if (this.hasRoom && host.storage.wantsRepairSnapshot(host.storage.syncedZxid))
+        host.snapshot();
+      host.storage.scrub(this.nowMs);
       host.settle();
     }
   }
@@ -53,7 +54,7 @@ test('the scrub saves a standalone server that could not have started again', ()
   assert.deepEqual(restarted(disk, OPTIONS).ledger.entries, appended);
 });
 
-test('a repair opens no new log file until its snapshot fits', () => {
+test('a repair opens no new log file until a snapshot is written', () => {
   const scrubbed = new Scrubbed(10, 20);
   const { host } = scrubbed;
   const bytes = host.disk.bytes('log', 'log.1');
@@ -77,7 +78,7 @@ test('a snapshot that recovery could not use counts as damage at once', () => {
   bytes[40] = (bytes[40] as number) ^ 1;
   host.disk.put('snap', 'snapshot.a', bytes);
   const { storage } = restarted(host.disk, OPTIONS);
-  storage.scrub(0, () => true);
+  storage.scrub(0);
   assert.equal(storage.hasDamagedFiles, true);
 });
 

@@ -2,8 +2,9 @@
  * Scrub: finds damage in the files of a serving server before a restart needs them, and repairs it
  * from memory (ADR 31). It schedules the passes and limits their rate.
  *
- * A repair starts a new log file and writes a snapshot that covers all earlier ones. Only then are
- * the damaged files set aside, so a crash at any point leaves the evidence of the damage in place.
+ * A repair first saves memory in a snapshot, because failing to create a log file is fatal. It then
+ * starts a new log file, and writes another snapshot if the first does not cover all earlier ones.
+ * Only then are the damaged files set aside, so a crash leaves the evidence of the damage in place.
  */
 
 import { ZXID_MAX, ZXID_NONE } from '@zabra/protocol';
@@ -48,8 +49,10 @@ export class Scrub {
   #findings: readonly ScrubFinding[] = [];
   /** Found by recovery; the next tick takes them up. */
   #reported: readonly ScrubFinding[] = [];
-  /** The repair needs a snapshot of at least this zxid; ZXID_MAX until it has begun. */
+  /** The repair needs a snapshot of at least this zxid. */
   #neededZxid: number = ZXID_NONE;
+  /** Later entries go to a new log file. */
+  #isRolled = false;
   /** Of that snapshot, once it is written. */
   #writtenZxid: number = ZXID_NONE;
   /** What is left to rename, one file at a time so that the log's writes get between them. */
@@ -70,23 +73,19 @@ export class Scrub {
     return this.#isSettingAside;
   }
 
-  /** A repair has not begun: it needs a new log file, which a full disk would make fatal. */
-  get awaitsRoom(): boolean {
-    return this.isRepairing && this.#neededZxid === ZXID_MAX;
-  }
-
-  beginRepair(): void {
-    this.#neededZxid = this.#parts.txnLog.lastLoggedZxid;
-    this.#parts.txnLog.roll();
-  }
-
   /** A snapshot of the state after that transaction would complete the repair. */
   wantsSnapshotOf(zxid: number): boolean {
     return this.isRepairing && this.#writtenZxid === ZXID_NONE && zxid >= this.#neededZxid;
   }
 
   onSnapshot(zxid: number): void {
-    if (this.wantsSnapshotOf(zxid)) this.#writtenZxid = zxid;
+    if (!this.wantsSnapshotOf(zxid)) return;
+    if (!this.#isRolled) {
+      this.#isRolled = true;
+      this.#neededZxid = this.#parts.txnLog.lastLoggedZxid;
+      this.#parts.txnLog.roll();
+    }
+    if (zxid >= this.#neededZxid) this.#writtenZxid = zxid;
   }
 
   /** Another part has met damage, so the next pass starts now. */
@@ -194,7 +193,8 @@ export class Scrub {
     for (const { message } of findings) log('error', 'Scrub', `${message}. Writing a new snapshot`);
     this.stats.faultCount += findings.length;
     this.#findings = findings;
-    this.#neededZxid = ZXID_MAX;
+    this.#neededZxid = this.#parts.txnLog.lastLoggedZxid;
+    this.#isRolled = false;
     this.#writtenZxid = ZXID_NONE;
     this.#aside = null;
   }
@@ -214,8 +214,11 @@ export class Scrub {
       else this.#isSettingAside = false;
     };
     this.#isSettingAside = true;
-    if (file === undefined || port.reader.sizeBytes(file.directory, file.name) < 0) next();
-    else port.finish(file.directory, file.name, asideName(repair, file.name), next);
+    if (file === undefined) next();
+    // It has gone, or its name is a link to nothing, which recovery could not open.
+    else if (port.reader.sizeBytes(file.directory, file.name) < 0) {
+      port.remove(file.directory, [file.name], next);
+    } else port.finish(file.directory, file.name, asideName(repair, file.name), next);
     return false;
   }
 

@@ -201,11 +201,9 @@ export class StorageWork {
   }
 
   /** See `Storage.scrub`. It rests while anything else removes files. */
-  stepScrub(nowMs: number, epochs: SettledEpochs | null, hasRoom: () => boolean): boolean {
+  stepScrub(nowMs: number, epochs: SettledEpochs | null): boolean {
     if (this.#purgesPending > 0 || this.#installation !== null || this.isTruncating) return false;
-    const isMoreWanted = this.scrub.tick(nowMs, this.snapshotZxid, epochs);
-    if (this.scrub.awaitsRoom && hasRoom()) this.scrub.beginRepair();
-    return isMoreWanted;
+    return this.scrub.tick(nowMs, this.snapshotZxid, epochs);
   }
 
   /** Calls back when nothing runs any more; what can be given up is given up. */

@@ -290,11 +290,11 @@ export class Storage {
     return this.maySnapshot && this.#work.scrub.wantsSnapshotOf(zxid);
   }
 
-  /** Once a turn while the server serves; true: call again soon. A repair waits for `hasRoom`. */
-  scrub(nowMs: number, hasRoom: () => boolean): boolean {
+  /** Once a turn while the server serves; true: call again soon. */
+  scrub(nowMs: number): boolean {
     if (this.failure !== null || this.#sink !== null || this.#epochStoresPending > 0) return false;
     const epochs = this.#parts.options.isEnsemble ? this.#epochs : null;
-    return this.#work.stepScrub(nowMs, epochs, hasRoom);
+    return this.#work.stepScrub(nowMs, epochs);
   }
 
   get scrubStats(): Readonly<ScrubStats> {

@@ -56,7 +56,7 @@ export class SnapshotKeeper {
     if (this.#isWanted && (isFirst || isServing)) this.#start(isFirst);
     if (this.#server.stepWork(SLICE_BYTES)) ready.wantsTurn = true;
     if (disk.failedSnapshotCount !== this.#failedCount) this.#onOutcome();
-    if (isServing && disk.scrub(this.#server.nowMs(), this.#mayWrite)) ready.wantsTurn = true;
+    if (isServing && disk.scrub(this.#server.nowMs())) ready.wantsTurn = true;
     if (this.#wishes.length > 0) this.#answer(isServing);
     const now = this.#server.nowMs();
     if (config.autopurgeIntervalMs <= 0) return;
@@ -77,7 +77,7 @@ export class SnapshotKeeper {
   }
 
   /** A snapshot that fills the disk would make the next write to the log fail, which is fatal. */
-  readonly #mayWrite = (): boolean => {
+  #mayWrite(): boolean {
     const server = this.#server;
     if (server.nowMs() < this.#retryAtMs && this.#wishes.length === 0) return false;
     const { snapshotBytes } = server.state.database;
@@ -87,7 +87,7 @@ export class SnapshotKeeper {
     server.log('error', 'Storage', `Cannot write a snapshot: ${lack}. It will be tried again`);
     this.#postpone();
     return false;
-  };
+  }
 
   #onOutcome(): void {
     this.#failedCount = this.#server.disk.failedSnapshotCount;

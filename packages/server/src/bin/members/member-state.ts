@@ -14,6 +14,7 @@ interface Integrity {
   readonly isDamaged: boolean;
   readonly isDiverged: boolean;
   readonly scrubState: number;
+  readonly scrubPassCount: number;
 }
 
 /** The highest usage of each kind of limit, as a part of it. */
@@ -118,6 +119,7 @@ function integrityOf(facts: ReadonlyMap<string, string>): Integrity | null {
     isDamaged: Number(facts.get('zabra_damaged')) > 0,
     isDiverged: Number(facts.get('zabra_diverged')) > 0,
     scrubState: Number(facts.get('zabra_scrub_state')),
+    scrubPassCount: Number(facts.get('zabra_scrub_passes')),
   };
 }
 

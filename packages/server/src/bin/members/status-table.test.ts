@@ -29,7 +29,7 @@ function member(sid: number, facts: Partial<MemberState> = {}): MemberState {
   };
 }
 
-const intact = { isDamaged: false, isDiverged: false, scrubState: 1 };
+const intact = { isDamaged: false, isDiverged: false, scrubState: 1, scrubPassCount: 1 };
 const down: Partial<MemberState> = { role: null, reason: 'refused', digests: new Map() };
 
 describe('judge', () => {
@@ -158,4 +158,13 @@ describe('limits', () => {
   it('are a fault when a sequence counter is almost at its end', () => {
     assert.match(judge(near(0, 0.95, 0)).faults.join(), /^A sequence counter is at 95% /);
   });
+});
+
+it('says when the scrub has not completed a pass, and when memory or disk is scarce', () => {
+  const room = { memory: 1, disk: 2, isRefusing: true, isSnapshotFailing: true };
+  const integrity = { ...intact, scrubPassCount: 0 };
+  const { faults, warnings, unchecked } = judge([member(1, { role: 'leader', room, integrity })]);
+  assert.match(faults.join('\n'), /disk is full.*\n.*cannot write a snapshot.*\nWrites that grow/);
+  assert.match(warnings.join(), /memory is low/);
+  assert.match(unchecked.join(), /the scrub has not completed a pass yet/);
 });

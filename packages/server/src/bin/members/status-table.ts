@@ -131,6 +131,8 @@ function uncheckedOf(state: MemberState, isCompared: boolean): string[] {
   } else if (integrity.scrubState !== 1) {
     const why = integrity.scrubState === 0 ? 'is off' : 'cannot read all of them';
     parts.push(`the files of ${address}: the scrub ${why}`);
+  } else if (integrity.scrubPassCount === 0) {
+    parts.push(`the files of ${address}: the scrub has not completed a pass yet`);
   }
   if (!isCompared && role !== 'standalone') {
     const why =

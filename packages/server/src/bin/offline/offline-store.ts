@@ -132,9 +132,9 @@ export class OfflineStore {
   /** Waits until what a command of the storage promised is on stable storage; throws if not. */
   async fulfil(token: number): Promise<void> {
     while (!this.#kept.has(token)) {
-      if (this.storage.failure !== null) throw new Error(this.storage.failure.message);
       const isMoreWanted = this.storage.stepWork(SLICE_BYTES);
       this.storage.flush();
+      if (this.storage.failure !== null) throw new Error(this.storage.failure.message);
       if (!this.#kept.has(token) && !isMoreWanted) await this.#complete();
     }
   }
