@@ -34,11 +34,13 @@ export async function isAccepted(request: Promise<unknown>): Promise<boolean> {
 export class Filling {
   readonly #root: string;
   readonly #data: Uint8Array;
+  readonly #isEphemeral: boolean;
   readonly #batchCount: number;
   readonly #batches: number[] = [];
   #nextBatch = 0;
 
-  constructor(root: string, dataBytes: number) {
+  constructor(root: string, dataBytes: number, isEphemeral = false) {
+    this.#isEphemeral = isEphemeral;
     this.#root = root;
     this.#data = new Uint8Array(dataBytes).fill(1);
     this.#batchCount = Math.max(1, Math.min(BATCH_COUNT_MAX, Math.floor(BATCH_BYTES / dataBytes)));
@@ -54,7 +56,8 @@ export class Filling {
         const batch = this.#nextBatch++;
         const paths = [this.#parent(batch), ...this.#children(batch)];
         const ops = paths.map((path, index) => {
-          return { op: 'create' as const, path, data: index === 0 ? null : this.#data };
+          const child = { data: this.#data, ephemeral: this.#isEphemeral };
+          return { op: 'create' as const, path, ...(index === 0 ? {} : child) };
         });
         if (!(await isAccepted(client.multi(ops)))) return;
         this.#batches.push(batch);

@@ -53,7 +53,7 @@ class Trial {
       });
       await client.create('/ephemeral', 'elected', { ephemeral: true });
     });
-    this.#checkAlive(`${filling.count} znodes of ${dataBytes} bytes`);
+    this.checkAlive(`${filling.count} znodes of ${dataBytes} bytes`);
     const leader = await this.#ensemble.leader();
     assert.match(leader.log(), /Memory is low[\s\S]*Refusing writes that grow the data/);
     return (filling.count * dataBytes) / (await gaugeOf(leader, 'zabra_memory_capacity_bytes'));
@@ -69,7 +69,7 @@ class Trial {
       server.start();
       await server.waitUntilServing(PATIENCE_MS);
       assert.match(server.log().slice(seen), /Getting a snapshot from leader/);
-      this.#checkAlive('a restart');
+      this.checkAlive('a restart');
     }
   }
 
@@ -80,12 +80,12 @@ class Trial {
       await waitFor('a write', 5000, () =>
         isAccepted(client.create('/again', new Uint8Array(1e5))),
       );
-      this.#checkAlive(`writes resumed after ${Math.round(performance.now() - startMs)} ms`);
+      this.checkAlive(`writes resumed after ${Math.round(performance.now() - startMs)} ms`);
       await client.delete('/again');
     });
   }
 
-  #checkAlive(what: string): void {
+  checkAlive(what: string): void {
     for (const server of this.servers) {
       assert.ok(server.running, `A member was killed: ${what}`);
       const peak = /VmHWM:\s*(\d+)/.exec(readFileSync(`/proc/${server.pid}/status`, 'utf8'));
@@ -150,4 +150,29 @@ trial('watches are refused in time, and leave other clients theirs', async (t) =
   } finally {
     for (const hoarder of hoarders) hoarder.abandon();
   }
+});
+
+trial('a session that has filled the memory with ephemerals can end', async (t) => {
+  const filling = new Filling('/leaked', 0, true);
+  await t.withClient((client) => filling.fill(client));
+  await t.withClient(async (client) => {
+    await waitFor('a write', 5000, () => isAccepted(client.create('/again', '')));
+  });
+  t.checkAlive(`the end of ${filling.count} ephemerals`);
+});
+
+trial('greedy readers are disconnected before a full member is killed', async (t) => {
+  await t.withClient((client) => client.create('/big', new Uint8Array(1_000_000)));
+  await t.fillUp(new Filling('/data', 500_000), 500_000);
+  await t.withClient(async (client) => {
+    const reads = Array.from({ length: 57 }, () => ({ op: 'getData' as const, path: '/big' }));
+    await assert.rejects(client.multiRead(reads), { code: 'MARSHALLINGERROR' });
+    const results = await Promise.allSettled([
+      client.setData('/', ''),
+      ...Array.from({ length: 200 }, () => client.getData('/big')),
+      client.setData('/', ''),
+    ]);
+    assert.equal(results.at(-1)?.status, 'rejected');
+  });
+  t.checkAlive('greedy readers');
 });

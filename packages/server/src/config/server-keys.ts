@@ -151,7 +151,7 @@ const ROWS = {
   'zabra.emptyNeedsAllVoters': key(strictBool(false)),
   'zabra.autoRepair': key(strictBool(true)),
   'zabra.scrubIntervalMs': key(zeroOrFrom(100, 3_600_000)),
-  'zabra.scrubBytesPerSecond': key(byteSize(MIB, 65_536)),
+  'zabra.scrubBytesPerSecond': key(byteSize(MIB / 2, 65_536)),
   'zabra.alone': key(strictBool(false)),
   'zabra.failureDetectionMs': key(zeroOrFrom(200, 1500)),
   'zabra.zxidsPerEpoch': key(zeroOrFrom(1000, 0)),

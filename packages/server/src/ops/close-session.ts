@@ -19,6 +19,8 @@ import { replyNothing } from './reply.ts';
 
 /** Ending a session, with its log line and its connection, in units of `BulkWork`. */
 const SESSION_WORK = 4;
+/** With more ephemerals, a pending record for each could take more memory than the tree has. */
+export const RECORDED_EPHEMERALS_MAX = 2000;
 
 function skip(): boolean {
   return true;
@@ -28,10 +30,25 @@ function prepare(p: PrepareContext): number {
   const { bulk, tree } = p.database;
   const committed = tree.ephemeralCount(p.sessionHi, p.sessionLo);
   bulk.beforeChanges(SESSION_WORK + committed);
+  if (committed > RECORDED_EPHEMERALS_MAX) return prepareLarge(p);
   const doomed = ephemeralsOf(p);
   bulk.beforeChanges(Math.max(0, doomed.length - committed));
-  if (p.database.options.closeSessionTxn) writeTxn(p, doomed);
+  const list = p.database.options.closeSessionTxn ? new PathList(p) : null;
+  for (const { path } of doomed) list?.add(path);
   for (const node of doomed) p.pending.remove(node, p.zxid);
+  return ErrorCode.OK;
+}
+
+function prepareLarge(p: PrepareContext): number {
+  const { sessionHi, sessionLo, pending, zxid } = p;
+  const list = p.database.options.closeSessionTxn ? new PathList(p) : null;
+  const changing: PendingNode[] = [];
+  pending.forEachOwned(sessionHi, sessionLo, (node) => changing.push(node));
+  for (const node of changing) {
+    list?.add(node.path);
+    pending.remove(node, zxid);
+  }
+  pending.removeCommitted(sessionHi, sessionLo, zxid, (path) => list?.add(path));
   return ErrorCode.OK;
 }
 
@@ -52,20 +69,28 @@ function ephemeralsOf(p: PrepareContext): PendingNode[] {
   return doomed.sort((a, b) => (a.path < b.path ? -1 : 1));
 }
 
-function writeTxn(p: PrepareContext, doomed: readonly PendingNode[]): void {
-  const w = p.entry;
-  const countOffset = w.reserve(4);
-  let count = 0;
-  for (const node of doomed) {
-    const end = w.position;
-    w.string(node.path);
-    if (!p.fits()) {
-      w.reset(end);
-      break;
-    }
-    count++;
+/** The body of the transaction: as many paths as fit. */
+class PathList {
+  readonly #p: PrepareContext;
+  readonly #countOffset: number;
+  #count = 0;
+  #isFull = false;
+
+  constructor(p: PrepareContext) {
+    this.#p = p;
+    this.#countOffset = p.entry.position;
+    p.entry.int(0);
   }
-  w.patchInt(countOffset, count);
+
+  add(path: string): void {
+    if (this.#isFull) return;
+    const w = this.#p.entry;
+    const end = w.position;
+    w.string(path);
+    this.#isFull = !this.#p.fits();
+    if (this.#isFull) w.reset(end);
+    else w.patchInt(this.#countOffset, ++this.#count);
+  }
 }
 
 function apply(a: ApplyContext): number {
@@ -79,11 +104,7 @@ function apply(a: ApplyContext): number {
     database.onEphemeralGone?.(sessionHi, sessionLo, path);
   };
   for (const path of paths ?? []) remove(path);
-  if (database.tree.ephemeralCount(sessionHi, sessionLo) > 0) {
-    const left: string[] = [];
-    database.tree.forEachEphemeral(sessionHi, sessionLo, (path) => left.push(path));
-    for (const path of left) remove(path);
-  }
+  for (const path of database.tree.ephemeralsOf(sessionHi, sessionLo)) remove(path);
   return ErrorCode.OK;
 }
 

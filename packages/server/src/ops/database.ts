@@ -41,6 +41,8 @@ export class Database {
   onLimit: ((kind: string, subject: string, message: string) => void) | null = null;
   /** A hard quota has refused a write. */
   onQuotaRefusal: ((quota: string) => void) | null = null;
+  /** The longest reply of many znodes that memory allows now. */
+  replyRoomBytes = Number.POSITIVE_INFINITY;
   readonly watches: WatchTable;
   readonly events: WatchEvents;
   readonly quota: QuotaUsage;

@@ -41,6 +41,8 @@ export class PendingChanges {
   readonly #nodes = new Map<string, PendingNode>();
   /** Those of them that will exist and belong to a session, or are containers and the like. */
   readonly #owned = new Set<PendingNode>();
+  /** Sessions whose committed ephemerals are gone after `zxid`, without a record for each. */
+  #closed: { readonly hi: number; readonly lo: number; readonly zxid: number }[] = [];
   #queueNodes: PendingNode[] = [];
   #queueZxids: number[] = [];
   /** CRC-32 over path and data after each change that brought data, else CRC_UNKNOWN. */
@@ -86,7 +88,7 @@ export class PendingChanges {
     if (held !== undefined) return held.exists ? held : null;
     if (path.charCodeAt(0) !== SLASH) return null;
     const ref = this.#holder.tree.nodes.find(path);
-    return ref === 0 ? null : this.#load(path, ref);
+    return this.#isGone(ref) ? null : this.#load(path, ref);
   }
 
   /** As `find`, with the path also as the bytes it came in, which the tree finds faster. */
@@ -95,13 +97,13 @@ export class PendingChanges {
     if (held !== undefined) return held.exists ? held : null;
     if (path.charCodeAt(0) !== SLASH) return null;
     const ref = this.#holder.tree.nodes.findBytes(buffer, start, end);
-    return ref === 0 ? null : this.#load(path, ref);
+    return this.#isGone(ref) ? null : this.#load(path, ref);
   }
 
   exists(path: string): boolean {
     const held = this.#nodes.get(path);
     if (held !== undefined) return held.exists;
-    return path.charCodeAt(0) === SLASH && this.#holder.tree.nodes.find(path) !== 0;
+    return path.charCodeAt(0) === SLASH && !this.#isGone(this.#holder.tree.nodes.find(path));
   }
 
   /** Announces that transaction `zxid` changes `node`; must precede the change. */
@@ -195,17 +197,27 @@ export class PendingChanges {
 
   /** The node is gone after `zxid`, and its parent has a child less. */
   remove(node: PendingNode, zxid: number): void {
-    const parent = this.find(parentPath(node.path));
-    if (parent !== null) {
-      this.change(parent, zxid);
-      parent.childCount--;
-      parent.pzxid = Math.max(parent.pzxid, zxid);
-      this.seal(parent);
-    }
+    this.#leaveParent(node.path, zxid);
     this.change(node, zxid);
     node.exists = false;
     this.usage.add(zxid, node.path, -1, -Math.max(node.dataBytes, 0));
     this.seal(node);
+  }
+
+  /**
+   * Removes those committed ephemerals of a session that no pending change concerns, in constant
+   * memory for each parent. Their quota is freed only when `zxid` is applied. Not within a multi.
+   */
+  removeCommitted(hi: number, lo: number, zxid: number, visit: (path: string) => void): void {
+    const { tree } = this.#holder;
+    for (const path of tree.ephemeralsOf(hi, lo)) {
+      const node = this.holds(path) ? null : this.find(path);
+      if (node === null) continue;
+      this.#leaveParent(path, zxid);
+      this.#digest.subtract(node.nodeDigest);
+      visit(path);
+    }
+    this.#closed.push({ hi, lo, zxid });
   }
 
   forEachPending(visit: (node: PendingNode) => void): void {
@@ -254,6 +266,7 @@ export class PendingChanges {
   /** Transactions up to `zxid` are applied: what only they changed is read from the tree again. */
   drop(zxid: number): void {
     this.usage.drop(zxid);
+    if (this.#closed.length > 0) this.#closed = this.#closed.filter((one) => one.zxid > zxid);
     const zxids = this.#queueZxids;
     let head = this.#queueHead;
     while (head < zxids.length && (zxids[head] as number) <= zxid) {
@@ -268,6 +281,7 @@ export class PendingChanges {
   clear(): void {
     this.#nodes.clear();
     this.#owned.clear();
+    this.#closed = [];
     this.usage.clear();
     this.#queueBase += this.#queueNodes.length;
     this.#queueNodes = [];
@@ -275,6 +289,24 @@ export class PendingChanges {
     this.#queueCrcs = [];
     this.#queueHead = 0;
     this.#undo = null;
+  }
+
+  #leaveParent(path: string, zxid: number): void {
+    const parent = this.find(parentPath(path));
+    if (parent === null) return;
+    this.change(parent, zxid);
+    parent.childCount--;
+    parent.pzxid = Math.max(parent.pzxid, zxid);
+    this.seal(parent);
+  }
+
+  /** Of a ref of the committed tree, or 0. */
+  #isGone(ref: number): boolean {
+    if (ref === 0 || this.#closed.length === 0) return ref === 0;
+    const { nodes } = this.#holder.tree;
+    return this.#closed.some(
+      ({ hi, lo }) => nodes.ownerHi(ref) === hi && nodes.ownerLo(ref) === lo,
+    );
   }
 
   #letGo(node: PendingNode): void {

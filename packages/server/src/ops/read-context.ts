@@ -79,7 +79,8 @@ export class ReadContext {
    * whoever gathers the data of many znodes looks before each of them.
    */
   isTooLong(w: JuteWriter): boolean {
-    return w.position - this.#replyStart > this.#replyBytesMax;
+    const bytesMax = Math.min(this.#replyBytesMax, this.database.replyRoomBytes);
+    return w.position - this.#replyStart > bytesMax;
   }
 
   readPath(): void {

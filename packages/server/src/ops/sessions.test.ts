@@ -14,6 +14,7 @@ import {
   readTxnHeader,
   type TxnHeader,
 } from '@zabra/protocol';
+import { RECORDED_EPHEMERALS_MAX } from './close-session.ts';
 import {
   ALICE,
   BOB,
@@ -152,4 +153,31 @@ test('the reply to a session that has moved or expired is its code and no body',
   const reply = bed.write(OpCode.create, createBody('/a'), EXPIRED);
   assert.deepEqual([reply.err, reply.body.length], ['SESSIONEXPIRED', 0]);
   assert.equal(reader(reply).remaining(), 0);
+});
+
+test('closeSession keeps no record of each of many ephemerals, yet writes see them gone', () => {
+  const bed = new StateBed();
+  bed.create('/p');
+  for (let index = 0; index <= RECORDED_EPHEMERALS_MAX; index++) {
+    bed.create(`/p/${index}`, { flags: 1 });
+  }
+  const prepared = [
+    bed.prepare(OpCode.setData, setDataBody('/p/0', 'changed'), BOB),
+    bed.prepare(OpCode.delete, pathVersionBody('/p/1', -1), BOB),
+    bed.prepare(OpCode.create, createBody('/p/new', { flags: 1 })),
+    bed.prepare(OpCode.closeSession, NO_BODY),
+    bed.prepare(OpCode.closeSession, NO_BODY),
+    bed.prepare(OpCode.setData, setDataBody('/p/2', 'too late'), BOB),
+    bed.prepare(OpCode.create, createBody('/p/3'), BOB),
+    bed.prepare(OpCode.delete, pathVersionBody('/p', -1), BOB),
+    bed.prepare(OpCode.delete, pathVersionBody('/p/3', -1), BOB),
+    bed.prepare(OpCode.delete, pathVersionBody('/p', -1), BOB),
+  ];
+  assert.ok(bed.state.pendingCount < 10);
+  const counts = prepared.slice(3, 5).map((close) => pathsOf(close)?.length);
+  assert.deepEqual(counts, [RECORDED_EPHEMERALS_MAX + 1, 0]);
+  const codes = prepared.map((one) => bed.commit(one).err);
+  assert.deepEqual(codes.slice(5), ['NONODE', 'OK', 'NOTEMPTY', 'OK', 'OK']);
+  assert.equal(bed.state.digestMismatchCount, 0);
+  assert.equal(bed.stat('/p'), null);
 });

@@ -28,6 +28,7 @@ import type { LinkKind, ListenKind, Output, Ready, SaslAnswer } from './ready.ts
 import type { DiskSpaces } from './room/disk-room.ts';
 import type { MemorySample } from './room/memory-room.ts';
 import { MemorySaver } from './room/memory-saver.ts';
+import { UnreadOutput } from './room/unread-output.ts';
 import { SnapshotKeeper } from './snapshot-keeper.ts';
 import { SoloServer } from './leader/solo-server.ts';
 
@@ -52,6 +53,7 @@ export class Peer {
   readonly #farewell: GracefulShutdown;
   readonly #snapshots: SnapshotKeeper;
   readonly #saver: MemorySaver;
+  readonly #unread: UnreadOutput;
   #isStopping = false;
   #restored: { readonly token: number; readonly whenOver: () => void } | null = null;
   #stopToken = 0;
@@ -69,6 +71,7 @@ export class Peer {
     this.ready = this.#server.ready;
     this.#snapshots = new SnapshotKeeper(this.#server);
     this.#saver = new MemorySaver(this.#server);
+    this.#unread = new UnreadOutput(this.#server);
     this.#clients = new Clients(this.#server, (word, tail) => this.#view.answer(word, tail));
     const { ensemble } = seed.config;
     this.#member =
@@ -210,9 +213,7 @@ export class Peer {
   }
 
   onMemory(sample: MemorySample): void {
-    const { memory } = this.#server.room;
-    memory.onSample(sample);
-    if (memory.isPressed) this.#saver.shed(this.#view.lists.connections());
+    this.#server.room.memory.onSample(sample);
   }
 
   /** What was logged goes to `ready.disk` unless a write is under way; see `machine.ts`. */
@@ -239,6 +240,7 @@ export class Peer {
     this.#snapshots.tick(this.#view.serving);
     this.flushLog();
     this.#clients.boundOutputs();
+    this.#unread.tick();
     this.#view.tick();
     this.#checkDisk();
   }

@@ -142,17 +142,19 @@ export class Reading {
   }
 
   /** Closes who reads too slowly, and holds back who reads slowly. */
-  boundOutput(connection: ClientConnection): void {
+  boundOutput(connection: ClientConnection, roomBytes = Number.POSITIVE_INFINITY): void {
     const waitingBytes = connection.bytes.position + connection.unsentBytes;
     if (waitingBytes <= this.#quietBytes) return;
-    if (waitingBytes > this.#outputBytesMax && !connection.destroy) {
+    const bytesMax = Math.floor(Math.min(this.#outputBytesMax, roomBytes));
+    if (waitingBytes > bytesMax && !connection.destroy) {
+      const setting = bytesMax < this.#outputBytesMax ? 'memoryLimit' : 'clientOutputBytesMax';
       this.#server.stats.slowReaderCount++;
       this.#server.log(
         'warn',
         'NIOServerCnxn',
         `Closing ${connection.address}: ${waitingBytes} bytes of output are waiting ` +
-          `for it, and the limit is ${this.#outputBytesMax}. The client reads too slowly or ` +
-          'asked for a larger reply. To allow more, raise zabra.clientOutputBytesMax',
+          `for it, and the limit is ${bytesMax}. The client reads too slowly or ` +
+          `asked for a larger reply. To allow more, raise zabra.${setting}`,
       );
       connection.closeNow();
       return;

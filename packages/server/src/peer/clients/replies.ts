@@ -64,7 +64,7 @@ export class Replies {
         stats.readBytes.add(request.buffer, request.start, request.end, bytes);
       }
       connection.endReply(frame, state.lastProcessedZxid, code);
-      stats.activity.onReply(connection, request, connection.bytes.position - frame);
+      stats.activity.onReply(connection, request, bytes);
     }
     this.#count(connection, request, receivedMs, stats.readLatencyMs);
     this.#reading.charge(connection, bytes + state.readCost * ENTRY_WORK);
@@ -96,7 +96,7 @@ export class Replies {
         if (!hasAwaiting(connection)) return;
         // A write of this client is on its way: what was asked before must not see it, so it is
         // read now, at the cost of memory, and whoever asks for too much of that is closed.
-        this.#reading.boundOutput(connection);
+        this.#reading.boundOutput(connection, this.#server.room.memory.outputBytesMax);
         if (connection.destroy) return;
       }
       this.#admission.dequeue(connection);

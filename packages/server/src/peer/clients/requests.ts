@@ -201,7 +201,8 @@ export class Requests implements OrderClient {
       return;
     }
     const frame = connection.beginReply(pending.cxid);
-    const { state } = this.#server;
+    const { state, room } = this.#server;
+    if (room.isRefusing) room.onOutcome(connection, result.code === ErrorCode.OK);
     // Whoever ordered it does not know a session that is local here, and says so in other words.
     const isLocalRefusal = pending.err !== ErrorCode.OK && result.type === OpCode.error;
     const code = isLocalRefusal
@@ -272,7 +273,7 @@ export class Requests implements OrderClient {
       this.#log('PrepRequestProcessor', message);
       return this.#answer(this.#canned.of(connection, request, ErrorCode.MARSHALLINGERROR));
     }
-    if (room.isRefusing && room.refusesEarly(request)) {
+    if (room.isRefusing && room.refusesEarly(request, connection)) {
       return this.#answer(this.#canned.refusal(connection, request));
     }
     // A fault to us is to be one to whoever orders it, who may know more operations than we speak.

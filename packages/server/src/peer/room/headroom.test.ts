@@ -15,7 +15,7 @@ import { RESERVE_EPHEMERALS_MAX } from '../../ops/demand.ts';
 import type { BedClient } from '../bed-client.test-kit.ts';
 import type { PeerConfig } from '../peer-config.ts';
 import { ServerBed } from '../server-bed.test-kit.ts';
-import { RESERVE_WATCHES_MAX } from './headroom.ts';
+import { FAILURES_MAX, RESERVE_WATCHES_MAX } from './headroom.ts';
 import { capacityOf, MemoryRoom } from './memory-room.ts';
 import { Level } from './resource-room.ts';
 
@@ -150,6 +150,19 @@ describe('a full disk', () => {
     bed.setFree(330 * MIB);
     assert.equal(bed.ask(create('/a')), 'OK');
     assert.equal(bed.server.room.disk.level, Level.LOW);
+  });
+
+  it('stops logging the retries of a delete that fails, and still serves one that succeeds', () => {
+    const bed = new RoomBed();
+    bed.ask(create('/small/child'));
+    bed.setFree(100 * MIB);
+    assert.equal(
+      bed.repeat(() => erase('/small')),
+      FAILURES_MAX + 1,
+    );
+    assert.equal(bed.ask(erase('/large'), bed.client()), 'OK');
+    bed.pass(1000);
+    assert.deepEqual([bed.ask(erase('/small/child')), bed.ask(erase('/small'))], ['OK', 'OK']);
   });
 
   it('counts what was logged since the system reported the space', () => {

@@ -29,6 +29,8 @@ const RESERVE_PATH_BYTES_MAX = 1024;
 const WATCH_SHARE = 1 / 8;
 const WATCH_MARGIN = 1 / 20;
 const PASS_MS = 1000;
+/** Deep in the disk's reserve, a client with so many failures in a row gets one write a second. */
+export const FAILURES_MAX = 100;
 const WATCH_LOG_MS = 60_000;
 
 type RoomConfig = Pick<PeerConfig, 'memoryBudgetBytes' | 'autopurgeIntervalMs'>;
@@ -60,6 +62,8 @@ export class Headroom {
   #watchLogAtMs = 0;
   readonly #hasAutopurge: boolean;
   #passAtMs = 0;
+  /** By connection. */
+  readonly #failures = new WeakMap<object, { count: number; nextTryMs: number }>();
 
   constructor(database: Database, config: RoomConfig, log: RoomLog) {
     this.#database = database;
@@ -99,6 +103,7 @@ export class Headroom {
     const { dataBytes, snapshotBytes, watches } = this.#database;
     this.disk.measure(snapshotBytes);
     this.memory.measure(dataBytes, watches.bytes);
+    this.#database.replyRoomBytes = this.memory.outputBytesMax;
     this.#checkBudget();
     this.version++;
     this.#measureAtMs = this.#nowMs + MEASURE_MS;
@@ -136,12 +141,35 @@ export class Headroom {
    * For a client's own server. With autopurge, one refused write a second goes to the leader and
    * is logged: only a new zxid allows the snapshot that lets a purge free the disk.
    */
-  refusesEarly(request: OpRequest): boolean {
+  refusesEarly(request: OpRequest, connection: object): boolean {
+    if (this.#isFutile(request, connection)) {
+      this.refusedWriteCount++;
+      return true;
+    }
     if (!this.#isRefused(request)) return false;
     const isPassed = this.#hasAutopurge && this.#nowMs >= this.#passAtMs;
     if (isPassed) this.#passAtMs = this.#nowMs + PASS_MS;
     else this.refusedWriteCount++;
     return !isPassed;
+  }
+
+  /** The outcome of a write that was logged while `isRefusing`. */
+  onOutcome(connection: object, isOk: boolean): void {
+    const failures = this.#failures.get(connection);
+    if (isOk) this.#failures.delete(connection);
+    else if (failures === undefined) this.#failures.set(connection, { count: 1, nextTryMs: 0 });
+    else failures.count++;
+  }
+
+  /** A delete that fails is logged too, so retrying one could use up the disk. */
+  #isFutile({ opcode }: OpRequest, connection: object): boolean {
+    const failures = this.#failures.get(connection);
+    if (failures === undefined || failures.count < FAILURES_MAX) return false;
+    const isExempt = opcode === OpCode.closeSession || opcode === OpCode.sync;
+    if (isExempt || (this.refusals & Demand.NEUTRAL) === 0) return false;
+    if (this.#nowMs < failures.nextTryMs) return true;
+    failures.nextTryMs = this.#nowMs + PASS_MS;
+    return false;
   }
 
   /** Counts the write if it is refused. */

@@ -8,6 +8,7 @@ import { Demand } from '../../ops/demand.ts';
 import { Level, mibText, ResourceRoom, type RoomLog } from './resource-room.ts';
 
 const MIB = 1 << 20;
+const OUTPUT_BYTES_MIN = 4 * MIB;
 /** Parts of the limit. */
 const RESERVE_PART = 1 / 16;
 const PRESSED_PART = 0.92;
@@ -47,6 +48,12 @@ export class MemoryRoom extends ResourceRoom {
   /** The process is close to its limit, whatever the data needs. */
   get isPressed(): boolean {
     return this.#pressed !== null;
+  }
+
+  /** What may wait for all clients together. A growing buffer takes three times its content. */
+  get outputBytesMax(): number {
+    const spareBytes = this.limitBytes * RESERVE_PART + Math.max(0, this.headroomBytes);
+    return Math.max(OUTPUT_BYTES_MIN, spareBytes / 3);
   }
 
   get hasReserve(): boolean {

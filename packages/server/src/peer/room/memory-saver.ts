@@ -1,19 +1,16 @@
 /**
  * MemorySaver: what a server does to get by on its memory (ADR 33). It scales the buffers to the
- * limit, compacts the tree when deletions have left holes, and closes the clients that hoard output
- * when the process is about to be killed.
+ * limit, and compacts the tree when deletions have left holes.
  */
 
 import type { Compaction } from '../../tree/compaction.ts';
 import { type DataTree, RETAINED_BYTES_MAX_DEFAULT } from '../../tree/data-tree.ts';
-import type { ClientConnection } from '../clients/client-connection.ts';
 import type { ServerContext } from '../server-context.ts';
-import { Level, mibText } from './resource-room.ts';
+import { Level } from './resource-room.ts';
 
 /** Parts of the limit. */
 const COMMITTED_LOG_PART = 1 / 32;
 const RETAINED_PART = 1 / 16;
-const OUTPUT_PART = 1 / 16;
 /** Holes of this part of the capacity are worth a compaction. */
 const HOLES_PART = 1 / 64;
 const COMPACTION_PAUSE_MS = 1000;
@@ -38,6 +35,7 @@ export class MemorySaver {
     this.#version = room.version;
     const { tree } = state.database;
     const { level, limitBytes, capacityBytes } = room.memory;
+    if (room.memory.isPressed) tree.childLists.clear();
     const isScarce = level !== Level.AMPLE;
     committedLog.limitBytes(limitBytes * COMMITTED_LOG_PART);
     // A snapshot that would keep more than this alive is given up and begun again.
@@ -47,25 +45,6 @@ export class MemorySaver {
     const hasHoles = tree.nodes.freeBytes > this.#leftBytes + capacityBytes * HOLES_PART;
     if (isScarce && hasHoles && this.#pass === null && this.#server.nowMs() >= this.#nextPassMs) {
       this.#pass = { tree, compaction: tree.beginCompaction() };
-    }
-  }
-
-  /** The process is close to its limit. */
-  shed(connections: Iterable<ClientConnection>): void {
-    this.#server.state.database.tree.childLists.clear();
-    const bytesMax = this.#server.room.memory.limitBytes * OUTPUT_PART;
-    const bytesOf = ({ bytes, unsentBytes }: ClientConnection): number =>
-      bytes.position + unsentBytes;
-    const waiting = [...connections].filter((one) => !one.destroy && bytesOf(one) > 0);
-    let total = waiting.reduce((sum, one) => sum + bytesOf(one), 0);
-    for (const connection of waiting.sort((a, b) => bytesOf(b) - bytesOf(a))) {
-      if (total <= bytesMax) return;
-      const why = `memory is full (see zabra.memoryLimit), and it has not read`;
-      const message = `Closing ${connection.address}: ${why} ${mibText(bytesOf(connection))}`;
-      this.#server.log('warn', 'Headroom', message);
-      this.#server.stats.slowReaderCount++;
-      total -= bytesOf(connection);
-      connection.closeNow();
     }
   }
 
