@@ -28,7 +28,7 @@ async function waitForGauges(server: ServerProcess, value: 0 | 1): Promise<void>
 
 // The first limit fails the creation of the file, the second one a later write.
 for (const limitBytes of [100_000, 600_000]) {
-  it(`serves on and repairs later when files may only have ${limitBytes} bytes`, async (context) => {
+  it(`repairs later when files may only have ${limitBytes} bytes`, async (context) => {
     const extra = ['preAllocSize=64', 'zabra.scrubIntervalMs=100', 'zabra.scrubBytesPerSecond=64m'];
     await TestEnsemble.run({ kinds: ['zabra'], extra }, async (ensemble) => {
       const [server] = ensemble.servers as [ServerProcess];

@@ -1,6 +1,6 @@
 /**
- * RoomSnapshots: when a server with autopurge and little disk space writes extra snapshots. A purge can
- * remove old files only after as many newer snapshots as it retains have replaced them (ADR 33).
+ * RoomSnapshots: when a server with autopurge and little disk space writes extra snapshots. A purge
+ * can remove old files only after as many newer snapshots as it retains replace them (ADR 33).
  */
 
 import { surveyDirectories } from '../../log/survey.ts';
