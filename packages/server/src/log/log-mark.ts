@@ -49,16 +49,19 @@ export class LogMarks {
     this.#written = null;
   }
 
-  /** For the scrub: writes them again if one is damaged, and returns its name; otherwise null. */
-  restore(): string | null {
+  /** For the scrub: the name of one that is damaged, or null. */
+  damagedName(): string | null {
     if (this.#written === null || this.#pendingCount > 0) return null;
     const { zxid, sequence } = this.#written;
     const { reader } = this.#port;
     const { isEnsemble, isLogDirectorySeparate } = this.#options;
     const isNewestBad = isEnsemble && readNewestLog(reader) !== zxid;
     if (!isNewestBad && (!isLogDirectorySeparate || readLogMark(reader) === sequence)) return null;
-    this.write(zxid, sequence);
     return isNewestBad ? NEWEST_LOG_MARK : LOG_MARK;
+  }
+
+  restore(): void {
+    if (this.#written !== null) this.write(this.#written.zxid, this.#written.sequence);
   }
 
   #replace(name: string, bytes: Uint8Array): void {

@@ -70,6 +70,21 @@ test('a repair opens no new log file until a snapshot is written', () => {
   assert.deepEqual(restarted(host.disk, OPTIONS).ledger.entries, host.appended);
 });
 
+test('a side file is written again only after a snapshot has saved memory', () => {
+  const scrubbed = new Scrubbed(10, 20);
+  const { disk, storage } = scrubbed.host;
+  scrubbed.runUntil(() => scrubbed.nowMs > 100);
+  disk.put('log', 'zabra.watermark', new Uint8Array(0));
+  scrubbed.hasRoom = false;
+  const { submittedCount } = disk;
+  scrubbed.runUntil(() => scrubbed.nowMs > 5000);
+  assert.deepEqual([storage.hasDamagedFiles, disk.submittedCount], [true, submittedCount]);
+  scrubbed.hasRoom = true;
+  scrubbed.runUntil(() => storage.scrubStats.passCount === 1);
+  assert.ok(disk.sizeBytes('snap', 'snapshot.a') > 0);
+  assert.ok(disk.sizeBytes('log', 'zabra.watermark') > 0);
+});
+
 test('a snapshot that recovery could not use counts as damage at once', () => {
   const { host } = new Scrubbed(10, 20);
   host.snapshot();

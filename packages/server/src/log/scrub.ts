@@ -2,21 +2,18 @@
  * Scrub: finds damage in the files of a serving server before a restart needs them, and repairs it
  * from memory (ADR 31). It schedules the passes and limits their rate.
  *
- * A repair first saves memory in a snapshot, because failing to create a log file is fatal. It then
- * starts a new log file, and writes another snapshot if the first does not cover all earlier ones.
- * Only then are the damaged files set aside, so a crash leaves the evidence of the damage in place.
+ * A repair first saves memory in a snapshot, because any other write that fails is fatal. It then
+ * restores side files, starts a new log file, and writes another snapshot if the first does not
+ * cover all earlier log files. Only then are the damaged files set aside, so a crash leaves the
+ * evidence of the damage in place.
  */
 
 import { ZXID_MAX, ZXID_NONE } from '@zabra/protocol';
-import { encodeEpoch, readEpochs, type SettledEpochs } from './epoch-files.ts';
-import {
-  ACCEPTED_EPOCH_FILE,
-  CURRENT_EPOCH_FILE,
-  snapshotName,
-  WATERMARK_FILE,
-} from './file-names.ts';
+import type { SettledEpochs } from './epoch-files.ts';
+import { snapshotName } from './file-names.ts';
 import { type FilePlace, filesToSetAside } from './scrub-aside.ts';
 import { type ScrubFinding, ScrubPass } from './scrub-pass.ts';
+import { damagedSideFiles } from './scrub-side-files.ts';
 import { asideName, nextRepairNumber, trimAside } from './set-aside.ts';
 import type { StorageParts } from './storage-parts.ts';
 
@@ -53,6 +50,7 @@ export class Scrub {
   #neededZxid: number = ZXID_NONE;
   /** Later entries go to a new log file. */
   #isRolled = false;
+  #areSideFilesRestored = false;
   /** Of that snapshot, once it is written. */
   #writtenZxid: number = ZXID_NONE;
   /** What is left to rename, one file at a time so that the log's writes get between them. */
@@ -110,7 +108,8 @@ export class Scrub {
     if (this.#nextPassMs < 0) this.#nextPassMs = nowMs + Math.min(scrubIntervalMs, FIRST_PASS_MS);
     if (this.#reported.length > 0 && !this.isRepairing) this.#onFindings(this.#reported);
     try {
-      return this.isRepairing ? this.#continueRepair() : this.#read(nowMs, snapshotZxid, epochs);
+      if (this.isRepairing) return this.#continueRepair(epochs);
+      return this.#read(nowMs, snapshotZxid, epochs);
     } catch (error) {
       // A directory or a small file cannot be read. The server itself may not need it.
       if (!(error instanceof Error && 'code' in error)) throw error;
@@ -127,7 +126,7 @@ export class Scrub {
     const { scrubIntervalMs, scrubBytesPerSecond } = this.#parts.options;
     if (this.#pass === null) {
       if (nowMs < this.#nextPassMs) return false;
-      this.#restoreSideFiles(epochs);
+      if (this.#findsSideDamage(epochs)) return true;
       this.#pass = new ScrubPass(this.#parts, snapshotZxid, this.#olderBelowZxid);
       this.#allowedBytes = 0;
       this.#tickMs = nowMs;
@@ -144,34 +143,17 @@ export class Scrub {
     return false;
   }
 
-  /** Memory has everything that these small files hold. `epochs` is null if there are none. */
-  #restoreSideFiles(epochs: SettledEpochs | null): void {
-    const { port, watermark, txnLog } = this.#parts;
-    const mark = txnLog.marks.restore();
-    if (mark !== null) this.#onRestored(mark);
-    if (watermark.restore(port.reader)) this.#onRestored(WATERMARK_FILE);
-    if (epochs === null) return;
-    const found = readEpochs(port.reader);
-    const files = [
-      [ACCEPTED_EPOCH_FILE, found.accepted, epochs.accepted],
-      [CURRENT_EPOCH_FILE, found.current, epochs.current],
-    ] as const;
-    for (const [name, stored, epoch] of files) {
-      if (stored === epoch) continue;
-      port.replace('snap', name, encodeEpoch(epoch), () => undefined);
-      this.#onRestored(name);
-    }
+  #findsSideDamage(epochs: SettledEpochs | null): boolean {
+    const findings = damagedSideFiles(this.#parts, epochs).map(({ name }): ScrubFinding => {
+      return { directory: 'snap', name: null, message: `"${name}" is damaged or missing` };
+    });
+    if (findings.length > 0) this.#onFindings(findings);
+    return findings.length > 0;
   }
 
   #onUnread(error: string): void {
     this.stats.error = error;
     this.#parts.log('warn', 'Scrub', `Cannot check all files: ${error}`);
-  }
-
-  #onRestored(name: string): void {
-    this.stats.faultCount++;
-    this.stats.repairCount++;
-    this.#parts.log('error', 'Scrub', `"${name}" is damaged or missing. Writing it again`);
   }
 
   #endPass(pass: ScrubPass, snapshotZxid: number): void {
@@ -195,12 +177,17 @@ export class Scrub {
     this.#findings = findings;
     this.#neededZxid = this.#parts.txnLog.lastLoggedZxid;
     this.#isRolled = false;
+    this.#areSideFilesRestored = false;
     this.#writtenZxid = ZXID_NONE;
     this.#aside = null;
   }
 
-  #continueRepair(): boolean {
+  #continueRepair(epochs: SettledEpochs | null): boolean {
     const { port, txnLog } = this.#parts;
+    if (this.#isRolled && !this.#areSideFilesRestored) {
+      this.#areSideFilesRestored = true;
+      for (const { restore } of damagedSideFiles(this.#parts, epochs)) restore();
+    }
     const isReady = this.#writtenZxid !== ZXID_NONE && txnLog.syncedZxid >= this.#neededZxid;
     if (!isReady || this.#isSettingAside) return false;
     this.#aside ??= {

@@ -172,12 +172,14 @@ export class Watermark {
     this.#sequence += LOST_LOG_SEQUENCES;
   }
 
-  /** For the scrub: rewrites the file if it lacks what was synced to it. True if it did. */
-  restore(reader: DiskReader): boolean {
+  /** For the scrub: whether the file lacks what was synced to it. */
+  isDamaged(reader: DiskReader): boolean {
     if (!this.#isInForce || this.#durableSequence === 0) return false;
-    if ((readWatermark(reader)?.sequence ?? 0) >= this.#durableSequence) return false;
+    return (readWatermark(reader)?.sequence ?? 0) < this.#durableSequence;
+  }
+
+  restore(): void {
     this.#create(nothing);
-    return true;
   }
 
   /** Written at the end of recovery and of a roll-forward: the log is as `change` says. */

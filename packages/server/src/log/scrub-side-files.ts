@@ -1,0 +1,35 @@
+/** The small files that the scrub can write again from memory: marks, watermark and epochs. */
+
+import { encodeEpoch, readEpochs, type SettledEpochs } from './epoch-files.ts';
+import { ACCEPTED_EPOCH_FILE, CURRENT_EPOCH_FILE, WATERMARK_FILE } from './file-names.ts';
+import type { StorageParts } from './storage-parts.ts';
+
+export interface DamagedSideFile {
+  readonly name: string;
+  /** A failure of this write ends the process. */
+  readonly restore: () => void;
+}
+
+/** `epochs` is null if there are no such files. */
+export function damagedSideFiles(
+  { port, watermark, txnLog }: StorageParts,
+  epochs: SettledEpochs | null,
+): DamagedSideFile[] {
+  const damaged: DamagedSideFile[] = [];
+  const mark = txnLog.marks.damagedName();
+  if (mark !== null) damaged.push({ name: mark, restore: () => txnLog.marks.restore() });
+  if (watermark.isDamaged(port.reader)) {
+    damaged.push({ name: WATERMARK_FILE, restore: () => watermark.restore() });
+  }
+  if (epochs === null) return damaged;
+  const found = readEpochs(port.reader);
+  const files = [
+    [ACCEPTED_EPOCH_FILE, found.accepted, epochs.accepted],
+    [CURRENT_EPOCH_FILE, found.current, epochs.current],
+  ] as const;
+  for (const [name, stored, epoch] of files) {
+    const restore = (): void => port.replace('snap', name, encodeEpoch(epoch), () => undefined);
+    if (stored !== epoch) damaged.push({ name, restore });
+  }
+  return damaged;
+}
