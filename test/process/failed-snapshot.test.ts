@@ -1,10 +1,11 @@
-/** A standalone server whose repair snapshot cannot be written keeps the only intact copy. */
+/** A standalone server loses nothing when a snapshot fails or its open log file is replaced. */
 
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { it } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from '@zabra/client';
 import { TestEnsemble } from './ensemble.ts';
 import { askWord } from './four-letter-word.ts';
@@ -61,3 +62,24 @@ for (const limitBytes of [100_000, 600_000]) {
     });
   });
 }
+
+it('writes to a copy that has replaced the open log file', async (context) => {
+  await TestEnsemble.run({ kinds: ['zabra'], extra: ['preAllocSize=64'] }, async (ensemble) => {
+    const [server] = ensemble.servers as [ServerProcess];
+    await ensemble.start();
+    const client = await connect(ensemble.connectString);
+    context.after(() => client.abandon());
+    await client.create('/before', '');
+    const log = join(dataOf(server), 'log.1');
+    copyFileSync(log, join(ensemble.directory, 'copy'));
+    renameSync(join(ensemble.directory, 'copy'), log);
+    // The server checks the file once a second.
+    await sleep(1100);
+    await client.create('/after', '');
+    await server.end('SIGKILL');
+    await ensemble.start();
+    const reader = await connect(ensemble.connectString);
+    context.after(() => reader.abandon());
+    assert.notEqual(await reader.exists('/after'), null);
+  });
+});

@@ -28,6 +28,7 @@ const fsync = promisify(fs.fsync);
 const fdatasync = promisify(fs.fdatasync);
 const ftruncate = promisify(fs.ftruncate);
 const fstat = promisify(fs.fstat);
+const stat = promisify(fs.stat);
 const rename = promisify(fs.rename);
 const unlink = promisify(fs.unlink);
 
@@ -38,6 +39,8 @@ const NEW_FILE_MODE = 0o644;
 export const CREATING_PREFIX = 'creating.';
 /** The log and the watermark beside it take turns: neither is opened anew for each write. */
 const FILES_OPEN_MAX = 2;
+/** A write checks this often whether the name still leads to the open file. */
+const IDENTITY_MS = 1000;
 
 /** A file that writes go to. */
 interface OpenFile {
@@ -49,6 +52,9 @@ interface OpenFile {
   direct: DirectFile | null;
   /** False once the file, or what lies below it, was found not to take such writes. */
   mayBeDirect: boolean;
+  /** Null if there was no such file when it was opened. */
+  readonly inode: bigint | null;
+  checkAtMs: number;
 }
 
 export type OnRequestDone = (request: DiskChange, error: string | null, elapsedMs: number) => void;
@@ -165,7 +171,8 @@ export class DiskChannel {
     // No await before the system call in the usual case: it is made while `submit` runs, and the
     // disk is at work while the rest of the turn goes on.
     const last = this.#files.at(-1);
-    const file = last?.name === request.name ? last : await this.#open(request.name);
+    const isReady = last?.name === request.name && performance.now() < last.checkAtMs;
+    const file = isReady ? last : await this.#open(request.name);
     if (request.growToBytes > 0) await this.#grow(file, request.growToBytes);
     const pieces = request.pieces.filter((piece) => piece.length > 0);
     if (request.sync && O_DSYNC !== 0 && !this.#dirty.has(file.name)) {
@@ -271,12 +278,32 @@ export class DiskChannel {
   async #open(name: string): Promise<OpenFile> {
     const index = this.#files.findIndex((file) => file.name === name);
     const [found] = index >= 0 ? this.#files.splice(index, 1) : [];
-    const file = found ?? { name, plainFd: -1, syncFd: -1, direct: null, mayBeDirect: true };
+    const isChecked = found !== undefined && performance.now() < found.checkAtMs;
+    const file = isChecked ? found : await this.#identify(name, found);
     for (const other of this.#files.splice(0, this.#files.length - FILES_OPEN_MAX + 1)) {
       await closeFile(other);
     }
     this.#files.push(file);
     return file;
+  }
+
+  /**
+   * A restore or rsync may have put another file under the name, and recovery will read that one.
+   * A deleted file stays open: the scrub repairs that from memory.
+   */
+  async #identify(name: string, found: OpenFile | undefined): Promise<OpenFile> {
+    const inode = (await stat(this.#path(name), { bigint: true }).catch(() => null))?.ino ?? null;
+    const checkAtMs = performance.now() + IDENTITY_MS;
+    if (found !== undefined && (inode === null || inode === found.inode)) {
+      found.checkAtMs = checkAtMs;
+      return found;
+    }
+    if (found !== undefined) {
+      await closeFile(found);
+      // Its copied bytes may not be durable yet.
+      this.#dirty.add(name);
+    }
+    return { name, plainFd: -1, syncFd: -1, direct: null, mayBeDirect: true, inode, checkAtMs };
   }
 
   async #plainFd(file: OpenFile): Promise<number> {

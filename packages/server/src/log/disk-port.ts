@@ -83,6 +83,13 @@ export class DiskPort {
     else this.#send({ kind: 'write', ...base, position, pieces: [bytes], sync, growToBytes: 0 });
   }
 
+  /** Removes a draft. If that fails too, the next draft or recovery replaces the file. */
+  discardDraft(name: string, onDone: OnDone): void {
+    const token = this.newToken();
+    this.#drafts.set(token, onDone);
+    this.#send({ kind: 'remove', token, directory: 'snap', names: [name], mayFail: true });
+  }
+
   replace(directory: DiskDirectory, name: string, bytes: Uint8Array, onDone: OnDone): void {
     this.#send({ kind: 'replace', token: this.#expect(onDone), directory, name, bytes });
   }

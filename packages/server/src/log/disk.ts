@@ -68,6 +68,7 @@ export interface TruncateFile extends DiskRequestBase {
 export interface RemoveFiles extends DiskRequestBase {
   readonly kind: 'remove';
   readonly names: readonly string[];
+  readonly mayFail?: true;
 }
 
 /**

@@ -119,7 +119,7 @@ export class SnapshotJob {
   #clear(): JobStep {
     if (!this.#writer.isIdle) return 'wait';
     this.#phase = 'ending';
-    this.#parts.port.remove('snap', [this.#name], () => {
+    this.#parts.port.discardDraft(this.#name, () => {
       this.#phase = 'given-up';
     });
     return 'wait';

@@ -112,7 +112,7 @@ it('says what it could not check', () => {
     "damage on zk1:2181: Apache's servers do not report it",
     'the files of zk3:2181: the scrub cannot read all of them',
     'the data of zk3:2181: no other member has a digest at the same zxid',
-    'damage on zk4:2181: mntr is not allowed',
+    'damage on zk4:2181: mntr is not allowed, or has failed',
   ]);
   assert.match(statusTable(states, judgement), /^Not checked: damage on zk1:2181/m);
 });

@@ -126,7 +126,8 @@ function uncheckedOf(state: MemberState, isCompared: boolean): string[] {
   const parts: string[] = [];
   if (integrity === null) {
     const isZabra = version?.includes('zabra') === true;
-    const silent = state.watchCount === null ? 'mntr is not allowed' : 'its version is too old';
+    const silent =
+      state.watchCount === null ? 'mntr is not allowed, or has failed' : 'its version is too old';
     parts.push(`damage on ${address}: ${isZabra ? silent : "Apache's servers do not report it"}`);
   } else if (integrity.scrubState !== 1) {
     const why = integrity.scrubState === 0 ? 'is off' : 'cannot read all of them';

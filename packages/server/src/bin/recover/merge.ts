@@ -106,6 +106,10 @@ function directoriesAt(place: string): DataDirectories {
   const found = historyAt(place);
   const missing = [found.snap, found.log].find((directory) => !fs.existsSync(directory));
   if (missing === undefined) return found;
+  if (missing === found.snap && fs.existsSync(found.log)) {
+    process.stderr.write(`"${missing}" does not exist; only the log of "${place}" is used\n`);
+    return { snap: found.log, log: found.log };
+  }
   if (missing === found.snap) {
     throw new Error(`Cannot merge: "${place}" has no snapshots or log files, and no "${missing}"`);
   }

@@ -58,9 +58,19 @@ export class IntegrityView {
   get setAsideBytes(): number {
     const [nowMs, { repairCount }] = [this.#server.nowMs(), this];
     if (nowMs >= this.#aside.untilMs || repairCount !== this.#aside.repairCount) {
-      const bytes = listAside(this.#server.reader).reduce((sum, file) => sum + file.bytes, 0);
+      const bytes = this.#measureAside();
       this.#aside = { bytes, repairCount, untilMs: nowMs + LISTING_MS };
     }
     return this.#aside.bytes;
+  }
+
+  /** The scrub reports a directory that cannot be read. The other metrics must not fail with it. */
+  #measureAside(): number {
+    try {
+      return listAside(this.#server.reader).reduce((sum, file) => sum + file.bytes, 0);
+    } catch (error) {
+      if (!(error instanceof Error && 'code' in error)) throw error;
+      return this.#aside.bytes;
+    }
   }
 }
