@@ -1,6 +1,6 @@
 /**
- * A server whose disk takes no more ends with exit code 10 and says which file it was, whichever
- * directory is full. `/dev/full` stands in the place of the file that is written next.
+ * A server that cannot write its log exits with code 10; one that cannot write a snapshot keeps
+ * serving. `/dev/full` stands in the place of the file that is written next.
  */
 
 import assert from 'node:assert/strict';
@@ -19,31 +19,39 @@ beforeEach(() => {
 });
 afterEach(() => fs.rmSync(root, { recursive: true }));
 
+/** Writes enough for a snapshot while `file` cannot be written. */
+async function writeWithFull(file: string) {
+  const port = await freePort();
+  const config = path.join(root, 'zoo.cfg');
+  const places = [`dataDir=${root}/data`, `dataLogDir=${root}/log`];
+  fs.writeFileSync(config, [...places, `clientPort=${port}`, `snapCount=${SNAP_COUNT}`].join('\n'));
+  const server = runZabra('server', config);
+  await server.until(/Wrote a snapshot/);
+  fs.symlinkSync('/dev/full', path.join(root, file));
+  const client = await connect(`127.0.0.1:${port}`, { connectTimeoutMs: 2000 }).catch(() => null);
+  const writes = Array.from({ length: 2 * SNAP_COUNT }, (_, n) => client?.create(`/a${n}`));
+  return { server, client, results: Promise.allSettled(writes) };
+}
+
 describe('zabra server, on a full disk', () => {
-  for (const [what, file] of [
-    ['dataDir', 'data/version-2/creating.zabra.snapshot'],
-    ['dataLogDir', 'log/version-2/creating.log.1'],
-  ] as const) {
-    it(`ends with exit code 10 when ${what} is full and the other one is not`, async () => {
-      const port = await freePort();
-      const config = path.join(root, 'zoo.cfg');
-      const places = [`dataDir=${root}/data`, `dataLogDir=${root}/log`];
-      const lines = [...places, `clientPort=${port}`, `snapCount=${SNAP_COUNT}`];
-      fs.writeFileSync(config, lines.join('\n'));
-      const server = runZabra('server', config);
-      // It has come to rest: its first snapshot is there.
-      await server.until(/Wrote a snapshot/);
-      fs.symlinkSync('/dev/full', path.join(root, file));
-      const options = { connectTimeoutMs: 2000 };
-      const client = await connect(`127.0.0.1:${port}`, options).catch(() => null);
-      const writes = Array.from({ length: 2 * SNAP_COUNT }, (_, n) => client?.create(`/a${n}`));
-      const gone = Promise.allSettled(writes);
-      assert.equal((await server.ended).code, 10);
-      const name = path.basename(file).replace('creating.', '');
-      const says = `^Severe unrecoverable error, exiting: .*"${name}" in "${root}.*ENOSPC: .*\\n$`;
-      assert.match(server.err, new RegExp(says));
-      await client?.close().catch(() => undefined);
-      await gone;
-    });
-  }
+  it('exits with code 10 when dataLogDir is full', async () => {
+    const { server, client, results } = await writeWithFull('log/version-2/creating.log.1');
+    assert.equal((await server.ended).code, 10);
+    const says = `^Severe unrecoverable error, exiting: .*"log.1" in "${root}.*ENOSPC: .*\\n$`;
+    assert.match(server.err, new RegExp(says));
+    await client?.close().catch(() => undefined);
+    await results;
+  });
+
+  it('keeps serving when dataDir is full, and writes the snapshot later', async (context) => {
+    const file = 'data/version-2/creating.zabra.snapshot';
+    const { server, client, results } = await writeWithFull(file);
+    context.after(() => server.process.kill('SIGKILL'));
+    context.after(() => client?.abandon());
+    await server.until(/"zabra.snapshot" in .*ENOSPC: .*The snapshot will be tried again/);
+    await results;
+    assert.equal(await client?.create('/later'), '/later');
+    fs.rmSync(path.join(root, file));
+    await server.until(/Wrote a snapshot of zxid 0x[1-9]/);
+  });
 });

@@ -41,7 +41,13 @@ function reader(name: string, description: string): Command {
 
 reader('server', 'one server, from a zoo.cfg or from a port and a data directory')
   .usage('<zoo.cfg> | <port> <dataDir> [tickTime [maxClientCnxns]]')
-  .action(async (args: string[]) => (await import('./server-main.ts')).runServer(args));
+  .action(async (args: string[]) => {
+    // Node opens all modules of an import at once, which a low `ulimit -n` would not allow.
+    await import('../ops/replicated-state.ts');
+    await import('../peer/server-context.ts');
+    await import('../peer/peer.ts');
+    await (await import('./server-main.ts')).runServer(args);
+  });
 
 program
   .command('ensemble')
