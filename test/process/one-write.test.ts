@@ -68,7 +68,12 @@ const EACH_TURN: ReadonlySet<string> = new Set([
 ]);
 
 /** Timers that fire now and then: for the log line about our signal, and to count open files. */
-const TIMERS: ReadonlySet<string> = new Set(['bin/memory-watch', 'io/log-pipe', 'io/open-files']);
+const TIMERS: ReadonlySet<string> = new Set([
+  'bin/memory-limit',
+  'bin/memory-watch',
+  'io/log-pipe',
+  'io/open-files',
+]);
 
 const fileOf = (place: string): string => place.split(' ')[0] ?? '';
 /** These count the work of a request, and answer whether its connection may go on. */

@@ -134,7 +134,7 @@ export const MUTATIONS: readonly Mutation[] = [
     file: 'peer/leader/leader-sequencer.js',
     find:
       'const ephemeralError = isLocal && owner === this ? ' +
-      'ErrorCode.EPHEMERALONLOCALSESSION : code;',
+      'ErrorCode.EPHEMERALONLOCALSESSION : code || refusal;',
     replace: 'const ephemeralError = isLocal ? ErrorCode.OK : code;',
     property: /^A local session owns no ephemeral|^A write returns what it did/,
     seeds: SEEDS_QUICK,
