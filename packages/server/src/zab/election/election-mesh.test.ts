@@ -238,6 +238,20 @@ test('failed dials are repeated with growing pauses of at most 2 s, over all add
   }
 });
 
+test('a connection that delivers no vote during five polls is replaced', () => {
+  const host = new Host(1);
+  const link = host.accept(init(3));
+  const poll = (count: number) => Array.from({ length: count }, () => host.mesh.connectAll());
+  poll(4);
+  host.say(link, frame(42));
+  poll(4);
+  assert.equal(link.closedFor, null);
+  const dialCount = host.dials.length;
+  poll(1);
+  assert.equal(link.closedFor, 'it has sent no vote');
+  assert.equal(host.dials.length, dialCount + 1);
+});
+
 test('a dial that hangs is given up after its time', () => {
   const host = new Host(3);
   host.mesh.connectAll();

@@ -45,6 +45,8 @@ export interface MeshOptions {
 const HELLOS_MAX = 64;
 /** Sids outside the configuration that are kept connected; beyond it the oldest is closed. */
 const STRANGERS_MAX = 32;
+/** The fifth poll of an election comes after 5 s. */
+const SILENT_POLLS_MAX = 5;
 /** Below every sid that the protocol names: stands for an observer without one. */
 const ANONYMOUS_FIRST = -3;
 
@@ -144,10 +146,20 @@ export class ElectionMesh implements ElectionPeerOwner {
     this.#want(peer);
   }
 
-  /** Dials every member without a connection. */
+  /**
+   * Called at each poll of an election. Dials every member without a connection, and replaces a
+   * connection that stays silent. An Apache member repeats its vote only on a new connection or
+   * after a silence, which our polls prevent, so a vote that we missed would never come again.
+   */
   connectAll(): void {
     if (this.#stopped) return;
-    for (const peer of this.#peers.values()) if (peer.isMember) this.#want(peer);
+    for (const peer of this.#peers.values()) {
+      if (!peer.isMember) continue;
+      if (peer.link !== null && ++peer.silentPollCount >= SILENT_POLLS_MAX) {
+        this.#dropLink(peer, 'it has sent no vote');
+      }
+      this.#want(peer);
+    }
   }
 
   /** A connection came in at our election port. */

@@ -42,6 +42,8 @@ export class ElectionPeer {
   redialAtMs = 0;
   /** When the dial in progress has taken too long. */
   dialUntilMs = 0;
+  /** Polls of elections since this connection was adopted or last delivered a frame. */
+  silentPollCount = 0;
   /** Where and why the last dial failed; null once there is a connection. */
   unreachable: string | null = null;
   /** What was said of that since the last connection, so that it is said once. */
@@ -100,6 +102,7 @@ export class ElectionPeer {
     this.link = link;
     this.dialing = null;
     this.wanted = false;
+    this.silentPollCount = 0;
     this.unreachable = null;
     this.#told = [];
     this.#knockedFrom = null;
@@ -152,6 +155,7 @@ export class ElectionPeer {
 
   /** It lives: the next dial may be soon. */
   onAlive(): void {
+    this.silentPollCount = 0;
     this.#backOffMs = BACK_OFF_MIN_MS;
   }
 
