@@ -10,7 +10,6 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { nodeHashes } from '../../io/hashes.ts';
 import { freePorts } from '../../io/listening.ts';
 import { digestIdentity } from '../../ops/digest-provider.ts';
-import type { EnsembleConfig } from '../../zab/ensemble-config.ts';
 import { purge } from '../cleanup-main.ts';
 import { Deadline } from '../deadline.ts';
 import { EnsembleView } from '../k8s/ensemble-view.ts';
@@ -35,6 +34,10 @@ export interface ScheduleFlags extends FollowFlags {
 /** After a snapshot that could not be had. */
 const AGAIN_MS = 30_000;
 
+/** Recorders know nothing of each other, and a leader refuses the second with the same id. */
+const ID_MIN = 2 ** 20;
+const ID_MAX = 2 ** 31;
+
 type Say = (line: string) => void;
 
 /**
@@ -53,7 +56,7 @@ export async function follow(
   const view = await EnsembleView.open(options, deadline);
   try {
     const members = await view.config();
-    const id = flags.id ?? freeId(members);
+    const id = flags.id ?? randomInt(ID_MIN, ID_MAX);
     const [quorumPort = 0, electionPort = 0] = await freePorts(2);
     const dataDir = path.resolve(directory);
     const places = { home: path.join(dataDir, 'conf'), dataDir, dataLogDir: dataDir };
@@ -63,16 +66,6 @@ export async function follow(
   } finally {
     await view.close();
   }
-}
-
-/**
- * Of those that no manifest gives to a member, and `zabra k8s backup` does not take. Two that
- * follow at once must differ, and know nothing of each other.
- */
-function freeId({ members }: EnsembleConfig): number {
-  const ids = Array.from({ length: 53 }, (_, index) => 201 + index);
-  const free = ids.filter((id) => members.every(({ sid }) => sid !== id));
-  return free[randomInt(free.length)] ?? 0;
 }
 
 /** Follows until it is told to end: the directory has the log up to now, and snapshots. */

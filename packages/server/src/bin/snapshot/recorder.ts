@@ -140,6 +140,8 @@ function writeFiles(members: EnsembleConfig, options: RecorderOptions): string {
     dataLogDir,
     reconfigEnabled: true,
     standaloneEnabled: false,
+    // It would limit the id to 254, and only matters to a server with clients.
+    extendedTypesEnabled: false,
     'zabra.healthAddress': '127.0.0.1',
     'zabra.healthPort': 0,
     // A repair replaces old files, which are what a backup is for.
