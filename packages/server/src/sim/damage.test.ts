@@ -273,6 +273,7 @@ describe('seeds with disk damage that once failed', () => {
     [1845, 'only refused writes follow a divergence'],
     [2843, 'an observer with a higher acceptedEpoch goes past its master to the leader'],
     [3031, 'followers do not take the snapshot of a leader that they dispute'],
+    [308_978_642_202, 'a leader diverges only after a paused member has rejoined'],
   ];
   for (const [seed, what] of rows) {
     it(`${what} (seed ${seed})`, () => assert.equal(simulateDamage(seed, null).failure, null));

@@ -63,6 +63,23 @@ describe('a member whose tree has changed without a transaction', () => {
     });
   }
 
+  it('overwrites no healthy member after an empty one has copied its tree', () => {
+    const drill = new DamageDrill();
+    const leader = drill.leader();
+    const [healthy = 0, empty = 0] = drill.sids.filter((sid) => sid !== leader);
+    const { digest } = drill.peer(healthy).status();
+    drill.dismissCheckers();
+    drill.wipe(empty);
+    diverge(drill.ensemble, drill.peer(leader));
+    drill.start(empty);
+    drill.waitFor('the copy', () => drill.isServing(empty));
+    drill.read(leader, '/');
+    drill.run(10_000);
+    assert.equal(drill.metric(healthy, 'zabra_diverged'), 1);
+    assert.ok(!touchedSids(drill).includes(healthy));
+    assert.equal(drill.peer(healthy).status().digest, digest);
+  });
+
   it('does not serve a single request if it is elected with that tree', () => {
     const drill = new DamageDrill();
     drill.killAll();
