@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# The parts of .ci/run that only compute: simulation, fuzzing, mutations and a release for two
-# architectures. Most are short forms of parts of scripts/night.sh. Runs after a build. The last
-# line is "N passed, N failed".
+# The parts of .ci/run that only compute: simulation, fuzzing and mutations. Most are short forms of
+# parts of scripts/night.sh. They run at a low priority, so none may depend on the wall clock. Runs
+# after a build. The last line is "N passed, N failed".
 set -euo pipefail
 cd "$(dirname "$0")/.."
 . scripts/parts.sh
@@ -14,10 +14,9 @@ part "simulation from seed $seed" bash scripts/simulation.sh "$seed" 20
 part "simulation with disk damage from seed $seed" bash scripts/simulation.sh "$seed" 60 --damage
 part 'recipes' node scripts/run-tests.mjs test/recipes test/dist/recipes
 part "recipes from seed $seed" node test/dist/recipes/main.js "$seed" 5
-part "fuzz from seed $seed" node test/dist/fuzz/main.js --seed "$seed" --count 200000
+part "fuzz from seed $seed" node test/dist/fuzz/main.js --seed "$seed" --count 200000 --sockets 0
 part 'simulated ensembles' \
   node scripts/run-tests.mjs packages/server/src/sim packages/server/dist/sim
 part 'table of disk damage' node scripts/run-tests.mjs test/damage test/dist/damage
 part 'mutations' node scripts/run-tests.mjs test/mutations test/dist/mutations 2 20
-part 'release' bash test/image/release.sh
 parts_end

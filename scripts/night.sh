@@ -20,6 +20,7 @@ large-trees copies of 100,000 and 1,000,000 znodes (peers, 8 GiB of memory)
 differential 200,000 operations compared with Apache ZooKeeper (peers)
 kazoo-handlers the tests of kazoo again, over gevent and eventlet (peers)
 admission the recorded admission table against Apache 3.9.5 and 3.10.0 (peers)
+release the npm packages and the images for two architectures (root)
 kubernetes the tutorial and the production manifests on four nodes (root, Debian 12)'
 FILE_MINUTES=600
 
@@ -84,6 +85,10 @@ night_admission() {
     part "admission on $server" env ZABRA_ADMISSION_SERVER=$server \
       node scripts/run-tests.mjs test/admission test/dist/admission 2 "$FILE_MINUTES"
   done
+}
+
+night_release() {
+  part 'release' bash test/image/release.sh
 }
 
 night_kubernetes() {

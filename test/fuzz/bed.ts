@@ -50,7 +50,7 @@ export class Bed {
   /** Counts turns; a client may tell whether something was in the present one. */
   turnCount = 0;
   isTurnOpen = false;
-  /** Real time that the longest turn took since somebody set it to 0. */
+  /** Time that the longest turn took since somebody set it to 0. */
   longestTurnMs = 0;
   /** False from when its links are broken until it serves again. */
   hasRole = true;
@@ -63,6 +63,7 @@ export class Bed {
   #lastPort = 0;
   #nextSecondMs = 0;
   #turnBeganMs = 0;
+  #turnBeganCpuMs = 0;
 
   constructor(kind: ServerKind) {
     this.kind = kind;
@@ -103,6 +104,7 @@ export class Bed {
     if (this.isTurnOpen) return;
     this.isTurnOpen = true;
     this.#turnBeganMs = performance.now();
+    this.#turnBeganCpuMs = cpuMs();
     this.turnCount++;
     this.nowMs++;
     for (const { peer, disk } of this.hosts) {
@@ -126,7 +128,9 @@ export class Bed {
     let moved = false;
     for (const { peer } of this.hosts) peer.endTurn();
     this.isTurnOpen = false;
-    this.longestTurnMs = Math.max(this.longestTurnMs, performance.now() - this.#turnBeganMs);
+    // The wall clock also counts other processes, and CPU time also counts other threads.
+    const turnMs = Math.min(performance.now() - this.#turnBeganMs, cpuMs() - this.#turnBeganCpuMs);
+    this.longestTurnMs = Math.max(this.longestTurnMs, turnMs);
     for (const host of this.hosts) if (this.#drain(host)) moved = true;
     return moved || this.net.isBusy || this.#gone.length > 0;
   }
@@ -232,4 +236,9 @@ function makeHost({ config, place }: ServerKind, sid: number): Host {
   const full = configOf({ ...config, sid, ensemble });
   const seed = { config: full, disk, hashes: HASHES, seed: sid };
   return { name: `h${sid}`, disk, peer: new Peer(seed, START_MS, WALL_START_MS) };
+}
+
+function cpuMs(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1000;
 }

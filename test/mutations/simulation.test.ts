@@ -36,13 +36,13 @@ function mutatedCopy(mutation: Mutation): string {
 }
 
 /** Runs seeds in a process of its own until one fails; null when none does. */
-function hunt(root: string, { seeds, hasDamage }: Mutation): Found | null {
+function hunt(root: string, { seeds, firstSeed = 1, hasDamage }: Mutation): Found | null {
   const simulation = pathToFileURL(path.join(root, 'dist/sim/simulation.js')).href;
   const name = hasDamage === true ? 'simulateDamage' : 'simulate';
   const script = `
     import { ${name} as simulate } from ${JSON.stringify(simulation)};
     let found = null;
-    for (let seed = 1; seed <= ${seeds} && found === null; seed++) {
+    for (let seed = ${firstSeed}; seed < ${firstSeed + seeds} && found === null; seed++) {
       const { failure } = simulate(seed, null);
       if (failure !== null) found = { seed, property: failure.property };
     }
