@@ -7,6 +7,7 @@
  */
 
 import { type ChildProcess, fork } from 'node:child_process';
+import { setPriority } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { TestEnsemble } from '../test/process/ensemble.ts';
@@ -30,6 +31,9 @@ type Scenario = (typeof SCENARIOS)[number];
 const JAVA_OPTIONS = '-XX:TieredStopAtLevel=4 -XX:-UseSerialGC -XX:+UseG1GC -Xmx1g';
 /** Background work that one side's round has left does not reach into the other's. */
 const REST_MS = 300;
+
+/** A real flood comes from other machines, and does not take the servers' CPUs away. */
+const FLOOD_NICENESS = 10;
 
 const { values } = parseArgs({
   options: {
@@ -95,6 +99,7 @@ class Contender {
     for (const load of ['probe', name]) {
       const child = fork(new URL('overload-process.js', import.meta.url), [load, ...ports]);
       this.#loads.push(child);
+      if (load !== 'probe') setPriority(child.pid as number, FLOOD_NICENESS);
       await nextOutcome(child);
     }
     this.#leadership = await this.#readLeadership();

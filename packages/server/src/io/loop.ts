@@ -188,6 +188,7 @@ export class Loop implements NetworkEvents {
     this.#machine.endTurn();
     this.#isTurnOpen = false;
     this.#drain();
+    if (this.#ended.length === 0) return;
     for (const connection of this.#ended.splice(0)) {
       const isOver = !connection.isClosing && !connection.output.isAnswering;
       if (isOver) connection.cut('closed by the peer');
@@ -202,6 +203,7 @@ export class Loop implements NetworkEvents {
 
   #submit(): void {
     const { disk } = this.#machine.ready;
+    if (disk.length === 0) return;
     for (const request of disk) this.#parts.disk.submit(request);
     disk.length = 0;
   }

@@ -17,6 +17,9 @@ const CHECKSUM_BYTES = 4;
 /** Longest payload that is believed, bytes. */
 const PAYLOAD_BYTES_MAX = 1 << 20;
 
+/** The watermark is written after most syncs, so its buffer is reused. */
+const WRITER = new JuteWriter(256);
+
 /** Why a record cannot be read that is no record, or not whole. */
 export const DAMAGED = 'it is damaged';
 
@@ -28,7 +31,8 @@ export interface RecordKind {
 }
 
 export function writeRecord(kind: RecordKind, writePayload: (w: JuteWriter) => void): Uint8Array {
-  const w = new JuteWriter(256);
+  const w = WRITER;
+  w.reset();
   w.int(kind.magic);
   w.int(kind.version);
   w.int(kind.oldestReader);

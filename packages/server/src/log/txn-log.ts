@@ -79,7 +79,7 @@ export class TxnLog {
   /** Entries, with their overhead, that are not known to be on stable storage. */
   unsyncedBytes = 0;
   /** The open file; ZXID_NONE: none. */
-  #segmentZxid: number = ZXID_NONE;
+  #segmentName = '';
   /** Newest file that there is. */
   #newestSegmentZxid: number = ZXID_NONE;
   #position = 0;
@@ -113,7 +113,7 @@ export class TxnLog {
     this.lastLoggedZxid = lastZxid;
     this.syncedZxid = lastZxid;
     this.#newestSegmentZxid = newestSegmentZxid;
-    this.#segmentZxid = ZXID_NONE;
+    this.#segmentName = '';
     this.#sizeBytes = 0;
     this.#finishedBytes = 0;
     this.#countedBytes = 0;
@@ -244,7 +244,7 @@ export class TxnLog {
     const zxid = range.opensZxid;
     this.#watermark.beforeSegment(zxid, checksum, this.#newestSegmentZxid, this.syncedZxid);
     this.#finishedBytes += this.#sizeBytes;
-    this.#segmentZxid = zxid;
+    this.#segmentName = segmentName(zxid);
     this.#newestSegmentZxid = zxid;
     this.#position = bytes.length;
     this.#isOpening = this.#rollNext;
@@ -252,7 +252,7 @@ export class TxnLog {
     this.#sizeBytes = preAlloc > 0 ? LOG_HEADER_BYTES + preAlloc : bytes.length;
     this.#growAhead();
     const { sequence } = this.#watermark;
-    this.#port.create('log', segmentName(zxid), this.#sizeBytes, bytes, () => {
+    this.#port.create('log', this.#segmentName, this.#sizeBytes, bytes, () => {
       this.marks.write(zxid, sequence);
       this.#complete();
     });
@@ -273,8 +273,7 @@ export class TxnLog {
     this.#growAhead();
     const growToBytes = this.#sizeBytes > sizeBefore ? this.#sizeBytes : 0;
     const how = { sync: this.#options.forceSync, growToBytes };
-    const name = segmentName(this.#segmentZxid);
-    this.#port.write('log', name, position, pieces, how, this.#onWritten);
+    this.#port.write('log', this.#segmentName, position, pieces, how, this.#onWritten);
   }
 
   #takeRange(): Range {

@@ -147,13 +147,14 @@ export class Ready {
   /** Called by the driver after it has taken everything. `exit` stays. */
   clear(): void {
     for (const output of this.outputs) output.touched = false;
-    this.disk.length = 0;
-    this.dials.length = 0;
-    this.listens.length = 0;
-    this.configs.length = 0;
-    this.sasl.length = 0;
+    // Setting a length is a call into the runtime, even if it does not change.
+    if (this.disk.length > 0) this.disk.length = 0;
+    if (this.dials.length > 0) this.dials.length = 0;
+    if (this.listens.length > 0) this.listens.length = 0;
+    if (this.configs.length > 0) this.configs.length = 0;
+    if (this.sasl.length > 0) this.sasl.length = 0;
     this.outputs.length = 0;
-    this.events.length = 0;
+    if (this.events.length > 0) this.events.length = 0;
     this.wantsTurn = false;
   }
 }

@@ -13,6 +13,7 @@ import { QUEUE_BYTES_MAX_DEFAULT } from '../../zab/zab-host.ts';
 import type { ClientConnection, PendingRequest } from './client-connection.ts';
 import type { ServerContext } from '../server-context.ts';
 import type { ThrottleConfig } from '../throttle-config.ts';
+import { PIPELINE_LENGTH, WriteWindow } from './write-window.ts';
 
 /** What a connection that has just been paused may still hand over: one read of its socket. */
 const READ_BYTES_MAX = 64 * 1024;
@@ -42,6 +43,7 @@ export class Admission {
   #restingCount = 0;
   /** Connections whose queue is not empty. */
   #busyCount = 0;
+  #window = new WriteWindow();
 
   constructor(server: ServerContext) {
     const { throttle, juteMaxBufferBytes, ensemble } = server.config;
@@ -75,8 +77,12 @@ export class Admission {
   /** Into the queue of its connection; a held one also into that of all. */
   enqueue(pending: PendingRequest): void {
     const { connection, frameBytes } = pending;
-    if (connection.queue.length === 0) this.#busyCount++;
+    if (connection.queue.length === 0) {
+      this.#busyCount++;
+      connection.isPipelining = false;
+    }
     connection.queue.push(pending);
+    if (connection.queue.length === PIPELINE_LENGTH) connection.isPipelining = true;
     this.#server.stats.queueLength.add(connection.queue.length);
     connection.queuedBytes += pending.bytes;
     if (frameBytes > this.#smallBytesMax) this.#largeBytes += frameBytes;
@@ -129,6 +135,7 @@ export class Admission {
     this.#orderedBytes = 0;
     this.#restingCount = 0;
     this.#busyCount = 0;
+    this.#window = new WriteWindow();
     this.#server.stats.outstandingRequests = 0;
   }
 
@@ -171,6 +178,12 @@ export class Admission {
     if (kind === 'order') this.#orderedBytes -= frameBytes;
   }
 
+  onApplied(pending: PendingRequest): void {
+    const nowMs = this.#server.nowMs();
+    this.#window.onApplied(nowMs, nowMs - pending.receivedMs, pending.connection.isPipelining);
+    this.onEnded(pending);
+  }
+
   /** True when the held request waited for so long that it is refused. */
   isTooLate({ opcode, receivedMs }: PendingRequest): boolean {
     const { waitMsMax } = this.#config;
@@ -194,6 +207,7 @@ export class Admission {
     const { globalOutstandingLimit: most } = this.#server.config;
     if (queue.length === 0) return false;
     if (this.#held.length > most) return true;
+    if (queue.length >= PIPELINE_LENGTH && this.#inProcess > this.#window.size) return true;
     if (this.#inProcess > most && 2 * queue.length * this.#busyCount >= most) return true;
     return queue.length > most || queuedBytes > this.#queuedBytesMax;
   }
@@ -209,6 +223,7 @@ export class Admission {
   /** Names the connections that need not wait any more. */
   resume(visit: (connection: ClientConnection) => void): void {
     const waiting = this.#waiting;
+    if (waiting.length === 0) return;
     let kept = 0;
     for (const connection of waiting) {
       if (!connection.destroy && this.mustWait(connection)) {

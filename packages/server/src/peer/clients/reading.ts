@@ -39,7 +39,7 @@ export class Reading {
   /** So much output is nobody's concern. */
   readonly #quietBytes: number;
   /** Read on at the end of the turn. */
-  #due: ClientConnection[] = [];
+  readonly #due: ClientConnection[] = [];
   readonly #choked = new Set<ClientConnection>();
   /** With events to be told first, in the order in which they came. */
   readonly #untold = new Set<ClientConnection>();
@@ -204,6 +204,7 @@ export class Reading {
   /** Tells as many as this turn has room for, at least the one that has waited longest. */
   tellEvents(): void {
     const { state, ready } = this.#server;
+    if (this.#untold.size === 0) return;
     const [longest] = this.#untold;
     if (longest === undefined) return;
     state.catchUp(longest);
@@ -219,9 +220,8 @@ export class Reading {
   readOn(answer: (connection: ClientConnection) => void): void {
     const { ready } = this.#server;
     // Reading may postpone again: those wait for the next turn.
-    const due = this.#due;
-    this.#due = [];
-    for (const connection of due) this.#resume(connection);
+    if (this.#due.length > 0)
+      for (const connection of this.#due.splice(0)) this.#resume(connection);
     this.#shares.endTurn(hasWork, (connection) => {
       answer(connection);
       this.#resume(connection);

@@ -183,7 +183,7 @@ export class Requests implements OrderClient {
   /** From OrderClient. */
   onApplied(pending: PendingRequest, result: ApplyResult): void {
     if (this.order === null) return;
-    this.#admission.onEnded(pending);
+    this.#admission.onApplied(pending);
     const { connection } = pending;
     if (pending.opcode === OpCode.createSession) {
       this.#admission.dequeue(connection);
@@ -202,7 +202,7 @@ export class Requests implements OrderClient {
     }
     const frame = connection.beginReply(pending.cxid);
     const { state, room } = this.#server;
-    if (room.isRefusing) room.onOutcome(connection, result.code === ErrorCode.OK);
+    if (room.isRefusing) room.failingWrites.onOutcome(connection, result.code === ErrorCode.OK);
     // Whoever ordered it does not know a session that is local here, and says so in other words.
     const isLocalRefusal = pending.err !== ErrorCode.OK && result.type === OpCode.error;
     const code = isLocalRefusal

@@ -15,7 +15,8 @@ import { RESERVE_EPHEMERALS_MAX } from '../../ops/demand.ts';
 import type { BedClient } from '../bed-client.test-kit.ts';
 import type { PeerConfig } from '../peer-config.ts';
 import { ServerBed } from '../server-bed.test-kit.ts';
-import { FAILURES_MAX, RESERVE_WATCHES_MAX } from './headroom.ts';
+import { FAILURES_MAX } from './failing-writes.ts';
+import { RESERVE_WATCHES_MAX } from './headroom.ts';
 import { capacityOf, MemoryRoom } from './memory-room.ts';
 import { Level } from './resource-room.ts';
 

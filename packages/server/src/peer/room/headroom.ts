@@ -7,12 +7,14 @@
  */
 
 import { OpCode, TXN_HEADER_BYTES } from '@zabra/protocol';
+import { txnType } from '../../log/log-entry.ts';
 import type { Database } from '../../ops/database.ts';
 import { Demand, demandOf, ZNODE_BYTES } from '../../ops/demand.ts';
 import type { OpRequest } from '../../ops/request.ts';
 import type { Proposal } from '../../zab/proposal.ts';
 import type { PeerConfig } from '../peer-config.ts';
 import { DiskRoom } from './disk-room.ts';
+import { FailingWrites } from './failing-writes.ts';
 import { MemoryRoom } from './memory-room.ts';
 import { Level, mibText, type RoomLog } from './resource-room.ts';
 
@@ -29,8 +31,6 @@ const RESERVE_PATH_BYTES_MAX = 1024;
 const WATCH_SHARE = 1 / 8;
 const WATCH_MARGIN = 1 / 20;
 const PASS_MS = 1000;
-/** Deep in the disk's reserve, a client with so many failures in a row gets one write a second. */
-export const FAILURES_MAX = 100;
 const WATCH_LOG_MS = 60_000;
 
 type RoomConfig = Pick<PeerConfig, 'memoryBudgetBytes' | 'autopurgeIntervalMs'>;
@@ -38,6 +38,8 @@ type RoomConfig = Pick<PeerConfig, 'memoryBudgetBytes' | 'autopurgeIntervalMs'>;
 export class Headroom {
   readonly disk: DiskRoom;
   readonly memory: MemoryRoom;
+  /** Told the outcome of each write that is logged while `isRefusing`. */
+  readonly failingWrites = new FailingWrites();
   /** The demands that are refused now, by the decision of the leader or a standalone server. */
   refusals = 0;
   /** Rises with each measurement. */
@@ -62,8 +64,6 @@ export class Headroom {
   #watchLogAtMs = 0;
   readonly #hasAutopurge: boolean;
   #passAtMs = 0;
-  /** By connection. */
-  readonly #failures = new WeakMap<object, { count: number; nextTryMs: number }>();
 
   constructor(database: Database, config: RoomConfig, log: RoomLog) {
     this.#database = database;
@@ -153,23 +153,10 @@ export class Headroom {
     return !isPassed;
   }
 
-  /** The outcome of a write that was logged while `isRefusing`. */
-  onOutcome(connection: object, isOk: boolean): void {
-    const failures = this.#failures.get(connection);
-    if (isOk) this.#failures.delete(connection);
-    else if (failures === undefined) this.#failures.set(connection, { count: 1, nextTryMs: 0 });
-    else failures.count++;
-  }
-
-  /** A delete that fails is logged too, so retrying one could use up the disk. */
   #isFutile({ opcode }: OpRequest, connection: object): boolean {
-    const failures = this.#failures.get(connection);
-    if (failures === undefined || failures.count < FAILURES_MAX) return false;
     const isExempt = opcode === OpCode.closeSession || opcode === OpCode.sync;
     if (isExempt || (this.refusals & Demand.NEUTRAL) === 0) return false;
-    if (this.#nowMs < failures.nextTryMs) return true;
-    failures.nextTryMs = this.#nowMs + PASS_MS;
-    return false;
+    return !this.failingWrites.admits(connection, this.#nowMs);
   }
 
   /** Counts the write if it is refused. */
@@ -228,8 +215,8 @@ export class Headroom {
 
 function costOf({ buffer, start, end }: Proposal): number {
   const at = start + TXN_HEADER_BYTES;
-  // The header ends with the type, and a multi begins with the number of its parts.
-  const isMulti = buffer[at - 1] === OpCode.multi;
+  // A multi begins with the number of its parts.
+  const isMulti = txnType(buffer, start) === OpCode.multi;
   const count = isMulti
     ? ((buffer[at + 1] as number) << 16) |
       ((buffer[at + 2] as number) << 8) |

@@ -50,10 +50,14 @@ export class MemoryRoom extends ResourceRoom {
     return this.#pressed !== null;
   }
 
+  /** What output and snapshots may use beside the data. */
+  get spareBytes(): number {
+    return this.limitBytes * RESERVE_PART + Math.max(0, this.headroomBytes);
+  }
+
   /** What may wait for all clients together. A growing buffer takes three times its content. */
   get outputBytesMax(): number {
-    const spareBytes = this.limitBytes * RESERVE_PART + Math.max(0, this.headroomBytes);
-    return Math.max(OUTPUT_BYTES_MIN, spareBytes / 3);
+    return Math.max(OUTPUT_BYTES_MIN, this.spareBytes / 3);
   }
 
   get hasReserve(): boolean {

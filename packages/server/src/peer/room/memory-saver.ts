@@ -8,9 +8,8 @@ import { type DataTree, RETAINED_BYTES_MAX_DEFAULT } from '../../tree/data-tree.
 import type { ServerContext } from '../server-context.ts';
 import { Level } from './resource-room.ts';
 
-/** Parts of the limit. */
+/** Of the limit. */
 const COMMITTED_LOG_PART = 1 / 32;
-const RETAINED_PART = 1 / 16;
 /** Holes of this part of the capacity are worth a compaction. */
 const HOLES_PART = 1 / 64;
 const COMPACTION_PAUSE_MS = 1000;
@@ -34,12 +33,11 @@ export class MemorySaver {
     const { room, state, committedLog } = this.#server;
     this.#version = room.version;
     const { tree } = state.database;
-    const { level, limitBytes, capacityBytes } = room.memory;
+    const { level, limitBytes, capacityBytes, spareBytes } = room.memory;
     if (room.memory.isPressed) tree.childLists.clear();
     const isScarce = level !== Level.AMPLE;
     committedLog.limitBytes(limitBytes * COMMITTED_LOG_PART);
     // A snapshot that would keep more than this alive is given up and begun again.
-    const spareBytes = limitBytes * RETAINED_PART + Math.max(0, room.memory.headroomBytes);
     tree.nodes.retention.bytesMax = Math.min(RETAINED_BYTES_MAX_DEFAULT, spareBytes);
     this.#leftBytes = Math.min(this.#leftBytes, tree.nodes.freeBytes);
     const hasHoles = tree.nodes.freeBytes > this.#leftBytes + capacityBytes * HOLES_PART;

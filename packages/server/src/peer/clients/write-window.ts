@@ -1,0 +1,46 @@
+/**
+ * WriteWindow: how many writes may be in flight before pipelining connections wait (ADR 34). Writes
+ * are ordered, so every write waits for all that are in flight. While a client with few requests
+ * writes too, the window is what this server commits in a few round trips: enough to keep disks and
+ * links busy, as in TCP's BBR, without a long queue.
+ */
+
+/** A connection with this many unanswered requests is pipelining. */
+export const PIPELINE_LENGTH = 32;
+export const WINDOW_MIN = 128;
+const PERIOD_MS = 100;
+/** The window applies for this long after the last write of a client that does not pipeline. */
+const PROTECTED_MS = 1000;
+/** The queue that is accepted: this many of the fastest commits, and at least the time. */
+const ROUND_TRIPS = 3;
+const QUEUE_MS_MIN = 8;
+
+export class WriteWindow {
+  size = Number.POSITIVE_INFINITY;
+  #periodStartMs = 0;
+  #count = 0;
+  #protectedUntilMs = Number.NEGATIVE_INFINITY;
+  #fastestMs = Number.POSITIVE_INFINITY;
+  /** In this period. */
+  #slowestMs = 0;
+
+  /** A write of a client of this server was applied. */
+  onApplied(nowMs: number, latencyMs: number, isPipelined: boolean): void {
+    if (!isPipelined) this.#protectedUntilMs = nowMs + PROTECTED_MS;
+    if (latencyMs < this.#fastestMs) this.#fastestMs = latencyMs;
+    if (latencyMs > this.#slowestMs) this.#slowestMs = latencyMs;
+    this.#count++;
+    const elapsedMs = nowMs - this.#periodStartMs;
+    if (elapsedMs < PERIOD_MS) return;
+    const queueMs = Math.max(QUEUE_MS_MIN, ROUND_TRIPS * this.#fastestMs);
+    const size = Math.max(WINDOW_MIN, (this.#count / elapsedMs) * queueMs);
+    // The smallest window causes no queue, so it shows whether disks or links have become slower.
+    if (size === WINDOW_MIN && this.size === WINDOW_MIN) this.#fastestMs = Number.POSITIVE_INFINITY;
+    // Without a queue, the rate is that of the clients and says nothing about the server.
+    const isLimiting = this.#slowestMs > queueMs || this.size < Number.POSITIVE_INFINITY;
+    this.size = isLimiting && nowMs < this.#protectedUntilMs ? size : Number.POSITIVE_INFINITY;
+    this.#periodStartMs = nowMs;
+    this.#count = 0;
+    this.#slowestMs = 0;
+  }
+}
