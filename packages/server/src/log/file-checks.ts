@@ -19,6 +19,7 @@ import {
 import { whyMisnamed } from './snapshot-format.ts';
 import { SealCheck } from './snapshot-reader.ts';
 import { decompressorFor } from './snapshot-source.ts';
+import type { NamedFile } from './survey.ts';
 
 const PLAIN_CHUNK_BYTES = 128 * 1024;
 const WHOLE_CHUNK_BYTES = 1 << 20;
@@ -186,6 +187,30 @@ export class LogFileCheck implements FileCheck {
     const after = this.lastZxid === ZXID_NONE ? '' : `, after zxid 0x${zxidToHex(this.lastZxid)}`;
     this.fault ??= reason + after;
   }
+}
+
+/**
+ * Why an intact log file of ours does not fill its place between its name and the next file. That
+ * shows a cut between two entries, another file's content, and a missing file.
+ */
+export function whyOutOfPlace(
+  reader: DiskReader,
+  { firstZxid, lastZxid }: LogFileCheck,
+  file: NamedFile,
+  next: NamedFile,
+): string | null {
+  if (firstZxid === ZXID_NONE) return null;
+  if (firstZxid !== file.zxid) return `it begins with zxid 0x${zxidToHex(firstZxid)}`;
+  if (next.zxid === lastZxid + 1 || reader.sizeBytes('log', next.name) < 0) return null;
+  const header = new Uint8Array(LOG_HEADER_BYTES);
+  try {
+    reader.read('log', next.name, 0, header, 0, header.length);
+  } catch {
+    // The check of that file reports it.
+    return null;
+  }
+  const gap = whyDiscontinuous(lastZxid, next.zxid, readLink(new DataView(header.buffer), 0));
+  return gap === null ? null : `its end or the file after it is missing: ${gap}`;
 }
 
 function joined(parts: readonly Uint8Array[], length: number): Uint8Array {

@@ -7,7 +7,7 @@
 import { ZXID_MAX, ZXID_NONE, zxidToHex } from '@zabra/protocol';
 import { whyDiscontinuous } from './continuity.ts';
 import type { DiskDirectory } from './disk.ts';
-import { type FileCheck, LogFileCheck, SnapshotFileCheck } from './file-checks.ts';
+import { type FileCheck, LogFileCheck, SnapshotFileCheck, whyOutOfPlace } from './file-checks.ts';
 import { snapshotName } from './file-names.ts';
 import { isMediaError } from './media-errors.ts';
 import { passesQuickTest } from './snapshot-source.ts';
@@ -47,6 +47,7 @@ export class ScrubPass {
   costBytes = 0;
   readonly #parts: StorageParts;
   readonly #baseZxid: number;
+  readonly #segments: readonly NamedFile[];
   readonly #syncedZxid: number;
   /** The next one is the last. */
   readonly #targets: Target[];
@@ -67,6 +68,7 @@ export class ScrubPass {
     const { segments, snapshots } = surveyDirectories(parts.port.reader);
     this.#parts = parts;
     this.#baseZxid = baseZxid;
+    this.#segments = segments;
     this.#reachedZxid = baseZxid;
     this.#syncedZxid = parts.txnLog.syncedZxid;
     const synced = segments.filter(({ zxid }) => zxid <= this.#syncedZxid);
@@ -99,7 +101,7 @@ export class ScrubPass {
     if (check.fault === null && check.work()) return 'more';
     if (this.#isFileEnd || check.isDone || check.fault !== null) {
       if (!check.isDone) check.end();
-      this.#close(target, check, check.fault);
+      this.#close(target, check, check.fault ?? this.#whyOutOfPlace(target, check));
       return 'more';
     }
     if (mayRead) this.#read(target, check);
@@ -185,6 +187,15 @@ export class ScrubPass {
     } else if (target.isNeeded && target.directory === 'snap') this.#isBaseMissing = true;
     else if (target.isNeeded) this.#gap ??= `"${target.name}" is missing`;
     this.#current = null;
+  }
+
+  /** The files that recovery needs are checked against its snapshot instead. */
+  #whyOutOfPlace(target: Target, check: FileCheck): string | null {
+    const { port, watermark } = this.#parts;
+    const next = this.#segments.find(({ zxid }) => zxid > target.zxid);
+    const isChecked = !target.isNeeded && target.zxid >= watermark.historySinceZxid;
+    if (!isChecked || next === undefined || !(check instanceof LogFileCheck)) return null;
+    return whyOutOfPlace(port.reader, check, target, next);
   }
 
   /** Apache leaves an incomplete file behind when it is stopped during a snapshot. */

@@ -7,6 +7,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isSegmentName } from './file-names.ts';
 import { Host, restarted } from './ledger.test-kit.ts';
+import { LOG_HEADER_BYTES } from './log-format.ts';
 import { MemoryDisk } from './memory-disk.test-kit.ts';
 
 const OPTIONS = { isEnsemble: false, scrubIntervalMs: 1000, preAllocBytes: 0 };
@@ -53,6 +54,26 @@ test('the scrub saves a standalone server that could not have started again', ()
   assert.deepEqual(disk.bytes('log', 'zabra.damaged.1.log.1'), bytes);
   assert.deepEqual(restarted(disk, OPTIONS).ledger.entries, appended);
 });
+
+for (const kind of ['cut between two entries', 'replaced by another'] as const) {
+  test(`the scrub finds an old log file that was ${kind}`, () => {
+    const scrubbed = new Scrubbed(0, 0);
+    const { host } = scrubbed;
+    for (let file = 0; file < 4; file++) {
+      for (let index = 0; index < 4; index++) host.append(20);
+      host.storage.txnLog.roll();
+      host.settle();
+    }
+    host.snapshot();
+    host.settle();
+    const bytes = host.disk.bytes('log', 'log.5');
+    const half = bytes.slice(0, (bytes.length + LOG_HEADER_BYTES) / 2);
+    host.disk.put('log', 'log.5', kind.startsWith('cut') ? half : host.disk.bytes('log', 'log.1'));
+    scrubbed.runUntil(() => host.storage.scrubStats.passCount === 1);
+    assert.match(host.messages.join('\n'), /"log.5" is damaged: it(?:s end| begins)/);
+    assert.deepEqual(restarted(host.disk, OPTIONS).ledger.entries, host.appended);
+  });
+}
 
 test('a repair opens no new log file until a snapshot is written', () => {
   const scrubbed = new Scrubbed(10, 20);

@@ -43,9 +43,9 @@ describe('the doctor and damage', () => {
   it('finds nothing in intact files', () => expectFindings(copy(), []));
 
   it('finds a lost log file by its link, and says who repairs it', async () => {
-    await expectFindings(withoutLastLogOfEpoch(), ['HISTORY-REFUSED'], /would repair itself/);
+    await expectFindings(withoutLastLogOfEpoch(), ['FILE-DAMAGED', 'HISTORY-REFUSED'], /would repair itself/);
     const manual = withoutLastLogOfEpoch('zabra.autoRepair=false');
-    await expectFindings(manual, ['HISTORY-REFUSED'], /would not repair itself/);
+    await expectFindings(manual, ['FILE-DAMAGED', 'HISTORY-REFUSED'], /would not repair itself/);
   });
 
   it('finds it by digests, or says that it cannot', async () => {

@@ -6,7 +6,12 @@
 import { epochOf, makeZxid, ZXID_MAX, ZXID_NONE, zxidToHex } from '@zabra/protocol';
 import type { DiskDirectory, DiskReader } from '../../log/disk.ts';
 import { correctedEpochs, readEpochs } from '../../log/epoch-files.ts';
-import { checkFile, LogFileCheck, SnapshotFileCheck } from '../../log/file-checks.ts';
+import {
+  checkFile,
+  LogFileCheck,
+  SnapshotFileCheck,
+  whyOutOfPlace,
+} from '../../log/file-checks.ts';
 import { compressionOfName, WATERMARK_FILE } from '../../log/file-names.ts';
 import { isMediaError } from '../../log/media-errors.ts';
 import { SalvageReader } from '../../log/salvage-reader.ts';
@@ -34,8 +39,10 @@ export class FileExamination {
   run(ownSinceZxid: number, isLive: boolean): void {
     const { segments, snapshots } = surveyDirectories(this.#reader);
     // The trial recovery has judged the newest log, whose end may be torn or growing.
-    for (const file of segments.slice(0, -1)) {
-      this.#examine('log', file.name, () => this.#logFault(file, file.zxid >= ownSinceZxid));
+    const wholeSinceZxid = readWatermark(this.#reader)?.wholeSinceZxid ?? ZXID_MAX;
+    for (const [index, file] of segments.slice(0, -1).entries()) {
+      const next = file.zxid >= wholeSinceZxid ? segments[index + 1] : undefined;
+      this.#examine('log', file.name, () => this.#logFault(file, file.zxid >= ownSinceZxid, next));
     }
     for (const { name, zxid } of snapshots) {
       const isOwn = ownSinceZxid !== ZXID_MAX && zxid >= ownSinceZxid - 1;
@@ -84,11 +91,13 @@ export class FileExamination {
     this.#findings.add('FILE-DAMAGED', `"${name}": ${fault}. ${repair}`);
   }
 
-  #logFault(file: NamedFile, isOwn: boolean): string | null {
+  /** `next`: the file that must follow without a gap, if one must. */
+  #logFault(file: NamedFile, isOwn: boolean, next: NamedFile | undefined): string | null {
     const { recordBytesMax } = this.#options;
     const check = new LogFileCheck({ isOwn, untilZxid: Infinity, recordBytesMax });
     const fault = checkFile(this.#reader, 'log', file.name, check);
-    if (fault !== null || isOwn) return fault;
+    if (fault !== null) return fault;
+    if (isOwn) return next === undefined ? null : whyOutOfPlace(this.#reader, check, file, next);
     // The check takes some damage in Apache's files for a torn end. No entry follows such an end.
     const salvage = new SalvageReader(this.#reader, file, recordBytesMax);
     for (let step = salvage.step(); step !== 'end'; step = salvage.step()) {
