@@ -32,8 +32,8 @@ const JAVA_OPTIONS = '-XX:TieredStopAtLevel=4 -XX:-UseSerialGC -XX:+UseG1GC -Xmx
 /** Background work that one side's round has left does not reach into the other's. */
 const REST_MS = 300;
 
-/** A real flood comes from other machines, and does not take the servers' CPUs away. */
-const FLOOD_NICENESS = 10;
+/** The probe shares the CPUs with the servers, and should not measure its own wait for one. */
+const PROBE_NICENESS = -20;
 
 const { values } = parseArgs({
   options: {
@@ -99,7 +99,8 @@ class Contender {
     for (const load of ['probe', name]) {
       const child = fork(new URL('overload-process.js', import.meta.url), [load, ...ports]);
       this.#loads.push(child);
-      if (load !== 'probe') setPriority(child.pid as number, FLOOD_NICENESS);
+      if (load === 'probe' && process.getuid?.() === 0)
+        setPriority(child.pid as number, PROBE_NICENESS);
       await nextOutcome(child);
     }
     this.#leadership = await this.#readLeadership();

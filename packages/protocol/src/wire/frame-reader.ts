@@ -41,6 +41,12 @@ export class FrameReader extends StreamReader {
     this.#sink = sink;
   }
 
+  /** The length that the first frame held has announced; 0 before its length is complete. */
+  get heldFrameBytes(): number {
+    const { held } = this;
+    return held.length < LENGTH_BYTES ? 0 : readLength(held.buffer, held.start);
+  }
+
   protected completeHeld(buffer: Uint8Array, start: number, end: number): number {
     const { held } = this;
     let position = start;

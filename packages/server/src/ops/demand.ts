@@ -1,12 +1,13 @@
 /**
  * Demand: what a write asks of memory and disk, so that a server that is short of either can refuse
- * the costly kinds and serve the rest (ADR 33). It is judged by the committed tree, on any member,
- * and says nothing about whether the write is valid.
+ * the costly kinds and serve the rest (ADR 33). A client's member judges by the committed tree,
+ * and the leader again with the writes in flight. Neither says whether the write is valid.
  */
 
 import { CreateMode, isEphemeralMode, isSequentialMode, JuteReader, OpCode } from '@zabra/protocol';
 import { skipAcl } from './acl-memo.ts';
 import type { Database } from './database.ts';
+import type { PendingChanges } from './pending-changes.ts';
 import type { OpRequest } from './request.ts';
 
 /** Bits, so that a set of refused demands is one number. Members exchange such sets. */
@@ -47,11 +48,15 @@ const CREATE_OPCODES: ReadonlySet<number> = new Set([
   OpCode.createIfNotExists,
 ]);
 
-export function demandOf(database: Database, request: OpRequest): number {
+export function demandOf(
+  database: Database,
+  request: OpRequest,
+  pending: PendingChanges | null,
+): number {
   const { opcode, buffer, start, end, sessionHi, sessionLo } = request;
   const isSmall = end - start <= SMALL_BYTES_MAX;
   if (opcode === OpCode.setACL) return isSmall ? Demand.RESERVE : Demand.GROWING;
-  const tally = new Tally(database, new JuteReader(end - start).reset(buffer, start, end));
+  const tally = new Tally(database, pending, new JuteReader(end - start).reset(buffer, start, end));
   if (opcode === OpCode.multi) tally.addMulti();
   else if (!tally.add(opcode, false)) return Demand.ESSENTIAL;
   if (tally.growthBytes > 0) {
@@ -65,7 +70,11 @@ export function demandOf(database: Database, request: OpRequest): number {
 /** The number of operations in a multi; 0 for any other request. */
 export function partCountOf(database: Database, { opcode, buffer, start, end }: OpRequest): number {
   if (opcode !== OpCode.multi) return 0;
-  return new Tally(database, new JuteReader(end - start).reset(buffer, start, end)).addMulti();
+  return new Tally(
+    database,
+    null,
+    new JuteReader(end - start).reset(buffer, start, end),
+  ).addMulti();
 }
 
 class Tally {
@@ -75,11 +84,13 @@ class Tally {
   /** It only deletes existing znodes and checks. */
   isDeletion = true;
   readonly #nodes: Database['tree']['nodes'];
+  readonly #pending: PendingChanges | null;
   readonly #reader: JuteReader;
   /** Znodes whose present size has been subtracted. */
-  readonly #credited = new Set<number>();
+  readonly #credited = new Set<string>();
 
-  constructor(database: Database, reader: JuteReader) {
+  constructor(database: Database, pending: PendingChanges | null, reader: JuteReader) {
+    this.#pending = pending;
     this.#nodes = database.tree.nodes;
     this.#reader = reader;
   }
@@ -100,15 +111,16 @@ class Tally {
     if (!isCreate && opcode !== OpCode.setData && !PATH_OPCODES.has(opcode)) return false;
     const r = this.#reader;
     const start = r.position;
-    const pathBytes = r.range();
-    const ref = pathBytes > 0 ? this.#nodes.findBytes(r.buffer, r.rangeStart, r.rangeEnd) : 0;
-    if (isCreate) this.#addCreate(opcode, start, ref !== 0 && !isPart);
+    const path = r.string() ?? '';
+    const pathBytes = r.position - start - LENGTHS_BYTES / 2;
+    const dataBytes = this.#dataBytesOf(path);
+    if (isCreate) this.#addCreate(opcode, start, dataBytes !== null && !isPart);
     else if (opcode === OpCode.setData) {
-      this.growthBytes += Math.max(r.range(), 0) - this.#credit(ref, 0);
+      this.growthBytes += Math.max(r.range(), 0) - this.#credit(path, dataBytes, 0);
       this.isDeletion = false;
     } else if (opcode === OpCode.delete || opcode === OpCode.removeRecursive) {
-      this.growthBytes -= this.#credit(ref, pathBytes + ZNODE_BYTES);
-      this.isDeletion &&= ref !== 0;
+      this.growthBytes -= this.#credit(path, dataBytes, pathBytes + ZNODE_BYTES);
+      this.isDeletion &&= dataBytes !== null;
     }
     // The version, or the most znodes to remove.
     if (!isCreate) r.int();
@@ -131,9 +143,17 @@ class Tally {
     this.isTransient ||= isEphemeralMode(flags) || flags === CreateMode.CONTAINER;
   }
 
-  #credit(ref: number, moreBytes: number): number {
-    if (ref === 0 || this.#credited.has(ref)) return 0;
-    this.#credited.add(ref);
-    return Math.max(this.#nodes.dataBytes(ref), 0) + moreBytes;
+  /** Null if there is no such znode. */
+  #dataBytesOf(path: string): number | null {
+    if (!path.startsWith('/')) return null;
+    if (this.#pending !== null) return this.#pending.find(path)?.dataBytes ?? null;
+    const ref = this.#nodes.find(path);
+    return ref === 0 ? null : this.#nodes.dataBytes(ref);
+  }
+
+  #credit(path: string, dataBytes: number | null, moreBytes: number): number {
+    if (dataBytes === null || this.#credited.has(path)) return 0;
+    this.#credited.add(path);
+    return Math.max(dataBytes, 0) + moreBytes;
   }
 }

@@ -23,6 +23,7 @@ import {
 import { ApplyContext } from './apply-context.ts';
 import { ApplyResult } from './apply-result.ts';
 import type { AuthOutcome } from './auth.ts';
+import type { PendingChanges } from './pending-changes.ts';
 import { PrepareContext } from './prepare-context.ts';
 import { ReadContext } from './read-context.ts';
 import type { OpRequest } from './request.ts';
@@ -146,6 +147,11 @@ export class ReplicatedState implements LoadOwner {
   /** True while a prepared transaction that is not applied yet touches the znode at `path`. */
   isChanging(path: string): boolean {
     return this.#preparation.pending.holds(path);
+  }
+
+  /** The tree as the prepared transactions will leave it. */
+  get pending(): PendingChanges {
+    return this.#preparation.pending;
   }
 
   /** Paths that prepared transactions are about to change. */

@@ -356,6 +356,26 @@ describe('the memory of the input of one connection', () => {
     return most;
   }
 
+  it('is bounded for many connections together, and all are served in turn', () => {
+    const bed = new ServerBed({ juteMaxBufferBytes: JUTE_MAX_BUFFER });
+    const sample = { limitBytes: 32 << 20, source: '', residentBytes: 0, allocatedBytes: 0 };
+    bed.server.room.memory.onSample(sample);
+    const clients = Array.from({ length: 40 }, () => bed.client());
+    bed.pass(200);
+    bed.disk.isLogStuck = true;
+    const bytes = multiOf(1, 290_000);
+    for (let at = 0; at < bytes.length; at += CHUNK) {
+      for (const client of clients) client.sendRaw(bytes.subarray(at, at + CHUNK));
+      bed.run();
+    }
+    const total = clients.reduce((sum, client) => sum + inputBytes(client), 0);
+    const bound = bed.server.room.memory.bufferBytesMax + clients.length * CHUNK;
+    assert.ok(total <= bound && bound < clients.length * bytes.length, `${total} of ${bound}`);
+    bed.disk.isLogStuck = false;
+    bed.pass(200);
+    assert.ok(clients.every((client) => client.replies().length === 1));
+  });
+
   it('is at most twice jute.maxbuffer, whatever waits', () => {
     for (const dataBytes of [10, 5000, 90_000, 299_000]) {
       const bed = new ServerBed({

@@ -13,6 +13,7 @@ import { QUEUE_BYTES_MAX_DEFAULT } from '../../zab/zab-host.ts';
 import type { ClientConnection, PendingRequest } from './client-connection.ts';
 import type { ServerContext } from '../server-context.ts';
 import type { ThrottleConfig } from '../throttle-config.ts';
+import { LARGE_FRAME_BYTES, LargeInput } from './large-input.ts';
 import { PIPELINE_LENGTH, WriteWindow } from './write-window.ts';
 
 /** What a connection that has just been paused may still hand over: one read of its socket. */
@@ -44,6 +45,7 @@ export class Admission {
   /** Connections whose queue is not empty. */
   #busyCount = 0;
   #window = new WriteWindow();
+  readonly #input = new LargeInput();
 
   constructor(server: ServerContext) {
     const { throttle, juteMaxBufferBytes, ensemble } = server.config;
@@ -59,7 +61,7 @@ export class Admission {
   get isFull(): boolean {
     const { requestsMax } = this.#config;
     if (requestsMax === 0) return false;
-    return this.#held.length > 0 || this.#inProcess >= requestsMax;
+    return this.#held.length > 0 || this.inProcess >= requestsMax;
   }
 
   /** True when a write of that size must wait for others before it is ordered. */
@@ -86,6 +88,7 @@ export class Admission {
     this.#server.stats.queueLength.add(connection.queue.length);
     connection.queuedBytes += pending.bytes;
     if (frameBytes > this.#smallBytesMax) this.#largeBytes += frameBytes;
+    if (frameBytes > LARGE_FRAME_BYTES) this.#input.queuedBytes += frameBytes;
     if (pending.isResting) this.#restingCount++;
     if (pending.kind === 'order') this.#orderedBytes += frameBytes;
     if (pending.kind === 'held') {
@@ -102,16 +105,22 @@ export class Admission {
     if (pending === undefined) return;
     if (connection.queue.length === 0) this.#busyCount--;
     connection.queuedBytes -= pending.bytes;
-    if (pending.frameBytes > this.#smallBytesMax) this.#largeBytes -= pending.frameBytes;
+    this.#onLeft(pending);
     if (pending.isResting) this.#restingCount--;
+  }
+
+  #onLeft({ frameBytes }: PendingRequest): void {
+    if (frameBytes > this.#smallBytesMax) this.#largeBytes -= frameBytes;
+    if (frameBytes > LARGE_FRAME_BYTES) this.#input.queuedBytes -= frameBytes;
   }
 
   /** The connection is gone, and nobody waits for its replies. */
   dropQueue(connection: ClientConnection): void {
     const { stats } = this.#server;
     const { dropsStale, isStaleWhenClosed } = this.#config;
+    this.#input.forget(connection);
     for (const pending of connection.queue) {
-      if (pending.frameBytes > this.#smallBytesMax) this.#largeBytes -= pending.frameBytes;
+      this.#onLeft(pending);
       if (pending.kind === 'held') {
         if (!dropsStale || !isStaleWhenClosed || pending.closes) continue;
         pending.kind = 'dropped';
@@ -132,6 +141,7 @@ export class Admission {
     this.#held.clear();
     this.#waiting.length = 0;
     this.#largeBytes = 0;
+    this.#input.queuedBytes = 0;
     this.#orderedBytes = 0;
     this.#restingCount = 0;
     this.#busyCount = 0;
@@ -207,9 +217,19 @@ export class Admission {
     const { globalOutstandingLimit: most } = this.#server.config;
     if (queue.length === 0) return false;
     if (this.#held.length > most) return true;
-    if (queue.length >= PIPELINE_LENGTH && this.#inProcess > this.#window.size) return true;
-    if (this.#inProcess > most && 2 * queue.length * this.#busyCount >= most) return true;
+    if (queue.length >= PIPELINE_LENGTH && this.inProcess > this.#window.size) return true;
+    if (this.inProcess > most && 2 * queue.length * this.#busyCount >= most) return true;
     return queue.length > most || queuedBytes > this.#queuedBytesMax;
+  }
+
+  /** A part of a frame has come. The connection waits if there is no room for all of it. */
+  onPartialFrame(connection: ClientConnection): void {
+    if (!connection.throttled && !this.#hasInputRoom(connection)) this.putOff(connection);
+  }
+
+  #hasInputRoom(connection: ClientConnection): boolean {
+    const bytesMax = this.#server.room.memory.bufferBytesMax;
+    return this.#input.admits(connection, bytesMax, this.#server.nowMs());
   }
 
   /** The connection waits: `resume` names it again. */
@@ -226,7 +246,10 @@ export class Admission {
     if (waiting.length === 0) return;
     let kept = 0;
     for (const connection of waiting) {
-      if (!connection.destroy && this.mustWait(connection)) {
+      const mustWait = !connection.destroy && this.mustWait(connection);
+      const waitsForRoom = !connection.destroy && !mustWait && !this.#hasInputRoom(connection);
+      if (!waitsForRoom) this.#input.leaveQueue(connection);
+      if (mustWait || waitsForRoom) {
         waiting[kept] = connection;
         kept++;
       } else {
@@ -241,14 +264,14 @@ export class Admission {
    * Writes and syncs. What rests may stand behind a held request, or behind output that its client
    * does not take: it must not keep others from going on.
    */
-  get #inProcess(): number {
+  get inProcess(): number {
     return this.#server.stats.outstandingRequests - this.#restingCount;
   }
 
   #mayGoOn({ kind, frameBytes }: PendingRequest): boolean {
     if (kind === 'dropped') return true;
     const { requestsMax } = this.#config;
-    const isFull = requestsMax > 0 && this.#inProcess >= requestsMax;
+    const isFull = requestsMax > 0 && this.inProcess >= requestsMax;
     const hasRoom =
       this.#orderedBytes === 0 || this.#orderedBytes + frameBytes <= this.#orderedBytesMax;
     return !isFull && hasRoom;

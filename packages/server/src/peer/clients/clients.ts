@@ -142,6 +142,7 @@ export class Clients implements ConnectionOwner {
     }
     const isPart = reader.bytesHeld > 0 && !reader.paused;
     if (isPart && !this.requests.admits(connection, reader.bytesHeld)) return;
+    if (isPart && connection.state === 'open') this.requests.admission.onPartialFrame(connection);
     reading.boundOutput(connection);
   }
 
@@ -236,7 +237,7 @@ export class Clients implements ConnectionOwner {
     this.#handshake.tick();
     if (!this.kept.isHeld) this.requests.resume();
     reading.tellEvents();
-    reading.readOn(this.#goOn);
+    reading.readOn(this.#goOn, this.requests.admission.inProcess > 0);
     if (this.state.deliverEvents(this.#server.nowMs())) this.ready.wantsTurn = true;
   }
 

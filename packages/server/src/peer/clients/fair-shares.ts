@@ -5,7 +5,7 @@
  * turn. A connection within a share of the clock is served as soon as its bytes arrive. Any other
  * waits for the end of a turn, where the lowest marks go first until the turn's budget is used.
  *
- * No capacity is left unused: every turn serves at least one waiting connection. This file knows
+ * Every turn serves at least one waiting connection. This file knows
  * neither requests nor sockets.
  */
 

@@ -113,7 +113,6 @@ export class Reading {
     if (!this.isOverShare(connection)) return false;
     connection.reader.pause();
     this.#shares.enqueue(connection);
-    this.#server.ready.wantsTurn = true;
     return true;
   }
 
@@ -216,8 +215,11 @@ export class Reading {
     if (this.#untold.size > 0) ready.wantsTurn = true;
   }
 
-  /** Reads on with those that are due, then with those whose share has come. */
-  readOn(answer: (connection: ClientConnection) => void): void {
+  /**
+   * Reads on with those that are due, then with those whose share has come. `isWriting`: the next
+   * step of a write will bring a turn, and needs a CPU more than the connections that wait.
+   */
+  readOn(answer: (connection: ClientConnection) => void, isWriting: boolean): void {
     const { ready } = this.#server;
     // Reading may postpone again: those wait for the next turn.
     if (this.#due.length > 0)
@@ -226,7 +228,7 @@ export class Reading {
       answer(connection);
       this.#resume(connection);
     });
-    if (this.#due.length > 0 || this.#shares.hasWaiting) ready.wantsTurn = true;
+    if (this.#due.length > 0 || (this.#shares.hasWaiting && !isWriting)) ready.wantsTurn = true;
   }
 
   #resume(connection: ClientConnection): void {

@@ -96,7 +96,7 @@ export class Replies {
         if (!hasAwaiting(connection)) return;
         // A write of this client is on its way: what was asked before must not see it, so it is
         // read now, at the cost of memory, and whoever asks for too much of that is closed.
-        this.#reading.boundOutput(connection, this.#server.room.memory.outputBytesMax);
+        this.#reading.boundOutput(connection, this.#server.room.memory.bufferBytesMax);
         if (connection.destroy) return;
       }
       this.#admission.dequeue(connection);

@@ -53,6 +53,7 @@ export class Requests implements OrderClient {
   order: WriteSequencer | null = null;
   /** Set before the first connection. */
   opener: SessionOpener | null = null;
+  readonly admission: Admission;
   readonly #server: ServerContext;
   readonly #connections: ClientConnections;
   readonly #sessions: BoundSessions;
@@ -61,7 +62,6 @@ export class Requests implements OrderClient {
   readonly #reading: Reading;
   readonly #current = new CurrentRequest();
   readonly #reader: JuteReader;
-  readonly #admission: Admission;
   readonly #replies: Replies;
   readonly #audit: AuditLog;
   readonly #canned: CannedReplies;
@@ -75,8 +75,8 @@ export class Requests implements OrderClient {
     this.#authentication = parts.authentication;
     this.#reading = parts.reading;
     this.#reader = new JuteReader(server.config.juteMaxBufferBytes);
-    this.#admission = new Admission(server);
-    this.#replies = new Replies(server, this.#admission, parts.reading);
+    this.admission = new Admission(server);
+    this.#replies = new Replies(server, this.admission, parts.reading);
     this.#audit = new AuditLog(server);
     this.#canned = new CannedReplies(server);
   }
@@ -130,7 +130,7 @@ export class Requests implements OrderClient {
       }
       return this.#answer(this.#canned.of(connection, request, ErrorCode.NOTREADONLY));
     }
-    if (this.#admission.isFull) this.#wait(connection, request, 'held');
+    if (this.admission.isFull) this.#wait(connection, request, 'held');
     else if (connection.queue.length > 0) this.#wait(connection, request, 'read');
     else this.#replies.read(connection, request, this.#server.nowMs());
     return this.#readsOn(connection);
@@ -138,7 +138,7 @@ export class Requests implements OrderClient {
 
   /** False, and the connection closes, when so many bytes of one request are too much now. */
   admits(connection: ClientConnection, requestBytes: number): boolean {
-    if (this.#admission.takes(requestBytes)) return true;
+    if (this.admission.takes(requestBytes)) return true;
     this.#server.stats.largeRequestsRejected++;
     const reason = 'Rejecting large request (largeRequestMaxBytes)';
     this.#log('NIOServerCnxn', `Closing ${connection.address}: ${reason}`);
@@ -163,7 +163,7 @@ export class Requests implements OrderClient {
       const isWanted = pending.connection.awaitsReply || pending.opcode === OpCode.closeSession;
       this.#audit.onWithdrawn(pending);
       if (isWanted) this.#order(pending, pending);
-      else this.#admission.onEnded(pending);
+      else this.admission.onEnded(pending);
     }
     for (const { connection, hi, lo, timeoutMs } of revalidations) {
       if (connection.state === 'connecting') order.revalidate(connection, hi, lo, timeoutMs);
@@ -171,22 +171,22 @@ export class Requests implements OrderClient {
   }
 
   onConnectionClosed(connection: ClientConnection): void {
-    this.#admission.dropQueue(connection);
+    this.admission.dropQueue(connection);
   }
 
   /** The role is over: what it was asked is answered by nobody, and every connection closes. */
   forgetAll(): void {
-    this.#admission.forgetAll();
+    this.admission.forgetAll();
     this.#audit.onRoleEnded();
   }
 
   /** From OrderClient. */
   onApplied(pending: PendingRequest, result: ApplyResult): void {
     if (this.order === null) return;
-    this.#admission.onApplied(pending);
+    this.admission.onApplied(pending);
     const { connection } = pending;
     if (pending.opcode === OpCode.createSession) {
-      this.#admission.dequeue(connection);
+      this.admission.dequeue(connection);
       if (connection.state !== 'connecting') return;
       if (result.code === ErrorCode.OK) this.opener?.onCreated(connection, result);
       else connection.closeNow();
@@ -202,7 +202,8 @@ export class Requests implements OrderClient {
     }
     const frame = connection.beginReply(pending.cxid);
     const { state, room } = this.#server;
-    if (room.isRefusing) room.failingWrites.onOutcome(connection, result.code === ErrorCode.OK);
+    if (room.isRefusing)
+      room.onOutcome(connection, result.code === ErrorCode.OK, pending.frameBytes);
     // Whoever ordered it does not know a session that is local here, and says so in other words.
     const isLocalRefusal = pending.err !== ErrorCode.OK && result.type === OpCode.error;
     const code = isLocalRefusal
@@ -213,7 +214,7 @@ export class Requests implements OrderClient {
 
   onSynced(pending: PendingRequest): void {
     if (this.order === null) return;
-    this.#admission.onEnded(pending);
+    this.admission.onEnded(pending);
     const { connection, buffer, start, end } = pending;
     if (!connection.awaitsReply) return;
     const frame = connection.beginReply(pending.cxid);
@@ -244,7 +245,7 @@ export class Requests implements OrderClient {
 
   /** Requests that waited until fewer were in process, and connections that were not read. */
   resume(): void {
-    const admission = this.#admission;
+    const admission = this.admission;
     for (let next = admission.release(); next !== null; next = admission.release()) {
       this.#dispatch(next);
     }
@@ -297,8 +298,8 @@ export class Requests implements OrderClient {
 
   /** False when the connection has to wait until less is in process. */
   #readsOn(connection: ClientConnection): boolean {
-    const mustWait = this.#admission.mustWait(connection);
-    if (mustWait) this.#admission.putOff(connection);
+    const mustWait = this.admission.mustWait(connection);
+    if (mustWait) this.admission.putOff(connection);
     return !mustWait;
   }
 
@@ -314,7 +315,7 @@ export class Requests implements OrderClient {
     bodyEnd: number,
   ): PendingRequest {
     const { opcode, buffer, start } = request;
-    const kind = this.#admission.holds(request.end - start) ? 'held' : 'order';
+    const kind = this.admission.holds(request.end - start) ? 'held' : 'order';
     // A multi's reply depends on its request, a sync's repeats it.
     const isNeeded = kind === 'held' || opcode === OpCode.multi || opcode === OpCode.sync;
     const keeps = isNeeded || this.order?.keepsBodies === true || this.#audit.isOn;
@@ -322,7 +323,7 @@ export class Requests implements OrderClient {
     const pending = new PendingRequest(connection, kind, request, body, this.#server.nowMs());
     pending.closes = opcode === OpCode.closeSession;
     if (pending.closes) connection.state = 'closing';
-    this.#admission.enqueue(pending);
+    this.admission.enqueue(pending);
     if (kind === 'order') this.#order(pending, request);
     return pending;
   }
@@ -350,10 +351,10 @@ export class Requests implements OrderClient {
     const { connection } = pending;
     if (connection.queue.length === 0) {
       // Its connection is gone.
-      this.#admission.onEnded(pending);
+      this.admission.onEnded(pending);
       return;
     }
-    this.#admission.rest(pending, kind);
+    this.admission.rest(pending, kind);
     if (connection.queue.peek() === pending) this.#replies.drain(connection);
   }
 
@@ -365,10 +366,10 @@ export class Requests implements OrderClient {
   #dispatch(pending: PendingRequest): void {
     const { opcode } = pending;
     const { state, stats } = this.#server;
-    const isTooLate = this.#admission.isTooLate(pending);
+    const isTooLate = this.admission.isTooLate(pending);
     if (isTooLate) stats.throttledOps++;
     if (!isTooLate && (opcode === OpCode.sync || state.operations.isWrite(opcode))) {
-      this.#admission.order(pending);
+      this.admission.order(pending);
       this.#order(pending, pending);
       return;
     }
@@ -379,7 +380,7 @@ export class Requests implements OrderClient {
   #wait(connection: ClientConnection, request: CurrentRequest, kind: 'read' | 'held'): void {
     const body = copyBytes(request.buffer, request.start, request.end);
     const now = this.#server.nowMs();
-    this.#admission.enqueue(new PendingRequest(connection, kind, request, body, now));
+    this.admission.enqueue(new PendingRequest(connection, kind, request, body, now));
   }
 
   /** auth takes effect at once for what comes later; its reply keeps its place in the queue. */
@@ -409,7 +410,7 @@ export class Requests implements OrderClient {
     }
     if (this.#authentication.asksForSasl) {
       const now = this.#server.nowMs();
-      this.#admission.enqueue(new PendingRequest(connection, 'asked', request, NO_BODY, now));
+      this.admission.enqueue(new PendingRequest(connection, 'asked', request, NO_BODY, now));
       this.#server.ready.sasl.push({
         lane: 'client',
         connectionId: connection.id,

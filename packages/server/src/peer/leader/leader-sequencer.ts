@@ -230,7 +230,7 @@ export class LeaderSequencer implements WriteSequencer, CommitSink {
     const { txnLog } = this.#server.disk;
     const entry = txnLog.begin(request.end - request.start + TXN_MORE_BYTES);
     const start = entry.position;
-    const isRefused = room.isRefusing && room.refusesWrite(request);
+    const isRefused = room.isRefusing && room.refusesWrite(request, state.pending);
     const refusal = isRefused ? ErrorCode.OPERATIONTIMEOUT : ErrorCode.OK;
     const sessionError = (isLocal ? ErrorCode.OK : code) || refusal;
     const ephemeralError =

@@ -44,6 +44,11 @@ export class DiskRoom extends ResourceRoom {
     return spaces === null ? -1 : Math.min(spaces.log.freeBytes, spaces.snap.freeBytes);
   }
 
+  /** Infinity until the system has reported the space. */
+  get reserveBytes(): number {
+    return this.#spaces === null ? Number.POSITIVE_INFINITY : reserveOf(this.#spaces.log);
+  }
+
   get refusals(): number {
     if (this.#spaces === null || this.level !== Level.FULL) return 0;
     const { log } = this.#spaces;

@@ -1,20 +1,44 @@
 /**
- * FailingWrites: limits connections whose writes keep failing while the disk is nearly full. A
- * delete that fails is logged too, so retrying one could use up the disk (ADR 33).
+ * FailingWrites: limits writes that keep failing while the disk's reserve is in use. A delete that
+ * fails is logged too, and a multi with an error for each part, so retries could use up the disk
+ * (ADR 33).
  */
+
+import { SMALL_BYTES_MAX } from '../../ops/demand.ts';
 
 /** A connection with so many failures in a row gets one write a second. */
 export const FAILURES_MAX = 100;
 const RETRY_MS = 1000;
+const LARGE_RETRY_MS = 60_000;
+
+interface Failures {
+  count: number;
+  nextTryMs: number;
+  nextLargeTryMs: number;
+}
 
 export class FailingWrites {
-  readonly #byConnection = new WeakMap<object, { count: number; nextTryMs: number }>();
+  /** Of large requests of all connections; the owner resets it when the disk has room. */
+  largeBytes = 0;
+  readonly #byConnection = new WeakMap<object, Failures>();
 
-  onOutcome(connection: object, isOk: boolean): void {
+  onOutcome(connection: object, isOk: boolean, requestBytes: number, nowMs: number): void {
     const failures = this.#byConnection.get(connection);
-    if (isOk) this.#byConnection.delete(connection);
-    else if (failures === undefined) this.#byConnection.set(connection, { count: 1, nextTryMs: 0 });
-    else failures.count++;
+    if (isOk) {
+      if (failures !== undefined) failures.count = 0;
+      return;
+    }
+    const counted = failures ?? { count: 0, nextTryMs: 0, nextLargeTryMs: 0 };
+    this.#byConnection.set(connection, counted);
+    counted.count++;
+    if (requestBytes <= SMALL_BYTES_MAX) return;
+    counted.nextLargeTryMs = nowMs + LARGE_RETRY_MS;
+    this.largeBytes += requestBytes;
+  }
+
+  admitsLarge(connection: object, bytesMax: number, nowMs: number): boolean {
+    const nextTryMs = this.#byConnection.get(connection)?.nextLargeTryMs ?? 0;
+    return this.largeBytes < bytesMax && nowMs >= nextTryMs;
   }
 
   /** A write that is admitted uses up the connection's try. */

@@ -166,6 +166,37 @@ describe('a full disk', () => {
     assert.deepEqual([bed.ask(erase('/small/child')), bed.ask(erase('/small'))], ['OK', 'OK']);
   });
 
+  it('limits large multis that fail by their bytes, for each connection and for all', () => {
+    const bed = new RoomBed({ maxClientCnxns: 0 });
+    const names = Array.from({ length: 500 }, (_, index) => `/${'n'.repeat(1000)}${index}`);
+    for (const op of [create('/small/child'), ...names.map((name) => create(name))]) bed.ask(op);
+    const failing = multi(erase('/small'), ...names.map(erase));
+    bed.setFree(200 * MIB);
+    assert.deepEqual([bed.ask(failing), bed.ask(failing)], ['FAILED', REFUSED]);
+    let count = 1;
+    while (count < 1000 && bed.ask(failing, bed.client()) !== REFUSED) count++;
+    assert.ok(count > 50 && count < 70, `${count} failures of 500 kB, expected 32 MiB`);
+    assert.equal(bed.ask(erase('/large')), 'OK');
+    bed.setFree(GIB);
+    assert.equal(bed.ask(failing), 'FAILED');
+  });
+
+  it('judges a write by those in flight before it', () => {
+    const shrinking = multi(set('/large', 0), create('/other', 1500));
+    const pairs = [
+      [erase('/small'), create('/small', 1000)],
+      [set('/large', 0), shrinking],
+    ];
+    for (const ops of pairs) {
+      const bed = new RoomBed();
+      bed.setFree(250 * MIB);
+      for (const [index, [opcode, write]] of ops.entries())
+        bed.user.request(100 + index, opcode, write);
+      bed.run();
+      assert.equal(bed.server.room.refusedWriteCount, 1);
+    }
+  });
+
   it('counts what was logged since the system reported the space', () => {
     const bed = new RoomBed();
     bed.setFree(258 * MIB);

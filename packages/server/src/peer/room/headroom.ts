@@ -9,7 +9,8 @@
 import { OpCode, TXN_HEADER_BYTES } from '@zabra/protocol';
 import { txnType } from '../../log/log-entry.ts';
 import type { Database } from '../../ops/database.ts';
-import { Demand, demandOf, ZNODE_BYTES } from '../../ops/demand.ts';
+import { Demand, demandOf, SMALL_BYTES_MAX, ZNODE_BYTES } from '../../ops/demand.ts';
+import type { PendingChanges } from '../../ops/pending-changes.ts';
 import type { OpRequest } from '../../ops/request.ts';
 import type { Proposal } from '../../zab/proposal.ts';
 import type { PeerConfig } from '../peer-config.ts';
@@ -30,6 +31,8 @@ const RESERVE_PATH_BYTES_MAX = 1024;
 /** Parts of the capacity: what watches may always have, and what they leave for writes. */
 const WATCH_SHARE = 1 / 8;
 const WATCH_MARGIN = 1 / 20;
+/** Of the disk's reserve: what large writes that fail may use. */
+const FAILED_PART = 1 / 8;
 const PASS_MS = 1000;
 const WATCH_LOG_MS = 60_000;
 
@@ -38,8 +41,6 @@ type RoomConfig = Pick<PeerConfig, 'memoryBudgetBytes' | 'autopurgeIntervalMs'>;
 export class Headroom {
   readonly disk: DiskRoom;
   readonly memory: MemoryRoom;
-  /** Told the outcome of each write that is logged while `isRefusing`. */
-  readonly failingWrites = new FailingWrites();
   /** The demands that are refused now, by the decision of the leader or a standalone server. */
   refusals = 0;
   /** Rises with each measurement. */
@@ -48,6 +49,7 @@ export class Headroom {
   refusedWriteCount = 0;
   refusedWatchCount = 0;
   readonly #database: Database;
+  readonly #failingWrites = new FailingWrites();
   readonly #log: RoomLog;
   /** `-Xmx` or `zabra.memory`, which only warn; 0 for none. */
   readonly #budgetBytes: number;
@@ -103,7 +105,7 @@ export class Headroom {
     const { dataBytes, snapshotBytes, watches } = this.#database;
     this.disk.measure(snapshotBytes);
     this.memory.measure(dataBytes, watches.bytes);
-    this.#database.replyRoomBytes = this.memory.outputBytesMax;
+    this.#database.replyRoomBytes = this.memory.bufferBytesMax;
     this.#checkBudget();
     this.version++;
     this.#measureAtMs = this.#nowMs + MEASURE_MS;
@@ -131,6 +133,7 @@ export class Headroom {
     const wasRefusing = this.refusals !== 0;
     this.refusals = refusals;
     this.#costMax = costMax;
+    if ((refusals & Demand.BULKY) === 0) this.#failingWrites.largeBytes = 0;
     if (wasRefusing === (refusals !== 0)) return;
     const refusing = `Refusing writes that grow the data with OPERATIONTIMEOUT: ${who}`;
     if (wasRefusing) this.#log('info', 'Headroom', 'Accepting all writes again');
@@ -153,23 +156,32 @@ export class Headroom {
     return !isPassed;
   }
 
-  #isFutile({ opcode }: OpRequest, connection: object): boolean {
-    const isExempt = opcode === OpCode.closeSession || opcode === OpCode.sync;
-    if (isExempt || (this.refusals & Demand.NEUTRAL) === 0) return false;
-    return !this.failingWrites.admits(connection, this.#nowMs);
+  /** The outcome of a write that was logged while `isRefusing`. */
+  onOutcome(connection: object, isOk: boolean, requestBytes: number): void {
+    this.#failingWrites.onOutcome(connection, isOk, requestBytes, this.#nowMs);
   }
 
-  /** Counts the write if it is refused. */
-  refusesWrite(request: OpRequest): boolean {
-    const isRefused = this.#isRefused(request);
+  #isFutile({ opcode, start, end }: OpRequest, connection: object): boolean {
+    const isExempt = opcode === OpCode.closeSession || opcode === OpCode.sync;
+    if (isExempt || (this.refusals & Demand.BULKY) === 0) return false;
+    const failing = this.#failingWrites;
+    const bytesMax = this.disk.reserveBytes * FAILED_PART;
+    if (end - start > SMALL_BYTES_MAX)
+      return !failing.admitsLarge(connection, bytesMax, this.#nowMs);
+    return (this.refusals & Demand.NEUTRAL) !== 0 && !failing.admits(connection, this.#nowMs);
+  }
+
+  /** For whoever orders writes, and knows those in flight. Counts the write if it is refused. */
+  refusesWrite(request: OpRequest, pending: PendingChanges): boolean {
+    const isRefused = this.#isRefused(request, pending);
     if (isRefused) this.refusedWriteCount++;
     return isRefused;
   }
 
-  #isRefused(request: OpRequest): boolean {
+  #isRefused(request: OpRequest, pending: PendingChanges | null = null): boolean {
     const isOverdrawn = this.#orderedCost > this.#costMax;
     const refusals = isOverdrawn ? this.refusals | Demand.GROWING : this.refusals;
-    return (demandOf(this.#database, request) & refusals) !== 0;
+    return (demandOf(this.#database, request, pending) & refusals) !== 0;
   }
 
   /** Counts the refusal otherwise. `pathBytes` may be those of many paths. */

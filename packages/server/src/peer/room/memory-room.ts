@@ -8,7 +8,7 @@ import { Demand } from '../../ops/demand.ts';
 import { Level, mibText, ResourceRoom, type RoomLog } from './resource-room.ts';
 
 const MIB = 1 << 20;
-const OUTPUT_BYTES_MIN = 4 * MIB;
+const BUFFER_BYTES_MIN = 4 * MIB;
 /** Parts of the limit. */
 const RESERVE_PART = 1 / 16;
 const PRESSED_PART = 0.92;
@@ -55,9 +55,9 @@ export class MemoryRoom extends ResourceRoom {
     return this.limitBytes * RESERVE_PART + Math.max(0, this.headroomBytes);
   }
 
-  /** What may wait for all clients together. A growing buffer takes three times its content. */
-  get outputBytesMax(): number {
-    return Math.max(OUTPUT_BYTES_MIN, this.spareBytes / 3);
+  /** For all clients together, of input and of output each. Copies take three times as much. */
+  get bufferBytesMax(): number {
+    return Math.max(BUFFER_BYTES_MIN, this.spareBytes / 3);
   }
 
   get hasReserve(): boolean {

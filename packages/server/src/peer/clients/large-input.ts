@@ -1,0 +1,61 @@
+/**
+ * LargeInput: bounds the memory of large requests, from their first bytes to their reply, for all
+ * connections together (ADR 33). A connection is read on only once its whole frame has a grant.
+ */
+
+import type { ClientConnection } from './client-connection.ts';
+
+/** A smaller frame needs no grant: one read of a socket may hold as much. */
+export const LARGE_FRAME_BYTES = 64 * 1024;
+/** After this a grant no longer counts, so that slow senders cannot keep all others out. */
+const GRANT_MS = 1000;
+
+interface Grant {
+  readonly bytes: number;
+  readonly untilMs: number;
+  /** Of the connection, which tells one frame from the next. */
+  readonly packetsReceived: number;
+}
+
+export class LargeInput {
+  /** Of large requests that are complete and not answered. */
+  queuedBytes = 0;
+  readonly #grants = new Map<ClientConnection, Grant>();
+  /** In the order of their arrival. */
+  readonly #waiting = new Set<ClientConnection>();
+
+  /** Whether more of the frame that is arriving may be read. One frame always may. */
+  admits(connection: ClientConnection, bytesMax: number, nowMs: number): boolean {
+    const { reader, packetsReceived } = connection;
+    const bytes = reader.paused ? 0 : reader.heldFrameBytes;
+    if (bytes <= LARGE_FRAME_BYTES) return true;
+    if (this.#grants.get(connection)?.packetsReceived === packetsReceived) return true;
+    this.#waiting.add(connection);
+    const [first] = this.#waiting;
+    if (first !== connection) return false;
+    const usedBytes = this.queuedBytes + this.#grantedBytes(nowMs);
+    if (usedBytes > 0 && usedBytes + bytes > bytesMax) return false;
+    this.#waiting.delete(connection);
+    this.#grants.set(connection, { bytes, untilMs: nowMs + GRANT_MS, packetsReceived });
+    return true;
+  }
+
+  /** It waits for another reason now, or is gone. */
+  leaveQueue(connection: ClientConnection): void {
+    if (this.#waiting.size > 0) this.#waiting.delete(connection);
+  }
+
+  forget(connection: ClientConnection): void {
+    this.#waiting.delete(connection);
+    this.#grants.delete(connection);
+  }
+
+  #grantedBytes(nowMs: number): number {
+    let total = 0;
+    for (const [connection, { bytes, untilMs, packetsReceived }] of this.#grants) {
+      if (connection.packetsReceived !== packetsReceived) this.#grants.delete(connection);
+      else if (nowMs < untilMs) total += bytes;
+    }
+    return total;
+  }
+}
