@@ -14,7 +14,7 @@ import type { ClientConnection, PendingRequest } from './client-connection.ts';
 import type { ServerContext } from '../server-context.ts';
 import type { ThrottleConfig } from '../throttle-config.ts';
 import { LARGE_FRAME_BYTES, LargeInput } from './large-input.ts';
-import { PIPELINE_LENGTH, WriteWindow } from './write-window.ts';
+import { PIPELINE_LENGTH, PIPELINE_MS, WriteWindow } from './write-window.ts';
 
 /** What a connection that has just been paused may still hand over: one read of its socket. */
 const READ_BYTES_MAX = 64 * 1024;
@@ -23,6 +23,7 @@ const READ_BYTES_MAX = 64 * 1024;
  * and must not fill the queue of one that keeps up. So many large writes at once would end a reign.
  */
 const ORDERED_BYTES_MAX = (QUEUE_BYTES_MAX_DEFAULT / 4) * 3;
+const FEW_WRITES_BYTES = 4096;
 
 export class Admission {
   readonly #server: ServerContext;
@@ -61,7 +62,12 @@ export class Admission {
   get isFull(): boolean {
     const { requestsMax } = this.#config;
     if (requestsMax === 0) return false;
-    return this.#held.length > 0 || this.inProcess >= requestsMax;
+    return this.#held.length > 0 || this.#inProcess >= requestsMax;
+  }
+
+  /** Only a few small writes are in flight, so their latency matters more than any throughput. */
+  get hasFewWrites(): boolean {
+    return this.#orderedBytes > 0 && this.#orderedBytes <= FEW_WRITES_BYTES;
   }
 
   /** True when a write of that size must wait for others before it is ordered. */
@@ -79,12 +85,9 @@ export class Admission {
   /** Into the queue of its connection; a held one also into that of all. */
   enqueue(pending: PendingRequest): void {
     const { connection, frameBytes } = pending;
-    if (connection.queue.length === 0) {
-      this.#busyCount++;
-      connection.isPipelining = false;
-    }
+    if (connection.queue.length === 0) this.#busyCount++;
     connection.queue.push(pending);
-    if (connection.queue.length === PIPELINE_LENGTH) connection.isPipelining = true;
+    if (connection.queue.length >= PIPELINE_LENGTH) connection.pipelinedMs = pending.receivedMs;
     this.#server.stats.queueLength.add(connection.queue.length);
     connection.queuedBytes += pending.bytes;
     if (frameBytes > this.#smallBytesMax) this.#largeBytes += frameBytes;
@@ -190,7 +193,10 @@ export class Admission {
 
   onApplied(pending: PendingRequest): void {
     const nowMs = this.#server.nowMs();
-    this.#window.onApplied(nowMs, nowMs - pending.receivedMs, pending.connection.isPipelining);
+    const { receivedMs, opcode, connection } = pending;
+    const isSession = opcode === OpCode.createSession || opcode === OpCode.closeSession;
+    const isLight = !isSession && receivedMs > connection.pipelinedMs + PIPELINE_MS;
+    this.#window.onApplied(nowMs, nowMs - receivedMs, isLight);
     this.onEnded(pending);
   }
 
@@ -217,8 +223,8 @@ export class Admission {
     const { globalOutstandingLimit: most } = this.#server.config;
     if (queue.length === 0) return false;
     if (this.#held.length > most) return true;
-    if (queue.length >= PIPELINE_LENGTH && this.inProcess > this.#window.size) return true;
-    if (this.inProcess > most && 2 * queue.length * this.#busyCount >= most) return true;
+    if (queue.length >= PIPELINE_LENGTH && this.#inProcess > this.#window.size) return true;
+    if (this.#inProcess > most && 2 * queue.length * this.#busyCount >= most) return true;
     return queue.length > most || queuedBytes > this.#queuedBytesMax;
   }
 
@@ -264,14 +270,14 @@ export class Admission {
    * Writes and syncs. What rests may stand behind a held request, or behind output that its client
    * does not take: it must not keep others from going on.
    */
-  get inProcess(): number {
+  get #inProcess(): number {
     return this.#server.stats.outstandingRequests - this.#restingCount;
   }
 
   #mayGoOn({ kind, frameBytes }: PendingRequest): boolean {
     if (kind === 'dropped') return true;
     const { requestsMax } = this.#config;
-    const isFull = requestsMax > 0 && this.inProcess >= requestsMax;
+    const isFull = requestsMax > 0 && this.#inProcess >= requestsMax;
     const hasRoom =
       this.#orderedBytes === 0 || this.#orderedBytes + frameBytes <= this.#orderedBytesMax;
     return !isFull && hasRoom;

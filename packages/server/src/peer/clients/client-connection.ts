@@ -121,8 +121,8 @@ export class ClientConnection implements Output, Watcher, FrameSink, Shareholder
   readonly answers = new AnswerStats();
   /** Memory of the requests in `queue`. */
   queuedBytes = 0;
-  /** Its queue has reached `PIPELINE_LENGTH` since it was last empty. */
-  isPipelining = false;
+  /** When its queue last grew to `PIPELINE_LENGTH` or more. */
+  pipelinedMs = Number.NEGATIVE_INFINITY;
   /** True while the outstanding limit keeps it from being read. */
   throttled = false;
   workMark = 0;

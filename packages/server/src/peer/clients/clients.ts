@@ -237,7 +237,7 @@ export class Clients implements ConnectionOwner {
     this.#handshake.tick();
     if (!this.kept.isHeld) this.requests.resume();
     reading.tellEvents();
-    reading.readOn(this.#goOn, this.requests.admission.inProcess > 0);
+    reading.readOn(this.#goOn, this.requests.admission.hasFewWrites);
     if (this.state.deliverEvents(this.#server.nowMs())) this.ready.wantsTurn = true;
   }
 

@@ -21,7 +21,7 @@ function run(ratePerMs: number, phases: readonly Phase[]): readonly [number, num
       latencyMs = Math.max(roundTripMs, inFlight / ratePerMs);
       for (let n = 0; n < inFlight; n++) {
         nowMs += latencyMs / inFlight;
-        window.onApplied(nowMs, latencyMs, n > 0 || !hasLightClient);
+        window.onApplied(nowMs, latencyMs, n === 0 && hasLightClient);
       }
       inFlight = Math.floor(Math.min(OFFERED, window.size));
     }
@@ -48,8 +48,8 @@ it('keeps a slow link full, also one that has become slow', () => {
 
 it('applies only after a queue was seen, and never closes', () => {
   const window = new WriteWindow();
-  window.onApplied(60_000, 1, false);
+  window.onApplied(60_000, 1, true);
   assert.equal(window.size, Number.POSITIVE_INFINITY);
-  window.onApplied(120_000, 100, false);
+  window.onApplied(120_000, 100, true);
   assert.equal(window.size, WINDOW_MIN);
 });

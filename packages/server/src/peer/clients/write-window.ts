@@ -5,8 +5,9 @@
  * links busy, as in TCP's BBR, without a long queue.
  */
 
-/** A connection with this many unanswered requests is pipelining. */
+/** A connection with this many unanswered requests counts as pipelining for this long. */
 export const PIPELINE_LENGTH = 32;
+export const PIPELINE_MS = 1000;
 export const WINDOW_MIN = 128;
 const PERIOD_MS = 100;
 /** The window applies for this long after the last write of a client that does not pipeline. */
@@ -25,8 +26,8 @@ export class WriteWindow {
   #slowestMs = 0;
 
   /** A write of a client of this server was applied. */
-  onApplied(nowMs: number, latencyMs: number, isPipelined: boolean): void {
-    if (!isPipelined) this.#protectedUntilMs = nowMs + PROTECTED_MS;
+  onApplied(nowMs: number, latencyMs: number, isLight: boolean): void {
+    if (isLight) this.#protectedUntilMs = nowMs + PROTECTED_MS;
     if (latencyMs < this.#fastestMs) this.#fastestMs = latencyMs;
     if (latencyMs > this.#slowestMs) this.#slowestMs = latencyMs;
     this.#count++;
