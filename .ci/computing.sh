@@ -18,5 +18,6 @@ part "fuzz from seed $seed" node test/dist/fuzz/main.js --seed "$seed" --count 2
 part 'simulated ensembles' \
   node scripts/run-tests.mjs packages/server/src/sim packages/server/dist/sim
 part 'table of disk damage' node scripts/run-tests.mjs test/damage test/dist/damage
+part 'model of the archive' node scripts/run-tests.mjs test/backups test/dist/backups
 part 'mutations' node scripts/run-tests.mjs test/mutations test/dist/mutations 2 20
 parts_end

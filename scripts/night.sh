@@ -17,6 +17,7 @@ fuzz ten million fuzzed inputs
 recipes 1,000 seeds of the recipes in simulated time
 mixed-recipes the recipes beside Curator and kazoo, a minute each (peers)
 large-trees copies of 100,000 and 1,000,000 znodes (peers, 8 GiB of memory)
+backups 500 seeds of the archive against its model, and imports of 1 GB
 differential 200,000 operations compared with Apache ZooKeeper (peers)
 kazoo-handlers the tests of kazoo again, over gevent and eventlet (peers)
 admission the recorded admission table against Apache 3.9.5 and 3.10.0 (peers)
@@ -67,6 +68,12 @@ night_mixed-recipes() {
 
 night_large-trees() {
   interop_file large-trees ZABRA_COPY_COUNT=100000 ZABRA_APACHE_HEAP=4g
+}
+
+night_backups() {
+  part 'model of the archive' env ZABRA_SEEDS=500 \
+    node scripts/run-tests.mjs test/backups test/dist/backups 1 "$FILE_MINUTES"
+  part 'large imports' node test/dist/backups/large-import.js
 }
 
 night_differential() {

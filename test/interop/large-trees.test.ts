@@ -70,7 +70,7 @@ it(`copies ${COUNT} znodes, however often it is interrupted`, async () => {
       const broken = await zabra(['tree', 'cp', `${from}/tree`, `${to}/tree`], endAfterMs);
       assert.match(
         broken.text,
-        /^Ended by SIGINT, looked at [\d,]+ znodes?,.*same command goes on$/m,
+        /^Ended by SIGINT, looked at [\d,]+ znodes?,.*same command to continue$/m,
       );
       assert.equal(broken.code, 130);
     }

@@ -93,19 +93,15 @@ describe('the commands of the manual', { concurrency: 1, timeout: 400_000 }, () 
   });
 
   it('make a backup, look into it and restore it', async () => {
-    await first.run(PROGRAMS + operating.block('zabra k8s backup'));
-    const of = { 'zookeeper-TIME-ZXID': (await first.run('ls /backup')).trim() };
-    const look = operating.block('zabra server /tmp/look', of);
-    const seen = await first.run(`${PROGRAMS}${look} >/tmp/look/out 2>&1 &
-      until zabra word srvr 127.0.0.1:12181 >/dev/null 2>&1; do sleep 0.1; done
-      zabra shell -server 127.0.0.1:12181 get /hello
-      kill %1`);
-    assert.match(seen, /^world$/m);
+    const backups = new ManualPage('docs/backups.md');
+    await first.run(PROGRAMS + backups.block('zabra k8s backup'));
+    const backup = `/backup/${(await first.run('ls /backup')).trim()}`;
+    assert.equal(await first.run(`${PROGRAMS}zabra tree get ${backup}:/hello`), 'world');
 
     await ask('create /later x');
     await onAll(() => 'systemctl stop zookeeper\nrm -r /var/lib/zookeeper/version-2');
-    const places = 'DATA_DIR=/var/lib/zookeeper DATA_LOG_DIR=/var/lib/zookeeper\n';
-    await first.run(places + operating.block('/data/version-2 "$DATA_DIR"', of));
+    const places = { '/backup/log': backup, ' --at 2026-12-24T10:00:05Z': '' };
+    await first.run(PROGRAMS + backups.block('--at 2026', places));
     // In the wrong order: those without data begin.
     for (const machine of machines.all.toReversed()) await machine.run('systemctl start zookeeper');
     await onAll(() => IS_READY);

@@ -28,18 +28,21 @@ it('snapshot and restore move the data to another server', async () => {
   });
 });
 
-it('restore keeps over the next start', async () => {
+it('restore ends the sessions, and lasts beyond the next start', async () => {
   const extra = ['admin.rateLimiterIntervalInMS=0'];
   await TestEnsemble.run({ kinds: ['zabra'], withAdmin: true, extra }, async (ensemble) => {
     await ensemble.start();
     await write(ensemble, '/kept', 'x');
+    await using holder = await connect(ensemble.connectString, { sessionTimeoutMs: 20_000 });
+    await holder.create('/held', '', { ephemeral: true });
     const url = urlOf(ensemble, 'snapshot');
     const file = await (await fetch(url, { headers: SOMEBODY })).arrayBuffer();
-    await write(ensemble, '/later', 'y');
+    await holder.create('/later', 'y');
     const answer = await restore(ensemble, file);
     assert.equal(answer.status, 200);
     const { last_zxid: zxid, error } = (await answer.json()) as Record<string, unknown>;
     assert.deepEqual([typeof zxid, error], ['number', null]);
+    await waitFor('the expiry', PATIENCE_MS, () => holder.state === 'EXPIRED');
     assert.deepEqual(await childrenOf(ensemble), ['kept', 'zookeeper']);
     await write(ensemble, '/behind', 'z');
     const [server] = ensemble.servers;

@@ -60,7 +60,7 @@ export async function backupUnderLoad(from: ServerKind, to: ServerKind): Promise
       const { code, text } = await zabra('snapshot', 'restore', archive, home, '--at', moment);
       assert.equal(code, 0, text);
     }
-    await comparesDigests(ensemble, homes[0] ?? '', moment);
+    await comparesDigests(ensemble, archive, moment);
     const restored = [4, 5, 6].map((sid) => ensemble.line(sid));
     for (const sid of [4, 5, 6]) ensemble.start(sid, restored);
     for (const sid of [4, 5, 6]) await ensemble.server(sid).waitUntilServing(PATIENCE_MS);
@@ -103,12 +103,12 @@ async function namesIn(servers: string): Promise<ReadonlySet<string>> {
 /** The members' own files say the same of that moment. */
 async function comparesDigests(
   ensemble: ChangingEnsemble,
-  restored: string,
+  archive: string,
   moment: string,
 ): Promise<void> {
-  const version = join(restored, 'version-2');
-  const file = fs.readdirSync(version).find((name) => name.startsWith('snapshot.')) ?? '';
-  const digest = await digestOf(join(version, file));
+  const saved = join(ensemble.directory, 'saved');
+  await zabra('snapshot', 'save', archive, saved, '--at', moment);
+  const digest = await digestOf(saved);
   for (const sid of MEMBERS) {
     const own = join(ensemble.directory, `own-${sid}`);
     const data = join(ensemble.directory, `s${sid}`, 'data');
@@ -127,15 +127,15 @@ async function digestOf(file: string): Promise<string> {
 async function refusesDamage(archive: string, moment: string, target: string): Promise<void> {
   const damaged = `${archive}-damaged`;
   fs.cpSync(archive, damaged, { recursive: true });
-  const version = join(damaged, 'version-2');
-  for (const name of fs.readdirSync(version).filter((one) => one.startsWith('log.'))) {
+  const version = join(damaged, 'archive/1');
+  for (const name of fs.readdirSync(version)) {
     const file = join(version, name);
     const bytes = fs.readFileSync(file);
-    bytes[300] = (bytes[300] ?? 0) ^ 1;
+    bytes[40] = (bytes[40] ?? 0) ^ 1;
     fs.writeFileSync(file, bytes);
   }
   const { code, text } = await zabra('snapshot', 'restore', damaged, target, '--at', moment);
   assert.equal(code, 1, text);
-  assert.match(text, /^Cannot (?:use the history|go back)/);
+  assert.match(text, /^Cannot use .* has a wrong checksum/);
   assert.ok(!fs.existsSync(target));
 }

@@ -67,13 +67,15 @@ function logSince(server: ServerProcess, length: number): string {
 }
 
 describe('a server whose two fellows are lost for good', { concurrency: 1 }, () => {
-  it('goes on alone with the same sessions, and an old member serves nobody', async () => {
+  it('goes on alone, ends the sessions, and an old member serves nobody', async () => {
     await withThree(async (ensemble, [first, second, third]) => {
       const client = await connect(ensemble.connectString, {
         sessionTimeoutMs: SESSION_TIMEOUT_MS,
+        renew: true,
       });
       await client.create('/kept', 'kept');
       await client.create('/mine', '', { ephemeral: true });
+      const { sessionId } = client;
       await waitUntilEqual(ensemble.healthPorts);
       const refused = await zabra('recover', '--yes', 'anything', first.configFile);
       assert.equal(refused.code, 1);
@@ -95,11 +97,9 @@ describe('a server whose two fellows are lost for good', { concurrency: 1 }, () 
 
       first.start();
       assert.equal(await first.waitUntilServing(), 'standalone');
-      // A client that was connected to whichever of the three is taken with its session.
-      const stat = await waitFor('the session to be back', 20_000, () =>
-        client.exists('/mine').catch(() => null),
-      );
-      assert.equal(stat.ephemeralOwner, client.sessionId);
+      await waitFor('a new session', 20_000, () => client.exists('/kept').catch(() => null));
+      assert.notEqual(client.sessionId, sessionId);
+      assert.equal(await client.exists('/mine'), null);
       await client.create('/after', 'after');
 
       const start = second.log().length;
@@ -150,10 +150,8 @@ describe('a server whose two fellows are lost for good', { concurrency: 1 }, () 
       for (const server of [first, second, third]) await server.waitUntilServing(60_000);
       assert.equal(await first.mode(), 'leader');
       assert.match(logSince(second, start), /Up to date in epoch \d+ by SNAP/);
-      // A client that has seen more than the survivor had goes on all the same.
-      const { sessionId } = lasting;
-      await waitFor('the client to be taken', 20_000, () => write(lasting, '/still-mine'));
-      assert.equal(lasting.sessionId, sessionId);
+      // A client that has seen more than the survivor had is told that its history is gone.
+      await waitFor('the expiry', 20_000, () => lasting.state === 'EXPIRED');
       await lasting.close();
       await withClient([second], async (client) => {
         const { data } = await client.getData('/kept');

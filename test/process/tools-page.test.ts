@@ -1,4 +1,4 @@
-/** The commands of docs/tools.md, run as they stand there but for names of machines and files. */
+/** The commands of docs/tools.md and docs/backups.md, with only the names of places replaced. */
 
 import assert from 'node:assert/strict';
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
@@ -13,6 +13,7 @@ import { ROOT } from './server-process.ts';
 import { waitFor } from './wait-for.ts';
 
 const page = new ManualPage('docs/tools.md');
+const backups = new ManualPage('docs/backups.md');
 const home = fs.mkdtempSync(join(os.tmpdir(), 'zabra-tools-'));
 let servers: TestServers;
 let old: TestServers;
@@ -32,8 +33,12 @@ function here(commands: string): string {
 
 const environment = { ...process.env, PATH: `${home}/bin:${process.env['PATH']}` };
 
-function run(part: string, changes: Readonly<Record<string, string>> = {}): Promise<string> {
-  const commands = here(page.block(part, changes));
+function run(
+  part: string,
+  changes: Readonly<Record<string, string>> = {},
+  from = page,
+): Promise<string> {
+  const commands = here(from.block(part, changes));
   return new Promise((resolve, reject) => {
     const options = { cwd: home, env: environment };
     execFile('bash', ['-ec', commands], options, (error, stdout, stderr) => {
@@ -109,7 +114,7 @@ describe('the commands of docs/tools.md', { concurrency: 1 }, () => {
   });
 
   it('keep a log, and restore from it', async () => {
-    const follow = here(page.block('--schedule'));
+    const follow = here(backups.block('--schedule'));
     recorder = spawn('bash', ['-c', `exec ${follow}`], { cwd: home, env: environment });
     let log = '';
     for (const stream of [recorder.stdout, recorder.stderr]) {
@@ -117,15 +122,17 @@ describe('the commands of docs/tools.md', { concurrency: 1 }, () => {
     }
     const ended = new Promise((resolve) => void recorder?.once('exit', resolve));
     await waitFor('a snapshot', 60_000, () => /snapshot of 0x/.test(log));
-    assert.match(
-      await run('snapshot show'),
-      /Goes to any moment|without a transaction[^]*is whole/,
-    );
+    assert.match(await run('snapshot show', {}, backups), /^Restores timeline 1[^]*is whole/m);
     const moment = new Date().toISOString();
-    const restored = await run('--at', { '2026-12-24T10:00:05Z': moment });
+    const restored = await run('--at', { '2026-12-24T10:00:05Z': moment }, backups);
     assert.match(restored, /Restored into ".*\/zookeeper\/version-2"/);
-    assert.match(await run('snapshot save /var', { today: 'today' }), /Saved 0x/);
-    const over = await run('--yes');
+    const server = `/var/lib/zookeeper today`;
+    assert.match(
+      await run('snapshot save /var', { [server]: '/backup/log today' }, backups),
+      /Saved 0x/,
+    );
+    assert.match(await run('k8s backup', {}, backups), /^Backed up to/m);
+    const over = await run('--yes', {}, backups);
     assert.match(over, /^Would have: 0 znodes created[^]*Add --yes[^]*^0 znodes created/m);
     recorder.kill('SIGTERM');
     assert.equal(await ended, 0, log);
@@ -136,5 +143,5 @@ describe('the commands of docs/tools.md', { concurrency: 1 }, () => {
     assert.match(said, /syncs in [^]*^ {2}trips: .*\n {2}writes: /m);
   });
 
-  it('are all of them', () => assert.deepEqual(page.notTaken, []));
+  it('are all of them', () => assert.deepEqual([...page.notTaken, ...backups.notTaken], []));
 });

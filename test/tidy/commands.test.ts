@@ -25,7 +25,7 @@ const PAGES = [
 const RUN_AS_THEY_STAND: readonly (readonly [test: string, ...pages: string[]])[] = [
   ['test/manual/manual.test.ts', 'README.md', 'docs/operating.md', 'docs/security.md'],
   ['test/interop/migration.test.ts', 'docs/migration.md'],
-  ['test/process/tools-page.test.ts', 'docs/tools.md'],
+  ['test/process/tools-page.test.ts', 'docs/tools.md', 'docs/backups.md'],
   ['test/kubernetes/tier2/page.ts', 'docs/kubernetes-tutorial.md'],
 ];
 /** Tests that give the same commands with names and files of their own. */
@@ -68,7 +68,7 @@ test('what pages say of zabra in a sentence, the program has', async () => {
   for (const page of PAGES) {
     for (const [, words = ''] of read(page).matchAll(/`(?:bin\/)?zabra ([a-z][^`\n]*)`/g)) {
       const [verb = '', second = ''] = words.split(' ');
-      const command = verb === 'k8s' ? `k8s ${second}`.trim() : verb;
+      const command = /^(?:k8s|snapshot)$/.test(verb) ? `${verb} ${second}`.trim() : verb;
       const options = uses.get(command) ?? new Set();
       for (const [option] of words.matchAll(/(?<= )--[a-z-]+/g)) options.add(option);
       uses.set(command, options);

@@ -113,6 +113,7 @@ function body(path: string, passes: boolean, status: PeerStatus): string {
     acceptedEpoch,
     zxid: `0x${lastProcessedZxid.toString(16)}`,
     digest,
+    divergence: status.divergence,
   });
 }
 

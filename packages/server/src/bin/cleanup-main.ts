@@ -67,7 +67,7 @@ function parse(args: readonly string[]) {
 }
 
 /** Removes what is older than so many snapshots and the log that these need. */
-export function purge(snapDir: string, logDir: string, count: number): void {
+function purge(snapDir: string, logDir: string, count: number): void {
   const directories = dataDirectories(snapDir, logDir);
   // A directory that is not there was misspelt; nothing is to remove only where a server was.
   for (const directory of [directories.snap, directories.log]) fs.readdirSync(directory);

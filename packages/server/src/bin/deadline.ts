@@ -8,6 +8,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 const PAUSE_MS_MIN = 50;
 const PAUSE_MS_MAX = 1000;
+/** Node fires a longer timer at once. */
+const TIMER_MS_MAX = 2 ** 31 - 1;
 const SAY_FIRST_MS = 2000;
 const SAY_AGAIN_MS = 10_000;
 
@@ -24,7 +26,7 @@ export class Deadline {
   constructor(timeoutMs: number, say: (line: string) => void) {
     this.#timeoutMs = timeoutMs;
     this.#say = say;
-    this.#timer = setTimeout(() => this.#over.abort(this.#error()), timeoutMs);
+    this.#timer = setTimeout(() => this.#over.abort(this.#error()), this.leftMs);
   }
 
   /** For calls that take one: its reason is the error that says what did not come. */
@@ -33,7 +35,8 @@ export class Deadline {
   }
 
   get leftMs(): number {
-    return Math.max(1, this.#startMs + this.#timeoutMs - performance.now());
+    const leftMs = Math.ceil(this.#startMs + this.#timeoutMs - performance.now());
+    return Math.min(Math.max(1, leftMs), TIMER_MS_MAX);
   }
 
   /** What the next calls with the signal wait for, as a noun. */

@@ -1,6 +1,7 @@
 /**
- * A file that a command makes: beside its place first, so that a full disk or an interruption
- * leaves nothing that looks whole. `-` is standard output.
+ * A file that a command creates. It is written under another name first, so that a full disk or an
+ * interruption leaves nothing that looks complete. Only its owner can read it, because backups and
+ * exports bypass ACLs. `-` is standard output.
  */
 
 import fs from 'node:fs';
@@ -9,29 +10,60 @@ import process from 'node:process';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
-import { syncPath } from '../config/make-directory.ts';
+import { makeDirectory, syncPath } from '../config/make-directory.ts';
 
 type Parts = Iterable<string | Uint8Array> | AsyncIterable<string | Uint8Array>;
 
-export async function writeNewFile(file: string, parts: Parts): Promise<void> {
-  const source = Readable.from(parts);
+export const PRIVATE_FILE = 0o600;
+export const PRIVATE_DIRECTORY = 0o700;
+
+/** `check` may reject the written file before it replaces another. */
+export async function writeNewFile(
+  file: string,
+  parts: Parts,
+  check: (written: string) => void = () => {},
+): Promise<void> {
+  const source = Readable.from(parts, { highWaterMark: 1 });
   if (file === '-') {
     await pipeline(source, process.stdout, { end: false });
     return;
   }
-  // Servers take whatever begins as one of their files does.
-  const aside = path.join(path.dirname(file), `.unfinished-${process.pid}-${path.basename(file)}`);
-  const target = fs.createWriteStream(aside, { flush: true });
+  const writeTo = (target: fs.WriteStream): Promise<void> =>
+    /\.gz$/i.test(file) ? pipeline(source, createGzip(), target) : pipeline(source, target);
   try {
-    await (file.endsWith('.gz')
-      ? pipeline(source, createGzip(), target)
-      : pipeline(source, target));
-    fs.renameSync(aside, file);
-    syncPath(path.dirname(file));
+    const present = fs.statSync(file, { throwIfNoEntry: false });
+    // A rename would replace the device, the pipe or the link itself.
+    if (present?.isFile() === false) await writeTo(fs.createWriteStream(file));
+    else await replace(present === undefined ? file : fs.realpathSync(file), writeTo, check);
   } catch (error) {
-    fs.rmSync(aside, { force: true });
     const { code, message } = error as NodeJS.ErrnoException;
     if (code === undefined || !('syscall' in (error as object))) throw error;
     throw new Error(`Cannot write "${file}": ${message}`, { cause: error });
   }
+}
+
+async function replace(
+  file: string,
+  writeTo: (target: fs.WriteStream) => Promise<void>,
+  check: (written: string) => void,
+): Promise<void> {
+  // Servers use every file whose name begins like one of theirs.
+  const aside = path.join(path.dirname(file), `.unfinished-${process.pid}-${path.basename(file)}`);
+  fs.rmSync(aside, { force: true });
+  const fd = fs.openSync(aside, 'wx', PRIVATE_FILE);
+  try {
+    await writeTo(fs.createWriteStream(aside, { fd, flush: true }));
+    check(aside);
+    fs.renameSync(aside, file);
+    syncPath(path.dirname(file));
+  } finally {
+    fs.rmSync(aside, { force: true });
+  }
+}
+
+/** Creates it durably if it is missing, for its owner only. An existing one keeps its mode. */
+export function makePrivateDirectory(directory: string): void {
+  const made = makeDirectory(directory);
+  if (made.at(-1) === directory) fs.chmodSync(directory, PRIVATE_DIRECTORY);
+  for (const one of made) syncPath(path.dirname(one));
 }

@@ -19,6 +19,7 @@ export class Progress {
   #sayAtMs = this.#startMs + SAY_FIRST_MS;
   #count = 0;
   #bytes = 0;
+  readonly #describe = (): string => this.#text();
 
   /** `what` is done to znodes, in the past tense. */
   constructor(what: string) {
@@ -27,7 +28,7 @@ export class Progress {
       process.once(name, () => {
         process.exitCode = EXIT_SIGNALS[name];
         const done = this.#text().replace(/^./, (letter) => letter.toLowerCase());
-        const reason = `Ended by ${name}, ${done}; the same command goes on`;
+        const reason = `Ended by ${name}, ${done}; run the same command to continue`;
         this.#abort.abort(new Error(reason));
       });
     }
@@ -41,11 +42,17 @@ export class Progress {
   readonly onZnode = (bytes: number): void => {
     this.#count++;
     this.#bytes += bytes;
+    this.onWork(this.#describe);
+  };
+
+  /** Prints the text now and then, and throws once the command is interrupted. */
+  onWork(text: () => string): void {
+    this.signal.throwIfAborted();
     const nowMs = performance.now();
     if (nowMs < this.#sayAtMs) return;
     this.#sayAtMs = nowMs + SAY_AGAIN_MS;
-    process.stderr.write(`${this.#text()}\n`);
-  };
+    process.stderr.write(`${text()}\n`);
+  }
 
   get seconds(): string {
     return ((performance.now() - this.#startMs) / 1000).toFixed(1);

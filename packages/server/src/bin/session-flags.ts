@@ -1,14 +1,15 @@
 /**
- * The options by which commands that use trees reach servers, and the session that comes of them.
- * Keys for TLS and a login by SASL are found where the shell finds them: in CLIENT_JVMFLAGS.
+ * The one way in which commands reach servers: the options, the session, and TLS for four-letter
+ * words. TLS keys, a SASL login and `jute.maxbuffer` come from CLIENT_JVMFLAGS, as for the shell.
  */
 
 import fs from 'node:fs';
 import process from 'node:process';
+import type { ConnectionOptions } from 'node:tls';
 import { connect, type Identity, type ZooKeeperClient } from '@zabra/client';
-import { type Command, Option } from 'commander';
 import { attempt } from './refusal.ts';
 import { clientLimits, clientSecurity, clientTls } from './shell/client-configuration.ts';
+import { wordTls } from './word-main.ts';
 
 export interface SessionFlags {
   readonly auth: readonly string[];
@@ -17,31 +18,39 @@ export interface SessionFlags {
 
 const CONNECT_MS_MAX = 10_000;
 
-export function withSession(command: Command): Command {
-  return command
-    .addOption(repeated('--auth <scheme:who>', 'digest:USER:PASSWORD, or @FILE with such lines'))
-    .option('--secure', 'over TLS, with the keys that CLIENT_JVMFLAGS names');
-}
-
 export async function openSession(
   servers: string,
   flags: SessionFlags,
   connectTimeoutMs = CONNECT_MS_MAX,
+  signal?: AbortSignal,
 ): Promise<ZooKeeperClient> {
-  const { tls, sasl } = clientSecurity('', process.env);
-  const isSecure = flags.secure === true;
   return await connect(servers, {
     connectTimeoutMs,
+    signal,
     renew: true,
-    auth: identities(flags),
-    ...(isSecure || tls !== null ? { tls: tls ?? clientTls(process.env) } : {}),
-    ...(sasl === null ? {} : { sasl }),
-    ...clientLimits('', process.env),
+    ...sessionOptions(flags),
   });
 }
 
-export function identities({ auth }: SessionFlags): readonly Identity[] {
-  return auth.flatMap(identitiesOf);
+/** Throws if the flags or CLIENT_JVMFLAGS cannot be used. */
+function sessionOptions({ auth, secure }: SessionFlags) {
+  const { tls, sasl } = clientSecurity('', process.env);
+  return {
+    auth: auth.flatMap(identitiesOf),
+    ...(secure === true || tls !== null ? { tls: tls ?? clientTls(process.env) } : {}),
+    ...(sasl === null ? {} : { sasl }),
+    ...clientLimits('', process.env),
+  };
+}
+
+/** Null if sessions use plain connections. Throws like `openSession` for unusable settings. */
+export function wordTlsOf(flags: SessionFlags): ConnectionOptions | null {
+  return wordTls('tls' in sessionOptions(flags));
+}
+
+/** For commands about a whole ensemble, which accept the connect string of an application. */
+export function withoutChroot(servers: string): string {
+  return servers.replace(/\/.*$/s, '');
 }
 
 /** A file keeps a password out of the list of processes. */
@@ -49,6 +58,7 @@ function identitiesOf(text: string): readonly Identity[] {
   if (text.startsWith('@')) {
     const lines = attempt('Cannot read --auth', () => fs.readFileSync(text.slice(1), 'utf8'));
     return lines
+      .replace(/^\ufeff/, '')
       .split(/\r?\n/)
       .filter((line) => line.trim() !== '')
       .map(identityOf);
@@ -60,10 +70,4 @@ function identityOf(text: string): Identity {
   const colon = text.indexOf(':');
   if (colon < 1) throw new Error('Cannot use --auth: wanted scheme:who, as digest:USER:PASSWORD');
   return { scheme: text.slice(0, colon), auth: text.slice(colon + 1) };
-}
-
-/** An option that may be given more than once. */
-export function repeated(flags: string, description: string): Option {
-  const collect = (text: string, texts: readonly string[]): readonly string[] => [...texts, text];
-  return new Option(flags, description).argParser(collect).default([], 'nobody');
 }

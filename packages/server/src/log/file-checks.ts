@@ -16,7 +16,7 @@ import {
   LOG_HEADER_BYTES,
   readLink,
 } from './log-format.ts';
-import { whyMisnamed } from './snapshot-format.ts';
+import { type SnapshotDigest, whyMisnamed } from './snapshot-format.ts';
 import { SealCheck } from './snapshot-reader.ts';
 import { decompressorFor } from './snapshot-source.ts';
 import type { NamedFile } from './survey.ts';
@@ -50,6 +50,11 @@ export class SnapshotFileCheck implements FileCheck {
     this.#ownZxid = isOwn ? zxidOfSnapshotName(name) : null;
     this.#decompressor = decompressorFor(name);
     this.#plain = this.#decompressor === null ? EMPTY_BYTES : new Uint8Array(PLAIN_CHUNK_BYTES);
+  }
+
+  /** After `end`, if there is no fault. */
+  get digest(): SnapshotDigest | null {
+    return this.#seal.digest;
   }
 
   push(bytes: Uint8Array): void {

@@ -20,6 +20,9 @@ import {
 /** Most bytes of one read of the disk. */
 export const READ_BYTES_MAX = 1 << 20;
 
+/** For the files of servers whose `jute.maxbuffer` is not known. */
+export const RECORD_BYTES_MAX = 2 ** 30;
+
 export type EntryResult = 'entry' | 'end' | 'damaged';
 
 const NO_BYTES = new Uint8Array(0);

@@ -18,6 +18,7 @@ import { EnsembleMember } from './member/ensemble-member.ts';
 import { GracefulShutdown } from './graceful-shutdown.ts';
 import { foreignAddressHint } from './foreign-address.ts';
 import { judgeLoneStart, standaloneGapText } from './lone-start.ts';
+import { endSessions } from '../ops/end-sessions.ts';
 import type { StateLoad } from '../ops/whole-state.ts';
 import type { MetricRow } from './view/metrics.ts';
 import type { TlsStats } from './view/server-stats.ts';
@@ -277,12 +278,14 @@ export class Peer {
     return this.#solo !== null;
   }
 
-  /** Clients come back to another history; the files of the present one are kept aside. */
-  restore(load: StateLoad, zxid: number, whenOver: () => void): void {
+  /** Every session ends, and no client is ahead of the new zxid. The old files are kept aside. */
+  restore(load: StateLoad, restoredZxid: number, whenOver: () => void): void {
     const { state, disk, committedLog, config } = this.#server;
     this.#solo?.stop('another state is restored');
     this.#solo = null;
-    load.install(zxid, zxid);
+    const zxid = Math.max(restoredZxid, disk.lastLoggedZxid) + 1;
+    load.install(zxid);
+    endSessions(state, zxid);
     committedLog.clear();
     const digest = config.digestEnabled ? state.digest() : null;
     const token = disk.installSnapshot(state.openStream(), zxid, digest, 'kept');

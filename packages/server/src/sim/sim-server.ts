@@ -103,7 +103,7 @@ export class SimServer<M extends Machine> {
     this.lifeCount++;
     this.#net.setUp(this.host, true);
     const reader = this.disk.open((request, error) => this.#life?.onStored(request, error));
-    const watch = { nowMs: () => this.#nowMs(), wallMs: () => this.#wallMs() };
+    const watch = { nowMs: () => this.#nowMs(), wallMs: () => this.wallMs() };
     const seed = this.#prng.uint32();
     const machine = this.#make(reader, seed, watch.nowMs(), watch.wallMs());
     const world = {
@@ -186,7 +186,7 @@ export class SimServer<M extends Machine> {
     return this.#monotonicStartMs + Math.floor((nowUs + driftUs) / 1000);
   }
 
-  #wallMs(): number {
+  wallMs(): number {
     return WALL_START_MS + Math.floor(this.#clock.nowUs / 1000) + this.#wallOffsetMs;
   }
 }

@@ -43,7 +43,11 @@ describe('the doctor and damage', () => {
   it('finds nothing in intact files', () => expectFindings(copy(), []));
 
   it('finds a lost log file by its link, and says who repairs it', async () => {
-    await expectFindings(withoutLastLogOfEpoch(), ['FILE-DAMAGED', 'HISTORY-REFUSED'], /would repair itself/);
+    await expectFindings(
+      withoutLastLogOfEpoch(),
+      ['FILE-DAMAGED', 'HISTORY-REFUSED'],
+      /would repair itself/,
+    );
     const manual = withoutLastLogOfEpoch('zabra.autoRepair=false');
     await expectFindings(manual, ['FILE-DAMAGED', 'HISTORY-REFUSED'], /would not repair itself/);
   });

@@ -4,23 +4,20 @@
  * Nothing here waits longer than the deadline of the command.
  */
 
-import type { ConnectionOptions } from 'node:tls';
-import { connect, type Identity, type TlsOptions, type ZooKeeperClient } from '@zabra/client';
-import { isEveryHost } from '@zabra/protocol';
+import type { ZooKeeperClient } from '@zabra/client';
 import type { EnsembleConfig, Member } from '../../zab/ensemble-config.ts';
 import { parseEnsembleText } from '../../zab/ensemble-text.ts';
 import type { Deadline } from '../deadline.ts';
 import { askWord, parseSrvr } from '../four-letter-word.ts';
-import { hostOf, type MemberState, type MemberStates, parseZxid } from './leave-plan.ts';
+import { placeOfMember } from '../members/members.ts';
+import { openSession, type SessionFlags, withoutChroot, wordTlsOf } from '../session-flags.ts';
+import { type MemberState, type MemberStates, parseZxid } from './leave-plan.ts';
 
-export interface ViewOptions {
+export interface ViewOptions extends SessionFlags {
   /** Where to connect, `host:port,host:port`. */
   readonly servers: string;
-  readonly auth: readonly Identity[];
   /** Port of members whose line has no client part. */
   readonly clientPort: number;
-  /** Null: plain connections. */
-  readonly tls: { readonly client: TlsOptions; readonly word: ConnectionOptions } | null;
 }
 
 /** One step: members that join, as `server.N=…`, and ids of those that leave. */
@@ -34,7 +31,6 @@ export interface MemberChange {
 /** What a change of the members goes by. */
 export type ChangingMembers = Pick<EnsembleView, 'config' | 'states' | 'reconfigure'>;
 
-const SESSION_TIMEOUT_MS = 20_000;
 const ASK_MS_MAX = 3000;
 const CLOSE_MS_MAX = 2000;
 
@@ -50,13 +46,8 @@ export class EnsembleView {
   }
 
   static async open(options: ViewOptions, deadline: Deadline): Promise<EnsembleView> {
-    const { servers, auth, tls } = options;
-    const client = await connect(servers, {
-      sessionTimeoutMs: SESSION_TIMEOUT_MS,
-      connectTimeoutMs: deadline.leftMs,
-      auth,
-      ...(tls === null ? {} : { tls: tls.client }),
-    });
+    const { leftMs, signal } = deadline;
+    const client = await openSession(withoutChroot(options.servers), options, leftMs, signal);
     return new EnsembleView(client, options, deadline);
   }
 
@@ -96,13 +87,11 @@ export class EnsembleView {
   }
 
   async #ask(member: Member): Promise<MemberState> {
-    const { tls, clientPort } = this.#options;
-    const listed = member.client;
-    const host = listed === null || isEveryHost(listed.host) ? hostOf(member) : listed.host;
-    const port = listed?.port ?? clientPort;
+    const tls = wordTlsOf(this.#options);
+    const { host, port } = placeOfMember(member, tls !== null, this.#options.clientPort);
     const timeoutMs = Math.min(ASK_MS_MAX, this.#deadline.leftMs);
     try {
-      const answer = await askWord(host, port, 'srvr', timeoutMs, tls?.word ?? null);
+      const answer = await askWord(host, port, 'srvr', timeoutMs, tls);
       const { mode, zxid } = parseSrvr(answer);
       const reason = mode === null ? 'it has no leader' : '';
       return { mode, zxid: mode === null ? 0 : parseZxid(zxid), reason };
@@ -115,7 +104,7 @@ export class EnsembleView {
 function parseConfig(data: Uint8Array | null): EnsembleConfig {
   const text = Buffer.from(data ?? []).toString();
   if (!text.includes('server.')) {
-    const remedy = 'stop it to copy its directories, or to give it a list';
+    const remedy = 'save its zoo.cfg or data directory instead, or give it a list';
     throw new Error(`This server stands alone, without a member list: ${remedy}`);
   }
   const { config, error } = parseEnsembleText(text);

@@ -4,13 +4,13 @@
  * the line for kubectl is printed. Only what a command needs is loaded.
  */
 
-import { Command, InvalidArgumentError, Option } from 'commander';
+import { Command, Option } from 'commander';
 import { FIRST_ORDINAL_VARIABLE } from '../pod/pod-identity.ts';
+import { parseCount as count, parseSeconds } from '../quantities.ts';
+import { withSession } from '../session-options.ts';
 import type { BackupFlags, JoinFlags, LeaveFlags } from './change-main.ts';
 import type { StartFlags } from './start-main.ts';
 
-/** Above all observers of the manifests. */
-const BACKUP_ID = 254;
 const CONFIG = '/etc/zookeeper/config';
 const PASSWORD_FILE = '/etc/zookeeper/admin/password';
 
@@ -35,9 +35,9 @@ export async function runK8s(args: readonly string[]): Promise<void> {
     .requiredOption('--to <directory>', 'where backups are kept')
     .option('--keep <count>', 'how many, the newest; 0: all', count, 0)
     .option('--config <path>', 'what members share, for TLS between servers', '')
-    .option('--id <id>', 'of the server that follows for it', count, BACKUP_ID)
-    .option('--quorum-port <port>', 'of that server, at 127.0.0.1', count, 2888)
-    .option('--election-port <port>', 'of that server', count, 3888)
+    .option('--id <id>', 'of the recorder; default: a random one', count)
+    .option('--quorum-port <port>', 'of the recorder, at 127.0.0.1; default: a free one', count)
+    .option('--election-port <port>', 'of the recorder; default: a free one', count)
     .action(async (flags: BackupFlags) => (await import('./change-main.ts')).runBackup(flags));
   await program.parseAsync([...args], { from: 'user' });
 }
@@ -73,10 +73,9 @@ function withPod(command: Command): Command {
 
 /** How a running ensemble is looked at and changed. */
 function withChange(command: Command): Command {
-  command
+  withSession(command)
     .option('--server <hosts>', 'where to connect, host:port,host:port', '127.0.0.1:2181')
-    .option('--secure', 'over TLS, with the keys that CLIENT_JVMFLAGS names')
-    .option('--timeout <seconds>', 'how long it may take', count, 120)
+    .option('--timeout <duration>', 'how long it may take, such as 120 or 30m', parseSeconds, 120)
     .option('--dry-run', 'only say what would be done');
   if (!command.options.some(({ long }) => long === '--client-port')) {
     command
@@ -84,9 +83,4 @@ function withChange(command: Command): Command {
       .option('--admin-password-file <file>', 'password of the user super', PASSWORD_FILE);
   }
   return command;
-}
-
-function count(text: string): number {
-  if (/^\d{1,6}$/.test(text)) return Number(text);
-  throw new InvalidArgumentError(`It is "${text}", wanted a whole number`);
 }

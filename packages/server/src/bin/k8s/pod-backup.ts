@@ -1,67 +1,58 @@
 /**
- * `zabra k8s backup`: a copy of the whole state while the ensemble works. A recorder follows until
- * it has everything that was committed when the command began, ends, and leaves its directories as
- * the backup: what a server starts from, and nothing else.
+ * `zabra k8s backup`: `zabra snapshot save` into a directory named by time and zxid, with a limit
+ * on their number. Each has `data` and `log`, like the volume of a pod.
  */
 
 import fs from 'node:fs';
 import path from 'node:path';
-import process from 'node:process';
-import { zxidToHex } from '@zabra/protocol';
-import { makeDirectory } from '../../config/make-directory.ts';
-import { WATERMARK_FILE } from '../../log/file-names.ts';
+import { makeDurably, syncPath } from '../../config/make-directory.ts';
+import { snapshotName } from '../../log/file-names.ts';
+import { hex } from '../archive/manifest.ts';
 import type { Deadline } from '../deadline.ts';
-import { Recorder } from '../snapshot/recorder.ts';
-import type { EnsembleView } from './ensemble-view.ts';
+import { type FollowFlags, takeCopy } from '../snapshot/following.ts';
+import { writeSnapshot } from '../snapshot/snapshot-output.ts';
 
-export interface BackupOptions {
+export interface BackupOptions extends FollowFlags {
+  readonly servers: string;
   /** Directory of all backups. */
   readonly to: string;
   /** How many are kept, the newest; 0: all. */
   readonly keep: number;
-  /** What members share, for TLS between servers; empty: nothing. */
-  readonly config: string;
-  /** Of the server that follows; no member may have it. */
-  readonly id: number;
-  readonly quorumPort: number;
-  readonly electionPort: number;
-  readonly deadline: Deadline;
-  readonly say: (line: string) => void;
+  readonly dryRun?: boolean;
 }
 
-const UNFINISHED = '.unfinished-';
+type Say = (line: string) => void;
 
 /** Rejects when there is no backup; nothing is left of one that was begun. */
-export async function backUp(view: EnsembleView, options: BackupOptions): Promise<void> {
-  const { to, say, deadline } = options;
-  const members = await view.config();
-  const wantedZxid = view.seenZxid;
-  const work = path.join(to, `${UNFINISHED}${process.pid}`);
-  makeDirectory(work);
+export async function backUp(options: BackupOptions, deadline: Deadline, say: Say): Promise<void> {
+  const { servers, to } = options;
+  if (options.dryRun === true) {
+    say(`Would back up ${servers} into "${to}"`);
+    return;
+  }
+  makeDurably(to);
+  const { state } = await takeCopy(servers, to, options, deadline);
+  const zxid = state.lastProcessedZxid;
+  const stamp = new Date().toISOString().replaceAll(/[-:]|\.\d+/g, '');
+  const name = `zookeeper-${stamp}-${hex(zxid)}`;
+  const work = fs.mkdtempSync(path.join(to, '.unfinished-zabra-'));
   try {
-    const home = path.join(work, 'conf');
-    const places = { dataDir: path.join(work, 'data'), dataLogDir: path.join(work, 'log') };
-    const recorder = new Recorder(members, { ...options, ...places, home });
-    const zxid = await recorder.record(wantedZxid, deadline);
-    const stamp = new Date().toISOString().replaceAll(/[-:]|\.\d+/g, '');
-    const name = `zookeeper-${stamp}-0x${zxidToHex(zxid)}`;
-    fs.rmSync(home, { recursive: true });
-    fs.rmSync(path.join(work, 'data/myid'));
-    // It says whose history this is: a copy may begin anywhere, alone and among new members.
-    fs.rmSync(path.join(work, 'log/version-2', WATERMARK_FILE), { force: true });
+    for (const part of ['data', 'log']) makeDurably(path.join(work, part, 'version-2'));
+    await writeSnapshot(path.join(work, 'data/version-2', snapshotName(zxid)), state);
     fs.renameSync(work, path.join(to, name));
-    say(`Backed up to "${path.join(to, name)}"`);
+    syncPath(to);
   } finally {
     fs.rmSync(work, { recursive: true, force: true });
   }
-  dropOld(options);
+  say(`Backed up to "${path.join(to, name)}"`);
+  dropOld(options, name, say);
 }
 
-/** The oldest beyond those that are kept; names begin with the time. */
-function dropOld({ to, keep, say }: BackupOptions): void {
-  const names = fs.readdirSync(to).filter((name) => /^zookeeper-\d{8}T\d{6}Z-0x/.test(name));
-  const old = keep === 0 ? [] : names.sort().slice(0, -keep);
-  for (const name of old) {
+/** Names begin with the time. The new backup stays even if the clock was set back. */
+function dropOld({ to, keep }: BackupOptions, newest: string, say: Say): void {
+  const isOther = (name: string) => name !== newest && /^zookeeper-\d{8}T\d{6}Z-0x/.test(name);
+  const others = fs.readdirSync(to).filter(isOther).sort().reverse();
+  for (const name of keep === 0 ? [] : others.slice(keep - 1)) {
     fs.rmSync(path.join(to, name), { recursive: true });
     say(`Removed the old "${path.join(to, name)}"`);
   }

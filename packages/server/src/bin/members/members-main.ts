@@ -9,9 +9,9 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { isSameHost } from '@zabra/protocol';
 import { Command } from 'commander';
 import { endWith } from '../refusal.ts';
-import { type SessionFlags, withSession } from '../session-flags.ts';
+import { type SessionFlags, wordTlsOf } from '../session-flags.ts';
+import { withSession } from '../session-options.ts';
 import { writeUnescaped } from '../terminal.ts';
-import { wordTls } from '../word-main.ts';
 import { askMember } from './member-state.ts';
 import { findMembers } from './members.ts';
 import { judge, statusJson, statusTable } from './status-table.ts';
@@ -36,7 +36,8 @@ export async function runStatus(args: readonly string[]): Promise<void> {
     .option('--watch', 'again and again')
     .option('--admin-port <port>', 'of AdminServers, for what no four-letter word says', '8080')
     .action(async (place: string, flags: StatusFlags) => {
-      const isFile = place.includes('/') || place.endsWith('.cfg') || fs.existsSync(place);
+      const isPath = place.includes('/') && !/^[^/]+:\d+\//.test(place);
+      const isFile = isPath || place.endsWith('.cfg') || fs.existsSync(place);
       if (isFile) await (await import('../status-main.ts')).runStatus(place);
       else await endWith(EXIT_FAULTS, () => showMembers(place, flags));
     });
@@ -44,8 +45,8 @@ export async function runStatus(args: readonly string[]): Promise<void> {
 }
 
 async function showMembers(servers: string, flags: StatusFlags): Promise<void> {
-  const { json = false, watch = false, secure = false, adminPort } = flags;
-  const tls = wordTls(secure);
+  const { json = false, watch = false, adminPort } = flags;
+  const tls = wordTlsOf(flags);
   for (;;) {
     const members = await findMembers(servers, flags);
     const states = await Promise.all(

@@ -5,9 +5,10 @@
 
 import process from 'node:process';
 import { formatHostPort, isEveryHost, parseHostPort } from '@zabra/protocol';
+import type { Member } from '../../zab/ensemble-config.ts';
 import { parseEnsembleText } from '../../zab/ensemble-text.ts';
 import { hostOf } from '../k8s/leave-plan.ts';
-import { openSession, type SessionFlags } from '../session-flags.ts';
+import { openSession, type SessionFlags, withoutChroot, wordTlsOf } from '../session-flags.ts';
 
 export interface MemberPlace {
   /** Null where no configuration says it. */
@@ -24,22 +25,19 @@ export async function findMembers(
   servers: string,
   flags: SessionFlags,
 ): Promise<readonly MemberPlace[]> {
-  const named = servers.split(',').map(placeOf);
+  const isSecure = wordTlsOf(flags) !== null;
+  const named = withoutChroot(servers).split(',').map(placeOf);
   try {
-    const client = await openSession(servers, flags, CONNECT_MS_MAX);
+    const client = await openSession(withoutChroot(servers), flags, CONNECT_MS_MAX);
     try {
       const { data } = await client.getConfig();
       const { config } = parseEnsembleText(Buffer.from(data ?? []).toString());
       const port = named[0]?.port ?? PORT_DEFAULT;
-      const members = (config?.members ?? []).map((member) => {
-        const { client: at, sid } = member;
-        const host = at === null || isEveryHost(at.host) ? hostOf(member) : at.host;
-        return { sid, host, port: at?.port ?? port };
-      });
+      const members = (config?.members ?? []).map((one) => placeOfMember(one, isSecure, port));
       const isClear = new Set(members.map(addressOf)).size === members.length;
       if (isClear && members.length > 0) return members;
       if (named.length < members.length) {
-        const reason = 'their lines in the configuration have no client ports';
+        const reason = `their server lines have no ${isSecure ? 'secure ' : ''}client ports`;
         process.stderr.write(`Asks ${named.length} of ${members.length} members: ${reason}\n`);
       }
       return named;
@@ -50,6 +48,13 @@ export async function findMembers(
     // Those that were named are asked one by one, and each says what is wrong with it.
     return named;
   }
+}
+
+/** `port` applies if its line has no client port of that kind. */
+export function placeOfMember(member: Member, isSecure: boolean, port: number): MemberPlace {
+  const at = isSecure ? member.secureClient : member.client;
+  const host = at === null || isEveryHost(at.host) ? hostOf(member) : at.host;
+  return { sid: member.sid, host, port: at?.port ?? port };
 }
 
 function placeOf(text: string): MemberPlace {

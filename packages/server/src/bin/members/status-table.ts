@@ -43,7 +43,9 @@ export function judge(states: readonly MemberState[]): Judgement {
   }
   const isAlone = states.every(({ role }) => role === 'standalone' || role === null);
   const leaders = states.filter(({ role }) => role === 'leader');
-  if (!isAlone && leaders.length !== 1)
+  // Without the configuration, the leader may be among the members that were not asked.
+  const isUnseen = !isAlone && leaders.length === 0 && states[0]?.place.sid === null;
+  if (!isAlone && !isUnseen && leaders.length !== 1)
     faults.push(`There are ${leaders.length} leaders, wanted 1`);
   const digest = compareDigests(states);
   const wrong = [...digest].filter(([, text]) => text.startsWith('differs'));
@@ -52,6 +54,7 @@ export function judge(states: readonly MemberState[]): Judgement {
     faults.push(`The data of ${who} differs from that of the others`);
   }
   const unchecked = states.flatMap((state) => uncheckedOf(state, digest.has(state)));
+  if (isUnseen) unchecked.push('the leader: it was not found. Name all members, with commas');
   const limits = judgeLimits(states);
   const room = judgeRoom(states);
   const warnings = [...room.warnings, ...limits.warnings];

@@ -32,7 +32,9 @@ describe('parseMoment', () => {
   }
   for (const text of ['', 'yesterday', '1f', '25:00', '2026-13-01', '24.12.2026', '0x', '5']) {
     it(`refuses "${text}"`, () => {
-      assert.throws(() => parseMoment(text, NOW), { message: new RegExp(`"${text}": wanted 20`) });
+      assert.throws(() => parseMoment(text, NOW), {
+        message: new RegExp(`"${text}": .* Expected 20`),
+      });
     });
   }
 });

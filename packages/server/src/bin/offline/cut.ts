@@ -14,8 +14,9 @@ import {
   zxidOfSegmentName,
   zxidOfSnapshotName,
 } from '../../log/file-names.ts';
-import { SegmentReader } from '../../log/segment-reader.ts';
+import { RECORD_BYTES_MAX, SegmentReader } from '../../log/segment-reader.ts';
 import { listSegments } from '../../log/survey.ts';
+import { parseTime } from '../quantities.ts';
 
 /** A zxid, or ms since 1970. */
 export type Moment = { readonly zxid: number } | { readonly timeMs: number };
@@ -31,18 +32,15 @@ export interface Cut {
 
 /** Of a transaction's header, behind session, cxid and zxid. */
 const TIME_OFFSET = 20;
-const RECORD_BYTES_MAX = 2 ** 30;
-const HOUR_ALONE = /^\d{2}:\d{2}(?::\d{2})?$/;
 
-/** `0x1f`, or a time: `2026-12-24T10:00:05Z`, `2026-12-24 10:00`, `10:00:05` of today. */
+/** `0x1f`, or a time as `parseTime` takes it. */
 export function parseMoment(text: string, nowMs = Date.now()): Moment {
-  const hex = /^0x([0-9a-f]{1,16})$/i.exec(text)?.[1];
-  if (hex !== undefined) return { zxid: zxidFromHex(hex) };
-  const today = new Date(nowMs).toLocaleDateString('sv');
-  const whole = HOUR_ALONE.test(text) ? `${today}T${text}` : text.replace(' ', 'T');
-  const timeMs = /^\d{4}-\d\d-\d\d/.test(whole) ? Date.parse(whole) : Number.NaN;
-  if (!Number.isNaN(timeMs)) return { timeMs };
-  throw new Error(`Cannot use the time "${text}": wanted 2026-12-24T10:00:05Z, 10:00:05 or 0x1f`);
+  const hex = /^0x0*([0-9a-f]{1,14})$/i.exec(text)?.[1];
+  if (hex !== undefined && zxidFromHex(hex) < ZXID_MAX) return { zxid: zxidFromHex(hex) };
+  const timeMs = parseTime(text, nowMs);
+  if (typeof timeMs === 'number') return { timeMs };
+  const expected = 'Expected 2026-12-24T10:00:05Z, 10:00:05, or a zxid such as 0x1f';
+  throw new Error(`Cannot use the moment "${text}": ${timeMs}. ${expected}`);
 }
 
 /** Null when the log has nothing as old: then a snapshot from before it may be what is wanted. */

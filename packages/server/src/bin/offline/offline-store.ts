@@ -8,6 +8,7 @@ import { Prng, ZXID_NONE } from '@zabra/protocol';
 import type { ServerSettings } from '../../config/settings.ts';
 import { loadSettings } from '../../config/zoo-cfg.ts';
 import { nodeHashes } from '../../io/hashes.ts';
+import { RECORD_BYTES_MAX } from '../../log/segment-reader.ts';
 import { Storage } from '../../log/storage.ts';
 import type { LogLevel, StorageFailure, StorageOptions } from '../../log/storage-types.ts';
 import { ReplicatedState } from '../../ops/replicated-state.ts';
@@ -46,9 +47,6 @@ const NOBODY = { onStored: () => {}, onTruncated: () => {} };
 export function offlineOptions({ peer }: Pick<ServerSettings, 'peer'>): StoreOptions {
   return { storage: storageOptions(peer, NOBODY), state: stateOptions(peer, SEED) };
 }
-
-/** Servers may have had a larger `jute.maxbuffer` than is the default. */
-const RECORD_BYTES_MAX = 2 ** 30;
 
 /** For files of servers whose settings nobody knows: whatever these were allowed to write. */
 export function anyOptions(): StoreOptions {

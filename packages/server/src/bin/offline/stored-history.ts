@@ -10,14 +10,32 @@ import { ZXID_MAX, zxidToHex } from '@zabra/protocol';
 import { readConfiguration } from '../../config/configuration.ts';
 import { type DataDirectories, dataDirectories } from '../../config/data-directories.ts';
 import { isSegmentName, isSnapshotName } from '../../log/file-names.ts';
+import type { ReplicatedState } from '../../ops/replicated-state.ts';
 import type { DataTree } from '../../tree/data-tree.ts';
 import { listSegments } from '../../log/survey.ts';
 import { type Cut, cutBeforeLog, CutReader, findCut, firstBehind, type Moment } from './cut.ts';
 import { anyOptions, OfflineStore, RehearsalDisk } from './offline-store.ts';
 
+/** A backup in memory. */
+export interface StoredState {
+  readonly state: ReplicatedState;
+  /** Of the last transaction, ms since 1970; null where it is not known. */
+  readonly timeMs: number | null;
+  /** The highest that its servers are known to have been in. */
+  readonly epoch: number;
+  /** For the operator, such as what could not be checked. */
+  readonly notes: readonly string[];
+  /** Of files that this state does not depend on. */
+  readonly damage: readonly string[];
+}
+
+export function isConfiguration(place: string): boolean {
+  return /\.(?:cfg|conf|properties)$/.test(place);
+}
+
 /** Whether it is the whole history of a server, and no single file of one. */
 export function isHistory(place: string): boolean {
-  return place.endsWith('.cfg') || fs.statSync(place).isDirectory();
+  return isConfiguration(place) || fs.statSync(place).isDirectory();
 }
 
 /**
@@ -25,7 +43,7 @@ export function isHistory(place: string): boolean {
  * of a copy with `data` and `log`, as `zabra k8s backup` makes them.
  */
 export function historyAt(place: string): DataDirectories {
-  if (/\.(?:cfg|conf|properties)$/.test(place)) {
+  if (isConfiguration(place)) {
     const { values } = readConfiguration([place], process.env);
     return dataDirectories(values.get('dataDir'), values.get('dataLogDir'));
   }
@@ -103,13 +121,13 @@ async function recovered(place: string, disk: RehearsalDisk): Promise<OfflineSto
   const failure = await store.recover();
   await store.close();
   const mismatch = store.events.find(({ level }) => level === 'error');
-  const reason = failure?.message ?? mismatch?.message ?? digestFault(store);
+  const reason = failure?.message ?? mismatch?.message ?? digestFault(store.state);
   if (reason !== null) throw new Error(`Cannot use the history in "${place}": ${reason}`);
   return store;
 }
 
 /** Mismatches that have ended again leave the tree that the leader had (ADR 32). */
-function digestFault({ state }: OfflineStore): string | null {
+export function digestFault(state: ReplicatedState): string | null {
   const { isMismatching, mismatchingSinceZxid, gap } = state.agreement;
   if (!isMismatching) return null;
   const first = `0x${zxidToHex(mismatchingSinceZxid)}`;
@@ -126,7 +144,8 @@ function isAhead({ state, baseZxid, exactZxid }: OfflineStore): boolean {
   return newestTrace(state.database.tree) > last;
 }
 
-function newestTrace({ nodes }: DataTree): number {
+/** The last transaction that a znode shows. */
+export function newestTrace({ nodes }: DataTree): number {
   let newest = 0;
   nodes.forEachInSubtree(nodes.root, (ref) => {
     newest = Math.max(newest, nodes.mzxid(ref), nodes.pzxid(ref));

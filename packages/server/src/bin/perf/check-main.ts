@@ -2,8 +2,10 @@
 
 import process from 'node:process';
 import { Command, InvalidArgumentError } from 'commander';
+import { parseSeconds } from '../quantities.ts';
 import { endWith } from '../refusal.ts';
-import { openSession, type SessionFlags, withSession } from '../session-flags.ts';
+import { openSession, type SessionFlags } from '../session-flags.ts';
+import { withSession } from '../session-options.ts';
 import { type Finding, judgeDelays, judgeDisk, judgeTrips } from './judgement.ts';
 import { measureDisk, measureTrips, measureWrites, whileWatchingDelays } from './measuring.ts';
 
@@ -50,6 +52,7 @@ async function checkPerf(servers: readonly string[], flags: PerfFlags): Promise<
 }
 
 function seconds(text: string): number {
-  if (/^[1-9]\d{0,2}$/.test(text)) return Number(text);
+  const count = parseSeconds(text);
+  if (count >= 1 && count <= 999) return count;
   throw new InvalidArgumentError(`It is "${text}", wanted 1 to 999`);
 }

@@ -12,6 +12,7 @@ import { backupPath, dynamicPath, dynamicText, nextPath } from '../../config/dyn
 import type { ServerSettings } from '../../config/settings.ts';
 import { ConfigFiles } from '../../io/config-files.ts';
 import type { Fences } from '../../io/file-disk.ts';
+import { endSessions } from '../../ops/end-sessions.ts';
 import { recoveredHistoryId } from '../../zab/history-id.ts';
 import { formatEnsembleText } from '../../zab/ensemble-text.ts';
 import { OfflineStore, offlineOptions, RealDisk } from '../offline/offline-store.ts';
@@ -48,7 +49,7 @@ async function rewriteHistory(order: Order): Promise<void> {
     if (failure !== null) throw new Error(failure.message);
     checkSame(plan.survivor, store);
     await store.fulfil(storage.storeAcceptedEpoch(plan.epoch));
-    state.lastProcessedZxid = plan.zxid;
+    endSessions(state, plan.zxid);
     const text = utf8Encode(formatEnsembleText(plan.ensemble));
     state.database.tree.setConfigNode(text, plan.zxid, wallMs);
     const digest = settings.peer.digestEnabled ? state.digest() : null;

@@ -7,6 +7,7 @@
 
 import { EPOCH_MAX, makeZxid } from '@zabra/protocol';
 import { EPOCH_LEAP } from '../../log/epoch-files.ts';
+import { endSessions } from '../../ops/end-sessions.ts';
 import { shownConfig } from '../../peer/member/shown-config.ts';
 import type { EnsembleConfig } from '../../zab/ensemble-config.ts';
 import { recoveryTimeMs } from '../../zab/history-id.ts';
@@ -57,6 +58,12 @@ export function planMerge(input: MergeInput) {
     historyId: sources.find(({ historyId }) => historyId !== 0)?.historyId ?? 0,
     confirmation: `${losses.length === 0 ? 'merge' : 'lose-after'}@${hex(replay.zxid)}`,
   };
+}
+
+/** Sessions end if history is lost, because their locks and watches may be lost with it. */
+export function moveToNewZxid({ replay: { state }, zxid, losses }: MergePlan): void {
+  if (losses.length > 0) endSessions(state, zxid);
+  state.lastProcessedZxid = zxid;
 }
 
 function isAfter(epoch: number, zxid: number, other: MergeSource): boolean {

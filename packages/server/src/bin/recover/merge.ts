@@ -20,7 +20,7 @@ import { ReadProgress } from '../offline/read-progress.ts';
 import { historyAt } from '../offline/stored-history.ts';
 import { copyData } from './data-copy.ts';
 import { type MergeMark, readMergeMark, removeMergeMark, writeMergeMark } from './merge-mark.ts';
-import { type MergePlan, mergePlanText, planMerge } from './merge-plan.ts';
+import { type MergePlan, mergePlanText, moveToNewZxid, planMerge } from './merge-plan.ts';
 import { examineSource, type MergeSource } from './merge-source.ts';
 
 export interface MergeOrder {
@@ -135,7 +135,7 @@ async function install(plan: MergePlan, { settings, fences }: MergeOrder): Promi
     const failure = await store.recover();
     if (failure !== null) throw new Error(failure.message);
     if (epoch !== null) await store.fulfil(storage.storeAcceptedEpoch(epoch));
-    state.lastProcessedZxid = zxid;
+    moveToNewZxid(plan);
     const digest = settings.peer.digestEnabled ? state.digest() : null;
     await store.fulfil(storage.installSnapshot(state.openStream(), zxid, digest));
     // With another id, members that still have what was lost keep their files.

@@ -122,7 +122,8 @@ export function planText(plan: RecoveryPlan, places: Places): string {
 const WARNING = `What other members have acknowledged beyond this zxid is lost by this. Look at
 every survivor first, and recover the one with the highest current epoch and, among those,
 the highest zxid. The members that are given up must never start again with the disks that
-they have: most of them together would be the old ensemble.
+they have: most of them together would be the old ensemble. All sessions end, with their
+ephemerals, because their clients may hold locks that are lost.
 `;
 
 export function afterText({ survivor, ensemble }: RecoveryPlan, configFile: string): string {

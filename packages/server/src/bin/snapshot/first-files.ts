@@ -1,50 +1,78 @@
-/** The files of a server that has none yet, out of a backup. */
+/**
+ * The files of a restored server: one snapshot at the start of a new epoch. Its zxid is above every
+ * old one, so no log that was left behind can undo the restore, and no client is ahead of it.
+ */
 
 import fs from 'node:fs';
 import path from 'node:path';
 import process from 'node:process';
-import { epochOf, zxidToHex } from '@zabra/protocol';
-import { hasHistory } from '../../config/data-directories.ts';
-import { makeDurably } from '../../config/make-directory.ts';
-import { EPOCH_LEAP } from '../../log/epoch-files.ts';
-import { ACCEPTED_EPOCH_FILE, CURRENT_EPOCH_FILE } from '../../log/file-names.ts';
-import { historyAt } from '../offline/stored-history.ts';
+import { makeZxid } from '@zabra/protocol';
+import { type DataDirectories, hasHistory } from '../../config/data-directories.ts';
+import { makeDurably, syncPath } from '../../config/make-directory.ts';
+import { ACCEPTED_EPOCH_FILE, CURRENT_EPOCH_FILE, snapshotName } from '../../log/file-names.ts';
+import { endSessions } from '../../ops/end-sessions.ts';
+import { lockData } from '../data-lock.ts';
+import { historyAt, type StoredState } from '../offline/stored-history.ts';
+import { counted } from '../progress.ts';
 import { replaceFiles } from '../server-files.ts';
+import { claimEpoch } from './restore-epoch.ts';
 import { writeSnapshot } from './snapshot-output.ts';
-import type { StoredState } from './stored-state.ts';
 
-/**
- * What a server starts from. The next epoch will be above all that clients may have seen, so that
- * they go on.
- */
+export interface FilesFlags {
+  readonly epoch?: number;
+  readonly keepSessions?: boolean;
+}
+
+type Say = (line: string) => void;
+
 export async function restoreFiles(
-  { state, epoch }: StoredState,
+  backup: string,
+  { state, epoch: knownEpoch }: StoredState,
   to: string,
-  say: (line: string) => void,
+  flags: FilesFlags,
+  say: Say,
 ): Promise<void> {
-  const directories = historyAt(to);
-  for (const directory of [directories.log, directories.snap]) makeDurably(directory);
-  if (hasHistory(directories)) {
-    const remedy = 'Stop its server and move it away, or name running servers instead';
-    throw new Error(`Cannot restore into "${to}": it has data. ${remedy}`);
+  const directories = emptyDirectories(to);
+  const dataDir = path.dirname(directories.snap);
+  const lock = await lockData(directories, { log: say, onLost: say });
+  try {
+    const askedEpoch = flags.epoch ?? null;
+    const question = { backup, dataDir, zxid: state.lastProcessedZxid, knownEpoch, askedEpoch };
+    const epoch = claimEpoch(question, say);
+    const zxid = makeZxid(epoch, 0);
+    const ended = flags.keepSessions === true ? 0 : endSessions(state, zxid);
+    state.lastProcessedZxid = zxid;
+    const at = (name: string): string => path.join(directories.snap, name);
+    await writeSnapshot(at(snapshotName(zxid)), state);
+    const epochs = { [at(ACCEPTED_EPOCH_FILE)]: `${epoch}`, [at(CURRENT_EPOCH_FILE)]: `${epoch}` };
+    replaceFiles(epochs, { flush: true });
+    syncPath(directories.snap);
+    if (ended > 0) say(`Ended ${counted(ended, 'session')}, and deleted their ephemerals`);
+    say(`Restored into "${directories.snap}". Do the same for each member, then start them`);
+    say(`The new epoch is ${epoch}. It must be the same on all members: use --epoch if it is not`);
+  } finally {
+    await lock.release();
+    giveToOwner(directories);
   }
-  const zxid = state.lastProcessedZxid;
-  const current = epochOf(zxid);
-  const at = (name: string): string => path.join(directories.snap, name);
-  const snapshot = at(`snapshot.${zxidToHex(zxid)}`);
-  await writeSnapshot(snapshot, state);
-  const epochs = {
-    [at(ACCEPTED_EPOCH_FILE)]: String(Math.max(epoch, current) + EPOCH_LEAP),
-    [at(CURRENT_EPOCH_FILE)]: String(current),
-  };
-  replaceFiles(epochs);
-  giveToOwner([directories.log, directories.snap, snapshot, ...Object.keys(epochs)]);
-  say(`Restored into "${directories.snap}". Do the same for each member, then start them`);
+}
+
+function emptyDirectories(to: string): DataDirectories {
+  const isVersion = path.basename(to) === 'version-2';
+  const directories = historyAt(isVersion ? path.dirname(to) : to);
+  for (const directory of [directories.log, directories.snap]) makeDurably(directory);
+  if (!hasHistory(directories)) return directories;
+  const places = [...new Set([directories.snap, directories.log])].join('" and "');
+  const remedy = `Stop its server and move "${places}" away, or name running servers instead`;
+  throw new Error(`Cannot restore into "${to}": it has data. ${remedy}`);
 }
 
 /** Of the directory above: whoever restores as root does not run the server as root. */
-function giveToOwner([first = '', ...others]: readonly string[]): void {
+function giveToOwner({ log, snap }: DataDirectories): void {
   if (process.getuid?.() !== 0) return;
-  const { uid, gid } = fs.statSync(path.dirname(first));
-  for (const file of [first, ...others]) fs.chownSync(file, uid, gid);
+  for (const directory of new Set([log, snap])) {
+    const { uid, gid } = fs.statSync(path.dirname(directory));
+    for (const name of ['', ...fs.readdirSync(directory, { recursive: true })]) {
+      fs.lchownSync(path.join(directory, String(name)), uid, gid);
+    }
+  }
 }

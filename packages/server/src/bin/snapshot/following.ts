@@ -1,135 +1,74 @@
-/**
- * Following an ensemble for its backups: until it is caught up, or for good, by a schedule: then
- * the directory has the log up to now and a snapshot each so often.
- */
+/** Starts a recorder for an ensemble, and takes a single copy of its state with one. */
 
-import { randomInt, randomUUID } from 'node:crypto';
+import { randomInt } from 'node:crypto';
+import fs from 'node:fs';
 import path from 'node:path';
-import process from 'node:process';
-import { setTimeout as pause } from 'node:timers/promises';
-import { nodeHashes } from '../../io/hashes.ts';
+import { counterOf, epochOf } from '@zabra/protocol';
 import { freePorts } from '../../io/listening.ts';
-import { digestIdentity } from '../../ops/digest-provider.ts';
-import { purge } from '../cleanup-main.ts';
-import { Deadline } from '../deadline.ts';
+import { hex } from '../archive/manifest.ts';
+import type { Deadline } from '../deadline.ts';
 import { EnsembleView } from '../k8s/ensemble-view.ts';
-import { identities, type SessionFlags } from '../session-flags.ts';
-import { clientTls } from '../shell/client-configuration.ts';
-import { wordTls } from '../word-main.ts';
-import { Recorder, type RecorderOptions } from './recorder.ts';
+import { loadHistory, type StoredState } from '../offline/stored-history.ts';
+import type { SessionFlags } from '../session-flags.ts';
+import { Recorder } from './recorder.ts';
 
 export interface FollowFlags extends SessionFlags {
   readonly config: string;
-  /** Of the server that follows; by itself it takes one that no member has. */
-  readonly id?: number;
+  /** Of the recorder, like its ports; by default free ones are chosen. */
+  readonly id?: number | undefined;
+  readonly quorumPort?: number | undefined;
+  readonly electionPort?: number | undefined;
   readonly timeout: number;
 }
-
-export interface ScheduleFlags extends FollowFlags {
-  /** Seconds between two snapshots. */
-  readonly schedule: number;
-  readonly keep: number;
-}
-
-/** After a snapshot that could not be had. */
-const AGAIN_MS = 30_000;
 
 /** Recorders know nothing of each other, and a leader refuses the second with the same id. */
 const ID_MIN = 2 ** 20;
 const ID_MAX = 2 ** 31;
 
-type Say = (line: string) => void;
-
-/**
- * What a recorder follows: the members, and the zxid up to which all was committed before it began.
- */
+/** `wantedZxid`: everything that was committed before the call is at or below it. */
 export async function follow(
   servers: string,
   directory: string,
   flags: FollowFlags,
   deadline: Deadline,
-  more: RecorderOptions['more'] = {},
+  takesSnapshots: boolean,
 ): Promise<{ readonly recorder: Recorder; readonly wantedZxid: number }> {
-  const { config, secure = false } = flags;
-  const tls = secure ? { client: clientTls(process.env), word: wordTls(true) ?? {} } : null;
-  const options = { servers, auth: identities(flags), clientPort: 0, tls };
-  const view = await EnsembleView.open(options, deadline);
+  const view = await EnsembleView.open({ ...flags, servers, clientPort: 0 }, deadline);
   try {
     const members = await view.config();
-    const id = flags.id ?? randomInt(ID_MIN, ID_MAX);
-    const [quorumPort = 0, electionPort = 0] = await freePorts(2);
+    const [one = 0, other = 0] = await freePorts(2);
+    const {
+      config,
+      id = randomInt(ID_MIN, ID_MAX),
+      quorumPort = one,
+      electionPort = other,
+    } = flags;
     const dataDir = path.resolve(directory);
-    const places = { home: path.join(dataDir, 'conf'), dataDir, dataLogDir: dataDir };
-    const ports = { quorumPort, electionPort };
-    const recorder = new Recorder(members, { ...places, ...ports, config, id, more });
-    return { recorder, wantedZxid: view.seenZxid };
+    const options = { dataDir, config, id, quorumPort, electionPort, takesSnapshots };
+    return { recorder: new Recorder(members, options), wantedZxid: view.seenZxid };
   } finally {
     await view.close();
   }
 }
 
-/** Follows until it is told to end: the directory has the log up to now, and snapshots. */
-export async function record(
+/** Everything that was committed before the call. Works in a temporary directory below `parent`. */
+export async function takeCopy(
   servers: string,
-  directory: string,
-  flags: ScheduleFlags,
-  say: Say,
-): Promise<void> {
-  const { schedule, keep, timeout } = flags;
-  const login = `super:${randomUUID()}`;
-  const deadline = new Deadline(timeout * 1000, say);
-  const over = new AbortController();
-  for (const name of ['SIGINT', 'SIGTERM'] as const) {
-    process.once(name, () => {
-      deadline.giveUp(`Ended by ${name}`);
-      over.abort();
-    });
-  }
+  parent: string,
+  flags: FollowFlags,
+  deadline: Deadline,
+): Promise<StoredState> {
+  const work = fs.mkdtempSync(path.join(parent, '.unfinished-zabra-'));
   try {
-    const settings = settingsFor(login);
-    const { recorder, wantedZxid } = await follow(servers, directory, flags, deadline, settings);
-    try {
-      await recorder.caughtUp(wantedZxid, deadline);
-      deadline.end();
-      say(`Follows into "${directory}": a snapshot each ${schedule} s, ${keep} of them are kept`);
-      while (!over.signal.aborted) {
-        const isTaken = await takeSnapshot(recorder, login, say);
-        if (isTaken) purge(directory, directory, keep);
-        const next = pause(isTaken ? schedule * 1000 : AGAIN_MS, 'due', { signal: over.signal });
-        // Whoever watches over this command starts it again.
-        if ((await Promise.race([next.catch(() => 'due'), recorder.ended])) !== 'due') {
-          throw new Error('The server that follows has ended by itself');
-        }
-      }
-    } finally {
-      await recorder.stop().catch((error: Error) => say(error.message));
+    const { recorder, wantedZxid } = await follow(servers, work, flags, deadline, false);
+    const zxid = await recorder.record(wantedZxid, deadline);
+    const { state } = (await loadHistory(work, null)).store;
+    const epoch = epochOf(zxid);
+    if (state.lastProcessedZxid >= zxid || counterOf(zxid) === 0) {
+      return { state, timeMs: null, epoch, notes: [], damage: [] };
     }
+    throw new Error(`Cannot back up: the recorder's files end before ${hex(zxid)}`);
   } finally {
-    deadline.end();
-  }
-}
-
-function settingsFor(login: string): RecorderOptions['more'] {
-  return {
-    'admin.enableServer': true,
-    'admin.serverAddress': '127.0.0.1',
-    'admin.serverPort': 0,
-    'admin.snapshot.intervalInMS': 0,
-    'DigestAuthenticationProvider.superDigest': digestIdentity(login, 'SHA1', nodeHashes),
-    // None but those of the schedule.
-    snapCount: 2 ** 31 - 1,
-    'autopurge.purgeInterval': 0,
-  };
-}
-
-/** False while the ensemble has no leader; the log goes on when it has one. */
-async function takeSnapshot(recorder: Recorder, login: string, say: Say): Promise<boolean> {
-  const now = new Date().toISOString();
-  try {
-    say(`${now} snapshot of ${await recorder.takeSnapshot(login)}`);
-    return true;
-  } catch (error) {
-    say(`${now} ${(error as Error).message}`);
-    return false;
+    fs.rmSync(work, { recursive: true, force: true });
   }
 }

@@ -1,19 +1,20 @@
-/** `zabra snapshot restore`: into the data directory of a server that has none, or over a tree. */
+/** `zabra snapshot restore`: into the empty directories of a server, or over a running tree. */
 
 import fs from 'node:fs';
-import { zxidToHex } from '@zabra/protocol';
-import { parseMoment } from '../offline/cut.ts';
+import { hex } from '../archive/manifest.ts';
+import type { StoredState } from '../offline/stored-history.ts';
 import { Progress } from '../progress.ts';
+import { timeText } from '../quantities.ts';
 import type { SessionFlags } from '../session-flags.ts';
 import { openTarget } from '../tree/open-tree.ts';
 import { insideFile } from '../tree/place.ts';
 import { StoredTree } from '../tree/stored-tree.ts';
-import { copy } from '../tree/writing.ts';
-import { restoreFiles } from './first-files.ts';
-import { loadStored, type StoredState } from './stored-state.ts';
+import { copy, type CopyFlags } from '../tree/writing.ts';
+import { loadBackup } from './backup.ts';
+import type { Wanted } from './snapshot-backup.ts';
+import { type FilesFlags, restoreFiles } from './first-files.ts';
 
-export interface RestoreFlags extends SessionFlags {
-  readonly at?: string;
+export interface RestoreFlags extends SessionFlags, Wanted, FilesFlags, CopyFlags {
   readonly yes?: boolean;
 }
 
@@ -25,23 +26,23 @@ export async function restore(
   flags: RestoreFlags,
   say: Say,
 ): Promise<void> {
-  const { file, path: root } = insideFile(from) ?? { file: from, path: '/' };
-  const stored = await loadStored(file, flags.at);
-  const when = stored.timeMs === null ? '' : ` of ${isoText(stored.timeMs)}`;
-  const zxid = zxidToHex(stored.state.lastProcessedZxid);
-  const moment = flags.at === undefined ? null : parseMoment(flags.at);
-  const until = moment !== null && 'timeMs' in moment ? ` up to ${isoText(moment.timeMs)}` : '';
-  say(`"${file}" is whole${until}; its last transaction is 0x${zxid}${when}`);
-  if (/:\d+(?:[,/]|$)/.test(to) && !fs.existsSync(to)) {
-    await restoreOver(stored, root, to, flags, say);
-    return;
+  const whole = { file: from, path: '/' };
+  const { file, path: root } = fs.existsSync(from) ? whole : (insideFile(from) ?? whole);
+  const isLive = /^[^/]*:\d+(?:[,/]|$)/.test(to) && !fs.existsSync(to);
+  if (!isLive && root !== '/') {
+    throw new Error(`Cannot restore "${root}" alone into files: name servers`);
   }
-  if (root !== '/') throw new Error(`Cannot restore "${root}" alone into files: name servers`);
-  await restoreFiles(stored, to, say);
-}
-
-function isoText(timeMs: number): string {
-  return new Date(timeMs).toISOString();
+  if (isLive && (flags.epoch !== undefined || flags.keepSessions === true)) {
+    throw new Error('Cannot use --epoch or --keep-sessions over running servers');
+  }
+  const stored = await loadBackup(file, flags);
+  const { state, timeMs, notes, damage } = stored;
+  const when = timeMs === null ? '' : ` of ${timeText(timeMs)}`;
+  say(`Read "${file}" up to its transaction ${hex(state.lastProcessedZxid)}${when}`);
+  for (const text of damage) say(`Warning: ${text}. This moment does not depend on it`);
+  for (const note of notes) say(note);
+  if (isLive) await restoreOver(stored, root, to, flags, say);
+  else await restoreFiles(file, stored, to, flags, say);
 }
 
 /** As `tree cp --mirror`, from the backup. */
@@ -56,7 +57,7 @@ async function restoreOver(
   try {
     const dryRun = flags.yes !== true;
     const from = { tree: new StoredTree(state.database.tree), root };
-    const how = { dryRun, mirror: true, brief: true };
+    const how = { ...flags, dryRun, mirror: true, brief: true };
     await copy(from, target, how, new Progress('Looked at'), (text) => say(text.trimEnd()));
     if (dryRun) say('Nothing has changed. Add --yes to do it');
   } finally {

@@ -1,18 +1,21 @@
-/** `zabra snapshot save`: a snapshot out of files, of running servers, or one after another. */
+/** `zabra snapshot save`: one snapshot of running servers or of another backup, or a schedule. */
 
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import process from 'node:process';
-import { zxidToHex } from '@zabra/protocol';
-import type { ReplicatedState } from '../../ops/replicated-state.ts';
+import { snapshotName } from '../../log/file-names.ts';
+import { hex } from '../archive/manifest.ts';
 import { Deadline } from '../deadline.ts';
-import { follow, record, type ScheduleFlags } from './following.ts';
+import { makePrivateDirectory } from '../new-file.ts';
+import type { StoredState } from '../offline/stored-history.ts';
+import { loadBackup } from './backup.ts';
+import type { Wanted } from './snapshot-backup.ts';
+import { takeCopy } from './following.ts';
+import { record, type ScheduleFlags } from './schedule.ts';
 import { writeSnapshot } from './snapshot-output.ts';
-import { isStored, loadStored, type StoredState } from './stored-state.ts';
 
-export interface SaveFlags extends Omit<ScheduleFlags, 'schedule'> {
-  readonly at?: string;
+export interface SaveFlags extends Omit<ScheduleFlags, 'schedule'>, Wanted {
   readonly schedule?: number;
 }
 
@@ -20,43 +23,42 @@ type Say = (line: string) => void;
 
 export async function save(from: string, to: string, flags: SaveFlags, say: Say): Promise<void> {
   const { schedule } = flags;
+  const isStored = fs.existsSync(from);
+  const refuse = (reason: string): never => {
+    throw new Error(`Cannot save "${from}": ${reason}`);
+  };
+  if (!isStored && /^[./]/.test(from)) refuse('there is no such file');
+  if (!isStored && (flags.moment !== null || flags.timeline !== undefined)) {
+    refuse('--at and --timeline need a backup; running servers have only the present');
+  }
+  if (!isStored && from.includes('/')) say('Ignoring the chroot: a backup holds the whole tree');
   if (schedule !== undefined) {
+    if (isStored || to === '-') refuse('--schedule needs running servers and a directory');
     await record(from, to, { ...flags, schedule }, say);
     return;
   }
-  const { state } = await stateOf(from, flags, say);
-  const file = await writeState(state, to);
-  const what = `0x${zxidToHex(state.lastProcessedZxid)}, ${state.database.tree.nodes.count} znodes`;
-  say(`Saved ${what}, to "${file}"`);
-}
-
-/** The file that it was written to. */
-async function writeState(state: ReplicatedState, to: string): Promise<string> {
-  const isDirectory = to.endsWith('/') || (isStored(to) && fs.statSync(to).isDirectory());
-  if (isDirectory) fs.mkdirSync(to, { recursive: true });
-  const name = `snapshot.${zxidToHex(state.lastProcessedZxid)}`;
-  const file = isDirectory ? path.join(to, name) : to;
+  const { state, notes, damage } = isStored
+    ? await loadBackup(from, flags)
+    : await copyOfServers(from, flags, say);
+  for (const line of [...damage.map((text) => `Warning: ${text}`), ...notes]) say(line);
+  const zxid = state.lastProcessedZxid;
+  const file = fileFor(to, zxid);
   await writeSnapshot(file, state);
-  return file;
+  say(`Saved ${hex(zxid)}, ${state.database.tree.nodes.count} znodes, to "${file}"`);
 }
 
-async function stateOf(from: string, flags: SaveFlags, say: Say): Promise<StoredState> {
-  if (isStored(from)) return await loadStored(from, flags.at);
-  if (/^[./]/.test(from)) throw new Error(`Cannot save "${from}": there is no such file`);
-  if (flags.at !== undefined) {
-    throw new Error(`Cannot save "${from}" as of "${flags.at}": running servers have the present`);
-  }
-  const work = fs.mkdtempSync(path.join(os.tmpdir(), 'zabra-snapshot-'));
+function fileFor(to: string, zxid: number): string {
+  const isDirectory = to.endsWith('/') || fs.statSync(to, { throwIfNoEntry: false })?.isDirectory();
+  if (/\.snappy$/i.test(to)) throw new Error(`Cannot write "${to}": only .gz is compressed`);
+  if (isDirectory !== true) return to;
+  makePrivateDirectory(to);
+  return path.join(to, snapshotName(zxid));
+}
+
+async function copyOfServers(servers: string, flags: SaveFlags, say: Say): Promise<StoredState> {
   const deadline = new Deadline(flags.timeout * 1000, say);
   for (const name of ['SIGINT', 'SIGTERM'] as const) {
     process.once(name, () => deadline.giveUp(`Ended by ${name}`));
   }
-  try {
-    const { recorder, wantedZxid } = await follow(from, work, flags, deadline);
-    await recorder.record(wantedZxid, deadline);
-    return await loadStored(work, undefined);
-  } finally {
-    deadline.end();
-    fs.rmSync(work, { recursive: true, force: true });
-  }
+  return await takeCopy(servers, os.tmpdir(), flags, deadline).finally(() => deadline.end());
 }

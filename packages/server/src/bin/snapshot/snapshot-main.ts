@@ -1,22 +1,23 @@
-/**
- * `zabra snapshot`: backups of ensembles, Apache's or ours. A backup is what a server starts from:
- * a snapshot, or a data directory, whose log leads to any moment behind its first snapshot.
- */
+/** `zabra snapshot`: the options of the backup commands, for Apache's ensembles and ours. */
 
 import process from 'node:process';
-import { zxidToHex } from '@zabra/protocol';
+import { type HostPort, parseHostPort } from '@zabra/protocol';
 import { Command, InvalidArgumentError } from 'commander';
-import { sizeText } from '../progress.ts';
+import { parseMoment } from '../offline/cut.ts';
+import { parseCount, parseSeconds } from '../quantities.ts';
 import { endWith } from '../refusal.ts';
-import { withSession } from '../session-flags.ts';
+import { withSession } from '../session-options.ts';
+import { withCounters } from '../tree/counter-options.ts';
 import { sayClearly } from '../tree/failure.ts';
+import type { Wanted } from './snapshot-backup.ts';
 import { describe } from './description.ts';
 import { restore, type RestoreFlags } from './restoring.ts';
 import { save, type SaveFlags } from './saving.ts';
-import { loadStored } from './stored-state.ts';
+import { verify } from './verifying.ts';
 
 const EXIT_FAILED = 1;
-const SECONDS = { s: 1, m: 60, h: 3600, d: 86_400 } as const;
+
+type Typed<Flags> = Omit<Flags, 'moment'> & { readonly at?: string };
 
 const say = (line: string): void => void process.stdout.write(`${line}\n`);
 /** For a command whose output is data. */
@@ -24,56 +25,73 @@ const sayAside = (line: string): void => void process.stderr.write(`${line}\n`);
 
 export async function runSnapshot(args: readonly string[]): Promise<void> {
   const program = new Command('zabra snapshot')
-    .description('backups: taken from running servers, looked at, restored to any moment')
+    .description('save, inspect, verify and restore backups')
     .showHelpAfterError();
-  withSession(program.command('save <from> <to>'))
-    .description('from host:port, a data directory or a zoo.cfg, to a file, a directory/ or -')
-    .option('--at <time>', 'of a data directory: 2026-12-24T10:00:05Z, 10:00:05 or a zxid as 0x1f')
-    .option('--schedule <time>', 'go on: the whole log, and a snapshot each 1h, 30m, ...', seconds)
-    .option('--keep <count>', 'of those of a schedule', number, 24)
-    .option('--config <path>', 'what members share, for TLS between servers', '')
-    .option('--id <id>', 'of the server that follows for it; default: one that is free', number)
-    .option('--timeout <seconds>', 'how long it may take', number, 600)
-    .action((from: string, to: string, flags: SaveFlags) => {
-      return run(() => save(from, to, flags, to === '-' ? sayAside : say));
-    });
+  withMoment(withSession(program.command('save <from> <to>')))
+    .description('from host:port, a zoo.cfg or a backup, to a file, a directory/ or -')
+    .option('--schedule <duration>', 'keep recording, with a snapshot each 1h, 30m, ...', positive)
+    .option('--keep <count>', 'snapshots of a schedule; 0: all', parseCount, 24)
+    .option('--metrics <host:port>', 'serve /metrics of a schedule there', address)
+    .option('--config <path>', 'settings of the members, for TLS or SASL between servers', '')
+    .option('--id <id>', 'of the recorder; default: a random one', parseCount)
+    .option('--timeout <duration>', 'exit after so long without a result', positive, 600)
+    .action((from: string, to: string, flags: Typed<SaveFlags>, command: Command) =>
+      run(() => {
+        const idle = ['keep', 'metrics'].find((key) => command.getOptionValueSource(key) === 'cli');
+        if (idle !== undefined && flags.schedule === undefined) {
+          sayAside(`Ignoring --${idle}: it applies only with --schedule`);
+        }
+        return save(from, to, withParsed(flags), to === '-' ? sayAside : say);
+      }),
+    );
   program
     .command('show <backup>')
-    .description('what a snapshot or a data directory has, and back to when')
-    .action((backup: string) => run(() => describe(backup, say)));
-  program
-    .command('verify <backup>')
-    .description('reads all of it, with each checksum and each digest')
-    .option('--at <time>', 'up to there alone')
-    .action((backup: string, flags: { readonly at?: string }) => {
-      return run(async () => {
-        const { state } = await loadStored(backup, flags.at);
-        const { nodes } = state.database.tree;
-        const size = `${nodes.count} znodes, ${sizeText(nodes.contentBytes)}`;
-        say(`"${backup}" is whole up to 0x${zxidToHex(state.lastProcessedZxid)}: ${size}`);
-      });
-    });
-  withSession(program.command('restore <backup> <to>'))
-    .description('BACKUP or BACKUP:/path to an empty data directory, or over host:port/path')
-    .option('--at <time>', 'the last transaction that is not later; or a zxid')
+    .description('list the snapshots and the ranges that can be restored')
+    .option('--max-age <duration>', 'exit with 1 if a schedule is further behind', parseSeconds)
+    .action((backup: string, { maxAge }: { readonly maxAge?: number }) =>
+      run(() => describe(backup, maxAge ?? null, say)),
+    );
+  withMoment(program.command('verify <backup>'))
+    .description('read every byte; with --at, only what that moment needs')
+    .action((backup: string, flags: Typed<Wanted>) =>
+      run(() => verify(backup, withParsed(flags), say)),
+    );
+  withCounters(withMoment(withSession(program.command('restore <backup> <to>'))))
+    .description(
+      'BACKUP to a zoo.cfg or an empty data directory, or BACKUP:/path over host:port/path',
+    )
+    .option('--epoch <number>', 'the new epoch; default: above all that are known', parseCount)
+    .option('--keep-sessions', 'only if no client has written since the backup')
     .option('--yes', 'over running servers: do it, and delete what the backup does not have')
-    .action((from: string, to: string, flags: RestoreFlags) => {
-      return run(() => restore(from, to, flags, say));
-    });
+    .action((from: string, to: string, flags: Typed<RestoreFlags>) =>
+      run(() => restore(from, to, withParsed(flags), say)),
+    );
   await program.parseAsync([...args], { from: 'user' });
+}
+
+function withMoment(command: Command): Command {
+  return command
+    .option('--at <moment>', '2026-12-24T10:00:05Z, 10:00:05, or a zxid such as 0x1f')
+    .option('--timeline <number>', 'of a schedule, as show lists them', parseCount)
+    .option('--accept-inexact', 'use a snapshot that Apache wrote while its data changed');
+}
+
+function withParsed<Flags extends { readonly at?: string }>(flags: Flags) {
+  return { ...flags, moment: flags.at === undefined ? null : parseMoment(flags.at) };
 }
 
 function run(work: () => Promise<void>): Promise<void> {
   return endWith(EXIT_FAILED, () => work().catch(sayClearly));
 }
 
-function number(text: string): number {
-  if (/^\d{1,9}$/.test(text)) return Number(text);
-  throw new InvalidArgumentError(`It is "${text}", wanted a whole number`);
+function positive(text: string): number {
+  const seconds = parseSeconds(text);
+  if (seconds > 0) return seconds;
+  throw new InvalidArgumentError(`It is "${text}", expected at least 1s`);
 }
 
-function seconds(text: string): number {
-  const [, count, unit] = /^(\d{1,6})([smhd])$/.exec(text) ?? [];
-  if (count === undefined) throw new InvalidArgumentError(`It is "${text}", wanted 30m, 1h or 1d`);
-  return Number(count) * SECONDS[unit as keyof typeof SECONDS];
+function address(text: string): HostPort {
+  const at = parseHostPort(text);
+  if (at !== null) return at;
+  throw new InvalidArgumentError(`It is "${text}", expected host:port`);
 }

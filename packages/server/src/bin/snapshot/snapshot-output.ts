@@ -18,14 +18,14 @@ const NOTHING: DiskReader = { list: () => [], sizeBytes: () => -1, read: () => 0
 
 /** Writes it, and reads it again: a backup that cannot be read is none. `-` is standard output. */
 export async function writeSnapshot(file: string, state: ReplicatedState): Promise<void> {
-  await writeNewFile(file, snapshotBytes(state));
-  if (file === '-') return;
-  const directory = path.dirname(path.resolve(file));
-  const reader = new FileReader({ snap: directory, log: directory });
-  const check = new SnapshotCheck(new SnapshotSource(reader, path.basename(file)));
-  const found = check.step(Number.POSITIVE_INFINITY);
-  reader.close();
-  if (found !== 'good') throw new Error(`Cannot use "${file}": it is not what was written there`);
+  await writeNewFile(file, snapshotBytes(state), (written) => {
+    const directory = path.dirname(written);
+    const reader = new FileReader({ snap: directory, log: directory });
+    const check = new SnapshotCheck(new SnapshotSource(reader, path.basename(written)));
+    const found = check.step(Number.POSITIVE_INFINITY);
+    reader.close();
+    if (found !== 'good') throw new Error(`Cannot write "${file}": it does not read back`);
+  });
 }
 
 /** In order. Streams take parts ahead, and the writer fills its buffers again: each is a copy. */

@@ -7,9 +7,9 @@ import { type Order, ROWS_MAX } from '../../peer/view/activity-report.ts';
 import { WINDOW_MS } from '../../peer/view/activity.ts';
 import { findMembers } from '../members/members.ts';
 import { endWith } from '../refusal.ts';
-import { identities, type SessionFlags, withSession } from '../session-flags.ts';
+import { type SessionFlags, wordTlsOf } from '../session-flags.ts';
+import { withSession } from '../session-options.ts';
 import { writeUnescaped } from '../terminal.ts';
-import { wordTls } from '../word-main.ts';
 import { mergeActivity } from './ensemble-activity.ts';
 import { askActivity } from './member-activity.ts';
 import { topTables } from './top-table.ts';
@@ -51,12 +51,10 @@ export async function runTop(args: readonly string[]): Promise<void> {
 }
 
 async function show(servers: string, flags: TopFlags): Promise<void> {
-  const { json = false, once = false, secure = false, sort, limit } = flags;
+  const { json = false, once = false, sort, limit } = flags;
   const isScreen = process.stdout.isTTY && !json;
   const refreshes = flags.watch === true || (isScreen && !once);
-  // The search for members ignores errors, and would hide a mistake in --auth.
-  identities(flags);
-  const tls = wordTls(secure);
+  const tls = wordTlsOf(flags);
   let places = await findMembers(servers, flags);
   for (let count = 1; ; count++) {
     const members = await Promise.all(places.map((place) => askActivity(place, tls)));

@@ -1,21 +1,22 @@
-/**
- * An entry of an ACL as a word, `scheme:id:perms` with perms out of `cdrwa`, as zkCli.sh has it.
- */
+/** One entry of an ACL as `scheme:id:perms`, with perms out of `cdrwa`, as in zkCli.sh. */
 
-import type { Acl } from '@zabra/client';
+import { type Acl, Perms } from '@zabra/client';
 import { formatPerms, parseAcl } from '../shell/acl-commands.ts';
 
+/** Servers store any int as permissions; those without letters are written as a number. */
 export function aclWord({ scheme, id, perms }: Acl): string {
-  return `${scheme}:${id ?? ''}:${formatPerms(perms)}`;
+  return `${scheme}:${id ?? ''}:${(perms & ~Perms.ALL) === 0 ? formatPerms(perms) : perms}`;
 }
 
-/** Throws with what is wrong with it. */
+/** Throws what is wrong with it. The id may contain commas, as an X.509 name does. */
 export function aclOfWord(word: string): Acl {
-  const complaints: string[] = [];
-  const [acl, ...more] = parseAcl(word, (line) => complaints.push(line));
-  if (acl === undefined || more.length > 0 || complaints.length > 0) {
-    const found = complaints[0] ?? 'it is not one entry';
-    throw new Error(`the ACL "${word}" cannot be read: ${found}, wanted scheme:id:cdrwa`);
-  }
-  return acl;
+  const [, scheme, id = '', letters = ''] = /^([^:]+):(.*):([^:]*)$/s.exec(word) ?? [];
+  const refuse = (reason: string): never => {
+    throw new Error(`the ACL "${word}" cannot be read: ${reason}, expected scheme:id:cdrwa`);
+  };
+  if (scheme === undefined) return refuse('it does not have three parts');
+  if (/:[cdrwa]+, ?(?:world|auth|digest|ip|sasl|x509):/.test(id)) refuse('it is not one entry');
+  if (/^-?\d{2,10}$|^-\d$/.test(letters)) return { perms: Number(letters) | 0, scheme, id };
+  const [{ perms } = refuse('the permissions are not letters')] = parseAcl(`::${letters}`, refuse);
+  return { perms, scheme, id };
 }

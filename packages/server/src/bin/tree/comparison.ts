@@ -1,30 +1,29 @@
 /** What makes two znodes different, and the children that two trees are compared by. */
 
 import type { Acl } from '@zabra/client';
-import { everyChild, type Visit } from './walk.ts';
 import type { Subtree, Znode } from './znode.ts';
 
 export type Difference = 'data' | 'ACL' | 'counter';
 
-/** Of its own every ensemble has this; nothing of it is copied. */
-const OWN_NAME = 'zookeeper';
+/** Every ensemble has its own znode of this name below the root. */
+export const SYSTEM_NAME = 'zookeeper';
 
 /**
  * What `to` lacks to be as `from`. A counter that has gone on is none: no number comes twice. Nor
  * is the kind: no server says which znodes are containers or have a time to live.
  */
 export function differences(from: Znode, to: Znode): readonly Difference[] {
-  if (from.isImplied || to.isImplied) return [];
   const found: Difference[] = [];
-  if (!isSameData(from.data, to.data)) found.push('data');
+  if (isOtherData(from, to)) found.push('data');
   if (isOtherAcl(from.acl, to.acl)) found.push('ACL');
-  if (from.counter > to.counter) found.push('counter');
+  if (from.counter > to.counter && !to.isDataOmitted) found.push('counter');
   return found;
 }
 
-export function isSameData(one: Uint8Array | null, other: Uint8Array | null): boolean {
-  if (one === null || other === null) return one === other;
-  return Buffer.compare(one, other) === 0;
+export function isOtherData(one: Znode, other: Znode): boolean {
+  if (one.isDataOmitted || other.isDataOmitted) return false;
+  if (one.data === null || other.data === null) return one.data !== other.data;
+  return Buffer.compare(one.data, other.data) !== 0;
 }
 
 /** One of which nothing is said is no other. */
@@ -42,11 +41,20 @@ export function lasting(znode: Znode | null | undefined): Znode | null {
   return znode === undefined || znode?.kind === 'ephemeral' ? null : znode;
 }
 
-/** For `walk`: all children but what each ensemble has of its own. */
-export function comparedChildren(subtrees: readonly Subtree[]): typeof everyChild {
-  const isWhole = subtrees.some(({ root }) => root === '/');
-  return (visit: Visit) => {
-    const names = everyChild(visit);
-    return isWhole && visit.path === '' ? names.filter((name) => name !== OWN_NAME) : names;
+/** The ensemble's own znodes are never copied or compared. */
+export function withoutSystemZnode(subtree: Subtree): Subtree {
+  const isWhole = subtree.root === '/' && subtree.tree.hasSystemZnode;
+  return isWhole ? withoutChild(subtree, SYSTEM_NAME, false) : subtree;
+}
+
+/** The subtree as if its root lacked that child. `isCounted`: it has raised the counter. */
+export function withoutChild({ tree, root }: Subtree, name: string, isCounted: boolean): Subtree {
+  const hide = (znode: Znode | null): Znode | null => {
+    if (znode === null || !znode.children.includes(name)) return znode;
+    const children = znode.children.filter((child) => child !== name);
+    return { ...znode, children, counter: znode.counter - Number(isCounted) };
   };
+  const read: typeof tree.read = async (paths) =>
+    (await tree.read(paths)).map((znode, index) => (paths[index] === root ? hide(znode) : znode));
+  return { tree: { hasSystemZnode: false, read, close: () => tree.close() }, root };
 }

@@ -4,6 +4,10 @@ import { isZooKeeperError } from '@zabra/client';
 
 const IN_MULTI = /^Cannot run the multi: operation \d+ of \d+: c/;
 
+export function hasCode(error: unknown, code: string): boolean {
+  return isZooKeeperError(error) && error.code === code;
+}
+
 /** Throws it again, with what helps. */
 export function sayClearly(error: unknown): never {
   if (!isZooKeeperError(error)) throw error;

@@ -19,10 +19,11 @@ const LOCKED: Znode = {
   version: 0,
   mtimeMs: 0,
   children: [],
-  isImplied: false,
+  isDataOmitted: false,
 };
 
 export class LiveTree implements TreeSource {
+  readonly hasSystemZnode = true;
   readonly client: ZooKeeperClient;
   readonly #readsAcls: boolean;
   /** What this session may not read; where ACLs are not read either, it is looked over. */
@@ -68,7 +69,7 @@ export class LiveTree implements TreeSource {
       ]);
       const hasChildren = stat.numChildren > 0;
       const { children } = hasChildren ? await this.client.getChildren(path) : { children: [] };
-      return { data, acl, children, ...factsOf(stat), isImplied: false };
+      return { data, acl, children, ...factsOf(stat), isDataOmitted: false };
     } catch (error) {
       if (!isZooKeeperError(error)) throw error;
       if (error.code === 'NONODE') return null;

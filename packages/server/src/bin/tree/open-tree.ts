@@ -1,14 +1,18 @@
 /** From a place, as somebody typed it, to the tree that is there. */
 
 import fs from 'node:fs';
-import path from 'node:path';
-import { isHistory, loadHistory } from '../offline/stored-history.ts';
+import process from 'node:process';
+import { pipeline } from 'node:stream';
+import { createGunzip } from 'node:zlib';
+import { isHistory } from '../offline/stored-history.ts';
+import { Progress } from '../progress.ts';
 import { openSession, type SessionFlags } from '../session-flags.ts';
+import { loadBackup } from '../snapshot/backup.ts';
 import { readSnapshotFile } from '../tools/snapshot-file.ts';
+import { readExport } from './export-file.ts';
 import { LiveTree } from './live-tree.ts';
 import { parsePlace, type Place } from './place.ts';
 import { StoredTree } from './stored-tree.ts';
-import { WrittenTree } from './written-tree.ts';
 import type { Subtree, TreeSource } from './znode.ts';
 
 const SNAPSHOT_MAGIC = 'ZKSN';
@@ -23,6 +27,11 @@ export async function openSubtree(
   return { tree: await openLive(place, flags, readsAcls), root: place.path };
 }
 
+/** For an argument that names a file, or a path within one. */
+export function placeOfFile(text: string): string {
+  return text.includes(':/') && !fs.existsSync(text) ? text : `${text}:/`;
+}
+
 /** Throws for a place that cannot be written to. */
 export async function openTarget(
   text: string,
@@ -35,30 +44,46 @@ export async function openTarget(
 
 async function openLive({ servers }: Place, flags: SessionFlags, readsAcls: boolean) {
   const client = await openSession(servers, flags);
-  // What another command has written is there, whichever member this is.
-  await client.sync();
+  try {
+    // What another command has written is there, whichever member this is.
+    await client.sync();
+  } catch (error) {
+    client.abandon();
+    throw error;
+  }
   return new LiveTree(client, readsAcls);
 }
 
 async function openFile(file: string): Promise<TreeSource> {
+  const readText = (chunks: AsyncIterable<Uint8Array>): Promise<TreeSource> =>
+    readExport(chunks, file, new Progress('Read').onZnode);
+  if (file === '-') return await readText(process.stdin);
   if (!fs.existsSync(file)) throw new Error(`Cannot read "${file}": there is no such file`);
   if (isHistory(file)) {
-    const { store } = await loadHistory(file, null);
-    return new StoredTree(store.state.database.tree);
+    const { state, notes, damage } = await loadBackup(file, { moment: null });
+    for (const note of [...damage, ...notes]) process.stderr.write(`${note}\n`);
+    return new StoredTree(state.database.tree);
   }
-  if (isSnapshot(file)) return new StoredTree(readSnapshotFile(file).tree);
-  return new WrittenTree(fs.readFileSync(file), file);
+  // A pipe can be read only once.
+  if (fs.statSync(file).isFile() && (await isSnapshot(file))) {
+    return new StoredTree(readSnapshotFile(file).tree);
+  }
+  return await readText(chunksOf(file));
 }
 
-/** Compressed ones are known by their names, as to servers. */
-function isSnapshot(file: string): boolean {
-  if (/\.(?:gz|snappy)$/i.test(path.basename(file))) return true;
-  const head = Buffer.alloc(SNAPSHOT_MAGIC.length);
-  const fd = fs.openSync(file, 'r');
+async function* chunksOf(file: string): AsyncGenerator<Buffer, void, void> {
+  const stream = fs.createReadStream(file);
   try {
-    fs.readSync(fd, head, 0, head.length, 0);
-  } finally {
-    fs.closeSync(fd);
+    yield* /\.gz$/i.test(file) ? pipeline(stream, createGunzip(), () => {}) : stream;
+  } catch (error) {
+    throw new Error(`Cannot read "${file}": ${(error as Error).message}`, { cause: error });
   }
-  return head.toString('latin1') === SNAPSHOT_MAGIC;
+}
+
+async function isSnapshot(file: string): Promise<boolean> {
+  if (/\.snappy$/i.test(file)) return true;
+  for await (const chunk of chunksOf(file)) {
+    return chunk.toString('latin1', 0, SNAPSHOT_MAGIC.length) === SNAPSHOT_MAGIC;
+  }
+  return false;
 }

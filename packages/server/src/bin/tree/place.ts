@@ -29,6 +29,8 @@ export function parsePlace(text: string): Place {
 /** `FILE:/path`; null for any other place. */
 export function insideFile(text: string): Pick<Place, 'file' | 'path'> | null {
   const [, file, path] = /^([^]*?[^/]):(\/[^]*)$/.exec(text) ?? [];
+  // `zk1:2181/a:/b` is a znode whose name ends with a colon.
+  if (/^[^/]+:\d+\//.test(file ?? '') && !fs.existsSync(file ?? '')) return null;
   return file === undefined || path === undefined ? null : { file, path };
 }
 

@@ -1,13 +1,15 @@
-/** The commands that look at a tree: `ls`, `find`, `grep`, `top`, `diff` and `export`. */
+/** The commands that look at a tree: `ls`, `get`, `find`, `grep`, `top` and `diff`. */
 
+import process from 'node:process';
 import { gunzipSync } from 'node:zlib';
 import { columns, counted, type Progress, sizeText } from '../progress.ts';
-import { comparedChildren, differences, lasting } from './comparison.ts';
+import { differences, lasting, withoutSystemZnode } from './comparison.ts';
+import { indentJson } from './json-layout.ts';
 import { Ancestors, everyChild, walk } from './walk.ts';
-import { counterText, firstLine, LAST_LINE, znodeText } from './written-tree.ts';
+import type { Say } from './writing.ts';
 import { pathAt, type Subtree, type Znode } from './znode.ts';
 
-export type Say = (text: string) => void;
+const UNPACKED_BYTES_MAX = 256 << 20;
 
 export interface ListFlags {
   readonly long?: boolean;
@@ -55,6 +57,14 @@ function longLine({ kind, data, children, version, mtimeMs }: Znode): string {
     `v${version}`.padStart(6),
   ];
   return [kind.padEnd(10), ...numbers, time.padEnd(20)].join(' ');
+}
+
+/** Writes the data to standard output; `isText`: unpacked, and JSON indented. */
+export async function get(subtree: Subtree, isText: boolean): Promise<void> {
+  const [znode] = await subtree.tree.read([subtree.root]);
+  const { data } = await there(subtree, znode);
+  const text = isText ? indentJson(readable(data).toString()).replace(/(?<!\n)$/, '\n') : null;
+  process.stdout.write(text ?? data ?? '');
 }
 
 export interface FindFlags {
@@ -133,11 +143,11 @@ function plain(line: string): string {
 }
 
 /** Unpacked, where it is packed by gzip. */
-export function readable(data: Uint8Array | null): Buffer {
+function readable(data: Uint8Array | null): Buffer {
   const bytes = Buffer.from(data ?? []);
   if (bytes[0] !== 0x1f || bytes[1] !== 0x8b) return bytes;
   try {
-    return gunzipSync(bytes);
+    return gunzipSync(bytes, { maxOutputLength: UNPACKED_BYTES_MAX });
   } catch {
     return bytes;
   }
@@ -206,8 +216,8 @@ export async function diff(
     isDifferent = true;
     say(`${line}\n`);
   };
-  const subtrees = [from, to];
-  for await (const { path, found } of walk(subtrees, comparedChildren(subtrees), progress.signal)) {
+  const subtrees = [from, to].map(withoutSystemZnode);
+  for await (const { path, found } of walk(subtrees, everyChild, progress.signal)) {
     const [one, other] = [lasting(found[0]), lasting(found[1])];
     progress.onZnode(one?.data?.length ?? 0);
     const name = path || '/';
@@ -221,39 +231,4 @@ export async function diff(
     }
   }
   return isDifferent;
-}
-
-interface Counted {
-  readonly path: string;
-  readonly counter: number;
-  /** Children; others are gone, or do not last. */
-  writtenCount: number;
-}
-
-/** See `written-tree`; ephemerals are left out. */
-export async function* exportTree(
-  subtree: Subtree,
-  place: string,
-  progress: Progress,
-): AsyncGenerator<string, void, void> {
-  const above = new Ancestors<Counted>();
-  const ofCounters = function* (path: string | null): Generator<string, void, void> {
-    for (const { path: left, counter, writtenCount } of above.left(path)) {
-      if (counter > writtenCount) yield counterText(left || '/', counter);
-    }
-  };
-  const children = comparedChildren([subtree]);
-  yield firstLine(place);
-  for await (const { path, found } of walk([subtree], children, progress.signal)) {
-    const znode = lasting(found[0]);
-    if (path === '' && znode === null) await there(subtree, null);
-    yield* ofCounters(path);
-    if (znode === null) continue;
-    progress.onZnode(znode.data?.length ?? 0);
-    yield znodeText(path || '/', znode);
-    if (above.parent !== undefined) above.parent.writtenCount++;
-    above.enter({ path, counter: znode.counter, writtenCount: 0 });
-  }
-  yield* ofCounters(null);
-  yield LAST_LINE;
 }

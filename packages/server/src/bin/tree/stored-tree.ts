@@ -7,6 +7,7 @@ import { kindOf, type TreeSource, type Znode } from './znode.ts';
 const LENGTH_BYTES = 4;
 
 export class StoredTree implements TreeSource {
+  readonly hasSystemZnode = true;
   readonly #tree: DataTree;
   readonly #writer = new JuteWriter(1024);
 
@@ -36,7 +37,7 @@ export class StoredTree implements TreeSource {
       version: nodes.version(ref),
       mtimeMs: nodes.mtimeMs(ref),
       children,
-      isImplied: false,
+      isDataOmitted: false,
     };
   }
 

@@ -6,13 +6,14 @@ import { connect, type ZooKeeperClient } from '@zabra/client';
 import fc from 'fast-check';
 import { startServers, type TestServers } from '../../testing/index.ts';
 import { Progress } from '../progress.ts';
+import { readExport } from './export-file.ts';
 import { LiveTree } from './live-tree.ts';
+import { move } from './moving.ts';
 import { diff } from './reading.ts';
 import { TreeCopy } from './tree-copy.ts';
 import { contentsOf, PlainTree, TREES } from './trees.test-kit.ts';
 import { type Change, TreeWriter } from './tree-writer.ts';
-import { WrittenTree } from './written-tree.ts';
-import { copy, move } from './writing.ts';
+import { copy } from './writing.ts';
 
 let servers: TestServers;
 let client: ZooKeeperClient;
@@ -59,8 +60,8 @@ describe('TreeCopy', () => {
           to,
           meanwhileAcl: [{ scheme: 'auth', id: '', perms: 31 }],
           isMirror: false,
-          signal: progress.signal,
-          onZnode: silent,
+          counterLimit: 100,
+          progress,
         };
         for (const left of [first, second]) {
           const target = new BrittleWriter(left);
@@ -120,7 +121,7 @@ it('a text that says nothing of an ACL leaves it alone', async () => {
   const acl = [{ scheme: 'ip', id: '127.0.0.1', perms: 31 }];
   const kept = { '/s': { data: Buffer.from('one'), acl } };
   await copy({ tree: new PlainTree(kept), root: '/' }, to, {}, progress, silent);
-  const text = new WrittenTree(Buffer.from('/s: two\n/new: x\n'), 'x.yaml');
+  const text = await readExport([Buffer.from('/s: two\n/new: x\n')], 'x.yaml');
   await copy({ tree: text, root: '/' }, to, {}, progress, silent);
   assert.deepEqual((await client.getACL(`${to.root}/s`)).acl, acl);
   assert.equal(Buffer.from((await client.getData(`${to.root}/s`)).data ?? []).toString(), 'two');

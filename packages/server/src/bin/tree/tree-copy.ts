@@ -6,16 +6,10 @@
  */
 
 import { type Acl, OPEN_ACL_UNSAFE } from '@zabra/client';
-import {
-  aclKey,
-  comparedChildren,
-  differences,
-  isOtherAcl,
-  isSameData,
-  lasting,
-} from './comparison.ts';
+import type { Progress } from '../progress.ts';
+import { aclKey, differences, isOtherAcl, isOtherData, lasting } from './comparison.ts';
 import type { TreeTarget } from './tree-writer.ts';
-import { Ancestors, walk } from './walk.ts';
+import { Ancestors, everyChild, type Visit, walk } from './walk.ts';
 import { pathAt, type Subtree, type Znode } from './znode.ts';
 
 export interface CopyOptions {
@@ -26,9 +20,9 @@ export interface CopyOptions {
   readonly meanwhileAcl: readonly Acl[];
   /** What only the target has is deleted. */
   readonly isMirror: boolean;
-  readonly signal: AbortSignal;
-  /** Called for each znode that was looked at. */
-  readonly onZnode: (bytes: number) => void;
+  /** The most that one sequence counter is raised by; null: none is raised. */
+  readonly counterLimit: number | null;
+  readonly progress: Progress;
 }
 
 export interface Copied {
@@ -37,6 +31,10 @@ export interface Copied {
   deletedCount: number;
   sameCount: number;
   ephemeralCount: number;
+  /** What a mirror could not delete, because ephemerals are below it. */
+  readonly kept: string[];
+  /** What could not be copied, as sentences. Everything else was. */
+  readonly failures: string[];
 }
 
 interface Place {
@@ -48,6 +46,7 @@ interface Place {
   /** Data and ACL are still to come. */
   readonly isHeldBack: boolean;
   createdBelow: number;
+  hasEphemeralBelow: boolean;
 }
 
 const OPEN_KEY = aclKey(OPEN_ACL_UNSAFE);
@@ -61,6 +60,8 @@ export class TreeCopy {
     deletedCount: 0,
     sameCount: 0,
     ephemeralCount: 0,
+    kept: [],
+    failures: [],
   };
 
   constructor(options: CopyOptions) {
@@ -68,20 +69,20 @@ export class TreeCopy {
   }
 
   async run(): Promise<Copied> {
-    const { from, to, target, isMirror, signal, onZnode } = this.#options;
-    const every = comparedChildren([from, to]);
-    const ofSource = comparedChildren([from]);
-    const children: typeof every = isMirror
-      ? every
-      : ({ path, found }) => ofSource({ path, found: found.slice(0, 1) });
-    for await (const { path, found } of walk([from, to], children, signal)) {
+    const { from, to, target, isMirror, progress } = this.#options;
+    const children = (visit: Visit): readonly string[] => {
+      const [source, present] = visit.found;
+      if (present?.kind === 'ephemeral') return [];
+      return isMirror ? everyChild(visit) : (source?.children ?? []);
+    };
+    for await (const { path, found } of walk([from, to], children, progress.signal)) {
       for (const place of this.#above.left(path)) await this.#leave(place);
       const [source = null, present = null] = found;
       if (path === '' && lasting(source) === null) {
         throw new Error(`Cannot copy "${from.root}": it does not exist, or is ephemeral`);
       }
       await this.#visit(path, source, present);
-      onZnode(source?.data?.length ?? 0);
+      progress.onZnode(source?.data?.length ?? 0);
     }
     for (const place of this.#above.left(null)) await this.#leave(place);
     await target.end();
@@ -92,9 +93,11 @@ export class TreeCopy {
     const from = lasting(source);
     if (source !== null && from === null) this.#counts.ephemeralCount++;
     if (present?.kind === 'ephemeral') {
-      // One that only the target has goes with its session.
+      // It belongs to a session of the target, and ends with that.
+      this.#keepParent();
       if (from === null) return;
-      throw new Error(`Cannot copy to "${this.#at(path)}": there is an ephemeral`);
+      this.#counts.failures.push(`Cannot copy to "${this.#at(path)}": there is an ephemeral`);
+      return;
     }
     if (from !== null && present !== null) await this.#change(path, from, present);
     else if (from !== null) await this.#create(path, from);
@@ -127,31 +130,61 @@ export class TreeCopy {
       return;
     }
     this.#counts.changedCount++;
-    if (isSameData(from.data, present.data)) return;
+    if (!isOtherData(from, present)) return;
     await this.#options.target.write({ op: 'setData', path: this.#at(path), data: from.data });
   }
 
+  #keepParent(): void {
+    const { parent } = this.#above;
+    if (parent !== undefined) parent.hasEphemeralBelow = true;
+  }
+
   #enter(path: string, from: Znode | null, to: Znode | null, isHeldBack = false): void {
-    this.#above.enter({ path, from, to, isHeldBack, createdBelow: 0 });
+    this.#above.enter({ path, from, to, isHeldBack, createdBelow: 0, hasEphemeralBelow: false });
   }
 
   /** All below it is written. */
-  async #leave({ path, from, to, isHeldBack, createdBelow }: Place): Promise<void> {
+  async #leave(place: Place): Promise<void> {
+    const { path, from, to, isHeldBack, createdBelow } = place;
     const { target } = this.#options;
     const at = this.#at(path);
     if (from === null) {
-      this.#counts.deletedCount++;
-      await target.write({ op: 'delete', path: at });
+      await this.#delete(at, place);
       return;
     }
-    if (from.isImplied) return;
-    const missing = from.counter - (to?.counter ?? 0) - createdBelow;
-    if (missing > 0) await target.raiseCounter(at, missing);
+    await this.#raiseCounter(at, from.counter - (to?.counter ?? 0) - createdBelow);
     if (isHeldBack && from.data !== null) {
       await target.write({ op: 'setData', path: at, data: from.data });
     }
     if (isHeldBack || (to !== null && isOtherAcl(from.acl, to.acl)))
       await target.setAcl(at, from.acl);
+  }
+
+  async #delete(path: string, { to, hasEphemeralBelow }: Place): Promise<void> {
+    if (hasEphemeralBelow) {
+      this.#counts.kept.push(path);
+      this.#keepParent();
+      return;
+    }
+    this.#counts.deletedCount++;
+    await this.#options.target.write({ op: 'delete', path, version: to?.version });
+  }
+
+  async #raiseCounter(path: string, count: number): Promise<void> {
+    const { target, counterLimit, progress } = this.#options;
+    if (count <= 0 || counterLimit === null) return;
+    if (count > counterLimit) {
+      this.#counts.failures.push(
+        `Cannot raise the sequence counter of "${path}" by ${count}: each step takes two writes. ` +
+          `Everything else is done. Add --counter-limit ${count}, or --no-counters`,
+      );
+      return;
+    }
+    let done = 0;
+    await target.raiseCounter(path, count, () => {
+      progress.onWork(() => `Raised the counter of "${path}" by ${done} of ${count}`);
+      done++;
+    });
   }
 
   #at(path: string): string {

@@ -3,20 +3,23 @@
  * compared, copied. See `place` for how one is written.
  */
 
-import fs from 'node:fs';
 import process from 'node:process';
-import { Command, InvalidArgumentError } from 'commander';
-import { writeNewFile } from '../new-file.ts';
+import { Command } from 'commander';
 import { counted, Progress } from '../progress.ts';
+import { parseBytes, parseCount, parseSeconds } from '../quantities.ts';
 import { endWith } from '../refusal.ts';
-import { repeated, type SessionFlags, withSession } from '../session-flags.ts';
+import type { SessionFlags } from '../session-flags.ts';
+import { repeated, withSession } from '../session-options.ts';
+import { withCounters } from './counter-options.ts';
+import { exportToFile } from './export-file.ts';
 import { sayClearly } from './failure.ts';
 import { LiveTree } from './live-tree.ts';
-import { openSubtree, openTarget } from './open-tree.ts';
-import { diff, exportTree, find, grep, list, readable, top } from './reading.ts';
+import { move } from './moving.ts';
+import { openSubtree, openTarget, placeOfFile } from './open-tree.ts';
+import { diff, find, get, grep, list, top } from './reading.ts';
 import type { FindFlags, GrepFlags, ListFlags } from './reading.ts';
 import { tellWatchers, watch } from './watching.ts';
-import { copy, type CopyFlags, move, put } from './writing.ts';
+import { copy, type CopyFlags, put } from './writing.ts';
 import type { Subtree } from './znode.ts';
 
 const EXIT_FAILED = 1;
@@ -52,7 +55,7 @@ function addReading(program: Command): void {
     .option('-l, --long', 'kind, bytes, children, version and time of the last change as well')
     .option('-R, --recursive', 'all that is below it')
     .option('--after <name>', 'begin behind that one', '')
-    .option('--limit <count>', 'so many at most', number, Number.POSITIVE_INFINITY)
+    .option('--limit <count>', 'so many at most', parseCount, Number.POSITIVE_INFINITY)
     .action((place: string, flags: Flags<ListFlags>) => {
       return look(place, flags, (subtree) => list(subtree, flags, say));
     });
@@ -65,9 +68,7 @@ function addReading(program: Command): void {
   withSession(program.command('export <place> [file]'))
     .description('writes a tree as a text to read and to edit')
     .action((place: string, file: string | undefined, flags: Flags) => {
-      const write = (subtree: Subtree): Promise<void> => {
-        return writeNewFile(file ?? '-', exportTree(subtree, place, new Progress('Wrote')));
-      };
+      const write = (subtree: Subtree) => exportToFile(subtree, place, file ?? '-');
       return look(place, flags, write, { readsAcls: true });
     });
   withSession(program.command('watch <place>'))
@@ -85,8 +86,8 @@ function addSearching(program: Command): void {
     .description('paths by name, kind, size or age')
     .option('--name <pattern>', 'with * and ?')
     .option('--kind <kind>', 'persistent, ephemeral, container or ttl')
-    .option('--larger <bytes>', 'data of more than that', number)
-    .option('--newer <seconds>', 'changed in that time', number)
+    .option('--larger <size>', 'with more data than that, such as 500 or 64k', parseBytes)
+    .option('--newer <duration>', 'changed within that time, such as 90s or 1h', parseSeconds)
     .option('-l, --long', 'as ls --long')
     .action((place: string, flags: Flags<FindFlags>) => {
       return look(place, flags, (subtree) => find(subtree, flags, say));
@@ -103,7 +104,7 @@ function addSearching(program: Command): void {
     });
   withSession(program.command('top <place>'))
     .description('the largest znodes, and those whose children are the most')
-    .option('--limit <count>', 'so many', number, 10)
+    .option('--limit <count>', 'so many', parseCount, 10)
     .action((place: string, flags: Flags<{ readonly limit: number }>) => {
       return look(place, flags, (subtree) => top(subtree, flags.limit, new Progress('Read'), say));
     });
@@ -126,18 +127,15 @@ function addWriting(program: Command): void {
   withSession(program.command('put <place> [file]'))
     .description('writes the data of a znode, from a file or from a pipe')
     .action((place: string, file: string | undefined, flags: Flags) => {
-      return run(() => {
-        const bytes = fs.readFileSync(file === undefined || file === '-' ? 0 : file);
-        return using(openTarget(place, flags), (target) => put(target, bytes));
-      });
+      return run(() => using(openTarget(place, flags), (target) => put(target, file ?? '-')));
     });
   withCopying(program.command('cp <from> <to>'))
     .description('makes the second place as the first is, but for ephemerals')
     .action((from: string, to: string, flags: TwoFlags<CopyFlags>) => copyTo(from, to, flags));
   withCopying(program.command('import <file> <place>'))
-    .description('makes a place as a text says that export has written')
+    .description('writes an export to servers; - reads standard input')
     .action((file: string, to: string, flags: TwoFlags<CopyFlags>) => {
-      return copyTo(file.includes(':/') ? file : `${file}:/`, to, flags);
+      return copyTo(placeOfFile(file), to, flags);
     });
   withCopying(program.command('mv <from> <to>'))
     .description('as cp, and deletes the first')
@@ -153,7 +151,7 @@ function addWriting(program: Command): void {
 }
 
 function withCopying(command: Command): Command {
-  return withSession(command)
+  return withCounters(withSession(command))
     .addOption(repeated('--to-auth <scheme:who>', 'for the second place alone'))
     .option('--mirror', 'delete what only the second place has')
     .option('--dry-run', 'only say what would be done');
@@ -213,26 +211,4 @@ async function using<T extends Subtree>(
   } finally {
     await subtree.tree.close();
   }
-}
-
-async function get({ tree, root }: Subtree, isText: boolean): Promise<void> {
-  const [znode] = await tree.read([root]);
-  if (znode === null || znode === undefined) {
-    throw new Error(`Cannot read "${root}": it does not exist`);
-  }
-  if (!isText) {
-    process.stdout.write(znode.data ?? '');
-    return;
-  }
-  const text = readable(znode.data).toString();
-  try {
-    say(`${JSON.stringify(JSON.parse(text), null, 2)}\n`);
-  } catch {
-    say(text.endsWith('\n') ? text : `${text}\n`);
-  }
-}
-
-function number(text: string): number {
-  if (/^\d{1,15}$/.test(text)) return Number(text);
-  throw new InvalidArgumentError(`It is "${text}", wanted a whole number`);
 }

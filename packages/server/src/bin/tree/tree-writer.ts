@@ -12,7 +12,7 @@ export interface TreeTarget {
   write(change: Change): Promise<void>;
   setAcl(path: string, acl: readonly Acl[]): Promise<void>;
   /** The znode's next sequential child gets a number that is higher by `count`. */
-  raiseCounter(path: string, count: number): Promise<void>;
+  raiseCounter(path: string, count: number, onStep: () => void): Promise<void>;
   /** All of it is written. */
   end(): Promise<void>;
 }
@@ -44,9 +44,10 @@ export class TreeWriter implements TreeTarget {
   }
 
   /** Servers count what is created below a znode, and nothing else moves that counter. */
-  async raiseCounter(path: string, count: number): Promise<void> {
+  async raiseCounter(path: string, count: number, onStep: () => void): Promise<void> {
     const child = `${path === '/' ? '' : path}/${COUNTING_NAME}`;
     for (let done = 0; done < count; done++) {
+      onStep();
       await this.#add([
         { op: 'create', path: child },
         { op: 'delete', path: child },
@@ -58,6 +59,12 @@ export class TreeWriter implements TreeTarget {
     await this.#send();
     await Promise.all(this.#underWay);
     this.#check();
+  }
+
+  /** Waits for the requests in flight, whatever their outcome, and sends no more. */
+  async settle(): Promise<void> {
+    this.#changes = [];
+    await Promise.all(this.#underWay);
   }
 
   /** In one transaction. */
@@ -110,5 +117,7 @@ export class TreeWriter implements TreeTarget {
 }
 
 function bytesOf(change: Change): number {
-  return change.path.length + ('data' in change ? (change.data?.length ?? 0) : 0);
+  const acl = change.op === 'create' ? JSON.stringify(change.acl ?? []) : '';
+  const dataBytes = 'data' in change ? (change.data?.length ?? 0) : 0;
+  return Buffer.byteLength(change.path + acl) + dataBytes;
 }

@@ -2,7 +2,7 @@
 
 import { type Acl, OPEN_ACL_UNSAFE, Perms } from '@zabra/client';
 import fc from 'fast-check';
-import { lasting } from './comparison.ts';
+import { lasting, withoutSystemZnode } from './comparison.ts';
 import { everyChild, walk } from './walk.ts';
 import type { Subtree, TreeSource, Znode } from './znode.ts';
 
@@ -11,6 +11,7 @@ export type Facts = Partial<Pick<Znode, 'data' | 'acl' | 'kind' | 'ttlMs' | 'cou
 /** Znodes by path; those above are there as well. */
 export class PlainTree implements TreeSource {
   readonly #znodes = new Map<string, Znode & { readonly children: string[] }>();
+  readonly hasSystemZnode = false;
   /** How often it was asked. */
   readCount = 0;
 
@@ -55,15 +56,15 @@ const NOTHING = {
   counter: 0,
   version: 0,
   mtimeMs: 0,
-  isImplied: false,
+  isDataOmitted: false,
 } as const;
 
 /** What a person would call the same: path, data, ACL, kind and counter of all that lasts. */
 export async function contentsOf(subtree: Subtree): Promise<readonly string[]> {
   const found: string[] = [];
-  for await (const visit of walk([subtree], everyChild)) {
+  for await (const visit of walk([withoutSystemZnode(subtree)], everyChild)) {
     const znode = lasting(visit.found[0]);
-    if (znode === null || /^\/zookeeper(?:\/|$)/.test(visit.path)) continue;
+    if (znode === null) continue;
     const { data, acl, kind, ttlMs, counter } = znode;
     const bytes = data === null ? null : Buffer.from(data).toString('base64');
     const known = acl.length === 0 ? OPEN_ACL_UNSAFE : acl;

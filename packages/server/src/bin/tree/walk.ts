@@ -47,7 +47,7 @@ export async function* walk(
   let count = READ_MIN;
   while (first !== null) {
     signal?.throwIfAborted();
-    const steps = unread(first, count);
+    const steps = unread(first, count, subtrees);
     const bytes = await readAll(subtrees, steps);
     count = bytes > ROUND_BYTES ? Math.max(READ_MIN, count >> 2) : Math.min(READ_MAX, count * 2);
     for (const step of steps) insertChildren(step, childrenOf(step as Visit));
@@ -67,11 +67,14 @@ export function everyChild({ found }: Visit): readonly string[] {
   return lists.length === 1 ? (lists[0] ?? []) : [...new Set(lists.flat())];
 }
 
-function unread(first: Step, count: number): Step[] {
+function unread(first: Step, count: number, subtrees: readonly Subtree[]): Step[] {
   const steps: Step[] = [];
   let step: Step | null = first;
-  for (; step !== null && steps.length < count; step = stepBehind(step)) {
-    if (step.found === null) steps.push(step);
+  let bytes = 0;
+  for (; step !== null && steps.length < count && bytes < ROUND_BYTES; step = stepBehind(step)) {
+    if (step.found !== null) continue;
+    steps.push(step);
+    for (const { tree, root } of subtrees) bytes += tree.bytesOf?.(pathAt(root, step.path)) ?? 0;
   }
   return steps;
 }
@@ -108,9 +111,10 @@ function insertChildren(step: Step, children: readonly string[]): void {
   const names = children.toSorted();
   const sides = new Uint8Array(names.length);
   for (const [side, znode] of (step.found ?? []).entries()) {
-    const present = new Set(znode?.children);
+    if (znode === null) continue;
+    const present = znode.children === children ? null : new Set(znode.children);
     for (const [at, name] of names.entries())
-      if (present.has(name)) sides[at] = (sides[at] ?? 0) | (1 << side);
+      if (present?.has(name) ?? true) sides[at] = (sides[at] ?? 0) | (1 << side);
   }
   step.next = { parent: step.path, names, sides, at: 0, next: step.next };
 }

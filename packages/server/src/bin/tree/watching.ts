@@ -4,11 +4,9 @@ import process from 'node:process';
 import { columns } from '../progress.ts';
 import { askWord } from '../four-letter-word.ts';
 import { addressOf, findMembers } from '../members/members.ts';
-import type { SessionFlags } from '../session-flags.ts';
-import { wordTls } from '../word-main.ts';
+import { type SessionFlags, wordTlsOf } from '../session-flags.ts';
 import { parsePlace } from './place.ts';
-import type { Say } from './reading.ts';
-import type { Target } from './writing.ts';
+import type { Say, Target } from './writing.ts';
 
 const ASK_MS_MAX = 5000;
 
@@ -32,7 +30,7 @@ export async function watch({ tree, root }: Target, say: Say): Promise<void> {
 export async function tellWatchers(text: string, flags: SessionFlags, say: Say): Promise<void> {
   const { servers, path } = parsePlace(text);
   if (servers === '') throw new Error(`Cannot ask "${text}" who watches: it is a file`);
-  const tls = wordTls(flags.secure === true);
+  const tls = wordTlsOf(flags);
   const rows: string[][] = [];
   for (const member of await findMembers(servers, flags)) {
     const ask = (word: string): Promise<string> => {

@@ -1,43 +1,58 @@
-/** The commands that change a tree: `put`, `cp`, `mv` and `import`. */
+/** The commands that write to a tree: `put`, `cp` and `import`, and what `mv` shares with them. */
 
-import {
-  CREATOR_ALL_ACL,
-  ensurePath,
-  isZooKeeperError,
-  OPEN_ACL_UNSAFE,
-  type ZooKeeperClient,
-} from '@zabra/client';
+import fs from 'node:fs';
+import process from 'node:process';
+import { buffer } from 'node:stream/consumers';
+import { CREATOR_ALL_ACL, ensurePath, isZooKeeperError, OPEN_ACL_UNSAFE } from '@zabra/client';
+import type { ZooKeeperClient } from '@zabra/client';
 import { counted, type Progress } from '../progress.ts';
-import { comparedChildren, differences, lasting } from './comparison.ts';
-import type { LiveTree } from './live-tree.ts';
-import type { Say } from './reading.ts';
+import { hasCode } from './failure.ts';
+import { SYSTEM_NAME, withoutSystemZnode } from './comparison.ts';
+import { LiveTree } from './live-tree.ts';
 import { Rehearsal } from './rehearsal.ts';
+import { isSameEnsemble } from './same-ensemble.ts';
 import { type Copied, TreeCopy } from './tree-copy.ts';
 import { TreeWriter } from './tree-writer.ts';
-import { Ancestors, everyChild, walk } from './walk.ts';
-import { pathAt, type Subtree } from './znode.ts';
+import type { Subtree } from './znode.ts';
 
+export type Say = (text: string) => void;
 export type Target = Subtree & { readonly tree: LiveTree };
 
 export interface CopyFlags {
   readonly dryRun?: boolean;
   /** What only the target has is deleted. */
   readonly mirror?: boolean;
-  /** Of a rehearsal only the sums are told. */
+  /** A dry run prints only the totals. */
   readonly brief?: boolean;
+  /** False: sequence counters are left as they come. */
+  readonly counters?: boolean;
+  readonly counterLimit?: number;
 }
 
-/** As often as servers go away; each time the copy goes on where it was. */
-const ATTEMPTS_MAX = 10;
-const PASSING: readonly string[] = ['CONNECTIONLOSS', 'SESSIONEXPIRED', 'OPERATIONTIMEOUT'];
+/** Raising a sequence counter by one takes a create and a delete. */
+export const COUNTER_LIMIT_DEFAULT = 1_000_000;
+/** The marker of a move that has begun to delete its source. */
+export const MOVING_NAME = 'zabra-moving';
 
-/** Creates the znode with those above it, or writes its data. */
-export async function put({ tree, root }: Target, data: Uint8Array): Promise<void> {
+const ATTEMPTS_MAX = 10;
+const CONNECT_MS_MAX = 60_000;
+const DISCONNECTED: readonly string[] = ['CONNECTIONLOSS', 'SESSIONEXPIRED', 'OPERATIONTIMEOUT'];
+const CONFLICTS: readonly string[] = ['NONODE', 'NODEEXISTS', 'NOTEMPTY', 'BADVERSION'];
+
+export class ChangedError extends Error {
+  constructor(path: string) {
+    super(`Cannot finish: "${path}" keeps changing. Stop its writers, and run the command again`);
+  }
+}
+
+/** Creates the znode with its ancestors, or writes its data. `-` is standard input. */
+export async function put({ tree, root }: Target, file: string): Promise<void> {
+  const data = await buffer(file === '-' ? process.stdin : fs.createReadStream(file));
   const { client } = tree;
   try {
     await client.setData(root, data);
   } catch (error) {
-    if (!isZooKeeperError(error) || error.code !== 'NONODE') throw error;
+    if (!hasCode(error, 'NONODE')) throw error;
     await makeParents(client, root);
     await client.create(root, data);
   }
@@ -46,41 +61,84 @@ export async function put({ tree, root }: Target, data: Uint8Array): Promise<voi
 export async function copy(
   from: Subtree,
   to: Target,
-  { dryRun = false, mirror = false, brief = false }: CopyFlags,
+  flags: CopyFlags,
   progress: Progress,
   say: Say,
 ): Promise<void> {
-  await refuseNested(from, to);
-  const { client } = to.tree;
-  if (!dryRun) await makeParents(client, to.root);
-  const hasIdentity = (await client.whoAmI().catch(() => [])).some(
-    ({ authScheme }) => authScheme !== 'ip',
-  );
-  const start = (): Promise<Copied> =>
-    new TreeCopy({
-      from,
-      to,
-      target: dryRun
-        ? new Rehearsal((line) => (brief ? undefined : say(`${line}\n`)))
-        : new TreeWriter(client),
-      meanwhileAcl: hasIdentity ? CREATOR_ALL_ACL : OPEN_ACL_UNSAFE,
-      isMirror: mirror,
-      signal: progress.signal,
-      onZnode: progress.onZnode,
-    }).run();
-  const copied = await withAttempts(to, start);
-  say(`${dryRun ? 'Would have: ' : ''}${summary(copied)}, in ${progress.seconds} s\n`);
+  if (from.tree instanceof LiveTree) await refuseNested(from as Target, to, flags);
+  await withAttempts([to], () => copyOnce(withoutSystemZnode(from), to, flags, progress, say));
 }
 
-/** What was done is found and not done again. */
-async function withAttempts<T>({ tree }: Target, start: () => Promise<T>): Promise<T> {
+/** Rejects unless the target is a complete copy afterwards. */
+export async function copyOnce(
+  from: Subtree,
+  to: Target,
+  flags: CopyFlags,
+  progress: Progress,
+  say: Say,
+): Promise<void> {
+  const { dryRun = false, mirror = false, brief = false, counters = true } = flags;
+  const { client } = to.tree;
+  await checkSource(from, to, mirror);
+  if (!dryRun) await makeParents(client, to.root);
+  const identities = await client.whoAmI().catch(() => []);
+  const hasIdentity = identities.some(({ authScheme }) => authScheme !== 'ip');
+  const writer = new TreeWriter(client);
+  const copying = new TreeCopy({
+    from,
+    to: withoutSystemZnode(to),
+    target: dryRun ? new Rehearsal((line) => (brief ? undefined : say(`${line}\n`))) : writer,
+    meanwhileAcl: hasIdentity ? CREATOR_ALL_ACL : OPEN_ACL_UNSAFE,
+    isMirror: mirror,
+    counterLimit: counters ? (flags.counterLimit ?? COUNTER_LIMIT_DEFAULT) : null,
+    progress,
+  });
+  const copied = await copying.run().finally(() => writer.settle());
+  say(`${dryRun ? 'Would have: ' : ''}${summary(copied)}, in ${progress.seconds} s\n`);
+  const { kept, failures } = copied;
+  if (kept.length > 0) {
+    const more = kept.length === 1 ? '' : ` and ${counted(kept.length - 1, 'more znode')}`;
+    say(`Not deleted, because of ephemerals below: "${kept[0]}"${more}\n`);
+  }
+  if (failures.length > 0) {
+    const more = failures.length === 1 ? '' : ` (and ${failures.length - 1} more such failures)`;
+    throw new Error(`${failures[0]}${more}`);
+  }
+}
+
+async function checkSource(from: Subtree, to: Target, isMirror: boolean): Promise<void> {
+  const [root = null] = await from.tree.read([from.root]);
+  const refuse = (reason: string): never => {
+    throw new Error(`Cannot copy "${from.root}": ${reason}`);
+  };
+  if (root === null || root.kind === 'ephemeral')
+    return refuse('it does not exist, or is ephemeral');
+  if (to.root === '/' && root.children.includes(SYSTEM_NAME)) {
+    refuse(`its child "${SYSTEM_NAME}" would replace the servers' own. Copy to another path`);
+  }
+  if (isMirror && root.children.includes(MOVING_NAME)) {
+    refuse('an interrupted move has deleted a part of it. Run that move again, or omit --mirror');
+  }
+}
+
+/** Repeats the work after lost connections and concurrent changes; it skips what is done. */
+export async function withAttempts(
+  targets: readonly Target[],
+  work: () => Promise<void>,
+): Promise<void> {
   for (let attempt = 1; ; attempt++) {
     try {
-      return await start();
+      await work();
+      return;
     } catch (error) {
-      const isPassing = isZooKeeperError(error) && PASSING.includes(error.code);
+      const code = isZooKeeperError(error) ? error.code : '';
+      const isPassing =
+        error instanceof ChangedError || [...DISCONNECTED, ...CONFLICTS].includes(code);
       if (!isPassing || attempt === ATTEMPTS_MAX) throw error;
-      await tree.client.connected();
+      const signal = AbortSignal.timeout(CONNECT_MS_MAX);
+      for (const { tree } of targets) {
+        await tree.client.connected({ signal }).catch(() => Promise.reject(error));
+      }
     }
   }
 }
@@ -96,61 +154,15 @@ function summary(copied: Copied): string {
   ].join(', ');
 }
 
-/** Copies, and deletes at the first place what is the same at the second. */
-export async function move(
-  from: Target,
-  to: Target,
-  flags: CopyFlags,
-  progress: Progress,
-  say: Say,
-): Promise<void> {
-  for await (const { path, found } of walk([from], everyChild, progress.signal)) {
-    if (found[0]?.kind !== 'ephemeral') continue;
-    const at = pathAt(from.root, path);
-    throw new Error(`Cannot move "${from.root}": "${at}" is ephemeral, and its session's alone`);
-  }
-  await copy(from, to, flags, progress, say);
-  if (flags.dryRun === true) return;
-  const writer = new TreeWriter(from.tree.client);
-  const above = new Ancestors<{ readonly path: string; readonly version: number }>();
-  const remove = ({ path, version }: { path: string; version: number }): Promise<void> => {
-    return writer.write({ op: 'delete', path: pathAt(from.root, path), version });
-  };
-  for await (const { path, found } of walk([from, to], comparedChildren([from]), progress.signal)) {
-    for (const place of above.left(path)) await remove(place);
-    const [one, other] = [lasting(found[0]), lasting(found[1])];
-    if (one === null) continue;
-    if (other === null || differences(one, other).length > 0) {
-      const at = pathAt(from.root, path);
-      throw new Error(`Cannot end the move: "${at}" has changed meanwhile. Begin it again`);
-    }
-    above.enter({ path, version: one.version });
-  }
-  for (const place of above.left(null)) await remove(place);
-  await writer.end();
-}
-
-/** A copy into itself would not end. */
-async function refuseNested(from: Subtree, to: Target): Promise<void> {
-  if (!('client' in from.tree)) return;
-  const [one, other] = [`${from.root}/`, `${to.root}/`].map((path) => path.replace('//', '/'));
-  if (one === undefined || other === undefined) return;
+/** A copy into itself would not end, and a move onto itself would delete the only copy. */
+export async function refuseNested(from: Target, to: Target, { dryRun }: CopyFlags): Promise<void> {
+  const [one = '', other = ''] = [from, to].map(({ root }) => `${root}/`.replace('//', '/'));
   if (!one.startsWith(other) && !other.startsWith(one)) return;
-  if (!(await isSameEnsemble(from.tree as LiveTree, to.tree))) return;
-  throw new Error(`Cannot copy "${from.root}" to "${to.root}": one is within the other`);
-}
-
-/** By what no two ensembles with data have in common. */
-async function isSameEnsemble(one: LiveTree, other: LiveTree): Promise<boolean> {
-  const [first, second] = await Promise.all(
-    [one, other].map(async ({ client }) => {
-      await client.sync();
-      const { data } = await client.getConfig().catch(() => ({ data: null }));
-      const stat = await client.exists('/');
-      return `${Buffer.from(data ?? []).toString()} ${stat?.pzxid} ${stat?.cversion}`;
-    }),
-  );
-  return first === second;
+  const isSame = await isSameEnsemble(from.tree.client, to.tree.client, to.root, dryRun !== true);
+  if (isSame === false) return;
+  const doubt =
+    isSame === null ? ', unless the ensembles only look alike; a dry run cannot tell' : '';
+  throw new Error(`Cannot copy "${from.root}" to "${to.root}": one is within the other${doubt}`);
 }
 
 async function makeParents(client: ZooKeeperClient, path: string): Promise<void> {

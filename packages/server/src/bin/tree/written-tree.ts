@@ -1,238 +1,138 @@
 /**
- * WrittenTree: a tree as a text that people read and edit. It is YAML, a line for most znodes:
- *
- *   /limits: 100              data as text
- *   /empty: ~                 no data, which differs from ""
- *   /certificate:
- *     data: !!binary AAEC     what is no text
- *     acl: [digest:bob:…=:cdrwa]
- *     kind: container         or ttl 60000, which is its milliseconds
- *   /jobs/: 17                number of the next sequential child of /jobs, if others are gone
- *
- * Paths begin at the root of what was written. Those above a path need not be there. A text that
- * begins as an export must end as one.
+ * WrittenTree: the tree that an export describes. Data and ACLs wait in a spool, so that memory
+ * depends only on the number of znodes. Ancestors of a path need not have an entry.
  */
 
-import { isUtf8 } from 'node:buffer';
-import { OPEN_ACL_UNSAFE } from '@zabra/client';
 import { validatePath } from '@zabra/protocol';
-import { isMap, isScalar, parseDocument, stringify } from 'yaml';
-import type { DocumentOptions, ParseOptions, SchemaOptions, ToStringOptions } from 'yaml';
-import { aclOfWord, aclWord } from './acl-text.ts';
-import { aclKey } from './comparison.ts';
+import { aclOfWord } from './acl-text.ts';
+import type { Value } from './entry-text.ts';
+import { Field, PathIndex } from './path-index.ts';
+import { Spool } from './spool.ts';
 import type { TreeSource, Znode } from './znode.ts';
 
-/** All scalars are texts, as typed, but for those of no data and of bytes. */
-const YAML: DocumentOptions & ParseOptions & SchemaOptions & ToStringOptions = {
-  schema: 'failsafe',
-  customTags: ['null', 'binary'],
-  uniqueKeys: false,
-  lineWidth: 0,
-};
-
-/** Parsed at once: what the parser makes of a text is many times as long. */
-const PART_CHARACTERS = 1 << 16;
-/** Behind the end of a line, before what is neither blank nor a remark. */
-const ENTRY_START = /(?<=\n)(?=[^\s#:])/;
-const OPEN_KEY = aclKey(OPEN_ACL_UNSAFE);
 const FIELDS: readonly string[] = ['data', 'acl', 'kind'];
+const COUNTER_MAX = 2 ** 31 - 1;
+const UINT32_SPAN = 2 ** 32;
+const NEWLINE = 0x0a;
 
-export function znodeText(path: string, { data, acl, kind, ttlMs }: Znode): string {
-  const facts = {
-    ...(acl.length === 0 || aclKey(acl) === OPEN_KEY ? {} : { acl: acl.map(aclWord) }),
-    ...(kind === 'persistent' ? {} : { kind: kind === 'ttl' ? `ttl ${ttlMs}` : kind }),
-  };
-  const isPlain = Object.keys(facts).length === 0;
-  return stringify({ [path]: isPlain ? textOf(data) : { data: textOf(data), ...facts } }, YAML);
-}
+/** A record is these as a line of JSON, and then the data. */
+type Facts = Partial<Pick<Znode, 'acl' | 'kind' | 'ttlMs' | 'isDataOmitted'>> & { data?: null };
 
-/** Behind the children of `path`. */
-export function counterText(path: string, counter: number): string {
-  return stringify({ [`${path}/`]: String(counter) }, YAML);
-}
-
-/** Bytes that are no text, or not the same text again, stay bytes. */
-function textOf(data: Uint8Array | null): string | Uint8Array | null {
-  if (data === null || !isUtf8(data)) return data;
-  const text = Buffer.from(data).toString();
-  return /(?![\t\n\r])\p{Cc}|[\u2028\u2029\ufeff]/u.test(text) ? data : text;
-}
-
-/** In the first line of an export, and its last line. */
-const ORIGIN = 'by zabra tree export';
-const END = '# end';
-
-export function firstLine(place: string): string {
-  return `# ${place} at ${new Date().toISOString()}, ${ORIGIN}\n`;
-}
-
-export const LAST_LINE = `${END}\n`;
-
-type WrittenZnode = Znode & { readonly children: string[] };
-
-/** Throws with the line in which the character at `offset` is. */
-type Fail = (offset: number, reason: string) => never;
+const DEFAULTS = {
+  acl: [],
+  kind: 'persistent',
+  ttlMs: 0,
+  version: 0,
+  mtimeMs: 0,
+  isDataOmitted: false,
+} as const;
 
 export class WrittenTree implements TreeSource {
-  readonly #znodes = new Map<string, WrittenZnode>();
+  readonly hasSystemZnode = false;
+  readonly #index = new PathIndex();
+  readonly #spool = new Spool();
 
-  /** `name` is that of the file, for messages. Throws with the line that cannot be read. */
-  constructor(bytes: Uint8Array, name: string) {
-    this.#imply('/');
-    const whole = decode(bytes, name);
-    if (/^#.*$/m.exec(whole)?.[0].endsWith(ORIGIN) === true && !whole.trimEnd().endsWith(END)) {
-      throw new Error(`Cannot use "${name}": its end is missing, wanted "${END}" in the last line`);
+  get isEmpty(): boolean {
+    return this.#index.count === 1 && this.#spool.size === 0;
+  }
+
+  /** Returns what is wrong with the entry, or null. */
+  add(path: string, value: Value): string | null {
+    const isCounter = path.length > 1 && path.endsWith('/');
+    const reason = validatePath(isCounter ? path.slice(0, -1) : path);
+    if (reason !== null) return `"${path}" is not a path: ${reason}`;
+    const index = this.#index;
+    const id = index.find(isCounter ? path.slice(0, -1) : path, true);
+    if (isCounter) {
+      const counter = Number(/^\d{1,10}$/.exec(typeof value === 'string' ? value : '')?.[0]);
+      if (!(counter <= COUNTER_MAX)) {
+        return `after "${path}" expected the next child's number, at most ${COUNTER_MAX}`;
+      }
+      index.set(id, Field.COUNTER, counter);
+      return null;
     }
-    for (const { text, line } of partsOf(whole)) {
-      const fail: Fail = (offset, reason) => {
-        const at = line + text.slice(0, offset).split('\n').length - 1;
-        throw new Error(`Cannot read "${name}", line ${at}: ${reason}`);
-      };
-      for (const entry of entriesOf(text, fail)) this.#add(entry, fail);
+    if (index.get(id, Field.RECORD_BYTES) > 0) return `"${path}" occurs twice`;
+    let record: Buffer;
+    try {
+      record = recordOf(value);
+    } catch (error) {
+      return `in "${path}", ${(error as Error).message}`;
     }
-    // As a mirror it would delete everything.
-    if (this.#znodes.size === 1 && this.#znodes.get('/')?.isImplied === true) {
-      throw new Error(`Cannot use "${name}": there is no znode in it`);
-    }
-    for (const [path, znode] of this.#znodes) {
-      const counter = Math.max(znode.counter, znode.children.length);
-      this.#znodes.set(path, { ...znode, counter });
-    }
+    index.set(id, Field.RECORD_BYTES, record.length);
+    index.set(id, Field.POSITION_HI, Math.floor(this.#spool.size / UINT32_SPAN));
+    index.set(id, Field.POSITION_LO, this.#spool.size % UINT32_SPAN);
+    this.#spool.append(record);
+    return null;
   }
 
   read(paths: readonly string[]): Promise<readonly (Znode | null)[]> {
-    return Promise.resolve(paths.map((path) => this.#znodes.get(path) ?? null));
+    return Promise.resolve(paths.map((path) => this.#znode(path)));
+  }
+
+  bytesOf(path: string): number {
+    const id = this.#index.find(path);
+    return id < 0 ? 0 : this.#index.get(id, Field.RECORD_BYTES);
   }
 
   close(): Promise<void> {
+    this.#spool.close();
     return Promise.resolve();
   }
 
-  #add({ path, value, offset }: Entry, fail: Fail): void {
-    if (path.length > 1 && path.endsWith('/')) {
-      const counter = /^\d{1,10}$/.exec(String(value))?.[0];
-      if (counter === undefined) fail(offset, `behind "${path}" wanted the next child's number`);
-      this.#imply(path.slice(0, -1));
-      const znode = this.#znodes.get(path.slice(0, -1)) as WrittenZnode;
-      this.#znodes.set(path.slice(0, -1), { ...znode, counter: Number(counter) });
-      return;
-    }
-    const reason = validatePath(path);
-    if (reason !== null) fail(offset, `"${path}" is no path: ${reason}`);
-    this.#imply(path);
-    const { isImplied, children, counter } = this.#znodes.get(path) as WrittenZnode;
-    if (!isImplied) fail(offset, `"${path}" comes twice`);
-    try {
-      this.#znodes.set(path, { ...znodeOf(value), children, counter });
-    } catch (error) {
-      fail(offset, `of "${path}" ${(error as Error).message}`);
-    }
-  }
-
-  /** The znode and those above it, as far as they are not there. */
-  #imply(path: string): void {
-    if (this.#znodes.has(path)) return;
-    const slash = path.lastIndexOf('/');
-    this.#znodes.set(path, { ...znodeOf(null), isImplied: true, children: [] });
-    if (path === '/') return;
-    const parent = path.slice(0, slash) || '/';
-    this.#imply(parent);
-    this.#znodes.get(parent)?.children.push(path.slice(slash + 1));
+  #znode(path: string): Znode | null {
+    const index = this.#index;
+    const id = index.find(path);
+    if (id < 0) return null;
+    const children = index.childNames(id);
+    const counter = index.get(id, Field.COUNTER);
+    const length = index.get(id, Field.RECORD_BYTES);
+    if (length === 0) return { ...DEFAULTS, data: null, isDataOmitted: true, children, counter };
+    const hi = index.get(id, Field.POSITION_HI);
+    const record = this.#spool.read(hi * UINT32_SPAN + index.get(id, Field.POSITION_LO), length);
+    const end = record.indexOf(NEWLINE);
+    return {
+      ...DEFAULTS,
+      data: record.subarray(end + 1),
+      ...(JSON.parse(record.toString('utf8', 0, end)) as Facts),
+      children,
+      counter: Math.max(counter, children.length),
+    };
   }
 }
 
-type Value = string | Uint8Array | null | ReadonlyMap<string, unknown>;
-
-function znodeOf(value: Value): Znode {
+function recordOf(value: Value): Buffer {
   const fields: ReadonlyMap<string, unknown> =
     value instanceof Map ? value : new Map([['data', value]]);
   const unknown = [...fields.keys()].find((name) => !FIELDS.includes(name));
   if (unknown !== undefined) {
-    throw new Error(`"${unknown}" is not known, wanted ${FIELDS.join(', ')}`);
+    throw new Error(`"${unknown}" is not known, expected ${FIELDS.join(', ')}`);
   }
-  const data = fields.get('data') ?? null;
-  if (data !== null && typeof data !== 'string' && !(data instanceof Uint8Array)) {
-    throw new Error('the data is a list or a map: write it as a text, behind "|"');
-  }
-  const acl = fields.get('acl');
-  const words = Array.isArray(acl) ? acl.map(String) : [String(acl)];
-  if (fields.has('acl') && words.length === 0) throw new Error('the ACL is empty');
-  const [kind, ttlMs = 0] = kindOfWord(fields.get('kind') ?? 'persistent');
-  return {
-    data: typeof data === 'string' ? Buffer.from(data) : data,
-    acl: fields.has('acl') ? words.map(aclOfWord) : [],
-    kind,
-    ttlMs,
-    counter: 0,
-    version: 0,
-    mtimeMs: 0,
-    children: [],
-    isImplied: false,
+  const data = fields.get('data');
+  const facts: Facts = {
+    ...(fields.has('acl') ? { acl: aclOf(fields.get('acl')) } : {}),
+    ...(fields.has('kind') ? kindOf(fields.get('kind')) : {}),
+    ...(data === undefined ? { isDataOmitted: true } : {}),
+    ...(data === undefined || data === null ? { data: null } : {}),
   };
+  const head = `${JSON.stringify(facts)}\n`;
+  if (data === undefined || data === null) return Buffer.from(head);
+  if (data instanceof Uint8Array) return Buffer.concat([Buffer.from(head), data]);
+  if (typeof data !== 'string') {
+    throw new Error('the data is a list or a map. Put it in quotes, or after "|"');
+  }
+  if (/\p{Cs}/u.test(data)) throw new Error('the data has half of a surrogate pair');
+  return Buffer.from(head + data);
 }
 
-function kindOfWord(word: unknown): readonly [Znode['kind'], number?] {
+function aclOf(field: unknown): Znode['acl'] {
+  const words = Array.isArray(field) ? field.map(String) : [String(field)];
+  if (words.length === 0) throw new Error('the ACL is empty');
+  return words.map(aclOfWord);
+}
+
+function kindOf(word: unknown): Facts {
   const ttl = /^ttl (\d{1,13})$/.exec(String(word))?.[1];
-  if (ttl !== undefined) return ['ttl', Number(ttl)];
-  if (word === 'persistent' || word === 'container') return [word];
-  throw new Error(`the kind is "${String(word)}", wanted persistent, container or "ttl ‹ms›"`);
-}
-
-interface Entry {
-  readonly path: string;
-  readonly value: Value;
-  readonly offset: number;
-}
-
-function* entriesOf(text: string, fail: Fail): Generator<Entry, void, void> {
-  const document = parseDocument(text, { ...YAML, prettyErrors: false });
-  const [fault] = [...document.errors, ...document.warnings];
-  if (fault !== undefined) fail(offsetOfFault(text) ?? fault.pos[0], fault.message);
-  const { contents } = document;
-  if (contents === null) return;
-  if (!isMap(contents)) return fail(contents.range[0], 'wanted "/path: data"');
-  for (const { key, value } of contents.items) {
-    const offset = key.range?.[0] ?? 0;
-    if (!isScalar(key) || typeof key.value !== 'string') return fail(offset, 'there is no path');
-    const read: unknown = value?.toJS(document, { mapAsMap: true }) ?? null;
-    yield { path: key.value, value: read as Value, offset };
-  }
-}
-
-/** A quote that is never closed is found at the end; the entry that it is in says more. */
-function offsetOfFault(text: string): number | null {
-  let offset = 0;
-  for (const entry of text.split(ENTRY_START)) {
-    if (parseDocument(entry, YAML).errors.length > 0) return offset;
-    offset += entry.length;
-  }
-  return null;
-}
-
-/** Cut where an entry begins: at a character that is neither blank nor of a remark. */
-function* partsOf(text: string): Generator<{ readonly text: string; readonly line: number }> {
-  let line = 1;
-  for (let start = 0; start < text.length; ) {
-    const entry = new RegExp(ENTRY_START, 'g');
-    entry.lastIndex = start + PART_CHARACTERS;
-    const end = entry.exec(text)?.index ?? text.length;
-    const part = text.slice(start, end);
-    yield { text: part, line };
-    line += part.split('\n').length - 1;
-    start = end;
-  }
-}
-
-/** UTF-8, or what its first bytes say, as editors of Windows save it. */
-function decode(bytes: Uint8Array, name: string): string {
-  const [first, second] = bytes;
-  const isBig = first === 0xfe && second === 0xff;
-  const isLittle = first === 0xff && second === 0xfe;
-  const encoding = isBig ? 'utf-16be' : isLittle ? 'utf-16le' : 'utf-8';
-  try {
-    const text = new TextDecoder(encoding, { fatal: true }).decode(bytes);
-    return text.replaceAll(/\r\n?/g, '\n');
-  } catch {
-    throw new Error(`Cannot read "${name}": it is no text in ${encoding.toUpperCase()}`);
-  }
+  if (ttl !== undefined) return { kind: 'ttl', ttlMs: Number(ttl) };
+  if (word === 'persistent' || word === 'container') return { kind: word };
+  throw new Error(`the kind is "${String(word)}", expected persistent, container or "ttl ‹ms›"`);
 }

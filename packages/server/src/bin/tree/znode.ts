@@ -21,11 +21,15 @@ export interface Znode {
   readonly mtimeMs: number;
   /** Names. */
   readonly children: readonly string[];
-  /** Nothing is said of it but that others are below it. */
-  readonly isImplied: boolean;
+  /** An export does not say what its data is, so a copy leaves that alone. */
+  readonly isDataOmitted: boolean;
 }
 
 export interface TreeSource {
+  /** Its `/zookeeper` is that of an ensemble, not an application's. */
+  readonly hasSystemZnode: boolean;
+  /** About how much a read of the path would return, if that is known beforehand. */
+  bytesOf?(path: string): number;
   /** Null for those that are not there. */
   read(paths: readonly string[]): Promise<readonly (Znode | null)[]>;
   close(): Promise<void>;

@@ -1,0 +1,45 @@
+/** `zabra snapshot show` of an archive. */
+
+import fs from 'node:fs';
+import { columns, sizeText } from '../progress.ts';
+import { timeText } from '../quantities.ts';
+import { earlierBackupOf } from './archive-layout.ts';
+import { rangeText } from './archive-reader.ts';
+import { breakText } from './archiver.ts';
+import { hex, pathOf, readManifest } from './manifest.ts';
+
+type Say = (line: string) => void;
+
+/** By the manifest and the sizes of the files; `verify` reads them. */
+export function describeArchive(archive: string, maxAge: number | null, say: Say): void {
+  const ranges = readManifest(archive);
+  const rows = ranges.flatMap(({ id, snapshots }) =>
+    snapshots.map((one) => [
+      hex(one.zxid),
+      timeText(one.timeMs),
+      sizeText(one.bytes),
+      `${id}/${one.name}`,
+    ]),
+  );
+  say(columns([['zxid', 'time', 'size', 'snapshot'], ...rows], [2]));
+  const earlier = earlierBackupOf(archive);
+  if (earlier !== null) say(`Earlier moments are in "${earlier}"`);
+  for (const [index, range] of ranges.entries()) {
+    const before = ranges[index - 1];
+    if (before !== undefined) say(breakText(before, range));
+    say(`Restores ${rangeText(range)}`);
+  }
+  const short = ranges.flatMap((range) =>
+    [...range.snapshots, ...range.segments].flatMap((file) => {
+      const name = pathOf(archive, range, file);
+      return (fs.statSync(name, { throwIfNoEntry: false })?.size ?? 0) < file.bytes ? name : [];
+    }),
+  );
+  if (short.length > 0) throw new Error(['Missing or cut short:', ...short].join('\n  '));
+  const last = ranges.at(-1);
+  if (last === undefined) throw new Error(`Nothing was recorded in "${archive}" yet`);
+  const ageSeconds = Math.round((Date.now() - last.untilMs) / 1000);
+  const age = `The archive is complete up to ${ageSeconds} s ago`;
+  if (maxAge !== null && ageSeconds > maxAge) throw new Error(`${age}, more than --max-age`);
+  say(age);
+}

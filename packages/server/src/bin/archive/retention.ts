@@ -1,0 +1,43 @@
+/**
+ * Retention, the only code that deletes from an archive. It keeps a number of snapshots and also
+ * the time that they are meant to cover, so that extra snapshots after gaps never shorten it.
+ */
+
+import fs from 'node:fs';
+import path from 'node:path';
+import type { ArchiveWriter } from './archive-writer.ts';
+import { type ArchivedSnapshot, pathOf, whyDamaged } from './manifest.ts';
+
+/** Every moment from `sinceMs` on stays restorable, and at least `count` snapshots stay. */
+export function applyRetention(
+  writer: ArchiveWriter,
+  count: number,
+  sinceMs: number,
+  say: (line: string) => void,
+): void {
+  const { directory, ranges } = writer;
+  const all = ranges.flatMap((range) => range.snapshots.map((snapshot) => ({ range, snapshot })));
+  const firstYoung = all.findIndex(({ snapshot }) => snapshot.timeMs > sinceMs);
+  const latest = Math.min(all.length - count, (firstYoung < 0 ? all.length : firstYoung) - 1);
+  const oldest = all.slice(1, Math.max(1, latest + 1)).findLast(({ range, snapshot }) => {
+    const damage = whyDamaged(directory, range, snapshot);
+    if (damage !== null) say(`${damage}. Keeping an older snapshot in its place`);
+    return damage === null;
+  });
+  if (oldest === undefined) return;
+  const { range, snapshot } = oldest;
+  const dropped = ranges.slice(0, ranges.indexOf(range));
+  const files = [
+    ...range.snapshots.filter(({ zxid }) => zxid < snapshot.zxid),
+    ...range.segments.filter(({ lastZxid }) => lastZxid <= snapshot.zxid),
+  ];
+  const later: ArchivedSnapshot[] = range.snapshots.filter(({ zxid }) => zxid > snapshot.zxid);
+  range.snapshots = [snapshot, ...later];
+  range.segments = range.segments.filter(({ lastZxid }) => lastZxid > snapshot.zxid);
+  writer.ranges = ranges.slice(dropped.length);
+  writer.save();
+  for (const file of files) fs.rmSync(pathOf(directory, range, file), { force: true });
+  for (const { id } of dropped) {
+    fs.rmSync(path.join(directory, String(id)), { recursive: true, force: true });
+  }
+}

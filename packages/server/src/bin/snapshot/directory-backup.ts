@@ -1,0 +1,122 @@
+/**
+ * A directory without a manifest as a backup: a server's, that of an earlier release's schedule, or
+ * one with saved snapshots. Crash recovery loads it, and whatever that would pass over in silence
+ * is refused or noted here.
+ */
+
+import fs from 'node:fs';
+import path from 'node:path';
+import { counterOf, epochOf, zxidFromHex } from '@zabra/protocol';
+import type { DataDirectories } from '../../config/data-directories.ts';
+import { FileReader } from '../../io/file-reader.ts';
+import { readEpochs } from '../../log/epoch-files.ts';
+import { CURRENT_EPOCH_FILE, LOG_MARK, WATERMARK_FILE } from '../../log/file-names.ts';
+import { type Survey, surveyDirectories } from '../../log/survey.ts';
+import { readWatermark } from '../../log/watermark.ts';
+import { hex } from '../archive/manifest.ts';
+import { type Cut, firstBehind, type Moment } from '../offline/cut.ts';
+import { historyAt, isConfiguration, loadHistory } from '../offline/stored-history.ts';
+import type { StoredState } from '../offline/stored-history.ts';
+import { timeText } from '../quantities.ts';
+import { surveyBackup } from './directory-survey.ts';
+import { loadSnapshot, type Wanted } from './snapshot-backup.ts';
+
+/** Throws unless the place has snapshots, and shows where its log is. */
+export function directoriesOf(place: string): DataDirectories {
+  const directories = historyAt(place);
+  const missing = [directories.snap, directories.log].find((one) => !fs.existsSync(one));
+  if (missing !== undefined) {
+    throw new Error(`Cannot read "${place}": it has no snapshot, and "${missing}" does not exist`);
+  }
+  const { logNames, snapNames, segments } = withReader(directories, surveyDirectories);
+  const isServers =
+    snapNames.includes(CURRENT_EPOCH_FILE) || path.basename(directories.snap) === 'version-2';
+  const hasLog = segments.length > 0 || logNames.includes(WATERMARK_FILE);
+  const isElsewhere = snapNames.includes(LOG_MARK) || (isServers && !hasLog);
+  if (isElsewhere && directories.snap === directories.log && !isConfiguration(place)) {
+    throw new Error(
+      `Cannot read "${place}": its log is not there, as with a separate dataLogDir. ` +
+        "Name the server's zoo.cfg, or one snapshot file",
+    );
+  }
+  return directories;
+}
+
+export async function loadDirectory(place: string, wanted: Wanted): Promise<StoredState> {
+  const directories = directoriesOf(place);
+  const survey = withReader(directories, surveyDirectories);
+  const hasLog = survey.segments.length > 0 || survey.logNames.includes(WATERMARK_FILE);
+  const stored = hasLog
+    ? await loadWithLog(place, directories, survey, wanted.moment)
+    : loadSaved(place, directories, wanted);
+  // `zabra k8s backup` puts the zxid into the name.
+  const named = /^zookeeper-\d{8}T\d{6}Z-0x([0-9a-f]+)$/.exec(path.basename(place))?.[1];
+  const endZxid = named === undefined || wanted.moment !== null ? 0 : zxidFromHex(named);
+  if (stored.state.lastProcessedZxid < endZxid && counterOf(endZxid) > 0) {
+    const end = hex(stored.state.lastProcessedZxid);
+    throw new Error(`Cannot use "${place}": it ends at ${end}, before the zxid in its name`);
+  }
+  const { accepted, current } = withReader(directories, readEpochs);
+  const newest = [survey.segments.at(-1), survey.snapshots[0]].map((one) =>
+    epochOf(one?.zxid ?? 0),
+  );
+  return { ...stored, epoch: Math.max(stored.epoch, accepted ?? 0, current ?? 0, ...newest) };
+}
+
+/** A damaged snapshot may be the newest, unless its name is older than the one that is chosen. */
+function loadSaved(place: string, directories: DataDirectories, wanted: Wanted): StoredState {
+  const { snapshots, damage } = surveyBackup(directories);
+  const { moment } = wanted;
+  const [chosen] = snapshots
+    .filter(({ heldZxid }) => moment === null || ('zxid' in moment && moment.zxid === heldZxid))
+    .toSorted((a, b) => b.heldZxid - a.heldZxid || Number(!b.fault) - Number(!a.fault));
+  if (snapshots.length === 0) throw new Error(`Cannot read "${place}": it has no snapshot`);
+  if (chosen === undefined) {
+    const held = snapshots.map(({ heldZxid }) => hex(heldZxid)).join(', ');
+    throw new Error(`Cannot go to that moment in "${place}": without a log it holds only ${held}`);
+  }
+  if (chosen.fault !== null) {
+    throw new Error(`Cannot use "${place}": ${chosen.fault}. To use another snapshot, name it`);
+  }
+  return { ...loadSnapshot(path.join(directories.snap, chosen.name), wanted), damage };
+}
+
+async function loadWithLog(
+  place: string,
+  directories: DataDirectories,
+  { snapshots: [newest] }: Survey,
+  moment: Moment | null,
+): Promise<StoredState> {
+  const { store, cut } = await loadHistory(place, moment);
+  const { state } = store;
+  const zxid = state.lastProcessedZxid;
+  const notes = store.events.flatMap(({ level, message }) => (level === 'warn' ? message : []));
+  if (moment !== null) {
+    const next = withReader(directories, (reader) => firstBehind(reader, zxid));
+    const doubt = whyUncertain(moment, zxid, cut, next);
+    if (doubt !== null) throw new Error(`Cannot go to that moment in "${place}": ${doubt}`);
+  } else if (newest !== undefined && newest.zxid > zxid && counterOf(newest.zxid) > 0) {
+    const reason = `"${newest.name}" is damaged, and the log ends before it, at ${hex(zxid)}`;
+    throw new Error(`Cannot use "${place}": ${reason}. To restore that, add --at ${hex(zxid)}`);
+  } else if (withReader(directories, readWatermark) === null) {
+    notes.push(`Not checked: nothing in "${place}" shows whether the end of its log is missing`);
+  }
+  return { state, timeMs: cut?.timeMs ?? null, epoch: epochOf(zxid), notes, damage: [] };
+}
+
+/** A moment is certain only if it is a transaction's own, or the next one is known to be later. */
+function whyUncertain(moment: Moment, zxid: number, cut: Cut | null, next: Cut | null) {
+  if ('zxid' in moment ? moment.zxid === zxid : moment.timeMs === cut?.timeMs) return null;
+  if (cut === null) return `its log does not cover it. The snapshot before it holds ${hex(zxid)}`;
+  if (next !== null) return null;
+  return `its log ends at ${timeText(cut.timeMs)} with ${hex(zxid)}. Omit --at to restore that`;
+}
+
+function withReader<T>(directories: DataDirectories, read: (reader: FileReader) => T): T {
+  const reader = new FileReader(directories);
+  try {
+    return read(reader);
+  } finally {
+    reader.close();
+  }
+}

@@ -1,0 +1,23 @@
+/**
+ * Ends every session of a state that has gone back in time (ADR 36). Its clients may hold locks and
+ * watches from the history that was discarded, and only an expiry tells them so.
+ */
+
+import { JuteWriter, OpCode, writeTxnHeader } from '@zabra/protocol';
+import type { ReplicatedState } from './replicated-state.ts';
+
+/** Deletes their ephemerals too. The state is that of `zxid` afterwards. Returns their number. */
+export function endSessions(state: ReplicatedState, zxid: number): number {
+  const owners: (readonly [hi: number, lo: number])[] = [];
+  const add = (hi: number, lo: number): void => void owners.push([hi, lo]);
+  state.database.sessions.forEach(add);
+  state.forEachDeadOwner(add);
+  const w = new JuteWriter();
+  for (const [clientHi, clientLo] of owners) {
+    w.reset();
+    writeTxnHeader(w, { clientHi, clientLo, cxid: 0, zxid, timeMs: 0, type: OpCode.closeSession });
+    state.replay(w.buffer, 0, w.position);
+  }
+  state.onInstalled(zxid, zxid);
+  return owners.length;
+}
