@@ -56,12 +56,14 @@ export class BaseLoader {
     if (result === 'bad') this.#reject(snapshot.error as string);
     if (result !== 'loaded') return 'more';
     const digest = snapshot.tail?.digest ?? null;
-    const misnamed = zxid >= this.#ownSinceZxid ? whyMisnamed(zxid, digest) : null;
+    this.#sink.installBody(zxid, exactFrom(zxid, digest));
+    // Whoever wrote it, a tree with the digest of an earlier zxid is that earlier state.
+    const isTrusted = zxid >= this.#ownSinceZxid || this.#hasDigest(digest);
+    const misnamed = whyMisnamed(zxid, isTrusted ? digest : null, snapshot.headerZxid);
     if (misnamed !== null) {
       this.#reject(misnamed);
       return 'more';
     }
-    this.#sink.installBody(zxid, exactFrom(zxid, digest));
     const mismatch = this.#mismatch(digest);
     if (mismatch !== null && zxid >= this.#ownSinceZxid) {
       this.#reject(`it ${mismatch}`);
@@ -85,6 +87,11 @@ export class BaseLoader {
     this.#file = file;
     this.#sink.begin();
     return new SnapshotReader(new SnapshotSource(this.#reader, file.name), this.#sink);
+  }
+
+  #hasDigest(stored: SnapshotDigest | null): boolean {
+    const { hi, lo } = this.#sink.digest;
+    return stored !== null && int64Equal(hi | 0, lo | 0, stored.hi, stored.lo);
   }
 
   /** The digest of a fuzzy snapshot is that of a later zxid and says nothing yet. */

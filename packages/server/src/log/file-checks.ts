@@ -72,7 +72,8 @@ export class SnapshotFileCheck implements FileCheck {
   end(): void {
     if (this.#decompressor?.ended === false) this.fault ??= 'the compressed stream is cut off';
     if (!this.#seal.isSealed) this.fault ??= 'its checksum is wrong';
-    if (this.#ownZxid !== null) this.fault ??= whyMisnamed(this.#ownZxid, this.#seal.digest);
+    const { digest, headerZxid } = this.#seal;
+    if (this.#ownZxid !== null) this.fault ??= whyMisnamed(this.#ownZxid, digest, headerZxid);
   }
 }
 

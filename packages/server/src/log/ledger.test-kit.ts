@@ -218,13 +218,13 @@ export class Host implements StorageListener {
     return isMoreWanted;
   }
 
-  snapshot(): boolean {
+  snapshot(digest: Host['digest'] | null = { hi: 0, lo: 1 }): boolean {
     // Only what is synced is committed here, and only that may be in a snapshot.
     const { syncedZxid } = this.storage;
     const committed = this.ledger.entries.length + this.#countAfterBase(syncedZxid);
     const ledger = new Ledger();
     ledger.entries = this.appended.slice(0, committed);
-    return this.storage.startSnapshot(ledger.stream(), Math.max(0, syncedZxid), { hi: 0, lo: 1 });
+    return this.storage.startSnapshot(ledger.stream(), Math.max(0, syncedZxid), digest);
   }
 
   /** Turns and completions until nothing is left to do. */

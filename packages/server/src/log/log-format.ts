@@ -66,9 +66,14 @@ export function writeLogHeader(target: Uint8Array, link = ZXID_NONE): void {
   const view = new DataView(target.buffer, target.byteOffset, LOG_HEADER_BYTES);
   view.setInt32(0, LOG_MAGIC);
   view.setInt32(4, LOG_VERSION);
-  const isLinked = link !== ZXID_NONE;
-  view.setInt32(LINK_OFFSET, isLinked ? (linkCheck(link) << EPOCH_BITS) | epochOf(link) : 0);
-  view.setUint32(LINK_OFFSET + 4, isLinked ? counterOf(link) : 0);
+  if (link === ZXID_NONE) target.fill(0, LINK_OFFSET, LOG_HEADER_BYTES);
+  else writeLink(view, 0, link);
+}
+
+/** Into the header at `at`. */
+export function writeLink(view: DataView, at: number, link: number): void {
+  view.setInt32(at + LINK_OFFSET, (linkCheck(link) << EPOCH_BITS) | epochOf(link));
+  view.setUint32(at + LINK_OFFSET + 4, counterOf(link));
 }
 
 /** Of the header at `at`; ZXID_NONE if it has no link, or a damaged one. */

@@ -11,6 +11,7 @@ import { LOG_HEADER_BYTES } from './log-format.ts';
 import { MemoryDisk } from './memory-disk.test-kit.ts';
 
 const OPTIONS = { isEnsemble: false, scrubIntervalMs: 1000, preAllocBytes: 0 };
+const DIGEST = { hi: 0, lo: 7 };
 const TURN_MS = 10;
 
 class Scrubbed {
@@ -117,6 +118,25 @@ test('a snapshot that recovery could not use counts as damage at once', () => {
   storage.scrub(0);
   assert.equal(storage.hasDamagedFiles, true);
 });
+
+for (const kind of ['digests are off', 'the watermark is lost'] as const) {
+  test(`an old snapshot under a newer name is not used when ${kind}`, () => {
+    const { host } = new Scrubbed(0, 0);
+    const isOff = kind === 'digests are off';
+    for (const zxid of [5, 10]) {
+      while (host.appended.length < zxid) host.append(20);
+      host.settle();
+      host.snapshot(isOff ? null : DIGEST);
+      host.settle();
+    }
+    host.disk.put('snap', 'snapshot.a', host.disk.bytes('snap', 'snapshot.5'));
+    if (!isOff) host.disk.put('log', 'zabra.watermark', new Uint8Array(0));
+    const again = new Host(host.disk, OPTIONS);
+    if (!isOff) again.digest = DIGEST;
+    assert.equal(again.recover(), null);
+    assert.deepEqual(again.ledger.entries, host.appended);
+  });
+}
 
 test('the scrub reads no faster than its rate', () => {
   const scrubbed = new Scrubbed(20, 50_000, 200_000);

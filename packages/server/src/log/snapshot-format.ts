@@ -2,7 +2,8 @@
  * Bytes of a snapshot (storage-and-config.md 5). All integers are big-endian.
  *
  *   file    = header body seal [digest seal [zxid seal]]
- *   header  = 5A 4B 53 4E ("ZKSN"), int version 2, long dbid -1      only the magic is checked
+ *   header  = 5A 4B 53 4E ("ZKSN"), int version 2, long dbid         only the magic is checked
+ *   dbid    = -1, or without a digest the zxid, encoded like a link of `log-format`
  *   body    = sessions, ACL table, znodes, "/": opaque here, ends by itself
  *   seal    = long checksum, ustring "/"
  *   digest  = long zxid, int version, long tree digest
@@ -19,8 +20,10 @@ import {
   DIGEST_VERSION,
   JuteReader,
   type JuteWriter,
+  ZXID_NONE,
   zxidToHex,
 } from '@zabra/protocol';
+import { readLink, writeLink } from './log-format.ts';
 
 export const SNAPSHOT_HEADER_BYTES = 16;
 export const SNAPSHOT_MAGIC = 0x5a4b534e;
@@ -32,10 +35,18 @@ export const TAIL_BYTES_MAX = 256;
 const SNAPSHOT_VERSION = 2;
 const DIGEST_SECTION_BYTES = 20;
 
-export function writeSnapshotHeader(w: JuteWriter): void {
+/** `zxid` is for a file whose tail will not state it; otherwise ZXID_NONE. */
+export function writeSnapshotHeader(w: JuteWriter, zxid: number): void {
   w.int(SNAPSHOT_MAGIC);
   w.int(SNAPSHOT_VERSION);
   w.long(-1, -1);
+  if (zxid !== ZXID_NONE) writeLink(w.view, w.position - SNAPSHOT_HEADER_BYTES, zxid);
+}
+
+/** ZXID_NONE if the header does not state one. */
+export function zxidInHeader(header: Uint8Array): number {
+  if (header.length < SNAPSHOT_HEADER_BYTES) return ZXID_NONE;
+  return readLink(new DataView(header.buffer, header.byteOffset), 0);
 }
 
 /** `sum` is the Adler-32 of all bytes before; returns that of all bytes up to the seal's end. */
@@ -110,8 +121,15 @@ export function isUnknown({ hi, lo }: SnapshotDigest): boolean {
   return hi === 0 && lo === 0;
 }
 
-/** Why a snapshot of ours with that digest cannot be the one of `zxid`; null if it can. */
-export function whyMisnamed(zxid: number, digest: SnapshotDigest | null): string | null {
+/** Why a snapshot with that digest and header cannot be the one of `zxid`; null if it can. */
+export function whyMisnamed(
+  zxid: number,
+  digest: SnapshotDigest | null,
+  headerZxid: number,
+): string | null {
+  if (headerZxid !== ZXID_NONE && headerZxid !== zxid) {
+    return `it holds the state at zxid 0x${zxidToHex(headerZxid)}`;
+  }
   // At the start of an epoch, Apache's digest is that of the last transaction before it.
   if (counterOf(zxid) === 0 || digest === null || isUnknown(digest)) return null;
   return digest.zxid < zxid ? `it holds the state at zxid 0x${zxidToHex(digest.zxid)}` : null;

@@ -4,7 +4,7 @@
  * it, the next older one is tried.
  */
 
-import { adler32, EMPTY_BYTES, JuteReader } from '@zabra/protocol';
+import { adler32, EMPTY_BYTES, JuteReader, ZXID_NONE } from '@zabra/protocol';
 import {
   digestAtEnd,
   END_BYTES,
@@ -15,6 +15,7 @@ import {
   type SnapshotDigest,
   type SnapshotTail,
   TAIL_BYTES_MAX,
+  zxidInHeader,
 } from './snapshot-format.ts';
 import type { SnapshotSource } from './snapshot-source.ts';
 import type { RecoverySink } from './storage-types.ts';
@@ -35,6 +36,8 @@ export class SnapshotReader {
   #hasHeader = false;
   /** Why the file is worthless. */
   error: string | null = null;
+  /** See `zxidInHeader`. */
+  headerZxid: number = ZXID_NONE;
   /** The sections behind the body, once it is loaded. */
   tail: SnapshotTail | null = null;
 
@@ -85,6 +88,7 @@ export class SnapshotReader {
       this.error = 'the file does not start as a snapshot';
       return false;
     }
+    this.headerZxid = zxidInHeader(this.#chunk);
     this.#take(SNAPSHOT_HEADER_BYTES);
     this.#hasHeader = true;
     return true;
@@ -121,10 +125,13 @@ export class SealCheck {
   /** The last bytes so far, which are not in the sum. */
   #tail: Uint8Array = EMPTY_BYTES;
   #end: Uint8Array = EMPTY_BYTES;
+  #header: Uint8Array = EMPTY_BYTES;
   #sum = 1;
 
   /** The next plain bytes. */
   push(bytes: Uint8Array): void {
+    const missing = SNAPSHOT_HEADER_BYTES - this.#header.length;
+    if (missing > 0) this.#header = Uint8Array.of(...this.#header, ...bytes.subarray(0, missing));
     const tail = this.#tail;
     const summed = Math.max(0, tail.length + bytes.length - SEAL_BYTES);
     const ofTail = Math.min(summed, tail.length);
@@ -136,6 +143,10 @@ export class SealCheck {
   /** Of a file that is sealed. */
   get digest(): SnapshotDigest | null {
     return digestAtEnd(this.#end);
+  }
+
+  get headerZxid(): number {
+    return zxidInHeader(this.#header);
   }
 
   get isSealed(): boolean {

@@ -82,9 +82,9 @@ export class SnapshotWriter {
   }
 
   #fill(w: JuteWriter, bytesMax: number): boolean {
-    const { stream } = this.#parts;
+    const { stream, digest, zxid } = this.#parts;
     w.reset();
-    if (this.#position === 0) writeSnapshotHeader(w);
+    if (this.#position === 0) writeSnapshotHeader(w, digest === null ? zxid : ZXID_NONE);
     while (w.position < bytesMax && !this.#isComplete) {
       this.#isComplete = !stream.next(w, bytesMax - w.position);
       if (stream.failed) {

@@ -31,7 +31,11 @@ export async function runStatus(args: readonly string[]): Promise<void> {
   const program = new Command('zabra status')
     .description('all members of an ensemble in one table; ends with 1 if anything is wrong')
     .showHelpAfterError()
-    .argument('[servers]', 'one member or more, host:port; or a zoo.cfg', '127.0.0.1:2181')
+    .argument(
+      '[servers]',
+      'one member or more, host:port; a zoo.cfg shows only the mode of its server',
+      '127.0.0.1:2181',
+    )
     .option('--json', 'for programs')
     .option('--watch', 'again and again')
     .option('--admin-port <port>', 'of AdminServers, for what no four-letter word says', '8080')

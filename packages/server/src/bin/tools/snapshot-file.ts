@@ -37,7 +37,7 @@ export function readSnapshotFile(file: string): SnapshotFile {
   const { error, tail } = snapshot;
   if (error !== null) throw new Error(`Cannot read "${file}": ${error}`);
   const digest = tail?.digest ?? null;
-  const named = zxidOfSnapshotName(name);
+  const named = snapshot.headerZxid === ZXID_NONE ? zxidOfSnapshotName(name) : snapshot.headerZxid;
   load.install(named === ZXID_NONE ? (tail?.lastProcessedZxid ?? digest?.zxid ?? 0) : named);
   const { tree, sessions } = state.database;
   return { state, tree, sessions, name, digest };
