@@ -101,9 +101,12 @@ describe('the commands of the manual', { concurrency: 1, timeout: 400_000 }, () 
     await ask('create /later x');
     await onAll(() => 'systemctl stop zookeeper\nrm -r /var/lib/zookeeper/version-2');
     const places = { '/backup/log': backup, ' --at 2026-12-24T10:00:05Z': '' };
-    await first.run(PROGRAMS + backups.block('--at 2026', places));
-    // In the wrong order: those without data begin.
-    for (const machine of machines.all.toReversed()) await machine.run('systemctl start zookeeper');
+    const input = await first.run('tar c /backup 2>/dev/null | base64');
+    for (const machine of machines.all) {
+      await machine.run('base64 -d | tar x -C /', { input });
+      await machine.run(PROGRAMS + backups.block('--at 2026', places));
+    }
+    await onAll(() => 'systemctl start zookeeper');
     await onAll(() => IS_READY);
     assert.match(await ask('get /hello'), /^world$/m);
     assert.match(await ask('get /later'), /Node does not exist: \/later/);

@@ -94,6 +94,9 @@ it('B1, B3, B4, B15: an archive outlasts an outage, and is read strictly', () =>
       await expect(1, /wrong checksum/, 'snapshot', 'restore', to, target, '--at', early);
       assert.ok(!fs.existsSync(target));
       await expect(0, /Restored into/, 'snapshot', 'restore', to, target);
+      fs.rmSync(join(to, 'archive'), { recursive: true });
+      await expect(1, /manifest\.json/, 'snapshot', 'verify', to);
+      await expect(1, /is gone/, 'snapshot', 'save', servers, to, '--schedule', '1h');
     },
   ));
 
@@ -116,6 +119,12 @@ it('B2, B3, B4: a directory without a manifest is complete, or refused', () =>
       const target = join(ensemble.directory, 'restored');
       await expect(1, /"snapshot\.\w+" is damaged/, 'snapshot', 'restore', saves, target);
       fs.rmSync(newer);
+      const byHand = `${saves}today.snapshot.gz`;
+      await expect(0, /705 znodes/, 'snapshot', 'save', config, byHand);
+      await expect(0, /705 znodes/, 'snapshot', 'verify', saves);
+      fs.truncateSync(byHand, 500);
+      await expect(1, /"today\.snapshot\.gz" is damaged/, 'snapshot', 'restore', saves, target);
+      fs.rmSync(byHand);
 
       const server = ensemble.server(1);
       await server.end('SIGTERM');
@@ -217,6 +226,11 @@ it('B6: a schedule records large znodes, frees old files, and fails visibly', ()
         return !fs.existsSync(first);
       });
       await expect(0, /3\.8 MiB/, 'snapshot', 'verify', to, '--at', new Date().toISOString());
+      const count = (): number => recorder.out.split('no change since').length;
+      const before = count();
+      await waitFor('an idle schedule', PATIENCE_MS, () => count() > before);
+      flipBit(filesIn(range, 'snapshot.').at(-1) ?? '', 100);
+      await recorder.until(/^Gap/m, PATIENCE_MS);
       const port = /on port (\d+)/.exec(recorder.out)?.[1];
       const metrics = await (await fetch(`http://127.0.0.1:${port}/metrics`)).text();
       const complete = Number(/^zabra_backup_complete_timestamp_seconds (.*)/m.exec(metrics)?.[1]);

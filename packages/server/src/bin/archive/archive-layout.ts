@@ -13,13 +13,15 @@ import { MANIFEST_FILE } from './manifest.ts';
 const ARCHIVE = 'archive';
 const EARLIER = 'earlier';
 const WORK = 'version-2';
+/** Shows that there was an archive, so that the working files never pass for the backup. */
+const MARK_FILE = 'zabra.archived';
 
 /** The archive in that place, or that place itself if it is one; null if there is none. */
 export function archiveAt(place: string): string | null {
   const isArchive = (directory: string): boolean =>
     fs.existsSync(path.join(directory, MANIFEST_FILE));
   const inside = path.join(place, ARCHIVE);
-  if (isArchive(inside) || (fs.existsSync(inside) && isRecorders(place))) return inside;
+  if (isArchive(inside) || fs.existsSync(path.join(place, MARK_FILE))) return inside;
   return isArchive(place) ? place : null;
 }
 
@@ -40,6 +42,10 @@ export async function prepareDirectory(
   makePrivateDirectory(directory);
   const archive = path.join(directory, ARCHIVE);
   if (fs.existsSync(path.join(archive, MANIFEST_FILE))) return archive;
+  if (fs.existsSync(path.join(directory, MARK_FILE))) {
+    const reason = 'its archive or the manifest is gone. Bring it back, or name another directory';
+    throw new Error(`Cannot record into "${directory}": ${reason}`);
+  }
   const servers =
     /^(?:myid|version-2|conf|zoo\.cfg|manifest\.json|zabra\.lock|currentEpoch|log\..+)$/;
   const found = fs.readdirSync(directory).find((name) => servers.test(name));
@@ -51,6 +57,11 @@ export async function prepareDirectory(
     await keepEarlier(directory, say);
   makePrivateDirectory(archive);
   return archive;
+}
+
+/** Once the archive has its manifest. */
+export function markArchived(directory: string): void {
+  fs.writeFileSync(path.join(directory, MARK_FILE), '', { flush: true });
 }
 
 /** By settings that every schedule writes for its recorder, and that no member has. */

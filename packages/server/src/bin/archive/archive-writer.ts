@@ -18,7 +18,7 @@ import { listSegments, segmentsFrom } from '../../log/survey.ts';
 import { readWatermark } from '../../log/watermark.ts';
 import { makePrivateDirectory } from '../new-file.ts';
 import { HashedFile } from './hashed-file.ts';
-import { MANIFEST_FILE, pathOf, readManifest, writeManifest } from './manifest.ts';
+import { MANIFEST_FILE, pathOf, readManifest, whyDamaged, writeManifest } from './manifest.ts';
 import type { ArchivedSegment, Range } from './manifest.ts';
 import { copySnapshot, hasLastSnapshot } from './snapshot-copy.ts';
 
@@ -78,7 +78,11 @@ export class ArchiveWriter {
     const isReached = this.append(work, zxid) && range?.lastZxid === zxid;
     this.#closeSegment();
     if (range === undefined || !isReached) return this.#beginRange(work, zxid, nowMs);
-    if (range.snapshots.at(-1)?.zxid !== zxid) {
+    const same = range.snapshots.find((snapshot) => snapshot.zxid === zxid);
+    if (same !== undefined && whyDamaged(this.directory, range, same) !== null) {
+      return this.#beginRange(work, zxid, nowMs);
+    }
+    if (same === undefined) {
       range.snapshots.push(copySnapshot(work, this.#directoryOf(range.id), zxid, range.lastMs));
     }
     return range;

@@ -109,11 +109,13 @@ export class Archiver {
     const isLagging = writer.append(recording.work, zxid) && last?.lastZxid !== zxid;
     if (!isBroken && isLagging) return;
     const nowMs = recording.nowMs();
+    const newest = last?.snapshots.at(-1);
     const range = writer.addSnapshot(recording.work, zxid, nowMs);
     writer.save();
     this.#stalledCount = 0;
     if (last !== undefined && range !== last) this.#say(breakText(last, range));
-    this.#say(`${timeText(nowMs)} snapshot of ${hex(zxid)}`);
+    const isSame = range.snapshots.at(-1) === newest;
+    this.#say(`${timeText(nowMs)} ${isSame ? 'no change since' : 'snapshot of'} ${hex(zxid)}`);
     const { scheduleMs, keep } = this.#policy;
     this.#dueMs = nowMs + scheduleMs;
     if (keep > 0) applyRetention(writer, keep, nowMs - (keep - 1) * scheduleMs, this.#say);

@@ -2,7 +2,7 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
-import { int64Hex } from '@zabra/protocol';
+import { int64Hex, ZXID_MAX } from '@zabra/protocol';
 import { describeArchive } from '../archive/archive-description.ts';
 import { archiveAt } from '../archive/archive-layout.ts';
 import { hex } from '../archive/manifest.ts';
@@ -50,7 +50,7 @@ function describeDirectory(place: string, say: Say): void {
   const { snapshots, runs, damage } = surveyBackup(directories);
   const rows = snapshots.map(({ name, heldZxid }) => {
     const { mtimeMs, size } = fs.statSync(path.join(directories.snap, name));
-    return [hex(heldZxid), timeText(mtimeMs), sizeText(size), name];
+    return [heldZxid === ZXID_MAX ? '?' : hex(heldZxid), timeText(mtimeMs), sizeText(size), name];
   });
   say(columns([['zxid', 'written', 'size', 'snapshot'], ...rows], [2]));
   for (const { firstZxid, lastZxid, firstMs, lastMs } of runs) {

@@ -10,8 +10,9 @@ import { checkFile, SnapshotFileCheck } from '../../log/file-checks.ts';
 import { isSegmentName } from '../../log/file-names.ts';
 import { txnTimeMs } from '../../log/log-entry.ts';
 import { RECORD_BYTES_MAX, SegmentReader } from '../../log/segment-reader.ts';
-import { isUnknown } from '../../log/snapshot-format.ts';
-import { type NamedFile, surveyDirectories } from '../../log/survey.ts';
+import { isUnknown, SNAPSHOT_MAGIC } from '../../log/snapshot-format.ts';
+import { SnapshotSource } from '../../log/snapshot-source.ts';
+import { type NamedFile, type Survey, surveyDirectories } from '../../log/survey.ts';
 import { hex } from '../archive/manifest.ts';
 import { ReadProgress } from '../offline/read-progress.ts';
 
@@ -30,7 +31,6 @@ export interface Run {
 }
 
 export interface DirectorySurvey {
-  /** Newest first. */
   readonly snapshots: readonly CheckedSnapshot[];
   readonly runs: readonly Run[];
   /** Each names a file. */
@@ -42,7 +42,8 @@ export function surveyBackup(directories: DataDirectories): DirectorySurvey {
   try {
     const reader = new ReadProgress().watch(new FrozenReader(files, isSegmentName));
     const listed = surveyDirectories(reader);
-    const snapshots = listed.snapshots.map((file) => checkSnapshot(reader, file));
+    const named = listed.segments.length === 0 ? namedByHand(reader, listed) : [];
+    const snapshots = [...named, ...listed.snapshots].map((file) => checkSnapshot(reader, file));
     const scan = new LogScan(snapshots);
     for (const segment of listed.segments) scan.read(reader, segment);
     const damage = [...snapshots.flatMap(({ fault }) => fault ?? []), ...scan.damage];
@@ -50,6 +51,19 @@ export function surveyBackup(directories: DataDirectories): DirectorySurvey {
   } finally {
     files.close();
   }
+}
+
+/** Saves may have any name. Until its contents say otherwise, such a file may be the newest. */
+function namedByHand(reader: DiskReader, { snapNames, snapshots }: Survey): NamedFile[] {
+  const isSnapshot = (name: string): boolean => {
+    if (/^(?:\.|zabra\.)/.test(name) || snapshots.some((one) => one.name === name)) return false;
+    if (/\.snapshot(?:\.gz)?$/.test(name)) return true;
+    const head = Buffer.alloc(4);
+    if (reader.sizeBytes('snap', name) < head.length) return false;
+    new SnapshotSource(reader, name).read(head, 0, head.length);
+    return head.readInt32BE() === SNAPSHOT_MAGIC;
+  };
+  return snapNames.filter(isSnapshot).map((name) => ({ name, zxid: ZXID_MAX }));
 }
 
 function checkSnapshot(reader: DiskReader, { name, zxid }: NamedFile): CheckedSnapshot {

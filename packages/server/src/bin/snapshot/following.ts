@@ -5,6 +5,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { counterOf, epochOf } from '@zabra/protocol';
 import { freePorts } from '../../io/listening.ts';
+import type { EnsembleConfig } from '../../zab/ensemble-config.ts';
 import { hex } from '../archive/manifest.ts';
 import type { Deadline } from '../deadline.ts';
 import { EnsembleView } from '../k8s/ensemble-view.ts';
@@ -21,9 +22,15 @@ export interface FollowFlags extends SessionFlags {
   readonly timeout: number;
 }
 
-/** Recorders know nothing of each other, and a leader refuses the second with the same id. */
-const ID_MIN = 2 ** 20;
-const ID_MAX = 2 ** 31;
+/**
+ * Recorders know nothing of each other, and a leader refuses the second with the same id. The low
+ * byte must differ from every member's, because it is a part of session ids.
+ */
+function randomId({ members }: EnsembleConfig): number {
+  const bytes = Array.from({ length: 254 }, (_, index) => 254 - index);
+  const low = bytes.find((byte) => members.every(({ sid }) => sid % 256 !== byte)) ?? 0;
+  return randomInt(2 ** 12, 2 ** 23) * 256 + low;
+}
 
 /** `wantedZxid`: everything that was committed before the call is at or below it. */
 export async function follow(
@@ -37,12 +44,7 @@ export async function follow(
   try {
     const members = await view.config();
     const [one = 0, other = 0] = await freePorts(2);
-    const {
-      config,
-      id = randomInt(ID_MIN, ID_MAX),
-      quorumPort = one,
-      electionPort = other,
-    } = flags;
+    const { config, id = randomId(members), quorumPort = one, electionPort = other } = flags;
     const dataDir = path.resolve(directory);
     const options = { dataDir, config, id, quorumPort, electionPort, takesSnapshots };
     return { recorder: new Recorder(members, options), wantedZxid: view.seenZxid };

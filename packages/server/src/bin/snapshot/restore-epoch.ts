@@ -11,6 +11,7 @@ import { EPOCH_MAX } from '@zabra/protocol';
 import { readMyid } from '../../config/myid-file.ts';
 import { EPOCH_LEAP } from '../../log/epoch-files.ts';
 import { ACCEPTED_EPOCH_FILE } from '../../log/file-names.ts';
+import { timeText } from '../quantities.ts';
 import { orElse } from '../refusal.ts';
 import { replaceFiles } from '../server-files.ts';
 
@@ -56,6 +57,10 @@ export function claimEpoch(question: EpochQuestion, say: (line: string) => void)
     throw new Error(
       `Cannot restore in epoch ${epoch}: expected ${highest + 1} to ${EPOCH_MAX - 1}`,
     );
+  }
+  if (askedEpoch === null && epoch === last?.epoch) {
+    const earlier = `Continuing the restore of ${timeText(last.timeMs)} on another member`;
+    say(`${earlier}. If the ensemble has run since, restore again with --epoch ${next}`);
   }
   const members = [...(last?.epoch === epoch ? last.members : []), member];
   const text = `${JSON.stringify({ epoch, zxid, timeMs: Date.now(), members })}\n`;

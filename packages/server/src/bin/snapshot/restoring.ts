@@ -42,7 +42,12 @@ export async function restore(
   for (const text of damage) say(`Warning: ${text}. This moment does not depend on it`);
   for (const note of notes) say(note);
   if (isLive) await restoreOver(stored, root, to, flags, say);
-  else await restoreFiles(file, stored, to, flags, say);
+  else {
+    await restoreFiles(file, stored, to, flags, say).catch((error: Error) => {
+      if (!('syscall' in error)) throw error;
+      throw new Error(`Cannot restore into "${to}": ${error.message}`, { cause: error });
+    });
+  }
 }
 
 /** As `tree cp --mirror`, from the backup. */

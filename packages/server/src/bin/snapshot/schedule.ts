@@ -8,7 +8,7 @@ import process from 'node:process';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { HostPort } from '@zabra/protocol';
 import { readWatermark } from '../../log/watermark.ts';
-import { prepareDirectory, workOf } from '../archive/archive-layout.ts';
+import { markArchived, prepareDirectory, workOf } from '../archive/archive-layout.ts';
 import { serveMetrics } from '../archive/archive-metrics.ts';
 import { ArchiveWriter } from '../archive/archive-writer.ts';
 import { Archiver } from '../archive/archiver.ts';
@@ -49,6 +49,7 @@ export async function record(
   try {
     const writer = new ArchiveWriter(archive);
     undo.push(() => writer.close());
+    markArchived(directory);
     if (flags.metrics !== undefined) {
       const server = await serveMetrics(flags.metrics, () => writer.ranges, say);
       undo.push(() => server.close().closeAllConnections());
