@@ -78,7 +78,9 @@ const TIMERS: ReadonlySet<string> = new Set([
 const fileOf = (place: string): string => place.split(' ')[0] ?? '';
 /** These count the work of a request, and answer whether its connection may go on. */
 const METERS: ReadonlySet<string> = new Set([
+  'peer/clients/write-window',
   'ops/bulk-work',
+  'peer/clients/admission',
   'peer/clients/fair-shares',
   'peer/clients/reading',
   'peer/room/headroom',

@@ -7,6 +7,15 @@ export type Difference = 'data' | 'ACL' | 'counter';
 
 /** Every ensemble has its own znode of this name below the root. */
 export const SYSTEM_NAME = 'zookeeper';
+/** The marker of a move that has begun to delete its source. */
+export const MOVING_NAME = 'zabra-moving';
+
+export function movingError(path: string): Error {
+  const remedy = 'Run that move again, or omit --mirror';
+  return new Error(
+    `Cannot mirror "${path}": an interrupted move has deleted a part of it. ${remedy}`,
+  );
+}
 
 /**
  * What `to` lacks to be as `from`. A counter that has gone on is none: no number comes twice. Nor

@@ -80,7 +80,9 @@ describe('readExport', () => {
   it('refuses an export that was cut off anywhere', async () => {
     const text = await textOf(new PlainTree({ '/a': { data: Buffer.from([0, 1, 2]) }, '/b': {} }));
     for (let length = text.indexOf('\n') + 1; length < text.trimEnd().length; length++) {
-      await assert.rejects(read(text.slice(0, length)), { message: /its end is missing|no znode/ });
+      await assert.rejects(read(`# ticket 12\n${text.slice(0, length)}`), {
+        message: /its end is missing|no znode/,
+      });
     }
   });
 

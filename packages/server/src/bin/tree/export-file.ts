@@ -75,7 +75,7 @@ export async function readExport(
   let isExport = false;
   try {
     for await (const { text, isLast } of partsOf(textsOf(chunks, name), name)) {
-      if (line === 1) isExport = /^#.*$/m.exec(text)?.[0].trimEnd().endsWith(ORIGIN) === true;
+      if (line === 1) isExport = new RegExp(`^#.*${ORIGIN}\\s*$`, 'm').test(text);
       if (isLast && isExport && !text.trimEnd().endsWith(`\n${END}`)) {
         throw new Error(`Cannot use "${name}": its end is missing, expected "${END}" last`);
       }

@@ -97,7 +97,18 @@ for (const command of ['cp', 'mv', 'mv --mirror'] as const) {
         await writing;
       }
       await client.sync();
-      if ((await client.exists(from)) !== null) await run(client);
+      // Where a moved znode was created anew, the operator takes the newer data.
+      for (let isOver = (await client.exists(from)) === null; !isOver; ) {
+        isOver = await run(client).then(
+          () => true,
+          async ({ message }: Error) => {
+            const [, anew = '', moved = ''] =
+              /"(.*)": it was created anew, and "(.*)" has/.exec(message) ?? assert.fail(message);
+            await client.setData(moved, (await client.getData(anew)).data);
+            return false;
+          },
+        );
+      }
       for (const [name, data] of expected) {
         assert.equal(
           Buffer.from((await client.getData(`${to}/${name}`)).data ?? []).toString(),
@@ -215,6 +226,54 @@ it('B9: a repeated mv --mirror keeps what the interrupted one has moved', async 
     [await client.exists('/b9'), await client.getAllChildrenNumber('/b9-new')],
     [null, 2500],
   );
+});
+
+it('a resumed move spares its copies, and its marker also stops a mirror above and below', async () => {
+  await client.create('/up');
+  await fill('/up/half', ['zabra-moving']);
+  await fill('/half-new', ['a', 'b']);
+  for (const name of ['a', 'a/y']) await client.create(`/up/half/${name}`);
+  await client.create('/up/half/b', 'default');
+  for (const root of ['/up', '/up/half/a']) {
+    await assert.rejects(
+      copy(at(root), at('/mirror'), { mirror: true }, progress, silent),
+      /interrupted move/,
+    );
+  }
+  const resume = () => move(at('/up/half'), at('/half-new'), {}, progress, silent);
+  await assert.rejects(resume(), /"\/up\/half\/b": it was created anew/);
+  await client.delete('/up/half/b');
+  await resume();
+  for (const name of ['a', 'b']) {
+    assert.equal(
+      Buffer.from((await client.getData(`/half-new/${name}`)).data ?? []).toString(),
+      name,
+    );
+  }
+  assert.notEqual(await client.exists('/half-new/a/y'), null);
+});
+
+it('protected data is never readable at the target, whenever the copy is killed', async () => {
+  const acl = [{ scheme: 'digest', id: 'bob:5FqYgkyGkyCqRQ1GdQ2HQFzmf4c=', perms: 31 }];
+  const from = {
+    tree: new PlainTree({ '/': { data: Buffer.from('SECRET'), acl }, '/a': {} }),
+    root: '/',
+  };
+  for (const existing of [null, 31, 15]) {
+    const to = `/secret${existing}`;
+    const open = [{ scheme: 'world', id: 'anyone', perms: existing ?? 31 }];
+    if (existing !== null) await client.create(to, 'public', { acl: open });
+    const peek = async (): Promise<void> => {
+      const found = await client.getData(to).catch(() => null);
+      isExposed ||= Buffer.from(found?.data ?? []).toString() === 'SECRET';
+    };
+    let isExposed = false;
+    const error = await copy(from, at(to, hooked(peek)), {}, progress, silent).catch(
+      (e: Error) => e,
+    );
+    await peek();
+    assert.deepEqual([isExposed, error instanceof Error], [false, existing === 15]);
+  }
 });
 
 it('B10: a znode named zookeeper is compared, and never copied over the real one', async () => {

@@ -69,7 +69,7 @@ export class LiveTree implements TreeSource {
       ]);
       const hasChildren = stat.numChildren > 0;
       const { children } = hasChildren ? await this.client.getChildren(path) : { children: [] };
-      return { data, acl, children, ...factsOf(stat), isDataOmitted: false };
+      return { data, acl, children, ...factsOf(stat), czxid: stat.czxid, isDataOmitted: false };
     } catch (error) {
       if (!isZooKeeperError(error)) throw error;
       if (error.code === 'NONODE') return null;

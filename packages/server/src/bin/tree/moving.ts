@@ -6,12 +6,25 @@
 
 import type { Progress } from '../progress.ts';
 import { hasCode } from './failure.ts';
-import { differences, lasting, withoutChild, withoutSystemZnode } from './comparison.ts';
+import {
+  differences,
+  isOtherData,
+  lasting,
+  MOVING_NAME,
+  withoutChild,
+  withoutSystemZnode,
+} from './comparison.ts';
 import { TreeWriter } from './tree-writer.ts';
 import { Ancestors, everyChild, walk } from './walk.ts';
-import { ChangedError, copyOnce, MOVING_NAME, refuseNested, withAttempts } from './writing.ts';
+import {
+  ChangedError,
+  copyOnce,
+  refuseMovingAncestor,
+  refuseNested,
+  withAttempts,
+} from './writing.ts';
 import type { CopyFlags, Say, Target } from './writing.ts';
-import { pathAt, type Subtree } from './znode.ts';
+import { pathAt, type Subtree, type Znode } from './znode.ts';
 
 interface Copied {
   readonly path: string;
@@ -27,31 +40,60 @@ export async function move(
 ): Promise<void> {
   const { client } = from.tree;
   const marker = pathAt(from.root, `/${MOVING_NAME}`);
-  const source = withoutChild(withoutSystemZnode(from), MOVING_NAME, true);
-  await refuseEphemerals(source, progress);
+  const whole = withoutChild(withoutSystemZnode(from), MOVING_NAME, true);
+  await refuseEphemerals(whole, progress);
   await refuseNested(from, to, flags);
-  let isDeleting = false;
+  if (flags.mirror === true) await refuseMovingAncestor(from);
+  /** Where deleting began. */
+  let sinceZxid: bigint | null = null;
+  const source = sparingCopies(whole, to, () => sinceZxid);
   await withAttempts([from, to], async () => {
     await client.sync();
     // The reply to the last delete was lost.
-    if (isDeleting && (await client.exists(from.root)) === null) return;
-    const isResumed = (await client.exists(marker)) !== null;
+    if (sinceZxid !== null && (await client.exists(from.root)) === null) return;
+    const found = await client.exists(marker);
+    const isResumed = found !== null;
+    sinceZxid ??= found?.czxid ?? null;
+    const mirror = sinceZxid === null && flags.mirror === true;
     if (isResumed) say('Resuming an interrupted move; nothing is deleted at the target\n');
-    await copyOnce(
-      source,
-      to,
-      { ...flags, mirror: !isResumed && flags.mirror === true },
-      progress,
-      say,
-    );
+    await copyOnce(source, to, { ...flags, mirror }, progress, say);
     if (flags.dryRun === true) return;
     const isMarked = isResumed || (await mark(from, marker, flags));
-    isDeleting = true;
+    sinceZxid ??= client.lastZxid;
     const { version } = await deleteCopied(from, source, to, flags, progress);
     const root = from.root === '/' ? [] : [{ op: 'delete', path: from.root, version } as const];
     const last = [...(isMarked ? [{ op: 'delete', path: marker } as const] : []), ...root];
     if (last.length > 0) await client.multi(last);
   });
+}
+
+/**
+ * A znode that was created after deleting began may stand in the place of one that has moved. If it
+ * is empty, like the parents that clients create, the copy keeps its data and ACL.
+ */
+function sparingCopies(
+  { tree, root }: Subtree,
+  to: Target,
+  sinceZxid: () => bigint | null,
+): Subtree {
+  const spare = async (znode: Znode | null, path: string): Promise<Znode | null> => {
+    const since = sinceZxid();
+    if (znode === null || since === null || (znode.czxid ?? 0n) <= since) return znode;
+    const at = pathAt(to.root, root === '/' ? path : path.slice(root.length));
+    const [copied = null] = await to.tree.read([at]);
+    if (copied === null) return znode;
+    const isEmpty = (znode.data?.length ?? 0) === 0;
+    if (isEmpty || !isOtherData(znode, copied)) return { ...znode, isDataOmitted: true, acl: [] };
+    const remedy = 'Both are kept. Delete one of them, and run the command again';
+    throw new Error(
+      `Cannot move "${path}": it was created anew, and "${at}" has other data. ${remedy}`,
+    );
+  };
+  const read: typeof tree.read = async (paths) =>
+    await Promise.all(
+      (await tree.read(paths)).map((znode, index) => spare(znode, paths[index] ?? '')),
+    );
+  return { tree: { hasSystemZnode: false, read, close: () => tree.close() }, root };
 }
 
 async function refuseEphemerals(source: Subtree, { signal }: Progress): Promise<void> {

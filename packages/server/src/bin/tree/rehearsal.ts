@@ -20,6 +20,10 @@ export class Rehearsal implements TreeTarget {
     return this.#tell('set the ACL of', path);
   }
 
+  protect(): Promise<void> {
+    return Promise.resolve();
+  }
+
   raiseCounter(path: string, count: number): Promise<void> {
     return this.#tell(`raise by ${count} the counter of`, path);
   }

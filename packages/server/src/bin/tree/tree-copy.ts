@@ -5,9 +5,17 @@
  * znode has no data either. Ephemerals are left out: they belong to sessions.
  */
 
-import { type Acl, OPEN_ACL_UNSAFE } from '@zabra/client';
+import { type Acl, OPEN_ACL_UNSAFE, Perms } from '@zabra/client';
 import type { Progress } from '../progress.ts';
-import { aclKey, differences, isOtherAcl, isOtherData, lasting } from './comparison.ts';
+import {
+  aclKey,
+  differences,
+  isOtherAcl,
+  isOtherData,
+  lasting,
+  MOVING_NAME,
+  movingError,
+} from './comparison.ts';
 import type { TreeTarget } from './tree-writer.ts';
 import { Ancestors, everyChild, type Visit, walk } from './walk.ts';
 import { pathAt, type Subtree, type Znode } from './znode.ts';
@@ -50,6 +58,7 @@ interface Place {
 }
 
 const OPEN_KEY = aclKey(OPEN_ACL_UNSAFE);
+const WRITE_ONLY = [{ scheme: 'world', id: 'anyone', perms: Perms.WRITE | Perms.ADMIN }];
 
 export class TreeCopy {
   readonly #options: CopyOptions;
@@ -80,6 +89,9 @@ export class TreeCopy {
       const [source = null, present = null] = found;
       if (path === '' && lasting(source) === null) {
         throw new Error(`Cannot copy "${from.root}": it does not exist, or is ephemeral`);
+      }
+      if (isMirror && source?.children.includes(MOVING_NAME) === true) {
+        throw movingError(pathAt(from.root, path));
       }
       await this.#visit(path, source, present);
       progress.onZnode(source?.data?.length ?? 0);
@@ -124,13 +136,15 @@ export class TreeCopy {
   }
 
   async #change(path: string, from: Znode, present: Znode): Promise<void> {
-    this.#enter(path, from, present);
+    // Data that a new ACL is to protect must not be readable under the old one.
+    const isHeldBack = isOtherData(from, present) && isOtherAcl(from.acl, present.acl);
+    this.#enter(path, from, present, isHeldBack);
     if (differences(from, present).length === 0) {
       this.#counts.sameCount++;
       return;
     }
     this.#counts.changedCount++;
-    if (!isOtherData(from, present)) return;
+    if (isHeldBack || !isOtherData(from, present)) return;
     await this.#options.target.write({ op: 'setData', path: this.#at(path), data: from.data });
   }
 
@@ -153,11 +167,21 @@ export class TreeCopy {
       return;
     }
     await this.#raiseCounter(at, from.counter - (to?.counter ?? 0) - createdBelow);
-    if (isHeldBack && from.data !== null) {
+    if (isHeldBack && (from.data !== null || to !== null)) {
+      await this.#protect(at, from.acl, to === null);
       await target.write({ op: 'setData', path: at, data: from.data });
     }
     if (isHeldBack || (to !== null && isOtherAcl(from.acl, to.acl)))
       await target.setAcl(at, from.acl);
+  }
+
+  /** No request writes data and ACL at once, and the final ACL may forbid us to write. */
+  async #protect(path: string, acl: readonly Acl[], isCreated: boolean): Promise<void> {
+    const { target, meanwhileAcl } = this.#options;
+    const isAnonymous = aclKey(meanwhileAcl) === OPEN_KEY;
+    const isPublic = acl.some(({ scheme, perms }) => scheme === 'world' && perms & Perms.READ);
+    if (isPublic || (isCreated && !isAnonymous)) return;
+    await target.protect(path, [...acl, ...(isAnonymous ? WRITE_ONLY : meanwhileAcl)]);
   }
 
   async #delete(path: string, { to, hasEphemeralBelow }: Place): Promise<void> {

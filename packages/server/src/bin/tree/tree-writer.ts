@@ -11,6 +11,8 @@ export type Change = CreateOp | DeleteOp | SetDataOp;
 export interface TreeTarget {
   write(change: Change): Promise<void>;
   setAcl(path: string, acl: readonly Acl[]): Promise<void>;
+  /** As `setAcl`, but nothing that follows is sent unless this has succeeded. */
+  protect(path: string, acl: readonly Acl[]): Promise<void>;
   /** The znode's next sequential child gets a number that is higher by `count`. */
   raiseCounter(path: string, count: number, onStep: () => void): Promise<void>;
   /** All of it is written. */
@@ -41,6 +43,11 @@ export class TreeWriter implements TreeTarget {
   async setAcl(path: string, acl: readonly Acl[]): Promise<void> {
     await this.#send();
     await this.#begin(async () => void (await this.#client.setACL(path, acl)));
+  }
+
+  async protect(path: string, acl: readonly Acl[]): Promise<void> {
+    await this.setAcl(path, acl);
+    await this.end();
   }
 
   /** Servers count what is created below a znode, and nothing else moves that counter. */

@@ -7,7 +7,7 @@ import { CREATOR_ALL_ACL, ensurePath, isZooKeeperError, OPEN_ACL_UNSAFE } from '
 import type { ZooKeeperClient } from '@zabra/client';
 import { counted, type Progress } from '../progress.ts';
 import { hasCode } from './failure.ts';
-import { SYSTEM_NAME, withoutSystemZnode } from './comparison.ts';
+import { movingError, MOVING_NAME, SYSTEM_NAME, withoutSystemZnode } from './comparison.ts';
 import { LiveTree } from './live-tree.ts';
 import { Rehearsal } from './rehearsal.ts';
 import { isSameEnsemble } from './same-ensemble.ts';
@@ -31,8 +31,6 @@ export interface CopyFlags {
 
 /** Raising a sequence counter by one takes a create and a delete. */
 export const COUNTER_LIMIT_DEFAULT = 1_000_000;
-/** The marker of a move that has begun to delete its source. */
-export const MOVING_NAME = 'zabra-moving';
 
 const ATTEMPTS_MAX = 10;
 const CONNECT_MS_MAX = 60_000;
@@ -47,6 +45,9 @@ export class ChangedError extends Error {
 
 /** Creates the znode with its ancestors, or writes its data. `-` is standard input. */
 export async function put({ tree, root }: Target, file: string): Promise<void> {
+  if (file === '-' && fs.fstatSync(0).isDirectory()) {
+    throw new Error('Cannot read standard input: it is a directory');
+  }
   const data = await buffer(file === '-' ? process.stdin : fs.createReadStream(file));
   const { client } = tree;
   try {
@@ -65,7 +66,10 @@ export async function copy(
   progress: Progress,
   say: Say,
 ): Promise<void> {
-  if (from.tree instanceof LiveTree) await refuseNested(from as Target, to, flags);
+  if (from.tree instanceof LiveTree) {
+    await refuseNested(from as Target, to, flags);
+    if (flags.mirror === true) await refuseMovingAncestor(from as Target);
+  }
   await withAttempts([to], () => copyOnce(withoutSystemZnode(from), to, flags, progress, say));
 }
 
@@ -79,7 +83,7 @@ export async function copyOnce(
 ): Promise<void> {
   const { dryRun = false, mirror = false, brief = false, counters = true } = flags;
   const { client } = to.tree;
-  await checkSource(from, to, mirror);
+  await checkSource(from, to);
   if (!dryRun) await makeParents(client, to.root);
   const identities = await client.whoAmI().catch(() => []);
   const hasIdentity = identities.some(({ authScheme }) => authScheme !== 'ip');
@@ -106,7 +110,7 @@ export async function copyOnce(
   }
 }
 
-async function checkSource(from: Subtree, to: Target, isMirror: boolean): Promise<void> {
+async function checkSource(from: Subtree, to: Target): Promise<void> {
   const [root = null] = await from.tree.read([from.root]);
   const refuse = (reason: string): never => {
     throw new Error(`Cannot copy "${from.root}": ${reason}`);
@@ -116,8 +120,14 @@ async function checkSource(from: Subtree, to: Target, isMirror: boolean): Promis
   if (to.root === '/' && root.children.includes(SYSTEM_NAME)) {
     refuse(`its child "${SYSTEM_NAME}" would replace the servers' own. Copy to another path`);
   }
-  if (isMirror && root.children.includes(MOVING_NAME)) {
-    refuse('an interrupted move has deleted a part of it. Run that move again, or omit --mirror');
+}
+
+/** Markers within the source are found by the copy itself. */
+export async function refuseMovingAncestor({ tree, root }: Target): Promise<void> {
+  for (let above = root === '/' ? '' : root; above !== ''; ) {
+    above = above.slice(0, above.lastIndexOf('/'));
+    if ((await tree.client.exists(`${above}/${MOVING_NAME}`)) !== null)
+      throw movingError(above || '/');
   }
 }
 

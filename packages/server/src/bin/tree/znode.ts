@@ -19,6 +19,8 @@ export interface Znode {
   readonly counter: number;
   readonly version: number;
   readonly mtimeMs: number;
+  /** Only on running servers. */
+  readonly czxid?: bigint;
   /** Names. */
   readonly children: readonly string[];
   /** An export does not say what its data is, so a copy leaves that alone. */
