@@ -228,7 +228,7 @@ it('B9: a repeated mv --mirror keeps what the interrupted one has moved', async 
   );
 });
 
-it('a resumed move spares its copies, and its marker also stops a mirror above and below', async () => {
+it('a resumed move spares its copies, and its marker stops other mirrors', async () => {
   await client.create('/up');
   await fill('/up/half', ['zabra-moving']);
   await fill('/half-new', ['a', 'b']);

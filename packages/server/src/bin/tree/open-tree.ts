@@ -3,6 +3,7 @@
 import fs from 'node:fs';
 import process from 'node:process';
 import { pipeline } from 'node:stream';
+import v8 from 'node:v8';
 import { createGunzip } from 'node:zlib';
 import { isHistory } from '../offline/stored-history.ts';
 import { Progress } from '../progress.ts';
@@ -55,8 +56,11 @@ async function openLive({ servers }: Place, flags: SessionFlags, readsAcls: bool
 }
 
 async function openFile(file: string): Promise<TreeSource> {
-  const readText = (chunks: AsyncIterable<Uint8Array>): Promise<TreeSource> =>
-    readExport(chunks, file, new Progress('Read').onZnode);
+  const readText = (chunks: AsyncIterable<Uint8Array>): Promise<TreeSource> => {
+    // Otherwise uncollected garbage takes more memory than the index of a million znodes.
+    v8.setFlagsFromString('--optimize-for-size');
+    return readExport(chunks, file, new Progress('Read').onZnode);
+  };
   if (file === '-') return await readText(process.stdin);
   if (!fs.existsSync(file)) throw new Error(`Cannot read "${file}": there is no such file`);
   if (isHistory(file)) {
