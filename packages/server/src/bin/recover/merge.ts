@@ -111,7 +111,8 @@ function directoriesAt(place: string): DataDirectories {
     return { snap: found.log, log: found.log };
   }
   if (missing === found.snap) {
-    throw new Error(`Cannot merge: "${place}" has no snapshots or log files, and no "${missing}"`);
+    const reason = `"${place}" has no snapshots or log files, and no "${missing}"`;
+    throw new Error(`Cannot merge: ${reason}. Leave it out`);
   }
   process.stderr.write(`"${missing}" does not exist; only the snapshots of "${place}" are used\n`);
   return { snap: found.snap, log: found.snap };

@@ -60,7 +60,8 @@ function refuse(why: string): never {
 export async function claimData(configFile: string, settings: ServerSettings): Promise<DataLock> {
   const { directories } = settings.edge;
   for (const directory of [directories.snap, directories.log]) {
-    if (!fs.existsSync(directory)) refuse(`"${directory}" does not exist`);
+    if (fs.existsSync(directory)) continue;
+    refuse(`"${directory}" does not exist. Run this on a member with data, or create it`);
   }
   const running = await findRunningServer(configFile, directories);
   if (running !== null) {
