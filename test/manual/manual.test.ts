@@ -126,9 +126,10 @@ describe('the commands of the manual', { concurrency: 1, timeout: 400_000 }, () 
     const session = operating.block('reconfig -add', password);
     assert.ok(session.startsWith(security.block('addauth digest')));
     const [command = '', ...lines] = session.split('\n');
-    const input = `${lines.join('\n')}\nconfig\n`;
-    const said = await first.run(command.replace('$ ', ''), { input });
-    const members = said.slice(said.lastIndexOf('server.1='));
+    await first.run(command.replace('$ ', ''), { input: `${lines.join('\n')}\n` });
+    // The member that left may have been the leader, and an election closes connections.
+    await first.run(IS_READY);
+    const members = await ask('config');
     assert.match(members, /^server\.1=[^]*^server\.3=[^]*^server\.4=zk4:2888:3888:participant/m);
     assert.doesNotMatch(members, /server\.2=/);
   });
