@@ -106,7 +106,9 @@ it('B2, B3, B4: a directory without a manifest is complete, or refused', () =>
     async (ensemble, client, home) => {
       const [config, saves] = [join(home, 'zoo.cfg'), join(ensemble.directory, 'saves/')];
       for (let n = 0; n < 7; n++) await createMany(client, `/a${n}-`, 100);
+      await expect(0, /704 znodes/, 'snapshot', 'save', config, join(home, 'data/'));
       await expect(1, /separate dataLogDir/, 'snapshot', 'save', join(home, 'data'), saves);
+      for (const stray of filesIn(join(home, 'data'), 'snapshot.')) fs.rmSync(stray);
       await expect(0, /704 znodes/, 'snapshot', 'save', config, saves);
       await client.create('/later');
       await expect(0, /705 znodes/, 'snapshot', 'save', config, saves);
@@ -226,11 +228,20 @@ it('B6: a schedule records large znodes, frees old files, and fails visibly', ()
         return !fs.existsSync(first);
       });
       await expect(0, /3\.8 MiB/, 'snapshot', 'verify', to, '--at', new Date().toISOString());
-      const count = (): number => recorder.out.split('no change since').length;
-      const before = count();
-      await waitFor('an idle schedule', PATIENCE_MS, () => count() > before);
-      flipBit(filesIn(range, 'snapshot.').at(-1) ?? '', 100);
-      await recorder.until(/^Gap/m, PATIENCE_MS);
+      const lastZxid = (await client.setData('/', null)).mzxid.toString(16);
+      await recorder.until(new RegExp(`no change since 0x${lastZxid}`), PATIENCE_MS);
+      // A session that expires now leads to a newer snapshot, which hides the damaged one.
+      let damaged = '';
+      await waitFor('a new range', PATIENCE_MS, () => {
+        const newest = filesIn(range, 'snapshot.').findLast((file) => /\.[\da-f]+$/.test(file));
+        if (newest !== undefined && newest !== damaged) flipBit((damaged = newest), 100);
+        return /^Gap.*\n.*snapshot of/m.test(recorder.out);
+      });
+      const lost = filesIn(join(to, 'archive/2'), 'snapshot.').map(
+        (file) => [file, fs.readFileSync(file)] as const,
+      );
+      for (const [file] of lost) fs.rmSync(file);
+      await recorder.until(/^Gap[^]*^Gap/m, PATIENCE_MS);
       const port = /on port (\d+)/.exec(recorder.out)?.[1];
       const metrics = await (await fetch(`http://127.0.0.1:${port}/metrics`)).text();
       const complete = Number(/^zabra_backup_complete_timestamp_seconds (.*)/m.exec(metrics)?.[1]);
@@ -248,6 +259,8 @@ it('B6: a schedule records large znodes, frees old files, and fails visibly', ()
       await server.end('SIGKILL');
       assert.equal((await again.ended).code, 1);
       assert.match(again.err, /nothing was recorded for 10 s/);
+      await expect(1, /Missing or cut short/, 'snapshot', 'show', to);
+      for (const [file, bytes] of lost) fs.writeFileSync(file, bytes);
       await expect(1, /more than --max-age/, 'snapshot', 'show', to, '--max-age', '5s');
       client.abandon();
     },

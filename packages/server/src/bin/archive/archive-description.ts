@@ -1,12 +1,11 @@
 /** `zabra snapshot show` of an archive. */
 
-import fs from 'node:fs';
 import { columns, sizeText } from '../progress.ts';
 import { timeText } from '../quantities.ts';
 import { earlierBackupOf } from './archive-layout.ts';
 import { rangeText } from './archive-reader.ts';
 import { breakText } from './archiver.ts';
-import { hex, pathOf, readManifest } from './manifest.ts';
+import { hex, isMissingOrCut, pathOf, readManifest } from './manifest.ts';
 
 type Say = (line: string) => void;
 
@@ -30,10 +29,9 @@ export function describeArchive(archive: string, maxAge: number | null, say: Say
     say(`Restores ${rangeText(range)}`);
   }
   const short = ranges.flatMap((range) =>
-    [...range.snapshots, ...range.segments].flatMap((file) => {
-      const name = pathOf(archive, range, file);
-      return (fs.statSync(name, { throwIfNoEntry: false })?.size ?? 0) < file.bytes ? name : [];
-    }),
+    [...range.snapshots, ...range.segments]
+      .filter((file) => isMissingOrCut(archive, range, file))
+      .map((file) => pathOf(archive, range, file)),
   );
   if (short.length > 0) throw new Error(['Missing or cut short:', ...short].join('\n  '));
   const last = ranges.at(-1);

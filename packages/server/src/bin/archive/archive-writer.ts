@@ -18,8 +18,15 @@ import { listSegments, segmentsFrom } from '../../log/survey.ts';
 import { readWatermark } from '../../log/watermark.ts';
 import { makePrivateDirectory } from '../new-file.ts';
 import { HashedFile } from './hashed-file.ts';
-import { MANIFEST_FILE, pathOf, readManifest, whyDamaged, writeManifest } from './manifest.ts';
-import type { ArchivedSegment, Range } from './manifest.ts';
+import {
+  isMissingOrCut,
+  MANIFEST_FILE,
+  pathOf,
+  readManifest,
+  whyDamaged,
+  writeManifest,
+} from './manifest.ts';
+import type { ArchivedFile, ArchivedSegment, Range } from './manifest.ts';
 import { copySnapshot, hasLastSnapshot } from './snapshot-copy.ts';
 
 export class ArchiveWriter {
@@ -52,7 +59,7 @@ export class ArchiveWriter {
   /** Copies what follows, up to a committed zxid. False: the range cannot be continued. */
   append(work: DiskReader, zxidMax: number): boolean {
     const { range } = this;
-    if (range === undefined || this.#open?.file.isIntact === false) return false;
+    if (range === undefined || !this.#isRestorable(range)) return false;
     let isJoined = hasLastSnapshot(work, this.directory, range);
     const entry = new SegmentReader(work, RECORD_BYTES_MAX);
     for (const { name } of segmentsFrom(listSegments(work), range.lastZxid - 1)) {
@@ -98,6 +105,14 @@ export class ArchiveWriter {
   close(): void {
     this.#open?.file.close();
     this.#open = null;
+  }
+
+  /** Whether the files that its end needs are still there. Only `verify` reads them. */
+  #isRestorable(range: Range): boolean {
+    const snapshot = range.snapshots.at(-1) ?? range.snapshots[0];
+    const segments = range.segments.filter(({ lastZxid }) => lastZxid > snapshot.zxid);
+    const isLost = (file: ArchivedFile): boolean => isMissingOrCut(this.directory, range, file);
+    return ![snapshot, ...segments].some(isLost) && this.#open?.file.isIntact !== false;
   }
 
   #beginRange(work: DiskReader, zxid: number, nowMs: number): Range {

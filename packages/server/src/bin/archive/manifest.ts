@@ -93,6 +93,12 @@ function checksumOf(ranges: readonly Range[]): string {
   return createHash('sha256').update(JSON.stringify(ranges)).digest('hex');
 }
 
+/** A quick check, by its size. */
+export function isMissingOrCut(archive: string, range: Range, file: ArchivedFile): boolean {
+  const stats = fs.statSync(pathOf(archive, range, file), { throwIfNoEntry: false });
+  return (stats?.size ?? -1) < file.bytes;
+}
+
 /** Reads every listed byte. Only the last segment of a range may have more: it is appended to. */
 export function whyDamaged(archive: string, range: Range, file: ArchivedFile): string | null {
   const name = pathOf(archive, range, file);

@@ -51,9 +51,12 @@ export function historyAt(place: string): DataDirectories {
     const names = fs.existsSync(directory) ? fs.readdirSync(directory) : [];
     return names.some((name) => isSegmentName(name) || isSnapshotName(name));
   };
-  if (holds(place)) return { snap: path.resolve(place), log: path.resolve(place) };
+  // A snapshot that was saved beside `version-2` is not the server's history.
+  const whole = dataDirectories(place, place);
+  if (holds(whole.snap)) return whole;
   const parts = dataDirectories(path.join(place, 'data'), path.join(place, 'log'));
-  return holds(parts.snap) ? parts : dataDirectories(place, place);
+  if (holds(parts.snap)) return parts;
+  return holds(place) ? { snap: path.resolve(place), log: path.resolve(place) } : whole;
 }
 
 const NO_CUT: Cut = { zxid: 0, timeMs: 0, segment: '', bytes: 0 };

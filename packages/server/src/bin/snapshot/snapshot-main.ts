@@ -24,6 +24,8 @@ const say = (line: string): void => void process.stdout.write(`${line}\n`);
 const sayAside = (line: string): void => void process.stderr.write(`${line}\n`);
 
 export async function runSnapshot(args: readonly string[]): Promise<void> {
+  // Losing the reader of its messages must not interrupt a restore. A backup to `-` fails itself.
+  process.stdout.on('error', () => {});
   const program = new Command('zabra snapshot')
     .description('save, inspect, verify and restore backups')
     .showHelpAfterError();

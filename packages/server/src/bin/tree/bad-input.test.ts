@@ -102,6 +102,21 @@ describe('zabra tree', () => {
     assert.equal(await client.exists('/imported'), null);
   });
 
+  it('finishes a move, and reports a difference, when nobody reads its output', async () => {
+    const unread = (...args: readonly string[]) => {
+      const program = runZabra(
+        'tree',
+        ...args.map((word) => word.replace('HERE', servers.connectString)),
+      );
+      program.process.stdout?.destroy();
+      return program.ended;
+    };
+    for (const name of ['/piped', '/piped/a']) await client.create(name);
+    assert.equal((await unread('diff', 'HERE/piped', 'HERE/app')).code, 1);
+    assert.equal((await unread('mv', 'HERE/piped', 'HERE/piped-new')).code, 0);
+    assert.equal(await client.exists('/piped'), null);
+  });
+
   it('says that the disk is full', () => {
     const text = path.join(home, 'whole.yaml');
     fs.writeFileSync(text, '/: x\n');

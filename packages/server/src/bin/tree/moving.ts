@@ -82,7 +82,7 @@ function sparingCopies(
     const at = pathAt(to.root, root === '/' ? path : path.slice(root.length));
     const [copied = null] = await to.tree.read([at]);
     if (copied === null) return znode;
-    const isEmpty = (znode.data?.length ?? 0) === 0;
+    const isEmpty = (znode.data?.length ?? 0) === 0 && znode.version === 0;
     if (isEmpty || !isOtherData(znode, copied)) return { ...znode, isDataOmitted: true, acl: [] };
     const remedy = 'Both are kept. Delete one of them, and run the command again';
     throw new Error(

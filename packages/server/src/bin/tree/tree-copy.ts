@@ -90,7 +90,8 @@ export class TreeCopy {
       if (path === '' && lasting(source) === null) {
         throw new Error(`Cannot copy "${from.root}": it does not exist, or is ephemeral`);
       }
-      if (isMirror && source?.children.includes(MOVING_NAME) === true) {
+      const isLive = source?.czxid !== undefined;
+      if (isMirror && isLive && source.children.includes(MOVING_NAME)) {
         throw movingError(pathAt(from.root, path));
       }
       await this.#visit(path, source, present);

@@ -27,6 +27,8 @@ const EXIT_FAILED = 1;
 const EXIT_OTHERWISE = 1;
 const EXIT_TROUBLE = 2;
 
+const WRITING: readonly string[] = ['cp', 'import', 'mv', 'put'];
+
 type Flags<T = unknown> = SessionFlags & T;
 type TwoFlags<T = unknown> = Flags<T> & { readonly toAuth: readonly string[] };
 
@@ -34,8 +36,9 @@ const say = (text: string): void => void process.stdout.write(text);
 
 export async function runTree(args: readonly string[]): Promise<void> {
   process.stdout.on('error', ({ code, message }: NodeJS.ErrnoException) => {
-    // A reader that has had enough, as in `zabra tree ls / | head`.
-    if (code === 'EPIPE') process.exit(0);
+    // The reader has had enough, as in `zabra tree ls / | head`. Writes must still be finished.
+    if (code === 'EPIPE' && WRITING.includes(args[0] ?? '')) return;
+    if (code === 'EPIPE') process.exit(args[0] === 'diff' ? EXIT_OTHERWISE : 0);
     process.stderr.write(`Cannot write the output: ${message}\n`);
     process.exit(EXIT_FAILED);
   });
