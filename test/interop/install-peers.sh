@@ -294,20 +294,21 @@ install_newer_node() {
 
 install_curator() {
   local target=$cache/curator-$curator_version
-  if [ -e "$target/.complete" ]; then return 0; fi
+  local discovery=$target/lib/curator-x-discovery-$curator_version.jar
+  if [ -e "$target/.complete" ] && [ -e "$discovery" ]; then return 0; fi
   command -v mvn >/dev/null || apt_install maven
   command -v javac >/dev/null || apt_install default-jdk-headless
   rm -rf "$target"
   mkdir -p "$target/lib"
   {
     pom_head
-    dependency org.apache.curator curator-recipes "$curator_version"
+    dependency org.apache.curator curator-x-discovery "$curator_version"
     dependency org.slf4j slf4j-simple 1.7.36
     pom_tail
   } >"$target/pom.xml"
   quietly mvn -B -q -f "$target/pom.xml" "$dependency_plugin:copy-dependencies" \
     -DincludeScope=runtime -DoutputDirectory="$target/lib"
-  test -e "$target/lib/curator-recipes-$curator_version.jar"
+  test -e "$discovery"
   touch "$target/.complete"
 }
 

@@ -28,6 +28,7 @@ import {
   type ZooKeeperClient,
 } from '@zabra/client';
 import { TestEnsemble } from './ensemble.ts';
+import { waitFor } from './wait-for.ts';
 
 describe('recipes', () => {
   let ensemble: TestEnsemble;
@@ -103,6 +104,7 @@ describe('recipes', () => {
       let most = 0;
       const work = async (): Promise<void> => {
         most = Math.max(most, ++holders);
+        await waitFor('three holders', 30_000, () => most >= 3);
         await new Promise((resolve) => setTimeout(resolve, 60));
         holders--;
       };

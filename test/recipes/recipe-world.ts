@@ -6,14 +6,14 @@
 
 import crypto, { type UUID } from 'node:crypto';
 import { syncBuiltinESMExports } from 'node:module';
-import { ClientSession } from '#client/client/client-session.js';
 import { ZooKeeperClient } from '@zabra/client';
 import type { SessionOptions } from '@zabra/client/session';
 import { Drill } from '#server/sim/drill.test-kit.js';
 import { CLIENT_PORT } from '#server/sim/member-config.js';
 import { SimClient } from '#server/sim/sim-client.js';
 import type { Planned } from '#server/sim/sim-clock.js';
-import { Prng } from '@zabra/protocol';
+import { OPEN_ACL_UNSAFE, Prng } from '@zabra/protocol';
+import { TappedSession } from './tapped-session.ts';
 
 /** As simulated clients count. */
 const MONOTONIC_START_MS = 5_000_000;
@@ -29,12 +29,15 @@ export interface User {
   readonly name: string;
   readonly zk: ZooKeeperClient;
   readonly host: string;
+  readonly session: TappedSession;
 }
 
 export class RecipeWorld {
   readonly drill = new Drill({ voterCount: 3 });
   readonly prng: Prng;
   readonly users: User[] = [];
+  /** Those of `setTimeout` that have neither fired nor been cleared. */
+  readonly timers = new Set<Planned>();
   /** Something was handed to a promise. */
   #isStirred = true;
 
@@ -47,23 +50,22 @@ export class RecipeWorld {
     return this.drill.clock.nowUs / 1000;
   }
 
-  /** A program with a session that is renewed. */
-  user(): User {
+  user({ renews = true, chroot = '', defaultAcl = OPEN_ACL_UNSAFE } = {}): User {
     const { clock, net } = this.drill;
     const id = 100 + this.users.length;
-    const host = `10.0.2.${id}`;
+    const host = `10.0.${2 + (id >> 8)}.${id & 255}`;
     const options: SessionOptions = {
       servers: [1, 2, 3].map((sid) => ({ host: this.drill.server(sid).host, port: CLIENT_PORT })),
-      chroot: '',
+      chroot,
       sessionTimeoutMs: SESSION_MS,
       readOnly: false,
-      renews: true,
+      renews,
       credentials: null,
       sasl: null,
       requestBytesMax: FRAME_BYTES_MAX,
       replyBytesMax: FRAME_BYTES_MAX,
     };
-    const session = new ClientSession((onHappening) => {
+    const drive: ConstructorParameters<typeof TappedSession>[0] = (onHappening) => {
       const stir = (happening: Parameters<typeof onHappening>[0]): void => {
         this.#isStirred = true;
         onHappening(happening);
@@ -77,20 +79,33 @@ export class RecipeWorld {
       });
       client.start();
       return client;
-    });
-    const user = { name: `user ${id}`, zk: new ZooKeeperClient(session), host };
+    };
+    const session = new TappedSession(drive, { renews, defaultAcl });
+    const user = { name: `user ${id}`, zk: new ZooKeeperClient(session), host, session };
     this.users.push(user);
     return user;
   }
 
+  /** Lets time go by until `work` is done. @throws if that takes longer than `ms` */
+  async finish<T>(what: string, ms: number, work: Promise<T>): Promise<T> {
+    let isDone = false;
+    const done = (): boolean => (isDone = true);
+    void work.then(done, done);
+    await this.run(ms, () => isDone);
+    if (!isDone) throw new Error(`${what} is not done after ${ms} ms`);
+    return await work;
+  }
+
   /** Lets so much time go by. */
-  async run(ms: number): Promise<void> {
+  async run(ms: number, isDone = (): boolean => false): Promise<void> {
+    this.#isStirred = true;
     const { clock } = this.drill;
     const untilUs = clock.nowUs + Math.round(ms * 1000);
     do {
       if (!this.#isStirred) continue;
       this.#isStirred = false;
       await new Promise((resolve) => void realImmediate(resolve));
+      if (isDone()) return;
     } while (clock.step(untilUs));
     clock.nowUs = untilUs;
   }
@@ -127,25 +142,35 @@ export class RecipeWorld {
     const real = { setTimeout: globalThis.setTimeout, clearTimeout: globalThis.clearTimeout };
     const now = Object.getOwnPropertyDescriptor(performance, 'now');
     const { randomUUID } = crypto;
-    const after = (action: () => void, ms = 0): Planned =>
-      clock.after(Math.max(1, Math.round(ms * 1000)), () => {
+    const { random } = Math;
+    const after = (action: () => void, ms = 0): Planned => {
+      const planned = clock.after(Math.max(1, Math.round(ms * 1000)), () => {
         this.#isStirred = true;
+        this.timers.delete(planned);
         action();
       });
+      this.timers.add(planned);
+      return planned;
+    };
     Object.assign(globalThis, {
       setTimeout: after,
-      clearTimeout: (planned: Planned | undefined) => clock.cancel(planned ?? null),
+      clearTimeout: (planned: Planned | undefined) => {
+        if (planned !== undefined) this.timers.delete(planned);
+        clock.cancel(planned ?? null);
+      },
     });
     Object.defineProperty(performance, 'now', {
       configurable: true,
       value: () => MONOTONIC_START_MS + this.nowMs,
     });
     crypto.randomUUID = () => this.#id();
+    Math.random = () => this.prng.below(2 ** 30) / 2 ** 30;
     syncBuiltinESMExports();
     try {
       await use();
     } finally {
       crypto.randomUUID = randomUUID;
+      Math.random = random;
       syncBuiltinESMExports();
       Object.assign(globalThis, real);
       if (now === undefined) Reflect.deleteProperty(performance, 'now');

@@ -24,8 +24,18 @@ export type { KeeperFace } from './client/keeper-face.ts';
 export type * from './client/operations.ts';
 export type { Stat, WatchEvent, WatchEventType } from './client/public-records.ts';
 export { WatchStream } from './client/watch-stream.ts';
+export {
+  type Claim,
+  claim,
+  type EnqueueOptions,
+  enqueue,
+  withItem,
+} from './recipes/acked-queue.ts';
 export * from './recipes/barriers.ts';
+export type { TreeChange } from './recipes/cache.ts';
 export * from './recipes/counter.ts';
+export * from './recipes/delete-recursive.ts';
+export * from './recipes/double-barrier.ts';
 export * from './recipes/election.ts';
 export * from './recipes/groups.ts';
 export { type Hold, HoldLostError } from './recipes/hold.ts';
@@ -33,16 +43,19 @@ export {
   acquireLock,
   type LockOptions,
   type LockWork,
+  type PlaceOptions,
+  tryLock,
   withLock,
   withReadLock,
   withWriteLock,
   type Znodes,
 } from './recipes/lock.ts';
-export type { PlaceOptions } from './recipes/places.ts';
+export type { Membership } from './recipes/membership.ts';
+export { type AclOptions, ensurePath, type EnsurePathOptions } from './recipes/paths.ts';
 export * from './recipes/queue.ts';
 export * from './recipes/retry.ts';
 export * from './recipes/semaphore.ts';
-export { ensurePath, type EnsurePathOptions } from './recipes/steady.ts';
+export * from './recipes/services.ts';
 export * from './recipes/tree.ts';
-export * from './recipes/values.ts';
+export { getJson, getText, setJson, setText, updateJson, watchValue } from './recipes/values.ts';
 export type { SessionState } from './session/session-ready.ts';

@@ -4,14 +4,7 @@
  * each function may be given stands in `call-rules.ts`. From client-protocol.md 7.2, 8.1, 18.
  */
 
-import {
-  type Acl,
-  CreateMode as Flags,
-  OPEN_ACL_UNSAFE,
-  OpCode,
-  utf8Encode,
-  validatePath,
-} from '@zabra/protocol';
+import { type Acl, CreateMode as Flags, OpCode, utf8Encode, validatePath } from '@zabra/protocol';
 import { type ConnectTarget, parseConnectString } from '../session/connect-string.ts';
 import { convert, DATA, OPTIONS, type Rule, TEXT } from '../session/value-rules.ts';
 import { ACL, OPTION_RULES } from './call-rules.ts';
@@ -103,10 +96,6 @@ export function checkGivenAcl(op: string, path: string, given: readonly Acl[]): 
 
 export function checkAcl(op: string, path: string, acl: readonly Acl[]): void {
   if (acl.length === 0) throw refusal('INVALIDACL', op, path, 'the ACL is empty');
-}
-
-export function aclOrOpen(acl: readonly Acl[] | undefined): readonly Acl[] {
-  return acl ?? OPEN_ACL_UNSAFE;
 }
 
 export function dataBytes(op: string, path: string, data: Data): Uint8Array | null {

@@ -41,7 +41,7 @@ import type { WatchStream } from './watch-stream.ts';
 /** Longest time to live, ms: 40 bits of it are stored. */
 const TTL_MAX_MS = 2 ** 40 - 1;
 
-const SIGNAL = rule('an AbortSignal', (value) => {
+export const SIGNAL = rule('an AbortSignal', (value) => {
   const { aborted, addEventListener, throwIfAborted } = fieldsOf<AbortSignal>(value);
   return typeof aborted === 'boolean' && isFunction(addEventListener) && isFunction(throwIfAborted);
 });
@@ -112,6 +112,7 @@ const CONNECT = record<options.ConnectOptions>({
   connectTimeoutMs: optional(MORE_THAN_0),
   readOnly: optional(FLAG),
   renew: optional(FLAG),
+  defaultAcl: optional(ACL),
   // An empty string is what `secret && [identity]` gives without a secret.
   auth: converting((value) => (value === '' ? undefined : convert(IDENTITIES, value)), IDENTITIES),
   sasl: optional(

@@ -31,6 +31,8 @@ export interface ConnectOptions {
    * the client ends with its session.
    */
   readonly renew?: boolean | undefined;
+  /** The ACL of every znode that is created without `acl`. Default: everything to everybody. */
+  readonly defaultAcl?: readonly Acl[] | undefined;
   /** A session to take over instead of a new one. */
   readonly session?: SessionToResume | undefined;
   /** Longest request, bytes; no more than the servers' `jute.maxbuffer`. Default 1048575. */
@@ -111,7 +113,7 @@ export interface CreateMode {
 }
 
 export interface CreateOptions extends CallOptions, CreateMode {
-  /** Default: everything to everybody. */
+  /** Default: `defaultAcl` of `connect`. */
   readonly acl?: readonly Acl[] | undefined;
 }
 

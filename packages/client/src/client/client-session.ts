@@ -4,7 +4,7 @@
  * and every wait. Which operations exist is not its affair.
  */
 
-import { ErrorCode, formatHostPort } from '@zabra/protocol';
+import { type Acl, ErrorCode, formatHostPort, OPEN_ACL_UNSAFE } from '@zabra/protocol';
 import { isSameAuth } from '../session/auth-book.ts';
 import type { Request } from '../session/request.ts';
 import type { SessionMachine } from '../session/session-machine.ts';
@@ -30,7 +30,14 @@ export interface Driver {
   ask(command: (machine: SessionMachine) => void): void;
 }
 
+/** What the client needs of the options of `connect`. */
+export interface ClientSettings {
+  readonly renews: boolean;
+  readonly defaultAcl: readonly Acl[];
+}
+
 export class ClientSession {
+  readonly settings: ClientSettings;
   readonly #driver: Driver;
   /** Requests under way. An abort undoes nothing that a server may have seen. */
   readonly #calls = new Map<Request, Waiter>();
@@ -47,7 +54,11 @@ export class ClientSession {
   /** What ended the session; empty while it lives. */
   #overReason = '';
 
-  constructor(drive: (onHappening: (happening: Happening) => void) => Driver) {
+  constructor(
+    drive: (onHappening: (happening: Happening) => void) => Driver,
+    settings: ClientSettings = { renews: false, defaultAcl: OPEN_ACL_UNSAFE },
+  ) {
+    this.settings = settings;
     this.#driver = drive((happening) => this.#onHappening(happening));
   }
 

@@ -78,6 +78,11 @@ export class ZooKeeperClient implements Returnable {
     return this.#session.machine.state;
   }
 
+  /** Whether the client goes on with a new session after an expiry: the option `renew`. */
+  get renews(): boolean {
+    return this.#session.settings.renews;
+  }
+
   /** 0n until the first connection. */
   get sessionId(): bigint {
     const { hi, lo } = this.#session.machine.session;
@@ -289,7 +294,9 @@ export class ZooKeeperClient implements Returnable {
     callOptions: options.CallOptions = {},
   ): Promise<operations.MultiResults<Ops>> {
     const { signal } = args.checkOptions('multi', null, callOptions);
-    const request = new requests.MultiRequest(multi.toWireOps(ops));
+    const request = new requests.MultiRequest(
+      multi.toWireOps(ops, this.#session.settings.defaultAcl),
+    );
     const results = ops.length === 0 ? [] : await this.#session.run(request, signal);
     return multi.multiResults<Ops>(ops, results);
   }
@@ -427,7 +434,7 @@ export class ZooKeeperClient implements Returnable {
     args.checkText('create', path, 'path');
     const given = args.checkOptions('create', path, createOptions);
     args.checkNewPath('create', path, given);
-    const acl = args.aclOrOpen(given.acl);
+    const acl = given.acl ?? this.#session.settings.defaultAcl;
     args.checkAcl('create', path, acl);
     const { op, flags, ttlMs } = args.createFlags(path, given, plainOp);
     const bytes = args.dataBytes('create', path, data);

@@ -4,9 +4,14 @@
  */
 
 import { createHash, randomBytes } from 'node:crypto';
-import { int64FromBigInt, JUTE_MAXBUFFER_DEFAULT, PASSWORD_BYTES } from '@zabra/protocol';
+import {
+  int64FromBigInt,
+  JUTE_MAXBUFFER_DEFAULT,
+  OPEN_ACL_UNSAFE,
+  PASSWORD_BYTES,
+} from '@zabra/protocol';
 import { isConnected, SaslLogin, type SessionOptions } from '../session/index.ts';
-import { checkOptions, checkText, connectTarget } from './arguments.ts';
+import { checkAcl, checkOptions, checkText, connectTarget } from './arguments.ts';
 import { ZooKeeperClient } from './client.ts';
 import type { ConnectOptions, SaslIdentity, SessionToResume } from './client-options.ts';
 import { ClientSession } from './client-session.ts';
@@ -77,8 +82,11 @@ function begin(
 ): ZooKeeperClient {
   const ofSession = { ...sessionOptions(servers, options), connectTimeoutMs };
   const dial = dialOf(servers, options);
+  const { renew: renews = false, defaultAcl = OPEN_ACL_UNSAFE } = options;
+  checkAcl('connect', servers, defaultAcl);
   const session = new ClientSession(
     (onHappening) => new SessionDriver(ofSession, dial, onHappening),
+    { renews, defaultAcl },
   );
   const client = new ZooKeeperClient(session);
   for (const { scheme, auth } of options.auth ?? []) {

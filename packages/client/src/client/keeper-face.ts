@@ -60,7 +60,7 @@ export class KeeperFace {
   ): Promise<string> {
     const given = args.checkCall('createIfNotExists', path, createOptions);
     const { ephemeral, signal } = given;
-    const acl = args.aclOrOpen(given.acl);
+    const acl = given.acl ?? this.#session.settings.defaultAcl;
     args.checkAcl('createIfNotExists', path, acl);
     const flags = ephemeralFlags(ephemeral);
     const bytes = args.dataBytes('createIfNotExists', path, data);

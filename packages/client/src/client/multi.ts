@@ -4,19 +4,13 @@
  */
 
 import {
+  type Acl,
   CreateMode as Flags,
   type MultiOp as WireOp,
   type MultiResult as WireResult,
   OpCode,
 } from '@zabra/protocol';
-import {
-  aclOrOpen,
-  checkAcl,
-  checkNewPath,
-  checkPath,
-  createFlags,
-  dataBytes,
-} from './arguments.ts';
+import { checkAcl, checkNewPath, checkPath, createFlags, dataBytes } from './arguments.ts';
 import { MULTI_OP } from './call-rules.ts';
 import { mapOps } from './op-list.ts';
 import type { Create2Op, CreateOp, MultiOp, MultiResult, MultiResults } from './operations.ts';
@@ -25,8 +19,8 @@ import { publicStat } from './public-records.ts';
 /** As ClickHouse asks by default. */
 export const NODES_MAX_DEFAULT = 100;
 
-export function toWireOps(ops: readonly MultiOp[]): WireOp[] {
-  return mapOps('multi', ops, MULTI_OP, toWireOp);
+export function toWireOps(ops: readonly MultiOp[], defaultAcl: readonly Acl[]): WireOp[] {
+  return mapOps('multi', ops, MULTI_OP, (op) => toWireOp(op, defaultAcl));
 }
 
 /** Of a transaction that went through. */
@@ -55,13 +49,13 @@ function fromWire({ op, path }: MultiOp, result: WireResult): MultiResult {
   }
 }
 
-function toWireOp(op: MultiOp): WireOp {
+function toWireOp(op: MultiOp, defaultAcl: readonly Acl[]): WireOp {
   const { path } = op;
-  if (op.op === 'create' || op.op === 'create2') return toWireCreate(op);
+  if (op.op === 'create' || op.op === 'create2') return toWireCreate(op, defaultAcl);
   checkPath(op.op, path);
   switch (op.op) {
     case 'createIfNotExists': {
-      const acl = aclOrOpen(op.acl);
+      const acl = op.acl ?? defaultAcl;
       checkAcl(op.op, path, acl);
       const flags = ephemeralFlags(op.ephemeral);
       const data = dataBytes(op.op, path, op.data ?? null);
@@ -80,9 +74,9 @@ function toWireOp(op: MultiOp): WireOp {
   }
 }
 
-function toWireCreate(op: CreateOp | Create2Op): WireOp {
+function toWireCreate(op: CreateOp | Create2Op, defaultAcl: readonly Acl[]): WireOp {
   const { path } = op;
-  const acl = aclOrOpen(op.acl);
+  const acl = op.acl ?? defaultAcl;
   checkNewPath('create', path, op);
   checkAcl('create', path, acl);
   const { op: type, flags, ttlMs } = createFlags(path, op, OpCode[op.op]);

@@ -71,6 +71,8 @@ function multiError(request: MultiRequest): ZooKeeperError {
 function lossDetails(code: number, wasSent: boolean, failure: string): Partial<ErrorDetails> {
   const cause = failure === '' ? undefined : new Error(failure);
   if (code === ErrorCode.CONNECTIONLOSS && !wasSent) return { outcome: 'not-applied', cause };
+  // `abandon` does not wait for the replies.
+  if (code === ErrorCode.CLOSING && wasSent) return { outcome: 'unknown' };
   return code === ErrorCode.CONNECTIONLOSS ? { cause } : {};
 }
 

@@ -1,26 +1,43 @@
 /**
- * A whole number that many change: as kazoo's Counter keeps it, a text, or as Curator's SharedCount
- * and DistributedAtomicLong do, four bytes and eight.
+ * A shared number, stored as Curator's DistributedAtomicLong, its SharedCount or kazoo's Counter
+ * store it. The concurrent calls of one client are added in one write.
  */
 
 import type { ZooKeeperClient } from '../client/client.ts';
-import type { CallOptions } from '../client/client-options.ts';
-import { ensurePath, hasCode, steady } from './steady.ts';
-import { checkSpelling } from './options.ts';
+import { refusal } from '../client/errors.ts';
+import { type Waiter, waitFor } from '../client/waits.ts';
+import { rule } from '../session/value-rules.ts';
+import { compareAndSet } from './compare-and-set.ts';
+import { checkChoice, checkOptions } from './options.ts';
+import { type AclOptions, ensurePath } from './paths.ts';
+import { perClient } from './per-client.ts';
+import { fresh, nullIfMissing, steady } from './steady.ts';
+import { until } from './waiting.ts';
 
-export interface CounterOptions extends CallOptions {
-  /** Whose number it is. Default `long`, of DistributedAtomicLong. */
+/** Options of `count`. */
+export interface CounterOptions extends AclOptions {
+  /** `long` (the default) is 8 bytes, `int` is 4 bytes, and `text` is decimal text. */
   readonly form?: 'long' | 'int' | 'text' | undefined;
 }
 
+type FormName = NonNullable<CounterOptions['form']>;
+
 interface Form {
+  /** What `fits`, in words. */
+  readonly range: string;
+  fits(value: number): boolean;
+  /** NaN for data of another form. */
   read(bytes: Buffer): number;
   write(value: number): Uint8Array;
 }
 
-const FORMS: Readonly<Record<NonNullable<CounterOptions['form']>, Form>> = {
+const DECIMAL = /^\s*[-+]?(?:\d+\.?\d*|\.\d+)(?:e[-+]?\d+)?\s*$/i;
+
+const FORMS: Readonly<Record<FormName, Form>> = {
   long: {
-    read: (bytes) => Number(bytes.readBigInt64BE()),
+    range: 'a safe integer',
+    fits: Number.isSafeInteger,
+    read: (bytes) => (bytes.length === 8 ? Number(bytes.readBigInt64BE()) : Number.NaN),
     write: (value) => {
       const bytes = Buffer.alloc(8);
       bytes.writeBigInt64BE(BigInt(value));
@@ -28,7 +45,9 @@ const FORMS: Readonly<Record<NonNullable<CounterOptions['form']>, Form>> = {
     },
   },
   int: {
-    read: (bytes) => bytes.readInt32BE(),
+    range: 'a 32-bit integer',
+    fits: (value) => value === (value | 0),
+    read: (bytes) => (bytes.length === 4 ? bytes.readInt32BE() : Number.NaN),
     write: (value) => {
       const bytes = Buffer.alloc(4);
       bytes.writeInt32BE(value);
@@ -36,14 +55,19 @@ const FORMS: Readonly<Record<NonNullable<CounterOptions['form']>, Form>> = {
     },
   },
   text: {
-    read: (bytes) => Number(bytes.toString()),
+    range: 'a number within the safe integers',
+    fits: (value) => Math.abs(value) <= Number.MAX_SAFE_INTEGER,
+    read: (bytes) => (DECIMAL.test(bytes.toString()) ? Number(bytes.toString()) : Number.NaN),
     write: (value) => Buffer.from(String(value)),
   },
 };
 
+const countersOf = perClient<Counter>();
+
 /**
- * Adds to the number, which begins at 0, and returns what it is then.
- * @throws CONNECTIONLOSS with `outcome: 'unknown'`: it may have been added.
+ * Adds to the number, which starts at 0, and returns the sum. `by` 0 only reads it.
+ * @throws CONNECTIONLOSS with `outcome: 'unknown'`: it may have been added
+ * @throws BADARGUMENTS if the znode holds another form, or the sum does not fit
  */
 export async function count(
   zk: ZooKeeperClient,
@@ -51,19 +75,94 @@ export async function count(
   by = 1,
   options: CounterOptions = {},
 ): Promise<number> {
-  checkSpelling('count', options);
-  const { form = 'long', signal } = options;
-  const { read, write } = FORMS[form];
-  await ensurePath(zk, path, { signal });
-  for (;;) {
-    const { data, stat } = await steady(zk, () => zk.getData(path), signal);
-    const before = data === null || data.length === 0 ? 0 : read(Buffer.from(data));
-    if (by === 0) return before;
-    try {
-      await zk.setData(path, write(before + by), { version: stat.version, signal });
-      return before + by;
-    } catch (error) {
-      if (!hasCode(error, 'BADVERSION')) throw error;
+  const given = checkOptions('count', options);
+  const form = checkChoice('count', 'form', options.form, ['long', 'int', 'text']);
+  const { range, fits } = FORMS[form];
+  const fault = rule(range, (value) => typeof value === 'number' && fits(value))(by, 'the amount');
+  if (fault !== '') throw refusal('BADARGUMENTS', 'count', path, fault);
+  const { signal } = given;
+  signal?.throwIfAborted();
+  if (by === 0) {
+    const read = () => fresh(zk, () => zk.getData(path).catch(nullIfMissing));
+    const found = await until(signal, steady(zk, read, signal));
+    if (found === null) await ensurePath(zk, path, given);
+    return numberIn(path, form, found?.data ?? null);
+  }
+  const counter = countersOf(zk).get(form + path) ?? new Counter(zk, path, form, given.acl);
+  return await counter.add(by, signal);
+}
+
+function numberIn(path: string, form: FormName, data: Uint8Array | null): number {
+  if (data === null || data.length === 0) return 0;
+  const { read, fits, range } = FORMS[form];
+  const value = read(Buffer.from(data));
+  if (fits(value)) return value;
+  const why = `its ${data.length} bytes are not ${range} of the form "${form}". Check the option form`;
+  throw refusal('BADARGUMENTS', 'count', path, why);
+}
+
+interface Addition {
+  readonly by: number;
+  sum: number;
+}
+
+/** The pending additions of one client to one znode. It exists as long as there are any. */
+class Counter {
+  readonly #zk: ZooKeeperClient;
+  readonly #path: string;
+  readonly #form: FormName;
+  readonly #pending = new Map<Waiter, Addition>();
+  readonly #idle = new AbortController();
+
+  constructor(zk: ZooKeeperClient, path: string, form: FormName, acl: AclOptions['acl']) {
+    this.#zk = zk;
+    this.#path = path;
+    this.#form = form;
+    countersOf(zk).set(form + path, this);
+    void this.#run({ signal: this.#idle.signal, acl });
+  }
+
+  async add(by: number, signal: AbortSignal | undefined): Promise<number> {
+    const addition = { by, sum: 0 };
+    await waitFor(
+      signal,
+      (waiter) => this.#pending.set(waiter, addition),
+      (waiter) => {
+        if (!this.#pending.delete(waiter) || this.#pending.size > 0) return;
+        countersOf(this.#zk).delete(this.#form + this.#path);
+        this.#idle.abort();
+      },
+    );
+    return addition.sum;
+  }
+
+  async #run(options: AclOptions): Promise<void> {
+    while (!this.#idle.signal.aborted) {
+      let batch: Waiter[] | null = null;
+      try {
+        await compareAndSet(this.#zk, this.#path, options, (data) => {
+          const sum = this.#sum(numberIn(this.#path, this.#form, data));
+          batch = [...this.#pending.keys()];
+          return batch.length === 0 ? undefined : FORMS[this.#form].write(sum);
+        });
+        for (const waiter of batch ?? ([] as Waiter[])) waiter.resolve();
+      } catch (error) {
+        for (const waiter of batch ?? [...this.#pending.keys()]) waiter.reject(error);
+      }
     }
+  }
+
+  /** Gives each addition its sum, and rejects those that do not fit. */
+  #sum(start: number): number {
+    const { fits, range } = FORMS[this.#form];
+    let sum = start;
+    for (const [waiter, addition] of this.#pending) {
+      if (fits(sum + addition.by)) addition.sum = sum += addition.by;
+      else {
+        const why = `${sum} plus ${addition.by} is not ${range}`;
+        waiter.reject(refusal('BADARGUMENTS', 'count', this.#path, why));
+      }
+    }
+    return sum;
   }
 }

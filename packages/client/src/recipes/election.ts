@@ -1,57 +1,90 @@
-/**
- * Election: of all candidates one leads, which is a lock whose holder has a name. Curator's
- * LeaderSelector and kazoo's Election take part.
- */
+/** Election: a lock whose holder has a name, which other clients can read and watch. */
 
 import type { ZooKeeperClient } from '../client/client.ts';
-import type { LockOptions, LockWork } from './lock.ts';
-import { withLock } from './lock.ts';
-import { isBefore, numberOf } from './places.ts';
-import { hasCode, steady } from './steady.ts';
+import type { CallOptions } from '../client/client-options.ts';
+import { type CacheView, watchCache } from './cache.ts';
+import { whileHeld } from './hold.ts';
+import { acquire, type LockOptions, type LockWork, type Znodes } from './lock.ts';
+import { curatorName, inSequence, isContender, kazooName } from './names.ts';
+import { checkChoice, checkOptions } from './options.ts';
+import { childPath, nameOf } from './paths.ts';
+import { nullIfMissing, steady } from './steady.ts';
+import { textOf } from './values.ts';
+import { until } from './waiting.ts';
 
-export interface ElectionOptions extends Omit<LockOptions, 'data'> {
-  /** By which others know this candidate. */
+/** Options of `lead`. */
+export interface ElectionOptions extends Omit<LockOptions, 'data' | 'znodes'> {
+  /** The name by which others know this candidate. */
   readonly id?: string | undefined;
+  /** `curator` (the default) is Curator's LeaderSelector, and `curator-latch` its LeaderLatch. */
+  readonly znodes?: Znodes | 'curator-latch' | undefined;
 }
 
+const NAMES = {
+  curator: () => curatorName('lock-'),
+  'curator-latch': () => curatorName('latch-'),
+  kazoo: () => kazooName('__lock__'),
+} as const;
+
 /**
- * Waits to be elected and leads until `work` is done.
+ * Waits to be elected, and leads until `work` is done.
  * @example await lead(zk, '/election', (signal) => schedule(signal), { id: hostname() });
  */
-export function lead<T>(
+export async function lead<T>(
   zk: ZooKeeperClient,
   path: string,
   work: LockWork<T>,
-  { id = '', ...options }: ElectionOptions = {},
+  options: ElectionOptions = {},
 ): Promise<T> {
-  return withLock(zk, path, work, { ...options, data: id });
+  const given = checkOptions('lead', options);
+  const { id = '', znodes } = options;
+  const naming = checkChoice('lead', 'znodes', znodes, ['curator', 'curator-latch', 'kazoo']);
+  const hold = await acquire(zk, path, NAMES[naming], { ...given, data: id });
+  return await whileHeld(zk, hold, given.signal, work);
 }
 
-/** The ids of the candidates; the first one leads. */
-export async function candidates(zk: ZooKeeperClient, path: string): Promise<readonly string[]> {
-  const names = await steady(zk, () => namesIn(zk, path));
-  const ids = await Promise.all(names.map((name) => steady(zk, () => idOf(zk, `${path}/${name}`))));
-  return ids.filter((id) => id !== null);
+/** The ids of the candidates. The first one leads. */
+export async function candidates(
+  zk: ZooKeeperClient,
+  path: string,
+  options: CallOptions = {},
+): Promise<readonly string[]> {
+  const { signal } = checkOptions('candidates', options);
+  const idOf = async (name: string): Promise<readonly string[]> => {
+    const found = await zk.getData(childPath(path, name)).catch(nullIfMissing);
+    const isCandidate = found !== null && isContender(name, found.stat.ephemeralOwner !== 0n);
+    return isCandidate ? [textOf(found.data)] : [];
+  };
+  const read = async (): Promise<readonly string[]> => {
+    const names = (await zk.getChildren(path).catch(nullIfMissing))?.children ?? [];
+    return (await Promise.all(inSequence(names).map(idOf))).flat();
+  };
+  return await until(signal, steady(zk, read, signal));
 }
 
-async function namesIn(zk: ZooKeeperClient, path: string): Promise<readonly string[]> {
-  try {
-    const { children } = await zk.getChildren(path);
-    const numbered = children.filter((name) => numberOf(name) !== null);
-    return numbered.toSorted((a, b) => (isBefore(a, b) ? -1 : 1));
-  } catch (error) {
-    if (hasCode(error, 'NONODE')) return [];
-    throw error;
+/**
+ * Yields the id of the leader, at once and after each change, and null while there is none.
+ * @example for await (const id of watchLeader(zk, '/election')) route(id);
+ */
+export async function* watchLeader(
+  zk: ZooKeeperClient,
+  path: string,
+  options: CallOptions = {},
+): AsyncGenerator<string | null, void, void> {
+  let known: Uint8Array | null | undefined;
+  let knownPath: string | undefined;
+  for await (const view of watchCache(zk, path, 'all children', options)) {
+    const leader = leaderIn(view, path);
+    const data = leader === undefined ? null : (view.data.get(leader) ?? null);
+    if (data === known && leader === knownPath) continue;
+    [known, knownPath] = [data, leader];
+    yield data === null ? null : textOf(data);
   }
 }
 
-/** Null for one that is gone. */
-async function idOf(zk: ZooKeeperClient, path: string): Promise<string | null> {
-  try {
-    const { data } = await zk.getData(path);
-    return data === null ? '' : Buffer.from(data).toString();
-  } catch (error) {
-    if (hasCode(error, 'NONODE')) return null;
-    throw error;
-  }
+function leaderIn({ data, ephemerals }: CacheView, path: string): string | undefined {
+  const names = [...data.keys()].filter((child) => child !== path).map(nameOf);
+  return inSequence(names)
+    .map((name) => childPath(path, name))
+    .find((child) => isContender(child, ephemerals.has(child)));
 }

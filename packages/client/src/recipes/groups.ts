@@ -1,173 +1,79 @@
-/**
- * Groups: who is there, each with a name and some data, as Curator's GroupMember and
- * PathChildrenCache have it; and the registry of services that Curator's service discovery has.
- */
+/** Groups: members with a name and data, each an ephemeral child of the group's znode. */
 
 import type { ZooKeeperClient } from '../client/client.ts';
 import type { CallOptions, Data } from '../client/client-options.ts';
-import type { Returnable } from '../client/disposable.ts';
-import { newId } from './lock.ts';
-import { removeSurely } from './places.ts';
-import { ensurePath, hasCode, lookUntil, steady } from './steady.ts';
+import { misuse } from '../client/errors.ts';
+import { watchCache } from './cache.ts';
+import type { Znodes } from './lock.ts';
+import { type Membership, membershipAt } from './membership.ts';
+import { kazooName } from './names.ts';
+import { checkChoice, checkOptions } from './options.ts';
+import { type AclOptions, childPath, nameOf } from './paths.ts';
+import { textOf } from './values.ts';
 
-export interface Membership extends Returnable {
-  /** Resolves once nobody finds the member any more. */
-  release(): Promise<void>;
+/** Options of `members`. */
+export interface GroupOptions extends CallOptions {
+  /** `kazoo-party` is kazoo's Party, whose members have no data. The others mean the default. */
+  readonly znodes?: Znodes | 'kazoo-party' | undefined;
 }
 
+/** Options of `join`. */
+export interface JoinOptions extends GroupOptions, AclOptions {}
+
+/** The data of each member, by its name. */
+export type Members = ReadonlyMap<string, Uint8Array>;
+
+const PARTY = '__party__';
+const NOTHING = new Uint8Array(0);
+
 /**
- * Is a member until it is released, or the session ends; with `renew` of `connect` it is one again
- * in the next session.
- * @throws NODEEXISTS when another session has that name
+ * Makes this client a member until it is released. With `renew` the member returns in the next
+ * session. A second `join` of the same client and name replaces the first.
+ * @throws NODEEXISTS if another session has the name
  */
 export async function join(
   zk: ZooKeeperClient,
   path: string,
   name: string,
   data: Data = null,
+  options: JoinOptions = {},
 ): Promise<Membership> {
-  const own = `${path}/${name}`;
-  const enter = (): Promise<void> => steady(zk, () => createOwn(zk, path, own, data));
-  await enter();
-  let isLost = false;
-  const offState = zk.onState((state) => {
-    if (state === 'EXPIRED') isLost = true;
-    else if (state === 'CONNECTED' && isLost) {
-      isLost = false;
-      // Another may have the name by now, or this session ends as well.
-      enter().catch(() => {});
-    }
-  });
-  const release = (): Promise<void> => {
-    offState();
-    return removeSurely(zk, own);
-  };
-  return { release, [Symbol.asyncDispose]: release };
-}
-
-async function createOwn(
-  zk: ZooKeeperClient,
-  path: string,
-  own: string,
-  data: Data,
-): Promise<void> {
-  try {
-    await zk.create(own, data, { ephemeral: true });
-  } catch (error) {
-    if (hasCode(error, 'NONODE')) {
-      await ensurePath(zk, path);
-      await createOwn(zk, path, own, data);
-      return;
-    }
-    // It may be ours, of a create whose reply was lost.
-    const stat = hasCode(error, 'NODEEXISTS') ? await zk.exists(own) : null;
-    if (stat?.ephemeralOwner !== zk.sessionId) throw error;
+  const given = checkOptions('join', options);
+  if ((name ?? '') === '') throw misuse('join', 'the member has no name');
+  if (!isParty('join', options)) {
+    const spec = { ...given, path: childPath(path, name), naming: 'shared', data } as const;
+    return await membershipAt(zk, spec);
   }
+  if (data !== null) throw misuse('join', "a member of kazoo's Party has no data, pass null");
+  const own = childPath(path, kazooName(PARTY));
+  return await membershipAt(zk, { ...given, path: own, naming: 'shared', data: name });
 }
-
-export type Members = ReadonlyMap<string, Uint8Array>;
 
 /**
- * Yields all members with their data, at once and after each change.
+ * Yields all members with their data, sorted by name, at once and after each change.
  * @example for await (const workers of members(zk, '/workers')) balance([...workers.keys()]);
  */
 export async function* members(
   zk: ZooKeeperClient,
   path: string,
-  { signal }: CallOptions = {},
+  options: GroupOptions = {},
 ): AsyncGenerator<Members, void, void> {
-  let known: string | null = null;
-  for (;;) {
-    const found = await lookUntil(
-      zk,
-      async (watch) => {
-        const all = await readMembers(zk, path, watch);
-        const text = all.map(([name, { mzxid }]) => `${name} ${mzxid}`).join('\n');
-        if (text === known) return undefined;
-        known = text;
-        return all;
-      },
-      signal,
-    );
-    yield new Map(found.map(([name, { data }]) => [name, data]));
+  const party = isParty('members', options);
+  const isMember = (child: string): boolean => child !== path && (!party || child.endsWith(PARTY));
+  let isFirst = true;
+  for await (const { data, changes } of watchCache(zk, path, 'children', options)) {
+    if (!isFirst && !changes.some((change) => isMember(change.path))) continue;
+    isFirst = false;
+    const all = [...data]
+      .filter(([child]) => isMember(child))
+      .map(([child, bytes]): [string, Uint8Array] =>
+        party ? [textOf(bytes), NOTHING] : [nameOf(child), bytes],
+      );
+    yield new Map(all.toSorted(([a], [b]) => (a < b ? -1 : 1)));
   }
 }
 
-type Watch = Parameters<Parameters<typeof lookUntil>[1]>[0];
-type Member = readonly [name: string, { readonly data: Uint8Array; readonly mzxid: bigint }];
-
-async function readMembers(
-  zk: ZooKeeperClient,
-  path: string,
-  watch: Watch,
-): Promise<readonly Member[]> {
-  const names = await namesIn(zk, path, watch);
-  const read = async (name: string): Promise<readonly Member[]> => {
-    try {
-      const { data, stat } = await zk.getData(`${path}/${name}`, { watch });
-      return [[name, { data: data ?? new Uint8Array(0), mzxid: stat.mzxid }]];
-    } catch (error) {
-      if (hasCode(error, 'NONODE')) return [];
-      throw error;
-    }
-  };
-  return (await Promise.all(names.toSorted().map(read))).flat();
-}
-
-async function namesIn(
-  zk: ZooKeeperClient,
-  path: string,
-  watch: Watch,
-): Promise<readonly string[]> {
-  for (;;) {
-    try {
-      return (await zk.getChildren(path, { watch })).children;
-    } catch (error) {
-      if (!hasCode(error, 'NONODE')) throw error;
-      if ((await zk.exists(path, { watch })) === null) return [];
-    }
-  }
-}
-
-/** As Curator writes it, in JSON. */
-export interface Service {
-  readonly name: string;
-  /** Made up if it is not given. */
-  readonly id?: string | undefined;
-  readonly address: string;
-  readonly port?: number | undefined;
-  readonly sslPort?: number | undefined;
-  readonly payload?: unknown;
-}
-
-/**
- * The service can be found until it is released, or the session ends.
- * @example await register(zk, '/services', { name: 'mail', address: '10.0.0.7', port: 25 });
- */
-export function register(zk: ZooKeeperClient, path: string, service: Service): Promise<Membership> {
-  const { name, id = newId(), address, port = null, sslPort = null, payload = null } = service;
-  const text = JSON.stringify({
-    name,
-    id,
-    address,
-    port,
-    sslPort,
-    payload,
-    registrationTimeUTC: Date.now(),
-    serviceType: 'DYNAMIC',
-    uriSpec: null,
-  });
-  return join(zk, `${path}/${name}`, id, text);
-}
-
-/** Yields all services of that name, at once and after each change. */
-export async function* discover(
-  zk: ZooKeeperClient,
-  path: string,
-  name: string,
-  options: CallOptions = {},
-): AsyncGenerator<readonly Service[], void, void> {
-  for await (const found of members(zk, `${path}/${name}`, options)) {
-    yield [...found.values()].map((data) => JSON.parse(Buffer.from(data).toString()) as Service);
-  }
+function isParty(recipe: string, { znodes }: GroupOptions): boolean {
+  const naming = checkChoice(recipe, 'znodes', znodes, ['curator', 'kazoo', 'kazoo-party']);
+  return naming === 'kazoo-party';
 }

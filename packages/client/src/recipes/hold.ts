@@ -1,85 +1,111 @@
 /**
- * Hold: something that is ours as long as a znode of our session is there. Its signal is aborted
- * when it may be somebody else's: the session is over, the time has come when servers may end it,
- * or the znode was deleted. All but the last is known without any server.
+ * Hold: a lock, a lease or a claim. Its signal is aborted as soon as somebody else may have it: the
+ * znode is lost, or no server has answered for so long that the session may have expired.
  */
 
 import type { ZooKeeperClient } from '../client/client.ts';
 import type { Returnable } from '../client/disposable.ts';
-import { removeSurely, type Place } from './places.ts';
-import { steady } from './steady.ts';
+import type { OwnedZnode } from './owned-znode.ts';
+import { abortable, ignore, untilWithGrace } from './waiting.ts';
 
 /** The reason of a signal that is aborted because what was held is lost. */
 export class HoldLostError extends Error {
   override readonly name = 'HoldLostError';
 }
 
+/** A lock, a lease or a claim of a queue item. */
 export interface Hold extends Returnable {
   /** Aborted, with a `HoldLostError`, when it is lost. */
   readonly signal: AbortSignal;
   /** Its znode: a multi that checks it changes nothing once the hold is lost. */
   readonly path: string;
-  /** Higher than that of all who held it before: what is protected refuses lower ones. */
+  /** Higher than that of every earlier holder: the protected resource refuses lower ones. */
   readonly token: bigint;
-  /** Gives it back; resolves once others can have it. */
+  /** Gives it back, and resolves once others can have it. May be called more than once. */
   release(): Promise<void>;
 }
 
-/** Clocks and timers are not exact: a session counts as over a tenth of its timeout before. */
+/** Clocks and timers are not exact: a session counts as over a tenth of its timeout earlier. */
 const MARGIN = 0.1;
 
-export function holdOf(zk: ZooKeeperClient, { path, zxid }: Place, what: string): Hold {
-  const controller = new AbortController();
+/** Calls `listener`, perhaps at once, when the session may be over. Returns a function to cancel. */
+export function onSilence(zk: ZooKeeperClient, listener: (why: string) => void): () => void {
   let timer: NodeJS.Timeout | undefined;
-  let released: Promise<void> | null = null;
-
-  const stop = (): void => {
-    clearTimeout(timer);
-    offState();
-  };
-  const lose = (why: string): void => {
-    if (released !== null) return;
-    stop();
-    controller.abort(new HoldLostError(`Lost ${what}: ${why}`));
-  };
-  const offState = zk.onState((state) => {
-    if (state === 'CONNECTING' || state === 'CONNECTED' || state === 'CONNECTEDREADONLY') return;
-    lose(`the session is ${state === 'EXPIRED' ? 'expired' : 'over'}`);
-  });
   const check = (): void => {
     const leftMs = zk.sessionLeftMs - zk.sessionTimeoutMs * MARGIN;
-    if (leftMs <= 0) lose('no server has answered for so long that the session may be over');
+    if (leftMs <= 0) listener('no server has answered for so long that the session may be over');
     else timer = setTimeout(check, leftMs);
   };
-  const look = (): void => {
-    const onFound = (stat: unknown): void => {
-      if (stat === null) lose('its znode was deleted');
-    };
-    // What ends the session ends the hold without it.
-    steady(zk, () => zk.exists(path, { watch: look })).then(onFound, () => {});
-  };
   check();
-  look();
-
-  const release = (): Promise<void> => {
-    released ??= removeSurely(zk, path);
-    stop();
-    return released;
-  };
-  return { signal: controller.signal, path, token: zxid, release, [Symbol.asyncDispose]: release };
+  return () => clearTimeout(timer);
 }
 
-/** Runs `work` with what `acquire` gives, and gives it back. Rejects if it was lost meanwhile. */
+export function holdOf(zk: ZooKeeperClient, znode: OwnedZnode, what: string): Hold {
+  const controller = new AbortController();
+  let stopTimer = ignore;
+  const lose = (why: string | null): void => {
+    stopTimer();
+    controller.abort(new HoldLostError(`Lost ${what}: ${why}`));
+  };
+  if (znode.loss === null) {
+    znode.onLoss(() => lose(znode.loss));
+    stopTimer = onSilence(zk, lose);
+  } else lose(znode.loss);
+  const release = async (): Promise<void> => {
+    stopTimer();
+    await znode.release();
+  };
+  const { path, zxid: token } = znode;
+  return { signal: controller.signal, path, token, release, [Symbol.asyncDispose]: release };
+}
+
+/** Repeats `attempt` until it gives null, or a hold that is not lost. Undefined: try again. */
+export function acquireHold<Result extends Hold | null>(
+  zk: ZooKeeperClient,
+  signal: AbortSignal | undefined,
+  attempt: () => Promise<Result | undefined>,
+): Promise<Result> {
+  const acquire = async (): Promise<Result> => {
+    for (;;) {
+      signal?.throwIfAborted();
+      const hold = await attempt();
+      if (hold === undefined) continue;
+      if (hold?.signal.aborted !== true) return hold;
+      await hold.release();
+    }
+  };
+  return abortable(zk, signal, acquire, (hold) => hold?.release());
+}
+
+/** Runs `work` and releases the hold. Rejects if the hold was lost before the work was done. */
 export async function whileHeld<T>(
-  acquire: Promise<Hold>,
+  zk: ZooKeeperClient,
+  hold: Hold,
+  signal: AbortSignal | undefined,
   work: (signal: AbortSignal, token: bigint) => T | Promise<T>,
 ): Promise<T> {
-  const hold = await acquire;
+  let result: T;
   try {
-    const result = await work(hold.signal, hold.token);
     hold.signal.throwIfAborted();
-    return result;
-  } finally {
-    await hold.release();
+    result = await work(hold.signal, hold.token);
+    hold.signal.throwIfAborted();
+  } catch (error) {
+    await releaseUnlessAborted(zk, hold, signal).catch(ignore);
+    throw error;
+  }
+  await releaseUnlessAborted(zk, hold, signal);
+  return result;
+}
+
+/** After an abort the release goes on in the background. */
+async function releaseUnlessAborted(
+  zk: ZooKeeperClient,
+  hold: Hold,
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  try {
+    await untilWithGrace(zk, signal || undefined, hold.release());
+  } catch (error) {
+    if (signal?.aborted !== true) throw error;
   }
 }

@@ -1,150 +1,166 @@
 /**
- * Locks: of those that wait in a queue, the first has it. Readers share it, writers do not. Names
- * of znodes are Curator's or kazoo's, so that their programs wait in the same queue.
+ * Locks: contenders queue as sequential znodes, and the first has the lock. Readers share it. The
+ * names are Curator's or kazoo's, so that their programs wait in the same queue.
  */
 
-import { randomUUID } from 'node:crypto';
 import type { ZooKeeperClient } from '../client/client.ts';
-import type { CallOptions } from '../client/client-options.ts';
-import { type Hold, holdOf, whileHeld } from './hold.ts';
-import {
-  bare,
-  isBefore,
-  type Place,
-  type PlaceOptions,
-  removeSurely,
-  takePlace,
-} from './places.ts';
-import { hasCode, lookUntil } from './steady.ts';
-import { checkSpelling } from './options.ts';
+import type { Data } from '../client/client-options.ts';
+import { acquireHold, type Hold, holdOf, whileHeld } from './hold.ts';
+import { curatorName, inSequence, isContender, isReader, kazooName } from './names.ts';
+import { checkChoice, checkOptions } from './options.ts';
+import { keepIf, OwnedZnode } from './owned-znode.ts';
+import { type AclOptions, childPath, parentOf } from './paths.ts';
+import { hasCode, nullIfMissing } from './steady.ts';
+import { lookUntil, type Watches } from './watches.ts';
 
 /** Whose programs take part: Curator's, for Java, or kazoo's, for Python. */
 export type Znodes = 'curator' | 'kazoo';
 
-/** Ends the wait, as `AbortSignal.timeout(1000)` does. */
-export interface LockOptions extends CallOptions, PlaceOptions {
+/** What a contender's znode has. */
+export interface PlaceOptions extends Pick<AclOptions, 'acl'> {
+  /** The data of its znode. */
+  readonly data?: Data | undefined;
+}
+
+/** Options of locks and semaphores. */
+export interface LockOptions extends AclOptions, PlaceOptions {
   /** Default `curator`. */
   readonly znodes?: Znodes | undefined;
 }
 
+/** What runs under a lock. `signal` tells of its loss, and `token` is its fencing token. */
 export type LockWork<T> = (signal: AbortSignal, token: bigint) => T | Promise<T>;
 
-export interface Form {
-  readonly nameOf: (id: string) => string;
-  /** Whoever has such a name and is before us is waited for. */
-  readonly blockers: RegExp;
-}
-
-export const curatorName = (kind: string) => (id: string) => `_c_${id}-${kind}`;
-const kazooName = (kind: string) => (id: string) => bare(id) + kind;
-
-const MUTEX: Readonly<Record<Znodes, Form>> = {
-  curator: { nameOf: curatorName('lock-'), blockers: /./ },
-  kazoo: { nameOf: kazooName('__lock__'), blockers: /__r?lock__/ },
-};
-const WRITE: Readonly<Record<Znodes, Form>> = {
-  curator: { nameOf: curatorName('__WRIT__'), blockers: /./ },
-  kazoo: MUTEX.kazoo,
-};
-const READ: Readonly<Record<Znodes, Form>> = {
-  curator: { nameOf: curatorName('__READ__'), blockers: /__WRIT__/ },
-  kazoo: { nameOf: kazooName('__rlock__'), blockers: /__lock__/ },
-};
+const NAMES = {
+  mutex: { curator: () => curatorName('lock-'), kazoo: () => kazooName('__lock__') },
+  write: { curator: () => curatorName('__WRIT__'), kazoo: () => kazooName('__lock__') },
+  read: { curator: () => curatorName('__READ__'), kazoo: () => kazooName('__rlock__') },
+} as const;
 
 /**
- * Runs `work` while this client has the lock. `signal` tells when it is lost; a resource that
- * remembers the highest `token` can refuse whoever has lost it and does not know.
+ * Runs `work` while this client has the lock. A resource that remembers the highest `token` can
+ * refuse a holder that has lost the lock and does not know it yet.
  * @example await withLock(zk, '/locks/report', (signal, token) => write({ signal, token }));
  */
-export function withLock<T>(
+export async function withLock<T>(
   zk: ZooKeeperClient,
   path: string,
   work: LockWork<T>,
   options: LockOptions = {},
 ): Promise<T> {
-  return whileHeld(acquireLock(zk, path, options), work);
+  return await whileHeld(zk, await acquireLock(zk, path, options), options.signal, work);
 }
 
-/** As `withLock`, beside others that read. */
-export function withReadLock<T>(
+/** As `withLock`, together with other readers. */
+export async function withReadLock<T>(
   zk: ZooKeeperClient,
   path: string,
   work: LockWork<T>,
   options: LockOptions = {},
 ): Promise<T> {
-  return whileHeld(acquire(zk, path, READ[options.znodes ?? 'curator'], options), work);
+  const hold = await acquire(zk, path, namingOf('read', options), options);
+  return await whileHeld(zk, hold, options.signal, work);
 }
 
-/** As `withLock`, while nobody reads. */
-export function withWriteLock<T>(
+/** As `withLock`, with the znode name of a read-write lock's writer. */
+export async function withWriteLock<T>(
   zk: ZooKeeperClient,
   path: string,
   work: LockWork<T>,
   options: LockOptions = {},
 ): Promise<T> {
-  return whileHeld(acquire(zk, path, WRITE[options.znodes ?? 'curator'], options), work);
-}
-
-/** @example await using lock = await acquireLock(zk, '/locks/report'); */
-export function acquireLock(
-  zk: ZooKeeperClient,
-  path: string,
-  options: LockOptions = {},
-): Promise<Hold> {
-  return acquire(zk, path, MUTEX[options.znodes ?? 'curator'], options);
-}
-
-export async function acquire(
-  zk: ZooKeeperClient,
-  path: string,
-  { nameOf, blockers }: Form,
-  options: LockOptions,
-): Promise<Hold> {
-  checkSpelling('a lock', options);
-  const { signal } = options;
-  for (;;) {
-    signal?.throwIfAborted();
-    const place = await takePlace(zk, path, nameOf, options);
-    try {
-      if (await isOurTurn(zk, place, blockers, signal))
-        return holdOf(zk, place, `the lock "${path}"`);
-    } catch (error) {
-      await removeSurely(zk, place.path);
-      throw error;
-    }
-  }
+  const hold = await acquire(zk, path, namingOf('write', options), options);
+  return await whileHeld(zk, hold, options.signal, work);
 }
 
 /**
- * Waits for it; false when the place is gone, with a session that was renewed. Only the last one
- * before us is watched, so that a lock that is free wakes one.
+ * Waits for the lock. The caller must release it, also after it is lost.
+ * @example await using lock = await acquireLock(zk, '/locks/report');
  */
-async function isOurTurn(
+export async function acquireLock(
   zk: ZooKeeperClient,
-  { parent, name }: Place,
-  blockers: RegExp,
-  signal: AbortSignal | undefined,
-): Promise<boolean> {
-  return await lookUntil(
-    zk,
-    async (watch) => {
-      for (;;) {
-        const { children } = await zk.getChildren(parent);
-        if (!children.includes(name)) return false;
-        const before = children.filter((child) => blockers.test(child) && isBefore(child, name));
-        const last = before.reduce((a, b) => (a !== '' && isBefore(b, a) ? a : b), '');
-        if (last === '') return true;
-        try {
-          // A watch for a znode that is gone already would stay.
-          await zk.getData(`${parent}/${last}`, { watch });
-          return undefined;
-        } catch (error) {
-          if (!hasCode(error, 'NONODE')) throw error;
-        }
-      }
-    },
-    signal,
-  );
+  path: string,
+  options: LockOptions = {},
+): Promise<Hold> {
+  return await acquire(zk, path, namingOf('mutex', options), options);
 }
 
-export const newId = (): string => bare(randomUUID());
+/** As `acquireLock`, but null if somebody else has the lock or is waiting for it. */
+export async function tryLock(
+  zk: ZooKeeperClient,
+  path: string,
+  options: LockOptions = {},
+): Promise<Hold | null> {
+  const newName = namingOf('mutex', options);
+  const given = { ...checkOptions('a lock', options), data: options.data };
+  return await acquireHold(zk, given.signal, async () => {
+    const znode = await contend(zk, childPath(path, newName()), given, false);
+    if (znode === 'taken') return null;
+    return znode === 'lost' ? undefined : holdOf(zk, znode, `the lock "${path}"`);
+  });
+}
+
+function namingOf(kind: keyof typeof NAMES, { znodes }: LockOptions): () => string {
+  return NAMES[kind][checkChoice('a lock', 'znodes', znodes, ['curator', 'kazoo'])];
+}
+
+export function acquire(
+  zk: ZooKeeperClient,
+  path: string,
+  newName: () => string,
+  options: AclOptions & PlaceOptions,
+): Promise<Hold> {
+  const given = { ...checkOptions('a lock', options), data: options.data };
+  return acquireHold(zk, given.signal, async () => {
+    const znode = await contend(zk, childPath(path, newName()), given, true);
+    return typeof znode === 'string' ? undefined : holdOf(zk, znode, `the lock "${path}"`);
+  });
+}
+
+/** Joins the queue, and returns the znode once it has the lock. Otherwise no znode is left. */
+export async function contend(
+  zk: ZooKeeperClient,
+  prefix: string,
+  options: AclOptions & PlaceOptions,
+  waits: boolean,
+): Promise<OwnedZnode | 'lost' | 'taken'> {
+  const spec = { ...options, path: prefix, naming: 'sequential', container: true } as const;
+  const znode = await OwnedZnode.create(zk, spec);
+  let standing: Standing = 'lost';
+  const look = async (watches: Watches): Promise<boolean | undefined> => {
+    standing = await standingOf(zk, znode, watches);
+    return standing === 'taken' && waits ? undefined : standing === 'first';
+  };
+  if (await keepIf(znode, () => lookUntil(zk, look, { ...options, znode }))) return znode;
+  return standing;
+}
+
+type Standing = 'first' | 'taken' | 'lost';
+
+/** Only the nearest contender ahead is watched, so that a release wakes one client. */
+async function standingOf(
+  zk: ZooKeeperClient,
+  { path, name, loss }: OwnedZnode,
+  watches: Watches,
+): Promise<Standing> {
+  if (loss !== null) return 'lost';
+  const parent = parentOf(path);
+  const queue = inSequence((await zk.getChildren(parent).catch(nullIfMissing))?.children ?? []);
+  if (!queue.includes(name)) return 'lost';
+  for (const ahead of queue.slice(0, queue.indexOf(name)).toReversed()) {
+    if (isReader(name) && isReader(ahead)) continue;
+    if (await blocks(watches, parent, ahead)) return 'taken';
+  }
+  return 'first';
+}
+
+async function blocks(watches: Watches, parent: string, name: string): Promise<boolean> {
+  try {
+    const found = await watches.getData(childPath(parent, name));
+    return found !== null && isContender(name, found.stat.ephemeralOwner !== 0n);
+  } catch (error) {
+    if (!hasCode(error, 'NOAUTH')) throw error;
+    // An unreadable znode can be watched only through its parent.
+    return (await watches.getChildren(parent))?.children.includes(name) ?? false;
+  }
+}

@@ -1,86 +1,109 @@
 /**
- * A queue: persistent znodes with numbers, the lowest first. Curator's SimpleDistributedQueue and
- * kazoo's Queue take part; the latter has priorities.
+ * A queue without acknowledgements: sequential znodes, of which a consumer deletes the first. It is
+ * Curator's SimpleDistributedQueue or kazoo's Queue.
  */
 
 import type { ZooKeeperClient } from '../client/client.ts';
-import type { CallOptions, Data } from '../client/client-options.ts';
-import { isZooKeeperError, type ZooKeeperError } from '../client/errors.ts';
+import type { Data } from '../client/client-options.ts';
+import { refusal } from '../client/errors.ts';
+import { claim, ENTRIES, enqueue, entryPrefix, TAKEN } from './acked-queue.ts';
+import { Backlog, type Item } from './backlog.ts';
+import { Contention } from './contention.ts';
 import type { Znodes } from './lock.ts';
-import { dataAt, ensurePath, hasCode, lookUntil, steady } from './steady.ts';
-import { checkSpelling } from './options.ts';
+import { checkChoice, checkOptions } from './options.ts';
+import { type AclOptions, childPath, ensureParent, withParent } from './paths.ts';
+import { inTurn } from './per-client.ts';
+import { hasCode, Retries } from './steady.ts';
+import { until } from './waiting.ts';
+import { lookUntil, type Watches } from './watches.ts';
 
-export interface QueueOptions extends CallOptions {
-  /** Default `curator`. */
-  readonly znodes?: Znodes | undefined;
+/** Options of `take`. */
+export interface QueueOptions extends AclOptions {
+  /** Default `curator`. `kazoo-locking` is the queue of `enqueue` and `claim`. */
+  readonly znodes?: Znodes | 'kazoo-locking' | undefined;
 }
 
+/** Options of `put`. */
 export interface PutOptions extends QueueOptions {
-  /** 0 to 999, the least first; of kazoo's alone. Default 100. */
+  /** 0 to 999, the lowest first. Default 100. Curator's queue has no priorities. */
   readonly priority?: number | undefined;
 }
 
-const PRIORITY_DEFAULT = 100;
+const LAYOUTS = ['curator', 'kazoo', 'kazoo-locking'] as const;
+const NONE: ReadonlySet<string> = new Set();
 
-/** @throws CONNECTIONLOSS with `outcome: 'unknown'`: it may be in the queue. */
+/**
+ * Adds an item. Like `create`, it fails if no server can be reached.
+ * @throws CONNECTIONLOSS with `outcome: 'unknown'`: it may be in the queue
+ */
 export async function put(
   zk: ZooKeeperClient,
   path: string,
   data: Data,
   options: PutOptions = {},
 ): Promise<void> {
-  checkSpelling('put', options);
-  const { znodes = 'curator', priority = PRIORITY_DEFAULT, signal } = options;
-  const name = znodes === 'kazoo' ? `entry-${String(priority).padStart(3, '0')}-` : 'qn-';
-  const create = () => zk.create(`${path}/${name}`, data, { sequential: true, signal });
-  try {
-    await create();
-  } catch (error) {
-    if (!hasCode(error, 'NONODE')) throw error;
-    await ensurePath(zk, path, { signal });
-    await create();
-  }
+  const given = checkOptions('put', options);
+  const layout = checkChoice('put', 'znodes', options.znodes, LAYOUTS);
+  if (layout === 'kazoo-locking') return await enqueue(zk, path, data, options);
+  const prefix = childPath(path, layout === 'kazoo' ? entryPrefix('put', options.priority) : 'qn-');
+  const create = () => zk.create(prefix, data, { ...given, sequential: true });
+  await until(given.signal, withParent(zk, path, given, create));
 }
 
 /**
- * Takes the first one, and waits for one where there is none.
- * @throws CONNECTIONLOSS with `outcome: 'unknown'`: one may be taken and lost.
+ * Removes the first item and returns its data. Waits for one if there is none. Once the delete is
+ * sent, an abort waits for its answer, so that the item is not lost.
+ * @throws CONNECTIONLOSS with `outcome: 'unknown'`: an item may be taken and lost
  */
 export async function take(
   zk: ZooKeeperClient,
   path: string,
-  { signal }: CallOptions = {},
+  options: QueueOptions = {},
 ): Promise<Uint8Array | null> {
-  await ensurePath(zk, path, { signal });
-  const found = await lookUntil(
-    zk,
-    async (watch) => {
-      const { children } = await zk.getChildren(path, { watch });
-      for (const name of children.toSorted()) {
-        const item = await steady(zk, () => dataAt(zk, `${path}/${name}`));
-        if (item === undefined) continue;
-        const outcome = await remove(zk, `${path}/${name}`);
-        if (outcome !== 'gone') return { item, outcome };
-      }
-      return undefined;
-    },
-    signal,
-  );
-  if (found.outcome !== 'taken') throw found.outcome;
-  return found.item;
+  const given = checkOptions('take', options);
+  if (checkChoice('take', 'znodes', options.znodes, LAYOUTS) === 'kazoo-locking') {
+    const item = await claim(zk, path, given);
+    await item.ack();
+    return item.data;
+  }
+  return await inTurn(zk, `queue ${path}`, () => takeFirst(zk, path, given), given.signal);
 }
 
-/** Whoever deletes it has it. An error is returned where nobody knows who has. */
-async function remove(
+async function takeFirst(
   zk: ZooKeeperClient,
   path: string,
-): Promise<'taken' | 'gone' | ZooKeeperError> {
-  try {
-    await zk.delete(path);
-    return 'taken';
-  } catch (error) {
-    if (hasCode(error, 'NONODE')) return 'gone';
-    if (isZooKeeperError(error) && error.outcome === 'unknown') return error;
-    throw error;
+  options: AclOptions,
+): Promise<Uint8Array | null> {
+  const { signal } = options;
+  const backlog = Backlog.of(zk, path);
+  const [retries, contention] = [new Retries(zk, signal), new Contention(zk, signal)];
+  const look = async (watches: Watches): Promise<Item | undefined> => {
+    for (;;) {
+      const item = await backlog.first(watches, NONE);
+      if (typeof item === 'object') return item;
+      if (item === 'empty') break;
+      await ensureParent(zk, path, options);
+    }
+    if (backlog.foreign.includes(ENTRIES) && backlog.foreign.includes(TAKEN)) {
+      const why = "it is a queue with acknowledgements. Use claim, or znodes: 'kazoo-locking'";
+      throw refusal('BADARGUMENTS', 'take from', path, why);
+    }
+    contention.reset();
+    return undefined;
+  };
+  for (;;) {
+    const item = await until(signal, lookUntil(zk, look, { signal }));
+    signal?.throwIfAborted();
+    // A queued delete could be sent long after an abort.
+    if (zk.state === 'CONNECTING') continue;
+    contention.begin();
+    try {
+      await zk.delete(item.path, { version: item.stat.version });
+      backlog.forget(item.name);
+      return item.data;
+    } catch (error) {
+      if (hasCode(error, 'NONODE', 'BADVERSION', 'NOTEMPTY')) await contention.backOff();
+      else await retries.afterWrite(error);
+    }
   }
 }

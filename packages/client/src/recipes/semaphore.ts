@@ -1,115 +1,125 @@
 /**
- * Semaphore: at most so many hold a lease at once. Who wants one has the lock first, so that only
- * one at a time looks at the leases.
+ * Semaphore: at most a given number of clients hold a lease at once. A client takes an inner lock
+ * first, so that only one at a time waits for a lease.
  */
 
 import type { ZooKeeperClient } from '../client/client.ts';
-import { type Hold, holdOf, whileHeld } from './hold.ts';
-import { acquireLock, curatorName, type LockOptions, type LockWork, newId } from './lock.ts';
-import { type Place, removeSurely, takePlace } from './places.ts';
-import { ensurePath, hasCode, lookUntil, steady } from './steady.ts';
-import { checkSpelling } from './options.ts';
+import { refusal } from '../client/errors.ts';
+import { acquireHold, type Hold, holdOf, whileHeld } from './hold.ts';
+import { contend, type LockOptions, type LockWork } from './lock.ts';
+import { curatorName, kazooName, newId } from './names.ts';
+import { checkChoice, checkOptions, checkParticipants } from './options.ts';
+import { keepIf, OwnedZnode } from './owned-znode.ts';
+import { childPath, ensureParent } from './paths.ts';
+import { hasCode, mayBeApplied, nullIfMissing } from './steady.ts';
+import { lookUntil, type Watches } from './watches.ts';
+
+const CURATOR_LEASE = /lease--?\d{10}$/;
+const KAZOO_LEASE = /^[\da-f]{32}$/;
+
+interface Semaphore {
+  readonly zk: ZooKeeperClient;
+  readonly path: string;
+  readonly leases: number;
+  readonly options: LockOptions;
+}
 
 /**
- * Runs `work` with one of `leases`. All who take part must name the same number of them.
+ * Runs `work` with one of `leases` leases. All clients must give the same number.
  * @example await withLease(zk, '/limits/exports', 3, () => exportAll());
  */
-export function withLease<T>(
+export async function withLease<T>(
   zk: ZooKeeperClient,
   path: string,
   leases: number,
   work: LockWork<T>,
   options: LockOptions = {},
 ): Promise<T> {
-  return whileHeld(acquireLease(zk, path, leases, options), work);
+  return await whileHeld(zk, await acquireLease(zk, path, leases, options), options.signal, work);
 }
 
+/** Waits for one of `leases` leases. The caller must release it, also after it is lost. */
 export async function acquireLease(
   zk: ZooKeeperClient,
   path: string,
   leases: number,
   options: LockOptions = {},
 ): Promise<Hold> {
-  checkSpelling('a semaphore', options);
-  const isKazoo = options.znodes === 'kazoo';
-  const take = isKazoo ? takeOfKazoo : takeOfCurator;
-  for (;;) {
-    const lock = await acquireLock(zk, isKazoo ? `${path}-__lock__` : `${path}/locks`, options);
+  const recipe = 'a semaphore';
+  const isKazoo = checkChoice(recipe, 'znodes', options.znodes, ['curator', 'kazoo']) === 'kazoo';
+  const given = { ...checkOptions(recipe, options), data: options.data };
+  const semaphore = {
+    zk,
+    path,
+    leases: checkParticipants(recipe, 'the number of leases', leases),
+    options: given,
+  };
+  return await acquireHold(zk, given.signal, async () => {
+    const prefix = isKazoo
+      ? `${path}-__lock__/${kazooName('__lock__')}`
+      : childPath(path, `locks/${curatorName('lock-')}`);
+    const lock = await contend(zk, prefix, given, true);
+    if (typeof lock === 'string') return undefined;
+    let lease: OwnedZnode | null = null;
     try {
-      const place = await take(zk, path, leases, options, lock);
-      if (place !== null) return holdOf(zk, place, `the lease of "${path}"`);
-    } finally {
-      await lock.release();
+      await keepIf(lock, async () => {
+        lease = await (isKazoo ? leaseOfKazoo : leaseOfCurator)(semaphore, lock);
+        return false;
+      });
+    } catch (error) {
+      await (lease as OwnedZnode | null)?.release();
+      throw error;
     }
-  }
+    return lease === null ? undefined : holdOf(zk, lease, `the lease of "${path}"`);
+  });
 }
 
-/**
- * A lease is there before it counts: only then it is looked whether there are too many. Null when
- * it is gone, with a session that was renewed.
- */
-async function takeOfCurator(
-  zk: ZooKeeperClient,
-  path: string,
-  leases: number,
-  options: LockOptions,
-): Promise<Place | null> {
-  const parent = `${path}/leases`;
-  const place = await takePlace(zk, parent, curatorName('lease-'), options);
+/** The lease is created first, and counts once there are not too many. Null if it is lost. */
+async function leaseOfCurator(
+  { zk, path, leases, options }: Semaphore,
+  lock: OwnedZnode,
+): Promise<OwnedZnode | null> {
+  const parent = childPath(path, 'leases');
+  const prefix = childPath(parent, curatorName('lease-'));
+  const spec = { ...options, path: prefix, naming: 'sequential', container: true } as const;
+  const lease = await OwnedZnode.create(zk, spec);
+  const look = async (watches: Watches): Promise<boolean | undefined> => {
+    if (lock.loss !== null) return false;
+    const children = (await watches.getChildren(parent))?.children ?? [];
+    if (!children.includes(lease.name)) return false;
+    return children.filter((name) => CURATOR_LEASE.test(name)).length <= leases || undefined;
+  };
+  const wait = () => lookUntil(zk, look, { ...options, znode: lock });
+  return (await keepIf(lease, wait)) ? lease : null;
+}
+
+/** A lease is created only when there is room for it. Null if the lock is lost before that. */
+async function leaseOfKazoo(semaphore: Semaphore, lock: OwnedZnode): Promise<OwnedZnode | null> {
+  const { zk, path, leases, options } = semaphore;
+  const look = async (watches: Watches): Promise<boolean | undefined> => {
+    if (lock.loss !== null) return false;
+    await agreeOnLeases(semaphore);
+    const children = (await watches.getChildren(path))?.children ?? [];
+    return children.filter((name) => KAZOO_LEASE.test(name)).length < leases || undefined;
+  };
+  if (!(await lookUntil(zk, look, { ...options, znode: lock }))) return null;
   try {
-    const isFree = async (watch: Parameters<Parameters<typeof lookUntil>[1]>[0]) => {
-      const { children } = await zk.getChildren(parent, { watch });
-      if (!children.includes(place.name)) return false;
-      return children.length <= leases ? true : undefined;
-    };
-    return (await lookUntil(zk, isFree, options.signal)) ? place : null;
+    const ops = [{ op: 'check', path: lock.path }] as const;
+    const own = childPath(path, newId());
+    return await OwnedZnode.create(zk, { ...options, path: own, naming: 'unique', ops });
   } catch (error) {
-    await removeSurely(zk, place.path);
+    if (hasCode(error, 'NONODE') || (mayBeApplied(error) && lock.loss !== null)) return null;
     throw error;
   }
 }
 
-/** A lease is only made where there is room for it. Null when the lock is lost before that. */
-async function takeOfKazoo(
-  zk: ZooKeeperClient,
-  path: string,
-  leases: number,
-  { data = null, acl, signal }: LockOptions,
-  lock: Hold,
-): Promise<Place | null> {
-  await agreeOn(zk, path, leases);
-  const name = newId();
-  const own = `${path}/${name}`;
-  return await lookUntil(
-    zk,
-    async (watch) => {
-      const { children } = await zk.getChildren(path, { watch });
-      if (!children.includes(name)) {
-        if (children.length >= leases) return undefined;
-        try {
-          await zk.multi([
-            { op: 'check', path: lock.path },
-            { op: 'create', path: own, data, ephemeral: true, acl },
-          ]);
-        } catch (error) {
-          if (hasCode(error, 'NONODE')) return null;
-          if (!hasCode(error, 'NODEEXISTS')) throw error;
-        }
-      }
-      const stat = await zk.exists(own);
-      return stat === null ? undefined : { parent: path, name, path: own, zxid: stat.czxid };
-    },
-    signal,
-  );
-}
-
-/** kazoo keeps the number of leases in the data. */
-async function agreeOn(zk: ZooKeeperClient, path: string, leases: number): Promise<void> {
-  await ensurePath(zk, path);
-  const { data } = await steady(zk, () => zk.getData(path));
-  const found = data === null || data.length === 0 ? null : Number(Buffer.from(data).toString());
-  if (found === null) await steady(zk, () => zk.setData(path, String(leases)));
-  else if (found !== leases && !Number.isNaN(found)) {
-    throw new Error(`Cannot take one of ${leases} leases of "${path}": it has ${found}`);
+/** kazoo keeps the number of leases in the parent's data. The inner lock protects the write. */
+async function agreeOnLeases({ zk, path, leases, options }: Semaphore): Promise<void> {
+  const found = await zk.getData(path).catch(nullIfMissing);
+  if (found === null) await ensureParent(zk, path, options);
+  const text = Buffer.from(found?.data ?? []).toString();
+  if (text === '') await zk.setData(path, String(leases)).catch(nullIfMissing);
+  else if (Number(text) !== leases && !Number.isNaN(Number(text))) {
+    throw refusal('BADARGUMENTS', `take one of ${leases} leases of`, path, `it has ${text}`);
   }
 }

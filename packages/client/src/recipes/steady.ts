@@ -1,102 +1,105 @@
-/**
- * What every recipe needs of a connection that may break: to do again what may be done again, to
- * make the znodes above its own, and to look at something until it is as it should be.
- */
+/** Which failures a recipe rides out, and how long it pauses before it repeats a request. */
 
 import type { ZooKeeperClient } from '../client/client.ts';
-import type { CallOptions } from '../client/client-options.ts';
 import { isZooKeeperError, type ZooKeeperErrorCode } from '../client/errors.ts';
-import { waitFor } from '../client/waits.ts';
-import { WatchStream } from '../client/watch-stream.ts';
+import { isConnected, isOver } from '../session/index.ts';
+import { pause } from './waiting.ts';
+
+const PAUSE_MS_MIN = 10;
+const PAUSE_MS_MAX = 1000;
+/** A request that breaks the connection every time, such as an oversized one, must not loop. */
+const LOSSES_MAX = 10;
+
+/** SESSIONEXPIRED is temporary for a client that renews its session. */
+const TEMPORARY = ['CONNECTIONLOSS', 'SESSIONEXPIRED', 'SESSIONMOVED', 'THROTTLEDOP'] as const;
+/** These may last for hours, so only a cleanup waits for their end. */
+const LASTING = ['NOTREADONLY', 'OPERATIONTIMEOUT', 'REQUESTTIMEOUT'] as const;
 
 export function hasCode(error: unknown, ...codes: readonly ZooKeeperErrorCode[]): boolean {
   return isZooKeeperError(error) && codes.includes(error.code);
 }
 
-/** Undefined for one that is gone. */
-export async function dataAt(
-  zk: ZooKeeperClient,
-  path: string,
-): Promise<Uint8Array | null | undefined> {
-  try {
-    return (await zk.getData(path)).data;
-  } catch (error) {
-    if (hasCode(error, 'NONODE')) return undefined;
-    throw error;
+export function mayBeApplied(error: unknown): boolean {
+  return isZooKeeperError(error) && error.outcome === 'unknown';
+}
+
+/** For `catch`: null for a missing znode. */
+export function nullIfMissing(error: unknown): null {
+  if (hasCode(error, 'NONODE')) return null;
+  throw error;
+}
+
+/** The attempts of one step. Each method resolves when the next attempt may begin, or throws. */
+export class Retries {
+  readonly #zk: ZooKeeperClient;
+  readonly #signal: AbortSignal | undefined;
+  #failures = 0;
+  #losses = 0;
+
+  constructor(zk: ZooKeeperClient, signal?: AbortSignal) {
+    this.#zk = zk;
+    this.#signal = signal;
+  }
+
+  /** For a step that may be repeated. */
+  async after(error: unknown): Promise<void> {
+    if (!hasCode(error, ...TEMPORARY)) throw error;
+    if (mayBeApplied(error) && ++this.#losses >= LOSSES_MAX) throw error;
+    await this.#wait(error);
+  }
+
+  /** For a write that must not be applied twice. */
+  async afterWrite(error: unknown): Promise<void> {
+    if (mayBeApplied(error)) throw error;
+    await this.after(error);
+  }
+
+  /** For a step that must succeed as long as the client lives. */
+  async afterCleanup(error: unknown): Promise<void> {
+    if (!hasCode(error, ...TEMPORARY, ...LASTING)) throw error;
+    await this.#wait(error);
+  }
+
+  async #wait(error: unknown): Promise<void> {
+    const [zk, signal] = [this.#zk, this.#signal];
+    if (isOver(zk.state) && hasCode(error, 'SESSIONEXPIRED')) throw error;
+    if (isConnected(zk.state)) {
+      await pause(zk, Math.min(PAUSE_MS_MAX, PAUSE_MS_MIN * 2 ** this.#failures++), signal);
+    }
+    await zk.connected({ signal });
+    signal?.throwIfAborted();
   }
 }
 
-/** Repeats `work`, which may be repeated, while connections are lost; ends with the session. */
+/** Runs `work`, which may be repeated, until no temporary failure stops it. */
 export async function steady<T>(
   zk: ZooKeeperClient,
   work: () => Promise<T>,
   signal?: AbortSignal,
 ): Promise<T> {
-  for (;;) {
-    signal?.throwIfAborted();
+  signal?.throwIfAborted();
+  for (const retries = new Retries(zk, signal); ; ) {
     try {
       return await work();
     } catch (error) {
-      if (!hasCode(error, 'CONNECTIONLOSS')) throw error;
-      await zk.connected({ signal });
+      await retries.after(error);
     }
   }
 }
 
-export interface EnsurePathOptions extends CallOptions {
-  /** Of znodes that servers delete again behind their last child. Default: persistent ones. */
-  readonly container?: boolean | undefined;
-}
-
-/** Makes the znode and those above it, as far as they are missing. */
-export async function ensurePath(
-  zk: ZooKeeperClient,
-  path: string,
-  options: EnsurePathOptions = {},
-): Promise<void> {
-  const { container = false, signal } = options;
-  const make = async (mode: { readonly container: boolean }): Promise<void> => {
+/** As `steady`, for a cleanup: only a definite refusal or the end of the client stops it. */
+export async function insist<T>(zk: ZooKeeperClient, work: () => Promise<T>): Promise<T> {
+  for (const retries = new Retries(zk); ; ) {
     try {
-      await steady(zk, () => zk.create(path, null, mode), signal);
+      return await work();
     } catch (error) {
-      if (hasCode(error, 'NODEEXISTS')) return;
-      if (!hasCode(error, 'NONODE')) throw error;
-      await ensurePath(zk, path.slice(0, path.lastIndexOf('/')) || '/', options);
-      await make(mode);
+      await retries.afterCleanup(error);
     }
-  };
-  try {
-    await make({ container });
-  } catch (error) {
-    // Servers before 3.5.3 know no containers.
-    if (!container || !hasCode(error, 'UNIMPLEMENTED')) throw error;
-    await make({ container: false });
   }
 }
 
-/**
- * What `look` finds, which is called again after each event of the watches that it sets, as long as
- * it finds undefined.
- */
-export async function lookUntil<T>(
-  zk: ZooKeeperClient,
-  look: (watch: WatchStream) => Promise<T | undefined>,
-  signal?: AbortSignal,
-): Promise<T> {
-  const events = new WatchStream();
-  try {
-    for (;;) {
-      const found = await steady(zk, () => look(events), signal);
-      if (found !== undefined) return found;
-      await waitFor(
-        signal,
-        (waiter) => void events.next().then(() => waiter.resolve()),
-        () => {},
-      );
-      // A stream ends with the session, and then nothing will ever be found.
-      if (events.isEnded) await zk.connected({ signal });
-    }
-  } finally {
-    await events.close();
-  }
+/** Runs `read` behind a sync, so that it sees every write that was committed before. */
+export async function fresh<T>(zk: ZooKeeperClient, read: () => Promise<T>): Promise<T> {
+  const [, found] = await Promise.all([zk.sync(), read()]);
+  return found;
 }

@@ -1,48 +1,127 @@
-/** A value that is watched: what a znode's data means, at once and after each change. */
+/** The data of one znode as text or JSON: read, written, changed atomically, or watched. */
 
 import type { ZooKeeperClient } from '../client/client.ts';
 import type { CallOptions } from '../client/client-options.ts';
-import { hasCode, lookUntil } from './steady.ts';
+import { misuse } from '../client/errors.ts';
+import { watchCache } from './cache.ts';
+import { compareAndSet } from './compare-and-set.ts';
+import { checkOptions } from './options.ts';
+import { type AclOptions, parentOf, withParent } from './paths.ts';
+import { inTurn } from './per-client.ts';
+import { hasCode, nullIfMissing, Retries, steady } from './steady.ts';
+import { until } from './waiting.ts';
+
+export function textOf(data: Uint8Array | null): string {
+  return data === null ? '' : Buffer.from(data.buffer, data.byteOffset, data.length).toString();
+}
 
 /**
- * Yields what `parse` makes of the data, and null while there is no znode. Several changes in a row
- * may be one. It ends by leaving the loop, or with the session, by an error.
+ * Yields what `parse` makes of the data, at once and after each change, and null while the znode is
+ * missing. An error of `parse` ends the loop.
  * @example for await (const limits of watchValue(zk, '/limits', JSON.parse)) apply(limits);
  */
 export async function* watchValue<T>(
   zk: ZooKeeperClient,
   path: string,
   parse: (text: string) => T,
-  { signal }: CallOptions = {},
+  options: CallOptions = {},
 ): AsyncGenerator<T | null, void, void> {
-  let known = -2n;
-  for (;;) {
-    const { mzxid, text } = await lookUntil(
-      zk,
-      async (watch) => {
-        const found = await read(zk, path, watch);
-        return found.mzxid === known ? undefined : found;
-      },
-      signal,
-    );
-    known = mzxid;
-    yield text === null ? null : parse(text);
+  for await (const { data } of watchCache(zk, path, 'znode', options)) {
+    const bytes = data.get(path);
+    yield bytes === undefined ? null : parse(textOf(bytes));
   }
 }
 
-/** The zxid is -1n, and there is no text, where there is no znode. */
-async function read(
+/** The data as UTF-8 text; undefined if the znode is missing. */
+export async function getText(
   zk: ZooKeeperClient,
   path: string,
-  watch: Parameters<Parameters<typeof lookUntil>[1]>[0],
-): Promise<{ mzxid: bigint; text: string | null }> {
-  for (;;) {
+  options: CallOptions = {},
+): Promise<string | undefined> {
+  const { signal } = checkOptions('getText', options);
+  const found = await steady(zk, () => zk.getData(path, { signal }).catch(nullIfMissing), signal);
+  return found === null ? undefined : textOf(found.data);
+}
+
+/** The data as JSON; undefined if the znode is missing or empty. @throws SyntaxError */
+export async function getJson<T = unknown>(
+  zk: ZooKeeperClient,
+  path: string,
+  options: CallOptions = {},
+): Promise<T | undefined> {
+  return parseJson<T>(path, (await getText(zk, path, options)) ?? '');
+}
+
+/**
+ * Sets the data, and creates the znode and its parents if they are missing.
+ * @throws CONNECTIONLOSS with `outcome: 'unknown'`: it may have been set
+ */
+export async function setText(
+  zk: ZooKeeperClient,
+  path: string,
+  text: string,
+  options: AclOptions = {},
+): Promise<void> {
+  const given = checkOptions('setText', options);
+  const { signal } = given;
+  const create = () => withParent(zk, parentOf(path), given, () => zk.create(path, text, given));
+  for (const retries = new Retries(zk, signal); ; ) {
     try {
-      const { data, stat } = await zk.getData(path, { watch });
-      return { mzxid: stat.mzxid, text: Buffer.from(data ?? []).toString() };
+      const stat = await zk.setData(path, text, { signal }).catch(nullIfMissing);
+      if (stat === null) await until(signal, create());
+      return;
     } catch (error) {
-      if (!hasCode(error, 'NONODE')) throw error;
-      if ((await zk.exists(path, { watch })) === null) return { mzxid: -1n, text: null };
+      if (!hasCode(error, 'NODEEXISTS')) await retries.afterWrite(error);
     }
   }
+}
+
+/** As `setText`, with the value as JSON. */
+export async function setJson(
+  zk: ZooKeeperClient,
+  path: string,
+  value: unknown,
+  options: AclOptions = {},
+): Promise<void> {
+  await setText(zk, path, jsonOf('setJson', value), options);
+}
+
+/**
+ * Replaces the value by what `change` makes of it, and returns that. `change` is called again if
+ * another client wrote in between. It gets undefined if the znode is missing or empty.
+ * @throws CONNECTIONLOSS with `outcome: 'unknown'`: it may have been changed
+ * @example await updateJson(zk, '/limits', (old = {}) => ({ ...old, jobs: 4 }));
+ */
+export async function updateJson<T>(
+  zk: ZooKeeperClient,
+  path: string,
+  change: (value: T | undefined) => T,
+  options: AclOptions = {},
+): Promise<T> {
+  const given = checkOptions('updateJson', options);
+  let value: T | undefined;
+  const update = () =>
+    compareAndSet(zk, path, given, (data) => {
+      value = change(parseJson<T>(path, textOf(data)));
+      return jsonOf('updateJson', value);
+    });
+  await until(given.signal, inTurn(zk, `value ${path}`, update, given.signal));
+  return value as T;
+}
+
+function parseJson<T>(path: string, text: string): T | undefined {
+  if (text === '') return undefined;
+  try {
+    return JSON.parse(text.replace(/^\ufeff/, '')) as T;
+  } catch (error) {
+    throw new SyntaxError(`Cannot read "${path}": its data is not JSON`, { cause: error });
+  }
+}
+
+function jsonOf(recipe: string, value: unknown): string {
+  // A promise would be stored as "{}".
+  if (value instanceof Promise) throw misuse(recipe, 'the value is a Promise, await it first');
+  const text: string | undefined = JSON.stringify(value);
+  if (text === undefined) throw misuse(recipe, `a value of type ${typeof value} has no JSON form`);
+  return text;
 }

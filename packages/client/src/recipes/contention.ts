@@ -1,0 +1,39 @@
+/**
+ * Contention: random pauses after lost races. Without them n clients that write the same znode need
+ * n * n / 2 transactions, since a refused write is logged like any other.
+ */
+
+import type { ZooKeeperClient } from '../client/client.ts';
+import { pause } from './waiting.ts';
+
+/** The longest pause is the time of one attempt times this, to the power of the lost races. */
+const GROWTH = 4;
+const PAUSE_MS_MAX = 5000;
+
+export class Contention {
+  readonly #zk: ZooKeeperClient;
+  readonly #signal: AbortSignal | undefined;
+  #losses = 0;
+  #startMs = 0;
+
+  constructor(zk: ZooKeeperClient, signal: AbortSignal | undefined) {
+    this.#zk = zk;
+    this.#signal = signal;
+  }
+
+  /** Call it just before the write. */
+  begin(): void {
+    this.#startMs = performance.now();
+  }
+
+  /** The next race is a new one. */
+  reset(): void {
+    this.#losses = 0;
+  }
+
+  async backOff(): Promise<void> {
+    const attemptMs = Math.max(1, performance.now() - this.#startMs);
+    const longestMs = Math.min(PAUSE_MS_MAX, attemptMs * GROWTH ** ++this.#losses);
+    await pause(this.#zk, Math.random() * longestMs, this.#signal);
+  }
+}

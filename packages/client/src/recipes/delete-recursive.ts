@@ -1,0 +1,54 @@
+/** Deletes a subtree with ordinary requests, on any server. */
+
+import { checkPath } from '../client/arguments.ts';
+import type { ZooKeeperClient } from '../client/client.ts';
+import type { CallOptions } from '../client/client-options.ts';
+import { refusal } from '../client/errors.ts';
+import { checkOptions } from './options.ts';
+import { childPath } from './paths.ts';
+import { hasCode, nullIfMissing, steady } from './steady.ts';
+
+const REQUESTS_IN_FLIGHT = 500;
+/** Other clients may create children for ever. */
+const PASSES_MAX = 10;
+
+/**
+ * Deletes the znode and its descendants. Does nothing if it is missing. It is not atomic, but it
+ * lists the whole subtree before the first delete.
+ * @throws NOAUTH; NOTEMPTY if others keep creating children
+ */
+export async function deleteRecursive(
+  zk: ZooKeeperClient,
+  path: string,
+  options: CallOptions = {},
+): Promise<void> {
+  const { signal } = checkOptions('deleteRecursive', options);
+  checkPath('delete', path);
+  if (path === '/') throw refusal('BADARGUMENTS', 'delete', path, 'it is the root');
+  const each = async <T>(paths: readonly string[], request: (one: string) => Promise<T>) => {
+    const send = (one: string) => steady(zk, () => request(one).catch(nullIfMissing), signal);
+    const results: (T | null)[] = [];
+    for (let start = 0; start < paths.length; start += REQUESTS_IN_FLIGHT) {
+      results.push(
+        ...(await Promise.all(paths.slice(start, start + REQUESTS_IN_FLIGHT).map(send))),
+      );
+    }
+    return results;
+  };
+  const list = async (parent: string): Promise<readonly string[]> =>
+    (await zk.getChildren(parent, { signal })).children.map((name) => childPath(parent, name));
+  for (let pass = 1; ; pass++) {
+    await steady(zk, () => zk.sync('/', { signal }), signal);
+    const levels: (readonly string[])[] = [];
+    for (let level = [path]; level.length > 0; ) {
+      levels.unshift(level);
+      level = (await each(level, list)).flatMap((children) => children ?? []);
+    }
+    try {
+      for (const level of levels) await each(level, (one) => zk.delete(one, { signal }));
+      return;
+    } catch (error) {
+      if (!hasCode(error, 'NOTEMPTY') || pass >= PASSES_MAX) throw error;
+    }
+  }
+}

@@ -1,0 +1,94 @@
+/** Paths, and the creation of missing parents. */
+
+import { type Acl, Perms } from '@zabra/protocol';
+import type { ZooKeeperClient } from '../client/client.ts';
+import type { CallOptions } from '../client/client-options.ts';
+import { checkOptions } from './options.ts';
+import { hasCode, steady } from './steady.ts';
+import { until } from './waiting.ts';
+
+export interface AclOptions extends CallOptions {
+  /** Of the znodes that the call creates, missing parents included. Default: `defaultAcl`. */
+  readonly acl?: readonly Acl[] | undefined;
+}
+
+export interface EnsurePathOptions extends AclOptions {
+  /** Create containers, which servers delete after their last child. Default: persistent znodes. */
+  readonly container?: boolean | undefined;
+}
+
+const MANAGES_CHILDREN = Perms.CREATE | Perms.DELETE;
+
+export const childPath = (parent: string, name: string): string =>
+  parent === '/' ? `/${name}` : `${parent}/${name}`;
+export const parentOf = (path: string): string => path.slice(0, path.lastIndexOf('/')) || '/';
+export const nameOf = (path: string): string => path.slice(path.lastIndexOf('/') + 1);
+
+/**
+ * Creates the znode and its parents where they are missing. Existing ones stay as they are.
+ * @throws NONODE if the parent of the chroot is missing
+ */
+export async function ensurePath(
+  zk: ZooKeeperClient,
+  path: string,
+  options: EnsurePathOptions = {},
+): Promise<void> {
+  const { signal, acl } = checkOptions('ensurePath', options);
+  await until(signal, ensure(zk, path, { signal, acl, container: options.container }));
+}
+
+/** As `ensurePath`, for a znode that will get children with that ACL. */
+export function ensureParent(
+  zk: ZooKeeperClient,
+  path: string,
+  { signal, acl, container }: EnsurePathOptions,
+): Promise<void> {
+  // Under a parent with an ACL such as "read only" nobody could create the child.
+  const isUsable = acl?.some(({ perms }) => (perms & MANAGES_CHILDREN) === MANAGES_CHILDREN);
+  return ensure(zk, path, { signal, container, acl: isUsable === true ? acl : undefined });
+}
+
+/** Runs `create`, and again after creating `parent` if that is missing. */
+export async function withParent<T>(
+  zk: ZooKeeperClient,
+  parent: string,
+  options: EnsurePathOptions,
+  create: () => Promise<T>,
+): Promise<T> {
+  for (;;) {
+    options.signal?.throwIfAborted();
+    try {
+      return await create();
+    } catch (error) {
+      if (!hasCode(error, 'NONODE')) throw error;
+      await ensureParent(zk, parent, options);
+    }
+  }
+}
+
+async function ensure(zk: ZooKeeperClient, path: string, mode: EnsurePathOptions): Promise<void> {
+  const create = () => steady(zk, () => zk.create(path, null, mode), mode.signal);
+  try {
+    await (path === '/' ? create() : withParent(zk, parentOf(path), mode, create));
+  } catch (error) {
+    if (hasCode(error, 'NODEEXISTS')) return;
+    // Servers check the parent's ACL before they look for the znode.
+    if (hasCode(error, 'NOAUTH') && (await isThere(zk, path, mode.signal))) return;
+    // Servers before 3.5.3 have no containers.
+    if (!mode.container || !hasCode(error, 'UNIMPLEMENTED')) throw error;
+    await ensure(zk, path, { ...mode, container: false });
+  }
+}
+
+async function isThere(
+  zk: ZooKeeperClient,
+  path: string,
+  signal: AbortSignal | undefined,
+): Promise<boolean> {
+  try {
+    return (await steady(zk, () => zk.exists(path), signal)) !== null;
+  } catch (error) {
+    if (hasCode(error, 'NOAUTH')) return true;
+    throw error;
+  }
+}

@@ -1,0 +1,117 @@
+/** Creates an ephemeral znode exactly once: after a lost reply it looks whether the znode is there. */
+
+import type { ZooKeeperClient } from '../client/client.ts';
+import type { Data } from '../client/client-options.ts';
+import { isZooKeeperError } from '../client/errors.ts';
+import type { MultiOp } from '../client/operations.ts';
+import type { Stat } from '../client/public-records.ts';
+import { childPath, type EnsurePathOptions, ensureParent, nameOf, parentOf } from './paths.ts';
+import { fresh, hasCode, insist, mayBeApplied, nullIfMissing, Retries } from './steady.ts';
+
+/** `container` applies to the parents. */
+export interface ZnodeSpec extends EnsurePathOptions {
+  readonly path: string;
+  /**
+   * `unique`: the name contains a random id. `sequential`: so does this one, and the server appends
+   * a number. `shared`: other sessions may use the same name, before or after this one.
+   */
+  readonly naming: 'unique' | 'sequential' | 'shared';
+  readonly data?: Data | undefined;
+  /** Applied in the same transaction, and at most once. The failure of one is thrown. */
+  readonly ops?: readonly MultiOp[];
+  /** Take over a znode of this session that has the name already. */
+  readonly replaces?: boolean;
+}
+
+export interface Created {
+  readonly path: string;
+  /** Null if the znode was created and is gone already. */
+  readonly stat: Stat | null;
+}
+
+/**
+ * @throws NODEEXISTS; CONNECTIONLOSS if the session ended before the outcome of `ops` was known
+ */
+export async function createOnce(zk: ZooKeeperClient, spec: ZnodeSpec): Promise<Created> {
+  const { signal } = spec;
+  let doubt: { readonly error: unknown; readonly sessionId: bigint } | null = null;
+  for (const retries = new Retries(zk, signal); ; ) {
+    // A request that is queued could be sent in the next session, or after an abort.
+    await zk.connected({ signal });
+    signal?.throwIfAborted();
+    const { sessionId } = zk;
+    // The znode that would prove the outcome of `ops` has gone with its session.
+    if (doubt !== null && doubt.sessionId !== sessionId) throw doubt.error;
+    try {
+      return await send(zk, spec);
+    } catch (error) {
+      const isOwnOp = isZooKeeperError(error) && error.opIndex <= 0;
+      if (isOwnOp && hasCode(error, 'NONODE')) {
+        await ensureParent(zk, parentOf(spec.path), spec);
+        continue;
+      }
+      const isTaken = isOwnOp && spec.replaces === true && hasCode(error, 'NODEEXISTS');
+      const found = isTaken || mayBeApplied(error) ? await recover(zk, spec, error) : null;
+      if (found !== null) return found;
+      if (spec.ops !== undefined && mayBeApplied(error)) doubt = { error, sessionId };
+      await retries.after(error);
+    }
+  }
+}
+
+async function send(zk: ZooKeeperClient, spec: ZnodeSpec): Promise<Created> {
+  const { path, data = null, acl, ops } = spec;
+  const mode = { ephemeral: true, sequential: spec.naming === 'sequential', acl };
+  if (ops === undefined) return await zk.create2(path, data, mode);
+  await zk.multi([{ op: 'create', path, data, ...mode }, ...ops]);
+  const found = await insist(zk, () => own(zk, path)).catch(nullIfOver);
+  return found ?? { path, stat: null };
+}
+
+/** Null if this session does not have the znode. The sync comes after anything still in flight. */
+async function recover(
+  zk: ZooKeeperClient,
+  spec: ZnodeSpec,
+  cause: unknown,
+): Promise<Created | null> {
+  const { path, data = null, acl } = spec;
+  const find = async (): Promise<Created | null> => {
+    const found = await fresh(zk, () => (spec.naming === 'sequential' ? numbered : own)(zk, path));
+    if (found === null || spec.replaces !== true) return found;
+    await zk.setData(path, data);
+    if (acl !== undefined) await zk.setACL(path, acl);
+    return found;
+  };
+  try {
+    return await insist(zk, () => find().catch(nullIfMissing));
+  } catch (error) {
+    if (hasCode(error, 'NOAUTH') && hasCode(cause, 'NODEEXISTS')) throw cause;
+    // The caller has to learn that its operations may have been applied.
+    throw spec.ops === undefined ? error : cause;
+  }
+}
+
+async function numbered(zk: ZooKeeperClient, prefix: string): Promise<Created | null> {
+  const { children } = await zk.getChildren(parentOf(prefix));
+  const name = children.find((child) => child.startsWith(nameOf(prefix)));
+  if (name === undefined) return null;
+  const path = childPath(parentOf(prefix), name);
+  try {
+    return await own(zk, path);
+  } catch (error) {
+    // Its ACL hides it from its owner. It cannot be used, and must not block the others.
+    if (hasCode(error, 'NOAUTH')) await zk.delete(path);
+    throw error;
+  }
+}
+
+async function own(zk: ZooKeeperClient, path: string): Promise<Created | null> {
+  const stat = await zk.exists(path);
+  return stat?.ephemeralOwner === zk.sessionId ? { path, stat } : null;
+}
+
+/** For `catch`: null if the client has ended, and its ephemerals with it. */
+export function nullIfOver(error: unknown): null {
+  if (hasCode(error, 'SESSIONEXPIRED', 'CLOSING', 'AUTHFAILED')) return null;
+  throw error;
+}
