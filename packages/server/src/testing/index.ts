@@ -4,6 +4,7 @@
  */
 
 import fs from 'node:fs';
+import net from 'node:net';
 import os from 'node:os';
 import path from 'node:path';
 import { setImmediate as nextTurn, setTimeout as pause } from 'node:timers/promises';
@@ -33,7 +34,10 @@ export interface TestServers extends AsyncDisposable {
   ready(): Promise<void>;
   /** Ends one as if its process had been killed. */
   kill(member: number): Promise<void>;
-  /** Starts it again, with the files that it has left. */
+  /**
+   * Starts it again with its files. Resolves when the members that run and are not cut off serve.
+   * If they are no quorum, or this member is cut off, resolves when it accepts connections.
+   */
   start(member: number): Promise<void>;
   /** The others do not reach it any more, and it not them; clients do. */
   cut(member: number): void;
@@ -41,7 +45,7 @@ export interface TestServers extends AsyncDisposable {
   /** For the servers, and for nobody else, so much time goes by at once. */
   advance(ms: number): Promise<void>;
   /** Ends the session of that client, as servers do when they have not heard of it. */
-  expire(client: ZooKeeperClient): Promise<void>;
+  expire(client: Pick<ZooKeeperClient, 'sessionId' | 'sessionPassword'>): Promise<void>;
   /** All of them, and their files. */
   stop(): Promise<void>;
 }
@@ -110,6 +114,7 @@ class Servers implements TestServers {
   readonly connectString: string;
   readonly #directory: string;
   readonly #files: readonly string[];
+  readonly #ports: readonly number[];
   readonly #log: LogSink;
   readonly #members = new Map<number, TestMember>();
   #movedMs = 0;
@@ -122,6 +127,7 @@ class Servers implements TestServers {
   ) {
     this.#directory = directory;
     this.#files = files;
+    this.#ports = ports;
     this.connectString = ports.map((port) => `127.0.0.1:${port}`).join(',');
     this.#log = (events) => {
       for (const { level, source, message } of events) log?.(`${level} ${source} ${message}`);
@@ -134,12 +140,7 @@ class Servers implements TestServers {
   }
 
   async ready(): Promise<void> {
-    const endMs = performance.now() + READY_MS_MAX;
-    while ([...this.#members.values()].some((member) => !member.isServing)) {
-      if (performance.now() > endMs)
-        throw new Error(`The servers do not serve in ${READY_MS_MAX} ms`);
-      await pause(1);
-    }
+    await until(() => [...this.#members.values()].every((member) => member.isServing));
   }
 
   async kill(member: number): Promise<void> {
@@ -150,7 +151,7 @@ class Servers implements TestServers {
 
   async start(member: number): Promise<void> {
     if (!this.#members.has(member)) this.#begin(member);
-    await this.ready();
+    await until(() => this.#hasStarted(member));
   }
 
   cut(member: number): void {
@@ -171,7 +172,10 @@ class Servers implements TestServers {
     }
   }
 
-  async expire({ sessionId: id, sessionPassword: password }: ZooKeeperClient): Promise<void> {
+  async expire({
+    sessionId: id,
+    sessionPassword: password,
+  }: Parameters<TestServers['expire']>[0]): Promise<void> {
     const heir = await connect(this.connectString, { session: { id, password } });
     await heir.close();
   }
@@ -187,6 +191,16 @@ class Servers implements TestServers {
     await this.stop();
   }
 
+  /** Evaluated at each poll, because a test may kill or cut members while it waits. */
+  async #hasStarted(member: number): Promise<boolean> {
+    const started = this.#members.get(member);
+    if (started === undefined) return true;
+    const linked = [...this.#members.values()].filter(({ isCut }) => !isCut);
+    const canServe = !started.isCut && linked.length > this.#files.length / 2;
+    if (canServe) return linked.every(({ isServing }) => isServing);
+    return await isListening(this.#ports[member] ?? 0);
+  }
+
   #begin(member: number): void {
     const clock = {
       nowMs: () => systemClock.nowMs() + this.#movedMs,
@@ -196,4 +210,24 @@ class Servers implements TestServers {
     if (file === undefined) throw new Error(`Cannot start member ${member}: there is none`);
     this.#members.set(member, new TestMember(file, { clock, log: this.#log }));
   }
+}
+
+async function until(isMet: () => boolean | Promise<boolean>): Promise<void> {
+  const endMs = performance.now() + READY_MS_MAX;
+  while (!(await isMet())) {
+    if (performance.now() > endMs) {
+      throw new Error(`The servers do not serve in ${READY_MS_MAX} ms`);
+    }
+    await pause(1);
+  }
+}
+
+function isListening(port: number): Promise<boolean> {
+  return new Promise((resolve) => {
+    const socket = net.connect(port, '127.0.0.1', () => {
+      socket.destroy();
+      resolve(true);
+    });
+    socket.on('error', () => resolve(false));
+  });
 }

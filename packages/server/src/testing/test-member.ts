@@ -69,6 +69,10 @@ export class TestMember {
     return this.#peer.status().serving;
   }
 
+  get isCut(): boolean {
+    return this.#isCut;
+  }
+
   get isLeading(): boolean {
     const { role, serving } = this.#peer.status();
     return serving && (role === 'leader' || role === 'standalone');

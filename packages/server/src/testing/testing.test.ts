@@ -48,6 +48,36 @@ it('a member that is cut off serves nobody until it is back', async () => {
   await Promise.all([zk.close(), back.close()]);
 });
 
+it('R16: members start one after another when all were killed', async () => {
+  await using servers = await startServers({ count: 3 });
+  const before = await connect(servers.connectString);
+  await before.create('/a', 'x');
+  await before.close();
+  for (const member of [0, 1, 2]) await servers.kill(member);
+  await servers.start(0);
+  assert.equal(servers.leader, -1);
+  await servers.start(1);
+  assert.notEqual(servers.leader, -1);
+  const zk = await connect(servers.connectString);
+  assert.notEqual(await zk.exists('/a'), null);
+  await zk.close();
+});
+
+it('R16: start neither waits for a cut member nor counts it for the quorum', async () => {
+  await using servers = await startServers({ count: 3 });
+  servers.cut(0);
+  await servers.kill(1);
+  await servers.kill(2);
+  await servers.start(1);
+  await servers.start(2);
+  const zk = await connect(servers.connectString.split(',')[2] ?? '');
+  assert.equal(await zk.create('/a', 'x'), '/a');
+  await zk.close();
+  await servers.start(0);
+  servers.mend(0);
+  await servers.ready();
+});
+
 it('sessions expire when they are told to, or when time goes by', async () => {
   await using servers = await startServers();
   const [first, second] = [
