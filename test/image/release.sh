@@ -158,6 +158,23 @@ from_git() {
   client 'from git' "$cloned"
   matches 'the program comes with it' "^3\.9\.5-zabra\.$VERSION-" \
     "$cloned/node_modules/.bin/zabra" version
+  cat >"$cloned/servers.ts" <<EOF
+import { connect } from '@zabra/client';
+import { startServers } from '@zabra/client/testing';
+const servers = await startServers();
+const zk = await connect(servers.connectString);
+console.log(await zk.create('/a', 'x'));
+await servers.expire(zk);
+await zk.close();
+await servers.stop();
+EOF
+  check 'its servers for tests are typed' sh -c "cd '$cloned' && '$PWD/node_modules/.bin/tsc' \
+    --strict --target es2022 --module nodenext --types node \
+    --typeRoots '$PWD/node_modules/@types' servers.ts"
+  said 'its servers for tests serve' /a node "$cloned/servers.js"
+  said 'they can be required as in Jest' function sh -c "cd '$cloned' &&
+    node --no-experimental-require-module \
+      -p 'typeof require(\"@zabra/client/testing\").startServers'"
 }
 
 # The other architecture, by emulation where it is not this machine's.

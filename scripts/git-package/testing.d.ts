@@ -1,0 +1,3 @@
+/** The types of `@zabra/client/testing` in an installation from git. */
+
+export * from 'zabra/testing';
