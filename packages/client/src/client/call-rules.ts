@@ -117,6 +117,7 @@ const CONNECT = record<options.ConnectOptions>({
   sasl: optional(
     record<options.SaslIdentity>({ username: converting(toText, TEXT), password: SECRET_TEXT }),
   ),
+  saslMechanism: optional(rule('a function', isFunction, (value) => `of type ${typeof value}`)),
   session: optional(record<options.SessionToResume>({ id: SESSION_ID, password: SECRET_BYTES })),
   requestBytesMax: optional(BYTES_MAX),
   replyBytesMax: optional(BYTES_MAX),

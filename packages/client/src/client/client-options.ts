@@ -4,9 +4,11 @@
  */
 
 import type { Acl } from '@zabra/protocol';
-import type { SessionState } from '../session/session-ready.ts';
+import type { SaslStepResult, SessionState } from '../session/session-ready.ts';
 import type { WatchEvent } from './public-records.ts';
 import type { WatchStream } from './watch-stream.ts';
+
+export type { SaslStepResult } from '../session/session-ready.ts';
 
 /** `reason` says in words what brought the state about; empty when all is well. */
 export type StateListener = (state: SessionState, reason: string) => void;
@@ -25,6 +27,8 @@ export interface ConnectOptions {
    * the server has taken the password and has proved that it knows it too.
    */
   readonly sasl?: SaslIdentity | undefined;
+  /** Log in with a SASL mechanism that the program supplies, such as GSSAPI. Excludes `sasl`. */
+  readonly saslMechanism?: SaslMechanism | undefined;
   /**
    * Go on with a new session when one has expired. `onState` is told EXPIRED, and CONNECTED once
    * the new one is there. Watches stay; ephemerals are gone, and calls that waited fail. Default:
@@ -74,6 +78,26 @@ export interface Identity {
 export interface SaslIdentity {
   readonly username: string;
   readonly password: string;
+}
+
+/** Called for each connection, to make its exchange. */
+export type SaslMechanism = (server: SaslServer) => SaslExchange | PromiseLike<SaslExchange>;
+
+export interface SaslServer {
+  /** As in the connect string. */
+  readonly host: string;
+  readonly port: number;
+  /** The IP address that the connection leads to. */
+  readonly address: string;
+  /** Aborted when the login is over, whatever its outcome. */
+  readonly signal: AbortSignal;
+}
+
+export interface SaslExchange {
+  /** Answers a token of the server. The first challenge is empty. Steps never overlap. */
+  step(challenge: Uint8Array): SaslStepResult | PromiseLike<SaslStepResult>;
+  /** Called once, when the login is over and no step is running. Its errors are ignored. */
+  dispose?(): void | PromiseLike<void>;
 }
 
 /** What `sessionId` and `sessionPassword` of a client have said. */

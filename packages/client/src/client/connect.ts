@@ -78,7 +78,7 @@ function begin(
   const ofSession = { ...sessionOptions(servers, options), connectTimeoutMs };
   const dial = dialOf(servers, options);
   const session = new ClientSession(
-    (onHappening) => new SessionDriver(ofSession, dial, onHappening),
+    (onHappening) => new SessionDriver(ofSession, dial, onHappening, options.saslMechanism),
   );
   const client = new ZooKeeperClient(session);
   for (const { scheme, auth } of options.auth ?? []) {
@@ -102,6 +102,15 @@ function dialOf(servers: string, { tls = false }: ConnectOptions): Dial {
 function sessionOptions(text: string, options: ConnectOptions): SessionOptions {
   const { servers, chroot } = connectTarget('connect', text);
   const { sessionTimeoutMs = SESSION_TIMEOUT_DEFAULT_MS, session } = options;
+  const hasSaslMechanism = options.saslMechanism !== undefined;
+  if (hasSaslMechanism && options.sasl !== undefined) {
+    throw refusal(
+      'BADARGUMENTS',
+      'connect',
+      text,
+      'sasl and saslMechanism are both set, wanted one',
+    );
+  }
   return {
     servers,
     chroot,
@@ -110,6 +119,7 @@ function sessionOptions(text: string, options: ConnectOptions): SessionOptions {
     renews: options.renew ?? false,
     credentials: session === undefined ? null : credentials(text, session),
     sasl: options.sasl === undefined ? null : saslLogin(text, options.sasl),
+    hasSaslMechanism,
     requestBytesMax: options.requestBytesMax ?? JUTE_MAXBUFFER_DEFAULT,
     replyBytesMax: options.replyBytesMax ?? REPLY_BYTES_MAX_DEFAULT,
   };

@@ -7,12 +7,15 @@
 import { randomInt } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { performance } from 'node:perf_hooks';
+import { inspect } from 'node:util';
 import { Prng } from '@zabra/protocol';
 import { SessionMachine } from '../session/session-machine.ts';
 import type { SessionOptions } from '../session/session-options.ts';
-import type { Happening, SessionDial, SessionProbe } from '../session/session-ready.ts';
+import type { Happening, SaslStep, SessionDial, SessionProbe } from '../session/session-ready.ts';
 import { askWritable } from './ask-writable.ts';
+import type { SaslMechanism } from './client-options.ts';
 import type { Dial } from './dialing.ts';
+import { SaslRunner } from './sasl-runner.ts';
 
 export type { Dial } from './dialing.ts';
 
@@ -26,6 +29,7 @@ export class SessionDriver {
   readonly machine: SessionMachine;
   readonly #open: Dial;
   readonly #onHappening: (happening: Happening) => void;
+  readonly #sasl: SaslRunner | null;
   #socket: Socket | null = null;
   /** Ends the dial or the probe that is under way. */
   #cancelDial: () => void = () => {};
@@ -37,8 +41,14 @@ export class SessionDriver {
   /** The timer has fired, and deadlines are judged in the next immediate. */
   #isDue = true;
 
-  constructor(options: SessionOptions, open: Dial, onHappening: (happening: Happening) => void) {
+  constructor(
+    options: SessionOptions,
+    open: Dial,
+    onHappening: (happening: Happening) => void,
+    mechanism?: SaslMechanism,
+  ) {
     this.#open = open;
+    this.#sasl = mechanism === undefined ? null : new SaslRunner(mechanism);
     this.machine = new SessionMachine(options, new Prng(randomInt(SEED_MAX)), performance.now());
     this.#onHappening = onHappening;
     this.#drainSoon();
@@ -74,6 +84,8 @@ export class SessionDriver {
     // The writer is used again next turn while the socket may still hold these bytes.
     if (ready.bytes.position > 0) this.#socket?.write(ready.bytes.toBytes());
     if (ready.probe !== null) this.#ask(ready.probe);
+    if (ready.saslStep !== null) this.#step(ready.saslStep);
+    else if (!this.machine.isLoggingIn) this.#sasl?.end();
     const happenings = ready.happenings.splice(0);
     ready.clear();
     for (const happening of happenings) this.#onHappening(happening);
@@ -120,6 +132,15 @@ export class SessionDriver {
     });
   }
 
+  /** The machine recognizes a late result by its connection. */
+  #step(step: SaslStep): void {
+    const { connection } = step;
+    this.#sasl?.run(step, this.#socket?.remoteAddress ?? '').then(
+      (result) => this.ask((machine) => machine.onSaslStep(connection, result)),
+      (error: unknown) => this.ask((machine) => machine.onSaslFailure(connection, textOf(error))),
+    );
+  }
+
   #hangUp(): void {
     this.#cancelDial();
     this.#cancelProbe();
@@ -142,4 +163,10 @@ export class SessionDriver {
       this.#drainSoon();
     }, delayMs);
   }
+}
+
+/** A mechanism may throw anything, also an error of another realm. */
+function textOf(error: unknown): string {
+  const { message } = Object(error) as { message?: unknown };
+  return typeof message === 'string' ? message : typeof error === 'string' ? error : inspect(error);
 }

@@ -16,13 +16,16 @@ import { Request } from './request.ts';
 
 const NO_TOKEN = new Uint8Array(0);
 
-export class SaslRequest extends Request<Uint8Array> {
-  readonly #exchange: DigestExchange;
+export function refusalOf(code: number): string {
+  return `the server refused the SASL login (${errorName(code)})`;
+}
+
+/** A token of any mechanism. */
+export class SaslTokenRequest extends Request<Uint8Array> {
   readonly #token: Uint8Array;
 
-  constructor(exchange: DigestExchange, token: Uint8Array = NO_TOKEN) {
+  constructor(token: Uint8Array) {
     super(OpCode.sasl, '', null, true);
-    this.#exchange = exchange;
     this.#token = token;
   }
 
@@ -33,6 +36,16 @@ export class SaslRequest extends Request<Uint8Array> {
   override readBody(r: JuteReader): Uint8Array | null {
     return r.bytes();
   }
+}
+
+/** A token of DIGEST-MD5, whose steps the machine computes itself. */
+export class SaslRequest extends SaslTokenRequest {
+  readonly #exchange: DigestExchange;
+
+  constructor(exchange: DigestExchange, token: Uint8Array = NO_TOKEN) {
+    super(token);
+    this.#exchange = exchange;
+  }
 
   /**
    * The request that the answer to this one calls for, given the code of the reply. Null at the end
@@ -40,7 +53,7 @@ export class SaslRequest extends Request<Uint8Array> {
    */
   next(code: number): SaslRequest | null {
     if (code !== ErrorCode.OK) {
-      this.fault = `the server refused the SASL login (${errorName(code)})`;
+      this.fault = refusalOf(code);
       return null;
     }
     const step = this.#exchange.onToken(this.reply);

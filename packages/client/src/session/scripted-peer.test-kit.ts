@@ -25,7 +25,7 @@ import {
 import type { Request } from './request.ts';
 import { SessionMachine } from './session-machine.ts';
 import type { SessionOptions } from './session-options.ts';
-import type { Happening } from './session-ready.ts';
+import type { Happening, SaslStepResult } from './session-ready.ts';
 import type { Watcher } from './watcher.ts';
 
 export const PASSWORD = new Uint8Array(16).fill(7);
@@ -153,6 +153,14 @@ export class ScriptedPeer {
     this.#turn(() => this.machine.onProbe(probe, isWritable));
   }
 
+  /** Answers a SASL step; a string is the reason of its failure. */
+  answerStep(result: SaslStepResult | string, connection = this.connection): void {
+    this.#turn(() => {
+      if (typeof result === 'string') this.machine.onSaslFailure(connection, result);
+      else this.machine.onSaslStep(connection, result);
+    });
+  }
+
   close(): void {
     this.#turn(() => this.machine.close());
   }
@@ -235,6 +243,10 @@ export class ScriptedPeer {
       this.log.push(`dial ${ready.dial.host}:${ready.dial.port}`);
     }
     if (ready.probe !== null) this.log.push(`probe ${ready.probe.probe} ${ready.probe.host}`);
+    if (ready.saslStep !== null) {
+      const { connection, host, challenge } = ready.saslStep;
+      this.log.push(`step ${connection} ${host} [${challenge.join()}]`);
+    }
     if (ready.bytes.position > 0) {
       assert.notEqual(this.connection, 0, 'bytes without a connection');
       this.#reader.push(ready.bytes.toBytes(), 0, ready.bytes.position);

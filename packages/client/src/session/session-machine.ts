@@ -22,10 +22,29 @@ import { SessionInput } from './session-input.ts';
 import { SessionLease } from './session-lease.ts';
 import type { SessionOptions } from './session-options.ts';
 import { SessionOutput } from './session-output.ts';
-import { type Auth, SessionReady, type SessionState } from './session-ready.ts';
+import {
+  type Auth,
+  type SaslStepResult,
+  SessionReady,
+  type SessionState,
+} from './session-ready.ts';
 import { SessionWatches } from './session-watches.ts';
+import { type LoginAction, SteppedLogin } from './stepped-login.ts';
 
-type Phase = 'waiting' | 'dialing' | 'handshaking' | 'authenticating' | 'established' | 'over';
+/**
+ * `preparing` waits for the first token of the owner's SASL mechanism. It precedes the handshake,
+ * which would extend the session: a client without credentials must not keep its ephemerals alive.
+ */
+type Phase =
+  | 'waiting'
+  | 'dialing'
+  | 'preparing'
+  | 'handshaking'
+  | 'authenticating'
+  | 'established'
+  | 'over';
+
+const STEP_TIMEOUT = 'the SASL mechanism did not answer in time';
 
 export class SessionMachine {
   readonly ready = new SessionReady();
@@ -42,6 +61,10 @@ export class SessionMachine {
   readonly #output: SessionOutput;
   readonly #lease = new SessionLease();
   readonly #renews: boolean;
+  readonly #hasSaslMechanism: boolean;
+  /** The login in progress with the owner's mechanism; null for none. */
+  #login: SteppedLogin | null = null;
+  #wasEverEstablished = false;
   #phase: Phase = 'waiting';
   /** The present attempt or connection; a new number for each, so that late news is known. */
   #connection = 0;
@@ -61,6 +84,7 @@ export class SessionMachine {
   constructor(options: SessionOptions, prng: Prng, nowMs: number) {
     this.session = new SessionGrant(options);
     this.#renews = options.renews ?? false;
+    this.#hasSaslMechanism = options.hasSaslMechanism ?? false;
     this.watches = new SessionWatches(options.chroot, this.ready);
     this.servers = new ServerList(options.servers, prng);
     this.#auths = new AuthBook(options.sasl);
@@ -93,6 +117,7 @@ export class SessionMachine {
       case 'waiting':
         return this.#phaseMs;
       case 'dialing':
+      case 'preparing':
       case 'handshaking':
       case 'authenticating':
         return this.#phaseMs + session.connectTimeoutMs(servers.length);
@@ -117,10 +142,16 @@ export class SessionMachine {
     return this.#phase === 'established' && this.#movingFor === '';
   }
 
+  /** Whether the owner's SASL exchange is still needed. */
+  get isLoggingIn(): boolean {
+    return this.#login !== null;
+  }
+
   /** Monotonic, ms; the first call of every turn. Nobody is given up before his input is heard. */
   onClock(nowMs: number, hasInput = false): void {
     this.#nowMs = nowMs;
     if (hasInput || nowMs < this.deadlineMs) return;
+    if (this.#login?.awaitsStep) return this.#drop(STEP_TIMEOUT);
     switch (this.#phase) {
       case 'waiting':
         return this.#dial();
@@ -139,15 +170,35 @@ export class SessionMachine {
   /** The dial of that number has succeeded. */
   onConnected(connection: number): void {
     if (connection !== this.#connection || this.#phase !== 'dialing') return;
-    this.#enter('handshaking');
-    this.#input.open();
-    this.#lease.open();
-    this.#output.connect(this.session.connectRequest(), this.#nowMs);
+    if (!this.#hasSaslMechanism) return this.#handshake();
+    this.#enter('preparing');
+    this.#login = new SteppedLogin();
+    this.#act({ kind: 'step', challenge: new Uint8Array(0) });
+  }
+
+  /** The result of `ready.saslStep`. It is ignored if that connection is gone. */
+  onSaslStep(connection: number, result: SaslStepResult): void {
+    if (connection !== this.#connection || !this.#login?.awaitsStep) return;
+    const action = this.#login.onStep(result);
+    if (this.#phase === 'preparing' && action.kind === 'send') this.#handshake();
+    else this.#act(action);
+  }
+
+  /**
+   * `ready.saslStep` has failed. A failed first step of a reconnection counts as an unreachable
+   * server, since credentials that were available before may become available again.
+   */
+  onSaslFailure(connection: number, cause: string): void {
+    if (connection !== this.#connection || !this.#login?.awaitsStep) return;
+    const reason = `the SASL mechanism failed: ${cause}`;
+    if (this.#phase === 'preparing' && this.#wasEverEstablished) this.#drop(reason);
+    else this.#act({ kind: 'fault', reason });
   }
 
   /** Whatever is needed of buffer[start, end) is copied before it returns. */
   onBytes(connection: number, buffer: Uint8Array, start: number, end: number): void {
     if (connection !== this.#connection || !this.#isConnected) return;
+    if (this.#phase === 'preparing') return this.#drop('the server spoke before the handshake');
     this.#lastHeardMs = this.#nowMs;
     this.#input.push(buffer, start, end);
   }
@@ -205,6 +256,8 @@ export class SessionMachine {
 
   /** Ends here and now, and leaves the session to its timeout. */
   abandon(): void {
+    // An owner whose own timeout came first needs the reason too.
+    if (this.#login?.awaitsStep) this.lastFailure = STEP_TIMEOUT;
     if (this.#phase !== 'over') this.#finish('CLOSED', ErrorCode.CLOSING, 'left by the client');
   }
 
@@ -215,6 +268,16 @@ export class SessionMachine {
   #enter(phase: Phase): void {
     this.#phase = phase;
     this.#phaseMs = this.#nowMs;
+    if (phase === 'handshaking' || phase === 'authenticating') return;
+    this.#login = null;
+    this.ready.saslStep = null;
+  }
+
+  #handshake(): void {
+    this.#enter('handshaking');
+    this.#input.open();
+    this.#lease.open();
+    this.#output.connect(this.session.connectRequest(), this.#nowMs);
   }
 
   #dial(): void {
@@ -304,10 +367,10 @@ export class SessionMachine {
       return this.#finish('EXPIRED', ErrorCode.SESSIONEXPIRED, reason);
     }
     this.#isReadOnly = response.readOnly === true;
-    const login = this.#auths.beginLogin();
+    const login = this.#login?.firstRequest ?? this.#auths.beginLogin();
     if (login === null) return this.#onEstablished();
     this.#enter('authenticating');
-    this.#send(login);
+    this.#act({ kind: 'send', request: login });
   }
 
   /**
@@ -325,6 +388,7 @@ export class SessionMachine {
   /** Identities first, then watches, then what waited: each builds on the one before. */
   #onEstablished(): void {
     this.#enter('established');
+    this.#wasEverEstablished = true;
     this.servers.onEstablished(this.#isReadOnly, this.#nowMs);
     this.#setState(this.#isReadOnly ? 'CONNECTEDREADONLY' : 'CONNECTED', '');
     for (const auth of this.#auths.claims) this.#sendAuth(auth);
@@ -365,11 +429,28 @@ export class SessionMachine {
   }
 
   #onLoginReply(request: Request, code: number): void {
+    if (this.#login !== null) {
+      return this.#act(this.#login.onReply(code, request.reply as Uint8Array | null));
+    }
     const next = this.#auths.continueLogin(request, code);
-    if (request.fault !== '') {
-      this.#finish('AUTH_FAILED', ErrorCode.AUTHFAILED, request.fault);
-    } else if (next === null) this.#onEstablished();
-    else this.#send(next);
+    if (request.fault !== '') this.#act({ kind: 'fault', reason: request.fault });
+    else this.#act(next === null ? { kind: 'done' } : { kind: 'send', request: next });
+  }
+
+  #act(action: LoginAction): void {
+    if (action.kind === 'done') return this.#onEstablished();
+    if (action.kind === 'fault') {
+      return this.#finish('AUTH_FAILED', ErrorCode.AUTHFAILED, action.reason);
+    }
+    if (action.kind === 'step') {
+      const { host, port } = this.servers.current as ServerAddress;
+      const { challenge } = action;
+      this.ready.saslStep = { connection: this.#connection, host, port, challenge };
+      return;
+    }
+    this.#send(action.request);
+    const { fault } = action.request;
+    if (fault !== '') this.#act({ kind: 'fault', reason: `cannot send a SASL token: ${fault}` });
   }
 
   #send(request: Request): void {

@@ -51,6 +51,8 @@ export interface SessionOptions {
   readonly credentials: SessionCredentials | null;
   /** Who to be by SASL on every connection; null for nobody. */
   readonly sasl: SaslLogin | null;
+  /** The owner runs a SASL mechanism, through `ready.saslStep`. Excludes `sasl`. */
+  readonly hasSaslMechanism?: boolean;
   /** Longest request, bytes: a server closes the connection on a longer one. */
   readonly requestBytesMax: number;
   /** Longest reply, bytes. */
@@ -79,6 +81,7 @@ const SESSION = record<SessionOptions>({
     record<SessionCredentials>({ sessionHi: INT, sessionLo: INT, password: SECRET_BYTES }),
   ),
   sasl: orNull(rule('a SaslLogin', (value) => value instanceof SaslLogin)),
+  hasSaslMechanism: optional(FLAG),
   requestBytesMax: optional(BYTES_MAX),
   replyBytesMax: optional(BYTES_MAX),
 });
@@ -87,4 +90,6 @@ const SESSION = record<SessionOptions>({
 export function assertSessionOptions(options: SessionOptions): void {
   const fault = SESSION(convert(SESSION, options), OPTIONS);
   assert(fault === '', `Cannot make a session: ${fault}`);
+  const hasBoth = options.sasl !== null && Boolean(options.hasSaslMechanism);
+  assert(!hasBoth, 'Cannot make a session: sasl and hasSaslMechanism are both set, wanted one');
 }

@@ -57,6 +57,23 @@ export interface SessionProbe {
   readonly port: number;
 }
 
+/** A step that the owner's SASL mechanism is to compute. */
+export interface SaslStep {
+  /** The owner reports the result under this number. A new number begins a new exchange. */
+  readonly connection: number;
+  readonly host: string;
+  readonly port: number;
+  /** The server's token; empty in the first step. */
+  readonly challenge: Uint8Array;
+}
+
+export interface SaslStepResult {
+  /** For the server; may be empty. Null if the exchange is complete and has nothing to send. */
+  readonly token: Uint8Array | null;
+  /** The mechanism needs no further challenge. */
+  readonly isComplete: boolean;
+}
+
 export class SessionReady {
   /** A connection to open; the one before is gone or stands in `hangUp`. */
   dial: SessionDial | null = null;
@@ -64,6 +81,8 @@ export class SessionReady {
   hangUp = 0;
   /** A server to ask on a connection of its own. */
   probe: SessionProbe | null = null;
+  /** To be answered by `onSaslStep` or `onSaslFailure`. */
+  saslStep: SaslStep | null = null;
   /** Closes `hangUp` after what was written to it has left. */
   readonly bytes: JuteWriter = new RequestWriter();
   readonly happenings: Happening[] = [];
@@ -73,6 +92,7 @@ export class SessionReady {
       this.dial === null &&
       this.hangUp === 0 &&
       this.probe === null &&
+      this.saslStep === null &&
       this.bytes.position === 0 &&
       this.happenings.length === 0
     );
@@ -82,6 +102,7 @@ export class SessionReady {
     this.dial = null;
     this.hangUp = 0;
     this.probe = null;
+    this.saslStep = null;
     this.bytes.reset();
     this.happenings.length = 0;
   }

@@ -1,0 +1,55 @@
+/**
+ * SaslRunner: runs the steps that the session machine requests of a program's SASL mechanism. It
+ * keeps one exchange per connection and never disposes of an exchange during one of its steps.
+ */
+
+import type { SaslStep, SaslStepResult } from '../session/session-ready.ts';
+import type { SaslExchange, SaslMechanism } from './client-options.ts';
+
+interface Login {
+  readonly connection: number;
+  readonly abort: AbortController;
+  exchange: SaslExchange | null;
+  /** The latest step. */
+  step: Promise<unknown>;
+}
+
+export class SaslRunner {
+  readonly #mechanism: SaslMechanism;
+  #login: Login | null = null;
+
+  constructor(mechanism: SaslMechanism) {
+    this.#mechanism = mechanism;
+  }
+
+  /** Calls the mechanism after the current turn, so that it cannot reenter the machine. */
+  run({ connection, host, port, challenge }: SaslStep, address: string): Promise<SaslStepResult> {
+    if (this.#login?.connection !== connection) this.end();
+    const login = this.#login ?? {
+      connection,
+      abort: new AbortController(),
+      exchange: null,
+      step: Promise.resolve(),
+    };
+    this.#login = login;
+    const { signal } = login.abort;
+    const step = login.step.then(async () => {
+      login.exchange ??= await this.#mechanism({ host, port, address, signal });
+      signal.throwIfAborted();
+      return await login.exchange.step(challenge);
+    });
+    login.step = step;
+    return step;
+  }
+
+  /** The login has succeeded or failed, or its connection is gone. */
+  end(): void {
+    const login = this.#login;
+    if (login === null) return;
+    this.#login = null;
+    queueMicrotask(() => login.abort.abort());
+    const dispose = () => login.exchange?.dispose?.();
+    // The outcome of the login is decided, and a failed cleanup must not change it.
+    login.step.then(dispose, dispose).catch(() => {});
+  }
+}
