@@ -6,7 +6,8 @@
 import fs from 'node:fs';
 import process from 'node:process';
 import type { ConnectionOptions } from 'node:tls';
-import { connect, type Identity, type ZooKeeperClient } from '@zabra/client';
+import { connect, type Identity, isZooKeeperError, type ZooKeeperClient } from '@zabra/client';
+import { KerberosClient } from '../io/kerberos-client.ts';
 import { attempt } from './refusal.ts';
 import { clientLimits, clientSecurity, clientTls } from './shell/client-configuration.ts';
 import { wordTls } from './word-main.ts';
@@ -18,34 +19,48 @@ export interface SessionFlags {
 
 const CONNECT_MS_MAX = 10_000;
 
+/** A command may read its settings many times. */
+const warned = new Set<string>();
+
 export async function openSession(
   servers: string,
   flags: SessionFlags,
   connectTimeoutMs = CONNECT_MS_MAX,
   signal?: AbortSignal,
 ): Promise<ZooKeeperClient> {
-  return await connect(servers, {
-    connectTimeoutMs,
-    signal,
-    renew: true,
-    ...sessionOptions(flags),
-  });
+  const { options, kerberos } = sessionSettings(flags);
+  try {
+    return await connect(servers, { connectTimeoutMs, signal, renew: true, ...options });
+  } catch (error) {
+    if (kerberos !== null && isZooKeeperError(error))
+      error.message = kerberos.explain(error.message);
+    throw error;
+  }
 }
 
 /** Throws if the flags or CLIENT_JVMFLAGS cannot be used. */
-function sessionOptions({ auth, secure }: SessionFlags) {
-  const { tls, sasl } = clientSecurity('', process.env);
-  return {
+function sessionSettings({ auth, secure }: SessionFlags) {
+  const { tls, sasl } = clientSecurity('', process.env, warnOnce);
+  const kerberos = sasl !== null && 'krb5' in sasl ? new KerberosClient(sasl) : null;
+  const options = {
     auth: auth.flatMap(identitiesOf),
     ...(secure === true || tls !== null ? { tls: tls ?? clientTls(process.env) } : {}),
-    ...(sasl === null ? {} : { sasl }),
-    ...clientLimits('', process.env),
+    ...(sasl !== null && 'password' in sasl ? { sasl } : {}),
+    saslMechanism: kerberos?.mechanism,
+    ...clientLimits('', process.env, warnOnce),
   };
+  return { options, kerberos };
+}
+
+/** Writes to standard error, unless this process has written that text before. */
+export function warnOnce(warning: string): void {
+  if (!warned.has(warning)) process.stderr.write(`${warning}\n`);
+  warned.add(warning);
 }
 
 /** Null if sessions use plain connections. Throws like `openSession` for unusable settings. */
 export function wordTlsOf(flags: SessionFlags): ConnectionOptions | null {
-  return wordTls('tls' in sessionOptions(flags));
+  return wordTls('tls' in sessionSettings(flags).options);
 }
 
 /** For commands about a whole ensemble, which accept the connect string of an application. */

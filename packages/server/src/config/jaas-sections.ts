@@ -1,7 +1,7 @@
 /**
  * What servers and the shell take from a JAAS file: the options of DIGEST-MD5 logins, and the
- * keytab of a server whose clients come by Kerberos. Elsewhere that is refused: nobody who relies
- * on it may find the door open. Messages show no password.
+ * Kerberos module of a section. Where only DIGEST-MD5 is supported, Kerberos is refused rather than
+ * ignored. Messages show no password.
  */
 
 import fs from 'node:fs';
@@ -62,12 +62,9 @@ export function kerberosLogin(values: ConfigValues, key: SectionKey): KerberosLo
   const file = values.get('java.security.auth.login.config');
   const name = values.get(key);
   const modules = file === '' ? undefined : readJaas(values, file).get(name);
-  const login = modules?.find(({ className }) => className === KERBEROS_MODULE);
-  if (login === undefined) return null;
   const where = `the section "${name}" of "${file}"`;
-  for (const { className } of modules?.filter((module) => module !== login) ?? []) {
-    warnOnce(values, `Ignoring "${className}" in ${where}: only the first Kerberos login is used`);
-  }
+  const login = firstKerberosModule(values, modules ?? [], where);
+  if (login === null) return null;
   const { options } = login;
   const [principal = '', keytab = ''] = [options.get('principal'), options.get('keyTab')];
   if (principal === '' || keytab === '') {
@@ -78,6 +75,20 @@ export function kerberosLogin(values: ConfigValues, key: SectionKey): KerberosLo
   }
   // Java takes the type in lower case too.
   return { principal, keytab: keytab.replace(/^file:/, 'FILE:') };
+}
+
+/** Null if there is none. Otherwise it warns of the other modules. */
+export function firstKerberosModule(
+  values: ConfigValues,
+  modules: readonly LoginModule[],
+  where: string,
+): LoginModule | null {
+  const login = modules.find(({ className }) => className === KERBEROS_MODULE);
+  if (login === undefined) return null;
+  for (const { className } of modules.filter((module) => module !== login)) {
+    warnOnce(values, `Ignoring "${className}" in ${where}: only the first Kerberos login is used`);
+  }
+  return login;
 }
 
 export function neededSection(values: ConfigValues, key: SectionKey): JaasSection {

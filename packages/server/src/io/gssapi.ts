@@ -200,6 +200,25 @@ export class GssApi {
     return await this.#acquire(principal, INITIATE, elements);
   }
 
+  /** To log in with the tickets of `kinit`. An empty `cache` is the library's default. */
+  async acquireFromCache(principal: string | null, cache: string): Promise<Pointer> {
+    const elements = cache === '' ? [] : [{ key: 'ccache', value: cache }];
+    return await this.#acquire(principal, INITIATE, elements);
+  }
+
+  /** With its realm. Rejects if the credentials have expired. */
+  async principalOf(credentials: Pointer): Promise<string> {
+    const native = this.#native(
+      'gss_inquire_cred',
+      'void *, _Out_ void **, _Out_ uint32_t *, void *, void *',
+    );
+    const [name, seconds]: [Slot, [number]] = [[null], [0]];
+    await this.#call(native, credentials, name, seconds, null, null);
+    const principal = this.#nameOf(name);
+    if (seconds[0] === 0) throw new Error(`the ticket of "${principal}" has expired`);
+    return principal;
+  }
+
   async importName(principal: string): Promise<Slot> {
     const name: Slot = [null];
     const text = Buffer.from(principal);
@@ -215,7 +234,7 @@ export class GssApi {
     elements: readonly { readonly key: string; readonly value: string }[],
   ): Promise<Pointer> {
     const name: Slot = principal === null ? [null] : await this.importName(principal);
-    const store = { count: elements.length, elements };
+    const store = elements.length === 0 ? null : { count: elements.length, elements };
     const acquireFrom = this.#native(
       'gss_acquire_cred_from',
       'void *, uint32_t, gss_oids *, int, gss_kvs *, _Out_ void **, void *, void *',

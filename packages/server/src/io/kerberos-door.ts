@@ -208,23 +208,27 @@ class AcceptedVisit implements Exchange {
   }
 }
 
+/** Where a caller's tickets come from. Only members obtain and renew them in the background. */
+export type TicketSource = Pick<KerberosTickets, 'initiate'> &
+  Partial<Pick<KerberosTickets, 'obtain' | 'onUnaccepted'>>;
+
 /** We went to somebody. */
-class DialedVisit implements Exchange {
+export class DialedVisit implements Exchange {
   readonly context: Slot = [null];
   readonly #api: GssApi;
-  readonly #tickets: KerberosTickets;
+  readonly #tickets: TicketSource;
   readonly #target: string;
   #hasSentTicket = false;
   #isEstablished = false;
 
-  constructor(api: GssApi, tickets: KerberosTickets, target: string) {
+  constructor(api: GssApi, tickets: TicketSource, target: string) {
     this.#api = api;
     this.#tickets = tickets;
     this.#target = target;
   }
 
   async prepare(): Promise<void> {
-    if (!this.#hasSentTicket) await this.#tickets.obtain(this.#target);
+    if (!this.#hasSentTicket) await this.#tickets.obtain?.(this.#target);
   }
 
   async step(token: Buffer): Promise<Word> {
@@ -242,7 +246,7 @@ class DialedVisit implements Exchange {
   }
 
   release(): void {
-    if (this.#hasSentTicket && !this.#isEstablished) this.#tickets.onUnaccepted(this.#target);
+    if (this.#hasSentTicket && !this.#isEstablished) this.#tickets.onUnaccepted?.(this.#target);
     this.#api.release(this.context);
   }
 }

@@ -4,11 +4,18 @@
  */
 
 import process from 'node:process';
+import { isZooKeeperError } from '@zabra/client';
 import { formatHostPort, isEveryHost, parseHostPort } from '@zabra/protocol';
 import type { Member } from '../../zab/ensemble-config.ts';
 import { parseEnsembleText } from '../../zab/ensemble-text.ts';
 import { hostOf } from '../k8s/leave-plan.ts';
-import { openSession, type SessionFlags, withoutChroot, wordTlsOf } from '../session-flags.ts';
+import {
+  openSession,
+  type SessionFlags,
+  warnOnce,
+  withoutChroot,
+  wordTlsOf,
+} from '../session-flags.ts';
 
 export interface MemberPlace {
   /** Null where no configuration says it. */
@@ -44,7 +51,11 @@ export async function findMembers(
     } finally {
       await client.close();
     }
-  } catch {
+  } catch (error) {
+    // Four-letter words need no login, so nothing else would report this.
+    if (isZooKeeperError(error) && error.code === 'AUTHFAILED') {
+      warnOnce(`${error.message}. Asking only the named servers`);
+    }
     // Those that were named are asked one by one, and each says what is wrong with it.
     return named;
   }

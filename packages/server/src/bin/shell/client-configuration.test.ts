@@ -140,10 +140,10 @@ test('an unusable JAAS file is only a warning if java.env alone names it', () =>
     warnings.push(warning),
   );
   assert.equal(sasl, null);
-  assert.match(warnings.join(), /Kerberos is not supported.*Connecting without SASL$/);
+  assert.match(warnings.join(), /wanted useTicketCache=true.*Connecting without SASL$/);
   assert.throws(
     () => clientSecurity('', { JVMFLAGS, ZABRA_CALLER_JVMFLAGS: JVMFLAGS }),
-    /Kerberos/,
+    /wanted useTicketCache=true/,
   );
 });
 
@@ -153,7 +153,7 @@ test('clientSecurity refuses a login that it cannot make, and shows no password'
     Kerberos { com.sun.security.auth.module.Krb5LoginModule required; };`);
   const rows: readonly (readonly [string, RegExp])[] = [
     [file, /"Client" of ".*jaas.conf": wanted a username and a password\. To connect without SASL/],
-    [`${file} -Dzookeeper.sasl.clientconfig=Kerberos`, /Kerberos is not supported/],
+    [`${file} -Dzookeeper.sasl.clientconfig=Kerberos`, /wanted useTicketCache=true, or useKeyTab/],
     [`${file} -Dzookeeper.sasl.clientconfig=No`, /"No" of zookeeper.*: ".*" has no such section\./],
     ['-Dzookeeper.sasl.clientconfig=No', /there is no JAAS file\./],
     ['-Djava.security.auth.login.config=/nowhere', /Cannot use the JAAS file "\/nowhere": ENOENT/],
@@ -165,4 +165,52 @@ test('clientSecurity refuses a login that it cannot make, and shows no password'
         error instanceof ConfigError && says.test(error.message) && !/planted/.test(error.message),
     );
   }
+});
+
+function kerberos(options: string, flags = '') {
+  const file = jaas(
+    `Client { com.sun.security.auth.module.Krb5LoginModule required ${options}; };`,
+  );
+  const warnings: string[] = [];
+  const environment = { CLIENT_JVMFLAGS: `${file} ${flags}` };
+  const { sasl } = clientSecurity('', environment, (warning) => warnings.push(warning));
+  assert.ok(sasl !== null && 'krb5' in sasl);
+  return { ...sasl, warnings: warnings.join('\n') };
+}
+
+test('clientSecurity reads a Kerberos login with a keytab or a ticket cache', () => {
+  const keytab = write('a.keytab', '');
+  const usual = 'storeKey=true doNotPrompt=true useTicketCache=false debug=false';
+  const first = kerberos(`useKeyTab=true keyTab="${keytab}" principal=alice ${usual}`);
+  assert.deepEqual([first.keytab, first.ticketCache, first.warnings], [keytab, null, '']);
+  const second = kerberos('useTicketCache=true ticketCache="file:/c"');
+  assert.deepEqual([second.keytab, second.ticketCache, second.principal], [null, 'FILE:/c', null]);
+});
+
+test('clientSecurity warns of each Kerberos setting that has no effect', () => {
+  const principal = '-Dzookeeper.server.principal=zk/a@B';
+  const rows: readonly (readonly [string, string, RegExp])[] = [
+    ['renewTGT=true', '', /^Ignoring the option "renewTGT"/],
+    ['useKeyTab=false keyTab="/k" principal=a', '', /^Ignoring the keytab/],
+    ['useKeyTab=true', '', /^Ignoring the keytab/],
+    ['', `${principal} -Dzookeeper.server.realm=C`, /^Ignoring zookeeper.server.realm/],
+    ['', `${principal} -Dzookeeper.sasl.client.username=c`, /^Ignoring zookeeper.sasl.client.user/],
+    ['', '-Dzookeeper.sasl.client.canonicalize.hostname=yes', /as false: it is "yes"/],
+  ];
+  for (const [options, flags, says] of rows) {
+    assert.match(kerberos(`useTicketCache=true ${options}`, flags).warnings, says);
+  }
+  const warnings: string[] = [];
+  clientSecurity('', { JVMFLAGS: principal }, (warning) => warnings.push(warning));
+  assert.match(warnings.join(), /^Ignoring zookeeper.server.principal: no JAAS section/);
+});
+
+test('clientSecurity refuses a Kerberos login that cannot work', () => {
+  const rows: readonly (readonly [string, RegExp])[] = [
+    ['ticketCache="/c"', /ticketCache needs useTicketCache=true/],
+    ['useTicketCache=true isInitiator=false', /isInitiator is false/],
+    ['useTicketCache=true principal="*"', /wanted the name of one principal/],
+    ['useKeyTab=true keyTab="/nowhere" principal=a', /keytab "\/nowhere" of .*ENOENT/],
+  ];
+  for (const [options, says] of rows) assert.throws(() => kerberos(options), says);
 });

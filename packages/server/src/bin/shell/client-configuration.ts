@@ -5,11 +5,17 @@
  */
 
 import fs from 'node:fs';
+import type { SaslIdentity } from '@zabra/client';
 import { tried } from '../../config/attempt.ts';
 import { ConfigError, EXIT_INVALID_CONFIG } from '../../config/config-error.ts';
 import { ConfigValues } from '../../config/config-values.ts';
 import { propertiesOf, splitFlags } from '../../config/jvm-flags.ts';
 import { digestOptions, readJaas } from '../../config/jaas-sections.ts';
+import {
+  KERBEROS_PROPERTIES,
+  type KerberosClientSettings,
+  kerberosClientSettings,
+} from '../../config/kerberos-client-settings.ts';
 import { decodeProperties, parseProperties } from '../../config/properties-file.ts';
 import { revocationOf, storeFile, storePassword, tlsProtocol } from '../../config/tls-settings.ts';
 import { currentAnchors } from '../../io/current-anchors.ts';
@@ -42,14 +48,17 @@ export function clientSecurity(
   warn: (message: string) => void = () => {},
 ) {
   const properties = clientProperties(file, environment);
-  const values = new ConfigValues(new Map(), properties);
   const isSecure = properties.get(SECURE)?.toLowerCase() === 'true';
-  const tls = isSecure ? tlsOf(values) : null;
-  const sasl = tried(() => saslOf(values));
-  if (!(sasl instanceof ConfigError)) return { tls, sasl };
+  const tls = isSecure ? tlsOf(new ConfigValues(new Map(), properties)) : null;
   // `java.env` is shared with the server, so a JAAS file that only it names may not be for us.
   const callerFlags = environment['ZABRA_CALLER_JVMFLAGS'];
-  if (callerFlags !== undefined && !clientProperties(file, { JVMFLAGS: callerFlags }).has(JAAS)) {
+  const isOptional =
+    callerFlags !== undefined && !clientProperties(file, { JVMFLAGS: callerFlags }).has(JAAS);
+  const values = new ConfigValues(new Map(), properties);
+  const sasl = tried(() => saslOf(values, isOptional));
+  for (const warning of values.warnings) warn(warning);
+  if (!(sasl instanceof ConfigError)) return { tls, sasl };
+  if (isOptional) {
     warn(`${sasl.message}. Connecting without SASL`);
     return { tls, sasl: null };
   }
@@ -90,10 +99,19 @@ function clientProperties(file: string, environment: Environment): Map<string, s
   return properties;
 }
 
-/** Without a section nobody logs in, unless a section was asked for by name. */
-function saslOf(values: ConfigValues) {
-  const file = values.get(JAAS);
+function saslOf(values: ConfigValues, isOptional: boolean) {
   if (values.property(SASL)?.toLowerCase() === 'false') return null;
+  const login = loginOf(values);
+  if (login !== null && 'krb5' in login) return { ...login, isOptional };
+  for (const name of KERBEROS_PROPERTIES.filter((one) => values.property(one) !== undefined)) {
+    values.warn(`Ignoring ${name}: no JAAS section gives this client a Kerberos login`);
+  }
+  return login;
+}
+
+/** Without a section nobody logs in, unless a section was asked for by name. */
+function loginOf(values: ConfigValues): KerberosClientSettings | SaslIdentity | null {
+  const file = values.get(JAAS);
   const asked = values.property(SASL_SECTION);
   const section = asked ?? SASL_SECTION_DEFAULT;
   const modules = file === '' ? undefined : readJaas(values, file).get(section);
@@ -103,6 +121,8 @@ function saslOf(values: ConfigValues) {
     throw new ConfigError(`Cannot use the JAAS section "${section}" of ${SASL_SECTION}: ${where}`);
   }
   const where = `the section "${section}" of "${file}"`;
+  const kerberos = kerberosClientSettings(values, modules, where);
+  if (kerberos !== null) return kerberos;
   const [options] = digestOptions(modules, where);
   const username = options?.get('username') ?? '';
   const password = options?.get('password');

@@ -48,7 +48,7 @@ export async function runShell(
   }
   // A pod is asked as soon as it runs, when there may be no leader yet.
   const isWaiting = options.waitForConnection || (isOld && options.command.length > 0);
-  if (isWaiting && !(await hasConnected(shell.client, options))) {
+  if (isWaiting && !(await hasSession(shell, options))) {
     printer.errorLine(keeperLine('CONNECTIONLOSS', null));
     await shell.leave();
     return EXIT_FAILURE;
@@ -65,7 +65,7 @@ async function run(
   output: ShellOutput,
 ): Promise<void> {
   // A server that cannot be reached is what the command will say.
-  const reached = shell.client.reached().catch(() => {});
+  const reached = shell.reached();
   if (options.command.length > 0) {
     await reached;
     await shell.run(options.command);
@@ -76,6 +76,13 @@ async function run(
   // What scripts that drive the original through a pipe wait for.
   shell.printer.line('JLine support is enabled');
   await runInteractive(shell, streams.input, output);
+}
+
+/** The shell replaces its client when an optional login fails. */
+async function hasSession(shell: Shell, options: ShellOptions): Promise<boolean> {
+  const { client } = shell;
+  if (await hasConnected(client, options)) return true;
+  return client !== shell.client && (await hasConnected(shell.client, options));
 }
 
 /** A read-only server does not count, unless one will do. */

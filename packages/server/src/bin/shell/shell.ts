@@ -4,7 +4,7 @@
  * affair of `interactive.ts` and of the one-shot form. From operations.md 4.
  */
 
-import type { SessionState, WatchEvent } from '@zabra/client';
+import { isZooKeeperError, type SessionState, type WatchEvent } from '@zabra/client';
 import { versionText } from '../version.ts';
 import { parseArguments, splitLine } from './argument-parser.ts';
 import type { ClientSecurity } from './client-configuration.ts';
@@ -19,6 +19,7 @@ import {
   limitLine,
   ShellFailure,
 } from './shell-failure.ts';
+import { ShellLogin } from './shell-login.ts';
 import type { ShellOptions } from './shell-options.ts';
 
 /** As many lines as `history` shows. */
@@ -42,7 +43,8 @@ export class Shell {
   exitCode: number = EXIT_OK;
   readonly #options: ShellOptions;
   readonly #openClient: OpenClient;
-  readonly #security: ClientSecurity;
+  readonly #tls: ClientSecurity['tls'];
+  readonly #login: ShellLogin;
   /** The lines that were run, numbered from 0 over its whole life, connects included. */
   readonly #history: string[] = [];
   /** One function for all watches, so that an event is printed once. */
@@ -65,7 +67,9 @@ export class Shell {
     this.printer = printer;
     this.#options = options;
     this.#openClient = openClient;
-    this.#security = security;
+    this.#tls = security.tls;
+    const shareMs = options.timeoutMs / options.servers.split(',').length;
+    this.#login = new ShellLogin(security.sasl, shareMs);
     this.#servers = options.servers;
     this.#client = this.#open();
   }
@@ -78,6 +82,13 @@ export class Shell {
     // An expired session is shown as the original shows it.
     const state = this.#client.state === 'EXPIRED' ? 'CLOSED' : this.#client.state;
     return `[zk: ${this.#servers}(${state}) ${this.#history.length}] `;
+  }
+
+  /** Resolves when there is a session, or when every server was tried in vain. */
+  async reached(): Promise<void> {
+    const client = this.#client;
+    await client.reached().catch(() => {});
+    if (client !== this.#client) await this.reached();
   }
 
   /** One typed line; an empty one is no command and does not count. */
@@ -98,7 +109,7 @@ export class Shell {
       const line = failureLine(error);
       // A command that has said what failed leaves nothing to add.
       if (line !== '') this.printer.errorLine(line);
-      const advice = limitLine(error);
+      const advice = limitLine(error) ?? this.#loginLine(error);
       if (advice !== null) this.printer.errorLine(advice);
       this.exitCode = exitCodeOf(error);
     }
@@ -113,21 +124,40 @@ export class Shell {
 
   #open(): ShellClient {
     const { timeoutMs, readOnly } = this.#options;
-    const { tls, sasl } = this.#security;
+    const tls = this.#tls;
     const client = this.#openClient(this.#servers, {
       sessionTimeoutMs: timeoutMs,
       readOnly,
       ...(tls === null ? {} : { tls }),
-      ...(sasl === null ? {} : { sasl }),
+      ...this.#login.options,
     });
-    this.#stopListening = client.onState((state) => {
-      if (!this.#printsWatches) return;
-      this.printer.sessionEvent(EVENT_STATES[state]);
-      const isConnected = state === 'CONNECTED' || state === 'CONNECTEDREADONLY';
-      // The original logs in behind this event, ours before it.
-      if (isConnected && sasl !== null) this.printer.sessionEvent('SaslAuthenticated');
-    });
+    this.#stopListening = client.onState((state, reason) => this.#onState(state, reason));
     return client;
+  }
+
+  #onState(state: SessionState, reason: string): void {
+    const login = this.#login;
+    const failure = state === 'AUTH_FAILED' ? login.failureLine(reason) : null;
+    if (failure !== null && login.isOptional) {
+      this.printer.errorLine(`${failure}. Connecting without SASL`);
+      login.giveUp();
+      this.#stopListening();
+      this.#client = this.#open();
+      return;
+    }
+    if (failure !== null) this.printer.errorLine(failure);
+    const isConnected = state === 'CONNECTED' || state === 'CONNECTEDREADONLY';
+    if (isConnected) login.onConnected();
+    if (!this.#printsWatches) return;
+    this.printer.sessionEvent(EVENT_STATES[state]);
+    // The original logs in behind this event, ours before it.
+    if (isConnected && login.isActive) this.printer.sessionEvent('SaslAuthenticated');
+  }
+
+  /** For a command that found no connection because the login could not begin. */
+  #loginLine(error: unknown): string | null {
+    if (!isZooKeeperError(error) || error.code !== 'CONNECTIONLOSS') return null;
+    return this.#login.failureLine(this.#client.lastFailure);
   }
 
   async #execute(words: readonly string[]): Promise<void> {
@@ -136,6 +166,8 @@ export class Shell {
     const name = word === 'exit' ? 'quit' : word;
     const command = COMMANDS.get(name);
     if (command !== undefined) {
+      // The client may yet be replaced by one without a login.
+      if (this.#login.isOptional) await this.reached();
       this.#wantConnection();
       const onEphemeral = () => {
         this.#hasEphemeral = true;
@@ -196,7 +228,7 @@ export class Shell {
     this.#servers = servers ?? this.#servers;
     this.#client = this.#open();
     // Whether it came to be is told by the events, not by this command.
-    await this.#client.reached().catch(() => {});
+    await this.reached();
   }
 
   #setPrintwatches(word: string | undefined): void {
