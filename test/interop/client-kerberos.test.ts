@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync, spawn } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
+import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { TestEnsemble } from '../process/ensemble.ts';
@@ -56,6 +56,10 @@ function keytab(principal = 'alice', file = kdc.keytabOf(principal)): string {
   return `useKeyTab=true keyTab="${file}" principal="${principal}"`;
 }
 
+function kdcAt(port: number): string {
+  return `-Djava.security.krb5.realm=${REALM} -Djava.security.krb5.kdc=127.0.0.1:${port}`;
+}
+
 function kinit(cache = write('cache', '')): string {
   const env = { ...process.env, ...kdc.environment };
   execFileSync('kinit', ['-k', '-t', kdc.keytabOf('alice'), '-c', cache, 'alice'], { env });
@@ -94,6 +98,12 @@ function treeGet(port: number, environment: Environment, path: string) {
   return start([...ZABRA, 'tree', 'get', `localhost:${port}${path}`], environment);
 }
 
+function listen(server: Server): Promise<number> {
+  return new Promise((resolve) => {
+    server.listen(0, '127.0.0.1', () => resolve((server.address() as AddressInfo).port));
+  });
+}
+
 /** Forwards connections to a port, until they are cut. */
 async function relayTo(target: number) {
   const sockets = new Set<Socket>();
@@ -102,19 +112,16 @@ async function relayTo(target: number) {
     for (const socket of [near, far]) sockets.add(socket.on('error', () => {}).unref());
     near.pipe(far).pipe(near);
   }).unref();
-  await new Promise<void>((resolve) => {
-    server.listen(0, '127.0.0.1', resolve);
-  });
   const cut = (): void => {
     for (const socket of sockets) socket.destroy();
   };
-  return { port: (server.address() as AddressInfo).port, cut, close: () => server.close() };
+  return { port: await listen(server), cut, close: () => server.close() };
 }
 
 async function serve(name: string, kind: ServerKind, hasSasl: boolean): Promise<void> {
   const file = write('server.conf', kdc.login('Server', 'zookeeper/localhost'));
-  const flags =
-    `-Djava.security.auth.login.config=${file} ` + `-Djava.security.krb5.conf=${kdc.configFile}`;
+  const krb5 = `-Djava.security.krb5.conf=${kdc.configFile}`;
+  const flags = `-Djava.security.auth.login.config=${file} ${krb5}`;
   const secured = { extra: [PROVIDER], environment: { JVMFLAGS: flags, JAVA_TOOL_OPTIONS: flags } };
   const ensemble = await TestEnsemble.create({ kinds: [kind], ...(hasSasl ? secured : {}) });
   ensembles.set(name, ensemble);
@@ -173,8 +180,7 @@ describe('Kerberos in the shell and the tools', () => {
 
   it('a reconnection with a keytab needs no KDC while its ticket is valid', async () => {
     const [toKdc, relay] = [await relayTo(kdc.port), await relayTo(portOf('zabra'))];
-    const flags =
-      `-Djava.security.krb5.realm=${REALM} ` + `-Djava.security.krb5.kdc=127.0.0.1:${toKdc.port}`;
+    const flags = kdcAt(toKdc.port);
     const session = shell(relay.port, login(keytab(), flags));
     await session.says(/SaslAuthenticated/);
     toKdc.close();
@@ -240,6 +246,13 @@ describe('Kerberos in the shell and the tools', () => {
   for (const [name, environment, code, says] of cases) {
     it(name, () => shell(portOf('zabra'), environment(), 'whoami').ends(code, says));
   }
+
+  it('a silent KDC neither stops a login of java.env nor keeps the shell from ending', async () => {
+    const silent = createServer((socket) => socket.on('error', () => {}).unref()).unref();
+    const environment = sharedLogin(keytab(), kdcAt(await listen(silent)));
+    const session = shell(portOf('zabra'), environment, '-timeout', '4000', 'ls', '/');
+    await session.ends(0, /no ticket within 2000 ms\. Connecting without SASL/);
+  });
 
   it('a login of java.env at a server without SASL is a warning', async () => {
     const words = ['-waitforconnection', 'ls', '/'];

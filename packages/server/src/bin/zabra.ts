@@ -5,6 +5,7 @@
  */
 
 import { Command, Option } from 'commander';
+import { exitIfWaitingForKdc } from '../io/kdc-waits.ts';
 import type { DoctorCommandOptions } from './doctor-main.ts';
 import type { EnsembleOptions } from './ensemble-main.ts';
 import type { HandOverOptions } from './hand-over-main.ts';
@@ -203,3 +204,4 @@ await program.parseAsync();
 function collect(line: string, lines: readonly string[]): readonly string[] {
   return [...lines, line];
 }
+await exitIfWaitingForKdc();

@@ -3,6 +3,7 @@
  */
 
 import process from 'node:process';
+import { exitIfWaitingForKdc } from '../io/kdc-waits.ts';
 import { runShell } from './shell/run-shell.ts';
 
 /** A reader that has had enough (`zkCli.sh ls -R / | head`) is no failure of ours. */
@@ -12,3 +13,4 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
 
 const { stdin: input, stdout: output, stderr: error } = process;
 process.exitCode = await runShell(process.argv.slice(2), { input, output, error });
+await exitIfWaitingForKdc();

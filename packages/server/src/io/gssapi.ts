@@ -355,6 +355,11 @@ export class GssApi {
     return { ...step, lifeMs: seconds[0] * 1000 };
   }
 
+  /** Ends the process although a thread is blocked in the library. */
+  readonly exitAtOnce = (code: number): void => {
+    this.#koffi.load(null).func('void _exit(int)')(code);
+  };
+
   releaseName(name: Slot): void {
     this.#native('gss_release_name', '_Inout_ void **')([0], name);
   }

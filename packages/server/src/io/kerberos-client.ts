@@ -8,6 +8,7 @@ import { randomUUID } from 'node:crypto';
 import type { KerberosClientSettings } from '../config/kerberos-client-settings.ts';
 import { CallLimit } from './call-limit.ts';
 import { GssApi } from './gssapi.ts';
+import { waitForKdc } from './kdc-waits.ts';
 import { DialedVisit, type TicketSource } from './kerberos-door.ts';
 import { type ReachedServer, serverPrincipal } from './server-principal.ts';
 
@@ -16,6 +17,7 @@ const KEYTAB_CACHE = `MEMORY:${randomUUID()}`;
 const KDC_REQUESTS = new CallLimit(1);
 /** MIT's minor statuses for KDC_ERR_S_PRINCIPAL_UNKNOWN, KDC_UNREACH and REALM_UNKNOWN. */
 const [NO_SERVER, NO_KDC, NO_REALM] = [7, 156, 154].map((code) => 0x96c73a00 + code);
+const KDC_ADVICE = 'Check that the KDC runs, and that krb5.conf names it for that realm';
 const SERVER_SETTINGS =
   'zookeeper.server.principal, or zookeeper.sasl.client.username and zookeeper.server.realm';
 
@@ -47,12 +49,13 @@ export class KerberosClient {
     const name = await serverPrincipal(this.#settings.server, server);
     return await KDC_REQUESTS.run(async () => {
       server.signal.throwIfAborted();
-      return await this.#begin(api, name);
+      return await waitForKdc(() => this.#begin(api, name), api.exitAtOnce);
     });
   };
 
-  /** Adds advice to the reason of a login that the server ended. */
+  /** Adds advice to the reason of a login that timed out, or that the server ended. */
   explain(reason: string): string {
+    if (reason.endsWith('mechanism did not answer in time')) return `${reason}. ${KDC_ADVICE}`;
     if (!/the server (?:refused the|offers no|ended the|continued the) SASL/.test(reason)) {
       return reason;
     }
@@ -147,12 +150,12 @@ async function named(api: GssApi, acquired: unknown) {
 
 function failure(what: string, cause: unknown, otherAdvice: string): Error {
   const { message, minor } = cause as Error & { readonly minor?: number };
-  // The generic major status says nothing.
-  const why = message.replace(/^Unspecified GSS failure\.[^:]*: /, '');
+  // A generic major status and a minor status of 0 say nothing.
+  const why = message.replace(/^Unspecified GSS failure\.[^:]*: |: Success$/g, '');
   let advice = otherAdvice;
   if (minor === NO_SERVER) advice = `Name the server's principal with ${SERVER_SETTINGS}`;
   if (minor === NO_KDC || minor === NO_REALM) {
-    advice = 'Check that the KDC runs, and that krb5.conf names it for that realm';
+    advice = KDC_ADVICE;
   }
   return new Error(`${what}: ${why}. ${advice}`, { cause });
 }

@@ -1,0 +1,36 @@
+/**
+ * Requests of a client that wait for the KDC. The library cannot cancel one, and Node waits for its
+ * thread even in `process.exit`, so a silent KDC would keep a finished command from ending.
+ */
+
+import process from 'node:process';
+
+/** Ends the process without waiting for threads; null while no request is in flight. */
+let exitAtOnce: ((code: number) => void) | null = null;
+
+/** Requests must not overlap. */
+export async function waitForKdc<T>(
+  request: () => Promise<T>,
+  exit: (code: number) => void,
+): Promise<T> {
+  exitAtOnce = exit;
+  try {
+    return await request();
+  } finally {
+    exitAtOnce = null;
+  }
+}
+
+/** For a command that has finished. Does nothing unless a request is still in flight. */
+export async function exitIfWaitingForKdc(): Promise<void> {
+  const exit = exitAtOnce;
+  if (exit === null) return;
+  for (const stream of [process.stdout, process.stderr]) {
+    await new Promise((resolve) => {
+      stream.write('', resolve);
+    });
+  }
+  // Added last, so that all other listeners run first.
+  process.once('exit', exit);
+  process.exit();
+}
