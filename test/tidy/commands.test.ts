@@ -31,6 +31,7 @@ const RUN_AS_THEY_STAND: readonly (readonly [test: string, ...pages: string[]])[
 /** Tests that give the same commands with names and files of their own. */
 const RUN_ALIKE: Readonly<Record<string, readonly string[]>> = {
   'docs/image.md': ['test/image/lab.sh', 'test/image/release.sh'],
+  'docs/kerberos.md': ['test/interop/client-kerberos.test.ts'],
   'docs/kubernetes.md': [
     'test/kubernetes/tier2/production-part.ts',
     'test/interop/manifests.test.ts',
