@@ -85,7 +85,7 @@ function begin(
   const { renew: renews = false, defaultAcl = OPEN_ACL_UNSAFE } = options;
   checkAcl('connect', servers, defaultAcl);
   const session = new ClientSession(
-    (onHappening) => new SessionDriver(ofSession, dial, onHappening),
+    (onHappening) => new SessionDriver(ofSession, dial, onHappening, options.saslMechanism),
     { renews, defaultAcl },
   );
   const client = new ZooKeeperClient(session);
@@ -110,6 +110,15 @@ function dialOf(servers: string, { tls = false }: ConnectOptions): Dial {
 function sessionOptions(text: string, options: ConnectOptions): SessionOptions {
   const { servers, chroot } = connectTarget('connect', text);
   const { sessionTimeoutMs = SESSION_TIMEOUT_DEFAULT_MS, session } = options;
+  const hasSaslMechanism = options.saslMechanism !== undefined;
+  if (hasSaslMechanism && options.sasl !== undefined) {
+    throw refusal(
+      'BADARGUMENTS',
+      'connect',
+      text,
+      'sasl and saslMechanism are both set, wanted one',
+    );
+  }
   return {
     servers,
     chroot,
@@ -118,6 +127,7 @@ function sessionOptions(text: string, options: ConnectOptions): SessionOptions {
     renews: options.renew ?? false,
     credentials: session === undefined ? null : credentials(text, session),
     sasl: options.sasl === undefined ? null : saslLogin(text, options.sasl),
+    hasSaslMechanism,
     requestBytesMax: options.requestBytesMax ?? JUTE_MAXBUFFER_DEFAULT,
     replyBytesMax: options.replyBytesMax ?? REPLY_BYTES_MAX_DEFAULT,
   };
