@@ -121,11 +121,23 @@ it('B2, B3, B4: a directory without a manifest is complete, or refused', () =>
       const target = join(ensemble.directory, 'restored');
       await expect(1, /"snapshot\.\w+" is damaged/, 'snapshot', 'restore', saves, target);
       fs.rmSync(newer);
-      const byHand = `${saves}today.snapshot.gz`;
+      const byHand = `${saves}zabra.snapshot.gz`;
       await expect(0, /705 znodes/, 'snapshot', 'save', config, byHand);
       await expect(0, /705 znodes/, 'snapshot', 'verify', saves);
       fs.truncateSync(byHand, 500);
-      await expect(1, /"today\.snapshot\.gz" is damaged/, 'snapshot', 'restore', saves, target);
+      await expect(1, /"zabra\.snapshot\.gz" is damaged/, 'snapshot', 'restore', saves, target);
+      fs.rmSync(byHand);
+      fs.mkdirSync(`${saves}later/data/version-2`, { recursive: true });
+      await expect(1, /and the backup "later"/, 'snapshot', 'verify', saves);
+      fs.rmSync(`${saves}later`, { recursive: true });
+      await withServer(
+        () => [],
+        async (_, rebuilt, other) => {
+          await rebuilt.create('/rebuilt');
+          await expect(0, /Saved/, 'snapshot', 'save', join(other, 'zoo.cfg'), byHand);
+        },
+      );
+      await expect(1, /later data, of another history/, 'snapshot', 'restore', saves, target);
       fs.rmSync(byHand);
 
       const server = ensemble.server(1);

@@ -18,8 +18,8 @@ import { type Cut, firstBehind, type Moment } from '../offline/cut.ts';
 import { historyAt, isConfiguration, loadHistory } from '../offline/stored-history.ts';
 import type { StoredState } from '../offline/stored-history.ts';
 import { timeText } from '../quantities.ts';
-import { surveyBackup } from './directory-survey.ts';
-import { loadSnapshot, type Wanted } from './snapshot-backup.ts';
+import { loadSaved } from './saved-snapshots.ts';
+import type { Wanted } from './snapshot-backup.ts';
 
 /** Throws unless the place has snapshots, and shows where its log is. */
 export function directoriesOf(place: string): DataDirectories {
@@ -35,8 +35,8 @@ export function directoriesOf(place: string): DataDirectories {
   const isElsewhere = snapNames.includes(LOG_MARK) || (isServers && !hasLog);
   if (isElsewhere && directories.snap === directories.log && !isConfiguration(place)) {
     throw new Error(
-      `Cannot read "${place}": its log is not there, as with a separate dataLogDir. ` +
-        "Name the server's zoo.cfg, or one snapshot file",
+      `Cannot read "${place}": it has no log, as with a separate dataLogDir or after a ` +
+        "restore. Name the server's zoo.cfg, or one snapshot file",
     );
   }
   return directories;
@@ -61,24 +61,6 @@ export async function loadDirectory(place: string, wanted: Wanted): Promise<Stor
     epochOf(one?.zxid ?? 0),
   );
   return { ...stored, epoch: Math.max(stored.epoch, accepted ?? 0, current ?? 0, ...newest) };
-}
-
-/** A damaged snapshot may be the newest, unless its name is older than the one that is chosen. */
-function loadSaved(place: string, directories: DataDirectories, wanted: Wanted): StoredState {
-  const { snapshots, damage } = surveyBackup(directories);
-  const { moment } = wanted;
-  const [chosen] = snapshots
-    .filter(({ heldZxid }) => moment === null || ('zxid' in moment && moment.zxid === heldZxid))
-    .toSorted((a, b) => b.heldZxid - a.heldZxid || Number(!b.fault) - Number(!a.fault));
-  if (snapshots.length === 0) throw new Error(`Cannot read "${place}": it has no snapshot`);
-  if (chosen === undefined) {
-    const held = snapshots.map(({ heldZxid }) => hex(heldZxid)).join(', ');
-    throw new Error(`Cannot go to that moment in "${place}": without a log it holds only ${held}`);
-  }
-  if (chosen.fault !== null) {
-    throw new Error(`Cannot use "${place}": ${chosen.fault}. To use another snapshot, name it`);
-  }
-  return { ...loadSnapshot(path.join(directories.snap, chosen.name), wanted), damage };
 }
 
 async function loadWithLog(

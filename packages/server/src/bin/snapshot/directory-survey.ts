@@ -56,7 +56,7 @@ export function surveyBackup(directories: DataDirectories): DirectorySurvey {
 /** Saves may have any name. Until its contents say otherwise, such a file may be the newest. */
 function namedByHand(reader: DiskReader, { snapNames, snapshots }: Survey): NamedFile[] {
   const isSnapshot = (name: string): boolean => {
-    if (/^(?:\.|zabra\.)/.test(name) || snapshots.some((one) => one.name === name)) return false;
+    if (name.startsWith('.') || snapshots.some((one) => one.name === name)) return false;
     if (/\.snapshot(?:\.gz)?$/.test(name)) return true;
     const head = Buffer.alloc(4);
     if (reader.sizeBytes('snap', name) < head.length) return false;

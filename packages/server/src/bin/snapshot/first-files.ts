@@ -12,7 +12,7 @@ import { makeDurably, syncPath } from '../../config/make-directory.ts';
 import { ACCEPTED_EPOCH_FILE, CURRENT_EPOCH_FILE, snapshotName } from '../../log/file-names.ts';
 import { endSessions } from '../../ops/end-sessions.ts';
 import { lockData } from '../data-lock.ts';
-import { historyAt, type StoredState } from '../offline/stored-history.ts';
+import { historyAt, isConfiguration, type StoredState } from '../offline/stored-history.ts';
 import { counted } from '../progress.ts';
 import { replaceFiles } from '../server-files.ts';
 import { claimEpoch } from './restore-epoch.ts';
@@ -57,6 +57,9 @@ export async function restoreFiles(
 }
 
 function emptyDirectories(to: string): DataDirectories {
+  if (/^zoo\.\w+$/.test(path.basename(to)) && !isConfiguration(to) && !fs.existsSync(to)) {
+    throw new Error(`Cannot restore into "${to}": it does not exist, and looks like a zoo.cfg`);
+  }
   const isVersion = path.basename(to) === 'version-2';
   const directories = historyAt(isVersion ? path.dirname(to) : to);
   for (const directory of [directories.log, directories.snap]) makeDurably(directory);

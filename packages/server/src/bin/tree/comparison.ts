@@ -1,7 +1,7 @@
 /** What makes two znodes different, and the children that two trees are compared by. */
 
 import type { Acl } from '@zabra/client';
-import type { Subtree, Znode } from './znode.ts';
+import { pathAt, type Subtree, type Znode } from './znode.ts';
 
 export type Difference = 'data' | 'ACL' | 'counter';
 
@@ -11,9 +11,10 @@ export const SYSTEM_NAME = 'zookeeper';
 export const MOVING_NAME = 'zabra-moving';
 
 export function movingError(path: string): Error {
-  const remedy = 'Run that move again, or omit --mirror';
+  const marker = pathAt(path, `/${MOVING_NAME}`);
+  const remedy = `Finish that move, or delete "${marker}" if it was given up`;
   return new Error(
-    `Cannot mirror "${path}": an interrupted move has deleted a part of it. ${remedy}`,
+    `Cannot copy "${path}": an interrupted move has deleted a part of it. ${remedy}`,
   );
 }
 

@@ -228,7 +228,7 @@ it('B9: a repeated mv --mirror keeps what the interrupted one has moved', async 
   );
 });
 
-it('a resumed move spares its copies, and its marker stops other mirrors', async () => {
+it('a resumed move spares its copies, and its marker stops other commands', async () => {
   await client.create('/up');
   await fill('/up/half', ['zabra-moving']);
   await fill('/half-new', ['a', 'b']);
@@ -239,6 +239,17 @@ it('a resumed move spares its copies, and its marker stops other mirrors', async
       copy(at(root), at('/mirror'), { mirror: true }, progress, silent),
       /interrupted move/,
     );
+  }
+  await client.create('/other');
+  await fill('/other/half', ['a']);
+  for (const [from, to] of [
+    ['/up', '/other'],
+    ['/up/half', '/half-new'],
+    ['/up/half/a', '/half-new/a'],
+  ] as const) {
+    for (const command of from === '/up/half' ? [copy] : [copy, move]) {
+      await assert.rejects(command(at(from), at(to), {}, progress, silent), /interrupted move/);
+    }
   }
   const resume = () => move(at('/up/half'), at('/half-new'), {}, progress, silent);
   await assert.rejects(resume(), /"\/up\/half\/b": it was created anew/);

@@ -11,6 +11,7 @@ import {
   isOtherData,
   lasting,
   MOVING_NAME,
+  movingError,
   withoutChild,
   withoutSystemZnode,
 } from './comparison.ts';
@@ -41,9 +42,9 @@ export async function move(
   const { client } = from.tree;
   const marker = pathAt(from.root, `/${MOVING_NAME}`);
   const whole = withoutChild(withoutSystemZnode(from), MOVING_NAME, true);
-  await refuseEphemerals(whole, progress);
+  await refuseUnmovable(whole, progress);
   await refuseNested(from, to, flags);
-  if (flags.mirror === true) await refuseMovingAncestor(from);
+  await refuseMovingAncestor(from);
   /** Where deleting began. */
   let sinceZxid: bigint | null = null;
   const source = sparingCopies(whole, to, () => sinceZxid);
@@ -53,9 +54,10 @@ export async function move(
     if (sinceZxid !== null && (await client.exists(from.root)) === null) return;
     const found = await client.exists(marker);
     const isResumed = found !== null;
+    if (isResumed && sinceZxid === null)
+      say('Resuming an interrupted move; nothing is deleted at the target\n');
     sinceZxid ??= found?.czxid ?? null;
     const mirror = sinceZxid === null && flags.mirror === true;
-    if (isResumed) say('Resuming an interrupted move; nothing is deleted at the target\n');
     await copyOnce(source, to, { ...flags, mirror }, progress, say);
     if (flags.dryRun === true) return;
     const isMarked = isResumed || (await mark(from, marker, flags));
@@ -96,10 +98,11 @@ function sparingCopies(
   return { tree: { hasSystemZnode: false, read, close: () => tree.close() }, root };
 }
 
-async function refuseEphemerals(source: Subtree, { signal }: Progress): Promise<void> {
+async function refuseUnmovable(source: Subtree, { signal }: Progress): Promise<void> {
   for await (const { path, found } of walk([source], everyChild, signal)) {
-    if (found[0]?.kind !== 'ephemeral') continue;
     const at = pathAt(source.root, path);
+    if (found[0]?.children.includes(MOVING_NAME) === true) throw movingError(at);
+    if (found[0]?.kind !== 'ephemeral') continue;
     throw new Error(`Cannot move "${source.root}": "${at}" is ephemeral, and belongs to a session`);
   }
 }

@@ -91,7 +91,8 @@ export class TreeCopy {
         throw new Error(`Cannot copy "${from.root}": it does not exist, or is ephemeral`);
       }
       const isLive = source?.czxid !== undefined;
-      if (isMirror && isLive && source.children.includes(MOVING_NAME)) {
+      // The target may have the only copy of what has moved.
+      if ((isMirror || present !== null) && isLive && source.children.includes(MOVING_NAME)) {
         throw movingError(pathAt(from.root, path));
       }
       await this.#visit(path, source, present);

@@ -68,7 +68,8 @@ export async function copy(
 ): Promise<void> {
   if (from.tree instanceof LiveTree) {
     await refuseNested(from as Target, to, flags);
-    if (flags.mirror === true) await refuseMovingAncestor(from as Target);
+    const replaces = flags.mirror === true || (await to.tree.read([to.root]))[0] !== null;
+    if (replaces) await refuseMovingAncestor(from as Target);
   }
   await withAttempts([to], () => copyOnce(withoutSystemZnode(from), to, flags, progress, say));
 }
