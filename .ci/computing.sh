@@ -12,7 +12,8 @@ seed=$(bash scripts/commit-seed.sh)
 part 'simulation, seeds 5 to 50' bash scripts/simulation.sh 5 46
 part "simulation from seed $seed" bash scripts/simulation.sh "$seed" 20
 part "simulation with disk damage from seed $seed" bash scripts/simulation.sh "$seed" 60 --damage
-part 'recipes' node scripts/run-tests.mjs test/recipes test/dist/recipes
+part "recipes with seed $seed" env ZABRA_SEED="$seed" \
+  node scripts/run-tests.mjs test/recipes test/dist/recipes
 part "recipes from seed $seed" node test/dist/recipes/main.js "$seed" 5
 part "fuzz from seed $seed" node test/dist/fuzz/main.js --seed "$seed" --count 200000 --sockets 0
 part 'simulated ensembles' \

@@ -87,7 +87,7 @@ async function tree(servers: string, writer: z.ZooKeeperClient, size: number): P
   }
 }
 
-async function count(servers: string, observer: z.ZooKeeperClient, size: number): Promise<void> {
+async function crowd(servers: string, observer: z.ZooKeeperClient, size: number): Promise<void> {
   const clients = await Promise.all(times(size, () => z.connect(servers)));
   const zxid = (): Promise<bigint> => observer.sync().then(() => observer.lastZxid);
   const measure = async (what: string, call: (zk: z.ZooKeeperClient) => Promise<unknown>) => {
@@ -134,7 +134,7 @@ await TestEnsemble.run({ kinds: ['zabra'], extra: ['maxClientCnxns=0'] }, async 
   for (const scale of [0.1, 1]) {
     await members(servers, zk, 500 * scale);
     await tree(servers, zk, 100_000 * scale);
-    await count(servers, zk, 300 * scale);
+    await crowd(servers, zk, 300 * scale);
     await take(zk, 50_000 * scale);
   }
 });

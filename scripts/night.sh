@@ -14,7 +14,7 @@ limits three servers in control groups of 512 MiB, filled until they refuse (roo
 ensembles simulated ensembles with a fault at every point, not at eight
 mutations every broken rule, including those that few seeds find
 fuzz ten million fuzzed inputs
-recipes 1,000 seeds of the recipes in simulated time, and their contract at every request
+recipes 1,000 seeds of the recipes, their contract at every request, a queue of 10,000 items
 mixed-recipes the recipes beside Curator and kazoo, a minute each (peers)
 large-trees copies of 100,000 and 1,000,000 znodes (peers, 8 GiB of memory)
 backups 500 seeds of the archive against its model, and imports of 1 GB
@@ -62,6 +62,8 @@ night_recipes() {
   part "recipes from seed $seed" node test/dist/recipes/main.js "$seed" 1000
   part "contract of the recipes with seed $seed" env ZABRA_NIGHT=1 ZABRA_SEED="$seed" \
     node scripts/run-tests.mjs test/recipes test/dist/recipes 2 "$FILE_MINUTES"
+  part 'queue under 50 leader kills' env ZABRA_NIGHT=1 node scripts/run-tests.mjs \
+    test/process/acked-queue.test.ts test/dist/process/acked-queue.test.js 1 "$FILE_MINUTES"
 }
 
 night_mixed-recipes() {

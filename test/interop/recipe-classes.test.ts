@@ -145,17 +145,17 @@ const CHECKS: Readonly<Record<string, Check>> = {
   },
   join: async ({ zk, path, options, ask }) => {
     await ask('enter');
-    await using _own = await z.join(zk, path, 'own', null, options);
+    const own = await z.join(zk, path, 'own', null, options);
     await seen(z.members(zk, path, options), (all) => [...all.keys()].join() === 'other,own');
     await waitFor('both', PATIENCE_MS, async () => (await ask('list')) === 'other,own');
-    await ask('leave');
+    await Promise.all([ask('leave'), own.release()]);
   },
   register: async ({ zk, path, ask }) => {
     await ask('enter');
-    await using _own = await z.register(zk, path, { name: 'mail', address: 'own', port: 26 });
+    const own = await z.register(zk, path, { name: 'mail', address: 'own', port: 26 });
     await seen(z.discover(zk, path, 'mail'), (all) => all.some(({ port }) => port === 25));
     assert.equal(await ask('list'), 'other,own');
-    await ask('leave');
+    await Promise.all([ask('leave'), own.release()]);
   },
 };
 

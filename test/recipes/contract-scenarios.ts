@@ -33,6 +33,13 @@ const text = (data: Uint8Array | null | undefined): string => Buffer.from(data ?
 const orMissing = <T>(call: Promise<T>): Promise<T | null> =>
   call.catch((error: z.ZooKeeperError) => (error.code === 'NONODE' ? null : Promise.reject(error)));
 
+function isPending(call: Promise<unknown>): () => boolean {
+  let isOver = false;
+  const end = (): boolean => (isOver = true);
+  void call.then(end, end);
+  return () => !isOver;
+}
+
 /** The peer holds before and after the subject. */
 function holding(way: Way, peerWay = way): Scenario {
   return async ({ zk, peer, path, options, peerOptions, deletes, subject }) => {
@@ -76,14 +83,13 @@ function queueing(znodes: 'curator' | 'kazoo-locking', use: (play: Play) => Prom
     const { peer, path, peerOptions, deletes } = play;
     const isAcked = znodes === 'kazoo-locking';
     const own = play.subject(use(play));
-    let isOver = false;
-    void own.finally(() => (isOver = true)).catch(() => {});
+    const isWaiting = isPending(own);
     const all: string[] = [];
     do {
       await passes(HELD_MS);
       all.push(`item ${all.length}`);
       await z.put(peer, path, all.at(-1) ?? '', { ...peerOptions, znodes });
-    } while (all.length < 2 || (deletes && !isOver));
+    } while (all.length < 2 || (play.deletes && isWaiting()));
     const outcome = await own;
     await play.calm();
     await z.put(peer, path, 'end', { ...peerOptions, znodes });
@@ -111,10 +117,9 @@ function watching(
       // Only `close` ends the loop quietly.
       await assert.rejects(play.zk.sync(), { code: 'CLOSING' });
     };
-    let isOver = false;
-    const own = play.subject(look()).finally(() => (isOver = true));
-    own.catch(() => {});
-    for (let value = 1; value <= 3 || (play.deletes && !isOver); value++) {
+    const own = play.subject(look());
+    const isWaiting = isPending(own);
+    for (let value = 1; value <= 3 || (play.deletes && isWaiting()); value++) {
       await passes(HELD_MS);
       await write(play, String(Math.min(value, 3)));
     }
@@ -170,9 +175,12 @@ const together: Scenario = async ({ zk, peer, path, options, peerOptions, subjec
   const faults: string[] = [];
   const over = new AbortController();
   let isDisturbed = deletes;
+  let isSubjectDone = false;
   const { sessionId } = zk;
   const rounds = async (client: Client, who: 0 | 1, given: z.AclOptions): Promise<void> => {
-    for (let round = 1; round <= 2 || (who === 1 && isDisturbed); round++) {
+    // After a disturbance the two may be in different rounds, and the peer stays as a partner.
+    const isNeeded = (): boolean => who === 1 && isDisturbed && !isSubjectDone;
+    for (let round = 1; round <= 2 || isNeeded(); round++) {
       const work = async (): Promise<void> => {
         await passes(HELD_MS / (1 + 2 * who));
         done[who]++;
@@ -188,6 +196,7 @@ const together: Scenario = async ({ zk, peer, path, options, peerOptions, subjec
   const other = rounds(peer, 1, { ...peerOptions, signal: over.signal });
   other.catch(() => {});
   const outcome = await subject(rounds(zk, 0, options));
+  isSubjectDone = true;
   if (typeof outcome === 'object' && !isDisturbed)
     return assert.deepEqual([await other, faults], [undefined, []]);
   over.abort();
@@ -244,9 +253,10 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   passBarrier: async ({ zk, peer, path, options, peerOptions, subject, deletes }) => {
     await z.setBarrier(peer, `${path}/gate`, peerOptions);
     let isLifted = deletes;
-    const lift = passes(HELD_MS).then(
-      () => (isLifted = true) && z.liftBarrier(peer, `${path}/gate`),
-    );
+    const lift = passes(HELD_MS).then(() => {
+      isLifted = true;
+      return z.liftBarrier(peer, `${path}/gate`);
+    });
     const pass = z.passBarrier(zk, `${path}/gate`, options).then(() => assert.ok(isLifted));
     await Promise.all([subject(pass), lift]);
   },

@@ -1,6 +1,6 @@
 /**
- * Faults that the recipes once had, in simulated time. R2 and the part of R8 about Apache 3.8 are in
- * test/interop, R5's load is in test/process, and R16 is beside `zabra/testing`.
+ * Faults that the recipes once had, in simulated time. R2 and the part of R8 about Apache 3.8 are
+ * in test/interop, R5's load is in test/process, and R16 is beside `zabra/testing`.
  */
 
 import assert from 'node:assert/strict';
@@ -265,15 +265,13 @@ row('R11: loops outlive a renewal, and end quietly with close', async ({ one, tw
 
 row('R12: a missing chroot, and a read-only parent', async ({ world, one }) => {
   const { zk } = world.user({ chroot: '/no/such' });
-  const calls: Promise<unknown>[] = [
+  const calls = [
     z.withLock(zk, '/l', () => {}),
     z.take(zk, '/q'),
     z.count(zk, '/c'),
+    z.claim(zk, '/q'),
+    z.join(zk, '/g', 'a'),
   ];
-  calls.push(
-    z.claim(zk, '/q').then(() => {}),
-    z.join(zk, '/g', 'a').then(() => {}),
-  );
   await Promise.all(calls.map((call) => assert.rejects(call, { code: 'NONODE' })));
 
   await z.ensurePath(one.zk, '/fixed/path');

@@ -89,8 +89,8 @@ export class RecipeWorld {
   /** Lets time go by until `work` is done. @throws if that takes longer than `ms` */
   async finish<T>(what: string, ms: number, work: Promise<T>): Promise<T> {
     let isDone = false;
-    const done = (): boolean => (isDone = true);
-    void work.then(done, done);
+    const end = (): boolean => (isDone = true);
+    void work.then(end, end);
     await this.run(ms, () => isDone);
     if (!isDone) throw new Error(`${what} is not done after ${ms} ms`);
     return await work;

@@ -7,7 +7,7 @@ import type { Exercise } from './exercise.ts';
 import { exercisesFor } from './exercises-for.ts';
 import { runRecipes } from './recipe-drill.ts';
 
-const SEEDS = 4;
+const SEEDS = 5;
 /** Enough for each of the mistakes. */
 const SEEDS_TO_FIND = 20;
 

@@ -2,7 +2,9 @@
 
 import {
   count,
+  enqueue,
   ensurePath,
+  getText,
   isZooKeeperError,
   join,
   members,
@@ -10,6 +12,7 @@ import {
   take,
   watchTree,
   watchValue,
+  withItem,
 } from '@zabra/client';
 import type { Exercise } from './exercise.ts';
 import { passes } from './recipe-drill.ts';
@@ -53,6 +56,37 @@ export class QueueExercise implements Exercise {
     if (known.size < this.#taken.length + left.length) faults.push('queue: something came twice');
     if (lost.length > this.#mayBeTaken) faults.push(`queue: ${lost.join()} lost`);
     return faults;
+  }
+}
+
+/** Every item is acknowledged at most once, and is delivered or still there. */
+export class AckedQueueExercise implements Exercise {
+  readonly name = 'queue with acknowledgements';
+  readonly #added: string[] = [];
+  readonly #delivered = new Set<string>();
+  readonly #acknowledged: string[] = [];
+  #next = 0;
+
+  async use({ zk }: User): Promise<void> {
+    const item = String(this.#next++);
+    await enqueue(zk, '/acked', item);
+    this.#added.push(item);
+    const done = await withItem(zk, '/acked', async (data) => {
+      const text = Buffer.from(data ?? []).toString();
+      this.#delivered.add(text);
+      await passes(PAUSE_MS);
+      return text;
+    });
+    this.#acknowledged.push(done);
+  }
+
+  async faults({ zk }: User): Promise<readonly string[]> {
+    const { children } = await zk.getChildren('/acked/entries');
+    const left = await Promise.all(children.map((name) => getText(zk, `/acked/entries/${name}`)));
+    const lost = this.#added.filter((item) => !this.#delivered.has(item) && !left.includes(item));
+    const all = [...this.#acknowledged, ...left];
+    const twice = all.filter((item, index) => all.indexOf(item) !== index);
+    return [...lost.map((item) => `${item} is lost`), ...twice.map((item) => `${item} came twice`)];
   }
 }
 
@@ -144,6 +178,7 @@ export class TreeExercise implements Exercise {
 
 export const allThings = (): readonly Exercise[] => [
   new QueueExercise(),
+  new AckedQueueExercise(),
   new CounterExercise(),
   new GroupExercise(),
   new ValueExercise(),

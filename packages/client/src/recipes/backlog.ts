@@ -1,5 +1,5 @@
 /**
- * Backlog: the sorted names of a queue's items, remembered between calls so that a long queue is not
+ * Backlog: the sorted names of a queue's items, kept between calls so that a long queue is not
  * listed for each item. It holds no watch: the parent's Stat tells how many children were created
  * since, and their names follow from their sequence numbers.
  */

@@ -1,8 +1,8 @@
 /**
  * A double barrier, with the znodes of Curator's and kazoo's: one ephemeral for each worker, and a
- * child `ready` that lets them begin. One round lasts as long as one `ready`. Whoever finds no worker
- * left deletes it and raises the parent's version in one transaction, so a slow worker can neither
- * miss the end of its round nor end the next one.
+ * child `ready` that lets them begin. One round lasts as long as one `ready`. Whoever finds no
+ * worker left deletes it and raises the parent's version in one transaction, so a slow worker can
+ * neither miss the end of its round nor end the next one.
  */
 
 import type { ZooKeeperClient } from '../client/client.ts';

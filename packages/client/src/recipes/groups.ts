@@ -41,8 +41,9 @@ export async function join(
   const given = checkOptions('join', options);
   if ((name ?? '') === '') throw misuse('join', 'the member has no name');
   if (!isParty('join', options)) {
-    const spec = { ...given, path: childPath(path, name), naming: 'shared', data } as const;
-    return await membershipAt(zk, spec);
+    // Curator's GroupMember throws if any member has null for data.
+    const spec = { ...given, path: childPath(path, name), data: data ?? NOTHING };
+    return await membershipAt(zk, { ...spec, naming: 'shared' });
   }
   if (data !== null) throw misuse('join', "a member of kazoo's Party has no data, pass null");
   const own = childPath(path, kazooName(PARTY));

@@ -28,7 +28,7 @@ export interface Hold extends Returnable {
 /** Clocks and timers are not exact: a session counts as over a tenth of its timeout earlier. */
 const MARGIN = 0.1;
 
-/** Calls `listener`, perhaps at once, when the session may be over. Returns a function to cancel. */
+/** Calls `listener`, perhaps at once, when the session may be over. The result cancels it. */
 export function onSilence(zk: ZooKeeperClient, listener: (why: string) => void): () => void {
   let timer: NodeJS.Timeout | undefined;
   const check = (): void => {

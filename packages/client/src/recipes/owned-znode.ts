@@ -82,9 +82,9 @@ export class OwnedZnode {
   }
 
   /**
-   * Deletes the znode, and applies `ops` in the same transaction. Only the first call has an effect.
-   * True if it is known to have been applied. If no server answers for a session timeout, the result
-   * is false and the deletion goes on in the background.
+   * Deletes the znode, and applies `ops` in the same transaction. Only the first call has an
+   * effect. True if it is known to have been applied. If no server answers for a session timeout,
+   * the result is false and the deletion goes on in the background.
    * @throws NOAUTH; the error of one of `ops`, after the znode was deleted without them
    */
   async release(ops: readonly MultiOp[] = []): Promise<boolean> {

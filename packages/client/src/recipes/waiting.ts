@@ -12,7 +12,7 @@ type Signal = AbortSignal | undefined;
 
 export const ignore = (): void => {};
 
-/** Waits until `begin` calls its argument. `begin` returns a function that undoes what it set up. */
+/** Waits until `begin` calls its argument. What `begin` returns undoes what it set up. */
 async function waitUntil(signal: Signal, begin: (done: () => void) => () => void): Promise<void> {
   let undo = ignore;
   const start = (waiter: Waiter): void => {
@@ -75,9 +75,9 @@ export async function untilWithGrace<T>(
 }
 
 function withinGrace(cleanup: Promise<unknown>): Promise<void> {
-  return waitUntil(undefined, (done) => {
-    const timer = setTimeout(done, GRACE_MS);
-    void cleanup.then(done);
+  return waitUntil(undefined, (end) => {
+    const timer = setTimeout(end, GRACE_MS);
+    void cleanup.then(end);
     return () => clearTimeout(timer);
   });
 }

@@ -1,4 +1,4 @@
-/** Creates an ephemeral znode exactly once: after a lost reply it looks whether the znode is there. */
+/** Creates an ephemeral znode exactly once: after a lost reply it looks for the znode. */
 
 import type { ZooKeeperClient } from '../client/client.ts';
 import type { Data } from '../client/client-options.ts';
