@@ -15,6 +15,7 @@ ensembles simulated ensembles with a fault at every point, not at eight
 mutations every broken rule, including those that few seeds find
 fuzz ten million fuzzed inputs
 recipes 1,000 seeds of the recipes, their contract at every request, a queue of 10,000 items
+interop the interoperation tests with every row of the tables that CI halves (peers)
 mixed-recipes the recipes beside Curator and kazoo, a minute each (peers)
 large-trees copies of 100,000 and 1,000,000 znodes (peers, 8 GiB of memory)
 backups 500 seeds of the archive against its model, and imports of 1 GB
@@ -64,6 +65,11 @@ night_recipes() {
     node scripts/run-tests.mjs test/recipes test/dist/recipes 2 "$FILE_MINUTES"
   part 'queue under 50 leader kills' env ZABRA_NIGHT=1 node scripts/run-tests.mjs \
     test/process/acked-queue.test.ts test/dist/process/acked-queue.test.js 1 "$FILE_MINUTES"
+}
+
+night_interop() {
+  install_peers
+  part 'interoperation' node scripts/run-processes.mjs 2 "$FILE_MINUTES" test/interop
 }
 
 night_mixed-recipes() {

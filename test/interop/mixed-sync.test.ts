@@ -7,6 +7,7 @@
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { sampled } from '../process/sampled.ts';
 import type { ServerKind } from '../process/server-process.ts';
 import { MixedEnsemble, type SyncKind } from './mixed-ensemble.ts';
 
@@ -55,7 +56,7 @@ const RING_ONLY = ['snapshotSizeFactor=-1'];
 const LOG_FILES = ['snapshotSizeFactor=0', 'txnLogSizeLimitInKb=64', 'preAllocSize=16'];
 
 describe('a member with a tail that was never committed', { concurrency: 1 }, () => {
-  for (const { name, kinds, early, late } of TAILS) {
+  for (const { name, kinds, early, late } of sampled(TAILS)) {
     it(`S1, S2: loses it before the new epoch has a transaction: ${name}`, async () => {
       await MixedEnsemble.run({ kinds, leader: 3, extra: RING_ONLY }, async (ensemble) => {
         await ensemble.writeThroughAll();
@@ -85,12 +86,12 @@ describe('a member with a tail that was never committed', { concurrency: 1 }, ()
 });
 
 describe('a member that was away', { concurrency: 1 }, () => {
-  for (const [name, kinds, observers] of [
+  for (const [name, kinds, observers] of sampled([
     ['Zabra behind Apache', ['zabra', 'apache-3.10.0', 'apache-3.10.0'], []],
     ['Apache behind Zabra', ['apache-3.9.5', 'zabra', 'zabra'], []],
     ['Zabra observing Apache', ['zabra', 'apache-3.9.5', 'apache-3.9.5'], [1]],
     ['Apache observing Zabra', ['apache-3.10.0', 'zabra', 'zabra'], [1]],
-  ] as const satisfies readonly (readonly [string, readonly ServerKind[], readonly number[]])[]) {
+  ] as const satisfies readonly (readonly [string, readonly ServerKind[], readonly number[]])[])) {
     it(`S22: is brought back by DIFF, and with its config by SNAP: ${name}`, async () => {
       await MixedEnsemble.run(
         { kinds, observers, leader: 3, extra: RING_ONLY },
@@ -112,11 +113,11 @@ describe('a member that was away', { concurrency: 1 }, () => {
 });
 
 describe('a member that was away for longer than memory remembers', { concurrency: 1 }, () => {
-  for (const [name, kinds, observers] of [
+  for (const [name, kinds, observers] of sampled([
     ['3.9.5 behind Zabra', ['apache-3.9.5', 'zabra', 'zabra'], []],
     ['3.10.0 observing Zabra', ['apache-3.10.0', 'zabra', 'zabra'], [1]],
     ['Zabra behind 3.10.0', ['zabra', 'apache-3.10.0', 'apache-3.10.0'], []],
-  ] as const satisfies readonly (readonly [string, readonly ServerKind[], readonly number[]])[]) {
+  ] as const satisfies readonly (readonly [string, readonly ServerKind[], readonly number[]])[])) {
     it(`is brought back by DIFF out of the log files: ${name}`, async () => {
       await MixedEnsemble.run(
         { kinds, observers, leader: 3, extra: LOG_FILES },

@@ -11,6 +11,7 @@ import { connect } from '@zabra/client';
 import { freePorts } from '#server/bin/free-ports.test-kit.js';
 import { figure } from '../process/observer-masters.test-kit.ts';
 import { runningMs } from '../process/running-clock.ts';
+import { sampled } from '../process/sampled.ts';
 import type { ServerKind, ServerProcess } from '../process/server-process.ts';
 import { waitFor } from '../process/wait-for.ts';
 import { MixedEnsemble } from './mixed-ensemble.ts';
@@ -148,7 +149,7 @@ describe('observers at followers', { concurrency: 2 }, () => {
   });
 
   describe('keep the idle sessions of their clients', { concurrency: 1 }, () => {
-    for (const idle of IDLE_CASES) {
+    for (const idle of sampled(IDLE_CASES)) {
       it(idle.name, async () => {
         await runCase(idle, ports[0] ?? 0, async (ensemble) => {
           await Promise.all(idle.observers.map((sid) => idleThrough(ensemble.server(sid))));
@@ -158,7 +159,7 @@ describe('observers at followers', { concurrency: 2 }, () => {
   });
 
   describe('are members like others', { concurrency: 1 }, () => {
-    for (const drilled of CASES) {
+    for (const drilled of sampled(CASES)) {
       const { name, observers } = drilled;
       it(name, async () => {
         await runCase(drilled, ports[1] ?? 0, async (ensemble) => {

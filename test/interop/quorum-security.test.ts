@@ -17,6 +17,7 @@ import {
   waitForLine,
   writeEverywhere,
 } from '../process/quorum-security.test-kit.ts';
+import { sampled } from '../process/sampled.ts';
 import type { ServerKind } from '../process/server-process.ts';
 
 const OLD = 'apache-3.9.5';
@@ -42,8 +43,8 @@ async function withEnsemble(
 }
 
 describe('security between servers of both kinds', { concurrency: 1 }, () => {
-  for (const [name, lines] of SECURITY) {
-    for (const kinds of ENSEMBLES) {
+  for (const [index, [name, lines]] of SECURITY.entries()) {
+    for (const kinds of sampled(ENSEMBLES, index)) {
       it(`${kinds.join(', ')} agree over ${name}`, async () => {
         await withEnsemble(kinds, lines, async (ensemble) => await exercise(ensemble));
       });
@@ -93,7 +94,7 @@ describe('security between servers of both kinds', { concurrency: 1 }, () => {
     );
   });
 
-  for (const wrong of [0, 2] as const) {
+  for (const wrong of sampled([0, 2] as const)) {
     const kinds = [OLD, 'zabra', 'zabra'] as const;
     const who = `server ${wrong + 1} of ${kinds.join(', ')}`;
     it(`${who} with a wrong password gets nowhere`, async () => {

@@ -26,6 +26,7 @@ import {
   type ZooKeeperClient,
 } from '@zabra/client';
 import { TestEnsemble } from '../process/ensemble.ts';
+import { sampled } from '../process/sampled.ts';
 import { ROOT } from '../process/server-process.ts';
 import { waitFor } from '../process/wait-for.ts';
 import { CACHE } from './with-ensemble.ts';
@@ -201,8 +202,8 @@ describe('recipes beside those of others', { concurrency: 1 }, () => {
     kazoo: ['python3', join(ROOT, 'test/interop/recipes_kazoo.py')],
   };
 
-  for (const znodes of ['curator', 'kazoo'] as const) {
-    for (const recipe of ['lock', 'election', 'semaphore', 'queue'] as const) {
+  for (const [offset, znodes] of (['curator', 'kazoo'] as const).entries()) {
+    for (const recipe of sampled(['lock', 'election', 'semaphore', 'queue'] as const, offset)) {
       it(`${recipe}, with ${znodes}`, async () => {
         const kinds = ['zabra', 'zabra', 'zabra'] as const;
         await TestEnsemble.run({ kinds }, async (ensemble) => {

@@ -5,6 +5,7 @@
 
 import { describe, it } from 'node:test';
 import { drillSecuredMasters, MASTER_SECURITY } from '../process/observer-masters.test-kit.ts';
+import { sampled } from '../process/sampled.ts';
 
 const APACHE = 'apache-3.9.5';
 const ROWS = [
@@ -14,8 +15,8 @@ const ROWS = [
 ] as const;
 
 describe('secured observers at followers', { concurrency: 1 }, () => {
-  for (const [name, kinds] of ROWS) {
-    for (const [security, lines] of MASTER_SECURITY) {
+  for (const [index, [name, kinds]] of ROWS.entries()) {
+    for (const [security, lines] of sampled(MASTER_SECURITY, index)) {
       it(`${name} over ${security}`, async () => {
         await drillSecuredMasters(kinds, lines);
       });
