@@ -145,6 +145,48 @@ row('R5: only items are taken, and a claim comes back', async ({ one, two, cutOf
   assert.ok(await isPending(z.claim(one.zk, '/acked')));
 });
 
+row('an item is acknowledged only while it is held', async ({ world, one, two }) => {
+  await z.enqueue(one.zk, '/q', 'a');
+  const released = await z.claim(one.zk, '/q');
+  await released.release();
+  await assert.rejects(released.ack(), { name: 'HoldLostError' });
+  // The session outlives an outage of all servers.
+  const stopped = z.withItem(one.zk, '/q', async (_, signal) => {
+    for (const server of world.drill.ensemble.servers) server.kill();
+    while (!signal.aborted) await passes(50);
+    world.drill.start();
+  });
+  await assert.rejects(stopped, { name: 'HoldLostError' });
+  assert.equal(await z.withItem(two.zk, '/q', text), 'a');
+});
+
+row('the last of overlapping writes wins', async ({ one, cutOff }) => {
+  const away = cutOff(one, 0.8 * SESSION_MS);
+  const write = (index: number) => passes(50 * index).then(() => z.setJson(one.zk, '/a/b', index));
+  const [first, ...later] = times(20, write);
+  await Promise.all([
+    away,
+    assert.rejects(first as Promise<void>, { outcome: 'unknown' }),
+    ...later,
+  ]);
+  assert.equal(await z.getJson(one.zk, '/a/b'), 19);
+});
+
+row('a narrow ACL does not turn a success into a failure', async ({ one, two }) => {
+  await z.enqueue(one.zk, '/q', 'a');
+  await z.enqueue(one.zk, '/q', 'b', { acl: only(two) });
+  let isLost = false;
+  await z.ensurePath(one.zk, '/g');
+  one.session.tap = async (request, send) => {
+    await send();
+    if (request.op !== OpCode.create2 || isLost) return;
+    isLost = true;
+    request.code = ErrorCode.CONNECTIONLOSS;
+  };
+  await (await z.join(one.zk, '/g', 'a', 'x', { acl: z.READ_ACL_UNSAFE })).release();
+  assert.deepEqual([isLost, await one.zk.getEphemerals()], [true, []]);
+});
+
 row('R6: the ACL reaches the parents', async ({ world, one, two }) => {
   const acl = only(one);
   await z.put(one.zk, '/q/a', 'x', { acl });
@@ -277,6 +319,7 @@ row('R12: a missing chroot, and a read-only parent', async ({ world, one }) => {
   await z.ensurePath(one.zk, '/fixed/path');
   await one.zk.setACL('/fixed', z.READ_ACL_UNSAFE);
   await z.ensurePath(one.zk, '/fixed/path');
+  await z.deleteRecursive(one.zk, '/fixed/missing');
   assert.equal(await z.count(one.zk, '/fixed/path'), 1);
   await z.together(one.zk, '/fixed/path', 1, () => {});
   await assert.rejects(z.ensurePath(one.zk, '/fixed/other'), { code: 'NOAUTH' });
@@ -320,6 +363,7 @@ row('R14: wrong arguments are refused', async ({ one: { zk } }) => {
     () => z.enqueue(zk, '/q', 'x', { priority: 1000 }),
     () => z.updateJson(zk, '/j', () => Promise.resolve(1)),
     () => z.deleteRecursive(zk, '/'),
+    () => z.join(zk, '/g', '10.0.0.1/8'),
   ];
   for (const call of calls) await assert.rejects(call, { code: 'BADARGUMENTS' }, String(call));
   assert.deepEqual([await z.getText(zk, '/text'), await z.count(zk, '/long', 0)], ['5', 5]);

@@ -104,6 +104,8 @@ export async function withItem<T>(
   const item = await claim(zk, path, options);
   return await whileHeld(zk, item, options.signal, async (signal) => {
     const result = await work(item.data, signal);
+    // Work that was told to stop may have returned before it was done.
+    signal.throwIfAborted();
     await item.ack();
     return result;
   });
@@ -162,6 +164,7 @@ function claimOf(zk: ZooKeeperClient, znode: OwnedZnode, item: Item, forget: () 
   const what = `the item "${item.path}"`;
   const hold = holdOf(zk, znode, what);
   const acknowledge = async (): Promise<void> => {
+    if (znode.isReleased) throw new HoldLostError(`Lost ${what}: it was released`);
     const lossBefore = znode.loss;
     const removal = znode.release([{ op: 'delete', path: item.path }]).catch(nullIfMissing);
     const [isApplied] = await Promise.all([removal, hold.release().catch(ignore)]);

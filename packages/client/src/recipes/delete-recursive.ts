@@ -41,8 +41,9 @@ export async function deleteRecursive(
     await steady(zk, () => zk.sync('/', { signal }), signal);
     const levels: (readonly string[])[] = [];
     for (let level = [path]; level.length > 0; ) {
-      levels.unshift(level);
-      level = (await each(level, list)).flatMap((children) => children ?? []);
+      const lists = await each(level, list);
+      levels.unshift(level.filter((_, index) => lists[index] !== null));
+      level = lists.flatMap((children) => children ?? []);
     }
     try {
       for (const level of levels) await each(level, (one) => zk.delete(one, { signal }));

@@ -41,6 +41,7 @@ export async function join(
   const given = checkOptions('join', options);
   if ((name ?? '') === '') throw misuse('join', 'the member has no name');
   if (!isParty('join', options)) {
+    if (String(name).includes('/')) throw misuse('join', `the name "${name}" contains a slash`);
     // Curator's GroupMember throws if any member has null for data.
     const spec = { ...given, path: childPath(path, name), data: data ?? NOTHING };
     return await membershipAt(zk, { ...spec, naming: 'shared' });

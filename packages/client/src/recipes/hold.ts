@@ -27,13 +27,14 @@ export interface Hold extends Returnable {
 
 /** Clocks and timers are not exact: a session counts as over a tenth of its timeout earlier. */
 const MARGIN = 0.1;
+const SILENT = 'no server has answered for so long that the session may be over';
 
 /** Calls `listener`, perhaps at once, when the session may be over. The result cancels it. */
 export function onSilence(zk: ZooKeeperClient, listener: (why: string) => void): () => void {
   let timer: NodeJS.Timeout | undefined;
   const check = (): void => {
     const leftMs = zk.sessionLeftMs - zk.sessionTimeoutMs * MARGIN;
-    if (leftMs <= 0) listener('no server has answered for so long that the session may be over');
+    if (leftMs <= 0) listener(SILENT);
     else timer = setTimeout(check, leftMs);
   };
   check();
@@ -89,6 +90,8 @@ export async function whileHeld<T>(
     hold.signal.throwIfAborted();
     result = await work(hold.signal, hold.token);
     hold.signal.throwIfAborted();
+    // Synchronous work keeps the timer from firing.
+    if (zk.sessionLeftMs <= 0) throw new HoldLostError(`Lost "${hold.path}": ${SILENT}`);
   } catch (error) {
     await releaseUnlessAborted(zk, hold, signal).catch(ignore);
     throw error;

@@ -51,11 +51,11 @@ export class OwnedZnode {
     return await inTurn(zk, `znode ${path}`, create, signal);
   }
 
-  private constructor(zk: ZooKeeperClient, { path, stat }: Created, isShared: boolean) {
+  private constructor(zk: ZooKeeperClient, { path, zxid, sessionId }: Created, isShared: boolean) {
     this.path = path;
     this.name = nameOf(path);
-    this.zxid = stat?.czxid ?? 0n;
-    this.sessionId = stat?.ephemeralOwner ?? 0n;
+    this.zxid = zxid;
+    this.sessionId = sessionId;
     this.#zk = zk;
     this.#isShared = isShared;
     this.#watches = new Watches(zk, ({ type }) => {
@@ -73,6 +73,10 @@ export class OwnedZnode {
   /** Why the znode is no longer this owner's; null while it is. */
   get loss(): string | null {
     return this.#loss;
+  }
+
+  get isReleased(): boolean {
+    return this.#deletion !== null;
   }
 
   /** Not called after `release`. Returns a function that removes the listener. */

@@ -64,6 +64,17 @@ export async function setText(
 ): Promise<void> {
   const given = checkOptions('setText', options);
   const { signal } = given;
+  // A retry must not overtake a later call.
+  await inTurn(zk, `value ${path}`, () => write(zk, path, text, given), signal);
+}
+
+async function write(
+  zk: ZooKeeperClient,
+  path: string,
+  text: string,
+  given: AclOptions,
+): Promise<void> {
+  const { signal } = given;
   const create = () => withParent(zk, parentOf(path), given, () => zk.create(path, text, given));
   for (const retries = new Retries(zk, signal); ; ) {
     try {

@@ -4,7 +4,6 @@ import type { ZooKeeperClient } from '../client/client.ts';
 import type { Data } from '../client/client-options.ts';
 import { isZooKeeperError } from '../client/errors.ts';
 import type { MultiOp } from '../client/operations.ts';
-import type { Stat } from '../client/public-records.ts';
 import { childPath, type EnsurePathOptions, ensureParent, nameOf, parentOf } from './paths.ts';
 import { fresh, hasCode, insist, mayBeApplied, nullIfMissing, Retries } from './steady.ts';
 
@@ -25,8 +24,9 @@ export interface ZnodeSpec extends EnsurePathOptions {
 
 export interface Created {
   readonly path: string;
-  /** Null if the znode was created and is gone already. */
-  readonly stat: Stat | null;
+  readonly zxid: bigint;
+  /** Of its owner; 0n if the znode is gone already. */
+  readonly sessionId: bigint;
 }
 
 /**
@@ -39,7 +39,7 @@ export async function createOnce(zk: ZooKeeperClient, spec: ZnodeSpec): Promise<
     // A request that is queued could be sent in the next session, or after an abort.
     await zk.connected({ signal });
     signal?.throwIfAborted();
-    const { sessionId } = zk;
+    const { sessionId, lastZxid } = zk;
     // The znode that would prove the outcome of `ops` has gone with its session.
     if (doubt !== null && doubt.sessionId !== sessionId) throw doubt.error;
     try {
@@ -51,7 +51,8 @@ export async function createOnce(zk: ZooKeeperClient, spec: ZnodeSpec): Promise<
         continue;
       }
       const isTaken = isOwnOp && spec.replaces === true && hasCode(error, 'NODEEXISTS');
-      const found = isTaken || mayBeApplied(error) ? await recover(zk, spec, error) : null;
+      const found =
+        isTaken || mayBeApplied(error) ? await recover(zk, spec, error, lastZxid) : null;
       if (found !== null) return found;
       if (spec.ops !== undefined && mayBeApplied(error)) doubt = { error, sessionId };
       await retries.after(error);
@@ -62,10 +63,20 @@ export async function createOnce(zk: ZooKeeperClient, spec: ZnodeSpec): Promise<
 async function send(zk: ZooKeeperClient, spec: ZnodeSpec): Promise<Created> {
   const { path, data = null, acl, ops } = spec;
   const mode = { ephemeral: true, sequential: spec.naming === 'sequential', acl };
-  if (ops === undefined) return await zk.create2(path, data, mode);
+  if (ops === undefined) {
+    const { path: created, stat } = await zk.create2(path, data, mode);
+    return { path: created, zxid: stat.czxid, sessionId: stat.ephemeralOwner };
+  }
   await zk.multi([{ op: 'create', path, data, ...mode }, ...ops]);
-  const found = await insist(zk, () => own(zk, path)).catch(nullIfOver);
-  return found ?? { path, stat: null };
+  const { sessionId, lastZxid } = zk;
+  try {
+    const found = await insist(zk, () => own(zk, path)).catch(nullIfOver);
+    return found ?? { path, zxid: 0n, sessionId: 0n };
+  } catch (error) {
+    // The transaction is applied, so the call must not fail for an ACL that hides the znode.
+    if (hasCode(error, 'NOAUTH')) return { path, zxid: lastZxid, sessionId };
+    throw error;
+  }
 }
 
 /** Null if this session does not have the znode. The sync comes after anything still in flight. */
@@ -73,11 +84,14 @@ async function recover(
   zk: ZooKeeperClient,
   spec: ZnodeSpec,
   cause: unknown,
+  zxidBefore: bigint,
 ): Promise<Created | null> {
   const { path, data = null, acl } = spec;
   const find = async (): Promise<Created | null> => {
     const found = await fresh(zk, () => (spec.naming === 'sequential' ? numbered : own)(zk, path));
     if (found === null || spec.replaces !== true) return found;
+    // A client that has taken over a session may not have seen any zxid yet.
+    if (mayBeApplied(cause) && zxidBefore > 0n && found.zxid > zxidBefore) return found;
     await zk.setData(path, data);
     if (acl !== undefined) await zk.setACL(path, acl);
     return found;
@@ -107,7 +121,8 @@ async function numbered(zk: ZooKeeperClient, prefix: string): Promise<Created | 
 
 async function own(zk: ZooKeeperClient, path: string): Promise<Created | null> {
   const stat = await zk.exists(path);
-  return stat?.ephemeralOwner === zk.sessionId ? { path, stat } : null;
+  const { sessionId } = zk;
+  return stat?.ephemeralOwner === sessionId ? { path, zxid: stat.czxid, sessionId } : null;
 }
 
 /** For `catch`: null if the client has ended, and its ephemerals with it. */
