@@ -157,7 +157,13 @@ row('an item is acknowledged only while it is held', async ({ world, one, two })
     world.drill.start();
   });
   await assert.rejects(stopped, { name: 'HoldLostError' });
-  assert.equal(await z.withItem(two.zk, '/q', text), 'a');
+  const purge = async (data: Uint8Array | null): Promise<void> => {
+    assert.equal(text(data), 'a');
+    await z.deleteRecursive(two.zk, '/q/entries');
+    await z.enqueue(two.zk, '/q', 'same name');
+  };
+  await z.withItem(two.zk, '/q', purge);
+  assert.equal(await z.withItem(two.zk, '/q', text), 'same name');
 });
 
 row('the last of overlapping writes wins', async ({ one, cutOff }) => {

@@ -8,6 +8,7 @@ import { checked } from '../client/arguments.ts';
 import type { ZooKeeperClient } from '../client/client.ts';
 import type { Data } from '../client/client-options.ts';
 import { isZooKeeperError, refusal } from '../client/errors.ts';
+import type { MultiOp } from '../client/operations.ts';
 import { whole } from '../session/value-rules.ts';
 import { Backlog, isItem, type Item } from './backlog.ts';
 import { Contention } from './contention.ts';
@@ -163,10 +164,13 @@ async function markTaken(
 function claimOf(zk: ZooKeeperClient, znode: OwnedZnode, item: Item, forget: () => void): Claim {
   const what = `the item "${item.path}"`;
   const hold = holdOf(zk, znode, what);
+  // After a purge of the queue the name may be another item's.
+  const deletion = async (): Promise<readonly MultiOp[]> =>
+    (await exists(zk, item)) ? [{ op: 'delete', path: item.path }] : [];
   const acknowledge = async (): Promise<void> => {
     if (znode.isReleased) throw new HoldLostError(`Lost ${what}: it was released`);
     const lossBefore = znode.loss;
-    const removal = znode.release([{ op: 'delete', path: item.path }]).catch(nullIfMissing);
+    const removal = znode.release(deletion).catch(nullIfMissing);
     const [isApplied] = await Promise.all([removal, hold.release().catch(ignore)]);
     // The reply may have been lost. While the session lived, nobody else could claim the item.
     if (isApplied === true || (lossBefore === null && (await isGone(zk, znode, item)))) {
@@ -179,8 +183,12 @@ function claimOf(zk: ZooKeeperClient, znode: OwnedZnode, item: Item, forget: () 
   return { ...hold, data: item.data, ack: () => (acknowledged ??= acknowledge()) };
 }
 
+async function exists(zk: ZooKeeperClient, { path, stat }: Item): Promise<boolean> {
+  return (await zk.exists(path))?.czxid === stat.czxid;
+}
+
 async function isGone(zk: ZooKeeperClient, znode: OwnedZnode, item: Item): Promise<boolean> {
   const look = async (): Promise<boolean> =>
-    (await fresh(zk, () => zk.exists(item.path))) === null && zk.sessionId === znode.sessionId;
+    !(await fresh(zk, () => exists(zk, item))) && zk.sessionId === znode.sessionId;
   return (await whileSessionLasts(zk, insist(zk, look).catch(nullIfOver))) === true;
 }

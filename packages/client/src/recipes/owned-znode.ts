@@ -20,6 +20,10 @@ const ownersOf = perClient<OwnedZnode>();
 export const DELETED = 'its znode was deleted';
 export const REPLACED = 'a later call of this client has replaced it';
 
+/** Asked anew for each attempt. */
+type Ops = () => Promise<readonly MultiOp[]>;
+const noOps: Ops = () => Promise.resolve([]);
+
 export class OwnedZnode {
   readonly path: string;
   readonly name: string;
@@ -91,20 +95,20 @@ export class OwnedZnode {
    * the result is false and the deletion goes on in the background.
    * @throws NOAUTH; the error of one of `ops`, after the znode was deleted without them
    */
-  async release(ops: readonly MultiOp[] = []): Promise<boolean> {
+  async release(ops: Ops = noOps): Promise<boolean> {
     this.#listeners.clear();
     this.#deletion ??= this.#delete(ops).finally(() => this.#lose(DELETED));
     return (await whileSessionLasts(this.#zk, this.#deletion)) === true;
   }
 
-  async #delete(ops: readonly MultiOp[]): Promise<boolean> {
+  async #delete(ops: Ops): Promise<boolean> {
     const zk = this.#zk;
     const remove = async (): Promise<boolean> => {
       try {
         return await insist(zk, () => this.#attempt(ops));
       } catch (error) {
         if (!isZooKeeperError(error) || error.opIndex <= 0) throw error;
-        await insist(zk, () => this.#attempt([]));
+        await insist(zk, () => this.#attempt(noOps));
         throw error;
       }
     };
@@ -112,9 +116,10 @@ export class OwnedZnode {
     return (await deletion.catch(nullIfOver)) === true;
   }
 
-  async #attempt(ops: readonly MultiOp[]): Promise<boolean> {
+  async #attempt(opsNow: Ops): Promise<boolean> {
     const { path } = this;
     const zk = this.#zk;
+    const ops = opsNow === noOps || this.#loss !== null ? [] : await opsNow();
     if (this.#isShared && this.#loss === null) {
       // A delete cannot name a czxid, so this is as close as the protocol gets.
       const stat = await fresh(zk, () => zk.exists(path));

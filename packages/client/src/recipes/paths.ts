@@ -67,7 +67,9 @@ export async function withParent<T>(
 }
 
 async function ensure(zk: ZooKeeperClient, path: string, mode: EnsurePathOptions): Promise<void> {
-  const create = () => steady(zk, () => zk.create(path, null, mode), mode.signal);
+  // A chroot that vanished would break every other call of the client.
+  const own = path === '/' ? { ...mode, container: false } : mode;
+  const create = () => steady(zk, () => zk.create(path, null, own), mode.signal);
   try {
     await (path === '/' ? create() : withParent(zk, parentOf(path), mode, create));
   } catch (error) {
