@@ -59,6 +59,31 @@ async function fill(root: string, names: readonly string[]): Promise<Map<string,
   return new Map(names.map((name) => [name, name]));
 }
 
+for (const command of [copy, move]) {
+  it(`${command.name} --mirror deletes nothing whenever a move overtakes it`, async () => {
+    for (let step = 0, hasStruck = true; hasStruck; step++) {
+      const [from, to] = [`/from${++count}`, `/to${count}`];
+      await Promise.all([fill(from, NAMES), fill(to, NAMES)]);
+      let left = step;
+      const session = hooked(async () => {
+        if (left-- === 0) await move(at(from), at(to), { mirror: true }, progress, silent);
+      });
+      await command(at(from, session), at(to), { mirror: true }, progress, silent).catch(silent);
+      assert.equal(await client.getAllChildrenNumber(to), NAMES.length, `at request ${step}`);
+      hasStruck = left < 0;
+    }
+  });
+}
+
+it('an interrupted move is not resumed with another target', async () => {
+  await fill('/typo', NAMES);
+  const killed = hooked(async () => {
+    if ((await client.exists('/typo/zabra-moving')) !== null) throw new Error('killed');
+  });
+  await assert.rejects(move(at('/typo', killed), at('/people'), {}, progress, silent), /killed/);
+  await assert.rejects(move(at('/typo'), at('/staff'), {}, progress, silent), /to "\/people"/);
+});
+
 const WRITE = fc.record({ step: fc.nat(120), name: fc.constantFrom(...NAMES, 'a/new', 'new') });
 const RUN = fc.record({ killedAt: fc.nat(120), writes: fc.array(WRITE, { maxLength: 4 }) });
 

@@ -4,6 +4,7 @@
  * is incomplete, so a repeated `--mirror` must not delete what it lacks.
  */
 
+import { getText } from '@zabra/client';
 import type { Progress } from '../progress.ts';
 import { hasCode } from './failure.ts';
 import {
@@ -27,6 +28,8 @@ import {
 import type { CopyFlags, Say, Target } from './writing.ts';
 import { pathAt, type Subtree, type Znode } from './znode.ts';
 
+const MARKER_TEXT = 'zabra tree mv was interrupted here; run it again with the target ';
+
 interface Copied {
   readonly path: string;
   readonly version: number;
@@ -47,20 +50,21 @@ export async function move(
   await refuseMovingAncestor(from);
   /** Where deleting began. */
   let sinceZxid: bigint | null = null;
-  const source = sparingCopies(whole, to, () => sinceZxid);
+  const source = { ...sparingCopies(whole, to, () => sinceZxid), live: from };
   await withAttempts([from, to], async () => {
     await client.sync();
     // The reply to the last delete was lost.
     if (sinceZxid !== null && (await client.exists(from.root)) === null) return;
     const found = await client.exists(marker);
     const isResumed = found !== null;
+    if (isResumed) await refuseOtherTarget(from, marker, to);
     if (isResumed && sinceZxid === null)
       say('Resuming an interrupted move; nothing is deleted at the target\n');
     sinceZxid ??= found?.czxid ?? null;
     const mirror = sinceZxid === null && flags.mirror === true;
     await copyOnce(source, to, { ...flags, mirror }, progress, say);
     if (flags.dryRun === true) return;
-    const isMarked = isResumed || (await mark(from, marker, flags));
+    const isMarked = isResumed || (await mark(from, marker, to, flags));
     sinceZxid ??= client.lastZxid;
     const { version } = await deleteCopied(from, source, to, flags, progress);
     const root = from.root === '/' ? [] : [{ op: 'delete', path: from.root, version } as const];
@@ -107,10 +111,23 @@ async function refuseUnmovable(source: Subtree, { signal }: Progress): Promise<v
   }
 }
 
+/** Only the path is compared: one ensemble has many addresses. */
+async function refuseOtherTarget(from: Target, marker: string, to: Target): Promise<void> {
+  const text = (await getText(from.tree.client, marker)) ?? '';
+  if (!text.startsWith(MARKER_TEXT) || text === MARKER_TEXT + to.root) return;
+  const reason = `an interrupted move took a part of it to "${text.slice(MARKER_TEXT.length)}"`;
+  throw new Error(`Cannot move "${from.root}": ${reason}. Finish that move first`);
+}
+
 /** False if the ACL does not allow it and the move is safe without. */
-async function mark({ tree }: Target, marker: string, { mirror }: CopyFlags): Promise<boolean> {
+async function mark(
+  { tree }: Target,
+  marker: string,
+  to: Target,
+  { mirror }: CopyFlags,
+): Promise<boolean> {
   try {
-    await tree.client.create(marker, 'zabra tree mv was interrupted here; run it again');
+    await tree.client.create(marker, MARKER_TEXT + to.root);
     return true;
   } catch (error) {
     if (mirror !== true && hasCode(error, 'NOAUTH')) return false;

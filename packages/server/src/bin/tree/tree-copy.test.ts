@@ -61,6 +61,7 @@ describe('TreeCopy', () => {
           meanwhileAcl: [{ scheme: 'auth', id: '', perms: 31 }],
           isMirror: false,
           counterLimit: 100,
+          confirm: () => Promise.resolve(),
           progress,
         };
         for (const left of [first, second]) {

@@ -28,9 +28,16 @@ export interface CopyOptions {
   readonly meanwhileAcl: readonly Acl[];
   /** What only the target has is deleted. */
   readonly isMirror: boolean;
+  /** Throws unless these source znodes are the ones that were read, and none is being moved. */
+  readonly confirm: (znodes: readonly ReadZnode[]) => Promise<void>;
   /** The most that one sequence counter is raised by; null: none is raised. */
   readonly counterLimit: number | null;
   readonly progress: Progress;
+}
+
+export interface ReadZnode {
+  readonly path: string;
+  readonly czxid: bigint | undefined;
 }
 
 export interface Copied {
@@ -55,6 +62,8 @@ interface Place {
   readonly isHeldBack: boolean;
   createdBelow: number;
   hasEphemeralBelow: boolean;
+  /** The source's children, once it is confirmed that no move has taken any of the others. */
+  confirmed: ReadonlySet<string> | null;
 }
 
 const OPEN_KEY = aclKey(OPEN_ACL_UNSAFE);
@@ -115,7 +124,22 @@ export class TreeCopy {
     }
     if (from !== null && present !== null) await this.#change(path, from, present);
     else if (from !== null) await this.#create(path, from);
-    else if (present !== null && this.#options.isMirror) this.#enter(path, null, present);
+    else if (present !== null && this.#options.isMirror) {
+      await this.#confirmAbsence(path);
+      this.#enter(path, null, present);
+    }
+  }
+
+  /** A move may have overtaken this copy. Then the target has the only copy of the znode. */
+  async #confirmAbsence(path: string): Promise<void> {
+    const { parent, all } = this.#above;
+    if (parent === undefined || parent.from === null) return;
+    if (parent.confirmed?.has(path.slice(parent.path.length + 1)) === false) return;
+    const { from, confirm } = this.#options;
+    await confirm(
+      all.map((one) => ({ path: pathAt(from.root, one.path), czxid: one.from?.czxid })),
+    );
+    parent.confirmed ??= new Set(parent.from.children);
   }
 
   async #create(path: string, from: Znode): Promise<void> {
@@ -156,7 +180,15 @@ export class TreeCopy {
   }
 
   #enter(path: string, from: Znode | null, to: Znode | null, isHeldBack = false): void {
-    this.#above.enter({ path, from, to, isHeldBack, createdBelow: 0, hasEphemeralBelow: false });
+    this.#above.enter({
+      path,
+      from,
+      to,
+      isHeldBack,
+      createdBelow: 0,
+      hasEphemeralBelow: false,
+      confirmed: null,
+    });
   }
 
   /** All below it is written. */

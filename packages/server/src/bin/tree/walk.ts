@@ -128,6 +128,11 @@ export class Ancestors<T extends { readonly path: string }> {
     return this.#open.at(-1);
   }
 
+  /** The highest first. */
+  get all(): readonly T[] {
+    return this.#open;
+  }
+
   enter(znode: T): void {
     this.#open.push(znode);
   }

@@ -11,9 +11,9 @@ import { movingError, MOVING_NAME, SYSTEM_NAME, withoutSystemZnode } from './com
 import { LiveTree } from './live-tree.ts';
 import { Rehearsal } from './rehearsal.ts';
 import { isSameEnsemble } from './same-ensemble.ts';
-import { type Copied, TreeCopy } from './tree-copy.ts';
+import { type Copied, type ReadZnode, TreeCopy } from './tree-copy.ts';
 import { TreeWriter } from './tree-writer.ts';
-import type { Subtree } from './znode.ts';
+import { pathAt, type Subtree } from './znode.ts';
 
 export type Say = (text: string) => void;
 export type Target = Subtree & { readonly tree: LiveTree };
@@ -71,12 +71,14 @@ export async function copy(
     const replaces = flags.mirror === true || (await to.tree.read([to.root]))[0] !== null;
     if (replaces) await refuseMovingAncestor(from as Target);
   }
-  await withAttempts([to], () => copyOnce(withoutSystemZnode(from), to, flags, progress, say));
+  const live = from.tree instanceof LiveTree ? (from as Target) : null;
+  const source = { ...withoutSystemZnode(from), live };
+  await withAttempts([to], () => copyOnce(source, to, flags, progress, say));
 }
 
-/** Rejects unless the target is a complete copy afterwards. */
+/** Rejects unless the target is a complete copy afterwards. `live`: the servers behind `from`. */
 export async function copyOnce(
-  from: Subtree,
+  from: Subtree & { readonly live: Target | null },
   to: Target,
   flags: CopyFlags,
   progress: Progress,
@@ -95,6 +97,7 @@ export async function copyOnce(
     target: dryRun ? new Rehearsal((line) => (brief ? undefined : say(`${line}\n`))) : writer,
     meanwhileAcl: hasIdentity ? CREATOR_ALL_ACL : OPEN_ACL_UNSAFE,
     isMirror: mirror,
+    confirm: async (znodes) => (from.live === null ? undefined : await confirm(from.live, znodes)),
     counterLimit: counters ? (flags.counterLimit ?? COUNTER_LIMIT_DEFAULT) : null,
     progress,
   });
@@ -120,6 +123,18 @@ async function checkSource(from: Subtree, to: Target): Promise<void> {
     return refuse('it does not exist, or is ephemeral');
   if (to.root === '/' && root.children.includes(SYSTEM_NAME)) {
     refuse(`its child "${SYSTEM_NAME}" would replace the servers' own. Copy to another path`);
+  }
+}
+
+/** A move deletes its marker together with its root, so the markers are looked for first. */
+async function confirm(source: Target, znodes: readonly ReadZnode[]): Promise<void> {
+  const { client } = source.tree;
+  await refuseMovingAncestor(source);
+  const markers = znodes.map(({ path }) => client.exists(pathAt(path, `/${MOVING_NAME}`)));
+  const stats = await Promise.all([...markers, ...znodes.map(({ path }) => client.exists(path))]);
+  for (const [index, { path, czxid }] of znodes.entries()) {
+    if (stats[index] !== null) throw movingError(path);
+    if (stats[znodes.length + index]?.czxid !== czxid) throw new ChangedError(path);
   }
 }
 
