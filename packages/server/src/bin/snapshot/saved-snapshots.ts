@@ -49,17 +49,34 @@ function whyNotNewest(
   if (nested !== undefined) return `it has the save "${chosen.name}" and the backup "${nested}"`;
   const intact = others.filter(({ fault }) => fault === null);
   if (intact.length === 0) return null;
-  const lastWriteIn = ({ name }: CheckedSnapshot): Write =>
-    lastWrite(readSnapshotFile(path.join(directory, name)).tree);
-  const own = lastWriteIn(chosen);
-  // In one history a lower zxid is never later. The zxids of a rebuilt ensemble start again.
+  const treeOf = ({ name }: CheckedSnapshot): DataTree =>
+    readSnapshotFile(path.join(directory, name)).tree;
+  const tree = treeOf(chosen);
+  const own = lastWrite(tree);
+  // Later data may have been deleted since, or the zxids have started again in a rebuilt ensemble.
   const later = intact.find((other) => {
-    const { zxid, timeMs } = lastWriteIn(other);
-    return zxid <= own.zxid && timeMs > own.timeMs;
+    const otherTree = treeOf(other);
+    const { zxid, timeMs } = lastWrite(otherTree);
+    if (timeMs <= own.timeMs) return false;
+    return zxid <= own.zxid || !descends(tree, otherTree, other.heldZxid);
   });
   if (later === undefined) return null;
   const reason = `"${later.name}" has later data, of another history`;
   return `"${chosen.name}" has the highest zxid, but ${reason}`;
+}
+
+/** In one history, each znode that was created up to that zxid is in the earlier tree too. */
+function descends({ nodes }: DataTree, { nodes: earlier }: DataTree, zxid: number): boolean {
+  const times = new Map<number, number>();
+  earlier.forEachInSubtree(earlier.root, (ref) => {
+    times.set(earlier.czxid(ref), earlier.ctimeMs(ref));
+  });
+  let isKnown = true;
+  nodes.forEachInSubtree(nodes.root, (ref) => {
+    const czxid = nodes.czxid(ref);
+    if (czxid > 0 && czxid <= zxid) isKnown &&= times.get(czxid) === nodes.ctimeMs(ref);
+  });
+  return isKnown;
 }
 
 interface Write {

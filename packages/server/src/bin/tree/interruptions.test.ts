@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { after, before, it } from 'node:test';
-import { connect, type ZooKeeperClient } from '@zabra/client';
+import { connect, deleteRecursive, type ZooKeeperClient } from '@zabra/client';
 import fc from 'fast-check';
 import { startServers, type TestServers } from '../../testing/index.ts';
 import { Progress } from '../progress.ts';
@@ -82,6 +82,16 @@ it('an interrupted move is not resumed with another target', async () => {
   });
   await assert.rejects(move(at('/typo', killed), at('/people'), {}, progress, silent), /killed/);
   await assert.rejects(move(at('/typo'), at('/staff'), {}, progress, silent), /to "\/people"/);
+  await deleteRecursive(client, '/people');
+  await assert.rejects(move(at('/typo'), at('/people'), {}, progress, silent), /other servers/);
+});
+
+it('a source that cannot have a marker is not mirrored', async () => {
+  await Promise.all([fill('/unmarked', ['a']), fill('/only', ['a', 'moved'])]);
+  await client.setACL('/unmarked', [{ scheme: 'world', id: 'anyone', perms: 27 }]);
+  const mirroring = move(at('/unmarked'), at('/only'), { mirror: true }, progress, silent);
+  await assert.rejects(mirroring, /Omit --mirror/);
+  assert.equal(await client.getAllChildrenNumber('/only'), 2);
 });
 
 const WRITE = fc.record({ step: fc.nat(120), name: fc.constantFrom(...NAMES, 'a/new', 'new') });

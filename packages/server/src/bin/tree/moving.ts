@@ -62,9 +62,11 @@ export async function move(
       say('Resuming an interrupted move; nothing is deleted at the target\n');
     sinceZxid ??= found?.czxid ?? null;
     const mirror = sinceZxid === null && flags.mirror === true;
+    if (mirror) await refuseUnmarkable(from, marker);
     await copyOnce(source, to, { ...flags, mirror }, progress, say);
     if (flags.dryRun === true) return;
     const isMarked = isResumed || (await mark(from, marker, to, flags));
+    if (!isMarked) say(`Cannot create "${marker}". If this move stops, do not mirror its source\n`);
     sinceZxid ??= client.lastZxid;
     const { version } = await deleteCopied(from, source, to, flags, progress);
     const root = from.root === '/' ? [] : [{ op: 'delete', path: from.root, version } as const];
@@ -111,12 +113,23 @@ async function refuseUnmovable(source: Subtree, { signal }: Progress): Promise<v
   }
 }
 
-/** Only the path is compared: one ensemble has many addresses. */
+/** The marker names only the path: one ensemble has many addresses. */
 async function refuseOtherTarget(from: Target, marker: string, to: Target): Promise<void> {
   const text = (await getText(from.tree.client, marker)) ?? '';
-  if (!text.startsWith(MARKER_TEXT) || text === MARKER_TEXT + to.root) return;
-  const reason = `an interrupted move took a part of it to "${text.slice(MARKER_TEXT.length)}"`;
+  const isSamePath = !text.startsWith(MARKER_TEXT) || text === MARKER_TEXT + to.root;
+  if (isSamePath && (await to.tree.client.exists(to.root)) !== null) return;
+  const target = isSamePath ? 'other servers' : `"${text.slice(MARKER_TEXT.length)}"`;
+  const reason = `an interrupted move took a part of it to ${target}`;
   throw new Error(`Cannot move "${from.root}": ${reason}. Finish that move first`);
+}
+
+/** An earlier move may have deleted without a marker. The transaction fails either way. */
+async function refuseUnmarkable({ tree, root }: Target, marker: string): Promise<void> {
+  const create = { op: 'create', path: marker } as const;
+  const error = await tree.client.multi([create, create]).catch((reason: unknown) => reason);
+  if (hasCode(error, 'NODEEXISTS')) return;
+  if (!hasCode(error, 'NOAUTH')) throw error;
+  throw new Error(`Cannot mirror "${root}": its ACL forbids "${marker}". Omit --mirror`);
 }
 
 /** False if the ACL does not allow it and the move is safe without. */
