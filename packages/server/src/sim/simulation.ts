@@ -172,9 +172,10 @@ class Simulation {
     const ensemble = this.#ensemble;
     this.#waitFor(REPAIR, () => this.#damager.injuredSids.length === 0 && this.#hasLeader());
     if (!this.#plan.diverges) return null;
-    // A paused member of an earlier epoch may need a snapshot. It would copy a wrong leader and
-    // could not testify. That is a second fault, with its own case in `divergence.test.ts`.
-    const epochs = () => new Set(ensemble.statuses().map(({ currentEpoch }) => currentEpoch));
+    // A paused or restarting member may need a snapshot. It would copy a wrong leader and could
+    // not testify. That is a second fault, with its own case in `divergence.test.ts`.
+    const epochs = () =>
+      new Set(ensemble.servers.map(({ machine }) => machine?.status().currentEpoch));
     this.#waitFor(REPAIR, () => this.#hasLeader() && epochs().size === 1);
     const leader = ensemble.servers.find(({ machine }) => machine?.status().role === 'leader');
     const other = this.#prng.pick(ensemble.servers);
