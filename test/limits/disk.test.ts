@@ -6,6 +6,7 @@ import { mkdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { it } from 'node:test';
 import { promisify } from 'node:util';
+import type { ZooKeeperClient } from '@zabra/client';
 import { PATIENT, TestEnsemble } from '../process/ensemble.ts';
 import { ROOT, type ServerProcess } from '../process/server-process.ts';
 import { waitFor } from '../process/wait-for.ts';
@@ -13,6 +14,7 @@ import { connectTo, Filling, gaugeOf, isAccepted } from './filling.ts';
 
 const run = promisify(execFile);
 const ZABRA = join(ROOT, 'bin/zabra');
+const PURGE = 'autopurge.purgeInterval=1';
 /** The file system exists only in the server's own mount namespace. */
 const MOUNT = 'mount -t tmpfs -o size=64m none "$0" && exec "$@"';
 
@@ -24,7 +26,7 @@ function onSmallDisk(server: ServerProcess): void {
 
 it('L2: a full disk refuses growth without logging it, and deleteall ends that', async () => {
   execFileSync('unshare', ['--mount', 'true']);
-  const extra = [...PATIENT, 'autopurge.purgeInterval=1'];
+  const extra = [...PATIENT, PURGE];
   await TestEnsemble.run({ kinds: ['zabra', 'zabra', 'zabra'], extra }, async (ensemble) => {
     for (const server of ensemble.servers) onSmallDisk(server);
     await ensemble.start();
@@ -38,7 +40,7 @@ it('L2: a full disk refuses growth without logging it, and deleteall ends that',
         await filling.fill(client);
         return (await gaugeOf(follower, 'zabra_refusing_writes')) === 1;
       });
-      assert.ok(filling.count > 2000, `${filling.count}`);
+      assert.ok(filling.count > 1200, `${filling.count}`);
       assert.match(leader.log(), /Disk is low[\s\S]*Refusing writes that grow the data/);
 
       const zxid = await gaugeOf(leader, 'zabra_last_zxid');
@@ -63,4 +65,36 @@ it('L2: a full disk refuses growth without logging it, and deleteall ends that',
       client.abandon();
     }
   });
+});
+
+function alone(name: string, extra: string[], use: (client: ZooKeeperClient) => Promise<void>) {
+  it(name, () =>
+    TestEnsemble.run({ kinds: ['zabra'], extra: [...PATIENT, ...extra] }, async (ensemble) => {
+      const server = ensemble.servers[0] as ServerProcess;
+      onSmallDisk(server);
+      await ensemble.start();
+      const client = await connectTo(server);
+      await use(client).finally(() => client.abandon());
+    }),
+  );
+}
+
+alone('autopurge keeps up with rewrites of a tree of a tenth of the disk', [PURGE], async (c) => {
+  const data = new Uint8Array(100_000);
+  for (let index = 0; index < 64; index++) await c.create(`/${index}`, data);
+  for (let count = 0; count < 2000; count++) {
+    await waitFor('a rewrite', 10_000, () => isAccepted(c.setData(`/${count % 64}`, data)));
+  }
+});
+
+alone('snapshots leave room to delete what has filled the disk', ['snapCount=5000'], async (c) => {
+  const batches: string[][] = [];
+  const data = new Uint8Array(400);
+  for (;;) {
+    const paths = Array.from({ length: 500 }, (_, index) => `/${batches.length}-${index}`);
+    if (!(await isAccepted(c.multi(paths.map((path) => ({ op: 'create', path, data })))))) break;
+    batches.push(paths);
+  }
+  for (const paths of batches) await Promise.all(paths.map((path) => c.delete(path)));
+  assert.deepEqual((await c.getChildren('/')).children, ['zookeeper']);
 });

@@ -5,15 +5,19 @@
  */
 
 import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { it, type TestContext } from 'node:test';
+import { promisify } from 'node:util';
 import type { ZooKeeperClient } from '@zabra/client';
 import { PATIENT, TestEnsemble } from '../process/ensemble.ts';
-import type { ServerProcess } from '../process/server-process.ts';
+import { ROOT, type ServerProcess } from '../process/server-process.ts';
 import { waitFor } from '../process/wait-for.ts';
 import { connectTo, Filling, fillWithWatches, gaugeOf, isAccepted } from './filling.ts';
 import { MemoryGroup } from './memory-group.ts';
 
+const execute = promisify(execFile);
 const MIB = 1 << 20;
 const LIMIT_MIB = Number(process.env['ZABRA_LIMIT_MIB'] ?? 192);
 const PATIENCE_MS = 180_000;
@@ -175,4 +179,26 @@ trial('greedy readers are disconnected before a full member is killed', async (t
     assert.equal(results.at(-1)?.status, 'rejected');
   });
   t.checkAlive('greedy readers');
+});
+
+trial('one parent that has filled the memory can be listed and emptied', async (t) => {
+  await t.withClient(async (client) => {
+    await client.create('/queue');
+    const item = { op: 'create', path: '/queue/'.padEnd(50, 'n'), sequential: true } as const;
+    while (await isAccepted(client.multi(Array.from({ length: 1000 }, () => item))));
+    const lists = Array.from({ length: 20 }, async () => {
+      const consumer = await connectTo(t.servers[0] as ServerProcess);
+      await consumer.create('/queue/e', '', { ephemeral: true, sequential: true });
+      await consumer.getChildren('/queue').catch(() => undefined);
+      await consumer.close().catch(() => undefined);
+    });
+    await Promise.allSettled(lists);
+  });
+  t.checkAlive('readers of a changing list');
+  const server = `127.0.0.1:${t.servers[0]?.clientPort}`;
+  await execute(join(ROOT, 'bin/zabra'), ['shell', '-server', server, 'deleteall', '/queue']);
+  await t.withClient((client) =>
+    waitFor('a write', 5000, () => isAccepted(client.create('/again', ''))),
+  );
+  t.checkAlive('deleteall');
 });

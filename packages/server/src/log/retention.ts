@@ -29,19 +29,21 @@ const NOTHING: PurgePlan = { snapshotNames: [], segmentNames: [] };
 /**
  * The snapshot of `wholeZxid` is known to be whole, so it stays with its log files, also if it is
  * older than those that the count keeps. Log files from `heldZxid` on stay in any case.
+ * `isTight`: a log file that ends exactly at the oldest snapshot goes too. Apache keeps it.
  */
 export function planPurge(
   reader: DiskReader,
   retainCount: number,
   wholeZxid: number,
   heldZxid = ZXID_MAX,
+  isTight = false,
 ): PurgePlan {
   const { logNames, snapNames, snapshots, segments } = surveyDirectories(reader);
   const count = Math.max(RETAIN_COUNT_MIN, retainCount);
   const oldestCounted = plausibleSnapshots(reader, snapshots, count).at(-1);
   if (oldestCounted === undefined) return NOTHING;
   const keptZxid = Math.min(oldestCounted.zxid, wholeZxid);
-  const firstNeeded = segments.findLast(({ zxid }) => zxid <= keptZxid);
+  const firstNeeded = segments.findLast(({ zxid }) => zxid <= keptZxid + Number(isTight));
   return {
     snapshotNames: snapNames.filter(
       (name) => isSnapshotName(name) && zxidOfSnapshotName(name) < keptZxid,

@@ -176,7 +176,7 @@ export class StorageWork {
     return true;
   }
 
-  purge(retainCount: number): void {
+  purge(retainCount: number, isTight: boolean): void {
     const { port, log } = this.#parts;
     if (this.#purgesPending > 0 || this.isTruncating || this.#installation !== null) return;
     // A purge counts damaged snapshots as good ones.
@@ -186,6 +186,7 @@ export class StorageWork {
       retainCount,
       this.snapshotZxid,
       this.#history.heldZxid,
+      isTight,
     );
     for (const name of [...snapshotNames, ...segmentNames])
       log('info', 'Purge', `Removing ${name}`);

@@ -344,8 +344,8 @@ export class Storage {
   }
 
   /** autopurge: keeps the `retainCount` newest snapshots and the log files they need. */
-  purge(retainCount: number): void {
-    if (this.#sink === null && this.damage === null) this.#work.purge(retainCount);
+  purge(retainCount: number, isTight = false): void {
+    if (this.#sink === null && this.damage === null) this.#work.purge(retainCount, isTight);
   }
 
   /** Completion of a disk request; tokens of storage count up from 1. */

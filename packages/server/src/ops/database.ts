@@ -20,6 +20,8 @@ import { WatchEvents } from './watch-events.ts';
 /** In a snapshot: two lengths, the ACL's id and the Stat of a znode; a session's id and timeout. */
 const ZNODE_SNAPSHOT_BYTES = 76;
 const SESSION_SNAPSHOT_BYTES = 12;
+/** With a path of 130 bytes. */
+const DELETE_LOG_BYTES = 200;
 /** On the heap, approximately: the objects of a session and of an ACL entry, and an ACL's text. */
 const SESSION_BYTES = 400;
 const ACL_ENTRY_BYTES = 200;
@@ -37,6 +39,8 @@ export class Database {
   onEphemeralGone: ((ownerHi: number, ownerLo: number, path: string) => void) | null = null;
   /** Whether memory allows so many more watches, whose paths have so many bytes together. */
   admitsWatches: (watcherId: number, pathBytes: number, count: number) => boolean = () => true;
+  /** Whether memory allows an encoded child list of that size. */
+  admitsList: (bytes: number) => boolean = () => true;
   /** A write has reached a limit. `kind` is a constant; `subject` tells warnings of it apart. */
   onLimit: ((kind: string, subject: string, message: string) => void) | null = null;
   /** A hard quota has refused a write. */
@@ -75,6 +79,11 @@ export class Database {
     const { nodes, acls } = this.tree;
     const treeBytes = nodes.contentBytes + nodes.count * ZNODE_SNAPSHOT_BYTES + acls.textBytes;
     return treeBytes + this.sessions.size * SESSION_SNAPSHOT_BYTES;
+  }
+
+  /** What the deletion of all znodes, one by one, would add to the log, approximately. */
+  get deletionBytes(): number {
+    return Math.min(this.snapshotBytes, this.tree.nodes.count * DELETE_LOG_BYTES);
   }
 
   /** Others in place of the present ones, of which the tree may not be used any more. */

@@ -24,7 +24,7 @@ function readFiltered(c: ReadContext, w: JuteWriter): number {
   if (code !== ErrorCode.OK) return code;
   if (watches) c.watch(WatchMode.CHILD);
   writeNames(c, listType, w);
-  return ErrorCode.OK;
+  return c.isTooLong(w) ? ErrorCode.MARSHALLINGERROR : ErrorCode.OK;
 }
 
 function readWithData(c: ReadContext, w: JuteWriter): number {
@@ -56,7 +56,8 @@ function locate(c: ReadContext, listType: number, asksChildren: boolean): number
   const code = c.locate(PERMISSION.perms);
   if (code !== ErrorCode.OK) return code;
   if (listType > ListType.EPHEMERAL_ONLY) return ErrorCode.MARSHALLINGERROR;
-  return asksChildren ? checkChildren(c) : ErrorCode.OK;
+  const refusal = asksChildren ? checkChildren(c) : ErrorCode.OK;
+  return refusal === ErrorCode.OK && listType === ListType.ALL ? c.prepareChildren() : refusal;
 }
 
 function checkChildren(c: ReadContext): number {
@@ -85,7 +86,7 @@ function writeNames(c: ReadContext, listType: number, w: JuteWriter): number {
     count = 0;
     const countOffset = w.reserve(4);
     forEachListed(c, listType, (ref) => {
-      nodes.writeName(ref, w);
+      if (!c.isTooLong(w)) nodes.writeName(ref, w);
       count++;
     });
     w.patchInt(countOffset, count);

@@ -17,7 +17,7 @@ const PERMISSION: Permission = { perms: Perms.READ, on: 'znode' };
 function readNames(c: ReadContext, w: JuteWriter): number {
   c.readPath();
   const watches = c.reader.bool();
-  const code = c.locate(PERMISSION.perms);
+  const code = c.locate(PERMISSION.perms) || c.prepareChildren();
   if (code !== ErrorCode.OK) return code;
   if (watches) c.watch(WatchMode.CHILD);
   c.writeChildren(w);

@@ -9,8 +9,9 @@ import {
   ErrorCode,
   JUTE_BYTES_MAX_DEFAULT,
   JuteReader,
-  type JuteWriter,
+  JuteWriter,
   OpCode,
+  printable,
   utf8Decode,
 } from '@zabra/protocol';
 import { CACHED_CHILDREN_MIN } from '../tree/child-lists.ts';
@@ -21,6 +22,9 @@ import type { Watcher } from './watcher.ts';
 
 /** A shorter list is copied faster than the network takes a separate piece. */
 const SHARED_BYTES_MIN = 16 * 1024;
+/** Their replies are not measured in the writer and taken back, as that of a multiRead is. */
+const SHARING: readonly number[] = [OpCode.getChildren, OpCode.getChildren2, OpCode.filteredList];
+const LOGGED_PATH_LENGTH_MAX = 1024;
 
 const NO_REQUEST: OpRequest = {
   sessionHi: 0,
@@ -124,6 +128,31 @@ export class ReadContext {
     this.database.bulk.beforeVisits(count);
   }
 
+  /**
+   * Must precede `writeChildren`; returns an error if the list is too long to be sent. One that
+   * the ordinary buffers cannot hold is encoded at its exact size, and is never copied.
+   */
+  prepareChildren(): number {
+    const { database, ref } = this;
+    const { nodes, childLists } = database.tree;
+    const bytes = 4 + (nodes.large.listBytes.get(ref) ?? 0);
+    if (bytes > this.#replyBytesMax) {
+      const path = printable(nodes.path(ref), LOGGED_PATH_LENGTH_MAX);
+      const why = `its ${bytes} bytes exceed zabra.clientOutputBytesMax`;
+      database.onLimit?.('list', path, `Refusing the child list of "${path}": ${why}`);
+      return ErrorCode.MARSHALLINGERROR;
+    }
+    if (bytes <= database.replyRoomBytes) return ErrorCode.OK;
+    if (!SHARING.includes(this.request.opcode)) return ErrorCode.MARSHALLINGERROR;
+    if (childLists.find(ref) !== null) return ErrorCode.OK;
+    if (!database.admitsList(bytes)) return ErrorCode.OPERATIONTIMEOUT;
+    this.willVisit(nodes.childCount(ref));
+    const list = new JuteWriter(bytes);
+    nodes.writeChildren(ref, list);
+    childLists.keep(ref, list.buffer.subarray(0, list.position));
+    return ErrorCode.OK;
+  }
+
   /** Writes the names of the children of the znode found last. */
   writeChildren(w: JuteWriter): void {
     const { nodes, childLists } = this.database.tree;
@@ -140,10 +169,8 @@ export class ReadContext {
     if (isLong) childLists.add(this.ref, w.buffer, start, w.position);
   }
 
-  /** Not within a multiRead, which measures its reply in `w` and may take it back. */
   #share(w: JuteWriter, list: Uint8Array): boolean {
-    const { opcode } = this.request;
-    if (opcode !== OpCode.getChildren && opcode !== OpCode.getChildren2) return false;
+    if (!SHARING.includes(this.request.opcode)) return false;
     return list.length >= SHARED_BYTES_MIN && this.watcher?.share?.(w, list) === true;
   }
 

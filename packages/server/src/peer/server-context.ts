@@ -83,8 +83,9 @@ export class ServerContext {
     this.state = new ReplicatedState(stateOptions(config, seed.seed), seed.hashes);
     this.state.database.events.onFired = (type) => this.stats.onWatchFired(type);
     const { database } = this.state;
-    this.room = new Headroom(database, config, (...event) => this.log(...event));
+    this.room = new Headroom(database, config, seed.disk, (...event) => this.log(...event));
     database.admitsWatches = (id, bytes, count) => this.room.admitsWatches(id, bytes, count);
+    database.admitsList = (bytes) => this.room.admitsList(bytes);
     this.reader = seed.disk;
     this.hashes = seed.hashes;
     this.prng = new Prng(seed.seed);

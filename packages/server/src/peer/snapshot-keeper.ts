@@ -29,7 +29,8 @@ export class SnapshotKeeper {
   #retryAtMs = 0;
   #retryMs = RETRY_MS_MIN;
   #failedCount = 0;
-  #isWantedForRoom = false;
+  /** A snapshot for room is wanted, which must hold all of the closed log file; -1 for none. */
+  #roomZxid = -1;
   readonly #forRoom: RoomSnapshots;
   /** The newest snapshot at the last purge. */
   #purgedZxid = -1;
@@ -51,6 +52,7 @@ export class SnapshotKeeper {
   tick(isServing: boolean): void {
     const { disk, config, ready } = this.#server;
     if (this.#server.isLoading) return;
+    if (disk.maySnapshot) this.#server.room.disk.isWritingSnapshot = false;
     const isFirst = disk.snapshotZxid < 0;
     // While a role is undecided the state may hold what was never committed (scenario S2).
     if (this.#isWanted && (isFirst || isServing)) this.#start(isFirst);
@@ -60,28 +62,39 @@ export class SnapshotKeeper {
     if (this.#wishes.length > 0) this.#answer(isServing);
     const now = this.#server.nowMs();
     if (config.autopurgeIntervalMs <= 0) return;
-    const { level } = this.#server.room.disk;
-    if (isServing && this.#forRoom.isDue()) this.#isWantedForRoom = true;
-    if (now >= this.#purgeAtMs || (level !== Level.AMPLE && disk.snapshotZxid > this.#purgedZxid)) {
+    const isScarce = this.#server.room.disk.level !== Level.AMPLE;
+    if (isServing && this.#roomZxid < 0 && this.#forRoom.isDue()) {
+      disk.txnLog.roll();
+      this.#roomZxid = disk.lastLoggedZxid;
+    }
+    if (now >= this.#purgeAtMs || (isScarce && disk.snapshotZxid > this.#purgedZxid)) {
       this.#purgeAtMs = now + config.autopurgeIntervalMs;
       this.#purgedZxid = disk.snapshotZxid;
-      disk.purge(config.autopurgeRetainCount);
+      disk.purge(config.autopurgeRetainCount, isScarce);
     }
   }
 
   #start(isFirst: boolean): void {
     if (!isFirst && !this.#mayWrite()) return;
-    if (this.#isWantedForRoom) this.#server.disk.txnLog.roll();
-    this.#isWantedForRoom = false;
+    if (this.#isWantedForRoom) this.#roomZxid = -1;
+    const { room, state } = this.#server;
+    room.disk.onSnapshot(state.database.snapshotBytes);
     this.#server.startSnapshot();
+    room.measure();
   }
 
   /** A snapshot that fills the disk would make the next write to the log fail, which is fatal. */
   #mayWrite(): boolean {
     const server = this.#server;
     if (server.nowMs() < this.#retryAtMs && this.#wishes.length === 0) return false;
-    const { snapshotBytes } = server.state.database;
-    const lack = server.room.disk.whyNoSnapshot(snapshotBytes, server.disk.hasDamagedFiles);
+    const { snapshotBytes, deletionBytes } = server.state.database;
+    // Deleting is the remedy for a full disk. A snapshot for room has been judged by what it frees.
+    const logBytes = this.#isWantedForRoom ? 0 : deletionBytes;
+    const lack = server.room.disk.whyNoSnapshot(
+      snapshotBytes,
+      server.disk.hasDamagedFiles,
+      logBytes,
+    );
     server.stats.isSnapshotPostponed = lack !== null;
     if (lack === null) return true;
     server.log('error', 'Storage', `Cannot write a snapshot: ${lack}. It will be tried again`);
@@ -100,6 +113,10 @@ export class SnapshotKeeper {
     this.#retryAtMs = nowMs + this.#retryMs;
     this.#retryMs = Math.min(2 * this.#retryMs, RETRY_MS_MAX);
     this.#answer(false);
+  }
+
+  get #isWantedForRoom(): boolean {
+    return this.#roomZxid >= 0 && this.#server.state.lastProcessedZxid >= this.#roomZxid;
   }
 
   get #isWanted(): boolean {

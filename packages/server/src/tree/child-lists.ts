@@ -31,14 +31,19 @@ export class ChildLists {
 
   /** Keeps a copy of buffer[start, end), unless it exceeds the whole cache. */
   add(parent: number, buffer: Uint8Array, start: number, end: number): void {
-    const bytes = end - start + ENTRY_BYTES;
-    if (bytes > CHILD_LIST_BYTES_MAX) return;
+    if (end - start + ENTRY_BYTES > CHILD_LIST_BYTES_MAX) return;
+    this.keep(parent, copyBytes(buffer, start, end));
+  }
+
+  /** A list that exceeds the whole cache is kept alone, so that its readers share one copy. */
+  keep(parent: number, list: Uint8Array): void {
+    const bytes = list.length + ENTRY_BYTES;
     this.drop(parent);
     for (const oldest of this.#lists.keys()) {
       if (this.#bytes + bytes <= CHILD_LIST_BYTES_MAX) break;
       this.drop(oldest);
     }
-    this.#lists.set(parent, copyBytes(buffer, start, end));
+    this.#lists.set(parent, list);
     this.#bytes += bytes;
   }
 

@@ -37,6 +37,12 @@ export class LargeParents {
     this.#nodes = nodes;
   }
 
+  get longestListBytes(): number {
+    let longest = 0;
+    for (const bytes of this.listBytes.values()) longest = Math.max(longest, bytes);
+    return longest;
+  }
+
   /** `ref` is among the children of `parent` now. */
   onInserted(parent: number, ref: number): void {
     const nodes = this.#nodes;

@@ -202,8 +202,7 @@ export class Requests implements OrderClient {
     }
     const frame = connection.beginReply(pending.cxid);
     const { state, room } = this.#server;
-    if (room.isRefusing)
-      room.onOutcome(connection, result.code === ErrorCode.OK, pending.frameBytes);
+    if (room.isRefusing) room.onOutcome(connection, result.code, pending.frameBytes);
     // Whoever ordered it does not know a session that is local here, and says so in other words.
     const isLocalRefusal = pending.err !== ErrorCode.OK && result.type === OpCode.error;
     const code = isLocalRefusal

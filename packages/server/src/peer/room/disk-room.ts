@@ -1,6 +1,6 @@
 /**
  * DiskRoom: how much this server may still write. A failed write to the log ends the process, so it
- * keeps a reserve and room for one snapshot, and gives up the reserve step by step (ADR 33).
+ * keeps a reserve and room for snapshots, and gives up the reserve step by step (ADR 33).
  */
 
 import { Demand } from '../../ops/demand.ts';
@@ -11,6 +11,14 @@ const RESERVE_BYTES_MAX = 256 << 20;
 const RESERVE_PART = 1 / 20;
 /** A snapshot that repairs damage leaves only this much for the log. */
 const REPAIR_SPARE_BYTES = 1 << 20;
+/** A high `autopurge.snapRetainCount` must not make an almost empty disk count as full. */
+const KEPT_SNAPSHOTS_MAX = 3;
+
+export interface Autopurge {
+  readonly retainCount: number;
+  /** From the newest on. */
+  snapshotSizes(): readonly number[];
+}
 
 export interface DiskSpace {
   readonly freeBytes: number;
@@ -33,9 +41,28 @@ export class DiskRoom extends ResourceRoom {
   /** Logged since the system reported the spaces. */
   loggedBytes = 0;
   #snapshotBytes = 0;
+  /** Sizes of the snapshots, from the newest on, if space is scarce enough for them to matter. */
+  #snapshotSizes: readonly number[] = [];
+  /** What will be free in dataDir after the snapshots that the last report does not show whole. */
+  #afterSnapshotBytes = Number.POSITIVE_INFINITY;
+  isWritingSnapshot = false;
+  /** Null without autopurge. */
+  readonly #purge: Autopurge | null;
 
-  constructor(log: RoomLog) {
+  constructor(log: RoomLog, purge: Autopurge | null) {
     super('Disk', log);
+    this.#purge = purge;
+  }
+
+  /** The most that snapshots will add before a purge can remove the present log files. */
+  get seriesBytes(): number {
+    const replacedBytes = this.#snapshotSizes.slice(1).reduce((sum, bytes) => sum + bytes, 0);
+    const newBytes = (this.#purge?.retainCount ?? 1) * this.#snapshotBytes;
+    return Math.max(this.#snapshotBytes, newBytes - replacedBytes);
+  }
+
+  get #keptBytes(): number {
+    return Math.min(this.seriesBytes, KEPT_SNAPSHOTS_MAX * this.#snapshotBytes);
   }
 
   /** Of the fuller disk, as the system last reported it; -1 if unknown. */
@@ -51,9 +78,10 @@ export class DiskRoom extends ResourceRoom {
 
   get refusals(): number {
     if (this.#spaces === null || this.level !== Level.FULL) return 0;
-    const { log } = this.#spaces;
-    const reserveLeft = (log.freeBytes - this.loggedBytes) / reserveOf(log);
-    const bulky = reserveLeft < 1 ? Demand.BULKY : 0;
+    const { log, isShared } = this.#spaces;
+    const reserveLeft = this.#logFreeBytes(this.#spaces) / reserveOf(log);
+    // Rewrites must not take the room of the snapshots after which a purge ends the refusal.
+    const bulky = reserveLeft < 1 || (this.#purge !== null && isShared) ? Demand.BULKY : 0;
     const neutral = reserveLeft < 1 / 2 ? Demand.NEUTRAL : 0;
     return Demand.GROWING | bulky | neutral | (reserveLeft < 1 / 4 ? Demand.RESERVE : 0);
   }
@@ -64,26 +92,47 @@ export class DiskRoom extends ResourceRoom {
 
   onSpaces(spaces: DiskSpaces): void {
     this.#spaces = spaces;
+    if (!this.isWritingSnapshot) {
+      this.#afterSnapshotBytes = Number.POSITIVE_INFINITY;
+      const ampleBytes = 2 * KEPT_SNAPSHOTS_MAX * (this.#snapshotBytes + reserveOf(spaces.snap));
+      const isAmple = this.level === Level.AMPLE && spaces.snap.freeBytes > ampleBytes;
+      // The first reports may come before the tree is loaded.
+      const isKnown = this.#snapshotBytes > 0;
+      this.#snapshotSizes = isAmple && isKnown ? [] : (this.#purge?.snapshotSizes() ?? []);
+    } else if (spaces.isShared) {
+      this.#afterSnapshotBytes -= this.loggedBytes;
+    }
     this.loggedBytes = 0;
   }
 
-  measure(snapshotBytes: number): void {
+  /** Its space counts as used from now on. */
+  onSnapshot(bytes: number): void {
+    if (this.#spaces === null) return;
+    const { freeBytes } = this.#spaces.snap;
+    this.#afterSnapshotBytes = Math.min(freeBytes, this.#afterSnapshotBytes) - bytes;
+    this.#snapshotSizes = [bytes, ...this.#snapshotSizes];
+    this.isWritingSnapshot = true;
+  }
+
+  /** `deletionBytes` is what it would take in the log to delete the tree. */
+  measure(snapshotBytes: number, deletionBytes: number): void {
     if (this.#spaces === null) return;
     const { log, snap } = this.#spaces;
     this.#snapshotBytes = snapshotBytes;
-    const ofLog = log.freeBytes - this.loggedBytes - reserveOf(log);
-    const ofSnap = this.#snapFreeBytes(this.#spaces) - snapshotBytes - reserveOf(snap);
+    const ofLog = this.#logFreeBytes(this.#spaces) - reserveOf(log) - deletionBytes;
+    const ofSnap = this.#snapFreeBytes(this.#spaces) - this.#keptBytes - reserveOf(snap);
     const reserve = reserveOf(ofLog < ofSnap ? log : snap);
     const thresholds = { lowBytes: 2 * reserve + snapshotBytes, marginBytes: reserve / 4 };
     this.setHeadroom(Math.min(ofLog, ofSnap), thresholds);
   }
 
-  /** Null if a snapshot of that size would leave the log enough. */
-  whyNoSnapshot(bytes: number, isRepair: boolean): string | null {
+  /** Null if a snapshot of that size would leave the log half of the reserve, and `logBytes`. */
+  whyNoSnapshot(bytes: number, isRepair: boolean, logBytes = 0): string | null {
     const spaces = this.#spaces;
     if (spaces === null) return null;
     const isSparing = spaces.isShared && !isRepair;
-    const needed = bytes + (isSparing ? reserveOf(spaces.log) / 2 : REPAIR_SPARE_BYTES);
+    const spare = isSparing ? Math.max(reserveOf(spaces.log) / 2, logBytes) : REPAIR_SPARE_BYTES;
+    const needed = bytes + spare;
     const free = this.#snapFreeBytes(spaces);
     if (free >= needed) return null;
     return `it needs ${mibText(needed)} in dataDir, and ${mibText(Math.max(free, 0))} are free`;
@@ -96,12 +145,19 @@ export class DiskRoom extends ResourceRoom {
     const places = isShared
       ? [free({ ...snap, freeBytes: snap.freeBytes - this.loggedBytes }, 'dataDir')]
       : [free(snap, 'dataDir'), free(log, 'dataLogDir')];
-    const kept = `${mibText(reserveOf(log))} and a snapshot of ${mibText(this.#snapshotBytes)}`;
-    const remedy = 'Enlarge the disk, set autopurge.purgeInterval, or delete znodes';
-    return `${places.join(', ')}, and the server keeps room for ${kept}. ${remedy}`;
+    const kept = `${mibText(reserveOf(log))} and ${mibText(this.#keptBytes)} of snapshots`;
+    const forLog = isShared ? '' : ', and for the log of deletes';
+    const purge = this.#purge === null ? ', set autopurge.purgeInterval,' : '';
+    const remedy = `Enlarge the disk${purge} or delete znodes`;
+    return `${places.join(', ')}, and the server keeps room for ${kept}${forLog}. ${remedy}`;
+  }
+
+  #logFreeBytes({ log, isShared }: DiskSpaces): number {
+    const freeBytes = isShared ? Math.min(log.freeBytes, this.#afterSnapshotBytes) : log.freeBytes;
+    return freeBytes - this.loggedBytes;
   }
 
   #snapFreeBytes({ snap, isShared }: DiskSpaces): number {
-    return snap.freeBytes - (isShared ? this.loggedBytes : 0);
+    return Math.min(snap.freeBytes, this.#afterSnapshotBytes) - (isShared ? this.loggedBytes : 0);
   }
 }

@@ -11,7 +11,7 @@ import {
   writeCreateRequest,
   writeStringVector,
 } from '@zabra/protocol';
-import { RESERVE_EPHEMERALS_MAX } from '../../ops/demand.ts';
+import { Demand, RESERVE_EPHEMERALS_MAX } from '../../ops/demand.ts';
 import type { BedClient } from '../bed-client.test-kit.ts';
 import type { PeerConfig } from '../peer-config.ts';
 import { ServerBed } from '../server-bed.test-kit.ts';
@@ -47,6 +47,7 @@ const exists = (path: string, watch: boolean): Op => [
     w.bool(watch);
   },
 ];
+const list = (path: string): Op => [OpCode.getChildren, exists(path, false)[1]];
 const multi = (...parts: readonly Op[]): Op => [
   OpCode.multi,
   (w) => {
@@ -86,11 +87,11 @@ class RoomBed extends ServerBed {
     this.pass(200);
   }
 
-  setLimit(limitBytes: number): void {
+  setLimit(limitBytes: number, residentBytes = 0): void {
     this.server.room.memory.onSample({
       limitBytes,
       source: '',
-      residentBytes: 0,
+      residentBytes,
       allocatedBytes: 0,
     });
     this.pass(200);
@@ -181,6 +182,17 @@ describe('a full disk', () => {
     assert.equal(bed.ask(failing), 'FAILED');
   });
 
+  it('does not hold a logged refusal against the deletes of a client', () => {
+    const bed = new RoomBed({ autopurgeIntervalMs: 3_600_000 });
+    const name = `/${'n'.repeat(3000)}`;
+    bed.ask(create(name));
+    bed.setFree(200 * MIB);
+    const { lastLoggedZxid } = bed.server.disk;
+    assert.equal(bed.ask(multi(create('/a', 5000), create('/b'))), REFUSED);
+    assert.equal(bed.server.disk.lastLoggedZxid, lastLoggedZxid + 1);
+    assert.equal(bed.ask(multi(erase(name))), 'OK');
+  });
+
   it('judges a write by those in flight before it', () => {
     const shrinking = multi(set('/large', 0), create('/other', 1500));
     const pairs = [
@@ -211,6 +223,22 @@ describe('a full disk', () => {
     assert.equal(disk.whyNoSnapshot(50 * MIB, false), null);
     assert.match(disk.whyNoSnapshot(100 * MIB, false) ?? '', /needs 228 MiB in dataDir/);
     assert.equal(disk.whyNoSnapshot(100 * MIB, true), null);
+    assert.match(disk.whyNoSnapshot(50 * MIB, false, 160 * MIB) ?? '', /needs 210 MiB/);
+  });
+
+  it('counts a snapshot from its start, until a report shows all of it', () => {
+    const { room } = new RoomBed().server;
+    const refusesBulkyAt = (freeMib: number): boolean => {
+      const space = { freeBytes: freeMib * MIB, sizeBytes: 50 * GIB };
+      room.disk.onSpaces({ log: space, snap: space, isShared: true });
+      room.measure();
+      return (room.disk.refusals & Demand.BULKY) !== 0;
+    };
+    assert.equal(refusesBulkyAt(1000), false);
+    room.disk.onSnapshot(800 * MIB);
+    assert.equal(refusesBulkyAt(900), true);
+    room.disk.isWritingSnapshot = false;
+    assert.equal(refusesBulkyAt(900), false);
   });
 });
 
@@ -267,6 +295,25 @@ describe('full memory', () => {
     });
     bed.run();
     assert.deepEqual([client.replies(), client.connection.destroy], [[], true]);
+  });
+
+  it('keeps room for the longest child list, and refuses it while the process is too large', () => {
+    const bed = new RoomBed();
+    const limitBytes = 48 * MIB;
+    bed.setLimit(limitBytes);
+    const child = (index: number): string => `/small/${index}`.padEnd(20_000, 'n');
+    const count = bed.repeat((index) => create(child(index)));
+    const { room, state } = bed.server;
+    const listBytes = count * 20_000;
+    assert.ok(listBytes > room.memory.bufferBytesMax, `${count}`);
+    assert.ok(state.database.dataBytes + listBytes < capacityOf(limitBytes) + limitBytes / 16);
+    assert.equal(bed.ask(list('/small'), bed.client()), 'OK');
+    assert.equal(state.database.tree.childLists.bytes > listBytes - 20_000, true);
+    bed.ask(erase(child(0)));
+    bed.setLimit(limitBytes, limitBytes - listBytes);
+    assert.equal(bed.ask(list('/small'), bed.client()), REFUSED);
+    bed.setLimit(limitBytes);
+    assert.equal(bed.ask(list('/small'), bed.client()), 'OK');
   });
 
   it('only warns of the budget', () => {

@@ -6,8 +6,10 @@
  * happens at intervals, and sooner when the cost has risen by a part of the headroom.
  */
 
-import { OpCode, TXN_HEADER_BYTES } from '@zabra/protocol';
+import { ErrorCode, OpCode, TXN_HEADER_BYTES } from '@zabra/protocol';
+import type { DiskReader } from '../../log/disk.ts';
 import { txnType } from '../../log/log-entry.ts';
+import { surveyDirectories } from '../../log/survey.ts';
 import type { Database } from '../../ops/database.ts';
 import { Demand, demandOf, SMALL_BYTES_MAX, ZNODE_BYTES } from '../../ops/demand.ts';
 import type { PendingChanges } from '../../ops/pending-changes.ts';
@@ -34,9 +36,12 @@ const WATCH_MARGIN = 1 / 20;
 /** Of the disk's reserve: what large writes that fail may use. */
 const FAILED_PART = 1 / 8;
 const PASS_MS = 1000;
-const WATCH_LOG_MS = 60_000;
+const REFUSAL_LOG_MS = 60_000;
 
-type RoomConfig = Pick<PeerConfig, 'memoryBudgetBytes' | 'autopurgeIntervalMs'>;
+type RoomConfig = Pick<
+  PeerConfig,
+  'memoryBudgetBytes' | 'autopurgeIntervalMs' | 'autopurgeRetainCount'
+>;
 
 export class Headroom {
   readonly disk: DiskRoom;
@@ -64,15 +69,21 @@ export class Headroom {
   #watchAllowance = Number.POSITIVE_INFINITY;
   #nowMs = 0;
   #watchLogAtMs = 0;
+  #listLogAtMs = 0;
   readonly #hasAutopurge: boolean;
   #passAtMs = 0;
 
-  constructor(database: Database, config: RoomConfig, log: RoomLog) {
+  constructor(database: Database, config: RoomConfig, reader: DiskReader, log: RoomLog) {
     this.#database = database;
     this.#budgetBytes = config.memoryBudgetBytes;
     this.#hasAutopurge = config.autopurgeIntervalMs > 0;
     this.#log = log;
-    this.disk = new DiskRoom(log);
+    // The size that a compressed one will have is unknown, but it replaces another of that size.
+    const sizeOf = ({ name }: { name: string }): number =>
+      /\.(gz|snappy)$/.test(name) ? database.snapshotBytes : reader.sizeBytes('snap', name);
+    const snapshotSizes = (): number[] => surveyDirectories(reader).snapshots.map(sizeOf);
+    const purge = { retainCount: config.autopurgeRetainCount, snapshotSizes };
+    this.disk = new DiskRoom(log, this.#hasAutopurge ? purge : null);
     this.memory = new MemoryRoom(log);
   }
 
@@ -102,10 +113,13 @@ export class Headroom {
   }
 
   measure(): void {
-    const { dataBytes, snapshotBytes, watches } = this.#database;
-    this.disk.measure(snapshotBytes);
-    this.memory.measure(dataBytes, watches.bytes);
+    const { dataBytes, snapshotBytes, watches, tree } = this.#database;
+    this.disk.measure(snapshotBytes, this.#database.deletionBytes);
+    // Only a znode that can be listed can be emptied.
+    const listBytes = this.memory.roomForList(tree.nodes.large.longestListBytes);
+    this.memory.measure(dataBytes + listBytes, watches.bytes);
     this.#database.replyRoomBytes = this.memory.bufferBytesMax;
+    if (tree.childLists.bytes > this.memory.spareBytes + listBytes) tree.childLists.clear();
     this.#checkBudget();
     this.version++;
     this.#measureAtMs = this.#nowMs + MEASURE_MS;
@@ -157,8 +171,10 @@ export class Headroom {
   }
 
   /** The outcome of a write that was logged while `isRefusing`. */
-  onOutcome(connection: object, isOk: boolean, requestBytes: number): void {
-    this.#failingWrites.onOutcome(connection, isOk, requestBytes, this.#nowMs);
+  onOutcome(connection: object, code: number, requestBytes: number): void {
+    // Few refusals are logged, and they must not keep a client from deleting.
+    if (code === ErrorCode.OPERATIONTIMEOUT) return;
+    this.#failingWrites.onOutcome(connection, code === ErrorCode.OK, requestBytes, this.#nowMs);
   }
 
   #isFutile({ opcode, start, end }: OpRequest, connection: object): boolean {
@@ -197,6 +213,21 @@ export class Headroom {
     return isAdmitted;
   }
 
+  /** Logs the refusal otherwise. */
+  admitsList(bytes: number): boolean {
+    if (this.memory.allocate(bytes)) return true;
+    if (this.#nowMs < this.#listLogAtMs) return false;
+    this.#listLogAtMs = this.#nowMs + REFUSAL_LOG_MS;
+    const why = `its ${mibText(bytes)} do not fit into memory now`;
+    const remedy = 'If a retry fails too, raise the limit (see zabra.memoryLimit)';
+    this.#log(
+      'error',
+      'Headroom',
+      `Refusing a child list with OPERATIONTIMEOUT: ${why}. ${remedy}`,
+    );
+    return false;
+  }
+
   #isModest(watcherId: number, pathBytes: number, count: number): boolean {
     const { watchBytes, capacityBytes } = this.memory;
     if (watchBytes < capacityBytes * WATCH_SHARE) return true;
@@ -207,7 +238,7 @@ export class Headroom {
   #onWatchRefused(): void {
     this.refusedWatchCount++;
     if (this.#nowMs < this.#watchLogAtMs) return;
-    this.#watchLogAtMs = this.#nowMs + WATCH_LOG_MS;
+    this.#watchLogAtMs = this.#nowMs + REFUSAL_LOG_MS;
     const { watchBytes, usedBytes, capacityBytes } = this.memory;
     const used = `${mibText(usedBytes)} of ${mibText(capacityBytes)} of memory are in use`;
     const why = `${used}, ${mibText(watchBytes)} by watches (see zabra.memoryLimit)`;

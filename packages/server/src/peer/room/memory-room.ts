@@ -13,6 +13,7 @@ const BUFFER_BYTES_MIN = 4 * MIB;
 const RESERVE_PART = 1 / 16;
 const PRESSED_PART = 0.92;
 const RELIEVED_PART = 0.88;
+const ALLOCATED_PART = 0.97;
 
 export interface MemorySample {
   readonly limitBytes: number;
@@ -40,6 +41,8 @@ export class MemoryRoom extends ResourceRoom {
   #pressed: MemorySample | null = null;
   /** Up to this size the process reuses memory that it has freed. */
   #pressedResidentBytes = 0;
+  /** Granted by `allocate` since the sample. */
+  #grantedBytes = 0;
 
   constructor(log: RoomLog) {
     super('Memory', log);
@@ -73,9 +76,23 @@ export class MemoryRoom extends ResourceRoom {
     return this.headroomBytes + (this.limitBytes * RESERVE_PART) / 4;
   }
 
+  /** What counts as data so that such a child list can be read. The reserve has the rest. */
+  roomForList(bytes: number): number {
+    return Math.max(0, bytes - (this.limitBytes * RESERVE_PART) / 2);
+  }
+
+  /** Whether the process can take one large buffer now. Earlier ones may not be collected yet. */
+  allocate(bytes: number): boolean {
+    const residentBytes = (this.#sample?.residentBytes ?? 0) + this.#grantedBytes;
+    if (residentBytes + bytes > this.limitBytes * ALLOCATED_PART) return false;
+    this.#grantedBytes += bytes;
+    return true;
+  }
+
   onSample(sample: MemorySample): void {
     const { limitBytes, residentBytes, allocatedBytes } = sample;
     this.#sample = sample;
+    this.#grantedBytes = 0;
     this.limitBytes = limitBytes;
     this.capacityBytes = capacityOf(limitBytes);
     const pressedBytes = Math.max(limitBytes * PRESSED_PART, this.#pressedResidentBytes);

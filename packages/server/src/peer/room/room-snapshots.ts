@@ -1,23 +1,26 @@
 /**
  * RoomSnapshots: when a server with autopurge and little disk space writes extra snapshots. A purge
- * can remove old files only after as many newer snapshots as it retains replace them (ADR 33).
+ * can remove old files only after a series of as many newer snapshots as it retains (ADR 33).
  */
 
 import { surveyDirectories } from '../../log/survey.ts';
 import type { ServerContext } from '../server-context.ts';
 import { Level } from './resource-room.ts';
 
-/** A series begins when the disk becomes low or full, and whenever the tree has halved. */
-const SERIES_MS = 100;
-/** After it, while the disk is full. */
-const LATER_MS = 60_000;
+const PAUSE_MS = 100;
+/** Space that a purge has freed shows in the next report. */
+const RETRY_MS = 1000;
+/** A series begins when the disk becomes low or full, when the tree has halved, and so often. */
+const FULL_MS = 60_000;
 
 export class RoomSnapshots {
   readonly #server: ServerContext;
-  #lastAtMs = Number.NEGATIVE_INFINITY;
-  #seriesBytes = Number.POSITIVE_INFINITY;
-  #seriesLeft = 0;
   #level: number = Level.AMPLE;
+  #wantsSeries = false;
+  #seriesAtMs = 0;
+  #seriesBytes = 0;
+  #seriesLeft = 0;
+  #nextAtMs = 0;
 
   constructor(server: ServerContext) {
     this.#server = server;
@@ -25,22 +28,39 @@ export class RoomSnapshots {
 
   /** Once a turn. */
   isDue(): boolean {
-    const { disk, state, room, reader, config } = this.#server;
+    const { disk, state, room } = this.#server;
     const { level } = room.disk;
-    if (level > this.#level) this.#seriesBytes = Number.POSITIVE_INFINITY;
+    const hasRisen = level > this.#level;
     this.#level = level;
-    if (level === Level.AMPLE) return false;
-    const count = config.autopurgeRetainCount;
+    if (level === Level.AMPLE) {
+      this.#seriesLeft = 0;
+      return false;
+    }
     const bytes = state.database.snapshotBytes;
-    if (bytes <= this.#seriesBytes / 2) [this.#seriesBytes, this.#seriesLeft] = [bytes, count];
-    if (this.#seriesLeft <= 0 && level !== Level.FULL) return false;
     const nowMs = this.#server.nowMs();
-    if (nowMs < this.#lastAtMs + (this.#seriesLeft > 0 ? SERIES_MS : LATER_MS)) return false;
+    const isOld = level === Level.FULL && nowMs >= this.#seriesAtMs + FULL_MS;
+    this.#wantsSeries ||= hasRisen || isOld || bytes <= this.#seriesBytes / 2;
+    if (nowMs < this.#nextAtMs || (!this.#wantsSeries && this.#seriesLeft === 0)) return false;
     if (!disk.maySnapshot || state.lastProcessedZxid <= disk.snapshotZxid) return false;
-    this.#lastAtMs = nowMs;
-    this.#seriesLeft--;
-    // A snapshot is worth its space only if all fit that it takes until an older one goes.
-    const neededCount = Math.max(1, count + 1 - surveyDirectories(reader).snapshots.length);
-    return room.disk.whyNoSnapshot(neededCount * bytes, false) === null;
+    if (this.#wantsSeries && this.#seriesFits()) {
+      [this.#wantsSeries, this.#seriesAtMs, this.#seriesBytes] = [false, nowMs, bytes];
+      this.#seriesLeft = this.#server.config.autopurgeRetainCount;
+    }
+    const isDue = this.#seriesLeft > 0 && room.disk.whyNoSnapshot(bytes, false) === null;
+    this.#nextAtMs = nowMs + (isDue ? PAUSE_MS : RETRY_MS);
+    if (isDue) this.#seriesLeft--;
+    return isDue;
+  }
+
+  /** With what it frees at its end, it must leave room to delete the tree. */
+  #seriesFits(): boolean {
+    const { reader, room, state } = this.#server;
+    const { snapshots, segments } = surveyDirectories(reader);
+    const freedBytes = [
+      ...snapshots.slice(0, 1).map(({ name }) => reader.sizeBytes('snap', name)),
+      ...segments.map(({ name }) => reader.sizeBytes('log', name)),
+    ].reduce((sum, bytes) => sum + bytes, 0);
+    const logBytes = state.database.deletionBytes - freedBytes;
+    return room.disk.whyNoSnapshot(room.disk.seriesBytes, false, logBytes) === null;
   }
 }
