@@ -47,7 +47,7 @@ const exists = (path: string, watch: boolean): Op => [
     w.bool(watch);
   },
 ];
-const list = (path: string): Op => [OpCode.getChildren, exists(path, false)[1]];
+const children = (path: string): Op => [OpCode.getChildren, exists(path, false)[1]];
 const multi = (...parts: readonly Op[]): Op => [
   OpCode.multi,
   (w) => {
@@ -307,13 +307,13 @@ describe('full memory', () => {
     const listBytes = count * 20_000;
     assert.ok(listBytes > room.memory.bufferBytesMax, `${count}`);
     assert.ok(state.database.dataBytes + listBytes < capacityOf(limitBytes) + limitBytes / 16);
-    assert.equal(bed.ask(list('/small'), bed.client()), 'OK');
+    assert.equal(bed.ask(children('/small'), bed.client()), 'OK');
     assert.equal(state.database.tree.childLists.bytes > listBytes - 20_000, true);
     bed.ask(erase(child(0)));
     bed.setLimit(limitBytes, limitBytes - listBytes);
-    assert.equal(bed.ask(list('/small'), bed.client()), REFUSED);
+    assert.equal(bed.ask(children('/small'), bed.client()), REFUSED);
     bed.setLimit(limitBytes);
-    assert.equal(bed.ask(list('/small'), bed.client()), 'OK');
+    assert.equal(bed.ask(children('/small'), bed.client()), 'OK');
   });
 
   it('only warns of the budget', () => {
