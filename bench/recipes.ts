@@ -66,10 +66,11 @@ function usedMib(): number {
 }
 
 async function tree(servers: string, writer: z.ZooKeeperClient, size: number): Promise<void> {
-  await using zk = await z.connect(servers);
   const path = `/tree-${size}`;
   await fill(writer, `${path}/z`, size);
-  for (const isCopied of [false, true]) {
+  // A function, so that nothing of the first loop is alive when the second one is measured.
+  const measure = async (isCopied: boolean): Promise<void> => {
+    await using zk = await z.connect(servers);
     const what = `watchTree of ${size}${isCopied ? ', copies' : ', changes'}`;
     const beforeMib = usedMib();
     const loop = isCopied ? z.watchTree(zk, path) : z.watchTree(zk, path, { changes: true });
@@ -84,7 +85,9 @@ async function tree(servers: string, writer: z.ZooKeeperClient, size: number): P
     }
     report(`${what}: median ms for an event`, median(samples), isCopied ? undefined : 1);
     await loop.return();
-  }
+  };
+  await measure(false);
+  await measure(true);
 }
 
 async function crowd(servers: string, observer: z.ZooKeeperClient, size: number): Promise<void> {

@@ -330,3 +330,24 @@ it('B14: status at a follower whose members have no client ports says what it ca
     const says = /Not checked: the leader: it was not found/;
     await expect(0, says, 'status', `${ensemble.connectString(follower)}/chroot`);
   }));
+
+it('tells a rebuilt ensemble from an old one whose zxid has grown by sessions', () =>
+  withServer(
+    () => [],
+    async (old, oldClient, oldHome) => {
+      const saves = join(old.directory, 'saves/');
+      await oldClient.create('/old');
+      for (let count = 0; count < 10; count++) await (await connect(old.connectString(1))).close();
+      await expect(0, /Saved/, 'snapshot', 'save', join(oldHome, 'zoo.cfg'), saves);
+      await withServer(
+        () => [],
+        async (_, client, home) => {
+          await createMany(client, '/new', 3);
+          const file = `${saves}zabra.snapshot.gz`;
+          await expect(0, /Saved/, 'snapshot', 'save', join(home, 'zoo.cfg'), file);
+        },
+      );
+      const target = join(old.directory, 'restored');
+      await expect(1, /later data, of another history/, 'snapshot', 'restore', saves, target);
+    },
+  ));
