@@ -27,6 +27,8 @@ export const ENTRIES = 'entries';
 export const TAKEN = 'taken';
 const PRIORITY = whole(0, 999);
 const PRIORITY_DEFAULT = 100;
+/** The next item is often free, and a pause after each lost race can starve a consumer. */
+const TRIES_IN_A_ROW = 4;
 
 /** Options of `enqueue`. */
 export interface EnqueueOptions extends AclOptions {
@@ -118,16 +120,22 @@ function claimFirst(zk: ZooKeeperClient, path: string, options: AclOptions): Pro
   const look = async (watches: Watches): Promise<Claim | undefined> => {
     for (;;) {
       const taken = await watches.getChildren(childPath(path, TAKEN));
-      const item = taken && (await backlog.first(watches, new Set(taken.children)));
+      const skipped = new Set(taken?.children);
+      let item = taken && (await backlog.first(watches, skipped));
       if (item === 'empty') break;
       if (item === null || item === 'missing') {
         await prepare(zk, path, options);
         continue;
       }
-      contention.begin();
-      const znode = await markTaken(zk, childPath(path, `${TAKEN}/${item.name}`), item, options);
-      if (znode !== null) return claimOf(zk, znode, item, () => backlog.forget(item.name));
-      await contention.backOff();
+      for (let tries = 1; typeof item !== 'string'; tries++) {
+        const name: string = item.name;
+        contention.begin();
+        const znode = await markTaken(zk, childPath(path, `${TAKEN}/${name}`), item, options);
+        if (znode !== null) return claimOf(zk, znode, item, () => backlog.forget(name));
+        if (tries === TRIES_IN_A_ROW) break;
+        item = await backlog.first(watches, skipped.add(name));
+      }
+      if (typeof item !== 'string') await contention.backOff();
     }
     contention.reset();
     return undefined;
