@@ -351,3 +351,25 @@ it('tells a rebuilt ensemble from an old one whose zxid has grown by sessions', 
       await expect(1, /later data, of another history/, 'snapshot', 'restore', saves, target);
     },
   ));
+
+it('copies and restores refuse a snapshot that differs from its digest', () =>
+  withServer(
+    () => [],
+    async (ensemble, client, home) => {
+      await client.create('/app', 'VALUE');
+      await createMany(client, '/app/n', 5);
+      const [saved, mixed] = [join(home, 'saved'), join(home, 'snapshot.2')];
+      await expect(0, /Saved/, 'snapshot', 'save', join(home, 'zoo.cfg'), saved);
+      // The same Adler-32, so every checksum of the file still holds.
+      fs.writeFileSync(mixed, fs.readFileSync(saved, 'latin1').replace('VALUE', 'W?MUE'), 'latin1');
+      const [from, to] = [`${mixed}:/app`, `${ensemble.connectString(1)}/copy`];
+      const refusal = /not the state of one moment/;
+      await expect(1, refusal, 'snapshot', 'restore', from, to, '--yes');
+      await expect(1, refusal, 'tree', 'cp', from, to);
+      await expect(1, refusal, 'tree', 'export', from);
+      await expect(0, refusal, 'tree', 'ls', from);
+      await expect(0, /6 znodes created/, 'tree', 'cp', from, to, '--accept-inexact');
+      await expect(0, /0 znodes created/, 'tree', 'cp', `${saved}:/app`, to);
+      await expect(1, /has no port/, 'snapshot', 'restore', saved, '127.0.0.1/app', '--yes');
+    },
+  ));

@@ -18,6 +18,9 @@ export interface RestoreFlags extends SessionFlags, Wanted, FilesFlags, CopyFlag
   readonly yes?: boolean;
 }
 
+/** Without a port. */
+const ADDRESS = /^(?:localhost|\d+(?:\.\d+){3})(?:[,/]|$)/;
+
 type Say = (line: string) => void;
 
 export async function restore(
@@ -34,6 +37,11 @@ export async function restore(
   }
   if (isLive && (flags.epoch !== undefined || flags.keepSessions === true)) {
     throw new Error('Cannot use --epoch or --keep-sessions over running servers');
+  }
+  if (!isLive && flags.yes === true) {
+    const why = `"${to}" has no port, and --yes applies only to running servers`;
+    if (ADDRESS.test(to)) throw new Error(`Cannot restore: ${why}. Write HOST:PORT/PATH`);
+    say(`Warning: ${why}. Restoring into a directory`);
   }
   const stored = await loadBackup(file, flags);
   const { state, timeMs, notes, damage } = stored;

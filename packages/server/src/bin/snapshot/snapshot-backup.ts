@@ -13,15 +13,18 @@ export interface Wanted {
   readonly timeline?: number | undefined;
   /** A snapshot that mixes several moments is not refused. */
   readonly acceptInexact?: boolean | undefined;
+  /** Only the znodes are used, so it does not matter if neither file nor name gives the zxid. */
+  readonly isTreeOnly?: boolean;
 }
 
-export function loadSnapshot(file: string, { moment, acceptInexact }: Wanted): StoredState {
+export function loadSnapshot(file: string, wanted: Wanted): StoredState {
+  const { moment, acceptInexact, isTreeOnly } = wanted;
   const { state, tree, digest } = readSnapshotFile(file);
   const named = state.lastProcessedZxid;
   const found = state.digest();
   const notes: string[] = [];
   const hasDigest = digest?.version === DIGEST_VERSION && !isUnknown(digest);
-  let isExact = newestTrace(tree) <= named;
+  let isExact = newestTrace(tree) <= named || (named === 0 && isTreeOnly === true);
   if (hasDigest) {
     isExact = digest.hi >>> 0 === found.hi && digest.lo >>> 0 === found.lo;
     // At the start of an epoch, Apache's digest is that of the last transaction before it.

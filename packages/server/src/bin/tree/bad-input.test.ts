@@ -147,3 +147,9 @@ it('a path that vanishes under the copy is left out, and a second run ends the s
   }
   assert.deepEqual((await client.getChildren('/vanishing')).children.toSorted(), ['a', 'd']);
 });
+
+it('imports an export whose name is that of a configuration file', async () => {
+  const file = path.join(home, 'app.conf');
+  assert.match(await run('export', 'HERE/app', file), /^0 /);
+  assert.match(await run('import', file, 'HERE/from-conf'), /^0 1 znode created/);
+});

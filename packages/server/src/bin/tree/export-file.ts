@@ -75,7 +75,7 @@ export async function readExport(
   let isExport = false;
   try {
     for await (const { text, isLast } of partsOf(textsOf(chunks, name), name)) {
-      if (line === 1) isExport = new RegExp(`^#.*${ORIGIN}\\s*$`, 'm').test(text);
+      if (line === 1) isExport = hasExportHeader(text);
       if (isLast && isExport && !text.trimEnd().endsWith(`\n${END}`)) {
         throw new Error(`Cannot use "${name}": its end is missing, expected "${END}" last`);
       }
@@ -158,4 +158,8 @@ async function* textsOf(chunks: Iterable<Uint8Array> | AsyncIterable<Uint8Array>
 function encodingOf([first]: Uint8Array): string {
   if (first === 0xfe) return 'utf-16be';
   return first === 0xff ? 'utf-16le' : 'utf-8';
+}
+
+export function hasExportHeader(text: string): boolean {
+  return new RegExp(`^#.*${ORIGIN}\\s*$`, 'm').test(text);
 }

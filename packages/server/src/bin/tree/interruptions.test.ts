@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { after, before, it } from 'node:test';
-import { connect, deleteRecursive, type ZooKeeperClient } from '@zabra/client';
+import { connect, deleteRecursive, getText, type ZooKeeperClient } from '@zabra/client';
 import fc from 'fast-check';
 import { startServers, type TestServers } from '../../testing/index.ts';
 import { Progress } from '../progress.ts';
@@ -94,6 +94,33 @@ it('a source that cannot have a marker is not mirrored', async () => {
   assert.equal(await client.getAllChildrenNumber('/only'), 2);
 });
 
+it('a znode that is created during a move keeps its ACL, wherever that is killed', async () => {
+  const acl = [{ scheme: 'ip', id: '127.0.0.0/8', perms: 31 }];
+  for (let step = 0, isKilled = true; isKilled; step++) {
+    const [from, to] = [`/from${++count}`, `/to${count}`];
+    const data = step % 2 === 0 ? '' : 'secret';
+    await fill(from, ['a']);
+    let left = -1;
+    const session = hooked(async () => {
+      if (left === 0) throw new Error('killed');
+      if (left > 0) left--;
+      else if ((await client.exists(`${from}/zabra-moving`)) !== null) {
+        left = 1 + (step >> 1);
+        await client.create(`${from}/new`, data, { acl });
+        await client.create(`${from}/new/child`, '', { acl });
+      }
+    });
+    const first = move(at(from, session), at(to, session), {}, progress, silent);
+    isKilled = await first.then(
+      () => false,
+      () => true,
+    );
+    if ((await client.exists(from)) !== null) await move(at(from), at(to), {}, progress, silent);
+    assert.deepEqual((await client.getACL(`${to}/new`)).acl, acl, `at request ${step}`);
+    assert.equal((await getText(client, `${to}/new`)) ?? '', data);
+  }
+});
+
 const WRITE = fc.record({ step: fc.nat(120), name: fc.constantFrom(...NAMES, 'a/new', 'new') });
 const RUN = fc.record({ killedAt: fc.nat(120), writes: fc.array(WRITE, { maxLength: 4 }) });
 
@@ -138,7 +165,8 @@ for (const command of ['cp', 'mv', 'mv --mirror'] as const) {
           () => true,
           async ({ message }: Error) => {
             const [, anew = '', moved = ''] =
-              /"(.*)": it was created anew, and "(.*)" has/.exec(message) ?? assert.fail(message);
+              /"(.*)": it was created during the move, and "(.*)" has/.exec(message) ??
+              assert.fail(message);
             await client.setData(moved, (await client.getData(anew)).data);
             return false;
           },
@@ -287,7 +315,7 @@ it('a resumed move spares its copies, and its marker stops other commands', asyn
     }
   }
   const resume = () => move(at('/up/half'), at('/half-new'), {}, progress, silent);
-  await assert.rejects(resume(), /"\/up\/half\/b": it was created anew/);
+  await assert.rejects(resume(), /"\/up\/half\/b": it was created during the move/);
   await client.delete('/up/half/b');
   await resume();
   for (const name of ['a', 'b']) {

@@ -8,11 +8,14 @@ import { getText } from '@zabra/client';
 import type { Progress } from '../progress.ts';
 import { hasCode } from './failure.ts';
 import {
+  aclKey,
   differences,
+  isOtherAcl,
   isOtherData,
   lasting,
   MOVING_NAME,
   movingError,
+  OPEN_KEY,
   withoutChild,
   withoutSystemZnode,
 } from './comparison.ts';
@@ -77,7 +80,8 @@ export async function move(
 
 /**
  * A znode that was created after deleting began may stand in the place of one that has moved. If it
- * is empty, like the parents that clients create, the copy keeps its data and ACL.
+ * is empty and open, like the parents that clients create, the copy keeps its data and ACL. An ACL
+ * that protects it is never dropped.
  */
 function sparingCopies(
   { tree, root }: Subtree,
@@ -90,11 +94,16 @@ function sparingCopies(
     const at = pathAt(to.root, root === '/' ? path : path.slice(root.length));
     const [copied = null] = await to.tree.read([at]);
     if (copied === null) return znode;
-    const isEmpty = (znode.data?.length ?? 0) === 0 && znode.version === 0;
-    if (isEmpty || !isOtherData(znode, copied)) return { ...znode, isDataOmitted: true, acl: [] };
+    const hasOtherAcl = aclKey(znode.acl) !== OPEN_KEY && isOtherAcl(znode.acl, copied.acl);
+    const isSameData = !isOtherData(znode, copied);
+    if (!hasOtherAcl && (isEmpty(znode) || isSameData)) {
+      return { ...znode, isDataOmitted: true, acl: [] };
+    }
+    // An interrupted copy leaves a protected znode empty until its children are there.
+    if (aclKey(znode.acl) !== OPEN_KEY && (isEmpty(copied) || isSameData)) return znode;
     const remedy = 'Both are kept. Delete one of them, and run the command again';
     throw new Error(
-      `Cannot move "${path}": it was created anew, and "${at}" has other data. ${remedy}`,
+      `Cannot move "${path}": it was created during the move, and "${at}" has other data. ${remedy}`,
     );
   };
   const read: typeof tree.read = async (paths) =>
@@ -102,6 +111,10 @@ function sparingCopies(
       (await tree.read(paths)).map((znode, index) => spare(znode, paths[index] ?? '')),
     );
   return { tree: { hasSystemZnode: false, read, close: () => tree.close() }, root };
+}
+
+function isEmpty({ data, version }: Znode): boolean {
+  return (data?.length ?? 0) === 0 && version === 0;
 }
 
 async function refuseUnmovable(source: Subtree, { signal }: Progress): Promise<void> {

@@ -9,8 +9,7 @@ import { isHistory } from '../offline/stored-history.ts';
 import { Progress } from '../progress.ts';
 import { openSession, type SessionFlags } from '../session-flags.ts';
 import { loadBackup } from '../snapshot/backup.ts';
-import { readSnapshotFile } from '../tools/snapshot-file.ts';
-import { readExport } from './export-file.ts';
+import { hasExportHeader, readExport } from './export-file.ts';
 import { LiveTree } from './live-tree.ts';
 import { parsePlace, type Place } from './place.ts';
 import { StoredTree } from './stored-tree.ts';
@@ -18,13 +17,18 @@ import type { Subtree, TreeSource } from './znode.ts';
 
 const SNAPSHOT_MAGIC = 'ZKSN';
 
+export interface SourceFlags extends SessionFlags {
+  /** A snapshot that mixes several moments is used with a warning. */
+  readonly acceptInexact?: boolean;
+}
+
 export async function openSubtree(
   text: string,
-  flags: SessionFlags,
+  flags: SourceFlags,
   readsAcls = true,
 ): Promise<Subtree> {
   const place = parsePlace(text);
-  if (place.file !== '') return { tree: await openFile(place.file), root: place.path };
+  if (place.file !== '') return { tree: await openFile(place.file, flags), root: place.path };
   return { tree: await openLive(place, flags, readsAcls), root: place.path };
 }
 
@@ -55,7 +59,7 @@ async function openLive({ servers }: Place, flags: SessionFlags, readsAcls: bool
   return new LiveTree(client, readsAcls);
 }
 
-async function openFile(file: string): Promise<TreeSource> {
+async function openFile(file: string, { acceptInexact }: SourceFlags): Promise<TreeSource> {
   const readText = (chunks: AsyncIterable<Uint8Array>): Promise<TreeSource> => {
     // Otherwise uncollected garbage takes more memory than the index of a million znodes.
     v8.setFlagsFromString('--optimize-for-size');
@@ -63,14 +67,14 @@ async function openFile(file: string): Promise<TreeSource> {
   };
   if (file === '-') return await readText(process.stdin);
   if (!fs.existsSync(file)) throw new Error(`Cannot read "${file}": there is no such file`);
-  if (isHistory(file)) {
-    const { state, notes, damage } = await loadBackup(file, { moment: null });
+  // A pipe can be read only once.
+  const head = fs.statSync(file).isFile() ? await headOf(file) : '';
+  const isSnapshot = head.startsWith(SNAPSHOT_MAGIC);
+  if (isSnapshot || (isHistory(file) && !hasExportHeader(head))) {
+    const wanted = { moment: null, acceptInexact, isTreeOnly: true };
+    const { state, notes, damage } = await loadBackup(file, wanted);
     for (const note of [...damage, ...notes]) process.stderr.write(`${note}\n`);
     return new StoredTree(state.database.tree);
-  }
-  // A pipe can be read only once.
-  if (fs.statSync(file).isFile() && (await isSnapshot(file))) {
-    return new StoredTree(readSnapshotFile(file).tree);
   }
   return await readText(chunksOf(file));
 }
@@ -84,10 +88,8 @@ async function* chunksOf(file: string): AsyncGenerator<Buffer, void, void> {
   }
 }
 
-async function isSnapshot(file: string): Promise<boolean> {
-  if (/\.snappy$/i.test(file)) return true;
-  for await (const chunk of chunksOf(file)) {
-    return chunk.toString('latin1', 0, SNAPSHOT_MAGIC.length) === SNAPSHOT_MAGIC;
-  }
-  return false;
+async function headOf(file: string): Promise<string> {
+  if (/\.snappy$/i.test(file)) return SNAPSHOT_MAGIC;
+  for await (const chunk of chunksOf(file)) return chunk.toString('latin1');
+  return '';
 }

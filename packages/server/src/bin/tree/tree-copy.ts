@@ -15,6 +15,7 @@ import {
   lasting,
   MOVING_NAME,
   movingError,
+  OPEN_KEY,
 } from './comparison.ts';
 import type { TreeTarget } from './tree-writer.ts';
 import { Ancestors, everyChild, type Visit, walk } from './walk.ts';
@@ -66,7 +67,6 @@ interface Place {
   confirmed: ReadonlySet<string> | null;
 }
 
-const OPEN_KEY = aclKey(OPEN_ACL_UNSAFE);
 const WRITE_ONLY = [{ scheme: 'world', id: 'anyone', perms: Perms.WRITE | Perms.ADMIN }];
 
 export class TreeCopy {

@@ -15,7 +15,7 @@ import { exportToFile } from './export-file.ts';
 import { sayClearly } from './failure.ts';
 import { LiveTree } from './live-tree.ts';
 import { move } from './moving.ts';
-import { openSubtree, openTarget, placeOfFile } from './open-tree.ts';
+import { openSubtree, openTarget, placeOfFile, type SourceFlags } from './open-tree.ts';
 import { diff, find, get, grep, list, top } from './reading.ts';
 import type { FindFlags, GrepFlags, ListFlags } from './reading.ts';
 import { tellWatchers, watch } from './watching.ts';
@@ -28,6 +28,7 @@ const EXIT_OTHERWISE = 1;
 const EXIT_TROUBLE = 2;
 
 const WRITING: readonly string[] = ['cp', 'import', 'mv', 'put'];
+const ACCEPT_INEXACT = ['--accept-inexact', 'use a snapshot that mixes several moments'] as const;
 
 type Flags<T = unknown> = SessionFlags & T;
 type TwoFlags<T = unknown> = Flags<T> & { readonly toAuth: readonly string[] };
@@ -70,9 +71,11 @@ function addReading(program: Command): void {
     });
   withSession(program.command('export <place> [file]'))
     .description('writes a tree as a text to read and to edit')
-    .action((place: string, file: string | undefined, flags: Flags) => {
+    .option(...ACCEPT_INEXACT)
+    .action((place: string, file: string | undefined, flags: SourceFlags) => {
       const write = (subtree: Subtree) => exportToFile(subtree, place, file ?? '-');
-      return look(place, flags, write, { readsAcls: true });
+      const acceptInexact = flags.acceptInexact === true;
+      return look(place, flags, write, { readsAcls: true, acceptInexact });
     });
   withSession(program.command('watch <place>'))
     .description('tells each change from now on')
@@ -120,7 +123,8 @@ function addSearching(program: Command): void {
         if (isDifferent) process.exitCode = EXIT_OTHERWISE;
       };
       const both = (one: Subtree): Promise<void> => {
-        return using(openSubtree(to, ofSecond(flags)), (other) => compare(one, other));
+        const second = openSubtree(to, { ...ofSecond(flags), acceptInexact: true });
+        return using(second, (other) => compare(one, other));
       };
       return look(from, flags, both, { readsAcls: true, exitCode: EXIT_TROUBLE });
     });
@@ -134,9 +138,11 @@ function addWriting(program: Command): void {
     });
   withCopying(program.command('cp <from> <to>'))
     .description('makes the second place as the first is, but for ephemerals')
+    .option(...ACCEPT_INEXACT)
     .action((from: string, to: string, flags: TwoFlags<CopyFlags>) => copyTo(from, to, flags));
   withCopying(program.command('import <file> <place>'))
     .description('writes an export to servers; - reads standard input')
+    .option(...ACCEPT_INEXACT)
     .action((file: string, to: string, flags: TwoFlags<CopyFlags>) => {
       return copyTo(placeOfFile(file), to, flags);
     });
@@ -179,13 +185,16 @@ function look(
   place: string,
   flags: SessionFlags,
   work: (subtree: Subtree) => Promise<void>,
-  { readsAcls = false, exitCode = EXIT_FAILED } = {},
+  { readsAcls = false, exitCode = EXIT_FAILED, acceptInexact = true } = {},
 ): Promise<void> {
   const looking = async (subtree: Subtree): Promise<void> => {
     await work(subtree);
     sayLocked(subtree);
   };
-  return run(() => using(openSubtree(place, flags, readsAcls), looking), exitCode);
+  return run(
+    () => using(openSubtree(place, { ...flags, acceptInexact }, readsAcls), looking),
+    exitCode,
+  );
 }
 
 /** Of what a session may not read the rest is shown, and nobody takes that for all. */
