@@ -98,3 +98,15 @@ alone('snapshots leave room to delete what has filled the disk', ['snapCount=500
   for (const paths of batches) await Promise.all(paths.map((path) => c.delete(path)));
   assert.deepEqual((await c.getChildren('/')).children, ['zookeeper']);
 });
+
+alone('small rewrites on a full disk leave room for deletes and a purge', [PURGE], async (c) => {
+  const filling = new Filling('/data', 1000);
+  for (let round = 0; round < 4; round++) await filling.fill(c);
+  const data = new Uint8Array(1000);
+  for (let round = 0; round < 400; round++) {
+    const paths = Array.from({ length: 100 }, (_, index) => `/data-0/${index}`);
+    await Promise.all(paths.map((path) => isAccepted(c.setData(path, data))));
+  }
+  await filling.delete(c);
+  await waitFor('a write', 10_000, () => isAccepted(c.create('/again', data)));
+});

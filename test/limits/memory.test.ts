@@ -77,6 +77,14 @@ class Trial {
     }
   }
 
+  /** Each member replays its own log. */
+  async restartAll(): Promise<void> {
+    await Promise.all(this.servers.map((server) => server.end('SIGKILL')));
+    for (const server of this.servers) server.start();
+    await Promise.all(this.servers.map((server) => server.waitUntilServing(PATIENCE_MS)));
+    this.checkAlive('a replay');
+  }
+
   async deleteAndWrite(filling: Filling, keepsEvery = 0): Promise<void> {
     await this.withClient(async (client) => {
       await filling.delete(client, keepsEvery);
@@ -134,6 +142,16 @@ trial('L3: large znodes are refused in time, and small ones can use their memory
   await t.restartEach();
   await t.deleteAndWrite(large);
   assert.ok((await t.fillUp(new Filling('/small', 1000), 1000)) > 0.6);
+});
+
+trial('a log that has filled the memory with several sizes is replayed within it', async (t) => {
+  for (const dataBytes of [1000, 2000, 3000]) {
+    const filling = new Filling(`/size${dataBytes}`, dataBytes);
+    await t.fillUp(filling, dataBytes);
+    await t.deleteAndWrite(filling, 10);
+  }
+  await t.fillUp(new Filling('/last', 1400), 1400);
+  await t.restartAll();
 });
 
 trial('watches are refused in time, and leave other clients theirs', async (t) => {

@@ -61,7 +61,8 @@ export function demandOf(
   else if (!tally.add(opcode, false)) return Demand.ESSENTIAL;
   if (tally.growthBytes > 0) {
     const hasReserve = database.tree.ephemeralCount(sessionHi, sessionLo) < RESERVE_EPHEMERALS_MAX;
-    return isSmall && tally.isTransient && hasReserve ? Demand.RESERVE : Demand.GROWING;
+    const isTransient = tally.createsTransient && !tally.createsLasting;
+    return isSmall && isTransient && hasReserve ? Demand.RESERVE : Demand.GROWING;
   }
   if (tally.growthBytes < 0 && tally.isDeletion) return Demand.ESSENTIAL;
   return isSmall ? Demand.NEUTRAL : Demand.BULKY;
@@ -80,7 +81,8 @@ export function partCountOf(database: Database, { opcode, buffer, start, end }: 
 class Tally {
   growthBytes = 0;
   /** It creates a znode that goes away by itself. */
-  isTransient = false;
+  createsTransient = false;
+  createsLasting = false;
   /** It only deletes existing znodes and checks. */
   isDeletion = true;
   readonly #nodes: Database['tree']['nodes'];
@@ -140,7 +142,8 @@ class Tally {
     // It will fail with NODEEXISTS, which applications rely on when they start.
     if (exists && !isSequentialMode(flags)) return;
     this.growthBytes += aclStart - start - LENGTHS_BYTES + aclBytes + ZNODE_BYTES;
-    this.isTransient ||= isEphemeralMode(flags) || flags === CreateMode.CONTAINER;
+    if (isEphemeralMode(flags) || flags === CreateMode.CONTAINER) this.createsTransient = true;
+    else this.createsLasting = true;
   }
 
   /** Null if there is no such znode. */

@@ -225,7 +225,9 @@ export class Peer {
   /** Last call of every turn: timers, slices of long work, and what was logged goes to the disk. */
   endTurn(): void {
     const server = this.#server;
-    server.loadStep(RECOVERY_SLICE_BYTES);
+    // Nothing refuses the transactions of a replay, so it waits for a compaction.
+    if (!this.#saver.isUrgent) server.loadStep(RECOVERY_SLICE_BYTES);
+    if (server.isLoading) server.room.measure();
     if (this.#electionBindAtMs >= 0 && server.nowMs() >= this.#electionBindAtMs) {
       this.#electionBindAtMs = -1;
       this.#member?.ports.openElection();

@@ -89,12 +89,12 @@ export class SnapshotKeeper {
     if (server.nowMs() < this.#retryAtMs && this.#wishes.length === 0) return false;
     const { snapshotBytes, deletionBytes } = server.state.database;
     // Deleting is the remedy for a full disk. A snapshot for room has been judged by what it frees.
-    const logBytes = this.#isWantedForRoom ? 0 : deletionBytes;
-    const lack = server.room.disk.whyNoSnapshot(
-      snapshotBytes,
-      server.disk.hasDamagedFiles,
-      logBytes,
-    );
+    const [purpose, logBytes] = this.#isWantedForRoom
+      ? (['purge', 0] as const)
+      : (['regular', deletionBytes] as const);
+    const isRepair = server.disk.hasDamagedFiles;
+    const { disk } = server.room;
+    const lack = disk.whyNoSnapshot(snapshotBytes, isRepair ? 'repair' : purpose, logBytes);
     server.stats.isSnapshotPostponed = lack !== null;
     if (lack === null) return true;
     server.log('error', 'Storage', `Cannot write a snapshot: ${lack}. It will be tried again`);

@@ -11,8 +11,11 @@ const RESERVE_BYTES_MAX = 256 << 20;
 const RESERVE_PART = 1 / 20;
 /** A snapshot that repairs damage leaves only this much for the log. */
 const REPAIR_SPARE_BYTES = 1 << 20;
+const PURGE_SPARE_BYTES = 128 << 10;
 /** A high `autopurge.snapRetainCount` must not make an almost empty disk count as full. */
 const KEPT_SNAPSHOTS_MAX = 3;
+
+export type SnapshotPurpose = 'regular' | 'purge' | 'repair';
 
 export interface Autopurge {
   readonly retainCount: number;
@@ -41,6 +44,7 @@ export class DiskRoom extends ResourceRoom {
   /** Logged since the system reported the spaces. */
   loggedBytes = 0;
   #snapshotBytes = 0;
+  #deletionBytes = 0;
   /** Sizes of the snapshots, from the newest on, if space is scarce enough for them to matter. */
   #snapshotSizes: readonly number[] = [];
   /** What will be free in dataDir after the snapshots that the last report does not show whole. */
@@ -82,7 +86,8 @@ export class DiskRoom extends ResourceRoom {
     const reserveLeft = this.#logFreeBytes(this.#spaces) / reserveOf(log);
     // Rewrites must not take the room of the snapshots after which a purge ends the refusal.
     const bulky = reserveLeft < 1 || (this.#purge !== null && isShared) ? Demand.BULKY : 0;
-    const neutral = reserveLeft < 1 / 2 ? Demand.NEUTRAL : 0;
+    const neutralLeft = reserveLeft - this.#remedyBytes(this.#spaces) / reserveOf(log);
+    const neutral = neutralLeft < 1 / 2 ? Demand.NEUTRAL : 0;
     return Demand.GROWING | bulky | neutral | (reserveLeft < 1 / 4 ? Demand.RESERVE : 0);
   }
 
@@ -118,7 +123,7 @@ export class DiskRoom extends ResourceRoom {
   measure(snapshotBytes: number, deletionBytes: number): void {
     if (this.#spaces === null) return;
     const { log, snap } = this.#spaces;
-    this.#snapshotBytes = snapshotBytes;
+    [this.#snapshotBytes, this.#deletionBytes] = [snapshotBytes, deletionBytes];
     const ofLog = this.#logFreeBytes(this.#spaces) - reserveOf(log) - deletionBytes;
     const ofSnap = this.#snapFreeBytes(this.#spaces) - this.#keptBytes - reserveOf(snap);
     const reserve = reserveOf(ofLog < ofSnap ? log : snap);
@@ -126,13 +131,18 @@ export class DiskRoom extends ResourceRoom {
     this.setHeadroom(Math.min(ofLog, ofSnap), thresholds);
   }
 
-  /** Null if a snapshot of that size would leave the log half of the reserve, and `logBytes`. */
-  whyNoSnapshot(bytes: number, isRepair: boolean, logBytes = 0): string | null {
+  /** Null if a snapshot of that size would leave the log enough, and at least `logBytes`. */
+  whyNoSnapshot(bytes: number, purpose: SnapshotPurpose, logBytes = 0): string | null {
     const spaces = this.#spaces;
     if (spaces === null) return null;
-    const isSparing = spaces.isShared && !isRepair;
-    const spare = isSparing ? Math.max(reserveOf(spaces.log) / 2, logBytes) : REPAIR_SPARE_BYTES;
-    const needed = bytes + spare;
+    const reserve = reserveOf(spaces.log);
+    const spareBytes = {
+      regular: Math.max(reserve / 2, logBytes),
+      // For what is logged meanwhile. After deletes, a small snapshot can free the whole disk.
+      purge: Math.max(Math.min(reserve / 4, PURGE_SPARE_BYTES + bytes / 4), logBytes),
+      repair: REPAIR_SPARE_BYTES,
+    };
+    const needed = bytes + spareBytes[spaces.isShared ? purpose : 'repair'];
     const free = this.#snapFreeBytes(spaces);
     if (free >= needed) return null;
     return `it needs ${mibText(needed)} in dataDir, and ${mibText(Math.max(free, 0))} are free`;
@@ -150,6 +160,13 @@ export class DiskRoom extends ResourceRoom {
     const purge = this.#purge === null ? ', set autopurge.purgeInterval,' : '';
     const remedy = `Enlarge the disk${purge} or delete znodes`;
     return `${places.join(', ')}, and the server keeps room for ${kept}${forLog}. ${remedy}`;
+  }
+
+  /** What ending the refusal takes of the log's disk: deletes, or a series while it still fits. */
+  #remedyBytes(spaces: DiskSpaces): number {
+    const isPurging = this.#purge !== null && spaces.isShared;
+    const hasSeries = isPurging && this.whyNoSnapshot(this.seriesBytes, 'purge') === null;
+    return Math.max(this.#deletionBytes, hasSeries ? this.seriesBytes : 0);
   }
 
   #logFreeBytes({ log, isShared }: DiskSpaces): number {

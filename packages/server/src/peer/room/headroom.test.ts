@@ -114,6 +114,7 @@ const WRITES: readonly (readonly [name: string, op: Op, refusedAtMib: number])[]
   ['a sequential twin', create('/small', 1, CreateMode.PERSISTENT_SEQUENTIAL), 250],
   ['a multi that adds', multi(erase('/small'), create('/new', 500)), 250],
   ['a multi that frees twice', multi(set('/large', 0), set('/large', 0), create('/n', 15e3)), 250],
+  ['an enqueue', multi(create('/receipt', 0, CreateMode.EPHEMERAL), create('/item')), 250],
   ['a large setData of the same size', set('/large', 10_000), 250],
   ['a small setData of the same size', set('/small', 10), 100],
   ['a multi that shrinks', multi(erase('/large'), create('/new', 500)), 100],
@@ -220,10 +221,12 @@ describe('a full disk', () => {
     const bed = new RoomBed();
     const { disk } = bed.server.room;
     bed.setFree(200 * MIB);
-    assert.equal(disk.whyNoSnapshot(50 * MIB, false), null);
-    assert.match(disk.whyNoSnapshot(100 * MIB, false) ?? '', /needs 228 MiB in dataDir/);
-    assert.equal(disk.whyNoSnapshot(100 * MIB, true), null);
-    assert.match(disk.whyNoSnapshot(50 * MIB, false, 160 * MIB) ?? '', /needs 210 MiB/);
+    assert.equal(disk.whyNoSnapshot(50 * MIB, 'regular'), null);
+    assert.match(disk.whyNoSnapshot(100 * MIB, 'regular') ?? '', /needs 228 MiB in dataDir/);
+    assert.equal(disk.whyNoSnapshot(100 * MIB, 'repair'), null);
+    assert.match(disk.whyNoSnapshot(50 * MIB, 'regular', 160 * MIB) ?? '', /needs 210 MiB/);
+    bed.setFree(MIB);
+    assert.equal(disk.whyNoSnapshot(1000, 'purge'), null);
   });
 
   it('counts a snapshot from its start, until a report shows all of it', () => {
@@ -255,7 +258,7 @@ describe('full memory', () => {
     const bed = filled();
     assert.ok(Math.abs(bed.server.room.memory.usedBytes - capacityOf(LIMIT)) < 40_000);
     const accepted = WRITES.filter(([, op]) => filled().ask(op) !== REFUSED).map(([name]) => name);
-    const growing = WRITES.slice(0, 6).map(([name]) => name);
+    const growing = WRITES.slice(0, 7).map(([name]) => name);
     assert.deepEqual(accepted, WRITES.map(([name]) => name).slice(growing.length));
     for (let index = 0; index < 10; index++) assert.equal(bed.ask(erase(`/fill${index}`)), 'OK');
     bed.pass(200);

@@ -18,12 +18,18 @@ export class MemorySaver {
   readonly #server: ServerContext;
   #version = -1;
   #pass: { readonly tree: DataTree; readonly compaction: Compaction } | null = null;
+  #isMoving = false;
   #nextPassMs = 0;
   /** The fewest bytes in holes since the last pass, which could not close those. */
   #leftBytes = 0;
 
   constructor(server: ServerContext) {
     this.#server = server;
+  }
+
+  /** Memory is full, and a compaction is freeing some. */
+  get isUrgent(): boolean {
+    return this.#isMoving && this.#server.room.memory.level === Level.FULL;
   }
 
   /** Once a turn. */
@@ -41,7 +47,8 @@ export class MemorySaver {
     tree.nodes.retention.bytesMax = Math.min(RETAINED_BYTES_MAX_DEFAULT, spareBytes);
     this.#leftBytes = Math.min(this.#leftBytes, tree.nodes.freeBytes);
     const hasHoles = tree.nodes.freeBytes > this.#leftBytes + capacityBytes * HOLES_PART;
-    if (isScarce && hasHoles && this.#pass === null && this.#server.nowMs() >= this.#nextPassMs) {
+    const isDue = level === Level.FULL || this.#server.nowMs() >= this.#nextPassMs;
+    if (isScarce && hasHoles && this.#pass === null && isDue) {
       this.#pass = { tree, compaction: tree.beginCompaction() };
     }
   }
@@ -50,7 +57,8 @@ export class MemorySaver {
     const { state, ready } = this.#server;
     const isCurrent = tree === state.database.tree;
     const step = isCurrent ? compaction.step() : 'done';
-    if (step === 'more') ready.wantsTurn = true;
+    this.#isMoving = step === 'more';
+    if (step !== 'wait') ready.wantsTurn = true;
     if (step !== 'done') return;
     this.#pass = null;
     this.#nextPassMs = this.#server.nowMs() + COMPACTION_PAUSE_MS;

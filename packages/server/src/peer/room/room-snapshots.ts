@@ -10,8 +10,12 @@ import { Level } from './resource-room.ts';
 const PAUSE_MS = 100;
 /** Space that a purge has freed shows in the next report. */
 const RETRY_MS = 1000;
-/** A series begins when the disk becomes low or full, when the tree has halved, and so often. */
+/**
+ * A series begins when the disk becomes low or full, and when the tree has halved. While the disk
+ * is full, another begins after this time, or when the log has grown by this part of the reserve.
+ */
 const FULL_MS = 60_000;
+const FULL_PART = 1 / 4;
 
 export class RoomSnapshots {
   readonly #server: ServerContext;
@@ -19,6 +23,7 @@ export class RoomSnapshots {
   #wantsSeries = false;
   #seriesAtMs = 0;
   #seriesBytes = 0;
+  #seriesCost = 0;
   #seriesLeft = 0;
   #nextAtMs = 0;
 
@@ -38,15 +43,17 @@ export class RoomSnapshots {
     }
     const bytes = state.database.snapshotBytes;
     const nowMs = this.#server.nowMs();
-    const isOld = level === Level.FULL && nowMs >= this.#seriesAtMs + FULL_MS;
+    const hasLogged = room.appliedCost > this.#seriesCost + room.disk.reserveBytes * FULL_PART;
+    const isOld = level === Level.FULL && (hasLogged || nowMs >= this.#seriesAtMs + FULL_MS);
     this.#wantsSeries ||= hasRisen || isOld || bytes <= this.#seriesBytes / 2;
     if (nowMs < this.#nextAtMs || (!this.#wantsSeries && this.#seriesLeft === 0)) return false;
     if (!disk.maySnapshot || state.lastProcessedZxid <= disk.snapshotZxid) return false;
     if (this.#wantsSeries && this.#seriesFits()) {
       [this.#wantsSeries, this.#seriesAtMs, this.#seriesBytes] = [false, nowMs, bytes];
+      this.#seriesCost = room.appliedCost;
       this.#seriesLeft = this.#server.config.autopurgeRetainCount;
     }
-    const isDue = this.#seriesLeft > 0 && room.disk.whyNoSnapshot(bytes, false) === null;
+    const isDue = this.#seriesLeft > 0 && room.disk.whyNoSnapshot(bytes, 'purge') === null;
     this.#nextAtMs = nowMs + (isDue ? PAUSE_MS : RETRY_MS);
     if (isDue) this.#seriesLeft--;
     return isDue;
@@ -61,6 +68,6 @@ export class RoomSnapshots {
       ...segments.map(({ name }) => reader.sizeBytes('log', name)),
     ].reduce((sum, bytes) => sum + bytes, 0);
     const logBytes = state.database.deletionBytes - freedBytes;
-    return room.disk.whyNoSnapshot(room.disk.seriesBytes, false, logBytes) === null;
+    return room.disk.whyNoSnapshot(room.disk.seriesBytes, 'purge', logBytes) === null;
   }
 }
