@@ -102,9 +102,8 @@ function sparingCopies(
     // An interrupted copy leaves a protected znode empty until its children are there.
     if (aclKey(znode.acl) !== OPEN_KEY && (isEmpty(copied) || isSameData)) return znode;
     const remedy = 'Both are kept. Delete one of them, and run the command again';
-    throw new Error(
-      `Cannot move "${path}": it was created during the move, and "${at}" has other data. ${remedy}`,
-    );
+    const reason = `it was created during the move, and "${at}" has other data`;
+    throw new Error(`Cannot move "${path}": ${reason}. ${remedy}`);
   };
   const read: typeof tree.read = async (paths) =>
     await Promise.all(
