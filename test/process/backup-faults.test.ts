@@ -7,6 +7,7 @@ import { it } from 'node:test';
 import { acquireLock, connect, type ZooKeeperClient } from '@zabra/client';
 import { Program, runZabra } from '#server/bin/program.test-kit.js';
 import { ChangingEnsemble } from './changing-ensemble.ts';
+import { TestEnsemble } from './ensemble.ts';
 import { zabra } from './recover-command.ts';
 import { programIn } from './releases.ts';
 import { rootOf } from './server-process.ts';
@@ -371,5 +372,59 @@ it('copies and restores refuse a snapshot that differs from its digest', () =>
       await expect(0, /6 znodes created/, 'tree', 'cp', from, to, '--accept-inexact');
       await expect(0, /0 znodes created/, 'tree', 'cp', `${saved}:/app`, to);
       await expect(1, /has no port/, 'snapshot', 'restore', saved, '127.0.0.1/app', '--yes');
+    },
+  ));
+
+it('takes no standalone server for the ensemble that it was restored from', () =>
+  withServer(
+    () => [],
+    async (_, __, home) => {
+      const saved = join(home, 'saved');
+      await expect(0, /Saved/, 'snapshot', 'save', join(home, 'zoo.cfg'), saved);
+      await TestEnsemble.run({ kinds: ['zabra'] }, async (alone) => {
+        await expect(
+          0,
+          /Restored/,
+          'snapshot',
+          'restore',
+          saved,
+          alone.servers[0]?.configFile ?? '',
+        );
+        await alone.start();
+        await expect(1, /stands alone/, 'snapshot', 'save', alone.connectString, `${saved}2`);
+        await expect(0, /standalone/, 'status', alone.connectString);
+      });
+    },
+  ));
+
+it('mirrors no stored copy of a half-moved subtree, except to roll it back', () =>
+  withServer(
+    () => [],
+    async (ensemble, client, home) => {
+      for (const path of ['/x', '/x/a', '/x/zabra-moving', '/y', '/y/a', '/y/a/moved']) {
+        await client.create(path);
+      }
+      const [config, servers] = [join(home, 'zoo.cfg'), ensemble.connectString(1)];
+      const [text, refusal] = [join(home, 'x.yaml'), /an interrupted move/];
+      await expect(0, /^/, 'tree', 'export', `${servers}/x`, text);
+      await expect(1, refusal, 'tree', 'import', text, `${servers}/y`, '--mirror');
+      await expect(1, refusal, 'tree', 'cp', `${config}:/x/a`, `${servers}/y/a`, '--mirror');
+      await expect(1, refusal, 'snapshot', 'restore', `${config}:/x`, `${servers}/y`, '--yes');
+      await expect(0, / 0 deleted/, 'snapshot', 'restore', config, servers, '--yes');
+    },
+  ));
+
+it('goes on recording when its working directory is deleted', () =>
+  withServer(
+    () => [],
+    async (ensemble, client) => {
+      const to = join(ensemble.directory, 'log');
+      const recorder = await schedule(ensemble.connectString(1), to);
+      fs.rmSync(join(to, 'version-2'), { recursive: true, maxRetries: 5 });
+      await client.create('/after');
+      await waitFor('the write in the archive', PATIENCE_MS, async () =>
+        /^\/?after$/m.test((await zabra('tree', 'ls', `${to}:/`)).text),
+      );
+      await stop(recorder);
     },
   ));

@@ -87,7 +87,10 @@ export class Archiver {
     const isDue = recording.nowMs() >= this.#dueMs && counterOf(zxid) > 0;
     this.#writer.save();
     if (isServing && (range === null || isDue)) await this.#snapshot(range === null);
-    return isComplete || this.#writer.range?.lastZxid !== before ? 'recorded' : 'waiting';
+    // In a lower epoch than the named servers, the recorder may be following another ensemble.
+    const isCurrent = syncedZxid === null || epochOf(syncedZxid) <= acceptedEpoch;
+    const hasGrown = isCurrent && this.#writer.range?.lastZxid !== before;
+    return isComplete || hasGrown ? 'recorded' : 'waiting';
   }
 
   /** Null if the range cannot be continued. */

@@ -9,7 +9,7 @@ import type { EnsembleConfig, Member } from '../../zab/ensemble-config.ts';
 import { parseEnsembleText } from '../../zab/ensemble-text.ts';
 import type { Deadline } from '../deadline.ts';
 import { askWord, parseSrvr } from '../four-letter-word.ts';
-import { placeOfMember } from '../members/members.ts';
+import { isStandalone, placeOfMember } from '../members/members.ts';
 import { openSession, type SessionFlags, withoutChroot, wordTlsOf } from '../session-flags.ts';
 import { type MemberState, type MemberStates, parseZxid } from './leave-plan.ts';
 
@@ -63,7 +63,8 @@ export class EnsembleView {
     const { signal } = this.#deadline;
     this.#deadline.awaits('a server to say who the members are');
     await this.#client.sync('/', { signal });
-    return parseConfig((await this.#client.getConfig({ signal })).data);
+    const { data } = await this.#client.getConfig({ signal });
+    return parseConfig((await isStandalone(this.#client.server, this.#options)) ? null : data);
   }
 
   /** What was committed when `config` was called ends here, or before. */

@@ -8,6 +8,7 @@ import { isZooKeeperError } from '@zabra/client';
 import { formatHostPort, isEveryHost, parseHostPort } from '@zabra/protocol';
 import type { Member } from '../../zab/ensemble-config.ts';
 import { parseEnsembleText } from '../../zab/ensemble-text.ts';
+import { askWord, parseSrvr } from '../four-letter-word.ts';
 import { hostOf } from '../k8s/leave-plan.ts';
 import {
   openSession,
@@ -37,6 +38,7 @@ export async function findMembers(
   try {
     const client = await openSession(withoutChroot(servers), flags, CONNECT_MS_MAX);
     try {
+      if (await isStandalone(client.server, flags)) return named;
       const { data } = await client.getConfig();
       const { config } = parseEnsembleText(Buffer.from(data ?? []).toString());
       const port = named[0]?.port ?? PORT_DEFAULT;
@@ -59,6 +61,13 @@ export async function findMembers(
     // Those that were named are asked one by one, and each says what is wrong with it.
     return named;
   }
+}
+
+/** A standalone server that was restored from an ensemble still has the member list of that. */
+export async function isStandalone(server: string, flags: SessionFlags): Promise<boolean> {
+  const { host, port } = placeOf(server);
+  const answer = askWord(host, port, 'srvr', CONNECT_MS_MAX, wordTlsOf(flags));
+  return parseSrvr(await answer.catch(() => '')).mode === 'standalone';
 }
 
 /** `port` applies if its line has no client port of that kind. */

@@ -70,7 +70,7 @@ async function restoreOver(
   try {
     const dryRun = flags.yes !== true;
     const from = { tree: new StoredTree(state.database.tree), root };
-    const how = { ...flags, dryRun, mirror: true, brief: true };
+    const how = { ...flags, dryRun, mirror: true, brief: true, isRollback: root === target.root };
     await copy(from, target, how, new Progress('Looked at'), (text) => say(text.trimEnd()));
     if (dryRun) say('Nothing has changed. Add --yes to do it');
   } finally {

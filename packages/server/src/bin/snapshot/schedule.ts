@@ -54,7 +54,7 @@ export async function record(
       const server = await serveMetrics(flags.metrics, () => writer.ranges, say);
       undo.push(() => server.close().closeAllConnections());
     }
-    await new Schedule({ servers, directory, flags, writer, say }, over.signal).run();
+    await new Schedule({ servers, directory, archive, flags, writer, say }, over.signal).run();
     if (failure !== null) throw new Error(failure);
   } catch (error) {
     throw new Error(`Cannot record into "${directory}": ${(error as Error).message}`, {
@@ -68,6 +68,7 @@ export async function record(
 interface Parts {
   readonly servers: string;
   readonly directory: string;
+  readonly archive: string;
   readonly flags: ScheduleFlags;
   readonly writer: ArchiveWriter;
   readonly say: Say;
@@ -95,7 +96,7 @@ class Schedule {
       if (failure === null) return;
       if (!this.#hasRecorded) throw new Error(failure);
       say(`Starting again with an empty working directory: ${failure}`);
-      fs.rmSync(workOf(directory), { recursive: true });
+      fs.rmSync(workOf(directory), { recursive: true, force: true });
       this.#hasRecorded = false;
     }
   }
@@ -124,10 +125,17 @@ class Schedule {
   }
 
   async #loop(recording: LiveRecording, archiver: Archiver): Promise<string | null> {
-    const { flags } = this.#parts;
+    const { directory, archive, flags } = this.#parts;
+    const isLost = (): boolean => !fs.existsSync(workOf(directory));
     for (;;) {
       const isLast = this.#over.aborted;
-      const outcome = await archiver.step();
+      const outcome = await archiver.step().catch((error: unknown) => {
+        if (!isLost()) throw error;
+      });
+      if (isLost()) {
+        if (fs.existsSync(archive)) return 'the working directory was deleted';
+        throw new Error('the archive was moved or deleted');
+      }
       if (isLast) return null;
       if (outcome === 'astray') return 'the recorder has another history than the ensemble';
       if (outcome === 'recorded') this.#onRecorded(recording);

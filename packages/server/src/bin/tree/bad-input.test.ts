@@ -153,3 +153,12 @@ it('imports an export whose name is that of a configuration file', async () => {
   assert.match(await run('export', 'HERE/app', file), /^0 /);
   assert.match(await run('import', file, 'HERE/from-conf'), /^0 1 znode created/);
 });
+
+it('imports a znode whose data only just fits a request', async () => {
+  const file = path.join(home, 'largest.yaml');
+  await client.create('/l1');
+  await client.setData('/l1', 'x'.repeat(1_048_550));
+  assert.match(await run('export', 'HERE/l1', file), /^0 /);
+  assert.match(await run('import', file, 'HERE/l2'), /^0 1 znode created/);
+  assert.match(await run('diff', 'HERE/l1', 'HERE/l2'), /^0 /);
+});

@@ -29,6 +29,8 @@ export interface CopyOptions {
   readonly meanwhileAcl: readonly Acl[];
   /** What only the target has is deleted. */
   readonly isMirror: boolean;
+  /** The source is an earlier state of the target, with the moves that were running then. */
+  readonly isRollback?: boolean;
   /** Throws unless these source znodes are the ones that were read, and none is being moved. */
   readonly confirm: (znodes: readonly ReadZnode[]) => Promise<void>;
   /** The most that one sequence counter is raised by; null: none is raised. */
@@ -67,6 +69,8 @@ interface Place {
   confirmed: ReadonlySet<string> | null;
 }
 
+/** A create is longer than a `setData`, so the largest data that servers take may not fit it. */
+const CREATED_BYTES_MAX = 1_040_000;
 const WRITE_ONLY = [{ scheme: 'world', id: 'anyone', perms: Perms.WRITE | Perms.ADMIN }];
 
 export class TreeCopy {
@@ -101,7 +105,8 @@ export class TreeCopy {
       }
       const isLive = source?.czxid !== undefined;
       // The target may have the only copy of what has moved.
-      if ((isMirror || present !== null) && isLive && source.children.includes(MOVING_NAME)) {
+      const replaces = isMirror ? !this.#options.isRollback : isLive && present !== null;
+      if (replaces && source?.children.includes(MOVING_NAME) === true) {
         throw movingError(pathAt(from.root, path));
       }
       await this.#visit(path, source, present);
@@ -146,7 +151,8 @@ export class TreeCopy {
     const { target, meanwhileAcl } = this.#options;
     const isFilled = from.children.length > 0 || from.counter > 0;
     const acl = from.acl.length === 0 ? OPEN_ACL_UNSAFE : from.acl;
-    const isHeldBack = isFilled && aclKey(acl) !== OPEN_KEY;
+    const isLarge = (from.data?.length ?? 0) > CREATED_BYTES_MAX;
+    const isHeldBack = (isLarge || isFilled) && aclKey(acl) !== OPEN_KEY;
     const { parent } = this.#above;
     if (parent !== undefined) parent.createdBelow++;
     this.#enter(path, from, null, isHeldBack);
@@ -154,11 +160,14 @@ export class TreeCopy {
     await target.write({
       op: 'create',
       path: this.#at(path),
-      data: isHeldBack ? null : from.data,
+      data: isHeldBack || isLarge ? null : from.data,
       acl: isHeldBack ? meanwhileAcl : acl,
       ...(from.kind === 'container' ? { container: true } : {}),
       ...(from.kind === 'ttl' ? { ttlMs: from.ttlMs } : {}),
     });
+    if (isLarge && !isHeldBack) {
+      await target.write({ op: 'setData', path: this.#at(path), data: from.data });
+    }
   }
 
   async #change(path: string, from: Znode, present: Znode): Promise<void> {

@@ -24,6 +24,8 @@ export interface CopyFlags {
   readonly mirror?: boolean;
   /** A dry run prints only the totals. */
   readonly brief?: boolean;
+  /** A restore to the path that was backed up. */
+  readonly isRollback?: boolean;
   /** False: sequence counters are left as they come. */
   readonly counters?: boolean;
   readonly counterLimit?: number;
@@ -69,8 +71,8 @@ export async function copy(
   if (from.tree instanceof LiveTree) {
     await refuseNested(from as Target, to, flags);
     const replaces = flags.mirror === true || (await to.tree.read([to.root]))[0] !== null;
-    if (replaces) await refuseMovingAncestor(from as Target);
-  }
+    if (replaces) await refuseMovingAncestor(from);
+  } else if (flags.mirror === true && flags.isRollback !== true) await refuseMovingAncestor(from);
   const live = from.tree instanceof LiveTree ? (from as Target) : null;
   const source = { ...withoutSystemZnode(from), live };
   await withAttempts([to], () => copyOnce(source, to, flags, progress, say));
@@ -97,6 +99,7 @@ export async function copyOnce(
     target: dryRun ? new Rehearsal((line) => (brief ? undefined : say(`${line}\n`))) : writer,
     meanwhileAcl: hasIdentity ? CREATOR_ALL_ACL : OPEN_ACL_UNSAFE,
     isMirror: mirror,
+    isRollback: flags.isRollback === true,
     confirm: async (znodes) => (from.live === null ? undefined : await confirm(from.live, znodes)),
     counterLimit: counters ? (flags.counterLimit ?? COUNTER_LIMIT_DEFAULT) : null,
     progress,
@@ -139,11 +142,13 @@ async function confirm(source: Target, znodes: readonly ReadZnode[]): Promise<vo
 }
 
 /** Markers within the source are found by the copy itself. */
-export async function refuseMovingAncestor({ tree, root }: Target): Promise<void> {
+export async function refuseMovingAncestor({ tree, root }: Subtree): Promise<void> {
   for (let above = root === '/' ? '' : root; above !== ''; ) {
     above = above.slice(0, above.lastIndexOf('/'));
-    if ((await tree.client.exists(`${above}/${MOVING_NAME}`)) !== null)
-      throw movingError(above || '/');
+    const marker = `${above}/${MOVING_NAME}`;
+    const found =
+      tree instanceof LiveTree ? await tree.client.exists(marker) : (await tree.read([marker]))[0];
+    if ((found ?? null) !== null) throw movingError(above || '/');
   }
 }
 
