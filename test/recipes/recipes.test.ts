@@ -18,9 +18,11 @@ describe('recipes in simulated time', { concurrency: 1 }, () => {
     });
   }
 
-  it('do not starve a consumer by its pauses, as with seed 21628483680', async () => {
-    await runRecipes(21628483680, exercisesFor(21628483680));
-  });
+  for (const seed of [21628483641, 21628483680]) {
+    it(`do not starve a consumer by its pauses, as with seed ${seed}`, async () => {
+      await runRecipes(seed, exercisesFor(seed));
+    });
+  }
 
   async function search(make: () => Exercise): Promise<void> {
     for (let seed = 1; seed <= SEEDS_TO_FIND; seed++) await runRecipes(seed, [make()]);

@@ -8,6 +8,11 @@ import { pause } from './waiting.ts';
 
 /** The longest pause is the time of one attempt times this, to the power of the lost races. */
 const GROWTH = 4;
+/**
+ * Nor is it longer than so many of the slowest attempt. A crowd makes attempts slow; among a few
+ * clients, a long pause would only starve one that had bad luck.
+ */
+const SLOWEST_FACTOR = 50;
 const PAUSE_MS_MAX = 5000;
 
 export class Contention {
@@ -15,6 +20,7 @@ export class Contention {
   readonly #signal: AbortSignal | undefined;
   #losses = 0;
   #startMs = 0;
+  #slowestMs = 0;
 
   constructor(zk: ZooKeeperClient, signal: AbortSignal | undefined) {
     this.#zk = zk;
@@ -29,11 +35,14 @@ export class Contention {
   /** The next race is a new one. */
   reset(): void {
     this.#losses = 0;
+    this.#slowestMs = 0;
   }
 
   async backOff(): Promise<void> {
     const attemptMs = Math.max(1, performance.now() - this.#startMs);
-    const longestMs = Math.min(PAUSE_MS_MAX, attemptMs * GROWTH ** ++this.#losses);
+    this.#slowestMs = Math.max(this.#slowestMs, attemptMs);
+    const boundMs = Math.min(PAUSE_MS_MAX, this.#slowestMs * SLOWEST_FACTOR);
+    const longestMs = Math.min(boundMs, attemptMs * GROWTH ** ++this.#losses);
     await pause(this.#zk, Math.random() * longestMs, this.#signal);
   }
 }
