@@ -4,39 +4,22 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { it } from 'node:test';
-import { acquireLock, connect, type ZooKeeperClient } from '@zabra/client';
-import { Program, runZabra } from '#server/bin/program.test-kit.js';
+import { acquireLock, connect } from '@zabra/client';
+import { Program } from '#server/bin/program.test-kit.js';
+import {
+  createMany,
+  expect,
+  PATIENCE_MS,
+  schedule,
+  SESSION,
+  stop,
+  withServer,
+} from './backup-bed.ts';
 import { ChangingEnsemble } from './changing-ensemble.ts';
-import { TestEnsemble } from './ensemble.ts';
 import { zabra } from './recover-command.ts';
 import { programIn } from './releases.ts';
 import { rootOf } from './server-process.ts';
 import { waitFor } from './wait-for.ts';
-
-const PATIENCE_MS = 60_000;
-const SESSION = { sessionTimeoutMs: 20_000 };
-
-async function expect(code: number, says: RegExp, ...args: readonly string[]): Promise<string> {
-  const { code: found, text } = await zabra(...args);
-  assert.equal(found, code, text);
-  assert.match(text, says);
-  return text;
-}
-
-async function schedule(servers: string, to: string, ...more: readonly string[]): Promise<Program> {
-  const program = runZabra('snapshot', 'save', servers, to, '--schedule', '1h', ...more);
-  await program.until(/^Follows into/m, PATIENCE_MS);
-  return program;
-}
-
-async function stop(program: Program): Promise<void> {
-  program.process.kill('SIGTERM');
-  assert.equal((await program.ended).code, 0, program.err);
-}
-
-async function createMany(client: ZooKeeperClient, prefix: string, count: number): Promise<void> {
-  await Promise.all(Array.from({ length: count }, (_, n) => client.create(`${prefix}${n}`)));
-}
 
 function flipBit(file: string, at: number): void {
   const bytes = fs.readFileSync(file);
@@ -47,18 +30,6 @@ function filesIn(directory: string, prefix: string): string[] {
   const zxidOf = (name: string): number => Number.parseInt(name.slice(prefix.length), 16);
   const names = fs.readdirSync(directory).filter((name) => name.startsWith(prefix));
   return names.sort((a, b) => zxidOf(a) - zxidOf(b)).map((name) => join(directory, name));
-}
-
-async function withServer(
-  extra: (home: string) => readonly string[],
-  use: (ensemble: ChangingEnsemble, client: ZooKeeperClient, home: string) => Promise<void>,
-): Promise<void> {
-  await ChangingEnsemble.run(['zabra'], async (ensemble) => {
-    const home = join(ensemble.directory, 's1');
-    await ensemble.start(1, [ensemble.line(1)], extra(home)).waitUntilServing(PATIENCE_MS);
-    await using client = await connect(ensemble.connectString(1), SESSION);
-    await use(ensemble, client, home);
-  });
 }
 
 it('B1, B3, B4, B15: an archive outlasts an outage, and is read strictly', () =>
@@ -331,100 +302,3 @@ it('B14: status at a follower whose members have no client ports says what it ca
     const says = /Not checked: the leader: it was not found/;
     await expect(0, says, 'status', `${ensemble.connectString(follower)}/chroot`);
   }));
-
-it('tells a rebuilt ensemble from an old one whose zxid has grown by sessions', () =>
-  withServer(
-    () => [],
-    async (old, oldClient, oldHome) => {
-      const saves = join(old.directory, 'saves/');
-      await oldClient.create('/old');
-      for (let count = 0; count < 10; count++) await (await connect(old.connectString(1))).close();
-      await expect(0, /Saved/, 'snapshot', 'save', join(oldHome, 'zoo.cfg'), saves);
-      await withServer(
-        () => [],
-        async (_, client, home) => {
-          await createMany(client, '/new', 3);
-          const file = `${saves}zabra.snapshot.gz`;
-          await expect(0, /Saved/, 'snapshot', 'save', join(home, 'zoo.cfg'), file);
-        },
-      );
-      const target = join(old.directory, 'restored');
-      await expect(1, /later data, of another history/, 'snapshot', 'restore', saves, target);
-    },
-  ));
-
-it('copies and restores refuse a snapshot that differs from its digest', () =>
-  withServer(
-    () => [],
-    async (ensemble, client, home) => {
-      await client.create('/app', 'VALUE');
-      await createMany(client, '/app/n', 5);
-      const [saved, mixed] = [join(home, 'saved'), join(home, 'snapshot.2')];
-      await expect(0, /Saved/, 'snapshot', 'save', join(home, 'zoo.cfg'), saved);
-      // The same Adler-32, so every checksum of the file still holds.
-      fs.writeFileSync(mixed, fs.readFileSync(saved, 'latin1').replace('VALUE', 'W?MUE'), 'latin1');
-      const [from, to] = [`${mixed}:/app`, `${ensemble.connectString(1)}/copy`];
-      const refusal = /not the state of one moment/;
-      await expect(1, refusal, 'snapshot', 'restore', from, to, '--yes');
-      await expect(1, refusal, 'tree', 'cp', from, to);
-      await expect(1, refusal, 'tree', 'export', from);
-      await expect(0, refusal, 'tree', 'ls', from);
-      await expect(0, /6 znodes created/, 'tree', 'cp', from, to, '--accept-inexact');
-      await expect(0, /0 znodes created/, 'tree', 'cp', `${saved}:/app`, to);
-      await expect(1, /has no port/, 'snapshot', 'restore', saved, '127.0.0.1/app', '--yes');
-    },
-  ));
-
-it('takes no standalone server for the ensemble that it was restored from', () =>
-  withServer(
-    () => [],
-    async (_, __, home) => {
-      const saved = join(home, 'saved');
-      await expect(0, /Saved/, 'snapshot', 'save', join(home, 'zoo.cfg'), saved);
-      await TestEnsemble.run({ kinds: ['zabra'] }, async (alone) => {
-        await expect(
-          0,
-          /Restored/,
-          'snapshot',
-          'restore',
-          saved,
-          alone.servers[0]?.configFile ?? '',
-        );
-        await alone.start();
-        await expect(1, /stands alone/, 'snapshot', 'save', alone.connectString, `${saved}2`);
-        await expect(0, /standalone/, 'status', alone.connectString);
-      });
-    },
-  ));
-
-it('mirrors no stored copy of a half-moved subtree, except to roll it back', () =>
-  withServer(
-    () => [],
-    async (ensemble, client, home) => {
-      for (const path of ['/x', '/x/a', '/x/zabra-moving', '/y', '/y/a', '/y/a/moved']) {
-        await client.create(path);
-      }
-      const [config, servers] = [join(home, 'zoo.cfg'), ensemble.connectString(1)];
-      const [text, refusal] = [join(home, 'x.yaml'), /an interrupted move/];
-      await expect(0, /^/, 'tree', 'export', `${servers}/x`, text);
-      await expect(1, refusal, 'tree', 'import', text, `${servers}/y`, '--mirror');
-      await expect(1, refusal, 'tree', 'cp', `${config}:/x/a`, `${servers}/y/a`, '--mirror');
-      await expect(1, refusal, 'snapshot', 'restore', `${config}:/x`, `${servers}/y`, '--yes');
-      await expect(0, / 0 deleted/, 'snapshot', 'restore', config, servers, '--yes');
-    },
-  ));
-
-it('goes on recording when its working directory is deleted', () =>
-  withServer(
-    () => [],
-    async (ensemble, client) => {
-      const to = join(ensemble.directory, 'log');
-      const recorder = await schedule(ensemble.connectString(1), to);
-      fs.rmSync(join(to, 'version-2'), { recursive: true, maxRetries: 5 });
-      await client.create('/after');
-      await waitFor('the write in the archive', PATIENCE_MS, async () =>
-        /^\/?after$/m.test((await zabra('tree', 'ls', `${to}:/`)).text),
-      );
-      await stop(recorder);
-    },
-  ));

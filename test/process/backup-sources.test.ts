@@ -1,0 +1,107 @@
+/** Sources of backups and copies that are not what they seem, or that vanish. */
+
+import fs from 'node:fs';
+import { join } from 'node:path';
+import { it } from 'node:test';
+import { connect } from '@zabra/client';
+import { createMany, expect, PATIENCE_MS, schedule, stop, withServer } from './backup-bed.ts';
+import { TestEnsemble } from './ensemble.ts';
+import { zabra } from './recover-command.ts';
+import { waitFor } from './wait-for.ts';
+
+it('tells a rebuilt ensemble from an old one whose zxid has grown by sessions', () =>
+  withServer(
+    () => [],
+    async (old, oldClient, oldHome) => {
+      const saves = join(old.directory, 'saves/');
+      await oldClient.create('/old');
+      for (let count = 0; count < 10; count++) await (await connect(old.connectString(1))).close();
+      await expect(0, /Saved/, 'snapshot', 'save', join(oldHome, 'zoo.cfg'), saves);
+      await withServer(
+        () => [],
+        async (_, client, home) => {
+          await createMany(client, '/new', 3);
+          const file = `${saves}zabra.snapshot.gz`;
+          await expect(0, /Saved/, 'snapshot', 'save', join(home, 'zoo.cfg'), file);
+        },
+      );
+      const target = join(old.directory, 'restored');
+      await expect(1, /later data, of another history/, 'snapshot', 'restore', saves, target);
+    },
+  ));
+
+it('copies and restores refuse a snapshot that differs from its digest', () =>
+  withServer(
+    () => [],
+    async (ensemble, client, home) => {
+      await client.create('/app', 'VALUE');
+      await createMany(client, '/app/n', 5);
+      const [saved, mixed] = [join(home, 'saved'), join(home, 'snapshot.2')];
+      await expect(0, /Saved/, 'snapshot', 'save', join(home, 'zoo.cfg'), saved);
+      // The same Adler-32, so every checksum of the file still holds.
+      fs.writeFileSync(mixed, fs.readFileSync(saved, 'latin1').replace('VALUE', 'W?MUE'), 'latin1');
+      const [from, to] = [`${mixed}:/app`, `${ensemble.connectString(1)}/copy`];
+      const refusal = /not the state of one moment/;
+      await expect(1, refusal, 'snapshot', 'restore', from, to, '--yes');
+      await expect(1, refusal, 'tree', 'cp', from, to);
+      await expect(1, refusal, 'tree', 'export', from);
+      await expect(0, refusal, 'tree', 'ls', from);
+      await expect(0, /6 znodes created/, 'tree', 'cp', from, to, '--accept-inexact');
+      await expect(0, /0 znodes created/, 'tree', 'cp', `${saved}:/app`, to);
+      await expect(1, /has no port/, 'snapshot', 'restore', saved, '127.0.0.1/app', '--yes');
+    },
+  ));
+
+it('takes no standalone server for the ensemble that it was restored from', () =>
+  withServer(
+    () => [],
+    async (_, __, home) => {
+      const saved = join(home, 'saved');
+      await expect(0, /Saved/, 'snapshot', 'save', join(home, 'zoo.cfg'), saved);
+      await TestEnsemble.run({ kinds: ['zabra'] }, async (alone) => {
+        await expect(
+          0,
+          /Restored/,
+          'snapshot',
+          'restore',
+          saved,
+          alone.servers[0]?.configFile ?? '',
+        );
+        await alone.start();
+        await expect(1, /stands alone/, 'snapshot', 'save', alone.connectString, `${saved}2`);
+        await expect(0, /standalone/, 'status', alone.connectString);
+      });
+    },
+  ));
+
+it('mirrors no stored copy of a half-moved subtree, except to roll it back', () =>
+  withServer(
+    () => [],
+    async (ensemble, client, home) => {
+      for (const path of ['/x', '/x/a', '/x/zabra-moving', '/y', '/y/a', '/y/a/moved']) {
+        await client.create(path);
+      }
+      const [config, servers] = [join(home, 'zoo.cfg'), ensemble.connectString(1)];
+      const [text, refusal] = [join(home, 'x.yaml'), /an interrupted move/];
+      await expect(0, /^/, 'tree', 'export', `${servers}/x`, text);
+      await expect(1, refusal, 'tree', 'import', text, `${servers}/y`, '--mirror');
+      await expect(1, refusal, 'tree', 'cp', `${config}:/x/a`, `${servers}/y/a`, '--mirror');
+      await expect(1, refusal, 'snapshot', 'restore', `${config}:/x`, `${servers}/y`, '--yes');
+      await expect(0, / 0 deleted/, 'snapshot', 'restore', config, servers, '--yes');
+    },
+  ));
+
+it('goes on recording when its working directory is deleted', () =>
+  withServer(
+    () => [],
+    async (ensemble, client) => {
+      const to = join(ensemble.directory, 'log');
+      const recorder = await schedule(ensemble.connectString(1), to);
+      fs.rmSync(join(to, 'version-2'), { recursive: true, maxRetries: 5 });
+      await client.create('/after');
+      await waitFor('the write in the archive', PATIENCE_MS, async () =>
+        /^\/?after$/m.test((await zabra('tree', 'ls', `${to}:/`)).text),
+      );
+      await stop(recorder);
+    },
+  ));
