@@ -89,9 +89,11 @@ alone('autopurge keeps up with rewrites of a tree of a tenth of the disk', [PURG
 
 alone('snapshots leave room to delete what has filled the disk', ['snapCount=5000'], async (c) => {
   const batches: string[][] = [];
-  const data = new Uint8Array(400);
+  const data = new Uint8Array(10);
   for (;;) {
-    const paths = Array.from({ length: 500 }, (_, index) => `/${batches.length}-${index}`);
+    const paths = Array.from({ length: 500 }, (_, index) =>
+      `/${batches.length}-${index}`.padEnd(400, 'n'),
+    );
     if (!(await isAccepted(c.multi(paths.map((path) => ({ op: 'create', path, data })))))) break;
     batches.push(paths);
   }

@@ -39,8 +39,12 @@ class Trial {
     return this.#ensemble.servers;
   }
 
+  leader(): Promise<ServerProcess> {
+    return this.#ensemble.leader(PATIENCE_MS);
+  }
+
   async withClient<T>(use: (client: ZooKeeperClient) => Promise<T>): Promise<T> {
-    const client = await connectTo(await this.#ensemble.leader(PATIENCE_MS));
+    const client = await connectTo(await this.leader());
     try {
       return await use(client);
     } finally {
@@ -219,4 +223,23 @@ trial('one parent that has filled the memory can be listed and emptied', async (
     waitFor('a write', 5000, () => isAccepted(client.create('/again', ''))),
   );
   t.checkAlive('deleteall');
+});
+
+trial('pipelined rewrites beside a frozen follower do not kill the leader', async (t) => {
+  await t.fillUp(new Filling('/data', 50_000), 50_000);
+  const leader = await t.leader();
+  const frozen = t.servers.find((server) => server !== leader)?.pid as number;
+  const clients = await Promise.all(Array.from({ length: 50 }, () => connectTo(leader)));
+  const data = new Uint8Array(50_000);
+  const rewrite = async (client: ZooKeeperClient): Promise<void> => {
+    await Promise.all(Array.from({ length: 80 }, () => client.setData('/data-0/0', data)));
+  };
+  process.kill(frozen, 'SIGSTOP');
+  try {
+    await Promise.all(clients.map(rewrite));
+  } finally {
+    process.kill(frozen, 'SIGCONT');
+    for (const client of clients) client.abandon();
+  }
+  t.checkAlive('pipelined rewrites');
 });

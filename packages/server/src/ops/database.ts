@@ -20,8 +20,8 @@ import { WatchEvents } from './watch-events.ts';
 /** In a snapshot: two lengths, the ACL's id and the Stat of a znode; a session's id and timeout. */
 const ZNODE_SNAPSHOT_BYTES = 76;
 const SESSION_SNAPSHOT_BYTES = 12;
-/** With a path of 130 bytes. */
-const DELETE_LOG_BYTES = 200;
+/** Beside the path: checksum, length, header, digest and end mark of a log entry. */
+const DELETE_LOG_BYTES = 64;
 /** On the heap, approximately: the objects of a session and of an ACL entry, and an ACL's text. */
 const SESSION_BYTES = 400;
 const ACL_ENTRY_BYTES = 200;
@@ -81,9 +81,10 @@ export class Database {
     return treeBytes + this.sessions.size * SESSION_SNAPSHOT_BYTES;
   }
 
-  /** What the deletion of all znodes, one by one, would add to the log, approximately. */
+  /** What the deletion of all znodes, one by one, would add to the log. */
   get deletionBytes(): number {
-    return Math.min(this.snapshotBytes, this.tree.nodes.count * DELETE_LOG_BYTES);
+    const { nodes } = this.tree;
+    return nodes.totalPathBytes + nodes.count * DELETE_LOG_BYTES;
   }
 
   /** Others in place of the present ones, of which the tree may not be used any more. */

@@ -42,13 +42,14 @@ export function stateOptions(config: PeerConfig, seed: number): StateOptions {
   };
 }
 
-export function zabLimits(config: PeerConfig): ZabLimits {
+export function zabLimits(config: PeerConfig, queueRoomBytes: () => number): ZabLimits {
   return {
     tickTimeMs: config.tickTimeMs,
     initLimitTicks: config.initLimitTicks,
     syncLimitTicks: config.syncLimitTicks,
     packetBytesMax: packetBytesMax(config),
     queueBytesMax: QUEUE_BYTES_MAX_DEFAULT,
+    queueRoomBytes,
     zxidsPerEpoch: config.zxidsPerEpoch,
   };
 }

@@ -62,7 +62,8 @@ export class NodeStore {
   readonly #acls: AclTable;
   #root = 0;
   #count = 0;
-  #contentBytes = 0;
+  #pathBytes = 0;
+  #dataBytes = 0;
   readonly #encoded = new EncodedPath();
 
   constructor(acls: AclTable, digestEnabled: boolean, retainedBytesMax: number, hash: PathHash) {
@@ -80,7 +81,11 @@ export class NodeStore {
 
   /** Of all paths and data. */
   get contentBytes(): number {
-    return this.#contentBytes;
+    return this.#pathBytes + this.#dataBytes;
+  }
+
+  get totalPathBytes(): number {
+    return this.#pathBytes;
   }
 
   /** 0 only in a tree that is being loaded. */
@@ -292,7 +297,8 @@ export class NodeStore {
       this.large.onInserted(parent, ref);
     }
     this.#count++;
-    this.#contentBytes += pathEnd - pathStart + Math.max(dataLength, 0);
+    this.#pathBytes += pathEnd - pathStart;
+    this.#dataBytes += Math.max(dataLength, 0);
     this.retention.onCreated(ref);
     return ref;
   }
@@ -308,7 +314,8 @@ export class NodeStore {
       this.large.onRemoved(parent, ref);
     }
     this.#count--;
-    this.#contentBytes -= this.#records.pathBytes(ref) + this.#records.statInt(ref, DATA_LENGTH);
+    this.#pathBytes -= this.#records.pathBytes(ref);
+    this.#dataBytes -= this.#records.statInt(ref, DATA_LENGTH);
     this.retention.onDeleted(ref);
   }
 
@@ -337,7 +344,7 @@ export class NodeStore {
     dataLength: number,
     contentCrc: number,
   ): void {
-    this.#contentBytes += Math.max(dataLength, 0) - this.#records.statInt(ref, DATA_LENGTH);
+    this.#dataBytes += Math.max(dataLength, 0) - this.#records.statInt(ref, DATA_LENGTH);
     this.retention.beforeChange(ref);
     this.retention.onLeft(this.#records.setData(ref, data, dataStart, dataLength, contentCrc));
   }

@@ -181,6 +181,7 @@ abstract class ScriptHost {
     zxidsPerEpoch: 1_000_000,
     packetBytesMax: 1 << 20,
     queueBytesMax: 4096,
+    queueRoomBytes: () => Number.POSITIVE_INFINITY,
   };
   pace = new MemberPace(0);
   readonly storage = new ScriptStorage();

@@ -71,7 +71,7 @@ export interface ElectionLink {
   finish(reason: string): void;
 }
 
-/** Times and bounds, frozen for the life of the process. */
+/** Times and bounds. */
 export interface ZabLimits {
   readonly tickTimeMs: number;
   /** Ticks for connecting, discovery and synchronisation, each. */
@@ -82,6 +82,8 @@ export interface ZabLimits {
   readonly packetBytesMax: number;
   /** Bytes queued for one learner, or uncommitted at one, before the connection is closed (T35). */
   readonly queueBytesMax: number;
+  /** What memory allows such a queue now, which may be less. */
+  queueRoomBytes(): number;
   /** Transactions of one epoch, below COUNTER_MAX: the next would run into the epoch half (S21). */
   readonly zxidsPerEpoch: number;
 }

@@ -31,12 +31,13 @@ export class Admission {
   /** A request is large above it. */
   readonly #smallBytesMax: number;
   readonly #queuedBytesMax: number;
-  /** Our share of `ORDERED_BYTES_MAX`; one write may always go on. */
-  readonly #orderedBytesMax: number;
+  readonly #memberCount: number;
   /** Requests that wait until fewer are in process, in the order in which they came. */
   readonly #held = new RingQueue<PendingRequest>();
   /** Connections that are not read for now. */
   readonly #waiting: ClientConnection[] = [];
+  /** Of all requests in the queues. */
+  #queuedBytes = 0;
   /** Of large requests in the queues. */
   #largeBytes = 0;
   /** Of writes and syncs that are ordered and not applied yet. */
@@ -55,7 +56,13 @@ export class Admission {
     const { largeRequestBytes } = throttle;
     this.#smallBytesMax = largeRequestBytes < 0 ? Number.POSITIVE_INFINITY : largeRequestBytes;
     this.#queuedBytesMax = Math.max(juteMaxBufferBytes - READ_BYTES_MAX, juteMaxBufferBytes >>> 1);
-    this.#orderedBytesMax = ORDERED_BYTES_MAX / (ensemble?.members.length ?? 1);
+    this.#memberCount = ensemble?.members.length ?? 1;
+  }
+
+  /** Our share; one write may always go on. The leader has a copy of each for every learner. */
+  get #orderedBytesMax(): number {
+    const { bufferBytesMax } = this.#server.room.memory;
+    return Math.min(ORDERED_BYTES_MAX, bufferBytesMax / 2) / this.#memberCount;
   }
 
   /** True while a request must wait for others before it goes on. */
@@ -90,6 +97,7 @@ export class Admission {
     if (connection.queue.length >= PIPELINE_LENGTH) connection.pipelinedMs = pending.receivedMs;
     this.#server.stats.queueLength.add(connection.queue.length);
     connection.queuedBytes += pending.bytes;
+    this.#queuedBytes += frameBytes;
     if (frameBytes > this.#smallBytesMax) this.#largeBytes += frameBytes;
     if (frameBytes > LARGE_FRAME_BYTES) this.#input.queuedBytes += frameBytes;
     if (pending.isResting) this.#restingCount++;
@@ -113,6 +121,7 @@ export class Admission {
   }
 
   #onLeft({ frameBytes }: PendingRequest): void {
+    this.#queuedBytes -= frameBytes;
     if (frameBytes > this.#smallBytesMax) this.#largeBytes -= frameBytes;
     if (frameBytes > LARGE_FRAME_BYTES) this.#input.queuedBytes -= frameBytes;
   }
@@ -143,6 +152,7 @@ export class Admission {
   forgetAll(): void {
     this.#held.clear();
     this.#waiting.length = 0;
+    this.#queuedBytes = 0;
     this.#largeBytes = 0;
     this.#input.queuedBytes = 0;
     this.#orderedBytes = 0;
@@ -225,6 +235,8 @@ export class Admission {
     if (this.#held.length > most) return true;
     if (queue.length >= PIPELINE_LENGTH && this.#inProcess > this.#window.size) return true;
     if (this.#inProcess > most && 2 * queue.length * this.#busyCount >= most) return true;
+    const isScarce = this.#queuedBytes > this.#server.room.memory.bufferBytesMax;
+    if (isScarce && queuedBytes > FEW_WRITES_BYTES) return true;
     return queue.length > most || queuedBytes > this.#queuedBytesMax;
   }
 

@@ -63,6 +63,11 @@ export class MemoryRoom extends ResourceRoom {
     return Math.max(BUFFER_BYTES_MIN, this.spareBytes / 3);
   }
 
+  /** For what waits for one learner, or for the disk. */
+  get queueBytesMax(): number {
+    return Math.max(2 * BUFFER_BYTES_MIN, this.bufferBytesMax / 2);
+  }
+
   get hasReserve(): boolean {
     return this.headroomBytes > -this.limitBytes * RESERVE_PART;
   }

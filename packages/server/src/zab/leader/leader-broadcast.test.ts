@@ -285,6 +285,21 @@ test('a learner that does not take what it is sent is closed (T35)', () => {
   assert.equal(two.closedFor, null);
 });
 
+test('commits wait while more than memory allows waits for our own disk', () => {
+  const rig = new LeaderRig();
+  const two = rig.establish();
+  rig.host.limits.queueRoomBytes = () => 1000;
+  const zxid = rig.propose();
+  rig.leader.broadcast?.onSynced(zxid);
+  rig.host.storage.unsyncedBytes = 1001;
+  const next = rig.propose();
+  rig.ack(two, zxid);
+  assert.ok(!two.take().some((packet) => packet.startsWith('COMMIT')));
+  rig.host.storage.unsyncedBytes = 0;
+  rig.leader.broadcast?.onSynced(next);
+  assert.deepEqual(two.take(), [`COMMIT ${zxidToHex(zxid)}`]);
+});
+
 test('who stores a large state may have more waiting, and gets it piece by piece', () => {
   const rig = new LeaderRig();
   const two = rig.establish();

@@ -193,6 +193,8 @@ export class LeaderBroadcast {
   }
 
   #commitReady(): void {
+    // Followers are a quorum without us, and what our disk has not taken stays in memory.
+    if (this.#host.storage.unsyncedBytes > this.#host.limits.queueRoomBytes()) return;
     while (!this.#owner.isOver && !this.#isRetired) {
       const proposal = this.#proposals.takeCommitted(this.#host.verifiers);
       if (proposal === null) return;
@@ -245,7 +247,7 @@ export class LeaderBroadcast {
   /** T35: a learner that does not take what it is sent is closed; no packet is ever left out. */
   #checkQueue(handler: LearnerHandler): void {
     const { outstandingBytes } = this.#proposals;
-    if (!handler.isOverfull(this.#host.limits.queueBytesMax, outstandingBytes)) return;
+    if (!handler.isOverfull(this.#host.limits, outstandingBytes)) return;
     this.#owner.drop(handler, `${handler.queuedBytes} bytes wait for it`);
   }
 }

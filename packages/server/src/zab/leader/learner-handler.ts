@@ -17,7 +17,13 @@ import { type LearnerBody, SnapshotBody } from './learner-body.ts';
 import { OwnPacket } from '../own-packets.ts';
 import { encodeTestimony, hasDigest, type Testimony, type TreeWitness } from '../testimony.ts';
 import { WaitingPackets } from './waiting-packets.ts';
-import type { HistoryStream, LearnerOwner, PacketLink, SnapshotStream } from '../zab-host.ts';
+import type {
+  HistoryStream,
+  LearnerOwner,
+  PacketLink,
+  SnapshotStream,
+  ZabLimits,
+} from '../zab-host.ts';
 
 /** How many times the usual bound may wait for a learner that is being brought in step. */
 const JOINING_PATIENCE = 16;
@@ -139,11 +145,14 @@ export class LearnerHandler implements LearnerOwner {
    * More waits for it than it may have: it does not take what it is sent (T35). What is outstanding
    * is on its way to everybody, and no fault of its own.
    */
-  isOverfull(bytesMax: number, outstandingBytes: number): boolean {
+  isOverfull(limits: ZabLimits, outstandingBytes: number): boolean {
     // A big tree takes time to arrive, and to be stored, while others write.
     const isJoining = this.state !== 'broadcast' || this.#untilUpToDate.bytes > 0;
-    const patience = isJoining ? JOINING_PATIENCE : 1;
-    return this.queuedBytes - outstandingBytes > bytesMax * patience;
+    const bytesMax = Math.min(
+      limits.queueBytesMax * (isJoining ? JOINING_PATIENCE : 1),
+      limits.queueRoomBytes() * (isJoining ? 2 : 1),
+    );
+    return this.queuedBytes - outstandingBytes > bytesMax;
   }
 
   send(type: number, zxid: number, data: Uint8Array | null = null): void {

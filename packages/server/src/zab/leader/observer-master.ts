@@ -143,7 +143,7 @@ export class ObserverMaster {
       if (handler.state === 'synced-wait') this.#synchronise(handler);
       else if (handler.isForwarded) {
         inform(handler, proposal, leaderSid);
-        if (handler.isOverfull(this.#host.limits.queueBytesMax, 0)) {
+        if (handler.isOverfull(this.#host.limits, 0)) {
           this.drop(handler, `${handler.queuedBytes} bytes wait for it`);
         }
       }

@@ -56,8 +56,16 @@ export class LearnerTraffic {
       case PacketType.REVALIDATE:
         return this.#onRevalidated(packet);
       default:
-        return this.onTransaction(packet);
+        return this.onTransaction(packet) ?? this.#whyTooSlow();
     }
+  }
+
+  /** The others commit without us, and what our disk has not taken stays in memory. */
+  #whyTooSlow(): Outcome {
+    const { storage, limits } = this.#host;
+    if (!this.isServing || storage.unsyncedBytes <= 2 * limits.queueRoomBytes()) return null;
+    const waiting = `${storage.unsyncedBytes} bytes wait for our disk`;
+    return `${waiting}, more than memory allows (see zabra.memoryLimit)`;
   }
 
   #onPing({ zxid, buffer, start, end, auth }: Packet): void {
@@ -140,7 +148,7 @@ export class LearnerTraffic {
   /** More is in memory alone than may wait for a learner. */
   get #isDiskBehind(): boolean {
     const { storage, limits } = this.#host;
-    return storage.unsyncedBytes > limits.queueBytesMax;
+    return storage.unsyncedBytes > Math.min(limits.queueBytesMax, limits.queueRoomBytes());
   }
 
   forward(request: ForwardedRequest): void {
