@@ -26,6 +26,7 @@ export async function isAccepted(request: Promise<unknown>): Promise<boolean> {
     return true;
   } catch (error) {
     assert.equal((error as { code?: string }).code, REFUSED, String(error));
+    assert.doesNotMatch(String(error), /operation 1 of/);
     return false;
   }
 }

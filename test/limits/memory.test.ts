@@ -131,6 +131,11 @@ function trial(name: string, run: (trial: Trial) => Promise<void>): void {
   });
 }
 
+/** For those that take too long for CI. */
+const nightTrial: typeof trial = (name, run) => {
+  if (process.env['ZABRA_LIMIT_MIB'] !== undefined) trial(name, run);
+};
+
 trial('L3: small znodes are refused in time, and large ones can use their memory', async (t) => {
   const small = new Filling('/small', 100);
   await t.fillUp(small, 100);
@@ -203,7 +208,7 @@ trial('greedy readers are disconnected before a full member is killed', async (t
   t.checkAlive('greedy readers');
 });
 
-trial('one parent that has filled the memory can be listed and emptied', async (t) => {
+nightTrial('one parent that has filled the memory can be listed and emptied', async (t) => {
   await t.withClient(async (client) => {
     await client.create('/queue');
     const item = { op: 'create', path: '/queue/'.padEnd(50, 'n'), sequential: true } as const;

@@ -62,7 +62,11 @@ function multiError(request: MultiRequest): ZooKeeperError {
     failed !== undefined && 'version' in failed.request ? failed.request.version : null;
   const finding = { code, op, path, fault: '', wasSent: true, version, childCount: 0 };
   const place = `operation ${failedIndex + 1} of ${ops.length}`;
-  const message = `Cannot run the multi: ${place}: ${lowerFirst(describe(finding))}`;
+  // A full server refuses the whole transaction, and marks its first operation.
+  const message =
+    code === ErrorCode.OPERATIONTIMEOUT
+      ? describe({ ...finding, op: 'multi', path: null })
+      : `Cannot run the multi: ${place}: ${lowerFirst(describe(finding))}`;
   const details = { code: codeName(code), op, path, zxid: zxidOf(request), opIndex: failedIndex };
   return makeError(message, { ...details, outcome: 'not-applied' });
 }
