@@ -84,6 +84,8 @@ it('mirrors no stored copy of a half-moved subtree, except to roll it back', () 
       const [config, servers] = [join(home, 'zoo.cfg'), ensemble.connectString(1)];
       const [text, refusal] = [join(home, 'x.yaml'), /an interrupted move/];
       await expect(0, /^/, 'tree', 'export', `${servers}/x`, text);
+      await expect(1, refusal, 'tree', 'export', `${servers}/x/a`);
+      await expect(1, refusal, 'tree', 'cp', `${servers}/x/a`, `${servers}/fresh`);
       await expect(1, refusal, 'tree', 'import', text, `${servers}/y`, '--mirror');
       await expect(1, refusal, 'tree', 'cp', `${config}:/x/a`, `${servers}/y/a`, '--mirror');
       await expect(1, refusal, 'snapshot', 'restore', `${config}:/x`, `${servers}/y`, '--yes');
@@ -103,5 +105,24 @@ it('goes on recording when its working directory is deleted', () =>
         /^\/?after$/m.test((await zabra('tree', 'ls', `${to}:/`)).text),
       );
       await stop(recorder);
+      await expect(1, /a schedule records there/, 'snapshot', 'save', to, to);
+    },
+  ));
+
+it('replaces no save by one of another history that has the same zxid', () =>
+  withServer(
+    () => [],
+    async (ensemble, client, home) => {
+      const saves = join(ensemble.directory, 'saves/');
+      await client.create('/old');
+      await expect(0, /Saved/, 'snapshot', 'save', join(home, 'zoo.cfg'), saves);
+      await expect(0, /Saved/, 'snapshot', 'save', join(home, 'zoo.cfg'), saves);
+      await withServer(
+        () => [],
+        async (_, rebuilt, other) => {
+          await rebuilt.create('/new');
+          await expect(1, /the same zxid/, 'snapshot', 'save', join(other, 'zoo.cfg'), saves);
+        },
+      );
     },
   ));

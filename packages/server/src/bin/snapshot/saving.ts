@@ -5,10 +5,13 @@ import os from 'node:os';
 import path from 'node:path';
 import process from 'node:process';
 import { snapshotName } from '../../log/file-names.ts';
+import { archiveAt } from '../archive/archive-layout.ts';
 import { hex } from '../archive/manifest.ts';
 import { Deadline } from '../deadline.ts';
 import { makePrivateDirectory } from '../new-file.ts';
 import type { StoredState } from '../offline/stored-history.ts';
+import { orElse } from '../refusal.ts';
+import { readSnapshotFile } from '../tools/snapshot-file.ts';
 import { loadBackup } from './backup.ts';
 import type { Wanted } from './snapshot-backup.ts';
 import { takeCopy } from './following.ts';
@@ -43,6 +46,9 @@ export async function save(from: string, to: string, flags: SaveFlags, say: Say)
   for (const line of [...damage.map((text) => `Warning: ${text}`), ...notes]) say(line);
   const zxid = state.lastProcessedZxid;
   const file = fileFor(to, zxid);
+  if (file !== to && hasOtherState(file, state)) {
+    refuse(`"${file}" has the same zxid and other data. Name another directory`);
+  }
   await writeSnapshot(file, state);
   say(`Saved ${hex(zxid)}, ${state.database.tree.nodes.count} znodes, to "${file}"`);
 }
@@ -51,8 +57,20 @@ function fileFor(to: string, zxid: number): string {
   const isDirectory = to.endsWith('/') || fs.statSync(to, { throwIfNoEntry: false })?.isDirectory();
   if (/\.snappy$/i.test(to)) throw new Error(`Cannot write "${to}": only .gz is compressed`);
   if (isDirectory !== true) return to;
+  if (archiveAt(to) !== null) {
+    throw new Error(`Cannot save into "${to}": a schedule records there. Name another directory`);
+  }
   makePrivateDirectory(to);
   return path.join(to, snapshotName(zxid));
+}
+
+/** A rebuilt ensemble uses its zxids again. A damaged file may be replaced. */
+function hasOtherState(file: string, state: StoredState['state']): boolean {
+  const [ours, theirs] = [
+    state.digest(),
+    orElse(null, () => readSnapshotFile(file).state.digest()),
+  ];
+  return theirs !== null && (theirs.hi !== ours.hi || theirs.lo !== ours.lo);
 }
 
 async function copyOfServers(servers: string, flags: SaveFlags, say: Say): Promise<StoredState> {

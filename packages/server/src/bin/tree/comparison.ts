@@ -1,6 +1,6 @@
 /** What makes two znodes different, and the children that two trees are compared by. */
 
-import { type Acl, OPEN_ACL_UNSAFE } from '@zabra/client';
+import { type Acl, OPEN_ACL_UNSAFE, Perms } from '@zabra/client';
 import { pathAt, type Subtree, type Znode } from './znode.ts';
 
 export type Difference = 'data' | 'ACL' | 'counter';
@@ -10,6 +10,8 @@ export const SYSTEM_NAME = 'zookeeper';
 /** The marker of a move that has begun to delete its source. */
 export const MOVING_NAME = 'zabra-moving';
 export const OPEN_KEY = aclKey(OPEN_ACL_UNSAFE);
+/** Added to an ACL while a copy without a login writes the data that it protects. */
+export const WRITE_ONLY = [{ scheme: 'world', id: 'anyone', perms: Perms.WRITE | Perms.ADMIN }];
 
 export function movingError(path: string): Error {
   const marker = pathAt(path, `/${MOVING_NAME}`);

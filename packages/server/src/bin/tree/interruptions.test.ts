@@ -121,6 +121,25 @@ it('a znode that is created during a move keeps its ACL, wherever that is killed
   }
 });
 
+it('moving back what a killed move has copied keeps the data and ACL of the original', async () => {
+  const acl = [{ scheme: 'ip', id: '127.0.0.0/8', perms: 31 }];
+  for (let step = 0, isKilled = true; isKilled; step++) {
+    const [from, to] = [`/from${++count}`, `/to${count}`];
+    const data = step % 2 === 0 ? null : 'precious';
+    await client.create(from, data, { acl });
+    await client.create(`${from}/a`, 'a');
+    let left = step >> 1;
+    const session = hooked(async () => {
+      if (left-- <= 0) throw new Error('killed');
+    });
+    await move(at(from, session), at(to, session), {}, progress, silent).catch(silent);
+    isKilled = left < 0;
+    await move(at(to), at(from), {}, progress, silent).catch(silent);
+    assert.deepEqual((await client.getACL(from)).acl, acl, `at request ${step}`);
+    assert.equal((await getText(client, from)) || null, data);
+  }
+});
+
 const WRITE = fc.record({ step: fc.nat(120), name: fc.constantFrom(...NAMES, 'a/new', 'new') });
 const RUN = fc.record({ killedAt: fc.nat(120), writes: fc.array(WRITE, { maxLength: 4 }) });
 

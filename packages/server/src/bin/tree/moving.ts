@@ -8,17 +8,14 @@ import { getText } from '@zabra/client';
 import type { Progress } from '../progress.ts';
 import { hasCode } from './failure.ts';
 import {
-  aclKey,
   differences,
-  isOtherAcl,
-  isOtherData,
   lasting,
   MOVING_NAME,
   movingError,
-  OPEN_KEY,
   withoutChild,
   withoutSystemZnode,
 } from './comparison.ts';
+import { sparingCopies } from './move-guards.ts';
 import { TreeWriter } from './tree-writer.ts';
 import { Ancestors, everyChild, walk } from './walk.ts';
 import {
@@ -29,7 +26,7 @@ import {
   withAttempts,
 } from './writing.ts';
 import type { CopyFlags, Say, Target } from './writing.ts';
-import { pathAt, type Subtree, type Znode } from './znode.ts';
+import { pathAt, type Subtree } from './znode.ts';
 
 const MARKER_TEXT = 'zabra tree mv was interrupted here; run it again with the target ';
 
@@ -66,54 +63,16 @@ export async function move(
     sinceZxid ??= found?.czxid ?? null;
     const mirror = sinceZxid === null && flags.mirror === true;
     if (mirror) await refuseUnmarkable(from, marker);
-    await copyOnce(source, to, { ...flags, mirror }, progress, say);
+    await copyOnce(source, to, { ...flags, mirror, isMove: true }, progress, say);
     if (flags.dryRun === true) return;
     const isMarked = isResumed || (await mark(from, marker, to, flags));
-    if (!isMarked) say(`Cannot create "${marker}". If this move stops, do not mirror its source\n`);
+    if (!isMarked) say(`Cannot create "${marker}". If this move stops, do not copy its source\n`);
     sinceZxid ??= client.lastZxid;
     const { version } = await deleteCopied(from, source, to, flags, progress);
     const root = from.root === '/' ? [] : [{ op: 'delete', path: from.root, version } as const];
     const last = [...(isMarked ? [{ op: 'delete', path: marker } as const] : []), ...root];
     if (last.length > 0) await client.multi(last);
   });
-}
-
-/**
- * A znode that was created after deleting began may stand in the place of one that has moved. If it
- * is empty and open, like the parents that clients create, the copy keeps its data and ACL. An ACL
- * that protects it is never dropped.
- */
-function sparingCopies(
-  { tree, root }: Subtree,
-  to: Target,
-  sinceZxid: () => bigint | null,
-): Subtree {
-  const spare = async (znode: Znode | null, path: string): Promise<Znode | null> => {
-    const since = sinceZxid();
-    if (znode === null || since === null || (znode.czxid ?? 0n) <= since) return znode;
-    const at = pathAt(to.root, root === '/' ? path : path.slice(root.length));
-    const [copied = null] = await to.tree.read([at]);
-    if (copied === null) return znode;
-    const hasOtherAcl = aclKey(znode.acl) !== OPEN_KEY && isOtherAcl(znode.acl, copied.acl);
-    const isSameData = !isOtherData(znode, copied);
-    if (!hasOtherAcl && (isEmpty(znode) || isSameData)) {
-      return { ...znode, isDataOmitted: true, acl: [] };
-    }
-    // An interrupted copy leaves a protected znode empty until its children are there.
-    if (aclKey(znode.acl) !== OPEN_KEY && (isEmpty(copied) || isSameData)) return znode;
-    const remedy = 'Both are kept. Delete one of them, and run the command again';
-    const reason = `it was created during the move, and "${at}" has other data`;
-    throw new Error(`Cannot move "${path}": ${reason}. ${remedy}`);
-  };
-  const read: typeof tree.read = async (paths) =>
-    await Promise.all(
-      (await tree.read(paths)).map((znode, index) => spare(znode, paths[index] ?? '')),
-    );
-  return { tree: { hasSystemZnode: false, read, close: () => tree.close() }, root };
-}
-
-function isEmpty({ data, version }: Znode): boolean {
-  return (data?.length ?? 0) === 0 && version === 0;
 }
 
 async function refuseUnmovable(source: Subtree, { signal }: Progress): Promise<void> {

@@ -16,6 +16,7 @@ import {
   MOVING_NAME,
   movingError,
   OPEN_KEY,
+  WRITE_ONLY,
 } from './comparison.ts';
 import type { TreeTarget } from './tree-writer.ts';
 import { Ancestors, everyChild, type Visit, walk } from './walk.ts';
@@ -31,6 +32,8 @@ export interface CopyOptions {
   readonly isMirror: boolean;
   /** The source is an earlier state of the target, with the moves that were running then. */
   readonly isRollback?: boolean;
+  /** May throw to keep the znode at that path of the target as it is. */
+  readonly beforeChange?: (path: string, from: Znode, present: Znode) => void;
   /** Throws unless these source znodes are the ones that were read, and none is being moved. */
   readonly confirm: (znodes: readonly ReadZnode[]) => Promise<void>;
   /** The most that one sequence counter is raised by; null: none is raised. */
@@ -71,7 +74,6 @@ interface Place {
 
 /** A create is longer than a `setData`, so the largest data that servers take may not fit it. */
 const CREATED_BYTES_MAX = 1_040_000;
-const WRITE_ONLY = [{ scheme: 'world', id: 'anyone', perms: Perms.WRITE | Perms.ADMIN }];
 
 export class TreeCopy {
   readonly #options: CopyOptions;
@@ -103,9 +105,8 @@ export class TreeCopy {
       if (path === '' && lasting(source) === null) {
         throw new Error(`Cannot copy "${from.root}": it does not exist, or is ephemeral`);
       }
-      const isLive = source?.czxid !== undefined;
       // The target may have the only copy of what has moved.
-      const replaces = isMirror ? !this.#options.isRollback : isLive && present !== null;
+      const replaces = !this.#options.isRollback && (isMirror || present !== null);
       if (replaces && source?.children.includes(MOVING_NAME) === true) {
         throw movingError(pathAt(from.root, path));
       }
@@ -171,6 +172,7 @@ export class TreeCopy {
   }
 
   async #change(path: string, from: Znode, present: Znode): Promise<void> {
+    this.#options.beforeChange?.(this.#at(path), from, present);
     // Data that a new ACL is to protect must not be readable under the old one.
     const isHeldBack = isOtherData(from, present) && isOtherAcl(from.acl, present.acl);
     this.#enter(path, from, present, isHeldBack);

@@ -9,6 +9,7 @@ import { counted, type Progress } from '../progress.ts';
 import { hasCode } from './failure.ts';
 import { movingError, MOVING_NAME, SYSTEM_NAME, withoutSystemZnode } from './comparison.ts';
 import { LiveTree } from './live-tree.ts';
+import { refuseErasing } from './move-guards.ts';
 import { Rehearsal } from './rehearsal.ts';
 import { isSameEnsemble } from './same-ensemble.ts';
 import { type Copied, type ReadZnode, TreeCopy } from './tree-copy.ts';
@@ -26,6 +27,8 @@ export interface CopyFlags {
   readonly brief?: boolean;
   /** A restore to the path that was backed up. */
   readonly isRollback?: boolean;
+  /** The source will be deleted. */
+  readonly isMove?: boolean;
   /** False: sequence counters are left as they come. */
   readonly counters?: boolean;
   readonly counterLimit?: number;
@@ -68,11 +71,8 @@ export async function copy(
   progress: Progress,
   say: Say,
 ): Promise<void> {
-  if (from.tree instanceof LiveTree) {
-    await refuseNested(from as Target, to, flags);
-    const replaces = flags.mirror === true || (await to.tree.read([to.root]))[0] !== null;
-    if (replaces) await refuseMovingAncestor(from);
-  } else if (flags.mirror === true && flags.isRollback !== true) await refuseMovingAncestor(from);
+  if (from.tree instanceof LiveTree) await refuseNested(from as Target, to, flags);
+  if (flags.isRollback !== true) await refuseMovingAncestor(from);
   const live = from.tree instanceof LiveTree ? (from as Target) : null;
   const source = { ...withoutSystemZnode(from), live };
   await withAttempts([to], () => copyOnce(source, to, flags, progress, say));
@@ -92,6 +92,7 @@ export async function copyOnce(
   if (!dryRun) await makeParents(client, to.root);
   const identities = await client.whoAmI().catch(() => []);
   const hasIdentity = identities.some(({ authScheme }) => authScheme !== 'ip');
+  const users = identities.map(({ user }) => user);
   const writer = new TreeWriter(client);
   const copying = new TreeCopy({
     from,
@@ -99,6 +100,8 @@ export async function copyOnce(
     target: dryRun ? new Rehearsal((line) => (brief ? undefined : say(`${line}\n`))) : writer,
     meanwhileAcl: hasIdentity ? CREATOR_ALL_ACL : OPEN_ACL_UNSAFE,
     isMirror: mirror,
+    beforeChange: (...change) =>
+      flags.isMove === true ? refuseErasing(...change, users) : undefined,
     isRollback: flags.isRollback === true,
     confirm: async (znodes) => (from.live === null ? undefined : await confirm(from.live, znodes)),
     counterLimit: counters ? (flags.counterLimit ?? COUNTER_LIMIT_DEFAULT) : null,
