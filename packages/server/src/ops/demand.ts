@@ -12,7 +12,7 @@ import type { OpRequest } from './request.ts';
 
 /** Bits, so that a set of refused demands is one number. Members exchange such sets. */
 export const Demand = {
-  /** Deletes of existing znodes, sessions, reconfiguration: never refused. */
+  /** Sessions and reconfiguration: never refused. */
   ESSENTIAL: 0,
   /** Makes the tree larger. */
   GROWING: 1,
@@ -22,6 +22,8 @@ export const Demand = {
   NEUTRAL: 4,
   /** A small ephemeral, container or ACL: what elections, locks and cleaning up need. */
   RESERVE: 8,
+  /** Deletes of existing znodes: refused only instead of a write to the log that would fail. */
+  DELETION: 16,
 } as const;
 
 /** Of a small request. */
@@ -64,7 +66,7 @@ export function demandOf(
     const isTransient = tally.createsTransient && !tally.createsLasting;
     return isSmall && isTransient && hasReserve ? Demand.RESERVE : Demand.GROWING;
   }
-  if (tally.growthBytes < 0 && tally.isDeletion) return Demand.ESSENTIAL;
+  if (tally.growthBytes < 0 && tally.isDeletion) return Demand.DELETION;
   return isSmall ? Demand.NEUTRAL : Demand.BULKY;
 }
 

@@ -83,12 +83,21 @@ export class DiskRoom extends ResourceRoom {
   get refusals(): number {
     if (this.#spaces === null || this.level !== Level.FULL) return 0;
     const { log, isShared } = this.#spaces;
-    const reserveLeft = this.#logFreeBytes(this.#spaces) / reserveOf(log);
+    const freeBytes = this.#logFreeBytes(this.#spaces);
+    /** `demand`, unless that part of the reserve is left beside `keptBytes`. */
+    const below = (part: number, keptBytes: number, demand: number): number =>
+      freeBytes - keptBytes < part * reserveOf(log) ? demand : 0;
     // Rewrites must not take the room of the snapshots after which a purge ends the refusal.
-    const bulky = reserveLeft < 1 || (this.#purge !== null && isShared) ? Demand.BULKY : 0;
-    const neutralLeft = reserveLeft - this.#remedyBytes(this.#spaces) / reserveOf(log);
-    const neutral = neutralLeft < 1 / 2 ? Demand.NEUTRAL : 0;
-    return Demand.GROWING | bulky | neutral | (reserveLeft < 1 / 4 ? Demand.RESERVE : 0);
+    const isPurging = this.#purge !== null && isShared;
+    // Elections do not yield to deletes that no longer fit anyway.
+    const deletionBytes = freeBytes >= this.#deletionBytes ? this.#deletionBytes : 0;
+    return (
+      Demand.GROWING |
+      (isPurging ? Demand.BULKY : below(1, this.#deletionBytes, Demand.BULKY)) |
+      below(1 / 2, this.#remedyBytes(this.#spaces), Demand.NEUTRAL) |
+      below(1 / 4, deletionBytes, Demand.RESERVE) |
+      below(1 / 16, 0, Demand.DELETION)
+    );
   }
 
   get slackBytes(): number {
@@ -157,8 +166,8 @@ export class DiskRoom extends ResourceRoom {
       : [free(snap, 'dataDir'), free(log, 'dataLogDir')];
     const kept = `${mibText(reserveOf(log))} and ${mibText(this.#keptBytes)} of snapshots`;
     const forLog = isShared ? '' : ', and for the log of deletes';
-    const purge = this.#purge === null ? ', set autopurge.purgeInterval,' : '';
-    const remedy = `Enlarge the disk${purge} or delete znodes`;
+    const purge = this.#purge === null ? 'set autopurge.purgeInterval and ' : '';
+    const remedy = `Enlarge the disk, or ${purge}delete znodes`;
     return `${places.join(', ')}, and the server keeps room for ${kept}${forLog}. ${remedy}`;
   }
 

@@ -155,6 +155,27 @@ describe('a full disk', () => {
     assert.equal(bed.server.room.disk.level, Level.LOW);
   });
 
+  it('keeps the room for deletes from other writes, and refuses them before the log fails', () => {
+    const { disk } = new RoomBed().server.room;
+    const refusalsAt = (freeMib: number): number => {
+      const space = { freeBytes: freeMib * MIB, sizeBytes: 50 * GIB };
+      disk.onSpaces({ log: space, snap: space, isShared: true });
+      disk.measure(GIB, 500 * MIB);
+      return disk.refusals;
+    };
+    const { GROWING, BULKY, NEUTRAL, RESERVE, DELETION } = Demand;
+    const writes = GROWING | BULKY | NEUTRAL;
+    assert.deepEqual([800, 700, 600, 550, 400, 50, 10].map(refusalsAt), [
+      GROWING,
+      GROWING | BULKY,
+      writes,
+      writes | RESERVE,
+      writes,
+      writes | RESERVE,
+      writes | RESERVE | DELETION,
+    ]);
+  });
+
   it('stops logging the retries of a delete that fails, and still serves one that succeeds', () => {
     const bed = new RoomBed();
     bed.ask(create('/small/child'));
