@@ -74,7 +74,7 @@ it('takes no standalone server for the ensemble that it was restored from', () =
     },
   ));
 
-it('mirrors no stored copy of a half-moved subtree, except to roll it back', () =>
+it('mirrors no stored copy of a half-moved subtree, unless that is accepted', () =>
   withServer(
     () => [],
     async (ensemble, client, home) => {
@@ -88,8 +88,9 @@ it('mirrors no stored copy of a half-moved subtree, except to roll it back', () 
       await expect(1, refusal, 'tree', 'cp', `${servers}/x/a`, `${servers}/fresh`);
       await expect(1, refusal, 'tree', 'import', text, `${servers}/y`, '--mirror');
       await expect(1, refusal, 'tree', 'cp', `${config}:/x/a`, `${servers}/y/a`, '--mirror');
-      await expect(1, refusal, 'snapshot', 'restore', `${config}:/x`, `${servers}/y`, '--yes');
-      await expect(0, / 0 deleted/, 'snapshot', 'restore', config, servers, '--yes');
+      const restore = ['snapshot', 'restore', `${config}:/x`, `${servers}/x`, '--yes'];
+      await expect(1, /a move had deleted a part of "\/x"/, ...restore);
+      await expect(0, / 0 deleted/, ...restore, '--accept-inexact');
     },
   ));
 
@@ -109,7 +110,7 @@ it('goes on recording when its working directory is deleted', () =>
     },
   ));
 
-it('replaces no save by one of another history that has the same zxid', () =>
+it('overlooks no emptied save, and replaces none by another history with its zxid', () =>
   withServer(
     () => [],
     async (ensemble, client, home) => {
@@ -117,6 +118,10 @@ it('replaces no save by one of another history that has the same zxid', () =>
       await client.create('/old');
       await expect(0, /Saved/, 'snapshot', 'save', join(home, 'zoo.cfg'), saves);
       await expect(0, /Saved/, 'snapshot', 'save', join(home, 'zoo.cfg'), saves);
+      fs.writeFileSync(`${saves}newer`, '');
+      await expect(0, /Not checked: "newer"/, 'snapshot', 'verify', saves);
+      fs.renameSync(`${saves}newer`, `${saves}newer.gz`);
+      await expect(1, /"newer\.gz" is damaged/, 'snapshot', 'verify', saves);
       await withServer(
         () => [],
         async (_, rebuilt, other) => {

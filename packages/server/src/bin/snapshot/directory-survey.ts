@@ -16,6 +16,8 @@ import { type NamedFile, type Survey, surveyDirectories } from '../../log/survey
 import { hex } from '../archive/manifest.ts';
 import { ReadProgress } from '../offline/read-progress.ts';
 
+const GZIP_MAGIC = 0x1f8b;
+
 export interface CheckedSnapshot extends NamedFile {
   /** By its digest section where it has one, otherwise by its name. */
   readonly heldZxid: number;
@@ -59,7 +61,11 @@ function namedByHand(reader: DiskReader, { snapNames, snapshots }: Survey): Name
     if (name.startsWith('.') || snapshots.some((one) => one.name === name)) return false;
     if (/\.snapshot(?:\.gz)?$/.test(name)) return true;
     const head = Buffer.alloc(4);
-    if (reader.sizeBytes('snap', name) < head.length) return false;
+    const isShort = reader.sizeBytes('snap', name) < head.length;
+    if (!isShort) reader.read('snap', name, 0, head, 0, head.length);
+    // What it held cannot be known.
+    if (name.endsWith('.gz') && head.readUInt16BE() !== GZIP_MAGIC) return true;
+    if (isShort) return false;
     new SnapshotSource(reader, name).read(head, 0, head.length);
     return head.readInt32BE() === SNAPSHOT_MAGIC;
   };

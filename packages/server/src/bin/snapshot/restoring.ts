@@ -6,6 +6,7 @@ import type { StoredState } from '../offline/stored-history.ts';
 import { Progress } from '../progress.ts';
 import { timeText } from '../quantities.ts';
 import type { SessionFlags } from '../session-flags.ts';
+import { MovingError } from '../tree/comparison.ts';
 import { openTarget } from '../tree/open-tree.ts';
 import { insideFile } from '../tree/place.ts';
 import { StoredTree } from '../tree/stored-tree.ts';
@@ -70,9 +71,20 @@ async function restoreOver(
   try {
     const dryRun = flags.yes !== true;
     const from = { tree: new StoredTree(state.database.tree), root };
-    const how = { ...flags, dryRun, mirror: true, brief: true, isRollback: root === target.root };
+    const how = {
+      ...flags,
+      dryRun,
+      mirror: true,
+      brief: true,
+      isHalfMoveAccepted: flags.acceptInexact === true,
+    };
     await copy(from, target, how, new Progress('Looked at'), (text) => say(text.trimEnd()));
     if (dryRun) say('Nothing has changed. Add --yes to do it');
+  } catch (error) {
+    if (!(error instanceof MovingError)) throw error;
+    const reason = `a move had deleted a part of "${error.path}" at that moment`;
+    const remedy = 'Choose another, or add --accept-inexact if the target has none of that part';
+    throw new Error(`Cannot restore: ${reason}. ${remedy}`, { cause: error });
   } finally {
     await target.tree.close();
   }

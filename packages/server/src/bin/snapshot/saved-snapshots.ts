@@ -12,6 +12,7 @@ import { loadSnapshot, type Wanted } from './snapshot-backup.ts';
 
 /** What a backup of another kind has in its directory. */
 const BACKUP_PARTS = ['version-2', 'data/version-2', 'archive'];
+const SERVER_FILE = /^(?:\.|zabra\.|(?:myid|acceptedEpoch|currentEpoch)$)/;
 
 /** A damaged snapshot may be the newest, unless its name is older than the one that is chosen. */
 export function loadSaved(
@@ -35,7 +36,18 @@ export function loadSaved(
   const doubt = moment === null ? whyNotNewest(directories.snap, chosen, others) : null;
   if (doubt !== null)
     throw new Error(`Cannot use "${place}": ${doubt}. Name the one that you mean`);
-  return { ...loadSnapshot(path.join(directories.snap, chosen.name), wanted), damage };
+  const stored = loadSnapshot(path.join(directories.snap, chosen.name), wanted);
+  return { ...stored, notes: [...stored.notes, ...unread(directories.snap, snapshots)], damage };
+}
+
+/** A save whose first bytes are damaged looks like any other file. */
+function unread(directory: string, snapshots: readonly CheckedSnapshot[]): string[] {
+  const known = new Set(snapshots.map(({ name }) => name));
+  return fs
+    .readdirSync(directory, { withFileTypes: true })
+    .filter((entry) => !entry.isDirectory() && !known.has(entry.name))
+    .filter(({ name }) => !SERVER_FILE.test(name))
+    .map(({ name }) => `Not checked: "${name}" is no snapshot. If it was a save, it is damaged`);
 }
 
 function whyNotNewest(

@@ -13,12 +13,15 @@ export const OPEN_KEY = aclKey(OPEN_ACL_UNSAFE);
 /** Added to an ACL while a copy without a login writes the data that it protects. */
 export const WRITE_ONLY = [{ scheme: 'world', id: 'anyone', perms: Perms.WRITE | Perms.ADMIN }];
 
-export function movingError(path: string): Error {
-  const marker = pathAt(path, `/${MOVING_NAME}`);
-  const remedy = `Finish that move, or delete "${marker}" if it was given up`;
-  return new Error(
-    `Cannot copy "${path}": an interrupted move has deleted a part of it. ${remedy}`,
-  );
+export class MovingError extends Error {
+  readonly path: string;
+
+  constructor(path: string) {
+    const marker = pathAt(path, `/${MOVING_NAME}`);
+    const remedy = `Finish that move, or delete "${marker}" if it was given up`;
+    super(`Cannot copy "${path}": an interrupted move has deleted a part of it. ${remedy}`);
+    this.path = path;
+  }
 }
 
 /**

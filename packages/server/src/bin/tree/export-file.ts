@@ -27,6 +27,7 @@ interface Parent {
 }
 
 export function exportToFile(subtree: Subtree, place: string, file: string): Promise<void> {
+  if (/\.snappy$/i.test(file)) throw new Error(`Cannot write "${file}": only .gz is compressed`);
   return writeNewFile(file, exportTree(subtree, place, new Progress('Wrote')));
 }
 

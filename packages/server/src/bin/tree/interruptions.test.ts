@@ -84,6 +84,8 @@ it('an interrupted move is not resumed with another target', async () => {
   await assert.rejects(move(at('/typo'), at('/staff'), {}, progress, silent), /to "\/people"/);
   await deleteRecursive(client, '/people');
   await assert.rejects(move(at('/typo'), at('/people'), {}, progress, silent), /other servers/);
+  await client.create('/people');
+  await assert.rejects(move(at('/typo'), at('/people'), {}, progress, silent), /other servers/);
 });
 
 it('a source that cannot have a marker is not mirrored', async () => {

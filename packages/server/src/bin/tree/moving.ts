@@ -11,7 +11,7 @@ import {
   differences,
   lasting,
   MOVING_NAME,
-  movingError,
+  MovingError,
   withoutChild,
   withoutSystemZnode,
 } from './comparison.ts';
@@ -78,20 +78,30 @@ export async function move(
 async function refuseUnmovable(source: Subtree, { signal }: Progress): Promise<void> {
   for await (const { path, found } of walk([source], everyChild, signal)) {
     const at = pathAt(source.root, path);
-    if (found[0]?.children.includes(MOVING_NAME) === true) throw movingError(at);
+    if (found[0]?.children.includes(MOVING_NAME) === true) throw new MovingError(at);
     if (found[0]?.kind !== 'ephemeral') continue;
     throw new Error(`Cannot move "${source.root}": "${at}" is ephemeral, and belongs to a session`);
   }
 }
 
-/** The marker names only the path: one ensemble has many addresses. */
+/** One ensemble has many addresses, so the target is named by its path and its creation. */
+async function markerText({ tree, root }: Target): Promise<string> {
+  const stat = await tree.client.exists(root);
+  return `${MARKER_TEXT}${root}\n${stat?.czxid} ${stat?.ctimeMs}`;
+}
+
 async function refuseOtherTarget(from: Target, marker: string, to: Target): Promise<void> {
   const text = (await getText(from.tree.client, marker)) ?? '';
-  const isSamePath = !text.startsWith(MARKER_TEXT) || text === MARKER_TEXT + to.root;
-  if (isSamePath && (await to.tree.client.exists(to.root)) !== null) return;
-  const target = isSamePath ? 'other servers' : `"${text.slice(MARKER_TEXT.length)}"`;
+  const isOurs = text.startsWith(MARKER_TEXT);
+  const isSame = isOurs
+    ? text === (await markerText(to))
+    : (await to.tree.client.exists(to.root)) !== null;
+  if (isSame) return;
+  const [path = to.root] = isOurs ? text.slice(MARKER_TEXT.length).split('\n') : [];
+  const target = path === to.root ? 'other servers, or to a znode that is gone' : `"${path}"`;
   const reason = `an interrupted move took a part of it to ${target}`;
-  throw new Error(`Cannot move "${from.root}": ${reason}. Finish that move first`);
+  const remedy = `Finish that move first, or delete "${marker}" to move only the rest`;
+  throw new Error(`Cannot move "${from.root}": ${reason}. ${remedy}`);
 }
 
 /** An earlier move may have deleted without a marker. The transaction fails either way. */
@@ -111,7 +121,7 @@ async function mark(
   { mirror }: CopyFlags,
 ): Promise<boolean> {
   try {
-    await tree.client.create(marker, MARKER_TEXT + to.root);
+    await tree.client.create(marker, await markerText(to));
     return true;
   } catch (error) {
     if (mirror !== true && hasCode(error, 'NOAUTH')) return false;

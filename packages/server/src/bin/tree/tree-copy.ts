@@ -14,7 +14,7 @@ import {
   isOtherData,
   lasting,
   MOVING_NAME,
-  movingError,
+  MovingError,
   OPEN_KEY,
   WRITE_ONLY,
 } from './comparison.ts';
@@ -30,8 +30,8 @@ export interface CopyOptions {
   readonly meanwhileAcl: readonly Acl[];
   /** What only the target has is deleted. */
   readonly isMirror: boolean;
-  /** The source is an earlier state of the target, with the moves that were running then. */
-  readonly isRollback?: boolean;
+  /** A source that a move has partly deleted is not refused. */
+  readonly isHalfMoveAccepted?: boolean;
   /** May throw to keep the znode at that path of the target as it is. */
   readonly beforeChange?: (path: string, from: Znode, present: Znode) => void;
   /** Throws unless these source znodes are the ones that were read, and none is being moved. */
@@ -106,9 +106,9 @@ export class TreeCopy {
         throw new Error(`Cannot copy "${from.root}": it does not exist, or is ephemeral`);
       }
       // The target may have the only copy of what has moved.
-      const replaces = !this.#options.isRollback && (isMirror || present !== null);
+      const replaces = !this.#options.isHalfMoveAccepted && (isMirror || present !== null);
       if (replaces && source?.children.includes(MOVING_NAME) === true) {
-        throw movingError(pathAt(from.root, path));
+        throw new MovingError(pathAt(from.root, path));
       }
       await this.#visit(path, source, present);
       progress.onZnode(source?.data?.length ?? 0);

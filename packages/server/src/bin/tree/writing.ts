@@ -7,7 +7,7 @@ import { CREATOR_ALL_ACL, ensurePath, isZooKeeperError, OPEN_ACL_UNSAFE } from '
 import type { ZooKeeperClient } from '@zabra/client';
 import { counted, type Progress } from '../progress.ts';
 import { hasCode } from './failure.ts';
-import { movingError, MOVING_NAME, SYSTEM_NAME, withoutSystemZnode } from './comparison.ts';
+import { MovingError, MOVING_NAME, SYSTEM_NAME, withoutSystemZnode } from './comparison.ts';
 import { LiveTree } from './live-tree.ts';
 import { refuseErasing } from './move-guards.ts';
 import { Rehearsal } from './rehearsal.ts';
@@ -25,8 +25,8 @@ export interface CopyFlags {
   readonly mirror?: boolean;
   /** A dry run prints only the totals. */
   readonly brief?: boolean;
-  /** A restore to the path that was backed up. */
-  readonly isRollback?: boolean;
+  /** A source that a move has partly deleted is not refused. */
+  readonly isHalfMoveAccepted?: boolean;
   /** The source will be deleted. */
   readonly isMove?: boolean;
   /** False: sequence counters are left as they come. */
@@ -72,7 +72,7 @@ export async function copy(
   say: Say,
 ): Promise<void> {
   if (from.tree instanceof LiveTree) await refuseNested(from as Target, to, flags);
-  if (flags.isRollback !== true) await refuseMovingAncestor(from);
+  if (flags.isHalfMoveAccepted !== true) await refuseMovingAncestor(from);
   const live = from.tree instanceof LiveTree ? (from as Target) : null;
   const source = { ...withoutSystemZnode(from), live };
   await withAttempts([to], () => copyOnce(source, to, flags, progress, say));
@@ -102,7 +102,7 @@ export async function copyOnce(
     isMirror: mirror,
     beforeChange: (...change) =>
       flags.isMove === true ? refuseErasing(...change, users) : undefined,
-    isRollback: flags.isRollback === true,
+    isHalfMoveAccepted: flags.isHalfMoveAccepted === true,
     confirm: async (znodes) => (from.live === null ? undefined : await confirm(from.live, znodes)),
     counterLimit: counters ? (flags.counterLimit ?? COUNTER_LIMIT_DEFAULT) : null,
     progress,
@@ -139,7 +139,7 @@ async function confirm(source: Target, znodes: readonly ReadZnode[]): Promise<vo
   const markers = znodes.map(({ path }) => client.exists(pathAt(path, `/${MOVING_NAME}`)));
   const stats = await Promise.all([...markers, ...znodes.map(({ path }) => client.exists(path))]);
   for (const [index, { path, czxid }] of znodes.entries()) {
-    if (stats[index] !== null) throw movingError(path);
+    if (stats[index] !== null) throw new MovingError(path);
     if (stats[znodes.length + index]?.czxid !== czxid) throw new ChangedError(path);
   }
 }
@@ -151,7 +151,7 @@ export async function refuseMovingAncestor({ tree, root }: Subtree): Promise<voi
     const marker = `${above}/${MOVING_NAME}`;
     const found =
       tree instanceof LiveTree ? await tree.client.exists(marker) : (await tree.read([marker]))[0];
-    if ((found ?? null) !== null) throw movingError(above || '/');
+    if ((found ?? null) !== null) throw new MovingError(above || '/');
   }
 }
 
