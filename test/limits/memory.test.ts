@@ -183,14 +183,22 @@ trial('watches are refused in time, and leave other clients theirs', async (t) =
   }
 });
 
-trial('a session that has filled the memory with ephemerals can end', async (t) => {
-  const filling = new Filling('/leaked', 0, true);
-  await t.withClient((client) => filling.fill(client));
-  await t.withClient(async (client) => {
-    await waitFor('a write', 5000, () => isAccepted(client.create('/again', '')));
-  });
-  t.checkAlive(`the end of ${filling.count} ephemerals`);
-});
+trial(
+  'a session that has filled the memory with ephemerals can end, also if they are watched',
+  async (t) => {
+    const filling = new Filling('/leaked', 0, true);
+    const watchers = await Promise.all(t.servers.map(connectTo));
+    await t.withClient(async (client) => {
+      await filling.fill(client);
+      for (const watcher of watchers) await watcher.addWatch('/', { recursive: true });
+    });
+    await t.withClient(async (client) => {
+      await waitFor('a write', 5000, () => isAccepted(client.create('/again', '')));
+    });
+    for (const watcher of watchers) watcher.abandon();
+    t.checkAlive(`the end of ${filling.count} ephemerals`);
+  },
+);
 
 trial('greedy readers are disconnected before a full member is killed', async (t) => {
   await t.withClient((client) => client.create('/big', new Uint8Array(1_000_000)));

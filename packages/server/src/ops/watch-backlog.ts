@@ -42,6 +42,8 @@ const PATIENCE_MS = 1000;
 const DOUBLINGS_MAX = 6;
 /** A watcher of few paths is told by its watches, unless they meet more changes than this. */
 const COLLECTED_MAX = 4096;
+/** With its site and its place in the index. */
+const FIRING_BYTES = 400;
 
 export class WatchBacklog {
   readonly #watches: WatchTable;
@@ -53,6 +55,7 @@ export class WatchBacklog {
   /** Changes from number `#first` on. */
   #firings: Firing[] = [];
   #first = 0;
+  #pathLength = 0;
   /** Numbers of changes by the path refs of their sites, up to `#indexedTo`. */
   readonly #byRef = new Map<number, number[]>();
   #indexedTo = 0;
@@ -90,6 +93,20 @@ export class WatchBacklog {
 
   add(firing: Firing): void {
     this.#firings.push(firing);
+    this.#pathLength += firing.path.length;
+  }
+
+  /** On the heap, approximately. */
+  get bytes(): number {
+    return this.#firings.length * FIRING_BYTES + this.#pathLength;
+  }
+
+  /** Tells everybody of everything, whatever that costs. */
+  flush(): void {
+    for (const cursor of this.#cursors.values()) this.#advance(cursor, Number.POSITIVE_INFINITY);
+    this.#current = null;
+    this.#goal = this.#end;
+    this.#endRound();
   }
 
   isCaughtUp(watcherId: number): boolean {
@@ -157,7 +174,9 @@ export class WatchBacklog {
   /** Everybody has been told of what was there when it began. */
   #endRound(): void {
     this.#round = null;
-    this.#firings.splice(0, this.#goal - this.#first);
+    for (const { path } of this.#firings.splice(0, this.#goal - this.#first)) {
+      this.#pathLength -= path.length;
+    }
     this.#first = this.#goal;
     this.#byRef.clear();
     this.#indexedTo = this.#first;

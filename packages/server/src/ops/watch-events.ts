@@ -17,12 +17,18 @@ import type { Watcher } from './watcher.ts';
 /** Watches of one path that are told at once; and events in one turn. */
 const WATCHES_AT_ONCE_MAX = 128;
 const EVENTS_AT_ONCE_MAX = 256;
+/** The heap has a limit of its own, however much memory there is. */
+const BACKLOG_BYTES_MAX = 256 << 20;
+/** Of a frame, beside the path. */
+const EVENT_BYTES = 32;
 
 /** What is watched, and who may see it. */
 export interface WatchedState {
   readonly options: Pick<StateOptions, 'eventsAtOnceMax'>;
   readonly watches: WatchTable;
   readonly tree: DataTree;
+  /** What memory allows for the backlog, and for the output of flushing it. */
+  readonly replyRoomBytes?: number;
   aclOf(ref: number): readonly Acl[] | null;
   permitsRead(acl: readonly Acl[], identities: readonly Id[]): boolean;
 }
@@ -34,6 +40,9 @@ export class WatchEvents {
   readonly #eventsAtOnceMax: number;
   /** What is left of `#eventsAtOnceMax` in this turn. */
   #eventsLeft: number;
+  #isFlushing = false;
+  /** Of events that flushes have written in this turn. */
+  #flushedBytes = 0;
   /** Made once, so that a trigger costs no closure; the fields below are its arguments. */
   readonly #visit: (watcherId: number) => void;
   #type = 0;
@@ -94,6 +103,7 @@ export class WatchEvents {
   /** Once a turn: a share of what is still to be told. True when more is left. */
   work(nowMs: number): boolean {
     this.#eventsLeft = this.#eventsAtOnceMax;
+    this.#flushedBytes = 0;
     return this.#backlog.work(nowMs);
   }
 
@@ -153,6 +163,15 @@ export class WatchEvents {
     if (this.#aclPath !== '') this.#loadAcl();
     const acl = this.#acl;
     this.#backlog.add({ type: this.#type, path: this.#path, zxid: this.#zxid, acl, site });
+    if (this.#backlog.bytes <= this.#roomBytes) return;
+    // One transaction can delete a million ephemerals, and the backlog cannot wait for its end.
+    this.#isFlushing = true;
+    this.#backlog.flush();
+    this.#isFlushing = false;
+  }
+
+  get #roomBytes(): number {
+    return Math.min(BACKLOG_BYTES_MAX, this.#database.replyRoomBytes ?? BACKLOG_BYTES_MAX);
   }
 
   #onVisit(watcherId: number): void {
@@ -171,7 +190,12 @@ export class WatchEvents {
     const watcher = this.#watchers.get(watcherId);
     this.onFired(type);
     if (watcher === undefined || acl === null) return;
-    if (this.#database.permitsRead(acl, watcher.identities)) watcher.onWatchEvent(type, path, zxid);
+    if (!this.#database.permitsRead(acl, watcher.identities)) return;
+    watcher.onWatchEvent(type, path, zxid);
+    if (!this.#isFlushing) return;
+    this.#flushedBytes += EVENT_BYTES + path.length;
+    const isOver = this.#flushedBytes > this.#roomBytes && watcher.closeIfFlooded?.() === true;
+    if (isOver) this.#backlog.leave(watcherId);
   }
 
   #loadAcl(): void {

@@ -18,6 +18,8 @@ export interface Watcher {
    * ZXID_NONE for an event that setWatches made up. Must not call back into the state.
    */
   onWatchEvent(type: number, path: string, zxid: number): void;
+  /** Memory cannot hold more events. True if it has many waiting, and is disconnected for that. */
+  closeIfFlooded?(): boolean;
   /**
    * Appends immutable bytes to the reply in `w` by reference. False if that is not possible: the
    * caller copies them then.

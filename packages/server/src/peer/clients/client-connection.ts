@@ -67,6 +67,9 @@ export class ClientSession {
 }
 
 /** What a connection needs of the server. */
+/** A connection with less output is not what fills the memory. */
+const FLOODED_BYTES_MIN = 4096;
+
 export interface ConnectionOwner {
   readonly ready: Ready;
   readonly stats: ServerStats;
@@ -191,6 +194,16 @@ export class ClientConnection implements Output, Watcher, FrameSink, Shareholder
     w.string(path);
     this.endReply(frame, zxid, 0);
     this.#owner.stats.watchBytes += w.position - frame;
+  }
+
+  closeIfFlooded(): boolean {
+    if (this.destroy) return true;
+    if (this.bytes.position < FLOODED_BYTES_MIN) return false;
+    const why = 'one change has more watch events than memory allows (see zabra.memoryLimit)';
+    this.#owner.ready.log('warn', 'main', 'Headroom', `Closing ${this.address}: ${why}`);
+    this.#owner.stats.slowReaderCount++;
+    this.closeNow();
+    return true;
   }
 
   /**

@@ -158,11 +158,13 @@ export class DiskRoom extends ResourceRoom {
   }
 
   protected describe(): string {
-    const { log, snap, isShared } = this.#spaces as DiskSpaces;
+    const spaces = this.#spaces as DiskSpaces;
+    const { log, isShared } = spaces;
+    const snap = { ...spaces.snap, freeBytes: Math.max(0, this.#snapFreeBytes(spaces)) };
     const free = ({ freeBytes }: DiskSpace, name: string): string =>
       `${mibText(freeBytes)} are free in ${name}`;
     const places = isShared
-      ? [free({ ...snap, freeBytes: snap.freeBytes - this.loggedBytes }, 'dataDir')]
+      ? [free(snap, 'dataDir')]
       : [free(snap, 'dataDir'), free(log, 'dataLogDir')];
     const kept = `${mibText(reserveOf(log))} and ${mibText(this.#keptBytes)} of snapshots`;
     const forLog = isShared ? '' : ', and for the log of deletes';

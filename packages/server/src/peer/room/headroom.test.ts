@@ -340,6 +340,24 @@ describe('full memory', () => {
     assert.equal(bed.ask(children('/small'), bed.client()), 'OK');
   });
 
+  it('bounds the events of one transaction, and closes only a watcher that is flooded', () => {
+    const bed = new RoomBed();
+    const [owner, flooded, modest] = [bed.client(), bed.client(), bed.client()];
+    const pathOf = (index: number): string => `/small/${index}`.padEnd(20_000, 'e');
+    for (let index = 0; index < 700; index++) {
+      bed.ask(create(pathOf(index), 0, CreateMode.EPHEMERAL), owner);
+    }
+    bed.ask(create('/small/last', 0, CreateMode.EPHEMERAL), owner);
+    const recursive: Op = [OpCode.addWatch, (w) => [w.string('/small'), w.int(1)]];
+    assert.equal(bed.ask(recursive, flooded), 'OK');
+    bed.ask(exists('/small/last', true), modest);
+    bed.setLimit(32 * MIB);
+    owner.request(9999, OpCode.closeSession, () => undefined);
+    bed.run();
+    assert.deepEqual([flooded.connection.destroy, modest.connection.destroy], [true, false]);
+    assert.equal(modest.replies().filter(({ xid }) => xid === -1).length, 1);
+  });
+
   it('only warns of the budget', () => {
     const bed = new RoomBed({ memoryBudgetBytes: 10_000 });
     bed.setLimit(GIB);
