@@ -26,16 +26,22 @@ interface Parent {
   writtenCount: number;
 }
 
-export function exportToFile(subtree: Subtree, place: string, file: string): Promise<void> {
+export function exportToFile(
+  subtree: Subtree,
+  place: string,
+  file: string,
+  beforeEnd?: () => Promise<void>,
+): Promise<void> {
   if (/\.snappy$/i.test(file)) throw new Error(`Cannot write "${file}": only .gz is compressed`);
-  return writeNewFile(file, exportTree(subtree, place, new Progress('Wrote')));
+  return writeNewFile(file, exportTree(subtree, place, new Progress('Wrote'), beforeEnd));
 }
 
-/** Ephemerals are left out. */
+/** Ephemerals are left out. If `beforeEnd` rejects, the text lacks its last line. */
 export async function* exportTree(
   subtree: Subtree,
   place: string,
   progress: Progress,
+  beforeEnd?: () => Promise<void>,
 ): AsyncGenerator<string, void, void> {
   const above = new Ancestors<Parent>();
   const origin = place.replaceAll(/[\p{Cc}\u2028\u2029]/gu, ' ');
@@ -62,6 +68,7 @@ export async function* exportTree(
     text = '';
   }
   leave(null);
+  await beforeEnd?.();
   yield `${text}${END}\n`;
 }
 

@@ -1,17 +1,19 @@
 /** `cp`, `mv`, `import` and a live restore, killed at any request and repeated, lose nothing. */
 
 import assert from 'node:assert/strict';
+import { Readable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
 import { after, before, it } from 'node:test';
 import { connect, deleteRecursive, getText, type ZooKeeperClient } from '@zabra/client';
 import fc from 'fast-check';
 import { startServers, type TestServers } from '../../testing/index.ts';
 import { Progress } from '../progress.ts';
-import { readExport } from './export-file.ts';
+import { exportTree, readExport } from './export-file.ts';
 import { LiveTree } from './live-tree.ts';
 import { move } from './moving.ts';
 import { diff } from './reading.ts';
 import { PlainTree } from './trees.test-kit.ts';
-import { copy, type CopyFlags, type Target } from './writing.ts';
+import { copy, type CopyFlags, guardAgainstMoves, type Target } from './writing.ts';
 
 const REQUESTS = /^(?:multi|multiRead|create|delete|setData|setACL|get\w+|exists|sync)$/;
 const NAMES = ['a', 'a/x', 'a/y', 'b', 'b/z', 'c'];
@@ -74,6 +76,32 @@ for (const command of [copy, move]) {
     }
   });
 }
+
+it('an export or a copy that a move overtakes fails, or is complete', async () => {
+  const readers = [
+    (from: Target) => copy(from, at(`${from.root}-copy`), {}, progress, silent),
+    async (from: Target) => {
+      const file = buffer(exportTree(from, '', progress, await guardAgainstMoves(from)));
+      const tree = await readExport(Readable.from([await file]), '', silent);
+      await copy({ tree, root: '/' }, at(`${from.root}-copy`), {}, progress, silent);
+    },
+  ];
+  for (const read of readers) {
+    for (let step = 0, hasStruck = true; hasStruck; step++) {
+      const from = `/from${++count}`;
+      await fill(from, NAMES);
+      let left = step;
+      const session = hooked(async () => {
+        if (left-- === 0) await move(at(from), at(`/to${count}`), {}, progress, silent);
+      });
+      const [{ status }] = await Promise.allSettled([read(at(from, session))]);
+      hasStruck = left < 0;
+      assert.ok(hasStruck || status === 'fulfilled');
+      if (status === 'rejected') continue;
+      assert.equal(await client.getAllChildrenNumber(`${from}-copy`), NAMES.length, `at ${step}`);
+    }
+  }
+});
 
 it('an interrupted move is not resumed with another target', async () => {
   await fill('/typo', NAMES);

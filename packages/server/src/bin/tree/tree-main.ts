@@ -19,7 +19,7 @@ import { openSubtree, openTarget, placeOfFile, type SourceFlags } from './open-t
 import { diff, find, get, grep, list, top } from './reading.ts';
 import type { FindFlags, GrepFlags, ListFlags } from './reading.ts';
 import { tellWatchers, watch } from './watching.ts';
-import { copy, type CopyFlags, put, refuseMovingAncestor } from './writing.ts';
+import { copy, type CopyFlags, guardAgainstMoves, put } from './writing.ts';
 import type { Subtree } from './znode.ts';
 
 const EXIT_FAILED = 1;
@@ -74,8 +74,7 @@ function addReading(program: Command): void {
     .option(...ACCEPT_INEXACT)
     .action((place: string, file: string | undefined, flags: SourceFlags) => {
       const write = async (subtree: Subtree): Promise<void> => {
-        await refuseMovingAncestor(subtree);
-        await exportToFile(subtree, place, file ?? '-');
+        await exportToFile(subtree, place, file ?? '-', await guardAgainstMoves(subtree));
       };
       const acceptInexact = flags.acceptInexact === true;
       return look(place, flags, write, { readsAcls: true, acceptInexact });

@@ -72,10 +72,36 @@ export async function copy(
   say: Say,
 ): Promise<void> {
   if (from.tree instanceof LiveTree) await refuseNested(from as Target, to, flags);
-  if (flags.isHalfMoveAccepted !== true) await refuseMovingAncestor(from);
+  const checkUnmoved = flags.isHalfMoveAccepted === true ? null : await guardAgainstMoves(from);
   const live = from.tree instanceof LiveTree ? (from as Target) : null;
   const source = { ...withoutSystemZnode(from), live };
   await withAttempts([to], () => copyOnce(source, to, flags, progress, say));
+  await checkUnmoved?.();
+}
+
+/** Rejects within a half-moved subtree. The result rejects if a move has overtaken the reader. */
+export async function guardAgainstMoves(source: Subtree): Promise<() => Promise<void>> {
+  const { tree, root } = source;
+  if (!(tree instanceof LiveTree)) {
+    await refuseMovingAncestor(source);
+    return () => Promise.resolve();
+  }
+  const look = async () => {
+    await refuseMovingAncestor(source);
+    const marker = await tree.client.exists(pathAt(root, `/${MOVING_NAME}`));
+    // One that this session may not read is reported by the reader.
+    const stat = await tree.client.exists(root).catch((error: unknown) => {
+      if (!hasCode(error, 'NOAUTH')) throw error;
+    });
+    return { isMoving: marker !== null, czxid: stat?.czxid };
+  };
+  const before = await look();
+  return async () => {
+    const { isMoving, czxid } = await look();
+    if (isMoving && !before.isMoving) throw new MovingError(root);
+    if (czxid === before.czxid) return;
+    throw new Error(`Cannot finish: "${root}" was moved or deleted, so the result is incomplete`);
+  };
 }
 
 /** Rejects unless the target is a complete copy afterwards. `live`: the servers behind `from`. */
