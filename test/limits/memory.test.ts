@@ -219,7 +219,9 @@ trial('greedy readers are disconnected before a full member is killed', async (t
 nightTrial('one parent that has filled the memory can be listed and emptied', async (t) => {
   await t.withClient(async (client) => {
     await client.create('/queue');
-    const item = { op: 'create', path: '/queue/'.padEnd(50, 'n'), sequential: true } as const;
+    // With this data, the list stays below zabra.clientOutputBytesMax at 512 MiB.
+    const [path, data] = ['/queue/'.padEnd(50, 'n'), new Uint8Array(100)];
+    const item = { op: 'create', path, data, sequential: true } as const;
     while (await isAccepted(client.multi(Array.from({ length: 1000 }, () => item))));
     const lists = Array.from({ length: 20 }, async () => {
       const consumer = await connectTo(t.servers[0] as ServerProcess);
