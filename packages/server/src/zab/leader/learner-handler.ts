@@ -27,6 +27,8 @@ import type {
 
 /** How many times the usual bound may wait for a learner that is being brought in step. */
 const JOINING_PATIENCE = 16;
+/** Any memory has room for this much, so an ordinary write need not ask. */
+const AFFORDABLE_BYTES = 1 << 20;
 
 export type HandlerState =
   | 'hello' // waiting for FOLLOWERINFO or OBSERVERINFO
@@ -146,13 +148,15 @@ export class LearnerHandler implements LearnerOwner {
    * is on its way to everybody, and no fault of its own.
    */
   isOverfull(limits: ZabLimits, outstandingBytes: number): boolean {
+    const behindBytes = this.queuedBytes - outstandingBytes;
+    if (behindBytes <= Math.min(limits.queueBytesMax, AFFORDABLE_BYTES)) return false;
     // A big tree takes time to arrive, and to be stored, while others write.
     const isJoining = this.state !== 'broadcast' || this.#untilUpToDate.bytes > 0;
     const bytesMax = Math.min(
       limits.queueBytesMax * (isJoining ? JOINING_PATIENCE : 1),
       limits.queueRoomBytes() * (isJoining ? 2 : 1),
     );
-    return this.queuedBytes - outstandingBytes > bytesMax;
+    return behindBytes > bytesMax;
   }
 
   send(type: number, zxid: number, data: Uint8Array | null = null): void {
