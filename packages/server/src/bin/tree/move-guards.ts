@@ -43,7 +43,7 @@ function isEmpty({ data, version }: Znode): boolean {
 }
 
 /**
- * An empty source znode may be a parent that a client has created anew, or a part of an unfinished
+ * An empty source znode may be a parent that a client has recreated, or a part of an unfinished
  * copy, which has the ACL of those `users` or an open one. The target then has the only original.
  */
 export function refuseErasing(

@@ -65,7 +65,7 @@ export async function move(
     if (mirror) await refuseUnmarkable(from, marker);
     await copyOnce(source, to, { ...flags, mirror, isMove: true }, progress, say);
     if (flags.dryRun === true) return;
-    // Its last transaction leaves no trace, and a client may create the source anew.
+    // Its last transaction leaves no trace, and a client may recreate the source.
     if (mirror) say('The copy is complete. If this move stops, repeat it without --mirror\n');
     const isMarked = isResumed || (await mark(from, marker, to, flags));
     if (!isMarked) say(`Cannot create "${marker}". If this move stops, do not copy its source\n`);

@@ -66,10 +66,10 @@ export class ClientSession {
   }
 }
 
-/** What a connection needs of the server. */
 /** A connection with less output is not what fills the memory. */
 const FLOODED_BYTES_MIN = 4096;
 
+/** What a connection needs of the server. */
 export interface ConnectionOwner {
   readonly ready: Ready;
   readonly stats: ServerStats;
