@@ -124,6 +124,17 @@ it('a source that cannot have a marker is not mirrored', async () => {
   assert.equal(await client.getAllChildrenNumber('/only'), 2);
 });
 
+it('a finished move is not mirrored again from parents that a client has recreated', async () => {
+  await fill('/done', NAMES);
+  const mirror = () => move(at('/done'), at('/arrived'), { mirror: true }, progress, silent);
+  await mirror();
+  for (const path of ['/done', '/done/locks']) {
+    await client.create(path);
+    await assert.rejects(mirror(), /has no data, and "\/arrived\/a" would be deleted/);
+  }
+  assert.equal(await client.getAllChildrenNumber('/arrived'), NAMES.length);
+});
+
 it('a znode that is created during a move keeps its ACL, wherever that is killed', async () => {
   const acl = [{ scheme: 'ip', id: '127.0.0.0/8', perms: 31 }];
   for (let step = 0, isKilled = true; isKilled; step++) {

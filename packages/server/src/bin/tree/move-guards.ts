@@ -1,7 +1,16 @@
 /** What a move must not overwrite at its target: it deletes the source, so nothing is left. */
 
 import { type Acl, Perms } from '@zabra/client';
-import { aclKey, isOtherAcl, isOtherData, OPEN_KEY, WRITE_ONLY } from './comparison.ts';
+import {
+  aclKey,
+  isOtherAcl,
+  isOtherData,
+  lasting,
+  OPEN_KEY,
+  withoutSystemZnode,
+  WRITE_ONLY,
+} from './comparison.ts';
+import { everyChild, walk } from './walk.ts';
 import { pathAt, type Subtree, type Znode } from './znode.ts';
 
 /**
@@ -40,6 +49,21 @@ export function sparingCopies(
 
 function isEmpty({ data, version }: Znode): boolean {
   return (data?.length ?? 0) === 0 && version === 0;
+}
+
+/** A source without data below it may be only the parents that clients recreate after a move. */
+export async function refuseEmptying(from: Subtree, to: Subtree): Promise<void> {
+  for await (const { found } of walk([from], everyChild)) {
+    const znode = lasting(found[0]);
+    if (znode !== null && !isEmpty(znode)) return;
+  }
+  for await (const { path, found } of walk([from, withoutSystemZnode(to)], everyChild)) {
+    if (lasting(found[0]) !== null || lasting(found[1]) === null || path === '') continue;
+    const reason = `it has no data, and "${pathAt(to.root, path)}" would be deleted`;
+    const remedy =
+      'It may have moved already. Omit --mirror, or run "zabra tree cp --mirror" first';
+    throw new Error(`Cannot mirror "${from.root}": ${reason}. ${remedy}`);
+  }
 }
 
 /**

@@ -15,7 +15,7 @@ import {
   withoutChild,
   withoutSystemZnode,
 } from './comparison.ts';
-import { sparingCopies } from './move-guards.ts';
+import { refuseEmptying, sparingCopies } from './move-guards.ts';
 import { TreeWriter } from './tree-writer.ts';
 import { Ancestors, everyChild, walk } from './walk.ts';
 import {
@@ -63,6 +63,7 @@ export async function move(
     sinceZxid ??= found?.czxid ?? null;
     const mirror = sinceZxid === null && flags.mirror === true;
     if (mirror) await refuseUnmarkable(from, marker);
+    if (mirror) await refuseEmptying(whole, to);
     await copyOnce(source, to, { ...flags, mirror, isMove: true }, progress, say);
     if (flags.dryRun === true) return;
     // Its last transaction leaves no trace, and a client may recreate the source.
