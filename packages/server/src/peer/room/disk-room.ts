@@ -82,13 +82,13 @@ export class DiskRoom extends ResourceRoom {
 
   get refusals(): number {
     if (this.#spaces === null || this.level !== Level.FULL) return 0;
-    const { log, isShared } = this.#spaces;
+    const { log } = this.#spaces;
     const freeBytes = this.#logFreeBytes(this.#spaces);
     /** `demand`, unless that part of the reserve is left beside `keptBytes`. */
     const below = (part: number, keptBytes: number, demand: number): number =>
       freeBytes - keptBytes < part * reserveOf(log) ? demand : 0;
     // Rewrites must not take the room of the snapshots after which a purge ends the refusal.
-    const isPurging = this.#purge !== null && isShared;
+    const isPurging = this.#isPurgingLogDisk(this.#spaces);
     // Elections do not yield to deletes that no longer fit anyway.
     const deletionBytes = freeBytes >= this.#deletionBytes ? this.#deletionBytes : 0;
     return (
@@ -175,9 +175,14 @@ export class DiskRoom extends ResourceRoom {
 
   /** What ending the refusal takes of the log's disk: deletes, or a series while it still fits. */
   #remedyBytes(spaces: DiskSpaces): number {
-    const isPurging = this.#purge !== null && spaces.isShared;
-    const hasSeries = isPurging && this.whyNoSnapshot(this.seriesBytes, 'purge') === null;
+    const hasSeries =
+      this.#isPurgingLogDisk(spaces) && this.whyNoSnapshot(this.seriesBytes, 'purge') === null;
     return Math.max(this.#deletionBytes, hasSeries ? this.seriesBytes : 0);
+  }
+
+  /** Whether the snapshots that precede a purge are written to the log's file system. */
+  #isPurgingLogDisk({ isShared }: DiskSpaces): boolean {
+    return this.#purge !== null && isShared;
   }
 
   #logFreeBytes({ log, isShared }: DiskSpaces): number {
