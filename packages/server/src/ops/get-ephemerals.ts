@@ -11,6 +11,9 @@ import type { ReadOperation } from './operation.ts';
 import type { ReadContext } from './read-context.ts';
 
 const SPACE = 0x20;
+const TOO_LONG =
+  'Refusing getEphemerals: the reply exceeds zabra.clientOutputBytesMax, or the free memory ' +
+  '(see zabra.memoryLimit). Ask with a longer prefix';
 
 function read(c: ReadContext, w: JuteWriter): number {
   const prefix = c.reader.string() ?? '';
@@ -20,11 +23,14 @@ function read(c: ReadContext, w: JuteWriter): number {
   const countOffset = w.reserve(4);
   let count = 0;
   c.willVisit(c.database.tree.ephemeralCount(c.request.sessionHi, c.request.sessionLo));
-  c.database.tree.forEachEphemeral(c.request.sessionHi, c.request.sessionLo, (path) => {
-    if (!wantsAll && !path.startsWith(prefix)) return;
+  for (const path of c.database.tree.ephemeralsOf(c.request.sessionHi, c.request.sessionLo)) {
+    if (!wantsAll && !path.startsWith(prefix)) continue;
     w.string(path);
     count++;
-  });
+    if (!c.isTooLong(w)) continue;
+    c.database.onLimit?.('list', 'getEphemerals', TOO_LONG);
+    return ErrorCode.MARSHALLINGERROR;
+  }
   w.patchInt(countOffset, count);
   return ErrorCode.OK;
 }

@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { JuteWriter, type MultiOp, OpCode, readMultiResponse } from '@zabra/protocol';
 import { keeperBed, listBody } from './keeper-bed.test-kit.ts';
-import { multiBody, pathWatchBody, reader, StateBed } from './state-bed.test-kit.ts';
+import { multiBody, pathBody, pathWatchBody, reader, StateBed } from './state-bed.test-kit.ts';
 
 const REPLY_BYTES_MAX = 10_000;
 const DATA = 'x'.repeat(1000);
@@ -40,6 +40,15 @@ test('a list with data is refused as soon as it is too long', () => {
   const body = listBody('/p', { withData: true });
   const request = bed.request(OpCode.filteredListWithStatsAndData, body);
   assert.equal(bed.state.read(request, null, w), -5);
+  assert.ok(w.buffer.length <= 4 * REPLY_BYTES_MAX, `It wrote ${w.buffer.length} bytes`);
+});
+
+test('getEphemerals is refused as soon as its reply is too long', () => {
+  const bed = new StateBed({ replyBytesMax: REPLY_BYTES_MAX });
+  for (let index = 0; index < 200; index++) bed.create(`/${index}-${DATA}`, { flags: 1 });
+  assert.equal(bed.read(OpCode.getEphemerals, pathBody('/7-')).err, 'OK');
+  const w = new JuteWriter(16);
+  assert.equal(bed.state.read(bed.request(OpCode.getEphemerals, pathBody('/')), null, w), -5);
   assert.ok(w.buffer.length <= 4 * REPLY_BYTES_MAX, `It wrote ${w.buffer.length} bytes`);
 });
 
