@@ -44,7 +44,9 @@ export async function record(
     over.abort();
   };
   const lock = await lockData({ log: archive, snap: archive }, { log: say, onLost });
-  for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(name, () => over.abort());
+  for (const name of ['SIGINT', 'SIGTERM'] as const) process.on(name, () => over.abort());
+  // Nobody asked it to stop: a terminal was closed, or a reload was meant.
+  process.on('SIGHUP', () => onLost('The schedule has stopped recording: it received SIGHUP'));
   const undo: (() => unknown)[] = [() => lock.release()];
   try {
     const writer = new ArchiveWriter(archive);

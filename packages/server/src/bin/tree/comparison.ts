@@ -47,6 +47,16 @@ export function isOtherAcl(one: readonly Acl[], other: readonly Acl[]): boolean 
   return one.length > 0 && other.length > 0 && aclKey(one) !== aclKey(other);
 }
 
+export function isPublic(acl: readonly Acl[]): boolean {
+  return acl.some(({ scheme, perms }) => scheme === 'world' && perms & Perms.READ);
+}
+
+export function hasNewReaders(acl: readonly Acl[], before: readonly Acl[]): boolean {
+  const readers = (entries: readonly Acl[]): string[] =>
+    entries.filter(({ perms }) => perms & Perms.READ).map(({ scheme, id }) => `${scheme}:${id}`);
+  return !isPublic(before) && readers(acl).some((reader) => !readers(before).includes(reader));
+}
+
 /** The order of entries means nothing. */
 export function aclKey(acl: readonly Acl[]): string {
   return JSON.stringify(acl.map(({ perms, scheme, id }) => [perms, scheme, id]).toSorted());

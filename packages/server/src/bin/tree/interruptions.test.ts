@@ -9,13 +9,13 @@ import fc from 'fast-check';
 import { startServers, type TestServers } from '../../testing/index.ts';
 import { Progress } from '../progress.ts';
 import { exportTree, readExport } from './export-file.ts';
+import { hookedClient } from './hooked-client.test-kit.ts';
 import { LiveTree } from './live-tree.ts';
 import { move } from './moving.ts';
 import { diff } from './reading.ts';
 import { PlainTree } from './trees.test-kit.ts';
 import { copy, type CopyFlags, guardAgainstMoves, type Target } from './writing.ts';
 
-const REQUESTS = /^(?:multi|multiRead|create|delete|setData|setACL|get\w+|exists|sync)$/;
 const NAMES = ['a', 'a/x', 'a/y', 'b', 'b/z', 'c'];
 const RUNS = { seed: 1, numRuns: Number(process.env['ZABRA_RUNS'] ?? 40) };
 
@@ -38,22 +38,7 @@ after(async () => {
 
 const at = (root: string, session = client): Target => ({ tree: new LiveTree(session), root });
 
-/** Calls `hook` before and after each request; what it throws ends the command like a kill. */
-function hooked(hook: () => Promise<void>): ZooKeeperClient {
-  return new Proxy(client, {
-    get(target, name) {
-      const member = Reflect.get(target, name) as (...args: unknown[]) => Promise<unknown>;
-      if (typeof member !== 'function') return member;
-      if (!REQUESTS.test(String(name))) return member.bind(target);
-      return async (...args: unknown[]) => {
-        await hook();
-        const result = await member.apply(target, args);
-        await hook();
-        return result;
-      };
-    },
-  });
-}
+const hooked = (hook: () => Promise<void>): ZooKeeperClient => hookedClient(client, hook);
 
 async function fill(root: string, names: readonly string[]): Promise<Map<string, string>> {
   await client.create(root);

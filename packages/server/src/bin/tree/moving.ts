@@ -4,7 +4,7 @@
  * is incomplete, so a repeated `--mirror` must not delete what it lacks.
  */
 
-import { getText } from '@zabra/client';
+import { getText, isZooKeeperError } from '@zabra/client';
 import type { Progress } from '../progress.ts';
 import { hasCode } from './failure.ts';
 import {
@@ -48,8 +48,10 @@ export async function move(
   await refuseUnmovable(whole, progress);
   await refuseNested(from, to, flags);
   await refuseMovingAncestor(from);
+  await refuseMovingTarget(to);
   /** Where deleting began. */
   let sinceZxid: bigint | null = null;
+  let hasMarked = false;
   const source = { ...sparingCopies(whole, to, () => sinceZxid), live: from };
   await withAttempts([from, to], async () => {
     await client.sync();
@@ -57,6 +59,8 @@ export async function move(
     if (sinceZxid !== null && (await client.exists(from.root)) === null) return;
     const found = await client.exists(marker);
     const isResumed = found !== null;
+    if (hasMarked && !isResumed)
+      throw new Error(`Cannot finish: "${marker}" was deleted, so the move was given up`);
     if (isResumed) await refuseOtherTarget(from, marker, to);
     if (isResumed && sinceZxid === null)
       say('Resuming an interrupted move; nothing is deleted at the target\n');
@@ -71,7 +75,14 @@ export async function move(
     const isMarked = isResumed || (await mark(from, marker, to, flags));
     if (!isMarked) say(`Cannot create "${marker}". If this move stops, do not copy its source\n`);
     sinceZxid ??= client.lastZxid;
-    const { version } = await deleteCopied(from, source, to, flags, progress);
+    // Of two opposite moves, the one that marks its source last sees the other's marker.
+    await refuseMovingTarget(to).catch(async (error: unknown) => {
+      if (isMarked && !isResumed && !isZooKeeperError(error)) await client.delete(marker);
+      throw error;
+    });
+    hasMarked = isMarked;
+    const writer = new TreeWriter(client, isMarked ? marker : null);
+    const { version } = await deleteCopied(from, source, to, flags, progress, writer);
     const root = from.root === '/' ? [] : [{ op: 'delete', path: from.root, version } as const];
     const last = [...(isMarked ? [{ op: 'delete', path: marker } as const] : []), ...root];
     if (last.length > 0) await client.multi(last);
@@ -85,6 +96,21 @@ async function refuseUnmovable(source: Subtree, { signal }: Progress): Promise<v
     if (found[0]?.kind !== 'ephemeral') continue;
     throw new Error(`Cannot move "${source.root}": "${at}" is ephemeral, and belongs to a session`);
   }
+}
+
+/** What is copied there may be deleted again, or may overwrite what has not moved yet. */
+async function refuseMovingTarget({ tree, root }: Target): Promise<void> {
+  await tree.client.sync();
+  await refuseMovingAncestor({ tree, root: pathAt(root, `/${MOVING_NAME}`) }).catch(
+    (error: unknown) => {
+      throw error instanceof MovingError ? movingTarget(error.path) : error;
+    },
+  );
+}
+
+function movingTarget(path: string): Error {
+  const remedy = `Finish that move, or delete "${pathAt(path, `/${MOVING_NAME}`)}" to give it up`;
+  return new Error(`Cannot move to "${path}": it is the source of an unfinished move. ${remedy}`);
 }
 
 /** One ensemble has many addresses, so the target is named by its path and its creation. */
@@ -139,8 +165,8 @@ async function deleteCopied(
   to: Target,
   { counters = true }: CopyFlags,
   progress: Progress,
+  writer: TreeWriter,
 ): Promise<Copied> {
-  const writer = new TreeWriter(from.tree.client);
   const above = new Ancestors<Copied>();
   const leave = async (path: string | null): Promise<Copied | null> => {
     for (const { path: left, version } of above.left(path)) {
@@ -154,6 +180,7 @@ async function deleteCopied(
     for await (const { path, found } of walk([source, to], children, progress.signal)) {
       await leave(path);
       const [one = null, other] = [found[0], lasting(found[1])];
+      if (other?.children.includes(MOVING_NAME) === true) throw movingTarget(pathAt(to.root, path));
       if (one === null && path !== '') continue;
       const isCopied =
         one !== null &&

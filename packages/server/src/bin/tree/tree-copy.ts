@@ -5,13 +5,15 @@
  * znode has no data either. Ephemerals are left out: they belong to sessions.
  */
 
-import { type Acl, OPEN_ACL_UNSAFE, Perms } from '@zabra/client';
+import { type Acl, OPEN_ACL_UNSAFE } from '@zabra/client';
 import type { Progress } from '../progress.ts';
 import {
   aclKey,
   differences,
+  hasNewReaders,
   isOtherAcl,
   isOtherData,
+  isPublic,
   lasting,
   MOVING_NAME,
   MovingError,
@@ -34,6 +36,11 @@ export interface CopyOptions {
   readonly isHalfMoveAccepted?: boolean;
   /** May throw to keep the znode at that path of the target as it is. */
   readonly beforeChange?: (path: string, from: Znode, present: Znode) => void;
+  /**
+   * For a move: brings the source up to date. It is then read after the target, and data is written
+   * at the version that was read, so that a copy that was suspended overwrites nothing newer.
+   */
+  readonly syncSource?: (() => Promise<unknown>) | undefined;
   /** Throws unless these source znodes are the ones that were read, and none is being moved. */
   readonly confirm: (znodes: readonly ReadZnode[]) => Promise<void>;
   /** The most that one sequence counter is raised by; null: none is raised. */
@@ -93,13 +100,13 @@ export class TreeCopy {
   }
 
   async run(): Promise<Copied> {
-    const { from, to, target, isMirror, progress } = this.#options;
+    const { from, to, target, isMirror, progress, syncSource } = this.#options;
     const children = (visit: Visit): readonly string[] => {
       const [source, present] = visit.found;
       if (present?.kind === 'ephemeral') return [];
       return isMirror ? everyChild(visit) : (source?.children ?? []);
     };
-    for await (const { path, found } of walk([from, to], children, progress.signal)) {
+    for await (const { path, found } of walk([from, to], children, progress.signal, syncSource)) {
       for (const place of this.#above.left(path)) await this.#leave(place);
       const [source = null, present = null] = found;
       if (path === '' && lasting(source) === null) {
@@ -167,7 +174,7 @@ export class TreeCopy {
       ...(from.kind === 'ttl' ? { ttlMs: from.ttlMs } : {}),
     });
     if (isLarge && !isHeldBack) {
-      await target.write({ op: 'setData', path: this.#at(path), data: from.data });
+      await this.#setData(this.#at(path), from.data, 0);
     }
   }
 
@@ -182,7 +189,14 @@ export class TreeCopy {
     }
     this.#counts.changedCount++;
     if (isHeldBack || !isOtherData(from, present)) return;
-    await this.#options.target.write({ op: 'setData', path: this.#at(path), data: from.data });
+    await this.#setData(this.#at(path), from.data, present.version);
+  }
+
+  /** A restore must also succeed beside clients that keep writing to its target. */
+  #setData(path: string, data: Uint8Array | null, readVersion: number): Promise<void> {
+    const { target, syncSource } = this.#options;
+    const version = syncSource === undefined ? undefined : readVersion;
+    return target.write({ op: 'setData', path, data, version });
   }
 
   #keepParent(): void {
@@ -212,21 +226,28 @@ export class TreeCopy {
       return;
     }
     await this.#raiseCounter(at, from.counter - (to?.counter ?? 0) - createdBelow);
-    if (isHeldBack && (from.data !== null || to !== null)) {
-      await this.#protect(at, from.acl, to === null);
-      await target.write({ op: 'setData', path: at, data: from.data });
-    }
+    if (isHeldBack && (from.data !== null || to !== null)) await this.#writeProtected(at, from, to);
     if (isHeldBack || (to !== null && isOtherAcl(from.acl, to.acl)))
       await target.setAcl(at, from.acl);
   }
 
-  /** No request writes data and ACL at once, and the final ACL may forbid us to write. */
-  async #protect(path: string, acl: readonly Acl[], isCreated: boolean): Promise<void> {
+  /**
+   * No request writes data and ACL at once. Neither the old nor the new data may be readable under
+   * the other's ACL, and the final ACL may forbid us to write. Resolves when the data is written.
+   */
+  async #writeProtected(path: string, { acl, data }: Znode, present: Znode | null): Promise<void> {
     const { target, meanwhileAcl } = this.#options;
     const isAnonymous = aclKey(meanwhileAcl) === OPEN_KEY;
-    const isPublic = acl.some(({ scheme, perms }) => scheme === 'world' && perms & Perms.READ);
-    if (isPublic || (isCreated && !isAnonymous)) return;
-    await target.protect(path, [...acl, ...(isAnonymous ? WRITE_ONLY : meanwhileAcl)]);
+    let version = present?.version ?? 0;
+    if (!isPublic(acl) && (present !== null || isAnonymous)) {
+      if (present?.data?.length && hasNewReaders(acl, present.acl)) {
+        await this.#setData(path, null, version++);
+        await target.end();
+      }
+      await target.protect(path, [...acl, ...(isAnonymous ? WRITE_ONLY : meanwhileAcl)]);
+    }
+    await this.#setData(path, data, version);
+    await target.end();
   }
 
   async #delete(path: string, { to, hasEphemeralBelow }: Place): Promise<void> {

@@ -27,13 +27,16 @@ const COUNTING_NAME = 'zabra-counter';
 
 export class TreeWriter implements TreeTarget {
   readonly #client: ZooKeeperClient;
+  readonly #guard: string | null;
   #changes: Change[] = [];
   #bytes = 0;
   readonly #underWay = new Set<Promise<void>>();
   #failure: unknown = null;
 
-  constructor(client: ZooKeeperClient) {
+  /** With `guard`, every transaction fails unless that znode exists. */
+  constructor(client: ZooKeeperClient, guard: string | null = null) {
     this.#client = client;
+    this.#guard = guard;
   }
 
   write(change: Change): Promise<void> {
@@ -108,6 +111,10 @@ export class TreeWriter implements TreeTarget {
 
   async #run(changes: readonly Change[]): Promise<void> {
     const [only] = changes;
+    if (this.#guard !== null) {
+      await this.#client.multi([{ op: 'check', path: this.#guard, version: -1 }, ...changes]);
+      return;
+    }
     // One that fills a request has no room for a transaction around it.
     if (changes.length === 1 && only !== undefined) await this.#runAlone(only);
     else await this.#client.multi(changes);

@@ -36,11 +36,15 @@ const READ_MAX = 1024;
 /** Of the data that one round reads, as long as its znodes are like those of the last. */
 const ROUND_BYTES = 4 << 20;
 
-/** `childrenOf` names the children that the walk goes on with, in any order. */
+/**
+ * `childrenOf` names the children that the walk goes on with, in any order. With `beforeFirst`, the
+ * first subtree is read after the others, and after that call.
+ */
 export async function* walk(
   subtrees: readonly Subtree[],
   childrenOf: (visit: Visit) => readonly string[],
   signal?: AbortSignal,
+  beforeFirst?: () => Promise<unknown>,
 ): AsyncGenerator<Visit, void, void> {
   const sides = 2 ** subtrees.length - 1;
   let first: Step | null = { path: '', sides, found: null, next: null };
@@ -48,7 +52,7 @@ export async function* walk(
   while (first !== null) {
     signal?.throwIfAborted();
     const steps = unread(first, count, subtrees);
-    const bytes = await readAll(subtrees, steps);
+    const bytes = await readAll(subtrees, steps, beforeFirst);
     count = bytes > ROUND_BYTES ? Math.max(READ_MIN, count >> 2) : Math.min(READ_MAX, count * 2);
     for (const step of steps) insertChildren(step, childrenOf(step as Visit));
     while (first !== null && first.found !== null) {
@@ -92,16 +96,22 @@ function stepBehind(step: Step): Step | null {
 }
 
 /** How many bytes of data came. */
-async function readAll(subtrees: readonly Subtree[], steps: readonly Step[]): Promise<number> {
+async function readAll(
+  subtrees: readonly Subtree[],
+  steps: readonly Step[],
+  beforeFirst?: () => Promise<unknown>,
+): Promise<number> {
   let bytes = 0;
-  const sides = await Promise.all(
-    subtrees.map(async ({ tree, root }, side) => {
-      const there = steps.filter(({ sides: bits }) => (bits & (1 << side)) !== 0);
-      const znodes = await tree.read(there.map(({ path }) => pathAt(root, path)));
-      for (const znode of znodes) bytes += znode?.data?.length ?? 0;
-      return new Map(there.map((step, index) => [step, znodes[index] ?? null]));
-    }),
-  );
+  const read = async ({ tree, root }: Subtree, side: number) => {
+    const there = steps.filter(({ sides: bits }) => (bits & (1 << side)) !== 0);
+    const znodes = await tree.read(there.map(({ path }) => pathAt(root, path)));
+    for (const znode of znodes) bytes += znode?.data?.length ?? 0;
+    return new Map(there.map((step, index) => [step, znodes[index] ?? null]));
+  };
+  const others = subtrees.slice(1).map((subtree, index) => read(subtree, index + 1));
+  const readFirst = () => read(subtrees[0] as Subtree, 0);
+  const first = beforeFirst ? Promise.all(others).then(beforeFirst).then(readFirst) : readFirst();
+  const sides = await Promise.all([first, ...others]);
   for (const step of steps) step.found = sides.map((side) => side.get(step) ?? null);
   return bytes;
 }

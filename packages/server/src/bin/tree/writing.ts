@@ -128,6 +128,7 @@ export async function copyOnce(
     isMirror: mirror,
     beforeChange: (...change) =>
       flags.isMove === true ? refuseErasing(...change, users) : undefined,
+    syncSource: flags.isMove === true ? async () => await from.live?.tree.client.sync() : undefined,
     isHalfMoveAccepted: flags.isHalfMoveAccepted === true,
     confirm: async (znodes) => (from.live === null ? undefined : await confirm(from.live, znodes)),
     counterLimit: counters ? (flags.counterLimit ?? COUNTER_LIMIT_DEFAULT) : null,
