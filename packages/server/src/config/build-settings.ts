@@ -26,6 +26,7 @@ import {
 import type { ConfigValues } from './config-values.ts';
 import { note } from './configuration.ts';
 import { dataDirectories, initializeMarkerPath } from './data-directories.ts';
+import { versionOf } from './ensemble-section.ts';
 import { logSettings } from './log-settings.ts';
 import { processSurroundings, userName } from './process-environment.ts';
 import type { EdgeSettings, ServerSettings } from './settings.ts';
@@ -216,6 +217,8 @@ function peerConfig(
     // Who has no id is no member: a copy, to look into.
     mayGoOnAlone: identity.myid === null || values.get('zabra.alone'),
     emptyNeedsAllVoters: values.get('zabra.emptyNeedsAllVoters'),
+    isSecureOnly: values.get('zabra.secureOnly'),
+    configVersionMin: versionOf(values.get('zabra.formerConfigFile')),
     initializeMarker: fs.existsSync(initializeMarkerPath(directories)),
     dataDir: directories.snap,
     dataLogDir: directories.log,

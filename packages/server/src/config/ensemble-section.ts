@@ -142,7 +142,7 @@ function dynamicEntries(values: ConfigValues): DynamicEntries {
 }
 
 /** The hexadecimal number behind the last dot of the file's name, else 0. */
-function versionOf(file: string): number {
+export function versionOf(file: string): number {
   const suffix = file.slice(file.lastIndexOf('.') + 1);
   const version = /^[0-9a-f]{1,16}$/i.test(suffix) ? zxidFromHex(suffix) : 0;
   return version >= 0 ? version : 0;

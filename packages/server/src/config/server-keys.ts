@@ -149,6 +149,8 @@ const ROWS = {
   'zabra.memoryLimit': key(byteSize(0)),
   'zabra.clientOutputBytesMax': key(byteSize(64 * MIB)),
   'zabra.emptyNeedsAllVoters': key(strictBool(false)),
+  'zabra.secureOnly': key(strictBool(false)),
+  'zabra.formerConfigFile': key(anyText()),
   'zabra.autoRepair': key(strictBool(true)),
   'zabra.scrubIntervalMs': key(zeroOrFrom(100, 3_600_000)),
   'zabra.scrubBytesPerSecond': key(byteSize(MIB / 2, 65_536)),

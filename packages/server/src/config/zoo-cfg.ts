@@ -97,7 +97,11 @@ function checkTogether(values: ConfigValues): Identity {
         `${members.members[0]?.sid}. Correct "${myidPath(dataDir)}" or the line, or remove it`,
     );
   }
-  const client = clientAddress(values, 'clientPort', fixed, own);
+  const isSecureOnly = values.get('zabra.secureOnly');
+  if (isSecureOnly && fixed !== null) {
+    throw new ConfigError('Cannot use clientPort with zabra.secureOnly=true: remove one of them');
+  }
+  const client = isSecureOnly ? null : clientAddress(values, 'clientPort', fixed, own);
   const secureClient = clientAddress(values, 'secureClientPort', fixedSecure, own);
   if (own !== null && values.has('peerType') && values.get('peerType') !== own.role) {
     values.warn(

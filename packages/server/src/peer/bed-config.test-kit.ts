@@ -77,6 +77,8 @@ export function configOf(changes: Partial<PeerConfig> = {}): PeerConfig {
     observerMasterPort: 0,
     observerMasterBytesMax: 65_536,
     emptyNeedsAllVoters: false,
+    isSecureOnly: false,
+    configVersionMin: 0,
     autoRepair: true,
     scrubIntervalMs: 0,
     memoryBudgetBytes: 0,

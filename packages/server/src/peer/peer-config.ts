@@ -105,6 +105,10 @@ export interface PeerConfig {
    * a majority is enough, as in Apache (empty volumes).
    */
   readonly emptyNeedsAllVoters: boolean;
+  /** No plain client port opens, whatever the member list says. */
+  readonly isSecureOnly: boolean;
+  /** Older configurations of other members are not adopted: this one has seen them replaced. */
+  readonly configVersionMin: number;
   /** A member with a damaged history waits for a leader to replace it; false: it exits. */
   readonly autoRepair: boolean;
   /** Pause between two passes of the scrub; 0: there is no scrub. */

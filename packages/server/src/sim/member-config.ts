@@ -151,6 +151,8 @@ export function peerConfig(
     observerMasterPort: plan.hasObserverMasters ? OBSERVER_MASTER_PORT : 0,
     observerMasterBytesMax: plan.observerMasterBytesMax,
     emptyNeedsAllVoters: plan.emptyNeedsAllVoters,
+    isSecureOnly: false,
+    configVersionMin: 0,
     autoRepair: true,
     scrubIntervalMs: plan.scrubIntervalMs,
     memoryBudgetBytes: 0,

@@ -193,12 +193,13 @@ export class Leading extends RoleHost implements LeaderHost {
   }
 
   get #context(): ReconfigContext {
-    const { standaloneEnabled, multiAddressEnabled } = this.server.config;
+    const { standaloneEnabled, multiAddressEnabled, isSecureOnly } = this.server.config;
     const { membership } = this.parts;
     return {
       membership,
       standaloneEnabled,
       multiAddressEnabled,
+      isSecureOnly,
       hasSyncedQuorum: (verifier) =>
         hasSyncedQuorum(this.sid, this.leader.handlers.values(), verifier, membership.committed),
     };

@@ -50,7 +50,8 @@ export class MemberPorts implements ReconfigurationOwner {
     const { own, sid, committed } = membership;
     this.onMembersSeen();
     if (!hasSameQuorumAddresses(sid, from, committed)) door.close();
-    if (own?.client) this.#parts.clients.listener.move(own.client);
+    const { isSecureOnly } = this.#parts.server.config;
+    if (own?.client && !isSecureOnly) this.#parts.clients.listener.move(own.client);
     if (own?.secureClient) this.#parts.clients.listener.tellOfSecure(own.secureClient);
     if (this.#election.length === 0) return;
     const before = this.#election;

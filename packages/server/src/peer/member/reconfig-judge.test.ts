@@ -28,6 +28,7 @@ function contextOf(text: string, changes: Partial<ReconfigContext> = {}): Reconf
   return {
     membership: new Membership(1, configOf(text), null),
     standaloneEnabled: true,
+    isSecureOnly: false,
     multiAddressEnabled: false,
     hasSyncedQuorum: (verifier) => verifier.isQuorum((sid) => sid <= 3),
     ...changes,

@@ -30,6 +30,8 @@ export interface ReconfigContext {
   readonly membership: Membership;
   readonly standaloneEnabled: boolean;
   readonly multiAddressEnabled: boolean;
+  /** Then a member may join without a client port in its line. */
+  readonly isSecureOnly: boolean;
   /** Whether those that follow, up to date, are a quorum of that configuration. */
   hasSyncedQuorum(verifier: QuorumVerifier): boolean;
 }
@@ -142,7 +144,7 @@ function changedBy(
     members.delete(Number(id));
   }
   for (const entry of listOf(joining)) {
-    const joiner = joinerOf(entry);
+    const joiner = joinerOf(entry, context);
     if ('code' in joiner) return joiner;
     const forbidden = forbiddenOf([joiner], context);
     if (forbidden !== null) return refusal(ErrorCode.BADARGUMENTS, forbidden);
@@ -158,7 +160,7 @@ function changedBy(
 }
 
 /** `anything.N=address;client`: whoever joins says where its clients come in. */
-function joinerOf(entry: string): Member | ReconfigVerdict {
+function joinerOf(entry: string, { isSecureOnly }: ReconfigContext): Member | ReconfigVerdict {
   const [key = '', value, ...rest] = entry.split('=').map((part) => part.trim());
   if (value === undefined || value === '' || rest.length > 0) {
     return refusal(ErrorCode.BADARGUMENTS, `"${entry}" is no server line`);
@@ -167,7 +169,7 @@ function joinerOf(entry: string): Member | ReconfigVerdict {
   if (!NUMBER.test(id)) return refusal(ErrorCode.MARSHALLINGERROR, `"${id}" is no server id`);
   const member = parseMember(Number(id), value);
   if (typeof member === 'string') return refusal(ErrorCode.BADARGUMENTS, `"${entry}": ${member}`);
-  if (member.client !== null || member.secureClient !== null) return member;
+  if (isSecureOnly || member.client !== null || member.secureClient !== null) return member;
   return refusal(ErrorCode.BADARGUMENTS, `"${entry}" has no client port, as in "...;2181"`);
 }
 

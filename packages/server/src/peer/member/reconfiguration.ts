@@ -102,7 +102,7 @@ export class Reconfiguration {
     if (!this.isEnabled || text === membership.committedText) return false;
     const { config } = parseEnsembleText(text);
     if (config === null || config.version <= membership.committed.version) return false;
-    if (!isOurs(config)) return false;
+    if (config.version < this.#server.config.configVersionMin || !isOurs(config)) return false;
     const isSame = isSameMembership(membership.committed, config);
     this.commit(config);
     this.#seeOwnHistory();
