@@ -24,6 +24,13 @@ groups:
       severity: warning
     annotations:
       summary: A voter is not in step; the next failure may cost the quorum
+  - alert: ZooKeeperFollowerWithoutVote
+    expr: synced_non_voting_followers{job="zookeeper"} > 0
+    for: 10m
+    labels:
+      severity: warning
+    annotations:
+      summary: A server follows without a vote, so it adds no fault tolerance
   - alert: ZooKeeperRequestsPileUp
     expr: outstanding_requests{job="zookeeper"} > 500
     for: 2m

@@ -78,6 +78,8 @@ const ROWS: readonly [variables: Variables, changed: readonly string[]][] = [
   [{ ZOO_PORT_NUMBER: '2182' }, ['server.1=localhost:2888:3888;2182', NO_SERVER]],
   [{ ZOO_MY_ID: '2' }, ['server.2=localhost:2888:3888;2181', NO_SERVER]],
   [{ ZOO_SNAPCOUNT: '9' }, ['snapCount=9']],
+  [{ ZOO_CFG_enforce_auth_enabled: 'true' }, ['enforce.auth.enabled=true']],
+  [{ ZOO_ADMIN_SERVER_PORT_NUMBER: '9090' }, ['admin.serverPort=9090']],
   [{ ZOO_PRE_ALLOC_SIZE: '64' }, ['preAllocSize=64']],
   [{ ZOO_MAX_CNXNS: '100' }, ['maxCnxns=100']],
   [{ ZOO_AUTOPURGE_INTERVAL: '24' }, ['autopurge.purgeInterval=24', '-autopurge.purgeInterval=0']],
@@ -169,6 +171,7 @@ describe('flags from variables', () => {
   const rows: readonly [Variables, readonly string[]][] = [
     [{}, ['-Xmx1000M']],
     [{ ZOO_HEAP_SIZE: '512' }, ['-Xmx512M']],
+    [{ ZOO_HEAP_SIZE: '99999' }, ['-Xmx6144M']],
     [{ KAFKA_HEAP_OPTS: '-Xmx256M -Xms256M' }, ['-Xmx256M -Xms256M']],
     [{ ZOO_LOG_LEVEL: 'ERROR' }, ['-Xmx1000M', '-Dzabra.logLevel=error']],
     [{ ZOO_LOG4J_PROP: 'WARN, CONSOLE' }, ['-Xmx1000M', '-Dzookeeper.root.logger=WARN,CONSOLE']],
@@ -211,6 +214,18 @@ describe('logins from variables', () => {
     assert.ok(!open.zooCfg.includes('sessionRequireClientSASLAuth'));
   });
 
+  it('K2: protect the ports between members', () => {
+    const { jaas, zooCfg } = configOf({
+      ZOO_ENABLE_QUORUM_AUTH: 'yes',
+      ZOO_QUORUM_LEARNER_USER: 'zk',
+      ZOO_QUORUM_LEARNER_PASSWORD: 'new',
+      ZOO_QUORUM_SERVER_USERS: 'zk',
+      ZOO_QUORUM_SERVER_PASSWORDS: 'old',
+    });
+    assert.match(jaas, /^QuorumServer \{[^}]*user_zk="old";\n\};\nQuorumLearner \{[^}]*"new";/);
+    assert.match(zooCfg, /^quorum\.auth\.serverRequireSasl=true$/m);
+  });
+
   it('take passwords from files', () => {
     const root = makeDirectory();
     try {
@@ -238,7 +253,16 @@ const REFUSALS: readonly [variables: Variables, message: RegExp][] = [
   [{ ZOO_TLS_CLIENT_ENABLE: 'yes' }, /ZOO_TLS_CLIENT_KEYSTORE_FILE is not set$/],
   [{ JVMFLAGS: '-Xmx9g' }, /^Cannot use "-Xmx9g" of JVMFLAGS: the memory limit is 8192M$/],
   [{ KAFKA_HEAP_OPTS: '-Xmx9g' }, /^Cannot use "-Xmx9g" of KAFKA_HEAP_OPTS: the memory limit/],
-  [{ ZOO_HEAP_SIZE: '99999' }, /^Cannot use "ZOO_HEAP_SIZE=99999M": the memory limit is 8192M$/],
+  [{ ZOO_ENABLE_AUTH: 'enabled' }, /^Cannot read "ZOO_ENABLE_AUTH=enabled": expected yes or no$/],
+  [{ ZOO_ENABLE_QUORUM_AUTH: 'yes' }, /ZOO_QUORUM_SERVER_USERS has 0 names/],
+  [
+    {
+      ZOO_ENABLE_QUORUM_AUTH: 'yes',
+      ZOO_QUORUM_SERVER_USERS: 'u',
+      ZOO_QUORUM_SERVER_PASSWORDS: 'p',
+    },
+    /set ZOO_QUORUM_LEARNER_USER and ZOO_QUORUM_LEARNER_PASSWORD$/,
+  ],
   [
     { ZOO_ENABLE_AUTH: 'yes', ZOO_SERVER_USERS: 'u', ZOO_SERVER_PASSWORDS_FILE: '/nowhere' },
     /^Cannot read ZOO_SERVER_PASSWORDS from "\/nowhere": ENOENT/,

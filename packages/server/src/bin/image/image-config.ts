@@ -14,6 +14,7 @@ import {
 import type { Variables } from '../pod/pod-options.ts';
 import { refusal } from '../refusal.ts';
 import { serverLine } from '../server-files.ts';
+import { logins } from './image-logins.ts';
 import { ImageVariables, MAIN_LINES, MORE_LINES } from './image-variables.ts';
 
 export type ImageConfig = ReturnType<typeof imageConfig>;
@@ -41,6 +42,7 @@ export function imageConfig(environment: Variables, hostName: HostName, memoryLi
     ...metricsLines(variables),
     ...tlsLines(variables),
     ...loginLines,
+    ...keyedLines(variables),
     ...splitFlags(variables.text('ZOO_CFG_EXTRA')),
   ];
   return {
@@ -55,6 +57,15 @@ export function imageConfig(environment: Variables, hostName: HostName, memoryLi
     /** What is set and means nothing here. */
     ignored: IGNORED_PREFIXES.flatMap((prefix) => variables.namesOf(prefix)),
   };
+}
+
+/** Bitnami's `ZOO_CFG_a_b=c` is the line `a.b=c`. */
+function keyedLines(variables: ImageVariables): readonly string[] {
+  const prefix = 'ZOO_CFG_';
+  const names = variables.namesOf(prefix).filter((name) => name !== 'ZOO_CFG_EXTRA');
+  return names.map(
+    (name) => `${name.slice(prefix.length).replaceAll('_', '.')}=${variables.text(name)}`,
+  );
 }
 
 /** There are no two ports: metrics are on the health port. */
@@ -78,12 +89,15 @@ function serverFlags(
   return flags;
 }
 
-/** bitnami counts in MiB; Confluent has the flags of a JVM, of which the server takes its own. */
+/**
+ * Bitnami counts in MiB, and the default of its chart exceeds that chart's memory limit, so it is
+ * made to fit. Confluent has the flags of a JVM, of which the server takes its own.
+ */
 function heapFlag(variables: ImageVariables, limitBytes: number): string {
   const mib = variables.text('ZOO_HEAP_SIZE');
   if (mib !== '') {
     const text = /^\d{1,7}$/.test(mib) ? `${mib}M` : mib;
-    return `-Xmx${fitHeap(text, true, limitBytes, 'ZOO_HEAP_SIZE').text}`;
+    return `-Xmx${fitHeap(text, false, limitBytes, 'ZOO_HEAP_SIZE').text}`;
   }
   const options = variables.text('KAFKA_HEAP_OPTS');
   return options || `-Xmx${fitHeap(HEAP_DEFAULT, false, limitBytes, '').text}`;
@@ -162,8 +176,6 @@ function ownId(variables: ImageVariables, { short }: HostName, ids: readonly num
   return ids.length > 1 && ids.includes(id) ? id : 1;
 }
 
-const MODULE = 'org.apache.zookeeper.server.auth.DigestLoginModule';
-const PROVIDER = 'org.apache.zookeeper.server.auth.SASLAuthenticationProvider';
 const TLS_PORT = '3181';
 
 /** Lines of zoo.cfg for TLS, to clients and between servers. */
@@ -190,54 +202,4 @@ function keyLines(variables: ImageVariables, which: string, prefix: string): rea
     throw refusal(`Cannot switch TLS on: ZOO_TLS_${which}_KEYSTORE_FILE is not set`);
   }
   return rows.flatMap(([key, value]) => (value === '' ? [] : [`${prefix}.${key}=${value}`]));
-}
-
-/**
- * The text of the JAAS file, empty for none, and lines of zoo.cfg. Passwords never enter zoo.cfg by
- * way of a message: those of logins stand where only the server's user may read. Throws a
- * ConfigError where clients may neither log in nor come without.
- */
-export function logins(variables: ImageVariables): { jaas: string; lines: readonly string[] } {
-  if (!variables.isOn('ZOO_ENABLE_AUTH')) {
-    if (variables.isOff('ALLOW_ANONYMOUS_LOGIN')) {
-      throw refusal(
-        'Cannot start: ALLOW_ANONYMOUS_LOGIN says no and ZOO_ENABLE_AUTH does not say yes',
-      );
-    }
-    return { jaas: '', lines: [] };
-  }
-  const users = listOf(variables.text('ZOO_SERVER_USERS'));
-  const passwords = listOf(variables.text('ZOO_SERVER_PASSWORDS'));
-  if (users.length === 0 || users.length !== passwords.length) {
-    throw refusal(
-      `Cannot switch logins on: ZOO_SERVER_USERS has ${users.length} names, ` +
-        `ZOO_SERVER_PASSWORDS ${passwords.length}, wanted as many, and one at least`,
-    );
-  }
-  const options = users.map((user, index) => option(`user_${user}`, passwords[index] ?? ''));
-  const user = variables.text('ZOO_CLIENT_USER');
-  const password = variables.text('ZOO_CLIENT_PASSWORD');
-  const client = user === '' ? [] : [option('username', user), option('password', password)];
-  return {
-    jaas: section('Server', options) + (client.length === 0 ? '' : section('Client', client)),
-    lines: [
-      `authProvider.1=${PROVIDER}`,
-      ...(variables.isOn('ALLOW_ANONYMOUS_LOGIN') ? [] : ['sessionRequireClientSASLAuth=true']),
-    ],
-  };
-}
-
-function section(name: string, options: readonly string[]): string {
-  return `${name} {\n  ${MODULE} required\n  ${options.join('\n  ')};\n};\n`;
-}
-
-function option(name: string, value: string): string {
-  if (/["\\$\s]/.test(name) || /["\\\r\n]|\$\{/.test(value)) {
-    throw refusal(`Cannot write the login "${name}": it or its password has \\, " or $\{`);
-  }
-  return `${name}="${value}"`;
-}
-
-function listOf(text: string): readonly string[] {
-  return text.split(/[,;\s]+/).filter((word) => word !== '');
 }

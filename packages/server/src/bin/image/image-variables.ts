@@ -41,6 +41,9 @@ export const MAIN_LINES: readonly Line[] = [
 export const MORE_LINES: readonly Line[] = [
   ['snapCount', '', 'ZOO_SNAPCOUNT', 'ZOOKEEPER_SNAP_COUNT'],
   ['preAllocSize', '', 'ZOO_PRE_ALLOC_SIZE', 'ZOOKEEPER_PRE_ALLOC_SIZE'],
+  ['admin.serverPort', '', 'ZOO_ADMIN_SERVER_PORT_NUMBER'],
+  ['peerType', '', 'ZOO_PEER_TYPE'],
+  ['fips-mode', '', 'ZOO_FIPS_MODE'],
   ['maxCnxns', '', 'ZOO_MAX_CNXNS', 'ZOOKEEPER_MAX_CNXNS'],
   ['minSessionTimeout', '', 'ZOO_MIN_SESSION_TIMEOUT', 'ZOOKEEPER_MIN_SESSION_TIMEOUT'],
   ['maxSessionTimeout', '', 'ZOO_MAX_SESSION_TIMEOUT', 'ZOOKEEPER_MAX_SESSION_TIMEOUT'],
@@ -50,6 +53,7 @@ export const MORE_LINES: readonly Line[] = [
 ];
 
 const ON: ReadonlySet<string> = new Set(['yes', 'true', '1', 'on']);
+const OFF: ReadonlySet<string> = new Set(['no', 'false', '0', 'off']);
 const YES_NO: Readonly<Record<string, string>> = { yes: 'true', no: 'false' };
 
 /** Values of variables; an empty one counts as unset, as in the scripts of these images. */
@@ -66,7 +70,7 @@ export class ImageVariables {
       const value = this.#variables[name] ?? '';
       if (value !== '') return this.#oneLine(name, value);
       const file = this.#variables[`${name}_FILE`] ?? '';
-      if (file === '' || !this.#isSecret(name)) continue;
+      if (file === '') continue;
       const read = () => fs.readFileSync(file, 'utf8');
       return this.#oneLine(name, attempt(`Cannot read ${name} from "${file}"`, read));
     }
@@ -79,13 +83,16 @@ export class ImageVariables {
     return YES_NO[value.toLowerCase()] ?? (value === '' ? fallback : value);
   }
 
+  /** Throws a ConfigError for a value that is neither: it may have been meant to protect data. */
   isOn(name: string): boolean {
-    return ON.has(this.text(name).toLowerCase());
+    const value = this.text(name);
+    if (ON.has(value.toLowerCase())) return true;
+    if (value === '' || OFF.has(value.toLowerCase())) return false;
+    throw refusal(`Cannot read "${name}=${value}": expected yes or no`);
   }
 
   isOff(name: string): boolean {
-    const value = this.text(name);
-    return value !== '' && !ON.has(value.toLowerCase());
+    return this.text(name) !== '' && !this.isOn(name);
   }
 
   /** Those that begin so and are set, in the order of their names. */
@@ -94,7 +101,6 @@ export class ImageVariables {
     return names.filter((name) => this.#variables[name] !== '').toSorted();
   }
 
-  /** Other names end in _FILE because they name files. */
   #isSecret(name: string): boolean {
     return name.includes('PASSWORD');
   }

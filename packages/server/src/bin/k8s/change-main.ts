@@ -1,14 +1,17 @@
-/** `zabra k8s leave`, `join` and `backup`: commands with a session to a running ensemble. */
+/** `zabra k8s leave`, `join`, `scale` and `backup`: commands with a session to a running ensemble. */
 
+import { lookup } from 'node:dns/promises';
 import process from 'node:process';
 import { Deadline } from '../deadline.ts';
 import { endWith } from '../refusal.ts';
-import type { SessionFlags } from '../session-flags.ts';
+import { type SessionFlags, wordTlsOf } from '../session-flags.ts';
 import { adminLogin } from './pod-start.ts';
 import { EnsembleView, type ViewOptions } from './ensemble-view.ts';
 import { type ChangeOptions, join, leave, type LeaveOptions } from './membership-change.ts';
 import { type BackupOptions, backUp } from './pod-backup.ts';
 import { ownLine, type PodFlags, planOf } from './pod-config.ts';
+import { useLogins } from './pod-logins.ts';
+import { hostOfPod, scale, type ScaleOptions } from './scaling.ts';
 
 interface ChangeFlags extends SessionFlags {
   readonly server: string;
@@ -20,7 +23,12 @@ interface ChangeFlags extends SessionFlags {
 
 export type LeaveFlags = ChangeFlags & Omit<LeaveOptions, keyof ChangeOptions>;
 export type JoinFlags = ChangeFlags & PodFlags & { readonly line?: string };
+export type ScaleFlags = Omit<ChangeFlags, 'server'> &
+  Omit<ScaleOptions, keyof ChangeOptions> & { readonly securePort: number };
 export type BackupFlags = ChangeFlags & Omit<BackupOptions, 'servers'>;
+
+/** A new attempt then reports why the last one failed. */
+const CONNECT_MS_MAX = 10_000;
 
 const say = (line: string): void => void process.stdout.write(`${line}\n`);
 
@@ -29,9 +37,38 @@ export function runLeave(flags: LeaveFlags): Promise<void> {
 }
 
 export function runJoin(flags: JoinFlags): Promise<void> {
-  return change(flags, (view, options) => {
-    return join(view, { ...options, line: flags.line ?? ownLine(planOf(flags)) });
+  return change(flags, async (view, options) => {
+    // A plain port in its line would open one on an ensemble that has none.
+    const { members } = await view.config();
+    const isPlain = wordTlsOf(flags) === null || members.every(({ client }) => client !== null);
+    const clientPort = isPlain ? flags.clientPort : 0;
+    await join(view, { ...options, line: flags.line ?? ownLine(planOf({ ...flags, clientPort })) });
   });
+}
+
+export function runScale(flags: ScaleFlags): Promise<void> {
+  const port = flags.clientPort || flags.securePort;
+  const server = Array.from({ length: flags.replicas }, (_, index) => {
+    return `${hostOfPod(flags, index)}:${port}`;
+  }).join(',');
+  return withDeadline(flags, (deadline) => {
+    const open = () => {
+      const options = viewOptions({ ...flags, server, clientPort: port });
+      return EnsembleView.open(options, deadline, CONNECT_MS_MAX);
+    };
+    return scale({ open, resolves }, { ...flags, deadline, say });
+  });
+}
+
+/** Rejects unless DNS says that the name exists, or that it does not. */
+async function resolves(host: string): Promise<boolean> {
+  try {
+    await lookup(`${host}.`);
+    return true;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOTFOUND') return false;
+    throw error;
+  }
 }
 
 export function runBackup(flags: BackupFlags): Promise<void> {
@@ -55,7 +92,7 @@ function change(
 }
 
 async function withDeadline(
-  { timeout }: ChangeFlags,
+  { timeout }: Pick<ChangeFlags, 'timeout'>,
   run: (deadline: Deadline) => Promise<void>,
 ): Promise<void> {
   const deadline = new Deadline(timeout * 1000, say);
@@ -63,7 +100,10 @@ async function withDeadline(
   for (const signal of ['SIGINT', 'SIGTERM'] as const) {
     process.once(signal, () => deadline.giveUp(`Ended by ${signal}`));
   }
-  await endWith(1, () => run(deadline));
+  await endWith(1, () => {
+    useLogins(process.env);
+    return run(deadline);
+  });
   deadline.end();
 }
 

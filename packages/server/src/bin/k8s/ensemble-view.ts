@@ -5,6 +5,7 @@
  */
 
 import type { ZooKeeperClient } from '@zabra/client';
+import { parseHostPort } from '@zabra/protocol';
 import type { EnsembleConfig, Member } from '../../zab/ensemble-config.ts';
 import { parseEnsembleText } from '../../zab/ensemble-text.ts';
 import type { Deadline } from '../deadline.ts';
@@ -31,6 +32,7 @@ export interface MemberChange {
 /** What a change of the members goes by. */
 export type ChangingMembers = Pick<EnsembleView, 'config' | 'states' | 'reconfigure'>;
 
+const PLAIN_PORT_DEFAULT = 2181;
 const ASK_MS_MAX = 3000;
 const CLOSE_MS_MAX = 2000;
 
@@ -45,9 +47,13 @@ export class EnsembleView {
     this.#deadline = deadline;
   }
 
-  static async open(options: ViewOptions, deadline: Deadline): Promise<EnsembleView> {
-    const { leftMs, signal } = deadline;
-    const client = await openSession(withoutChroot(options.servers), options, leftMs, signal);
+  static async open(
+    options: ViewOptions,
+    deadline: Deadline,
+    connectMsMax = deadline.leftMs,
+  ): Promise<EnsembleView> {
+    const servers = withoutChroot(options.servers);
+    const client = await openSession(servers, options, connectMsMax, deadline.signal);
     return new EnsembleView(client, options, deadline);
   }
 
@@ -89,7 +95,10 @@ export class EnsembleView {
 
   async #ask(member: Member): Promise<MemberState> {
     const tls = wordTlsOf(this.#options);
-    const { host, port } = placeOfMember(member, tls !== null, this.#options.clientPort);
+    const { clientPort } = this.#options;
+    const isUnknown = clientPort === 0 || (tls !== null && clientPort === PLAIN_PORT_DEFAULT);
+    const usual = isUnknown ? parseHostPort(this.#client.server)?.port : undefined;
+    const { host, port } = placeOfMember(member, tls !== null, usual ?? clientPort);
     const timeoutMs = Math.min(ASK_MS_MAX, this.#deadline.leftMs);
     try {
       const answer = await askWord(host, port, 'srvr', timeoutMs, tls);

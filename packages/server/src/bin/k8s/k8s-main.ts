@@ -1,14 +1,14 @@
 /**
  * `zabra k8s`: a server as a pod, and the members of an ensemble as pods come and go. `start` is
- * what a pod runs. `leave` and `join` change who votes, with checks, and never touch Kubernetes:
- * the line for kubectl is printed. Only what a command needs is loaded.
+ * what a pod runs. `leave`, `join` and `scale` change who votes, with checks, and never call the
+ * Kubernetes API. Only what a command needs is loaded.
  */
 
 import { Command, Option } from 'commander';
 import { FIRST_ORDINAL_VARIABLE } from '../pod/pod-identity.ts';
 import { parseCount as count, parseSeconds } from '../quantities.ts';
 import { withSession } from '../session-options.ts';
-import type { BackupFlags, JoinFlags, LeaveFlags } from './change-main.ts';
+import type { BackupFlags, JoinFlags, LeaveFlags, ScaleFlags } from './change-main.ts';
 import type { StartFlags } from './start-main.ts';
 
 const CONFIG = '/etc/zookeeper/config';
@@ -21,16 +21,29 @@ export async function runK8s(args: readonly string[]): Promise<void> {
   withPod(program.command('start').description('what a pod of a StatefulSet runs'))
     .option('--config <path>', 'the part of zoo.cfg that all pods share, or its parts', CONFIG)
     .option('--home <directory>', 'on the volume; conf is made in it', '/var/lib/zookeeper')
+    .option('--members-file <file>', 'holds the value of --members', '')
     .action(async (flags: StartFlags) => (await import('./start-main.ts')).runStart(flags));
   const leaving = program.command('leave').description('removes the members above so many pods');
   withFirstOrdinal(withChange(leaving))
     .requiredOption('--replicas <count>', 'how many pods there will be', count)
-    .option('--set <name>', 'name of the StatefulSet, for the line of kubectl', 'zk')
+    .option(
+      '--set <name>',
+      'name of the StatefulSet, for the line of kubectl; default: by host names',
+    )
     .option('--first-id <id>', 'server id of its ordinal 0', count, 1)
     .action(async (flags: LeaveFlags) => (await import('./change-main.ts')).runLeave(flags));
   withChange(withPod(program.command('join').description('makes the server of this pod a member')))
     .option('--line <server line>', 'server.N=… to add, instead of the one of this pod')
     .action(async (flags: JoinFlags) => (await import('./change-main.ts')).runJoin(flags));
+  const scaling = program.command('scale').description('makes the pods of a set its voters');
+  withPorts(withFirstOrdinal(withSession(scaling)))
+    .requiredOption('--replicas <count>', 'how many pods the set has, or will have', count)
+    .requiredOption('--set <name>', 'name of the StatefulSet')
+    .requiredOption('--domain <name>', 'of its pods: SERVICE.NAMESPACE.svc.cluster.local')
+    .option('--shrink-only', 'before the set changes: only remove the votes of pods that will go')
+    .option('--secure-port <port>', 'for clients, with --client-port 0', count, 2281)
+    .option('--timeout <duration>', 'how long it may take, such as 120 or 30m', parseSeconds, 120)
+    .action(async (flags: ScaleFlags) => (await import('./change-main.ts')).runScale(flags));
   withChange(program.command('backup').description('a copy of the whole state, at any time'))
     .requiredOption('--to <directory>', 'where backups are kept')
     .option('--keep <count>', 'how many, the newest; 0: all', count, 0)
@@ -54,7 +67,7 @@ function withFirstOrdinal(command: Command): Command {
 
 /** Which pod this is, and who the first members are. */
 function withPod(command: Command): Command {
-  return withFirstOrdinal(command)
+  return withPorts(withFirstOrdinal(command))
     .option('--members <count>', 'how many members the ensemble begins with', count, 3)
     .option('--member-set <name>', 'set of these; default: the one of this pod', '')
     .option('--first-id <id>', 'server id of ordinal 0', count, 1)
@@ -63,11 +76,16 @@ function withPod(command: Command): Command {
         .choices(['participant', 'observer'])
         .default('participant'),
     )
+    .option('--host <name>', 'host name of this pod; default: as `hostname -s` says')
+    .option('--domain <name>', 'what follows it; default: as `hostname -d` says');
+}
+
+/** What all pods of a set share. */
+function withPorts(command: Command): Command {
+  return command
     .option('--client-port <port>', 'for clients, 0: none without TLS', count, 2181)
     .option('--quorum-port <port>', 'for learners', count, 2888)
     .option('--election-port <port>', 'for elections', count, 3888)
-    .option('--host <name>', 'host name of this pod; default: as `hostname -s` says')
-    .option('--domain <name>', 'what follows it; default: as `hostname -d` says')
     .option('--admin-password-file <file>', 'password of the user super', PASSWORD_FILE);
 }
 

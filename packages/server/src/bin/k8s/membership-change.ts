@@ -29,9 +29,12 @@ export interface ChangeOptions {
 }
 
 export interface LeaveOptions extends ChangeOptions, SetSize {
-  /** Its name. */
-  readonly set: string;
+  /** Its name; by default, what the members' host names say. */
+  readonly set?: string;
 }
+
+/** SET-ORDINAL.SERVICE.NAMESPACE.svc */
+const POD_HOST = /^([^.]+)-\d+(?:\.[^.]+\.([^.]+)\.svc)?(?:\.|$)/;
 
 /** Refusals of a reconfiguration that pass by themselves. */
 const PASSING: ReadonlySet<string> = new Set([
@@ -41,9 +44,24 @@ const PASSING: ReadonlySet<string> = new Set([
   'CONNECTIONLOSS',
 ]);
 
-/** Removes the members above so many pods, the highest first. Rejects when one may not go. */
+/** As `removeSurplus`, and prints the command that removes the pods. */
 export async function leave(view: ChangingMembers, options: LeaveOptions): Promise<void> {
-  const { say, set, replicas } = options;
+  const { say, replicas } = options;
+  const { members } = await removeSurplus(view, options);
+  const left = members.map(({ sid }) => sid).join(', ');
+  say(`${options.dryRun ? 'Would be left' : 'Left'}: servers ${left}. Now take the pods away:`);
+  const own = members.find(({ sid }) => sid >= options.firstId);
+  const [, set = 'zk', namespace = 'default'] = POD_HOST.exec(own ? hostOf(own) : '') ?? [];
+  const where = namespace === 'default' ? '' : ` --namespace=${namespace}`;
+  say(`kubectl scale statefulset/${options.set ?? set} --replicas=${replicas}${where}`);
+}
+
+/** Removes the members above so many pods, the highest first. Rejects when one may not go. */
+export async function removeSurplus(
+  view: ChangingMembers,
+  options: ChangeOptions & SetSize,
+): Promise<EnsembleConfig> {
+  const { say } = options;
   let config = await view.config();
   say(`Members, as committed in version 0x${zxidToHex(config.version)}:`);
   say(describeMembers(config, await view.states(config)).trimEnd());
@@ -59,9 +77,7 @@ export async function leave(view: ChangingMembers, options: LeaveOptions): Promi
     if (options.dryRun) config = without(config, member.sid);
     else config = await removeOne(view, config, member.sid, states, options);
   }
-  const left = config.members.map(({ sid }) => sid).join(', ');
-  say(`${options.dryRun ? 'Would be left' : 'Left'}: servers ${left}. Now take the pods away:`);
-  say(`kubectl scale statefulset/${set} --replicas=${replicas}`);
+  return config;
 }
 
 async function removeOne(

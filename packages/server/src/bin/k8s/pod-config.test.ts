@@ -46,7 +46,7 @@ describe('podZooCfg', () => {
       'adds a pod that the ensemble has removed, to follow',
       { name: 'zk-2' },
       listed,
-      lineOf(1) + lineOf(2) + lineOf(3),
+      `zabra.formerConfigFile=${listed.file}\n${SEEDS}`,
     ],
     [
       'names an observer of another set beside the members',
@@ -58,7 +58,19 @@ describe('podZooCfg', () => {
       'has no plain client port when there is to be none',
       { memberCount: 1, clientPort: 0, domain: '' },
       null,
-      'server.1=zk-0:2888:3888:participant\n',
+      'zabra.secureOnly=true\nserver.1=zk-0:2888:3888:participant\n',
+    ],
+    [
+      'K1: keeps the plain port closed although the list has it',
+      { clientPort: 0 },
+      listed,
+      `zabra.secureOnly=true\ndynamicConfigFile=${listed.file}\n`,
+    ],
+    [
+      'opens the plain port although the list lacks it',
+      {},
+      { ...listed, text: 'server.1=zk-0:2888:3888:participant\n' },
+      `clientPort=2181\ndynamicConfigFile=${listed.file}\n`,
     ],
   ];
   for (const [name, change, left, wanted] of rows) {
@@ -115,6 +127,34 @@ describe('preparePod', () => {
     assert.equal(fs.readFileSync(at('data/myid'), 'latin1'), '1\n');
     assert.equal(fs.readFileSync(file, 'latin1'), `dataDir=${at('data')}\n${SEEDS}`);
     assert.deepEqual(fs.readdirSync(at('conf')), ['zoo.cfg'], 'nothing is left aside');
+  });
+
+  it('keeps the last list of a removed pod over any number of starts', () => {
+    prepare({ name: 'zk-2' });
+    fs.writeFileSync(at('conf/zoo.cfg.dynamic.100000007'), lineOf(1));
+    fs.appendFileSync(at('conf/zoo.cfg'), 'dynamicConfigFile=zoo.cfg.dynamic.100000007\n');
+    for (let start = 0; start < 3; start++) {
+      const text = fs.readFileSync(prepare({ name: 'zk-2' }).at(-1) ?? '', 'latin1');
+      assert.deepEqual(text.match(/^server\.\d/gm), ['server.1', 'server.3']);
+    }
+  });
+
+  it('refuses to start without the log after its directory has changed', () => {
+    prepare();
+    for (const name of ['data', 'log']) fs.mkdirSync(at(`${name}/version-2`), { recursive: true });
+    for (const name of ['snapshot.0', 'log.1']) fs.writeFileSync(at(`data/version-2/${name}`), '');
+    const moved = () => prepare({}, {}, `dataLogDir=${at('log')}\n`);
+    assert.throws(moved, /Cannot start with the log in/);
+    fs.renameSync(at('data/version-2/log.1'), at('log/version-2/log.1'));
+    moved();
+  });
+
+  it('K2: takes the keys for SASL from variables, unless the configuration sets them', () => {
+    const variables = { ZOO_ENABLE_AUTH: 'yes', ZOO_SERVER_USERS: 'u', ZOO_SERVER_PASSWORDS: 'p' };
+    const required = (more: string) =>
+      fs.readFileSync(prepare({}, variables, more).at(-1) ?? '', 'latin1').match(/SASLAuth=\w+/g);
+    assert.deepEqual(required(''), ['SASLAuth=true']);
+    assert.deepEqual(required('sessionRequireClientSASLAuth=false\n'), ['SASLAuth=false']);
   });
 
   const SHA_256 = '9G89T5kjywNvEetHMAzwrFUtI1u8MzPGwK8/4Ue6/hA=';

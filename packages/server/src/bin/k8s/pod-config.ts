@@ -40,6 +40,8 @@ export interface PodFlags extends Omit<PodPlan, 'name' | 'domain' | 'memberCount
 
 /** Ids are a byte of session ids, and the highest marks TTL znodes. */
 const ID_MAX = 254;
+/** Keeps the ensemble's last list for a pod that is not in it. */
+export const FORMER_KEY = 'zabra.formerConfigFile';
 
 /** What is not told, the machine says. Throws a ConfigError for a host that is no pod. */
 export function planOf({ host, domain, members, ...flags }: PodFlags): PodPlan {
@@ -91,12 +93,18 @@ export function podZooCfg(
   });
   const head = rest === '' || rest.endsWith('\n') ? rest : `${rest}\n`;
   const members = listed === null ? firstMembers(plan) : membersIn(listed);
-  const isMember = members.some((line) => line.startsWith(`server.${id}=`));
-  if (listed !== null && isMember) {
-    return `${head}${propertyLine('dynamicConfigFile', listed.file)}\n`;
+  const own = members.find((line) => line.startsWith(`server.${id}=`));
+  // The list keeps the ports that members had when they joined.
+  const lines = plan.clientPort === 0 ? ['zabra.secureOnly=true'] : [];
+  if (listed !== null && own !== undefined) {
+    if (plan.clientPort !== 0 && !own.includes(';')) lines.push(`clientPort=${plan.clientPort}`);
+    lines.push(propertyLine('dynamicConfigFile', listed.file));
+  } else {
+    if (listed !== null) lines.push(propertyLine(FORMER_KEY, listed.file));
+    // A server outside the list follows, and votes when a reconfiguration has let it in.
+    lines.push(...members, ...(own === undefined ? [ownLine(plan)] : []));
   }
-  // A server outside the list follows, and votes when a reconfiguration has let it in.
-  return `${head}${[...members, ...(isMember ? [] : [ownLine(plan)])].join('\n')}\n`;
+  return `${head}${lines.join('\n')}\n`;
 }
 
 /** This pod as a reconfiguration names it. */
@@ -106,13 +114,21 @@ export function ownLine(plan: PodPlan): string {
 
 function firstMembers(plan: PodPlan): string[] {
   const set = plan.memberSet === '' ? podIdentity(plan).set : plan.memberSet;
-  return Array.from({ length: plan.memberCount }, (_, index) => {
-    const ordinal = plan.firstOrdinal + index;
-    return lineOf(plan, ordinal + 1, `${set}-${ordinal}`, 'participant');
-  });
+  return Array.from({ length: plan.memberCount }, (_, index) => voterLine(plan, set, index));
 }
 
-function lineOf(plan: PodPlan, id: number, name: string, role: string): string {
+export type SetPlan = Pick<
+  PodPlan,
+  'domain' | 'firstOrdinal' | 'clientPort' | 'quorumPort' | 'electionPort'
+>;
+
+/** The line of a pod of that set. `index` counts from its first ordinal. */
+export function voterLine(plan: SetPlan, set: string, index: number): string {
+  const ordinal = plan.firstOrdinal + index;
+  return lineOf(plan, ordinal + 1, `${set}-${ordinal}`, 'participant');
+}
+
+function lineOf(plan: SetPlan, id: number, name: string, role: string): string {
   const { domain, clientPort, quorumPort, electionPort } = plan;
   const host = domain === '' ? name : `${name}.${domain}`;
   const clients = clientPort === 0 ? {} : { clientPort };

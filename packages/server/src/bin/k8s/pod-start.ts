@@ -11,17 +11,20 @@ import {
   EXIT_DATA_DIRECTORY,
   EXIT_INVALID_CONFIG,
 } from '../../config/config-error.ts';
+import { dataDirectories } from '../../config/data-directories.ts';
 import { readMyid } from '../../config/myid-file.ts';
 import { makeDirectory } from '../../config/make-directory.ts';
 import { decodeProperties, parseProperties } from '../../config/properties-file.ts';
 import { ConfigValues } from '../../config/config-values.ts';
 import { type FlagVariables, propertiesOf, serverFlags } from '../../config/jvm-flags.ts';
 import { nodeHashes } from '../../io/hashes.ts';
+import { isSegmentName } from '../../log/file-names.ts';
 import { digestIdentity } from '../../ops/digest-provider.ts';
 import { checkHeapVariables, fitHeap } from '../memory-limit.ts';
-import { attempt } from '../refusal.ts';
+import { attempt, orElse } from '../refusal.ts';
 import { replaceFiles } from '../server-files.ts';
-import { podIdentity, type PodPlan, podZooCfg } from './pod-config.ts';
+import { FORMER_KEY, podIdentity, type PodPlan, podZooCfg } from './pod-config.ts';
+import { withLoginLines } from './pod-logins.ts';
 
 export interface PodStart {
   readonly plan: PodPlan;
@@ -41,7 +44,7 @@ const MEMORY_KEY = 'zabra.memory';
 /** Writes the files of the pod; the arguments of `zabra server`. Throws a ConfigError. */
 export function preparePod(start: PodStart): string[] {
   const { plan, config, home, adminPasswordFile, memoryLimitBytes } = start;
-  const base = readBase(config);
+  const base = withLoginLines(readBase(config), start.environment);
   const login = adminLogin(adminPasswordFile);
   checkHeapVariables(start.environment, memoryLimitBytes);
   const budget = parseProperties(base).get(MEMORY_KEY);
@@ -52,6 +55,7 @@ export function preparePod(start: PodStart): string[] {
   if (!path.isAbsolute(dataDir)) {
     throw new ConfigError(`Cannot use "${config}": dataDir is "${dataDir}", wanted a full path`);
   }
+  refuseMovedLog(zooCfg, base);
   writeMyid(dataDir, podIdentity(plan).id);
   writeWhole(zooCfg, text);
   return [...superDigestFlags(login, base, start.environment), zooCfg];
@@ -71,8 +75,29 @@ export function readBase(config: string): string {
 /** The member list that the ensemble left on this volume; null when it has not changed yet. */
 function listedIn(zooCfg: string): { readonly file: string; readonly text: string } | null {
   if (!fs.existsSync(zooCfg)) return null;
-  const file = parseProperties(read(zooCfg)).get('dynamicConfigFile');
-  return file === undefined ? null : { file, text: read(file) };
+  const properties = parseProperties(read(zooCfg));
+  const named = properties.get('dynamicConfigFile') ?? properties.get(FORMER_KEY);
+  if (named === undefined) return null;
+  const file = path.resolve(path.dirname(zooCfg), named);
+  return { file, text: read(file) };
+}
+
+/** A server that starts without its log has lost everything since its last snapshot. */
+function refuseMovedLog(zooCfg: string, base: string): void {
+  if (!fs.existsSync(zooCfg)) return;
+  const directoriesOf = (text: string) => {
+    const properties = parseProperties(text);
+    return dataDirectories(properties.get('dataDir') ?? '', properties.get('dataLogDir') ?? '');
+  };
+  const [before, now] = [directoriesOf(read(zooCfg)), directoriesOf(base)];
+  const namesIn = (directory: string) => orElse([], () => fs.readdirSync(directory));
+  const hasData = namesIn(before.snap).length > 0;
+  if (before.log === now.log || !hasData || namesIn(now.log).some(isSegmentName)) return;
+  const remedy = 'Restore the setting, or move the log files there';
+  throw new ConfigError(
+    `Cannot start with the log in "${now.log}": it was in "${before.log}". ${remedy}`,
+    EXIT_DATA_DIRECTORY,
+  );
 }
 
 /** An id that is there already is a volume of another pod: never overwritten. */

@@ -41,6 +41,11 @@ describe('judge', () => {
       [member(1, down), member(2), member(3)],
       [/^zk1:2181 does not serve: refused/],
     ],
+    [
+      'that servers follow without a vote',
+      [member(1), member(2, { nonVotingCount: 2 }), member(3)],
+      [/^zk2:2181 has 2 followers without a vote/],
+    ],
     ['that nobody leads', [member(1), member(3)], [/^There are 0 leaders, wanted 1$/]],
     [
       'a disk that is soon full',

@@ -5,7 +5,7 @@
 import { counterOf, epochOf, zxidToHex } from '@zabra/protocol';
 import { Level } from '../../peer/room/resource-room.ts';
 import { WARNING_RATIO } from '../../peer/view/parent-limits.ts';
-import { columns, sizeText } from '../progress.ts';
+import { columns, counted, sizeText } from '../progress.ts';
 import type { LimitRatios, MemberState } from './member-state.ts';
 import { addressOf } from './members.ts';
 
@@ -33,7 +33,11 @@ export function judge(states: readonly MemberState[]): Judgement {
     const address = addressOf(state.place);
     if (state.role === null) faults.push(`${address} does not serve: ${state.reason}`);
     faults.push(...integrityFaults(state));
-    const { diskFreeBytes, dataBytes } = state;
+    const { diskFreeBytes, dataBytes, nonVotingCount = 0 } = state;
+    if (nonVotingCount > 0) {
+      const followers = `${counted(nonVotingCount, 'follower')} without a vote`;
+      faults.push(`${address} has ${followers}. Add them to the members, or stop them`);
+    }
     const wanted = Math.max(DISK_BYTES_MIN, DISK_FACTOR * (dataBytes ?? 0));
     if (diskFreeBytes !== null && diskFreeBytes < wanted) {
       faults.push(
