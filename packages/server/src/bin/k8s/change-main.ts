@@ -52,7 +52,9 @@ export function runScale(flags: ScaleFlags): Promise<void> {
     return `${hostOfPod(flags, index)}:${port}`;
   }).join(',');
   return withDeadline(flags, (deadline) => {
+    // Only now: the upgrade that follows may be the one that creates the passwords.
     const open = () => {
+      useLogins(process.env);
       const options = viewOptions({ ...flags, server, clientPort: port });
       return EnsembleView.open(options, deadline, CONNECT_MS_MAX);
     };
@@ -72,9 +74,10 @@ async function resolves(host: string): Promise<boolean> {
 }
 
 export function runBackup(flags: BackupFlags): Promise<void> {
-  return withDeadline(flags, (deadline) =>
-    backUp({ ...flags, ...viewOptions(flags) }, deadline, say),
-  );
+  return withDeadline(flags, (deadline) => {
+    useLogins(process.env);
+    return backUp({ ...flags, ...viewOptions(flags) }, deadline, say);
+  });
 }
 
 function change(
@@ -82,6 +85,7 @@ function change(
   run: (view: EnsembleView, options: ChangeOptions) => Promise<void>,
 ): Promise<void> {
   return withDeadline(flags, async (deadline) => {
+    useLogins(process.env);
     const view = await EnsembleView.open(viewOptions(flags), deadline);
     try {
       await run(view, { deadline, dryRun: flags.dryRun === true, say });
@@ -100,10 +104,7 @@ async function withDeadline(
   for (const signal of ['SIGINT', 'SIGTERM'] as const) {
     process.once(signal, () => deadline.giveUp(`Ended by ${signal}`));
   }
-  await endWith(1, () => {
-    useLogins(process.env);
-    return run(deadline);
-  });
+  await endWith(1, () => run(deadline));
   deadline.end();
 }
 

@@ -4,6 +4,7 @@
  * Kubernetes API. Only what a command needs is loaded.
  */
 
+import process from 'node:process';
 import { Command, Option } from 'commander';
 import { FIRST_ORDINAL_VARIABLE } from '../pod/pod-identity.ts';
 import { parseCount as count, parseSeconds } from '../quantities.ts';
@@ -52,6 +53,13 @@ export async function runK8s(args: readonly string[]): Promise<void> {
     .option('--quorum-port <port>', 'of the recorder, at 127.0.0.1; default: a free one', count)
     .option('--election-port <port>', 'of the recorder; default: a free one', count)
     .action(async (flags: BackupFlags) => (await import('./change-main.ts')).runBackup(flags));
+  program
+    .command('status <servers>')
+    .description('zabra status, with the logins of a pod')
+    .action(async (servers: string) => {
+      (await import('./pod-logins.ts')).useLogins(process.env);
+      await (await import('../members/members-main.ts')).runStatus([servers]);
+    });
   await program.parseAsync([...args], { from: 'user' });
 }
 

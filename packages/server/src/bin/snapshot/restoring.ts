@@ -8,7 +8,7 @@ import { timeText } from '../quantities.ts';
 import type { SessionFlags } from '../session-flags.ts';
 import { MovingError } from '../tree/comparison.ts';
 import { openTarget } from '../tree/open-tree.ts';
-import { insideFile } from '../tree/place.ts';
+import { insideFile, isExistingFile } from '../tree/place.ts';
 import { StoredTree } from '../tree/stored-tree.ts';
 import { copy, type CopyFlags } from '../tree/writing.ts';
 import { loadBackup } from './backup.ts';
@@ -32,7 +32,7 @@ export async function restore(
 ): Promise<void> {
   const whole = { file: from, path: '/' };
   const { file, path: root } = fs.existsSync(from) ? whole : (insideFile(from) ?? whole);
-  const isLive = /^[^/]*:\d+(?:[,/]|$)/.test(to) && !fs.existsSync(to);
+  const isLive = /^[^/]*:\d+(?:[,/]|$)/.test(to) && !isExistingFile(to);
   if (!isLive && root !== '/') {
     throw new Error(`Cannot restore "${root}" alone into files: name servers`);
   }

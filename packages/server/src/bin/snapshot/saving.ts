@@ -12,6 +12,7 @@ import { makePrivateDirectory } from '../new-file.ts';
 import type { StoredState } from '../offline/stored-history.ts';
 import { orElse } from '../refusal.ts';
 import { readSnapshotFile } from '../tools/snapshot-file.ts';
+import { checkOutputName, isExistingFile } from '../tree/place.ts';
 import { loadBackup } from './backup.ts';
 import type { Wanted } from './snapshot-backup.ts';
 import { takeCopy } from './following.ts';
@@ -26,7 +27,8 @@ type Say = (line: string) => void;
 
 export async function save(from: string, to: string, flags: SaveFlags, say: Say): Promise<void> {
   const { schedule } = flags;
-  const isStored = fs.existsSync(from);
+  const isStored = isExistingFile(from);
+  checkOutputName(to, true);
   const refuse = (reason: string): never => {
     throw new Error(`Cannot save "${from}": ${reason}`);
   };

@@ -1,7 +1,8 @@
 /**
  * `zabra tree mv`: copies, reads the copy back, and deletes each source znode at the version that
  * equals its copy. A marker below the source shows that deleting has begun: from then on the source
- * is incomplete, so a repeated `--mirror` must not delete what it lacks.
+ * is incomplete, so a repeated `--mirror` must not delete what it lacks. The last transaction
+ * replaces it by a receipt beside the source, which stays until the command has reported success.
  */
 
 import { getText, isZooKeeperError } from '@zabra/client';
@@ -12,6 +13,7 @@ import {
   lasting,
   MOVING_NAME,
   MovingError,
+  SYSTEM_NAME,
   withoutChild,
   withoutSystemZnode,
 } from './comparison.ts';
@@ -30,6 +32,8 @@ import { pathAt, type Subtree } from './znode.ts';
 
 const MARKER_TEXT = 'zabra tree mv was interrupted here; run it again with the target ';
 
+const RECEIPT_REFUSALS = ['NOAUTH', 'QUOTAEXCEEDED', 'OPERATIONTIMEOUT', 'NODEEXISTS'];
+
 interface Copied {
   readonly path: string;
   readonly version: number;
@@ -46,32 +50,38 @@ export async function move(
   const marker = pathAt(from.root, `/${MOVING_NAME}`);
   const whole = withoutChild(withoutSystemZnode(from), MOVING_NAME, true);
   await refuseUnmovable(whole, progress);
+  if (`${to.root}/`.startsWith(`/${SYSTEM_NAME}/`)) {
+    throw new Error(`Cannot move to "${to.root}": exports and copies leave out /${SYSTEM_NAME}`);
+  }
   await refuseNested(from, to, flags);
   await refuseMovingAncestor(from);
   await refuseMovingTarget(to);
   /** Where deleting began. */
   let sinceZxid: bigint | null = null;
   let hasMarked = false;
+  const isRepeat = await hasReceipt(from, to);
   const source = { ...sparingCopies(whole, to, () => sinceZxid), live: from };
   await withAttempts([from, to], async () => {
     await client.sync();
+    const isReceived = await hasReceipt(from, to);
     // The reply to the last delete was lost.
-    if (sinceZxid !== null && (await client.exists(from.root)) === null) return;
+    if (hasMarked && isReceived && !isRepeat) return;
+    if ((sinceZxid !== null || isReceived) && (await client.exists(from.root)) === null) return;
     const found = await client.exists(marker);
     const isResumed = found !== null;
-    if (hasMarked && !isResumed)
+    if (hasMarked && !isResumed) {
       throw new Error(`Cannot finish: "${marker}" was deleted, so the move was given up`);
+    }
     if (isResumed) await refuseOtherTarget(from, marker, to);
-    if (isResumed && sinceZxid === null)
+    if ((isResumed || isReceived) && sinceZxid === null) {
       say('Resuming an interrupted move; nothing is deleted at the target\n');
-    sinceZxid ??= found?.czxid ?? null;
+    }
+    sinceZxid ??= (isReceived ? await client.exists(receiptOf(from)) : found)?.czxid ?? null;
     const mirror = sinceZxid === null && flags.mirror === true;
     if (mirror) await refuseUnmarkable(from, marker);
     if (mirror) await refuseEmptying(whole, to);
     await copyOnce(source, to, { ...flags, mirror, isMove: true }, progress, say);
     if (flags.dryRun === true) return;
-    // Its last transaction leaves no trace, and a client may recreate the source.
-    if (mirror) say('The copy is complete. If this move stops, repeat it without --mirror\n');
     const isMarked = isResumed || (await mark(from, marker, to, flags));
     if (!isMarked) say(`Cannot create "${marker}". If this move stops, do not copy its source\n`);
     sinceZxid ??= client.lastZxid;
@@ -83,10 +93,49 @@ export async function move(
     hasMarked = isMarked;
     const writer = new TreeWriter(client, isMarked ? marker : null);
     const { version } = await deleteCopied(from, source, to, flags, progress, writer);
-    const root = from.root === '/' ? [] : [{ op: 'delete', path: from.root, version } as const];
-    const last = [...(isMarked ? [{ op: 'delete', path: marker } as const] : []), ...root];
-    if (last.length > 0) await client.multi(last);
+    if (from.root !== '/') await deleteRoot(from, to, version, isMarked ? marker : null, say);
   });
+  if (flags.dryRun === true) return;
+  say(`Moved "${from.root}" to "${to.root}". Repeating the command would be a new move\n`);
+  await withAttempts([from], async () => {
+    const trace = from.root === '/' ? marker : receiptOf(from);
+    const isThere = from.root === '/' ? hasMarked : await hasReceipt(from, to);
+    if (isThere && (await client.exists(trace)) !== null) await client.delete(trace);
+  });
+}
+
+function receiptOf({ root }: Target): string {
+  return `${root}.zabra-moved`;
+}
+
+/** Whether a move to that target has deleted the source, and may not have reported it. */
+async function hasReceipt(from: Target, to: Target): Promise<boolean> {
+  const text = await getText(from.tree.client, receiptOf(from));
+  return typeof text === 'string' && text === (await markerText(to));
+}
+
+async function deleteRoot(
+  from: Target,
+  to: Target,
+  version: number,
+  marker: string | null,
+  say: Say,
+): Promise<void> {
+  const { client } = from.tree;
+  const deletes = [
+    ...(marker === null ? [] : [{ op: 'delete', path: marker } as const]),
+    { op: 'delete', path: from.root, version } as const,
+  ];
+  const [path, data] = [receiptOf(from), await markerText(to)];
+  const isThere = (await getText(client, path))?.startsWith(MARKER_TEXT) === true;
+  try {
+    await client.multi([...deletes, { op: isThere ? 'setData' : 'create', path, data }]);
+  } catch (error) {
+    // Servers that are full, a quota or an ACL may allow only the deletes.
+    if (!RECEIPT_REFUSALS.some((code) => hasCode(error, code))) throw error;
+    say(`Cannot create "${path}". If this move stops, check its source before you repeat it\n`);
+    await client.multi(deletes);
+  }
 }
 
 async function refuseUnmovable(source: Subtree, { signal }: Progress): Promise<void> {

@@ -1,8 +1,12 @@
 /** Places as people write them, and what is refused of them. */
 
 import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import os from 'node:os';
+import path from 'node:path';
+import process from 'node:process';
 import { it } from 'node:test';
-import { parsePlace } from './place.ts';
+import { checkOutputName, parsePlace } from './place.ts';
 
 const ROWS: readonly (readonly [text: string, servers: string, file: string, path: string])[] = [
   ['zk1:2181/app', 'zk1:2181', '', '/app'],
@@ -34,3 +38,19 @@ for (const text of ['', 'zk1:2181/a//b', 'zk1:2181/a/../b', 'http://zk1:8080/'])
     });
   });
 }
+
+it('no file stands in for servers, and none of another kind is overwritten', (t) => {
+  const [before, directory] = [process.cwd(), fs.mkdtempSync(path.join(os.tmpdir(), 'zabra-'))];
+  t.after(() => {
+    process.chdir(before);
+    fs.rmSync(directory, { recursive: true });
+  });
+  process.chdir(directory);
+  for (const name of ['zk1:2181', 'at-10:00', 'zoo.cfg', 'a.snapshot']) fs.writeFileSync(name, '');
+  assert.throws(() => parsePlace('zk1:2181'), /both an address and a file/);
+  for (const name of ['./zk1:2181', 'at-10:00']) assert.equal(parsePlace(name).file, name);
+  for (const name of ['zk2:2181', 'zoo.cfg', 'a.snapshot']) {
+    assert.throws(() => checkOutputName(name, false), /Cannot write/);
+  }
+  checkOutputName('a.snapshot', true);
+});

@@ -8,6 +8,7 @@
 
 import fs from 'node:fs';
 import { validatePath } from '@zabra/protocol';
+import { isConfiguration } from '../offline/stored-history.ts';
 
 export interface Place {
   /** A connect string; empty for a place in a file. */
@@ -17,6 +18,8 @@ export interface Place {
 }
 
 const SERVERS_DEFAULT = '127.0.0.1:2181';
+/** A time of day in a file's name has two digits after its colon. */
+const ADDRESS = /^[^/]+:\d{3,5}(?:[,/]|$)/;
 
 /** Throws with what is wrong with it. */
 export function parsePlace(text: string): Place {
@@ -24,6 +27,27 @@ export function parsePlace(text: string): Place {
   const reason = validatePath(place.path);
   if (text !== '' && reason === null) return place;
   throw new Error(`Cannot use the place "${text}": ${reason ?? 'it is empty'}`);
+}
+
+/** Whether a file has that name. Throws if it could as well be the address of servers. */
+export function isExistingFile(text: string): boolean {
+  if (!fs.existsSync(text)) return false;
+  if (!ADDRESS.test(text)) return true;
+  const remedy = `Write "./${text}" for the file, or rename it to reach the servers`;
+  throw new Error(`Cannot use "${text}": it is both an address and a file here. ${remedy}`);
+}
+
+/** Throws for a name that shows that the arguments were confused. */
+export function checkOutputName(name: string, isSnapshot: boolean): void {
+  const refuse = (reason: string): never => {
+    throw new Error(`Cannot write "${name}": ${reason}`);
+  };
+  if (ADDRESS.test(name)) refuse(`it is the address of servers. For a file, write "./${name}"`);
+  if (!fs.statSync(name, { throwIfNoEntry: false })?.isFile()) return;
+  const isSnapshotName = /(?:^|[./])snapshot(?:\.[0-9a-f]+)?(?:\.gz)?$/.test(name);
+  if (isConfiguration(name) || (isSnapshotName && !isSnapshot)) {
+    refuse('it exists, and its name is that of another kind of file');
+  }
 }
 
 /** `FILE:/path`; null for any other place. */
@@ -38,7 +62,7 @@ function split(text: string): Place {
   const inside = insideFile(text);
   if (inside !== null) return { servers: '', ...inside };
   const isNamedAsFile = /^\.{1,2}(?:\/|$)|^[^/:]+\.(?:ya?ml|snapshot|gz|snappy|cfg)$/.test(text);
-  const isFile = isNamedAsFile || (!text.startsWith('/') && fs.existsSync(text));
+  const isFile = isNamedAsFile || (!text.startsWith('/') && isExistingFile(text));
   if (isFile) return { servers: '', file: text, path: '/' };
   const slash = text.indexOf('/');
   const [servers, path] = slash < 0 ? [text, '/'] : [text.slice(0, slash), text.slice(slash)];

@@ -76,6 +76,28 @@ it('a move back, after the marker was deleted', () =>
     return 'v1';
   }));
 
+it('a move that has not reported success spares its target from a recreated source', async () => {
+  for (let step = 0, said = ''; !said.includes('Moved'); step++) {
+    const [from, to] = [`/from${++count}`, `/to${count}`];
+    for (const name of ['', ...NAMES]) await client.create(from + name, 'old');
+    let left = step;
+    const killed = hookedClient(client, () =>
+      left-- <= 0 ? Promise.reject(new Error('killed')) : Promise.resolve(),
+    );
+    const say = (text: string): void => void (said += text);
+    await move(at(from, killed), at(to, killed), { mirror: true }, progress, say).catch(silent);
+    if (said.includes('Moved') || (await client.exists(from)) !== null) continue;
+    await client.create(from);
+    await client.create(`${from}/b`, 'new');
+    const repeat = () => move(at(from), at(to), { mirror: true }, progress, silent);
+    await assert.rejects(repeat(), /Both are kept/);
+    await client.delete(`${from}/b`);
+    await repeat();
+    for (const name of NAMES) assert.equal(await getText(client, to + name), 'old');
+    assert.equal(await client.exists(`${from}.zabra-moved`), null);
+  }
+});
+
 it('the old data of a target never gets new readers, whichever request fails', async () => {
   const own = { scheme: 'ip', id: '127.0.0.0/8', perms: 31 };
   for (const [scheme, id] of [
