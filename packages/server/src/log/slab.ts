@@ -33,7 +33,8 @@ export class SlabWriter {
   /** Takes the payload of the next entry, of about so many bytes. */
   begin(payloadBytes: number): JuteWriter {
     const bytes = payloadBytes + ENTRY_OVERHEAD_BYTES;
-    if (bytes > this.buffer.length - this.position) {
+    // A slab that has grown is not filled, or it would grow again at its end, without bound.
+    if (this.position + bytes > Math.min(this.buffer.length, this.#slabBytes)) {
       this.#writer = new JuteWriter(Math.max(this.#slabBytes, bytes));
       this.position = 0;
     }
