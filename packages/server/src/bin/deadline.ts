@@ -4,6 +4,7 @@
  * now and then what the command waits for. When the time is over, that is what the error says.
  */
 
+import process from 'node:process';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 const PAUSE_MS_MIN = 50;
@@ -62,6 +63,12 @@ export class Deadline {
   /** Whatever waits with the signal waits no longer. */
   giveUp(reason: string): void {
     this.#over.abort(new Error(reason));
+  }
+
+  giveUpOnSignals(): void {
+    for (const name of ['SIGINT', 'SIGTERM'] as const) {
+      process.once(name, () => this.giveUp(`Ended by ${name}`));
+    }
   }
 
   /** The wait is over before its time. */

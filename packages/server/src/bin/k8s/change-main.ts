@@ -1,17 +1,17 @@
-/** `zabra k8s leave`, `join`, `scale` and `backup`: commands with a session to a running ensemble. */
+/** `zabra k8s leave`, `join`, `scale` and `backup`: commands on a running ensemble. */
 
 import { lookup } from 'node:dns/promises';
 import process from 'node:process';
 import { Deadline } from '../deadline.ts';
 import { endWith } from '../refusal.ts';
 import { type SessionFlags, wordTlsOf } from '../session-flags.ts';
-import { adminLogin } from './pod-start.ts';
 import { EnsembleView, type ViewOptions } from './ensemble-view.ts';
 import { type ChangeOptions, join, leave, type LeaveOptions } from './membership-change.ts';
 import { type BackupOptions, backUp } from './pod-backup.ts';
 import { ownLine, type PodFlags, planOf } from './pod-config.ts';
 import { useLogins } from './pod-logins.ts';
 import { hostOfPod, scale, type ScaleOptions } from './scaling.ts';
+import { adminLogin } from './super-user.ts';
 
 interface ChangeFlags extends SessionFlags {
   readonly server: string;
@@ -101,9 +101,7 @@ async function withDeadline(
 ): Promise<void> {
   const deadline = new Deadline(timeout * 1000, say);
   // What was begun is taken back before the process ends.
-  for (const signal of ['SIGINT', 'SIGTERM'] as const) {
-    process.once(signal, () => deadline.giveUp(`Ended by ${signal}`));
-  }
+  deadline.giveUpOnSignals();
   await endWith(1, () => run(deadline));
   deadline.end();
 }

@@ -5,7 +5,8 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, it } from 'node:test';
 import { makeDirectory } from '../program.test-kit.ts';
-import { adminLogin, preparePod, readBase } from './pod-start.ts';
+import { preparePod, readBase } from './pod-start.ts';
+import { adminLogin } from './super-user.ts';
 import { ownLine, podIdentity, type PodPlan, podZooCfg } from './pod-config.ts';
 
 const PLAN: PodPlan = {

@@ -11,20 +11,16 @@ import {
   EXIT_DATA_DIRECTORY,
   EXIT_INVALID_CONFIG,
 } from '../../config/config-error.ts';
-import { dataDirectories } from '../../config/data-directories.ts';
 import { readMyid } from '../../config/myid-file.ts';
 import { makeDirectory } from '../../config/make-directory.ts';
 import { decodeProperties, parseProperties } from '../../config/properties-file.ts';
-import { ConfigValues } from '../../config/config-values.ts';
-import { type FlagVariables, propertiesOf, serverFlags } from '../../config/jvm-flags.ts';
-import { nodeHashes } from '../../io/hashes.ts';
-import { isSegmentName } from '../../log/file-names.ts';
-import { digestIdentity } from '../../ops/digest-provider.ts';
 import { checkHeapVariables, fitHeap } from '../memory-limit.ts';
-import { attempt, orElse } from '../refusal.ts';
+import { attempt } from '../refusal.ts';
 import { replaceFiles } from '../server-files.ts';
+import { refuseMovedLog } from './moved-log.ts';
 import { FORMER_KEY, podIdentity, type PodPlan, podZooCfg } from './pod-config.ts';
 import { withLoginLines } from './pod-logins.ts';
+import { adminLogin, superDigestFlags } from './super-user.ts';
 
 export interface PodStart {
   readonly plan: PodPlan;
@@ -55,7 +51,7 @@ export function preparePod(start: PodStart): string[] {
   if (!path.isAbsolute(dataDir)) {
     throw new ConfigError(`Cannot use "${config}": dataDir is "${dataDir}", wanted a full path`);
   }
-  refuseMovedLog(zooCfg, base);
+  if (fs.existsSync(zooCfg)) refuseMovedLog(read(zooCfg), base);
   writeMyid(dataDir, podIdentity(plan).id);
   writeWhole(zooCfg, text);
   return [...superDigestFlags(login, base, start.environment), zooCfg];
@@ -80,24 +76,6 @@ function listedIn(zooCfg: string): { readonly file: string; readonly text: strin
   if (named === undefined) return null;
   const file = path.resolve(path.dirname(zooCfg), named);
   return { file, text: read(file) };
-}
-
-/** A server that starts without its log has lost everything since its last snapshot. */
-function refuseMovedLog(zooCfg: string, base: string): void {
-  if (!fs.existsSync(zooCfg)) return;
-  const directoriesOf = (text: string) => {
-    const properties = parseProperties(text);
-    return dataDirectories(properties.get('dataDir') ?? '', properties.get('dataLogDir') ?? '');
-  };
-  const [before, now] = [directoriesOf(read(zooCfg)), directoriesOf(base)];
-  const namesIn = (directory: string) => orElse([], () => fs.readdirSync(directory));
-  const hasData = namesIn(before.snap).length > 0;
-  if (before.log === now.log || !hasData || namesIn(now.log).some(isSegmentName)) return;
-  const remedy = 'Restore the setting, or move the log files there';
-  throw new ConfigError(
-    `Cannot start with the log in "${now.log}": it was in "${before.log}". ${remedy}`,
-    EXIT_DATA_DIRECTORY,
-  );
 }
 
 /** An id that is there already is a volume of another pod: never overwritten. */
@@ -126,31 +104,4 @@ function writeWhole(file: string, text: string): void {
     replaceFiles({ [file]: text }, 'latin1');
   };
   attempt(`Cannot write "${file}"`, write, EXIT_DATA_DIRECTORY);
-}
-
-/**
- * What a client authenticates with by scheme `digest`: the password of the user `super`, as the
- * pods' secret holds it: UTF-8, without the blanks around it. Null without a password.
- */
-export function adminLogin(file: string): string | null {
-  if (file === '' || !fs.existsSync(file)) return null;
-  const secret = () => fs.readFileSync(file, 'utf8').trim();
-  const password = attempt(`Cannot read "${file}"`, secret, EXIT_INVALID_CONFIG);
-  return password === '' ? null : `super:${password}`;
-}
-
-/** Flags of a server with that `zoo.cfg` and environment, so that it knows the password. */
-function superDigestFlags(
-  login: string | null,
-  zooCfg: string,
-  variables: FlagVariables,
-): string[] {
-  if (login === null) return [];
-  const values = new ConfigValues(
-    parseProperties(zooCfg),
-    propertiesOf(serverFlags(variables, [])),
-  );
-  const algorithm = values.get('DigestAuthenticationProvider.digestAlg');
-  const digest = digestIdentity(login, algorithm, nodeHashes);
-  return [`-Dzookeeper.DigestAuthenticationProvider.superDigest=${digest}`];
 }

@@ -34,7 +34,7 @@ export function hostOfPod(
   return `${set}-${firstOrdinal + index}.${domain}`;
 }
 
-/** Pods may restart and get their passwords meanwhile, so it retries everything until its deadline. */
+/** Pods may restart and get their passwords meanwhile, so it retries until its deadline. */
 export async function scale(cluster: Cluster, options: ScaleOptions): Promise<void> {
   const { deadline, replicas, say } = options;
   if (replicas === 0)
@@ -71,7 +71,7 @@ async function attempt(cluster: Cluster, options: ScaleOptions): Promise<string>
   }
 }
 
-/** Only when all new pods follow: an even number of voters in between tolerates no more failures. */
+/** Only when all new pods follow: the even number of voters in between gains nothing. */
 async function addMissing(view: View, options: ScaleOptions): Promise<void> {
   const { set, replicas, firstOrdinal } = options;
   const { members } = await view.config();

@@ -3,7 +3,6 @@
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import process from 'node:process';
 import { snapshotName } from '../../log/file-names.ts';
 import { archiveAt } from '../archive/archive-layout.ts';
 import { hex } from '../archive/manifest.ts';
@@ -77,8 +76,6 @@ function hasOtherState(file: string, state: StoredState['state']): boolean {
 
 async function copyOfServers(servers: string, flags: SaveFlags, say: Say): Promise<StoredState> {
   const deadline = new Deadline(flags.timeout * 1000, say);
-  for (const name of ['SIGINT', 'SIGTERM'] as const) {
-    process.once(name, () => deadline.giveUp(`Ended by ${name}`));
-  }
+  deadline.giveUpOnSignals();
   return await takeCopy(servers, os.tmpdir(), flags, deadline).finally(() => deadline.end());
 }

@@ -7,6 +7,7 @@ import { writeNewFile } from '../new-file.ts';
 import { counted, Progress } from '../progress.ts';
 import { lasting, withoutSystemZnode } from './comparison.ts';
 import { counterText, ENTRY_START, readSubset, znodeText } from './entry-text.ts';
+import { checkOutputName } from './place.ts';
 import { Ancestors, everyChild, walk } from './walk.ts';
 import { WrittenTree } from './written-tree.ts';
 import { type Fail, readYaml } from './yaml-entries.ts';
@@ -33,6 +34,7 @@ export function exportToFile(
   beforeEnd?: () => Promise<void>,
 ): Promise<void> {
   if (/\.snappy$/i.test(file)) throw new Error(`Cannot write "${file}": only .gz is compressed`);
+  checkOutputName(file, false);
   return writeNewFile(file, exportTree(subtree, place, new Progress('Wrote'), beforeEnd));
 }
 

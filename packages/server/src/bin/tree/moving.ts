@@ -97,11 +97,15 @@ export async function move(
   });
   if (flags.dryRun === true) return;
   say(`Moved "${from.root}" to "${to.root}". Repeating the command would be a new move\n`);
-  await withAttempts([from], async () => {
-    const trace = from.root === '/' ? marker : receiptOf(from);
-    const isThere = from.root === '/' ? hasMarked : await hasReceipt(from, to);
-    if (isThere && (await client.exists(trace)) !== null) await client.delete(trace);
-  });
+  await withAttempts([from], () => deleteReceipt(from, to));
+}
+
+/** The root cannot be deleted, so its marker serves as the receipt. */
+async function deleteReceipt(from: Target, to: Target): Promise<void> {
+  const { client } = from.tree;
+  if (from.root === '/' && (await client.exists(`/${MOVING_NAME}`)) !== null) {
+    await client.delete(`/${MOVING_NAME}`);
+  } else if (await hasReceipt(from, to)) await client.delete(receiptOf(from));
 }
 
 function receiptOf({ root }: Target): string {

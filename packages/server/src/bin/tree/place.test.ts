@@ -3,7 +3,6 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import os from 'node:os';
-import path from 'node:path';
 import process from 'node:process';
 import { it } from 'node:test';
 import { checkOutputName, parsePlace } from './place.ts';
@@ -40,7 +39,7 @@ for (const text of ['', 'zk1:2181/a//b', 'zk1:2181/a/../b', 'http://zk1:8080/'])
 }
 
 it('no file stands in for servers, and none of another kind is overwritten', (t) => {
-  const [before, directory] = [process.cwd(), fs.mkdtempSync(path.join(os.tmpdir(), 'zabra-'))];
+  const [before, directory] = [process.cwd(), fs.mkdtempSync(`${os.tmpdir()}/zabra-`)];
   t.after(() => {
     process.chdir(before);
     fs.rmSync(directory, { recursive: true });

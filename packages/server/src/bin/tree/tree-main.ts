@@ -16,7 +16,6 @@ import { sayClearly } from './failure.ts';
 import { LiveTree } from './live-tree.ts';
 import { move } from './moving.ts';
 import { openSubtree, openTarget, placeOfFile, type SourceFlags } from './open-tree.ts';
-import { checkOutputName } from './place.ts';
 import { diff, find, get, grep, list, top } from './reading.ts';
 import type { FindFlags, GrepFlags, ListFlags } from './reading.ts';
 import { tellWatchers, watch } from './watching.ts';
@@ -75,7 +74,6 @@ function addReading(program: Command): void {
     .option(...ACCEPT_INEXACT)
     .action((place: string, file: string | undefined, flags: SourceFlags) => {
       const write = async (subtree: Subtree): Promise<void> => {
-        if (file !== undefined) checkOutputName(file, false);
         await exportToFile(subtree, place, file ?? '-', await guardAgainstMoves(subtree));
       };
       const acceptInexact = flags.acceptInexact === true;
