@@ -10,6 +10,17 @@ bin=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")
 data=${ZOOKEEPER_DATA_DIR:-${ZOO_DATA_DIR:-/data}}
 data_log=${ZOOKEEPER_DATA_LOG_DIR:-${ZOO_DATA_LOG_DIR:-/datalog}}
 logs=${ZOO_LOG_DIR:-/logs}
+# Set and empty, as Bitnami's chart has it, means beside the data. A log that is in /datalog stays.
+if [ -z "${ZOOKEEPER_DATA_LOG_DIR:-}${ZOO_DATA_LOG_DIR-unset}" ] &&
+  ! compgen -G '/datalog/version-2/log.*' >/dev/null; then
+  data_log=$data
+  export ZOO_DATA_LOG_DIR=$data
+fi
+if [ "$data" = /data ] && [ ! -d /data/version-2 ] &&
+  { mountpoint -q /bitnami || mountpoint -q /bitnami/zookeeper; }; then
+  echo 'Cannot keep the data in /data: the volume is at /bitnami. Use the tag "bitnami"' >&2
+  exit 1
+fi
 mkdir -p "$data" "$data_log" "$logs"
 
 if [ "${1:-}" = zkServer.sh ] && [ "$(id -u)" = 0 ]; then

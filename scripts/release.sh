@@ -4,7 +4,7 @@
 #   scripts/release.sh FOLDER
 #
 #   zabra-VERSION.tgz, zabra-client-VERSION.tgz, zabra-protocol-VERSION.tgz   npm packages
-#   zabra-VERSION-image.oci.tar, zabra-VERSION-image-official.oci.tar         OCI archives, each
+#   zabra-VERSION-image.oci.tar, zabra-VERSION-image-TAG.oci.tar              OCI archives, each
 #                                                                  of linux/amd64 and linux/arm64
 #   zabra-VERSION.cdx.json, zabra-VERSION-image-ARCHITECTURE.cdx.json         SBOMs, CycloneDX
 #   SHA256SUMS
@@ -70,13 +70,13 @@ for architecture in $architectures; do
   deploy/image/build.sh --architecture "$architecture" --tag "localhost/zabra-release-$architecture"
 done
 # kind REFERENCE FILE: one archive of the image of that kind for all architectures.
-for kind in tutorial official; do
+for kind in tutorial official bitnami; do
   list=localhost/zabra-release-list:$kind
   tag=$version
   file=$output/$name-image.oci.tar
-  if [ "$kind" = official ]; then
-    tag=official
-    file=$output/$name-image-official.oci.tar
+  if [ "$kind" != tutorial ]; then
+    tag=$kind
+    file=$output/$name-image-$kind.oci.tar
   fi
   podman manifest rm "$list" >/dev/null 2>&1 || true
   podman manifest create "$list" >/dev/null

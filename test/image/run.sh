@@ -343,6 +343,26 @@ official() {
     wait_for 60 podman exec bitnami zookeeper-ready --quorum 2182
 }
 
+# As in Bitnami's compose files: a named volume at /bitnami, and their variables.
+compose() {
+  local run='podman run --network none --volume compose:/bitnami' image=${IMAGE%:*}:bitnami
+  matches "Bitnami's image: anonymous logins must be allowed" 'ALLOW_ANONYMOUS_LOGIN' \
+    sh -c "$run --rm $image 2>&1"
+  matches 'the official image refuses to keep data outside that volume' 'Use the tag "bitnami"' \
+    sh -c "$run --rm ${IMAGE%:*}:official 2>&1"
+  local command round=0
+  for command in 'create /kept data' 'get /kept'; do
+    round=$((round + 1))
+    $run --detach --name "compose-$round" --memory 384m --env ALLOW_ANONYMOUS_LOGIN=yes \
+      --env ZOO_HEAP_SIZE=1024 --env ZOO_4LW_COMMANDS_WHITELIST=srvr,ruok "$image" >/dev/null
+    check "Bitnami's image: its health check, start $round" wait_for 60 \
+      podman exec "compose-$round" /opt/bitnami/scripts/zookeeper/healthcheck.sh
+    matches "K3: Bitnami's image: $command" '^(Created /kept|data)$' \
+      sh -c "podman exec compose-$round zkCli.sh $command 2>&1"
+    podman rm --force --time 0 "compose-$round" >/dev/null
+  done
+}
+
 tutorial_start
 tutorial_look
 tutorial_processes
@@ -354,4 +374,5 @@ hardened
 refusals
 kerberos
 official
+compose
 lab_end

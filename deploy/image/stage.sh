@@ -1,0 +1,19 @@
+#!/usr/bin/env bash
+# Copies the compiled program, without its tests, and Bitnami's entry points for an image:
+#
+#   stage.sh NODE_MODULES DIRECTORY      from the root of a checkout
+set -euo pipefail
+libraries=$1 context=$2
+program=$context/zookeeper
+mkdir -p "$program/conf"
+cp -r bin LICENSE package.json "$program"
+cp -a "$libraries" "$program/node_modules"
+for part in protocol client server; do
+  mkdir -p "$program/packages/$part"
+  cp -r "packages/$part/package.json" "packages/$part/dist" "$program/packages/$part"
+done
+find "$program/packages" \( -name '*.test.*' -o -name '*.test-kit.*' -o -name '*.d.ts' -o \
+  -name '*.map' -o -name '*.tsbuildinfo' \) -delete
+# Modes as git has them, whatever umask the checkout was made under.
+chmod -R u=rwX,go=rX "$program"
+install -D -m 755 -t "$context/bitnami" deploy/image/bitnami/*
