@@ -6,6 +6,7 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, it } from 'node:test';
+import { ROOT } from '../process/server-process.ts';
 import { ManifestSet, serverOf } from './manifest-set.ts';
 import { GOLDEN, goldenFile, head, RENDERINGS } from './renderings.ts';
 
@@ -56,6 +57,11 @@ describe('golden renderings', () => {
     assert.ok(one !== undefined);
     assert.equal(one.spec?.replicas, 1);
     assert.deepEqual(serverOf(one).args, ['--members=1']);
+  });
+
+  it('have the same alerts in the chart as for Prometheus', () => {
+    const read = (file: string): string => readFileSync(`${ROOT}/deploy/${file}`, 'utf8');
+    assert.equal(read('helm/zookeeper/files/rules.yml'), read('grafana/rules.yml'));
   });
 
   it('close the plain port under TLS', () => {

@@ -39,6 +39,12 @@ const ALL = [
   'persistence.storageClass=fast',
   'extraConfig=extendedTypesEnabled=true',
   'ordinals.start=1',
+  'auth.client.enabled=true',
+  'auth.quorum.enabled=true',
+  'backup.enabled=true',
+  'dataLogDir=/log',
+  'externalAccess.enabled=true',
+  'metrics.prometheusRule.enabled=true',
 ];
 
 function chart(name: string, values: readonly string[]): Rendering {

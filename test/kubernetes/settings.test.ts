@@ -9,7 +9,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import type * as prometheus from '@kubernetes-models/prometheus-operator/monitoring.coreos.com/v1';
+import { logins } from '#server/bin/image/image-logins.js';
+import { ImageVariables } from '#server/bin/image/image-variables.js';
 import { podZooCfg } from '#server/bin/k8s/pod-config.js';
+import { withLoginLines } from '#server/bin/k8s/pod-logins.js';
 import { loadSettings } from '#server/config/zoo-cfg.js';
 import { Authority, CN } from '#server/io/certificates.test-kit.js';
 import { METRICS } from '#server/peer/view/metrics.js';
@@ -35,13 +38,14 @@ describe('the zoo.cfg of', () => {
       const [set] = manifests.statefulSets;
       assert.ok(map !== undefined && set !== undefined);
       const parts = Object.keys(map.data)
+        .filter((name) => name.endsWith('.cfg'))
         .sort()
         .map((name) => map.data[name]);
       const base = parts
         .join('\n')
         .replaceAll('/etc/zookeeper/tls', root)
         .replaceAll('/var/lib/zookeeper/data', root)
-        .replaceAll('/var/lib/zookeeper/log', root);
+        .replaceAll(/^dataLogDir=.*/gm, `dataLogDir=${root}`);
       const number = (flag: string, fallback: number): number => {
         const found = serverOf(set).args?.find((arg) => arg.startsWith(`--${flag}=`));
         return Number(found?.slice(flag.length + 3) ?? fallback);
@@ -53,7 +57,7 @@ describe('the zoo.cfg of', () => {
         name: `${set.metadata?.name}-${first}`,
         domain: DOMAIN,
         memberSet: '',
-        memberCount: number('members', 3),
+        memberCount: number('members', Number(map.data['members'] ?? 3)),
         firstOrdinal: first,
         firstId: 1,
         role: 'participant' as const,
@@ -63,8 +67,17 @@ describe('the zoo.cfg of', () => {
       };
       writeFileSync(join(root, 'myid'), `${first + 1}\n`);
       const file = join(root, 'zoo.cfg');
-      writeFileSync(file, podZooCfg(base, plan, null));
-      const { peer, edge, notes } = loadSettings([file], {}, 'test');
+      const variables = (serverOf(set).env ?? []).map(({ name, value }) => {
+        return name.endsWith('_FILE') ? [name.slice(0, -'_FILE'.length), 'secret'] : [name, value];
+      });
+      const { jaas } = logins(new ImageVariables(Object.fromEntries(variables)));
+      writeFileSync(join(root, 'jaas.conf'), jaas);
+      const flags = jaas === '' ? [] : [`-Djava.security.auth.login.config=${root}/jaas.conf`];
+      writeFileSync(
+        file,
+        podZooCfg(withLoginLines(base, Object.fromEntries(variables)), plan, null),
+      );
+      const { peer, edge, notes } = loadSettings([...flags, file], {}, 'test');
       const warnings = notes.filter(({ level }) => level !== 'info').map(({ message }) => message);
       const isOne = plan.memberCount === 1;
       assert.deepEqual(warnings, isOne ? [warnings[0]] : []);

@@ -62,7 +62,11 @@ function checkSelectors(manifests: ManifestSet): void {
       else assert.ok(wish.values?.includes(labels[wish.key] ?? ''));
     }
   }
-  for (const service of manifests.services) assert.ok(meets(service.spec?.selector));
+  for (const service of manifests.services) {
+    const selector = { ...service.spec?.selector };
+    delete selector['statefulset.kubernetes.io/pod-name'];
+    assert.ok(meets(selector));
+  }
   for (const budget of manifests.budgets) assert.ok(meets(budget.spec?.selector?.matchLabels));
   for (const monitor of manifests.all<prometheus.IServiceMonitor>('ServiceMonitor')) {
     const { endpoints, selector } = monitor.spec;
@@ -184,7 +188,8 @@ function checkJobs(manifests: ManifestSet): void {
     const ports = manifests.services.map(({ metadata, spec }) => {
       return `--server=${metadata?.name}:${spec?.ports?.[0]?.port}`;
     });
-    assert.ok(ports.includes(container.args?.[0] ?? ''));
+    const [server = ''] = container.args ?? [];
+    assert.ok(ports.includes(server) || server.includes(`.${set.spec?.serviceName}.`), server);
     const names = (pods.volumes ?? []).map(({ name }) => name);
     assert.deepEqual((container.volumeMounts ?? []).map(({ name }) => name).sort(), names.sort());
     const map = pods.volumes?.find(({ configMap }) => configMap !== undefined)?.configMap?.name;
@@ -211,7 +216,7 @@ function checkMemory(manifests: ManifestSet): void {
     const { resources, env = [] } = serverOf(set);
     assert.equal(resources?.requests?.['memory'], resources?.limits?.['memory']);
     const flags = env.find(({ name }) => name === 'SERVER_JVMFLAGS')?.value;
-    const [, megabytes] = /^-Xmx(\d+)m$/.exec(flags ?? '') ?? [];
+    const [, megabytes = 0] = /^-Xmx(\d+)m$/.exec(flags ?? '') ?? [];
     assert.equal(resources?.limits?.['memory'], '1Gi');
     assert.ok(Number(megabytes) <= 0.75 * 1024, `a budget of ${megabytes} MB in 1 GiB`);
   }

@@ -1,45 +1,45 @@
-# helm template my deploy/helm/zookeeper --kube-version 1.30.0 --set replicaCount=5 --set metrics.serviceMonitor.enabled=true --set networkPolicy.enabled=true --set auth.existingSecret=zk-admin --set persistence.storageClass=fast --set extraConfig=extendedTypesEnabled=true --set ordinals.start=1 # sources 0434673585696f19
+# helm template my deploy/helm/zookeeper --kube-version 1.30.0 --set replicaCount=5 --set metrics.serviceMonitor.enabled=true --set networkPolicy.enabled=true --set auth.existingSecret=zk-admin --set persistence.storageClass=fast --set extraConfig=extendedTypesEnabled=true --set ordinals.start=1 --set auth.client.enabled=true --set auth.quorum.enabled=true --set backup.enabled=true --set dataLogDir=/log --set externalAccess.enabled=true --set metrics.prometheusRule.enabled=true # sources cb73d714b4c70971
 ---
 # Source: zookeeper/templates/network-policy.yaml
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
-  name: my-zookeeper
+  name: "my-zookeeper"
   labels:
-    app.kubernetes.io/name: zookeeper
-    app.kubernetes.io/instance: my
     app.kubernetes.io/component: zookeeper
+    app.kubernetes.io/instance: my
     app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
 spec:
   podSelector:
     matchLabels:
-      app.kubernetes.io/name: zookeeper
-      app.kubernetes.io/instance: my
+      app.kubernetes.io/name: "zookeeper"
+      app.kubernetes.io/instance: "my"
       app.kubernetes.io/component: zookeeper
   policyTypes:
   - Ingress
   - Egress
   ingress:
-  - from:
-    - namespaceSelector: {}
-    ports:
+  - ports:
     - port: client
+  - ports:
     - port: metrics
-  - from:
-    - podSelector:
-        matchLabels:
-          app.kubernetes.io/name: zookeeper
-          app.kubernetes.io/instance: my
-          app.kubernetes.io/component: zookeeper
-    ports:
+    from:
+    - namespaceSelector: {}
+  - ports:
     - port: follower
     - port: election
+    from:
+    - podSelector:
+        matchLabels:
+          app.kubernetes.io/name: "zookeeper"
+          app.kubernetes.io/instance: "my"
   egress:
   - to:
     - podSelector:
         matchLabels:
-          app.kubernetes.io/name: zookeeper
-          app.kubernetes.io/instance: my
+          app.kubernetes.io/name: "zookeeper"
+          app.kubernetes.io/instance: "my"
           app.kubernetes.io/component: zookeeper
   - ports:
     - port: 53
@@ -56,34 +56,74 @@ spec:
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: my-zookeeper
+  name: "my-zookeeper"
   labels:
-    app.kubernetes.io/name: zookeeper
-    app.kubernetes.io/instance: my
     app.kubernetes.io/component: zookeeper
+    app.kubernetes.io/instance: my
     app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
 spec:
   maxUnavailable: 1
   selector:
     matchLabels:
-      app.kubernetes.io/name: zookeeper
-      app.kubernetes.io/instance: my
+      app.kubernetes.io/name: "zookeeper"
+      app.kubernetes.io/instance: "my"
       app.kubernetes.io/component: zookeeper
+---
+# Source: zookeeper/templates/service-account.yaml
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: "my-zookeeper"
+  labels:
+    app.kubernetes.io/component: zookeeper
+    app.kubernetes.io/instance: my
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
+automountServiceAccountToken: false
+---
+# Source: zookeeper/templates/secrets.yaml
+apiVersion: v1
+kind: Secret
+metadata:
+  name: "my-zookeeper-client-auth"
+  labels:
+    app.kubernetes.io/component: zookeeper
+    app.kubernetes.io/instance: my
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
+data:
+  client-password: "eA=="
+  server-password: "eA=="
+---
+# Source: zookeeper/templates/secrets.yaml
+apiVersion: v1
+kind: Secret
+metadata:
+  name: "my-zookeeper-quorum-auth"
+  labels:
+    app.kubernetes.io/component: zookeeper
+    app.kubernetes.io/instance: my
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
+data:
+  quorum-learner-password: "eA=="
+  quorum-server-password: "eA=="
 ---
 # Source: zookeeper/templates/config-map.yaml
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: my-zookeeper
+  name: "my-zookeeper"
   labels:
-    app.kubernetes.io/name: zookeeper
-    app.kubernetes.io/instance: my
     app.kubernetes.io/component: zookeeper
+    app.kubernetes.io/instance: my
     app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
 data:
   zoo.cfg: |
     dataDir=/var/lib/zookeeper/data
-    dataLogDir=/var/lib/zookeeper/log
+    dataLogDir=/log
     tickTime=2000
     initLimit=10
     syncLimit=5
@@ -99,18 +139,42 @@ data:
     zabra.emptyNeedsAllVoters=true
     zabra.healthPort=8080
     zabra.logLevel=info
+    quorum.auth.enableSasl=true
+    quorum.auth.learnerRequireSasl=true
+    quorum.auth.serverRequireSasl=true
     extendedTypesEnabled=true
+  members: "5"
+---
+# Source: zookeeper/templates/backup.yaml
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: "my-zookeeper-backup"
+  labels:
+    app.kubernetes.io/component: backup
+    app.kubernetes.io/instance: my
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
+  annotations:
+    helm.sh/resource-policy: keep
+spec:
+  accessModes:
+  - ReadWriteOnce
+  storageClassName: "fast"
+  resources:
+    requests:
+      storage: 20Gi
 ---
 # Source: zookeeper/templates/services.yaml
 apiVersion: v1
 kind: Service
 metadata:
-  name: my-zookeeper-headless
+  name: "my-zookeeper-headless"
   labels:
-    app.kubernetes.io/name: zookeeper
-    app.kubernetes.io/instance: my
     app.kubernetes.io/component: zookeeper
+    app.kubernetes.io/instance: my
     app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
@@ -125,20 +189,20 @@ spec:
     port: 8080
     targetPort: metrics
   selector:
-    app.kubernetes.io/name: zookeeper
-    app.kubernetes.io/instance: my
+    app.kubernetes.io/name: "zookeeper"
+    app.kubernetes.io/instance: "my"
     app.kubernetes.io/component: zookeeper
 ---
 # Source: zookeeper/templates/services.yaml
 apiVersion: v1
 kind: Service
 metadata:
-  name: my-zookeeper
+  name: "my-zookeeper"
   labels:
-    app.kubernetes.io/name: zookeeper
-    app.kubernetes.io/instance: my
     app.kubernetes.io/component: zookeeper
+    app.kubernetes.io/instance: my
     app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
 spec:
   type: ClusterIP
   ports:
@@ -146,20 +210,133 @@ spec:
     port: 2181
     targetPort: client
   selector:
-    app.kubernetes.io/name: zookeeper
-    app.kubernetes.io/instance: my
+    app.kubernetes.io/name: "zookeeper"
+    app.kubernetes.io/instance: "my"
     app.kubernetes.io/component: zookeeper
+---
+# Source: zookeeper/templates/services.yaml
+apiVersion: v1
+kind: Service
+metadata:
+  name: "my-zookeeper-1-external"
+  labels:
+    app.kubernetes.io/component: zookeeper
+    app.kubernetes.io/instance: my
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
+spec:
+  type: LoadBalancer
+  ports:
+  - name: client
+    port: 2181
+    targetPort: client
+  selector:
+    app.kubernetes.io/name: "zookeeper"
+    app.kubernetes.io/instance: "my"
+    app.kubernetes.io/component: zookeeper
+    statefulset.kubernetes.io/pod-name: my-zookeeper-1
+---
+# Source: zookeeper/templates/services.yaml
+apiVersion: v1
+kind: Service
+metadata:
+  name: "my-zookeeper-2-external"
+  labels:
+    app.kubernetes.io/component: zookeeper
+    app.kubernetes.io/instance: my
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
+spec:
+  type: LoadBalancer
+  ports:
+  - name: client
+    port: 2181
+    targetPort: client
+  selector:
+    app.kubernetes.io/name: "zookeeper"
+    app.kubernetes.io/instance: "my"
+    app.kubernetes.io/component: zookeeper
+    statefulset.kubernetes.io/pod-name: my-zookeeper-2
+---
+# Source: zookeeper/templates/services.yaml
+apiVersion: v1
+kind: Service
+metadata:
+  name: "my-zookeeper-3-external"
+  labels:
+    app.kubernetes.io/component: zookeeper
+    app.kubernetes.io/instance: my
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
+spec:
+  type: LoadBalancer
+  ports:
+  - name: client
+    port: 2181
+    targetPort: client
+  selector:
+    app.kubernetes.io/name: "zookeeper"
+    app.kubernetes.io/instance: "my"
+    app.kubernetes.io/component: zookeeper
+    statefulset.kubernetes.io/pod-name: my-zookeeper-3
+---
+# Source: zookeeper/templates/services.yaml
+apiVersion: v1
+kind: Service
+metadata:
+  name: "my-zookeeper-4-external"
+  labels:
+    app.kubernetes.io/component: zookeeper
+    app.kubernetes.io/instance: my
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
+spec:
+  type: LoadBalancer
+  ports:
+  - name: client
+    port: 2181
+    targetPort: client
+  selector:
+    app.kubernetes.io/name: "zookeeper"
+    app.kubernetes.io/instance: "my"
+    app.kubernetes.io/component: zookeeper
+    statefulset.kubernetes.io/pod-name: my-zookeeper-4
+---
+# Source: zookeeper/templates/services.yaml
+apiVersion: v1
+kind: Service
+metadata:
+  name: "my-zookeeper-5-external"
+  labels:
+    app.kubernetes.io/component: zookeeper
+    app.kubernetes.io/instance: my
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
+spec:
+  type: LoadBalancer
+  ports:
+  - name: client
+    port: 2181
+    targetPort: client
+  selector:
+    app.kubernetes.io/name: "zookeeper"
+    app.kubernetes.io/instance: "my"
+    app.kubernetes.io/component: zookeeper
+    statefulset.kubernetes.io/pod-name: my-zookeeper-5
 ---
 # Source: zookeeper/templates/stateful-set.yaml
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: my-zookeeper
+  name: "my-zookeeper"
   labels:
-    app.kubernetes.io/name: zookeeper
-    app.kubernetes.io/instance: my
     app.kubernetes.io/component: zookeeper
+    app.kubernetes.io/instance: my
     app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
+  annotations:
+    zabra/layout: zabra
+    zabra/replicas: "5"
 spec:
   serviceName: my-zookeeper-headless
   replicas: 5
@@ -173,22 +350,24 @@ spec:
     whenScaled: Retain
   selector:
     matchLabels:
-      app.kubernetes.io/name: zookeeper
-      app.kubernetes.io/instance: my
+      app.kubernetes.io/name: "zookeeper"
+      app.kubernetes.io/instance: "my"
       app.kubernetes.io/component: zookeeper
   template:
     metadata:
       labels:
-        app.kubernetes.io/name: zookeeper
-        app.kubernetes.io/instance: my
         app.kubernetes.io/component: zookeeper
+        app.kubernetes.io/instance: my
         app.kubernetes.io/managed-by: Helm
+        app.kubernetes.io/name: zookeeper
       annotations:
-        checksum/configuration: eaaa989709ee3443405d996a73f915f095aa41bbd35e51533e0ea024db48c117
+        checksum/configuration: "e2feb433afbbc97763dda27b16306542cff9025b7fd81451b9583b0064e6f3da"
+        checksum/logins: "44a205398840ce01e5e35aace4a0ed5faff27dd22625e7095b0d5a4bdfd9e9c7"
     spec:
+      serviceAccountName: "my-zookeeper"
       automountServiceAccountToken: false
-      enableServiceLinks: false
       terminationGracePeriodSeconds: 30
+      enableServiceLinks: false
       securityContext:
         fsGroup: 1000
         fsGroupChangePolicy: OnRootMismatch
@@ -203,8 +382,8 @@ spec:
         whenUnsatisfiable: ScheduleAnyway
         labelSelector:
           matchLabels:
-            app.kubernetes.io/name: zookeeper
-            app.kubernetes.io/instance: my
+            app.kubernetes.io/name: "zookeeper"
+            app.kubernetes.io/instance: "my"
             app.kubernetes.io/component: zookeeper
       affinity:
         podAntiAffinity:
@@ -214,29 +393,59 @@ spec:
               topologyKey: kubernetes.io/hostname
               labelSelector:
                 matchLabels:
-                  app.kubernetes.io/name: zookeeper
-                  app.kubernetes.io/instance: my
+                  app.kubernetes.io/name: "zookeeper"
+                  app.kubernetes.io/instance: "my"
                   app.kubernetes.io/component: zookeeper
       containers:
       - name: zookeeper
-        image: localhost/zabra:0.3.0
+        image: "localhost/zabra:0.3.0"
         imagePullPolicy: IfNotPresent
+        securityContext:
+          allowPrivilegeEscalation: false
+          capabilities:
+            drop:
+            - ALL
+          readOnlyRootFilesystem: true
         command:
         - zabra
         - k8s
         - start
         args:
-        - --members=3
+        - --members-file=/etc/zookeeper/config/members
         - --client-port=2181
         - --quorum-port=2888
         - --election-port=3888
         env:
+        - name: ALLOW_ANONYMOUS_LOGIN
+          value: "no"
+        - name: CLIENT_JVMFLAGS
+          value: -Djava.security.auth.login.config=/tmp/zabra-jaas.conf
         - name: SERVER_JVMFLAGS
-          value: -Xmx768m
-        - name: ZK_CLI_COMPAT
-          value: ''
+          value: ""
         - name: ZABRA_FIRST_ORDINAL
           value: "1"
+        - name: ZK_CLI_COMPAT
+          value: ""
+        - name: ZOO_CLIENT_PASSWORD_FILE
+          value: /etc/zookeeper/client-auth/client-password
+        - name: ZOO_CLIENT_USER
+          value: zookeeper
+        - name: ZOO_ENABLE_AUTH
+          value: "yes"
+        - name: ZOO_ENABLE_QUORUM_AUTH
+          value: "yes"
+        - name: ZOO_QUORUM_LEARNER_PASSWORD_FILE
+          value: /etc/zookeeper/quorum-auth/quorum-learner-password
+        - name: ZOO_QUORUM_LEARNER_USER
+          value: zookeeper
+        - name: ZOO_QUORUM_SERVER_PASSWORDS_FILE
+          value: /etc/zookeeper/quorum-auth/quorum-server-password
+        - name: ZOO_QUORUM_SERVER_USERS
+          value: zookeeper
+        - name: ZOO_SERVER_PASSWORDS_FILE
+          value: /etc/zookeeper/client-auth/server-password
+        - name: ZOO_SERVER_USERS
+          value: zookeeper
         ports:
         - name: client
           containerPort: 2181
@@ -246,59 +455,67 @@ spec:
           containerPort: 3888
         - name: metrics
           containerPort: 8080
-        startupProbe:
-          httpGet:
-            path: /started
-            port: metrics
-          failureThreshold: 360
-          periodSeconds: 5
-          timeoutSeconds: 2
-        readinessProbe:
-          httpGet:
-            path: /ready
-            port: metrics
-          failureThreshold: 2
-          periodSeconds: 2
-          timeoutSeconds: 2
         livenessProbe:
+          failureThreshold: 6
           httpGet:
             path: /live
             port: metrics
-          failureThreshold: 6
           periodSeconds: 10
           timeoutSeconds: 5
+        readinessProbe:
+          failureThreshold: 2
+          httpGet:
+            path: /ready
+            port: metrics
+          periodSeconds: 2
+          timeoutSeconds: 2
+        startupProbe:
+          failureThreshold: 360
+          httpGet:
+            path: /started
+            port: metrics
+          periodSeconds: 5
+          timeoutSeconds: 2
         resources:
           limits:
             memory: 1Gi
           requests:
             cpu: 500m
             memory: 1Gi
-        securityContext:
-          allowPrivilegeEscalation: false
-          capabilities:
-            drop:
-            - ALL
-          readOnlyRootFilesystem: true
         volumeMounts:
         - name: data
           mountPath: /var/lib/zookeeper
+        - name: data-log
+          mountPath: /log
+        - name: tmp
+          mountPath: /tmp
         - name: config
           mountPath: /etc/zookeeper/config
           readOnly: true
         - name: admin
           mountPath: /etc/zookeeper/admin
           readOnly: true
-        - name: tmp
-          mountPath: /tmp
+        - name: client-auth
+          mountPath: /etc/zookeeper/client-auth
+          readOnly: true
+        - name: quorum-auth
+          mountPath: /etc/zookeeper/quorum-auth
+          readOnly: true
       volumes:
-      - name: config
-        configMap:
-          name: my-zookeeper
-      - name: admin
-        secret:
-          secretName: zk-admin
       - name: tmp
         emptyDir: {}
+      - name: config
+        configMap:
+          name: "my-zookeeper"
+      - name: admin
+        secret:
+          secretName: "zk-admin"
+      - name: client-auth
+        secret:
+          secretName: "my-zookeeper-client-auth"
+      - name: quorum-auth
+        secret:
+          secretName: "my-zookeeper-quorum-auth"
   volumeClaimTemplates:
   - metadata:
       name: data
@@ -309,24 +526,732 @@ spec:
       resources:
         requests:
           storage: 10Gi
+  - metadata:
+      name: data-log
+    spec:
+      accessModes:
+      - ReadWriteOnce
+      storageClassName: "fast"
+      resources:
+        requests:
+          storage: 10Gi
+---
+# Source: zookeeper/templates/backup.yaml
+apiVersion: batch/v1
+kind: CronJob
+metadata:
+  name: "my-zookeeper-backup"
+  labels:
+    app.kubernetes.io/component: backup
+    app.kubernetes.io/instance: my
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
+spec:
+  schedule: "17 2 * * *"
+  suspend: false
+  concurrencyPolicy: Forbid
+  successfulJobsHistoryLimit: 1
+  failedJobsHistoryLimit: 3
+  jobTemplate:
+    spec:
+      backoffLimit: 2
+      template:
+        metadata:
+          labels:
+            app.kubernetes.io/component: backup
+            app.kubernetes.io/instance: my
+            app.kubernetes.io/managed-by: Helm
+            app.kubernetes.io/name: zookeeper
+        spec:
+          restartPolicy: Never
+          automountServiceAccountToken: false
+          enableServiceLinks: false
+          securityContext:
+            fsGroup: 1000
+            fsGroupChangePolicy: OnRootMismatch
+            runAsGroup: 1000
+            runAsNonRoot: true
+            runAsUser: 1000
+            seccompProfile:
+              type: RuntimeDefault
+          containers:
+          - name: backup
+            image: "localhost/zabra:0.3.0"
+            imagePullPolicy: IfNotPresent
+            securityContext:
+              allowPrivilegeEscalation: false
+              capabilities:
+                drop:
+                - ALL
+              readOnlyRootFilesystem: true
+            command:
+            - zabra
+            - k8s
+            - backup
+            args:
+            - --server=my-zookeeper-1.my-zookeeper-headless.default.svc.cluster.local:2181,my-zookeeper-2.my-zookeeper-headless.default.svc.cluster.local:2181,my-zookeeper-3.my-zookeeper-headless.default.svc.cluster.local:2181,my-zookeeper-4.my-zookeeper-headless.default.svc.cluster.local:2181,my-zookeeper-5.my-zookeeper-headless.default.svc.cluster.local:2181
+            - --to=/backup
+            - --keep=14
+            - --timeout=30m
+            - --config=/etc/zookeeper/config
+            env:
+            - name: ALLOW_ANONYMOUS_LOGIN
+              value: "no"
+            - name: CLIENT_JVMFLAGS
+              value: -Djava.security.auth.login.config=/tmp/zabra-jaas.conf
+            - name: ZABRA_FIRST_ORDINAL
+              value: "1"
+            - name: ZK_CLI_COMPAT
+              value: ""
+            - name: ZOO_CLIENT_PASSWORD_FILE
+              value: /etc/zookeeper/client-auth/client-password
+            - name: ZOO_CLIENT_USER
+              value: zookeeper
+            - name: ZOO_ENABLE_AUTH
+              value: "yes"
+            - name: ZOO_ENABLE_QUORUM_AUTH
+              value: "yes"
+            - name: ZOO_QUORUM_LEARNER_PASSWORD_FILE
+              value: /etc/zookeeper/quorum-auth/quorum-learner-password
+            - name: ZOO_QUORUM_LEARNER_USER
+              value: zookeeper
+            - name: ZOO_QUORUM_SERVER_PASSWORDS_FILE
+              value: /etc/zookeeper/quorum-auth/quorum-server-password
+            - name: ZOO_QUORUM_SERVER_USERS
+              value: zookeeper
+            - name: ZOO_SERVER_PASSWORDS_FILE
+              value: /etc/zookeeper/client-auth/server-password
+            - name: ZOO_SERVER_USERS
+              value: zookeeper
+            resources:
+              limits:
+                memory: 1Gi
+              requests:
+                cpu: 500m
+                memory: 1Gi
+            terminationMessagePolicy: FallbackToLogsOnError
+            volumeMounts:
+            - name: tmp
+              mountPath: /tmp
+            - name: config
+              mountPath: /etc/zookeeper/config
+              readOnly: true
+            - name: admin
+              mountPath: /etc/zookeeper/admin
+              readOnly: true
+            - name: client-auth
+              mountPath: /etc/zookeeper/client-auth
+              readOnly: true
+            - name: quorum-auth
+              mountPath: /etc/zookeeper/quorum-auth
+              readOnly: true
+            - name: backup
+              mountPath: /backup
+          volumes:
+          - name: tmp
+            emptyDir: {}
+          - name: config
+            configMap:
+              name: "my-zookeeper"
+          - name: admin
+            secret:
+              secretName: "zk-admin"
+          - name: client-auth
+            secret:
+              secretName: "my-zookeeper-client-auth"
+          - name: quorum-auth
+            secret:
+              secretName: "my-zookeeper-quorum-auth"
+          - name: backup
+            persistentVolumeClaim:
+              claimName: "my-zookeeper-backup"
+---
+# Source: zookeeper/templates/prometheus-rule.yaml
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata:
+  name: "my-zookeeper"
+  labels:
+    app.kubernetes.io/component: zookeeper
+    app.kubernetes.io/instance: my
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
+spec:
+  groups:
+  - name: zookeeper
+    rules:
+    - alert: ZooKeeperDown
+      annotations:
+        summary: '{{ $labels.pod }} does not answer'
+      expr: up{job="my-zookeeper-headless",namespace="default"} == 0
+      for: 2m
+      labels:
+        severity: warning
+    - alert: ZooKeeperNoLeader
+      annotations:
+        summary: Nobody leads the ensemble
+      expr: absent(leader_uptime{job="my-zookeeper-headless",namespace="default"} >
+        0)
+      for: 1m
+      labels:
+        severity: critical
+    - alert: ZooKeeperFollowerMissing
+      annotations:
+        summary: A voter is not in step; the next failure may cost the quorum
+      expr: max(synced_followers{job="my-zookeeper-headless",namespace="default"}) <
+        max(quorum_size{job="my-zookeeper-headless",namespace="default"}) - 1
+      for: 5m
+      labels:
+        severity: warning
+    - alert: ZooKeeperFollowerWithoutVote
+      annotations:
+        summary: A server follows without a vote, so it adds no fault tolerance
+      expr: synced_non_voting_followers{job="my-zookeeper-headless",namespace="default"}
+        > 0
+      for: 10m
+      labels:
+        severity: warning
+    - alert: ZooKeeperRequestsPileUp
+      annotations:
+        summary: '{{ $labels.pod }} is behind with its requests'
+      expr: outstanding_requests{job="my-zookeeper-headless",namespace="default"} >
+        500
+      for: 2m
+      labels:
+        severity: warning
+    - alert: ZooKeeperDiskSlow
+      annotations:
+        summary: The log of {{ $labels.pod }} takes over 50 ms to reach the disk
+      expr: rate(fsynctime_sum{job="my-zookeeper-headless",namespace="default"}[5m])
+        / rate(fsynctime_count{job="my-zookeeper-headless",namespace="default"}[5m])
+        > 50
+      for: 5m
+      labels:
+        severity: warning
+    - alert: ZooKeeperMembersDiffer
+      annotations:
+        summary: The tree of {{ $labels.pod }} is not the leader's
+      expr: digest_mismatches_count{job="my-zookeeper-headless",namespace="default"}
+        > 0
+      labels:
+        severity: critical
+    - alert: ZooKeeperDataDamaged
+      annotations:
+        summary: The data of {{ $labels.pod }} is damaged and has not been repaired
+      expr: zabra_damaged{job="my-zookeeper-headless",namespace="default"} > 0
+      for: 10m
+      labels:
+        severity: critical
+    - alert: ZooKeeperDataDiverged
+      annotations:
+        summary: The data of {{ $labels.pod }} may differ from that of the other members
+      expr: zabra_diverged{job="my-zookeeper-headless",namespace="default"} > 0
+      for: 2m
+      labels:
+        severity: critical
+    - alert: ZooKeeperDataRepaired
+      annotations:
+        summary: The data of {{ $labels.pod }} was repaired since its start; check its
+          disk
+      expr: zabra_repairs{job="my-zookeeper-headless",namespace="default"} > 0
+      labels:
+        severity: warning
+    - alert: ZooKeeperScrubFoundDamage
+      annotations:
+        summary: The scrub found damaged files on {{ $labels.pod }}; check its disk
+      expr: increase(zabra_scrub_faults{job="my-zookeeper-headless",namespace="default"}[1h])
+        > 0
+      labels:
+        severity: warning
+    - alert: ZooKeeperScrubCannotRead
+      annotations:
+        summary: The scrub cannot read all files of {{ $labels.pod }}
+      expr: zabra_scrub_state{job="my-zookeeper-headless",namespace="default"} < 0
+      for: 15m
+      labels:
+        severity: warning
+    - alert: ZooKeeperCertificateExpiring
+      annotations:
+        summary: A TLS certificate of {{ $labels.pod }} expires in less than 30 days
+      expr: (zabra_certificate_expiry_timestamp_seconds{job="my-zookeeper-headless",namespace="default"}
+        > 0) - time() < 30 * 86400
+      labels:
+        severity: warning
+    - alert: ZooKeeperCertificateExpiryImminent
+      annotations:
+        summary: A TLS certificate of {{ $labels.pod }} expires in less than 3 days
+      expr: (zabra_certificate_expiry_timestamp_seconds{job="my-zookeeper-headless",namespace="default"}
+        > 0) - time() < 3 * 86400
+      labels:
+        severity: critical
+    - alert: ZooKeeperQuotaAlmostUsed
+      annotations:
+        summary: A quota on {{ $labels.pod }} is more than 90% used
+      expr: zabra_quota_used_ratio{job="my-zookeeper-headless",namespace="default"}
+        > 0.9
+      for: 15m
+      labels:
+        severity: warning
+    - alert: ZooKeeperSequenceHigh
+      annotations:
+        summary: A sequence counter has used 75% of its range; the log of {{ $labels.pod
+          }} names the znode
+      expr: zabra_sequence_used_ratio{job="my-zookeeper-headless",namespace="default"}
+        > 0.75
+      labels:
+        severity: warning
+    - alert: ZooKeeperSequenceAlmostExhausted
+      annotations:
+        summary: Sequential creates will soon fail; the log of {{ $labels.pod }} names
+          the znode
+      expr: zabra_sequence_used_ratio{job="my-zookeeper-headless",namespace="default"}
+        > 0.95
+      labels:
+        severity: critical
+    - alert: ZooKeeperChildListLarge
+      annotations:
+        summary: A child list takes 75% of jute.maxbuffer; the log of {{ $labels.pod
+          }} names the znode
+      expr: zabra_child_list_used_ratio{job="my-zookeeper-headless",namespace="default"}
+        > 0.75
+      for: 5m
+      labels:
+        severity: warning
+    - alert: ZooKeeperMemoryLow
+      annotations:
+        summary: Memory is low on {{ $labels.pod }}; growth will be refused
+      expr: zabra_memory_state{job="my-zookeeper-headless",namespace="default"} > 0
+      for: 5m
+      labels:
+        severity: warning
+    - alert: ZooKeeperDiskLow
+      annotations:
+        summary: Disk space is low on {{ $labels.pod }}; growth will be refused
+      expr: zabra_disk_state{job="my-zookeeper-headless",namespace="default"} > 0
+      for: 5m
+      labels:
+        severity: warning
+    - alert: ZooKeeperRefusingWrites
+      annotations:
+        summary: Writes that grow the data are refused on {{ $labels.pod }}, for lack
+          of memory or disk space
+      expr: zabra_refusing_writes{job="my-zookeeper-headless",namespace="default"} >
+        0
+      labels:
+        severity: critical
+    - alert: ZooKeeperRefusingWatches
+      annotations:
+        summary: New watches are refused on {{ $labels.pod }}, for lack of memory
+      expr: increase(zabra_refused_watches{job="my-zookeeper-headless",namespace="default"}[15m])
+        > 0
+      labels:
+        severity: critical
+    - alert: ZooKeeperSnapshotFailing
+      annotations:
+        summary: Snapshots cannot be written on {{ $labels.pod }}
+      expr: zabra_snapshot_failing{job="my-zookeeper-headless",namespace="default"}
+        > 0
+      for: 5m
+      labels:
+        severity: warning
 ---
 # Source: zookeeper/templates/service-monitor.yaml
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
-  name: my-zookeeper
+  name: "my-zookeeper"
   labels:
-    app.kubernetes.io/name: zookeeper
-    app.kubernetes.io/instance: my
     app.kubernetes.io/component: zookeeper
+    app.kubernetes.io/instance: my
     app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
 spec:
   selector:
     matchLabels:
-      app.kubernetes.io/name: zookeeper
-      app.kubernetes.io/instance: my
+      app.kubernetes.io/name: "zookeeper"
+      app.kubernetes.io/instance: "my"
       app.kubernetes.io/component: zookeeper
   endpoints:
   - port: metrics
     path: /metrics
     interval: 15s
+---
+# Source: zookeeper/templates/scaling-hooks.yaml
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: "my-zookeeper-shrink"
+  labels:
+    app.kubernetes.io/component: scale
+    app.kubernetes.io/instance: my
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
+  annotations:
+    helm.sh/hook: pre-rollback,pre-upgrade
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-failed
+spec:
+  backoffLimit: 0
+  ttlSecondsAfterFinished: 3600
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/component: scale
+        app.kubernetes.io/instance: my
+        app.kubernetes.io/managed-by: Helm
+        app.kubernetes.io/name: zookeeper
+    spec:
+      restartPolicy: Never
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      securityContext:
+        fsGroup: 1000
+        fsGroupChangePolicy: OnRootMismatch
+        runAsGroup: 1000
+        runAsNonRoot: true
+        runAsUser: 1000
+        seccompProfile:
+          type: RuntimeDefault
+      containers:
+      - name: scale
+        image: "localhost/zabra:0.3.0"
+        imagePullPolicy: IfNotPresent
+        securityContext:
+          allowPrivilegeEscalation: false
+          capabilities:
+            drop:
+            - ALL
+          readOnlyRootFilesystem: true
+        command:
+        - zabra
+        - k8s
+        - scale
+        args:
+        - --client-port=2181
+        - --quorum-port=2888
+        - --election-port=3888
+        - --replicas=5
+        - --set=my-zookeeper
+        - --domain=my-zookeeper-headless.default.svc.cluster.local
+        - --secure-port=2281
+        - --timeout=4m
+        - --shrink-only
+        env:
+        - name: ALLOW_ANONYMOUS_LOGIN
+          value: "no"
+        - name: CLIENT_JVMFLAGS
+          value: -Djava.security.auth.login.config=/tmp/zabra-jaas.conf
+        - name: ZABRA_FIRST_ORDINAL
+          value: "1"
+        - name: ZK_CLI_COMPAT
+          value: ""
+        - name: ZOO_CLIENT_PASSWORD_FILE
+          value: /etc/zookeeper/client-auth/client-password
+        - name: ZOO_CLIENT_USER
+          value: zookeeper
+        - name: ZOO_ENABLE_AUTH
+          value: "yes"
+        - name: ZOO_ENABLE_QUORUM_AUTH
+          value: "yes"
+        - name: ZOO_QUORUM_LEARNER_PASSWORD_FILE
+          value: /etc/zookeeper/quorum-auth/quorum-learner-password
+        - name: ZOO_QUORUM_LEARNER_USER
+          value: zookeeper
+        - name: ZOO_QUORUM_SERVER_PASSWORDS_FILE
+          value: /etc/zookeeper/quorum-auth/quorum-server-password
+        - name: ZOO_QUORUM_SERVER_USERS
+          value: zookeeper
+        - name: ZOO_SERVER_PASSWORDS_FILE
+          value: /etc/zookeeper/client-auth/server-password
+        - name: ZOO_SERVER_USERS
+          value: zookeeper
+        resources:
+          limits:
+            memory: 256Mi
+          requests:
+            cpu: 100m
+            memory: 128Mi
+        terminationMessagePolicy: FallbackToLogsOnError
+        volumeMounts:
+        - name: tmp
+          mountPath: /tmp
+        - name: config
+          mountPath: /etc/zookeeper/config
+          readOnly: true
+        - name: admin
+          mountPath: /etc/zookeeper/admin
+          readOnly: true
+        - name: client-auth
+          mountPath: /etc/zookeeper/client-auth
+          readOnly: true
+        - name: quorum-auth
+          mountPath: /etc/zookeeper/quorum-auth
+          readOnly: true
+      volumes:
+      - name: tmp
+        emptyDir: {}
+      - name: config
+        configMap:
+          name: "my-zookeeper"
+          optional: true
+      - name: admin
+        secret:
+          secretName: "zk-admin"
+          optional: true
+      - name: client-auth
+        secret:
+          secretName: "my-zookeeper-client-auth"
+          optional: true
+      - name: quorum-auth
+        secret:
+          secretName: "my-zookeeper-quorum-auth"
+          optional: true
+---
+# Source: zookeeper/templates/scaling-hooks.yaml
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: "my-zookeeper-scale"
+  labels:
+    app.kubernetes.io/component: scale
+    app.kubernetes.io/instance: my
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
+  annotations:
+    helm.sh/hook: post-rollback,post-upgrade
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-failed
+spec:
+  backoffLimit: 0
+  ttlSecondsAfterFinished: 3600
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/component: scale
+        app.kubernetes.io/instance: my
+        app.kubernetes.io/managed-by: Helm
+        app.kubernetes.io/name: zookeeper
+    spec:
+      restartPolicy: Never
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      securityContext:
+        fsGroup: 1000
+        fsGroupChangePolicy: OnRootMismatch
+        runAsGroup: 1000
+        runAsNonRoot: true
+        runAsUser: 1000
+        seccompProfile:
+          type: RuntimeDefault
+      containers:
+      - name: scale
+        image: "localhost/zabra:0.3.0"
+        imagePullPolicy: IfNotPresent
+        securityContext:
+          allowPrivilegeEscalation: false
+          capabilities:
+            drop:
+            - ALL
+          readOnlyRootFilesystem: true
+        command:
+        - zabra
+        - k8s
+        - scale
+        args:
+        - --client-port=2181
+        - --quorum-port=2888
+        - --election-port=3888
+        - --replicas=5
+        - --set=my-zookeeper
+        - --domain=my-zookeeper-headless.default.svc.cluster.local
+        - --secure-port=2281
+        - --timeout=4m
+        env:
+        - name: ALLOW_ANONYMOUS_LOGIN
+          value: "no"
+        - name: CLIENT_JVMFLAGS
+          value: -Djava.security.auth.login.config=/tmp/zabra-jaas.conf
+        - name: ZABRA_FIRST_ORDINAL
+          value: "1"
+        - name: ZK_CLI_COMPAT
+          value: ""
+        - name: ZOO_CLIENT_PASSWORD_FILE
+          value: /etc/zookeeper/client-auth/client-password
+        - name: ZOO_CLIENT_USER
+          value: zookeeper
+        - name: ZOO_ENABLE_AUTH
+          value: "yes"
+        - name: ZOO_ENABLE_QUORUM_AUTH
+          value: "yes"
+        - name: ZOO_QUORUM_LEARNER_PASSWORD_FILE
+          value: /etc/zookeeper/quorum-auth/quorum-learner-password
+        - name: ZOO_QUORUM_LEARNER_USER
+          value: zookeeper
+        - name: ZOO_QUORUM_SERVER_PASSWORDS_FILE
+          value: /etc/zookeeper/quorum-auth/quorum-server-password
+        - name: ZOO_QUORUM_SERVER_USERS
+          value: zookeeper
+        - name: ZOO_SERVER_PASSWORDS_FILE
+          value: /etc/zookeeper/client-auth/server-password
+        - name: ZOO_SERVER_USERS
+          value: zookeeper
+        resources:
+          limits:
+            memory: 256Mi
+          requests:
+            cpu: 100m
+            memory: 128Mi
+        terminationMessagePolicy: FallbackToLogsOnError
+        volumeMounts:
+        - name: tmp
+          mountPath: /tmp
+        - name: config
+          mountPath: /etc/zookeeper/config
+          readOnly: true
+        - name: admin
+          mountPath: /etc/zookeeper/admin
+          readOnly: true
+        - name: client-auth
+          mountPath: /etc/zookeeper/client-auth
+          readOnly: true
+        - name: quorum-auth
+          mountPath: /etc/zookeeper/quorum-auth
+          readOnly: true
+      volumes:
+      - name: tmp
+        emptyDir: {}
+      - name: config
+        configMap:
+          name: "my-zookeeper"
+          optional: true
+      - name: admin
+        secret:
+          secretName: "zk-admin"
+          optional: true
+      - name: client-auth
+        secret:
+          secretName: "my-zookeeper-client-auth"
+          optional: true
+      - name: quorum-auth
+        secret:
+          secretName: "my-zookeeper-quorum-auth"
+          optional: true
+---
+# Source: zookeeper/templates/tests/status.yaml
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: "my-zookeeper-test"
+  labels:
+    app.kubernetes.io/component: test
+    app.kubernetes.io/instance: my
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
+  annotations:
+    helm.sh/hook: test
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-failed
+spec:
+  backoffLimit: 0
+  ttlSecondsAfterFinished: 600
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/component: test
+        app.kubernetes.io/instance: my
+        app.kubernetes.io/managed-by: Helm
+        app.kubernetes.io/name: zookeeper
+    spec:
+      restartPolicy: Never
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      securityContext:
+        fsGroup: 1000
+        fsGroupChangePolicy: OnRootMismatch
+        runAsGroup: 1000
+        runAsNonRoot: true
+        runAsUser: 1000
+        seccompProfile:
+          type: RuntimeDefault
+      containers:
+      - name: test
+        image: "localhost/zabra:0.3.0"
+        imagePullPolicy: IfNotPresent
+        securityContext:
+          allowPrivilegeEscalation: false
+          capabilities:
+            drop:
+            - ALL
+          readOnlyRootFilesystem: true
+        command:
+        - zabra
+        - k8s
+        - status
+        args:
+        - my-zookeeper-1.my-zookeeper-headless.default.svc.cluster.local:2181,my-zookeeper-2.my-zookeeper-headless.default.svc.cluster.local:2181,my-zookeeper-3.my-zookeeper-headless.default.svc.cluster.local:2181,my-zookeeper-4.my-zookeeper-headless.default.svc.cluster.local:2181,my-zookeeper-5.my-zookeeper-headless.default.svc.cluster.local:2181
+        env:
+        - name: ALLOW_ANONYMOUS_LOGIN
+          value: "no"
+        - name: CLIENT_JVMFLAGS
+          value: -Djava.security.auth.login.config=/tmp/zabra-jaas.conf
+        - name: ZABRA_FIRST_ORDINAL
+          value: "1"
+        - name: ZK_CLI_COMPAT
+          value: ""
+        - name: ZOO_CLIENT_PASSWORD_FILE
+          value: /etc/zookeeper/client-auth/client-password
+        - name: ZOO_CLIENT_USER
+          value: zookeeper
+        - name: ZOO_ENABLE_AUTH
+          value: "yes"
+        - name: ZOO_ENABLE_QUORUM_AUTH
+          value: "yes"
+        - name: ZOO_QUORUM_LEARNER_PASSWORD_FILE
+          value: /etc/zookeeper/quorum-auth/quorum-learner-password
+        - name: ZOO_QUORUM_LEARNER_USER
+          value: zookeeper
+        - name: ZOO_QUORUM_SERVER_PASSWORDS_FILE
+          value: /etc/zookeeper/quorum-auth/quorum-server-password
+        - name: ZOO_QUORUM_SERVER_USERS
+          value: zookeeper
+        - name: ZOO_SERVER_PASSWORDS_FILE
+          value: /etc/zookeeper/client-auth/server-password
+        - name: ZOO_SERVER_USERS
+          value: zookeeper
+        resources:
+          limits:
+            memory: 256Mi
+          requests:
+            cpu: 100m
+            memory: 128Mi
+        terminationMessagePolicy: FallbackToLogsOnError
+        volumeMounts:
+        - name: tmp
+          mountPath: /tmp
+        - name: config
+          mountPath: /etc/zookeeper/config
+          readOnly: true
+        - name: admin
+          mountPath: /etc/zookeeper/admin
+          readOnly: true
+        - name: client-auth
+          mountPath: /etc/zookeeper/client-auth
+          readOnly: true
+        - name: quorum-auth
+          mountPath: /etc/zookeeper/quorum-auth
+          readOnly: true
+      volumes:
+      - name: tmp
+        emptyDir: {}
+      - name: config
+        configMap:
+          name: "my-zookeeper"
+      - name: admin
+        secret:
+          secretName: "zk-admin"
+      - name: client-auth
+        secret:
+          secretName: "my-zookeeper-client-auth"
+      - name: quorum-auth
+        secret:
+          secretName: "my-zookeeper-quorum-auth"

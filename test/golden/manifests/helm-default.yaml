@@ -1,33 +1,58 @@
-# helm template my deploy/helm/zookeeper --kube-version 1.30.0 # sources 0434673585696f19
+# helm template my deploy/helm/zookeeper --kube-version 1.30.0 # sources cb73d714b4c70971
 ---
 # Source: zookeeper/templates/disruption-budget.yaml
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: my-zookeeper
+  name: "my-zookeeper"
   labels:
-    app.kubernetes.io/name: zookeeper
-    app.kubernetes.io/instance: my
     app.kubernetes.io/component: zookeeper
+    app.kubernetes.io/instance: my
     app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
 spec:
   maxUnavailable: 1
   selector:
     matchLabels:
-      app.kubernetes.io/name: zookeeper
-      app.kubernetes.io/instance: my
+      app.kubernetes.io/name: "zookeeper"
+      app.kubernetes.io/instance: "my"
       app.kubernetes.io/component: zookeeper
+---
+# Source: zookeeper/templates/service-account.yaml
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: "my-zookeeper"
+  labels:
+    app.kubernetes.io/component: zookeeper
+    app.kubernetes.io/instance: my
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
+automountServiceAccountToken: false
+---
+# Source: zookeeper/templates/secrets.yaml
+apiVersion: v1
+kind: Secret
+metadata:
+  name: "my-zookeeper-admin"
+  labels:
+    app.kubernetes.io/component: zookeeper
+    app.kubernetes.io/instance: my
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
+data:
+  password: "eA=="
 ---
 # Source: zookeeper/templates/config-map.yaml
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: my-zookeeper
+  name: "my-zookeeper"
   labels:
-    app.kubernetes.io/name: zookeeper
-    app.kubernetes.io/instance: my
     app.kubernetes.io/component: zookeeper
+    app.kubernetes.io/instance: my
     app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
 data:
   zoo.cfg: |
     dataDir=/var/lib/zookeeper/data
@@ -47,17 +72,18 @@ data:
     zabra.emptyNeedsAllVoters=true
     zabra.healthPort=8080
     zabra.logLevel=info
+  members: "3"
 ---
 # Source: zookeeper/templates/services.yaml
 apiVersion: v1
 kind: Service
 metadata:
-  name: my-zookeeper-headless
+  name: "my-zookeeper-headless"
   labels:
-    app.kubernetes.io/name: zookeeper
-    app.kubernetes.io/instance: my
     app.kubernetes.io/component: zookeeper
+    app.kubernetes.io/instance: my
     app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
@@ -72,20 +98,20 @@ spec:
     port: 8080
     targetPort: metrics
   selector:
-    app.kubernetes.io/name: zookeeper
-    app.kubernetes.io/instance: my
+    app.kubernetes.io/name: "zookeeper"
+    app.kubernetes.io/instance: "my"
     app.kubernetes.io/component: zookeeper
 ---
 # Source: zookeeper/templates/services.yaml
 apiVersion: v1
 kind: Service
 metadata:
-  name: my-zookeeper
+  name: "my-zookeeper"
   labels:
-    app.kubernetes.io/name: zookeeper
-    app.kubernetes.io/instance: my
     app.kubernetes.io/component: zookeeper
+    app.kubernetes.io/instance: my
     app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
 spec:
   type: ClusterIP
   ports:
@@ -93,20 +119,23 @@ spec:
     port: 2181
     targetPort: client
   selector:
-    app.kubernetes.io/name: zookeeper
-    app.kubernetes.io/instance: my
+    app.kubernetes.io/name: "zookeeper"
+    app.kubernetes.io/instance: "my"
     app.kubernetes.io/component: zookeeper
 ---
 # Source: zookeeper/templates/stateful-set.yaml
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: my-zookeeper
+  name: "my-zookeeper"
   labels:
-    app.kubernetes.io/name: zookeeper
-    app.kubernetes.io/instance: my
     app.kubernetes.io/component: zookeeper
+    app.kubernetes.io/instance: my
     app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
+  annotations:
+    zabra/layout: zabra
+    zabra/replicas: "3"
 spec:
   serviceName: my-zookeeper-headless
   replicas: 3
@@ -118,22 +147,23 @@ spec:
     whenScaled: Retain
   selector:
     matchLabels:
-      app.kubernetes.io/name: zookeeper
-      app.kubernetes.io/instance: my
+      app.kubernetes.io/name: "zookeeper"
+      app.kubernetes.io/instance: "my"
       app.kubernetes.io/component: zookeeper
   template:
     metadata:
       labels:
-        app.kubernetes.io/name: zookeeper
-        app.kubernetes.io/instance: my
         app.kubernetes.io/component: zookeeper
+        app.kubernetes.io/instance: my
         app.kubernetes.io/managed-by: Helm
+        app.kubernetes.io/name: zookeeper
       annotations:
-        checksum/configuration: c2e0693850378e8c990128b1622fd9a6c0f91ad41c22064698bd7e8454259ee6
+        checksum/configuration: "c2e0693850378e8c990128b1622fd9a6c0f91ad41c22064698bd7e8454259ee6"
     spec:
+      serviceAccountName: "my-zookeeper"
       automountServiceAccountToken: false
-      enableServiceLinks: false
       terminationGracePeriodSeconds: 30
+      enableServiceLinks: false
       securityContext:
         fsGroup: 1000
         fsGroupChangePolicy: OnRootMismatch
@@ -148,8 +178,8 @@ spec:
         whenUnsatisfiable: ScheduleAnyway
         labelSelector:
           matchLabels:
-            app.kubernetes.io/name: zookeeper
-            app.kubernetes.io/instance: my
+            app.kubernetes.io/name: "zookeeper"
+            app.kubernetes.io/instance: "my"
             app.kubernetes.io/component: zookeeper
       affinity:
         podAntiAffinity:
@@ -159,29 +189,35 @@ spec:
               topologyKey: kubernetes.io/hostname
               labelSelector:
                 matchLabels:
-                  app.kubernetes.io/name: zookeeper
-                  app.kubernetes.io/instance: my
+                  app.kubernetes.io/name: "zookeeper"
+                  app.kubernetes.io/instance: "my"
                   app.kubernetes.io/component: zookeeper
       containers:
       - name: zookeeper
-        image: localhost/zabra:0.3.0
+        image: "localhost/zabra:0.3.0"
         imagePullPolicy: IfNotPresent
+        securityContext:
+          allowPrivilegeEscalation: false
+          capabilities:
+            drop:
+            - ALL
+          readOnlyRootFilesystem: true
         command:
         - zabra
         - k8s
         - start
         args:
-        - --members=3
+        - --members-file=/etc/zookeeper/config/members
         - --client-port=2181
         - --quorum-port=2888
         - --election-port=3888
         env:
         - name: SERVER_JVMFLAGS
-          value: -Xmx768m
-        - name: ZK_CLI_COMPAT
-          value: ''
+          value: ""
         - name: ZABRA_FIRST_ORDINAL
           value: "0"
+        - name: ZK_CLI_COMPAT
+          value: ""
         ports:
         - name: client
           containerPort: 2181
@@ -191,53 +227,53 @@ spec:
           containerPort: 3888
         - name: metrics
           containerPort: 8080
-        startupProbe:
-          httpGet:
-            path: /started
-            port: metrics
-          failureThreshold: 360
-          periodSeconds: 5
-          timeoutSeconds: 2
-        readinessProbe:
-          httpGet:
-            path: /ready
-            port: metrics
-          failureThreshold: 2
-          periodSeconds: 2
-          timeoutSeconds: 2
         livenessProbe:
+          failureThreshold: 6
           httpGet:
             path: /live
             port: metrics
-          failureThreshold: 6
           periodSeconds: 10
           timeoutSeconds: 5
+        readinessProbe:
+          failureThreshold: 2
+          httpGet:
+            path: /ready
+            port: metrics
+          periodSeconds: 2
+          timeoutSeconds: 2
+        startupProbe:
+          failureThreshold: 360
+          httpGet:
+            path: /started
+            port: metrics
+          periodSeconds: 5
+          timeoutSeconds: 2
         resources:
           limits:
             memory: 1Gi
           requests:
             cpu: 500m
             memory: 1Gi
-        securityContext:
-          allowPrivilegeEscalation: false
-          capabilities:
-            drop:
-            - ALL
-          readOnlyRootFilesystem: true
         volumeMounts:
         - name: data
           mountPath: /var/lib/zookeeper
+        - name: tmp
+          mountPath: /tmp
         - name: config
           mountPath: /etc/zookeeper/config
           readOnly: true
-        - name: tmp
-          mountPath: /tmp
+        - name: admin
+          mountPath: /etc/zookeeper/admin
+          readOnly: true
       volumes:
-      - name: config
-        configMap:
-          name: my-zookeeper
       - name: tmp
         emptyDir: {}
+      - name: config
+        configMap:
+          name: "my-zookeeper"
+      - name: admin
+        secret:
+          secretName: "my-zookeeper-admin"
   volumeClaimTemplates:
   - metadata:
       name: data
@@ -247,3 +283,271 @@ spec:
       resources:
         requests:
           storage: 10Gi
+---
+# Source: zookeeper/templates/scaling-hooks.yaml
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: "my-zookeeper-shrink"
+  labels:
+    app.kubernetes.io/component: scale
+    app.kubernetes.io/instance: my
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
+  annotations:
+    helm.sh/hook: pre-rollback,pre-upgrade
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-failed
+spec:
+  backoffLimit: 0
+  ttlSecondsAfterFinished: 3600
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/component: scale
+        app.kubernetes.io/instance: my
+        app.kubernetes.io/managed-by: Helm
+        app.kubernetes.io/name: zookeeper
+    spec:
+      restartPolicy: Never
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      securityContext:
+        fsGroup: 1000
+        fsGroupChangePolicy: OnRootMismatch
+        runAsGroup: 1000
+        runAsNonRoot: true
+        runAsUser: 1000
+        seccompProfile:
+          type: RuntimeDefault
+      containers:
+      - name: scale
+        image: "localhost/zabra:0.3.0"
+        imagePullPolicy: IfNotPresent
+        securityContext:
+          allowPrivilegeEscalation: false
+          capabilities:
+            drop:
+            - ALL
+          readOnlyRootFilesystem: true
+        command:
+        - zabra
+        - k8s
+        - scale
+        args:
+        - --client-port=2181
+        - --quorum-port=2888
+        - --election-port=3888
+        - --replicas=3
+        - --set=my-zookeeper
+        - --domain=my-zookeeper-headless.default.svc.cluster.local
+        - --secure-port=2281
+        - --timeout=4m
+        - --shrink-only
+        env:
+        - name: ZABRA_FIRST_ORDINAL
+          value: "0"
+        - name: ZK_CLI_COMPAT
+          value: ""
+        resources:
+          limits:
+            memory: 256Mi
+          requests:
+            cpu: 100m
+            memory: 128Mi
+        terminationMessagePolicy: FallbackToLogsOnError
+        volumeMounts:
+        - name: tmp
+          mountPath: /tmp
+        - name: config
+          mountPath: /etc/zookeeper/config
+          readOnly: true
+        - name: admin
+          mountPath: /etc/zookeeper/admin
+          readOnly: true
+      volumes:
+      - name: tmp
+        emptyDir: {}
+      - name: config
+        configMap:
+          name: "my-zookeeper"
+          optional: true
+      - name: admin
+        secret:
+          secretName: "my-zookeeper-admin"
+          optional: true
+---
+# Source: zookeeper/templates/scaling-hooks.yaml
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: "my-zookeeper-scale"
+  labels:
+    app.kubernetes.io/component: scale
+    app.kubernetes.io/instance: my
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
+  annotations:
+    helm.sh/hook: post-rollback,post-upgrade
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-failed
+spec:
+  backoffLimit: 0
+  ttlSecondsAfterFinished: 3600
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/component: scale
+        app.kubernetes.io/instance: my
+        app.kubernetes.io/managed-by: Helm
+        app.kubernetes.io/name: zookeeper
+    spec:
+      restartPolicy: Never
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      securityContext:
+        fsGroup: 1000
+        fsGroupChangePolicy: OnRootMismatch
+        runAsGroup: 1000
+        runAsNonRoot: true
+        runAsUser: 1000
+        seccompProfile:
+          type: RuntimeDefault
+      containers:
+      - name: scale
+        image: "localhost/zabra:0.3.0"
+        imagePullPolicy: IfNotPresent
+        securityContext:
+          allowPrivilegeEscalation: false
+          capabilities:
+            drop:
+            - ALL
+          readOnlyRootFilesystem: true
+        command:
+        - zabra
+        - k8s
+        - scale
+        args:
+        - --client-port=2181
+        - --quorum-port=2888
+        - --election-port=3888
+        - --replicas=3
+        - --set=my-zookeeper
+        - --domain=my-zookeeper-headless.default.svc.cluster.local
+        - --secure-port=2281
+        - --timeout=4m
+        env:
+        - name: ZABRA_FIRST_ORDINAL
+          value: "0"
+        - name: ZK_CLI_COMPAT
+          value: ""
+        resources:
+          limits:
+            memory: 256Mi
+          requests:
+            cpu: 100m
+            memory: 128Mi
+        terminationMessagePolicy: FallbackToLogsOnError
+        volumeMounts:
+        - name: tmp
+          mountPath: /tmp
+        - name: config
+          mountPath: /etc/zookeeper/config
+          readOnly: true
+        - name: admin
+          mountPath: /etc/zookeeper/admin
+          readOnly: true
+      volumes:
+      - name: tmp
+        emptyDir: {}
+      - name: config
+        configMap:
+          name: "my-zookeeper"
+          optional: true
+      - name: admin
+        secret:
+          secretName: "my-zookeeper-admin"
+          optional: true
+---
+# Source: zookeeper/templates/tests/status.yaml
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: "my-zookeeper-test"
+  labels:
+    app.kubernetes.io/component: test
+    app.kubernetes.io/instance: my
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
+  annotations:
+    helm.sh/hook: test
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-failed
+spec:
+  backoffLimit: 0
+  ttlSecondsAfterFinished: 600
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/component: test
+        app.kubernetes.io/instance: my
+        app.kubernetes.io/managed-by: Helm
+        app.kubernetes.io/name: zookeeper
+    spec:
+      restartPolicy: Never
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      securityContext:
+        fsGroup: 1000
+        fsGroupChangePolicy: OnRootMismatch
+        runAsGroup: 1000
+        runAsNonRoot: true
+        runAsUser: 1000
+        seccompProfile:
+          type: RuntimeDefault
+      containers:
+      - name: test
+        image: "localhost/zabra:0.3.0"
+        imagePullPolicy: IfNotPresent
+        securityContext:
+          allowPrivilegeEscalation: false
+          capabilities:
+            drop:
+            - ALL
+          readOnlyRootFilesystem: true
+        command:
+        - zabra
+        - k8s
+        - status
+        args:
+        - my-zookeeper-0.my-zookeeper-headless.default.svc.cluster.local:2181,my-zookeeper-1.my-zookeeper-headless.default.svc.cluster.local:2181,my-zookeeper-2.my-zookeeper-headless.default.svc.cluster.local:2181
+        env:
+        - name: ZABRA_FIRST_ORDINAL
+          value: "0"
+        - name: ZK_CLI_COMPAT
+          value: ""
+        resources:
+          limits:
+            memory: 256Mi
+          requests:
+            cpu: 100m
+            memory: 128Mi
+        terminationMessagePolicy: FallbackToLogsOnError
+        volumeMounts:
+        - name: tmp
+          mountPath: /tmp
+        - name: config
+          mountPath: /etc/zookeeper/config
+          readOnly: true
+        - name: admin
+          mountPath: /etc/zookeeper/admin
+          readOnly: true
+      volumes:
+      - name: tmp
+        emptyDir: {}
+      - name: config
+        configMap:
+          name: "my-zookeeper"
+      - name: admin
+        secret:
+          secretName: "my-zookeeper-admin"

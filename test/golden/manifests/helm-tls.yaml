@@ -1,33 +1,58 @@
-# helm template my deploy/helm/zookeeper --kube-version 1.30.0 --set tls.client.enabled=true --set tls.quorum.enabled=true --set tls.certManager.create=true --set tls.certManager.issuerName=zk-issuer # sources 0434673585696f19
+# helm template my deploy/helm/zookeeper --kube-version 1.30.0 --set tls.client.enabled=true --set tls.quorum.enabled=true --set tls.certManager.create=true --set tls.certManager.issuerName=zk-issuer # sources cb73d714b4c70971
 ---
 # Source: zookeeper/templates/disruption-budget.yaml
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: my-zookeeper
+  name: "my-zookeeper"
   labels:
-    app.kubernetes.io/name: zookeeper
-    app.kubernetes.io/instance: my
     app.kubernetes.io/component: zookeeper
+    app.kubernetes.io/instance: my
     app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
 spec:
   maxUnavailable: 1
   selector:
     matchLabels:
-      app.kubernetes.io/name: zookeeper
-      app.kubernetes.io/instance: my
+      app.kubernetes.io/name: "zookeeper"
+      app.kubernetes.io/instance: "my"
       app.kubernetes.io/component: zookeeper
+---
+# Source: zookeeper/templates/service-account.yaml
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: "my-zookeeper"
+  labels:
+    app.kubernetes.io/component: zookeeper
+    app.kubernetes.io/instance: my
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
+automountServiceAccountToken: false
+---
+# Source: zookeeper/templates/secrets.yaml
+apiVersion: v1
+kind: Secret
+metadata:
+  name: "my-zookeeper-admin"
+  labels:
+    app.kubernetes.io/component: zookeeper
+    app.kubernetes.io/instance: my
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
+data:
+  password: "eA=="
 ---
 # Source: zookeeper/templates/config-map.yaml
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: my-zookeeper
+  name: "my-zookeeper"
   labels:
-    app.kubernetes.io/name: zookeeper
-    app.kubernetes.io/instance: my
     app.kubernetes.io/component: zookeeper
+    app.kubernetes.io/instance: my
     app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
 data:
   zoo.cfg: |
     dataDir=/var/lib/zookeeper/data
@@ -54,6 +79,7 @@ data:
     ssl.trustStore.location=/etc/zookeeper/tls/ca.crt
     ssl.trustStore.type=PEM
     ssl.clientHostnameVerification=false
+    ssl.clientAuth=need
     sslQuorum=true
     sslQuorumReloadCertFiles=true
     ssl.quorum.keyStore.location=/etc/zookeeper/tls/tls-combined.pem
@@ -62,17 +88,18 @@ data:
     ssl.quorum.trustStore.type=PEM
     ssl.quorum.hostnameVerification=true
     ssl.quorum.clientHostnameVerification=false
+  members: "3"
 ---
 # Source: zookeeper/templates/services.yaml
 apiVersion: v1
 kind: Service
 metadata:
-  name: my-zookeeper-headless
+  name: "my-zookeeper-headless"
   labels:
-    app.kubernetes.io/name: zookeeper
-    app.kubernetes.io/instance: my
     app.kubernetes.io/component: zookeeper
+    app.kubernetes.io/instance: my
     app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
@@ -87,20 +114,20 @@ spec:
     port: 8080
     targetPort: metrics
   selector:
-    app.kubernetes.io/name: zookeeper
-    app.kubernetes.io/instance: my
+    app.kubernetes.io/name: "zookeeper"
+    app.kubernetes.io/instance: "my"
     app.kubernetes.io/component: zookeeper
 ---
 # Source: zookeeper/templates/services.yaml
 apiVersion: v1
 kind: Service
 metadata:
-  name: my-zookeeper
+  name: "my-zookeeper"
   labels:
-    app.kubernetes.io/name: zookeeper
-    app.kubernetes.io/instance: my
     app.kubernetes.io/component: zookeeper
+    app.kubernetes.io/instance: my
     app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
 spec:
   type: ClusterIP
   ports:
@@ -108,20 +135,23 @@ spec:
     port: 2281
     targetPort: client-tls
   selector:
-    app.kubernetes.io/name: zookeeper
-    app.kubernetes.io/instance: my
+    app.kubernetes.io/name: "zookeeper"
+    app.kubernetes.io/instance: "my"
     app.kubernetes.io/component: zookeeper
 ---
 # Source: zookeeper/templates/stateful-set.yaml
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: my-zookeeper
+  name: "my-zookeeper"
   labels:
-    app.kubernetes.io/name: zookeeper
-    app.kubernetes.io/instance: my
     app.kubernetes.io/component: zookeeper
+    app.kubernetes.io/instance: my
     app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
+  annotations:
+    zabra/layout: zabra
+    zabra/replicas: "3"
 spec:
   serviceName: my-zookeeper-headless
   replicas: 3
@@ -133,22 +163,23 @@ spec:
     whenScaled: Retain
   selector:
     matchLabels:
-      app.kubernetes.io/name: zookeeper
-      app.kubernetes.io/instance: my
+      app.kubernetes.io/name: "zookeeper"
+      app.kubernetes.io/instance: "my"
       app.kubernetes.io/component: zookeeper
   template:
     metadata:
       labels:
-        app.kubernetes.io/name: zookeeper
-        app.kubernetes.io/instance: my
         app.kubernetes.io/component: zookeeper
+        app.kubernetes.io/instance: my
         app.kubernetes.io/managed-by: Helm
+        app.kubernetes.io/name: zookeeper
       annotations:
-        checksum/configuration: fa0f9e975a17121d0f1cb3b9bb216b73642a0670cea5a1623c3640db913a3924
+        checksum/configuration: "ddb797011b0573f998c41012df36e59887ebeef928e8a342f19bac60cfa2266b"
     spec:
+      serviceAccountName: "my-zookeeper"
       automountServiceAccountToken: false
-      enableServiceLinks: false
       terminationGracePeriodSeconds: 30
+      enableServiceLinks: false
       securityContext:
         fsGroup: 1000
         fsGroupChangePolicy: OnRootMismatch
@@ -163,8 +194,8 @@ spec:
         whenUnsatisfiable: ScheduleAnyway
         labelSelector:
           matchLabels:
-            app.kubernetes.io/name: zookeeper
-            app.kubernetes.io/instance: my
+            app.kubernetes.io/name: "zookeeper"
+            app.kubernetes.io/instance: "my"
             app.kubernetes.io/component: zookeeper
       affinity:
         podAntiAffinity:
@@ -174,29 +205,38 @@ spec:
               topologyKey: kubernetes.io/hostname
               labelSelector:
                 matchLabels:
-                  app.kubernetes.io/name: zookeeper
-                  app.kubernetes.io/instance: my
+                  app.kubernetes.io/name: "zookeeper"
+                  app.kubernetes.io/instance: "my"
                   app.kubernetes.io/component: zookeeper
       containers:
       - name: zookeeper
-        image: localhost/zabra:0.3.0
+        image: "localhost/zabra:0.3.0"
         imagePullPolicy: IfNotPresent
+        securityContext:
+          allowPrivilegeEscalation: false
+          capabilities:
+            drop:
+            - ALL
+          readOnlyRootFilesystem: true
         command:
         - zabra
         - k8s
         - start
         args:
-        - --members=3
+        - --members-file=/etc/zookeeper/config/members
         - --client-port=0
         - --quorum-port=2888
         - --election-port=3888
         env:
+        - name: CLIENT_JVMFLAGS
+          value: -Dzookeeper.client.secure=true -Dzookeeper.ssl.keyStore.location=/etc/zookeeper/tls/tls-combined.pem
+            -Dzookeeper.ssl.trustStore.location=/etc/zookeeper/tls/ca.crt
         - name: SERVER_JVMFLAGS
-          value: -Xmx768m
-        - name: ZK_CLI_COMPAT
-          value: ''
+          value: ""
         - name: ZABRA_FIRST_ORDINAL
           value: "0"
+        - name: ZK_CLI_COMPAT
+          value: ""
         ports:
         - name: client-tls
           containerPort: 2281
@@ -206,59 +246,59 @@ spec:
           containerPort: 3888
         - name: metrics
           containerPort: 8080
-        startupProbe:
-          httpGet:
-            path: /started
-            port: metrics
-          failureThreshold: 360
-          periodSeconds: 5
-          timeoutSeconds: 2
-        readinessProbe:
-          httpGet:
-            path: /ready
-            port: metrics
-          failureThreshold: 2
-          periodSeconds: 2
-          timeoutSeconds: 2
         livenessProbe:
+          failureThreshold: 6
           httpGet:
             path: /live
             port: metrics
-          failureThreshold: 6
           periodSeconds: 10
           timeoutSeconds: 5
+        readinessProbe:
+          failureThreshold: 2
+          httpGet:
+            path: /ready
+            port: metrics
+          periodSeconds: 2
+          timeoutSeconds: 2
+        startupProbe:
+          failureThreshold: 360
+          httpGet:
+            path: /started
+            port: metrics
+          periodSeconds: 5
+          timeoutSeconds: 2
         resources:
           limits:
             memory: 1Gi
           requests:
             cpu: 500m
             memory: 1Gi
-        securityContext:
-          allowPrivilegeEscalation: false
-          capabilities:
-            drop:
-            - ALL
-          readOnlyRootFilesystem: true
         volumeMounts:
         - name: data
           mountPath: /var/lib/zookeeper
+        - name: tmp
+          mountPath: /tmp
         - name: config
           mountPath: /etc/zookeeper/config
+          readOnly: true
+        - name: admin
+          mountPath: /etc/zookeeper/admin
           readOnly: true
         - name: tls
           mountPath: /etc/zookeeper/tls
           readOnly: true
-        - name: tmp
-          mountPath: /tmp
       volumes:
-      - name: config
-        configMap:
-          name: my-zookeeper
-      - name: tls
-        secret:
-          secretName: my-zookeeper-tls
       - name: tmp
         emptyDir: {}
+      - name: config
+        configMap:
+          name: "my-zookeeper"
+      - name: admin
+        secret:
+          secretName: "my-zookeeper-admin"
+      - name: tls
+        secret:
+          secretName: "my-zookeeper-tls"
   volumeClaimTemplates:
   - metadata:
       name: data
@@ -273,18 +313,18 @@ spec:
 apiVersion: cert-manager.io/v1
 kind: Certificate
 metadata:
-  name: my-zookeeper
+  name: "my-zookeeper"
   labels:
-    app.kubernetes.io/name: zookeeper
-    app.kubernetes.io/instance: my
     app.kubernetes.io/component: zookeeper
+    app.kubernetes.io/instance: my
     app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
 spec:
   secretName: my-zookeeper-tls
-  commonName: my-zookeeper
+  commonName: "my-zookeeper"
   dnsNames:
   - "*.my-zookeeper-headless.default.svc.cluster.local"
-  - my-zookeeper
+  - "my-zookeeper"
   - my-zookeeper.default
   - my-zookeeper.default.svc
   - my-zookeeper.default.svc.cluster.local
@@ -300,3 +340,300 @@ spec:
   issuerRef:
     kind: Issuer
     name: zk-issuer
+---
+# Source: zookeeper/templates/scaling-hooks.yaml
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: "my-zookeeper-shrink"
+  labels:
+    app.kubernetes.io/component: scale
+    app.kubernetes.io/instance: my
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
+  annotations:
+    helm.sh/hook: pre-rollback,pre-upgrade
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-failed
+spec:
+  backoffLimit: 0
+  ttlSecondsAfterFinished: 3600
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/component: scale
+        app.kubernetes.io/instance: my
+        app.kubernetes.io/managed-by: Helm
+        app.kubernetes.io/name: zookeeper
+    spec:
+      restartPolicy: Never
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      securityContext:
+        fsGroup: 1000
+        fsGroupChangePolicy: OnRootMismatch
+        runAsGroup: 1000
+        runAsNonRoot: true
+        runAsUser: 1000
+        seccompProfile:
+          type: RuntimeDefault
+      containers:
+      - name: scale
+        image: "localhost/zabra:0.3.0"
+        imagePullPolicy: IfNotPresent
+        securityContext:
+          allowPrivilegeEscalation: false
+          capabilities:
+            drop:
+            - ALL
+          readOnlyRootFilesystem: true
+        command:
+        - zabra
+        - k8s
+        - scale
+        args:
+        - --client-port=0
+        - --quorum-port=2888
+        - --election-port=3888
+        - --replicas=3
+        - --set=my-zookeeper
+        - --domain=my-zookeeper-headless.default.svc.cluster.local
+        - --secure-port=2281
+        - --timeout=4m
+        - --shrink-only
+        env:
+        - name: CLIENT_JVMFLAGS
+          value: -Dzookeeper.client.secure=true -Dzookeeper.ssl.keyStore.location=/etc/zookeeper/tls/tls-combined.pem
+            -Dzookeeper.ssl.trustStore.location=/etc/zookeeper/tls/ca.crt
+        - name: ZABRA_FIRST_ORDINAL
+          value: "0"
+        - name: ZK_CLI_COMPAT
+          value: ""
+        resources:
+          limits:
+            memory: 256Mi
+          requests:
+            cpu: 100m
+            memory: 128Mi
+        terminationMessagePolicy: FallbackToLogsOnError
+        volumeMounts:
+        - name: tmp
+          mountPath: /tmp
+        - name: config
+          mountPath: /etc/zookeeper/config
+          readOnly: true
+        - name: admin
+          mountPath: /etc/zookeeper/admin
+          readOnly: true
+        - name: tls
+          mountPath: /etc/zookeeper/tls
+          readOnly: true
+      volumes:
+      - name: tmp
+        emptyDir: {}
+      - name: config
+        configMap:
+          name: "my-zookeeper"
+          optional: true
+      - name: admin
+        secret:
+          secretName: "my-zookeeper-admin"
+          optional: true
+      - name: tls
+        secret:
+          secretName: "my-zookeeper-tls"
+          optional: true
+---
+# Source: zookeeper/templates/scaling-hooks.yaml
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: "my-zookeeper-scale"
+  labels:
+    app.kubernetes.io/component: scale
+    app.kubernetes.io/instance: my
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
+  annotations:
+    helm.sh/hook: post-rollback,post-upgrade
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-failed
+spec:
+  backoffLimit: 0
+  ttlSecondsAfterFinished: 3600
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/component: scale
+        app.kubernetes.io/instance: my
+        app.kubernetes.io/managed-by: Helm
+        app.kubernetes.io/name: zookeeper
+    spec:
+      restartPolicy: Never
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      securityContext:
+        fsGroup: 1000
+        fsGroupChangePolicy: OnRootMismatch
+        runAsGroup: 1000
+        runAsNonRoot: true
+        runAsUser: 1000
+        seccompProfile:
+          type: RuntimeDefault
+      containers:
+      - name: scale
+        image: "localhost/zabra:0.3.0"
+        imagePullPolicy: IfNotPresent
+        securityContext:
+          allowPrivilegeEscalation: false
+          capabilities:
+            drop:
+            - ALL
+          readOnlyRootFilesystem: true
+        command:
+        - zabra
+        - k8s
+        - scale
+        args:
+        - --client-port=0
+        - --quorum-port=2888
+        - --election-port=3888
+        - --replicas=3
+        - --set=my-zookeeper
+        - --domain=my-zookeeper-headless.default.svc.cluster.local
+        - --secure-port=2281
+        - --timeout=4m
+        env:
+        - name: CLIENT_JVMFLAGS
+          value: -Dzookeeper.client.secure=true -Dzookeeper.ssl.keyStore.location=/etc/zookeeper/tls/tls-combined.pem
+            -Dzookeeper.ssl.trustStore.location=/etc/zookeeper/tls/ca.crt
+        - name: ZABRA_FIRST_ORDINAL
+          value: "0"
+        - name: ZK_CLI_COMPAT
+          value: ""
+        resources:
+          limits:
+            memory: 256Mi
+          requests:
+            cpu: 100m
+            memory: 128Mi
+        terminationMessagePolicy: FallbackToLogsOnError
+        volumeMounts:
+        - name: tmp
+          mountPath: /tmp
+        - name: config
+          mountPath: /etc/zookeeper/config
+          readOnly: true
+        - name: admin
+          mountPath: /etc/zookeeper/admin
+          readOnly: true
+        - name: tls
+          mountPath: /etc/zookeeper/tls
+          readOnly: true
+      volumes:
+      - name: tmp
+        emptyDir: {}
+      - name: config
+        configMap:
+          name: "my-zookeeper"
+          optional: true
+      - name: admin
+        secret:
+          secretName: "my-zookeeper-admin"
+          optional: true
+      - name: tls
+        secret:
+          secretName: "my-zookeeper-tls"
+          optional: true
+---
+# Source: zookeeper/templates/tests/status.yaml
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: "my-zookeeper-test"
+  labels:
+    app.kubernetes.io/component: test
+    app.kubernetes.io/instance: my
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
+  annotations:
+    helm.sh/hook: test
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-failed
+spec:
+  backoffLimit: 0
+  ttlSecondsAfterFinished: 600
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/component: test
+        app.kubernetes.io/instance: my
+        app.kubernetes.io/managed-by: Helm
+        app.kubernetes.io/name: zookeeper
+    spec:
+      restartPolicy: Never
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      securityContext:
+        fsGroup: 1000
+        fsGroupChangePolicy: OnRootMismatch
+        runAsGroup: 1000
+        runAsNonRoot: true
+        runAsUser: 1000
+        seccompProfile:
+          type: RuntimeDefault
+      containers:
+      - name: test
+        image: "localhost/zabra:0.3.0"
+        imagePullPolicy: IfNotPresent
+        securityContext:
+          allowPrivilegeEscalation: false
+          capabilities:
+            drop:
+            - ALL
+          readOnlyRootFilesystem: true
+        command:
+        - zabra
+        - k8s
+        - status
+        args:
+        - my-zookeeper-0.my-zookeeper-headless.default.svc.cluster.local:2281,my-zookeeper-1.my-zookeeper-headless.default.svc.cluster.local:2281,my-zookeeper-2.my-zookeeper-headless.default.svc.cluster.local:2281
+        env:
+        - name: CLIENT_JVMFLAGS
+          value: -Dzookeeper.client.secure=true -Dzookeeper.ssl.keyStore.location=/etc/zookeeper/tls/tls-combined.pem
+            -Dzookeeper.ssl.trustStore.location=/etc/zookeeper/tls/ca.crt
+        - name: ZABRA_FIRST_ORDINAL
+          value: "0"
+        - name: ZK_CLI_COMPAT
+          value: ""
+        resources:
+          limits:
+            memory: 256Mi
+          requests:
+            cpu: 100m
+            memory: 128Mi
+        terminationMessagePolicy: FallbackToLogsOnError
+        volumeMounts:
+        - name: tmp
+          mountPath: /tmp
+        - name: config
+          mountPath: /etc/zookeeper/config
+          readOnly: true
+        - name: admin
+          mountPath: /etc/zookeeper/admin
+          readOnly: true
+        - name: tls
+          mountPath: /etc/zookeeper/tls
+          readOnly: true
+      volumes:
+      - name: tmp
+        emptyDir: {}
+      - name: config
+        configMap:
+          name: "my-zookeeper"
+      - name: admin
+        secret:
+          secretName: "my-zookeeper-admin"
+      - name: tls
+        secret:
+          secretName: "my-zookeeper-tls"

@@ -1,4 +1,4 @@
-# kustomize build deploy/kubernetes/production/overlays/metrics # sources fb316ce4a844a1db
+# kustomize build deploy/kubernetes/production/overlays/metrics # sources e3eb22d9b3f6555a
 apiVersion: v1
 data:
   zoo.cfg: |
@@ -250,6 +250,13 @@ spec:
         summary: A voter is not in step; the next failure may cost the quorum
       expr: max(synced_followers{job="zk-hs"}) < max(quorum_size{job="zk-hs"}) - 1
       for: 5m
+      labels:
+        severity: warning
+    - alert: ZooKeeperFollowerWithoutVote
+      annotations:
+        summary: A server follows without a vote, so it adds no fault tolerance
+      expr: synced_non_voting_followers{job="zk-hs"} > 0
+      for: 10m
       labels:
         severity: warning
     - alert: ZooKeeperRequestsPileUp

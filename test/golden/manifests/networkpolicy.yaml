@@ -1,4 +1,4 @@
-# kustomize build deploy/kubernetes/production/overlays/networkpolicy # sources fb316ce4a844a1db
+# kustomize build deploy/kubernetes/production/overlays/networkpolicy # sources e3eb22d9b3f6555a
 apiVersion: v1
 data:
   zoo.cfg: |

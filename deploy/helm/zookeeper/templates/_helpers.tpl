@@ -1,3 +1,6 @@
+{{- /* Names and labels. Values that --reuse-values kept from an older chart lack the newer keys, so
+all templates read those with parentheses and defaults. */ -}}
+
 {{- define "zookeeper.fullname" -}}
 {{- if .Values.fullnameOverride -}}
 {{- .Values.fullnameOverride | trunc 50 | trimSuffix "-" -}}
@@ -11,24 +14,72 @@
 {{- end -}}
 {{- end -}}
 
+{{- define "zookeeper.release" -}}
+app.kubernetes.io/name: {{ default .Chart.Name .Values.nameOverride | quote }}
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end -}}
+
 {{- define "zookeeper.selector" -}}
-app.kubernetes.io/name: {{ default .Chart.Name .Values.nameOverride }}
-app.kubernetes.io/instance: {{ .Release.Name }}
+{{ include "zookeeper.release" . }}
 app.kubernetes.io/component: zookeeper
 {{- end -}}
 
+{{- /* Takes root, and optionally component and labels. The selector's labels cannot be replaced. */ -}}
 {{- define "zookeeper.labels" -}}
-{{ include "zookeeper.selector" . }}
-app.kubernetes.io/managed-by: {{ .Release.Service }}
-{{- with .Values.commonLabels }}
-{{ toYaml . }}
+{{- $own := include "zookeeper.selector" .root | fromYaml -}}
+{{- $_ := set $own "app.kubernetes.io/component" (.component | default "zookeeper") -}}
+{{- $managed := dict "app.kubernetes.io/managed-by" .root.Release.Service -}}
+{{- merge $own (.labels | default dict) (.root.Values.commonLabels | default dict) $managed | toYaml -}}
+{{- end -}}
+
+{{- /* Takes root, and optionally name, suffix, component, labels and annotations. */ -}}
+{{- define "zookeeper.metadata" -}}
+name: {{ .name | default (print (include "zookeeper.fullname" .root) (.suffix | default "")) | quote }}
+labels: {{- include "zookeeper.labels" . | nindent 2 }}
+{{- with merge dict (.annotations | default dict) (.root.Values.commonAnnotations | default dict) }}
+annotations: {{- toYaml . | nindent 2 }}
 {{- end }}
 {{- end -}}
 
 {{- define "zookeeper.image" -}}
-{{- $tag := .Values.image.tag | default .Chart.AppVersion -}}
-{{- if .Values.image.registry -}}{{ .Values.image.registry }}/{{- end -}}
-{{ .Values.image.repository }}:{{ $tag }}
+{{- with (.Values.global).imageRegistry | default .Values.image.registry }}{{ . }}/{{ end -}}
+{{- .Values.image.repository -}}
+{{- with .Values.image.digest }}@{{ . }}{{ else }}:{{ .Values.image.tag | default .Chart.AppVersion }}{{ end -}}
+{{- end -}}
+
+{{- define "zookeeper.domain" -}}
+{{ include "zookeeper.fullname" . }}-headless.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+{{- end -}}
+
+{{- define "zookeeper.firstOrdinal" -}}
+{{ (.Values.ordinals).start | default 0 | int }}
+{{- end -}}
+
+{{- define "zookeeper.clientPort" -}}
+{{ ternary .Values.containerPorts.tls .Values.containerPorts.client .Values.tls.client.enabled | int }}
+{{- end -}}
+
+{{- define "zookeeper.clientPortName" -}}
+{{ ternary "client-tls" "client" .Values.tls.client.enabled }}
+{{- end -}}
+
+{{- define "zookeeper.connectString" -}}
+{{- range $index := until (int .Values.replicaCount) -}}
+{{- if $index }},{{ end -}}
+{{ include "zookeeper.fullname" $ }}-{{ add $index (include "zookeeper.firstOrdinal" $) }}.{{ include "zookeeper.domain" $ }}:{{ include "zookeeper.clientPort" $ }}
+{{- end -}}
+{{- end -}}
+
+{{- define "zookeeper.serviceAccount" -}}
+{{- if (.Values.serviceAccount).create -}}
+{{ .Values.serviceAccount.name | default (include "zookeeper.fullname" .) }}
+{{- else -}}
+{{ (.Values.serviceAccount).name | default "" }}
+{{- end -}}
+{{- end -}}
+
+{{- define "zookeeper.adminSecret" -}}
+{{- .Values.auth.existingSecret | default (printf "%s-admin" (include "zookeeper.fullname" .)) -}}
 {{- end -}}
 
 {{- define "zookeeper.tlsSecret" -}}
@@ -39,44 +90,26 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- if or .Values.tls.client.enabled .Values.tls.quorum.enabled -}}true{{- end -}}
 {{- end -}}
 
-{{- define "zookeeper.zooCfg" -}}
-dataDir=/var/lib/zookeeper/data
-dataLogDir=/var/lib/zookeeper/log
-tickTime={{ .Values.tickTime }}
-initLimit={{ .Values.initLimit }}
-syncLimit={{ .Values.syncLimit }}
-maxClientCnxns={{ .Values.maxClientCnxns }}
-minSessionTimeout={{ .Values.minSessionTimeout }}
-maxSessionTimeout={{ .Values.maxSessionTimeout }}
-autopurge.snapRetainCount={{ .Values.autopurge.snapRetainCount }}
-autopurge.purgeInterval={{ .Values.autopurge.purgeInterval }}
-4lw.commands.whitelist={{ .Values.fourlwCommandsWhitelist }}
-standaloneEnabled=false
-reconfigEnabled=true
-quorumListenOnAllIPs=true
-zabra.emptyNeedsAllVoters=true
-zabra.healthPort={{ .Values.containerPorts.metrics }}
-zabra.logLevel={{ .Values.logLevel }}
-{{- if .Values.tls.client.enabled }}
-secureClientPort={{ .Values.containerPorts.tls }}
-client.certReload=true
-ssl.keyStore.location=/etc/zookeeper/tls/tls-combined.pem
-ssl.keyStore.type=PEM
-ssl.trustStore.location=/etc/zookeeper/tls/ca.crt
-ssl.trustStore.type=PEM
-ssl.clientHostnameVerification=false
+{{- define "zookeeper.layout" -}}
+{{ .Values.persistence.layout | default "zabra" }}
+{{- end -}}
+
+{{- define "zookeeper.backupClaim" -}}
+{{ (.Values.backup).existingClaim | default (printf "%s-backup" (include "zookeeper.fullname" .)) }}
+{{- end -}}
+
+{{- /* The spec of a claim. Takes root, size, and optionally storageClass and selector. */ -}}
+{{- define "zookeeper.claimSpec" -}}
+{{- $values := .root.Values -}}
+{{- $class := coalesce .storageClass ($values.global).storageClass $values.persistence.storageClass ($values.global).defaultStorageClass -}}
+accessModes: {{- toYaml $values.persistence.accessModes | nindent 0 }}
+{{- with $class }}
+storageClassName: {{ eq . "-" | ternary "" . | quote }}
 {{- end }}
-{{- if .Values.tls.quorum.enabled }}
-sslQuorum=true
-sslQuorumReloadCertFiles=true
-ssl.quorum.keyStore.location=/etc/zookeeper/tls/tls-combined.pem
-ssl.quorum.keyStore.type=PEM
-ssl.quorum.trustStore.location=/etc/zookeeper/tls/ca.crt
-ssl.quorum.trustStore.type=PEM
-ssl.quorum.hostnameVerification=true
-ssl.quorum.clientHostnameVerification=false
-{{- end }}
-{{- with .Values.extraConfig }}
-{{ . }}
+resources:
+  requests:
+    storage: {{ .size }}
+{{- with .selector }}
+selector: {{- toYaml . | nindent 2 }}
 {{- end }}
 {{- end -}}

@@ -3,19 +3,19 @@
 {{- $domain := printf "%s.svc.%s" .Release.Namespace .Values.clusterDomain }}
 apiVersion: cert-manager.io/v1
 kind: Certificate
-metadata:
-  name: {{ $name }}
-  labels:
-    {{- include "zookeeper.labels" . | nindent 4 }}
+metadata: {{- include "zookeeper.metadata" (dict "root" .) | nindent 2 }}
 spec:
   secretName: {{ include "zookeeper.tlsSecret" . }}
-  commonName: {{ $name }}
+  commonName: {{ quote $name }}
   dnsNames:
   - {{ printf "*.%s-headless.%s" $name $domain | quote }}
-  - {{ $name }}
+  - {{ quote $name }}
   - {{ $name }}.{{ .Release.Namespace }}
   - {{ $name }}.{{ .Release.Namespace }}.svc
   - {{ $name }}.{{ $domain }}
+  {{- range .Values.tls.certManager.dnsNames }}
+  - {{ quote . }}
+  {{- end }}
   usages:
   - server auth
   - client auth

@@ -1,12 +1,13 @@
 {{- if .Values.pdb.create }}
 apiVersion: policy/v1
 kind: PodDisruptionBudget
-metadata:
-  name: {{ include "zookeeper.fullname" . }}
-  labels:
-    {{- include "zookeeper.labels" . | nindent 4 }}
+metadata: {{- include "zookeeper.metadata" (dict "root" .) | nindent 2 }}
 spec:
-  maxUnavailable: {{ .Values.pdb.maxUnavailable }}
+  {{- with .Values.pdb.minAvailable }}
+  minAvailable: {{ . }}
+  {{- else }}
+  maxUnavailable: {{ .Values.pdb.maxUnavailable | toString | default 1 }}
+  {{- end }}
   selector:
     matchLabels:
       {{- include "zookeeper.selector" . | nindent 6 }}

@@ -1,10 +1,7 @@
 {{- if .Values.networkPolicy.enabled }}
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
-metadata:
-  name: {{ include "zookeeper.fullname" . }}
-  labels:
-    {{- include "zookeeper.labels" . | nindent 4 }}
+metadata: {{- include "zookeeper.metadata" (dict "root" .) | nindent 2 }}
 spec:
   podSelector:
     matchLabels:
@@ -13,19 +10,42 @@ spec:
   - Ingress
   - Egress
   ingress:
-  - from:
-    - namespaceSelector: {}
-    ports:
-    - port: {{ ternary "client-tls" "client" .Values.tls.client.enabled }}
-    - port: metrics
-  - from:
+  - ports:
+    - port: {{ include "zookeeper.clientPortName" . }}
+    {{- if eq (toString .Values.networkPolicy.allowExternal) "false" }}
+    from:
     - podSelector:
         matchLabels:
-          {{- include "zookeeper.selector" . | nindent 10 }}
-    ports:
+          {{- include "zookeeper.release" . | nindent 10 }}
+    - podSelector:
+        matchLabels:
+          {{ include "zookeeper.fullname" . }}-client: 'true'
+    {{- else if not (or (.Values.externalAccess).enabled (eq (include "zookeeper.layout" .) "bitnami")) }}
+    from:
+    - namespaceSelector: {}
+    {{- end }}
+  - ports:
+    - port: metrics
+    from:
+    - namespaceSelector: {}
+  {{- /* A backup follows the ensemble like a member. */}}
+  - ports:
     - port: follower
     - port: election
+    from:
+    - podSelector:
+        matchLabels:
+          {{- include "zookeeper.release" . | nindent 10 }}
+  {{- with .Values.networkPolicy.extraIngress }}
+  {{- toYaml . | nindent 2 }}
+  {{- end }}
   egress:
+  {{- if .Values.networkPolicy.allowExternalEgress }}
+  - {}
+  {{- end }}
+  {{- with .Values.networkPolicy.extraEgress }}
+  {{- toYaml . | nindent 2 }}
+  {{- end }}
   - to:
     - podSelector:
         matchLabels:

@@ -1,13 +1,7 @@
 {{- if .Values.metrics.serviceMonitor.enabled }}
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
-metadata:
-  name: {{ include "zookeeper.fullname" . }}
-  labels:
-    {{- include "zookeeper.labels" . | nindent 4 }}
-    {{- with .Values.metrics.serviceMonitor.additionalLabels }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
+metadata: {{- include "zookeeper.metadata" (dict "root" . "labels" .Values.metrics.serviceMonitor.additionalLabels) | nindent 2 }}
 spec:
   selector:
     matchLabels:

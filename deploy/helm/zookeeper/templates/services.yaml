@@ -1,46 +1,52 @@
 {{- $name := include "zookeeper.fullname" . -}}
+{{- $kind := ternary "tls" "client" .Values.tls.client.enabled -}}
 apiVersion: v1
 kind: Service
-metadata:
-  name: {{ $name }}-headless
-  labels:
-    {{- include "zookeeper.labels" . | nindent 4 }}
+metadata: {{- include "zookeeper.metadata" (dict "root" . "suffix" "-headless") | nindent 2 }}
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
   ports:
-  - name: follower
-    port: {{ .Values.containerPorts.follower }}
-    targetPort: follower
-  - name: election
-    port: {{ .Values.containerPorts.election }}
-    targetPort: election
-  - name: metrics
-    port: {{ .Values.containerPorts.metrics }}
-    targetPort: metrics
+  {{- range list "follower" "election" "metrics" }}
+  - name: {{ . }}
+    port: {{ get $.Values.containerPorts . }}
+    targetPort: {{ . }}
+  {{- end }}
   selector:
     {{- include "zookeeper.selector" . | nindent 4 }}
+{{- $services := list (dict "values" .Values.service "nodePort" (get (.Values.service.nodePorts | default dict) $kind)) }}
+{{- if (.Values.externalAccess).enabled }}
+{{- $external := merge dict .Values.externalAccess (dict "type" "LoadBalancer") }}
+{{- if and $external.nodePorts (lt (len $external.nodePorts) (int .Values.replicaCount)) }}
+{{- fail "externalAccess.nodePorts needs one port for each pod" }}
+{{- end }}
+{{- range $index := until (int .Values.replicaCount) }}
+{{- $ordinal := add $index (include "zookeeper.firstOrdinal" $) }}
+{{- $service := dict "values" $external "suffix" (printf "-%d-external" $ordinal) "pod" (printf "%s-%d" $name $ordinal) }}
+{{- with $external.nodePorts }}{{ $_ := set $service "nodePort" (index . $index) }}{{ end }}
+{{- $services = append $services $service }}
+{{- end }}
+{{- end }}
+{{- range $services }}
 ---
 apiVersion: v1
 kind: Service
-metadata:
-  name: {{ $name }}
-  labels:
-    {{- include "zookeeper.labels" . | nindent 4 }}
-  {{- with .Values.service.annotations }}
-  annotations: {{- toYaml . | nindent 4 }}
-  {{- end }}
+metadata: {{- include "zookeeper.metadata" (dict "root" $ "suffix" .suffix "annotations" .values.annotations) | nindent 2 }}
 spec:
-  type: {{ .Values.service.type }}
-  ports:
-  {{- if .Values.tls.client.enabled }}
-  - name: client-tls
-    port: {{ .Values.service.ports.tls }}
-    targetPort: client-tls
-  {{- else }}
-  - name: client
-    port: {{ .Values.service.ports.client }}
-    targetPort: client
+  type: {{ .values.type }}
+  {{- if and .values.loadBalancerSourceRanges (eq .values.type "LoadBalancer") }}
+  loadBalancerSourceRanges: {{- toYaml .values.loadBalancerSourceRanges | nindent 2 }}
   {{- end }}
+  ports:
+  - name: {{ include "zookeeper.clientPortName" $ }}
+    port: {{ get $.Values.service.ports $kind }}
+    targetPort: {{ include "zookeeper.clientPortName" $ }}
+    {{- if and .nodePort (ne .values.type "ClusterIP") }}
+    nodePort: {{ int .nodePort }}
+    {{- end }}
   selector:
-    {{- include "zookeeper.selector" . | nindent 4 }}
+    {{- include "zookeeper.selector" $ | nindent 4 }}
+    {{- with .pod }}
+    statefulset.kubernetes.io/pod-name: {{ . }}
+    {{- end }}
+{{- end }}

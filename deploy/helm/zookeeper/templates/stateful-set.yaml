@@ -1,16 +1,26 @@
-{{- $name := include "zookeeper.fullname" . -}}
-{{- /* Values that were kept from an older chart do not have it. */ -}}
-{{- $first := (.Values.ordinals).start | default 0 -}}
+{{- include "zookeeper.checkValues" . }}
+{{- include "zookeeper.checkUpgrade" . }}
+{{- $name := include "zookeeper.fullname" . }}
+{{- $persistence := .Values.persistence }}
+{{- $log := $persistence.dataLogDir | default dict }}
+{{- $volumes := list (dict "name" "data" "path" "/var/lib/zookeeper" "values" $persistence) }}
+{{- with .Values.dataLogDir }}
+{{- $volumes = append $volumes (dict "name" "data-log" "path" . "values" $log) }}
+{{- end }}
+{{- $templated := list }}
+{{- range $volumes }}
+{{- if and $persistence.enabled (not .values.existingClaim) }}{{ $templated = append $templated . }}{{ end }}
+{{- end }}
+{{- $flags := .Values.jvmFlags | default "" }}
+{{- with .Values.heapSize }}{{ $flags = printf "-Xmx%dm %s" (int64 .) $flags | trim }}{{ end }}
+{{- $notes := dict "zabra/replicas" (toString (int .Values.replicaCount)) "zabra/layout" (include "zookeeper.layout" .) -}}
 apiVersion: apps/v1
 kind: StatefulSet
-metadata:
-  name: {{ $name }}
-  labels:
-    {{- include "zookeeper.labels" . | nindent 4 }}
+metadata: {{- include "zookeeper.metadata" (dict "root" . "annotations" $notes) | nindent 2 }}
 spec:
   serviceName: {{ $name }}-headless
-  replicas: {{ .Values.replicaCount }}
-  {{- with $first }}
+  replicas: {{ int .Values.replicaCount }}
+  {{- with include "zookeeper.firstOrdinal" . | int }}
   ordinals:
     start: {{ . }}
   {{- end }}
@@ -25,36 +35,22 @@ spec:
       {{- include "zookeeper.selector" . | nindent 6 }}
   template:
     metadata:
-      labels:
-        {{- include "zookeeper.labels" . | nindent 8 }}
-        {{- with .Values.podLabels }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
+      labels: {{- include "zookeeper.labels" (dict "root" . "labels" .Values.podLabels) | nindent 8 }}
       annotations:
-        checksum/configuration: {{ include "zookeeper.zooCfg" . | sha256sum }}
+        checksum/configuration: {{ include "zookeeper.zooCfg" . | sha256sum | quote }}
+        {{- with include "zookeeper.logins" . | fromYaml }}
+        checksum/logins: {{ toYaml . | sha256sum | quote }}
+        {{- end }}
         {{- with .Values.podAnnotations }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
     spec:
-      automountServiceAccountToken: false
-      enableServiceLinks: false
-      terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds }}
-      {{- with .Values.priorityClassName }}
-      priorityClassName: {{ . }}
+      {{- with include "zookeeper.serviceAccount" . }}
+      serviceAccountName: {{ quote . }}
       {{- end }}
-      {{- with .Values.image.pullSecrets }}
-      imagePullSecrets:
-      {{- range . }}
-      - name: {{ . }}
-      {{- end }}
-      {{- end }}
-      securityContext: {{- toYaml .Values.podSecurityContext | nindent 8 }}
-      {{- with .Values.nodeSelector }}
-      nodeSelector: {{- toYaml . | nindent 8 }}
-      {{- end }}
-      {{- with .Values.tolerations }}
-      tolerations: {{- toYaml . | nindent 6 }}
-      {{- end }}
+      automountServiceAccountToken: {{ .Values.automountServiceAccountToken | default false }}
+      terminationGracePeriodSeconds: {{ int64 .Values.terminationGracePeriodSeconds }}
+      {{- include "zookeeper.podSpec" . | nindent 6 }}
       topologySpreadConstraints:
       {{- if .Values.topologySpreadConstraints }}
       {{- toYaml .Values.topologySpreadConstraints | nindent 6 }}
@@ -79,108 +75,86 @@ spec:
                 matchLabels:
                   {{- include "zookeeper.selector" . | nindent 18 }}
       {{- end }}
+      {{- with .Values.initContainers }}
+      initContainers: {{- tpl (toYaml .) $ | nindent 6 }}
+      {{- end }}
       containers:
       - name: zookeeper
-        image: {{ include "zookeeper.image" . }}
-        imagePullPolicy: {{ .Values.image.pullPolicy }}
+        {{- include "zookeeper.container" . | nindent 8 }}
         command:
         - zabra
         - k8s
         - start
         args:
-        - --members={{ .Values.initialMembers }}
-        - --client-port={{ ternary 0 (int .Values.containerPorts.client) .Values.tls.client.enabled }}
-        - --quorum-port={{ .Values.containerPorts.follower }}
-        - --election-port={{ .Values.containerPorts.election }}
-        env:
-        - name: SERVER_JVMFLAGS
-          value: -Xmx{{ .Values.heapSize }}m
-        - name: ZK_CLI_COMPAT
-          value: ''
-        - name: ZABRA_FIRST_ORDINAL
-          value: {{ $first | quote }}
-        {{- with .Values.extraEnvVars }}
-        {{- toYaml . | nindent 8 }}
+        - --members-file=/etc/zookeeper/config/members
+        {{- include "zookeeper.portArguments" . | nindent 8 }}
+        env: {{- include "zookeeper.env" (dict "root" . "own" (dict "SERVER_JVMFLAGS" $flags) "extra" .Values.extraEnvVars) | nindent 8 }}
+        {{- if or .Values.extraEnvVarsCM .Values.extraEnvVarsSecret }}
+        envFrom:
+        {{- with .Values.extraEnvVarsCM }}
+        - configMapRef:
+            name: {{ tpl . $ | quote }}
+        {{- end }}
+        {{- with .Values.extraEnvVarsSecret }}
+        - secretRef:
+            name: {{ tpl . $ | quote }}
+        {{- end }}
         {{- end }}
         ports:
-        {{- if .Values.tls.client.enabled }}
-        - name: client-tls
-          containerPort: {{ .Values.containerPorts.tls }}
-        {{- else }}
-        - name: client
-          containerPort: {{ .Values.containerPorts.client }}
-        {{- end }}
+        - name: {{ include "zookeeper.clientPortName" . }}
+          containerPort: {{ include "zookeeper.clientPort" . }}
         - name: follower
           containerPort: {{ .Values.containerPorts.follower }}
         - name: election
           containerPort: {{ .Values.containerPorts.election }}
         - name: metrics
           containerPort: {{ .Values.containerPorts.metrics }}
-        startupProbe:
-          httpGet:
-            path: /started
-            port: metrics
-          {{- toYaml .Values.startupProbe | nindent 10 }}
-        readinessProbe:
-          httpGet:
-            path: /ready
-            port: metrics
-          {{- toYaml .Values.readinessProbe | nindent 10 }}
-        livenessProbe:
-          httpGet:
-            path: /live
-            port: metrics
-          {{- toYaml .Values.livenessProbe | nindent 10 }}
+        {{- range $probe, $path := dict "startupProbe" "/started" "readinessProbe" "/ready" "livenessProbe" "/live" }}
+        {{- $settings := get $.Values $probe | default dict }}
+        {{- if ne (toString $settings.enabled) "false" }}
+        {{- $request := dict "httpGet" (dict "path" $path "port" "metrics") }}
+        {{ $probe }}: {{- omit $settings "enabled" "probeCommandTimeout" | merge $request | toYaml | nindent 10 }}
+        {{- end }}
+        {{- end }}
         resources: {{- toYaml .Values.resources | nindent 10 }}
-        securityContext: {{- toYaml .Values.containerSecurityContext | nindent 10 }}
         volumeMounts:
-        - name: data
-          mountPath: /var/lib/zookeeper
-        - name: config
-          mountPath: /etc/zookeeper/config
-          readOnly: true
-        {{- if .Values.auth.existingSecret }}
-        - name: admin
-          mountPath: /etc/zookeeper/admin
-          readOnly: true
+        {{- range $volumes }}
+        - name: {{ .name }}
+          mountPath: {{ .path }}
         {{- end }}
-        {{- if include "zookeeper.usesTls" . }}
-        - name: tls
-          mountPath: /etc/zookeeper/tls
-          readOnly: true
+        {{- include "zookeeper.mounts" . | nindent 8 }}
+        {{- with .Values.extraVolumeMounts }}
+        {{- tpl (toYaml .) $ | nindent 8 }}
         {{- end }}
-        - name: tmp
-          mountPath: /tmp
+      {{- with .Values.sidecars }}
+      {{- tpl (toYaml .) $ | nindent 6 }}
+      {{- end }}
       volumes:
-      - name: config
-        configMap:
-          name: {{ $name }}
-      {{- with .Values.auth.existingSecret }}
-      - name: admin
-        secret:
-          secretName: {{ . }}
-      {{- end }}
-      {{- if include "zookeeper.usesTls" . }}
-      - name: tls
-        secret:
-          secretName: {{ include "zookeeper.tlsSecret" . }}
-      {{- end }}
-      - name: tmp
+      {{- include "zookeeper.volumes" (dict "root" .) | nindent 6 }}
+      {{- range $volumes }}
+      {{- if not $persistence.enabled }}
+      - name: {{ .name }}
         emptyDir: {}
-      {{- if not .Values.persistence.enabled }}
-      - name: data
-        emptyDir: {}
+      {{- else if .values.existingClaim }}
+      - name: {{ .name }}
+        persistentVolumeClaim:
+          claimName: {{ tpl .values.existingClaim $ | quote }}
       {{- end }}
-  {{- if .Values.persistence.enabled }}
+      {{- end }}
+      {{- with .Values.extraVolumes }}
+      {{- tpl (toYaml .) $ | nindent 6 }}
+      {{- end }}
+  {{- with $templated }}
   volumeClaimTemplates:
+  {{- range . }}
   - metadata:
-      name: data
-    spec:
-      accessModes: {{- toYaml .Values.persistence.accessModes | nindent 6 }}
-      {{- with .Values.persistence.storageClass }}
-      storageClassName: {{ . | quote }}
+      name: {{ .name }}
+      {{- with $persistence.labels }}
+      labels: {{- toYaml . | nindent 8 }}
       {{- end }}
-      resources:
-        requests:
-          storage: {{ .Values.persistence.size }}
+      {{- with $persistence.annotations }}
+      annotations: {{- toYaml . | nindent 8 }}
+      {{- end }}
+    spec: {{- include "zookeeper.claimSpec" (dict "root" $ "size" (.values.size | default $persistence.size) "selector" .values.selector) | nindent 6 }}
+  {{- end }}
   {{- end }}

@@ -1,0 +1,85 @@
+{{- /* What the chart refuses. values.schema.json checks the types. */ -}}
+
+{{- /* Takes path, values and known. Empty and false values ask for nothing. */ -}}
+{{- define "zookeeper.refuseUnknown" -}}
+{{- range $key, $value := .values | default dict -}}
+{{- if and $value (not (has $key (splitList " " $.known))) -}}
+{{- fail (printf "%s.%s is not implemented by this chart, and may be meant to protect your data. Remove it; see docs/kubernetes-migration.md" $.path $key) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{- define "zookeeper.checkValues" -}}
+{{- $values := .Values -}}
+{{- $users := "enabled serverUsers serverPasswords existingSecret" -}}
+{{- range list
+  (list "auth" $values.auth "existingSecret client quorum")
+  (list "auth.client" $values.auth.client (print $users " required clientUser clientPassword"))
+  (list "auth.quorum" $values.auth.quorum (print $users " learnerUser learnerPassword"))
+  (list "tls" $values.tls "client quorum existingSecret certManager resources resourcesPreset")
+  (list "tls.client" $values.tls.client "enabled auth keystorePath truststorePath")
+  (list "tls.quorum" $values.tls.quorum "enabled auth keystorePath truststorePath")
+  (list "networkPolicy" $values.networkPolicy "enabled allowExternal allowExternalEgress extraIngress extraEgress") -}}
+{{- include "zookeeper.refuseUnknown" (dict "path" (index . 0) "values" (index . 1) "known" (index . 2)) -}}
+{{- end -}}
+{{- range $key, $value := dict
+  "configuration" $values.configuration
+  "existingConfigmap" $values.existingConfigmap
+  "zooServers" $values.zooServers
+  "namespaceOverride" $values.namespaceOverride
+  "minServerId" (ne (int ($values.minServerId | default 1)) 1)
+  "service.headless.servicenameOverride" ($values.service.headless).servicenameOverride
+  "service.disableBaseClientPort" (and $values.service.disableBaseClientPort (not $values.tls.client.enabled)) -}}
+{{- if $value }}{{ fail (printf "%s is not implemented by this chart; see docs/kubernetes-migration.md" $key) }}{{ end -}}
+{{- end -}}
+{{- if regexMatch "^bitnami(legacy)?/zookeeper$" $values.image.repository -}}
+{{- fail "image.repository names Bitnami's image, which this chart cannot run. Name Zabra's, and do not use --reuse-values for this upgrade" -}}
+{{- end -}}
+{{- if and (gt (int $values.replicaCount) 1) (or $values.persistence.existingClaim ($values.persistence.dataLogDir).existingClaim) -}}
+{{- fail "Servers cannot share an existingClaim. Set replicaCount to 1" -}}
+{{- end -}}
+{{- end -}}
+
+{{- /* Bitnami's servers do not reconfigure, so two member lists could each find a majority. */ -}}
+{{- define "zookeeper.checkUpgrade" -}}
+{{- with include "zookeeper.liveSet" . | fromYaml -}}
+{{- $variables := include "zookeeper.liveVariables" $ | fromYaml -}}
+{{- $isTheirs := hasKey $variables "ZOO_SERVERS" -}}
+{{- $layout := get (.metadata.annotations | default dict) "zabra/layout" | default (ternary "bitnami" "zabra" $isTheirs) -}}
+{{- if ne $layout (include "zookeeper.layout" $) -}}
+{{- fail (printf "The volumes of this release need persistence.layout=%s. A release that began with Bitnami's chart needs -f values-bitnami.yaml in every upgrade" $layout) -}}
+{{- end -}}
+{{- $isRolling := and (eq $layout "bitnami") (ne (toString .status.currentRevision) (toString .status.updateRevision)) -}}
+{{- $size := int $.Values.replicaCount -}}
+{{- if and (or $isTheirs $isRolling) $size (int .spec.replicas) (ne $size (int .spec.replicas)) -}}
+{{- fail (printf "Keep replicaCount at %d until all pods have been replaced, and scale afterwards" (int .spec.replicas)) -}}
+{{- end -}}
+{{- range $variable, $value := dict "ZOO_ENABLE_AUTH" "auth.client" "ZOO_ENABLE_QUORUM_AUTH" "auth.quorum" "ZOO_TLS_CLIENT_ENABLE" "tls.client" "ZOO_TLS_QUORUM_ENABLE" "tls.quorum" -}}
+{{- $parts := splitList "." $value -}}
+{{- $isOn := (get (get $.Values (first $parts)) (last $parts) | default dict).enabled -}}
+{{- if and $isTheirs (has (get $variables $variable) (list "yes" "true")) (not $isOn) -}}
+{{- fail (printf "The running servers have %s.enabled, and these values do not. Add your own values with -f" $value) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{- /* The top-level values that are set and have no effect, with commas. */ -}}
+{{- define "zookeeper.ignoredValues" -}}
+{{- $known := regexSplit "\\s+" `
+  enabled global nameOverride fullnameOverride clusterDomain commonLabels commonAnnotations image
+  replicaCount initialMembers scaling ordinals tickTime initLimit syncLimit maxClientCnxns
+  minSessionTimeout maxSessionTimeout snapCount preAllocSize heapSize jvmFlags
+  fourlwCommandsWhitelist logLevel autopurge extraConfig auth containerPorts podManagementPolicy
+  updateStrategy terminationGracePeriodSeconds resources podLabels podAnnotations nodeSelector
+  tolerations affinity topologySpreadConstraints priorityClassName extraEnvVars extraEnvVarsCM
+  extraEnvVarsSecret extraVolumes extraVolumeMounts initContainers sidecars serviceAccount
+  automountServiceAccountToken jobs startupProbe readinessProbe livenessProbe podSecurityContext
+  containerSecurityContext service externalAccess persistence dataLogDir
+  persistentVolumeClaimRetentionPolicy backup restore pdb tls networkPolicy metrics` -1 -}}
+{{- $found := list -}}
+{{- range $key, $value := .Values -}}
+{{- if and $value (not (has $key $known)) }}{{ $found = append $found $key }}{{ end -}}
+{{- end -}}
+{{- join ", " $found -}}
+{{- end -}}

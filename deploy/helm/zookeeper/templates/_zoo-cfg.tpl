@@ -1,0 +1,56 @@
+{{- define "zookeeper.zooCfg" -}}
+dataDir=/var/lib/zookeeper/data
+{{- if .Values.dataLogDir }}
+dataLogDir={{ .Values.dataLogDir }}
+{{- else if ne (include "zookeeper.layout" .) "bitnami" }}
+dataLogDir=/var/lib/zookeeper/log
+{{- end }}
+tickTime={{ int64 .Values.tickTime }}
+initLimit={{ int64 .Values.initLimit }}
+syncLimit={{ int64 .Values.syncLimit }}
+maxClientCnxns={{ int64 .Values.maxClientCnxns }}
+minSessionTimeout={{ int64 .Values.minSessionTimeout }}
+maxSessionTimeout={{ int64 .Values.maxSessionTimeout }}
+autopurge.snapRetainCount={{ int64 .Values.autopurge.snapRetainCount }}
+autopurge.purgeInterval={{ int64 .Values.autopurge.purgeInterval }}
+4lw.commands.whitelist={{ .Values.fourlwCommandsWhitelist }}
+standaloneEnabled=false
+reconfigEnabled=true
+quorumListenOnAllIPs=true
+zabra.emptyNeedsAllVoters=true
+zabra.healthPort={{ .Values.containerPorts.metrics }}
+zabra.logLevel={{ lower .Values.logLevel }}
+{{- range $key := list "snapCount" "preAllocSize" }}
+{{- with get $.Values $key }}
+{{ $key }}={{ int64 . }}
+{{- end }}
+{{- end }}
+{{- if (.Values.auth.quorum).enabled }}
+quorum.auth.enableSasl=true
+quorum.auth.learnerRequireSasl=true
+quorum.auth.serverRequireSasl=true
+{{- end }}
+{{- if .Values.tls.client.enabled }}
+secureClientPort={{ .Values.containerPorts.tls }}
+client.certReload=true
+ssl.keyStore.location=/etc/zookeeper/tls/tls-combined.pem
+ssl.keyStore.type=PEM
+ssl.trustStore.location=/etc/zookeeper/tls/ca.crt
+ssl.trustStore.type=PEM
+ssl.clientHostnameVerification=false
+ssl.clientAuth={{ .Values.tls.client.auth | default "need" }}
+{{- end }}
+{{- if .Values.tls.quorum.enabled }}
+sslQuorum=true
+sslQuorumReloadCertFiles=true
+ssl.quorum.keyStore.location=/etc/zookeeper/tls/tls-combined.pem
+ssl.quorum.keyStore.type=PEM
+ssl.quorum.trustStore.location=/etc/zookeeper/tls/ca.crt
+ssl.quorum.trustStore.type=PEM
+ssl.quorum.hostnameVerification=true
+ssl.quorum.clientHostnameVerification=false
+{{- end }}
+{{- with .Values.extraConfig }}
+{{ . }}
+{{- end }}
+{{- end -}}

@@ -1,0 +1,31 @@
+{{- if (.Values.backup).enabled }}
+{{- $backup := .Values.backup }}
+{{- $claim := include "zookeeper.backupClaim" . }}
+{{- if not $backup.existingClaim }}
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: {{- include "zookeeper.metadata" (dict "root" . "name" $claim "component" "backup" "annotations" (dict "helm.sh/resource-policy" "keep")) | nindent 2 }}
+spec: {{- include "zookeeper.claimSpec" (dict "root" . "size" ($backup.size | default "20Gi") "storageClass" $backup.storageClass) | nindent 2 }}
+---
+{{- end }}
+{{- $args := list
+  (print "--server=" (include "zookeeper.connectString" .))
+  "--to=/backup"
+  (printf "--keep=%d" (hasKey $backup "keep" | ternary $backup.keep 14 | int))
+  (print "--timeout=" ($backup.timeout | default "30m"))
+  "--config=/etc/zookeeper/config" }}
+{{- $name := printf "%s-backup" (include "zookeeper.fullname" . | trunc 45 | trimSuffix "-") }}
+apiVersion: batch/v1
+kind: CronJob
+metadata: {{- include "zookeeper.metadata" (dict "root" . "name" $name "component" "backup") | nindent 2 }}
+spec:
+  schedule: {{ $backup.schedule | default "17 2 * * *" | quote }}
+  suspend: {{ eq (int .Values.replicaCount) 0 }}
+  concurrencyPolicy: Forbid
+  successfulJobsHistoryLimit: 1
+  failedJobsHistoryLimit: 3
+  jobTemplate:
+    spec:
+      backoffLimit: 2
+      template: {{- include "zookeeper.jobPod" (dict "root" . "component" "backup" "resources" .Values.resources "claims" (dict "/backup" $claim) "command" (list "zabra" "k8s" "backup") "args" $args) | nindent 8 }}
+{{- end }}

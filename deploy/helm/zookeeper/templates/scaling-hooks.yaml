@@ -1,0 +1,52 @@
+{{- /* Votes are removed before pods, and added after them (ADR 38). */ -}}
+{{- $size := int .Values.replicaCount }}
+{{- if and $size (ne (toString (.Values.scaling).enabled) "false") }}
+{{- $name := include "zookeeper.fullname" . }}
+{{- $live := include "zookeeper.liveSet" . | fromYaml }}
+{{- $before := list "pre-rollback" }}
+{{- $after := list "post-rollback" }}
+{{- /* A ConfigMap exists from the start of a change until it has succeeded. */}}
+{{- $isUnfinished := lookup "v1" "ConfigMap" .Release.Namespace (print $name "-scaling") }}
+{{- $asked := get (($live.metadata).annotations | default dict) "zabra/replicas" | default $size }}
+{{- if or (not $live) $isUnfinished (ne $size (int $asked)) (ne $size (int ($live.spec).replicas)) }}
+{{- $before = append $before "pre-upgrade" }}
+{{- $after = append $after "post-upgrade" }}
+{{- end }}
+{{- $claim := printf "data-%s-%s" $name (include "zookeeper.firstOrdinal" .) }}
+{{- if or (lt (int (.Values.initialMembers | default $size)) $size) (lookup "v1" "PersistentVolumeClaim" .Release.Namespace $claim) }}
+{{- $after = append $after "post-install" }}
+{{- end }}
+{{- $args := concat (include "zookeeper.portArguments" . | fromYamlArray) (list
+  (printf "--replicas=%d" $size)
+  (print "--set=" $name)
+  (print "--domain=" (include "zookeeper.domain" .))
+  (print "--secure-port=" .Values.containerPorts.tls)
+  (print "--timeout=" ((.Values.scaling).timeout | default "4m"))) }}
+{{- /* With one name, the first job ends one that an interrupted upgrade has left running. Tools that
+render without a cluster need two names. */}}
+{{- range list
+  (dict "suffix" (empty $live | ternary "-shrink" "-scale") "events" $before "args" (append $args "--shrink-only"))
+  (dict "suffix" "-scale" "events" $after "args" $args) }}
+{{- $notes := dict "helm.sh/hook" (join "," .events) "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" "helm.sh/hook-output-log-policy" "hook-failed" }}
+---
+apiVersion: batch/v1
+kind: Job
+metadata: {{- include "zookeeper.metadata" (dict "root" $ "suffix" .suffix "component" "scale" "annotations" $notes) | nindent 2 }}
+spec:
+  backoffLimit: 0
+  ttlSecondsAfterFinished: 3600
+  template: {{- include "zookeeper.jobPod" (dict "root" $ "component" "scale" "optional" true "command" (list "zabra" "k8s" "scale") "args" .args) | nindent 4 }}
+{{- end }}
+{{- if $live }}
+{{- $markers := list (dict "helm.sh/hook" (join "," $after) "helm.sh/hook-weight" "1" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded") }}
+{{- if not $isUnfinished }}
+{{- $markers = append $markers (dict "helm.sh/hook" (join "," $before) "helm.sh/hook-weight" "-1") }}
+{{- end }}
+{{- range $markers }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata: {{- include "zookeeper.metadata" (dict "root" $ "suffix" "-scaling" "component" "scale" "annotations" .) | nindent 2 }}
+{{- end }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,47 @@
+{{- if not .Values.auth.existingSecret }}
+{{- $name := include "zookeeper.adminSecret" . }}
+apiVersion: v1
+kind: Secret
+metadata: {{- include "zookeeper.metadata" (dict "root" . "name" $name) | nindent 2 }}
+data:
+  password: {{ ((lookup "v1" "Secret" .Release.Namespace $name).data).password | default (randAlphaNum 32 | b64enc) | quote }}
+{{- end }}
+{{- range $kind, $login := include "zookeeper.logins" . | fromYaml }}
+{{- if not (has $login.user $login.users) }}
+{{- fail (printf "auth.%s.serverUsers does not list the user %q" $kind $login.user) }}
+{{- end }}
+{{- if not $login.isExisting }}
+{{- if regexMatch "[,;\\s\"\\\\]|\\$\\{" (print $login.password (join "" $login.passwords)) }}
+{{- fail (printf "The passwords of auth.%s cannot contain white space, commas, semicolons, quotes, backslashes or ${" $kind) }}
+{{- end }}
+{{- if and $login.passwords (ne (len $login.passwords) (len $login.users)) }}
+{{- fail (printf "auth.%s.serverPasswords needs one password for each of serverUsers" $kind) }}
+{{- end }}
+{{- /* The secret does not say whose passwords it has; the running pods do. */}}
+{{- $stored := regexSplit "[,;\\s]+" (get ((lookup "v1" "Secret" $.Release.Namespace $login.secret).data | default dict) $login.passwordsKey | b64dec) -1 | compact }}
+{{- $before := get (include "zookeeper.liveVariables" $ | fromYaml) (print $login.usersPrefix "_USERS") }}
+{{- $kept := dict }}
+{{- range $index, $user := regexSplit "[,;\\s]+" $before -1 | compact | default $login.users }}
+{{- if lt $index (len $stored) }}{{ $_ := set $kept $user (index $stored $index) }}{{ end }}
+{{- end }}
+{{- $passwords := list }}
+{{- $own := "" }}
+{{- range $index, $user := $login.users }}
+{{- $password := get $kept $user | default (randAlphaNum 32) }}
+{{- if and $login.password (eq $user $login.user) }}{{ $password = $login.password }}{{ end }}
+{{- if $login.passwords }}{{ $password = index $login.passwords $index }}{{ end }}
+{{- if eq $user $login.user }}{{ $own = $password }}{{ end }}
+{{- $passwords = append $passwords $password }}
+{{- end }}
+{{- if and $login.password (ne $own $login.password) }}
+{{- fail (printf "auth.%s gives the user %q two different passwords" $kind $login.user) }}
+{{- end }}
+---
+apiVersion: v1
+kind: Secret
+metadata: {{- include "zookeeper.metadata" (dict "root" $ "name" $login.secret) | nindent 2 }}
+data:
+  {{ $login.passwordKey }}: {{ b64enc $own | quote }}
+  {{ $login.passwordsKey }}: {{ join "," $passwords | b64enc | quote }}
+{{- end }}
+{{- end }}

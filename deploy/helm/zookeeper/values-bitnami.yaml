@@ -1,0 +1,23 @@
+# The defaults of Bitnami's chart where they differ from ours, to take over one of its releases.
+# Name this file before your own values, in this and every later upgrade.
+replicaCount: 1
+autopurge:
+  snapRetainCount: 10
+persistence:
+  layout: bitnami
+  size: 8Gi
+  dataLogDir:
+    size: 8Gi
+podSecurityContext:
+  runAsUser: 1001
+  runAsGroup: 1001
+  fsGroup: 1001
+containerPorts:
+  tls: 3181
+  metrics: 9141
+service:
+  ports:
+    tls: 3181
+networkPolicy:
+  enabled: true
+  allowExternalEgress: true
