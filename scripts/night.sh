@@ -23,7 +23,7 @@ differential 200,000 operations compared with Apache ZooKeeper (peers)
 kazoo-handlers the tests of kazoo again, over gevent and eventlet (peers)
 admission the recorded admission table against Apache 3.9.5 and 3.10.0 (peers)
 release the npm packages and the images for two architectures (root)
-kubernetes the tutorial and the production manifests on four nodes (root, Debian 12)'
+kubernetes the tutorial, the production manifests and the chart on four nodes (root, Debian 12)'
 FILE_MINUTES=600
 
 night_simulation() {
@@ -109,6 +109,7 @@ night_release() {
 }
 
 night_kubernetes() {
+  part 'image from source' bash test/image/from-source.sh
   part 'kubernetes' bash test/kubernetes/tier2/run.sh
 }
 

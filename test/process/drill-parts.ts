@@ -55,8 +55,12 @@ export class LastingClient {
     });
   }
 
-  static async open(connectString: string, name: string): Promise<LastingClient> {
-    const zk = await connect(connectString, { sessionTimeoutMs: SESSION_TIMEOUT_MS });
+  static async open(
+    connectString: string,
+    name: string,
+    options: Parameters<typeof connect>[1] = {},
+  ): Promise<LastingClient> {
+    const zk = await connect(connectString, { ...options, sessionTimeoutMs: SESSION_TIMEOUT_MS });
     return new LastingClient(zk, name);
   }
 

@@ -31,10 +31,17 @@ const RUN_AS_THEY_STAND: readonly (readonly [test: string, ...pages: string[]])[
 /** Tests that give the same commands with names and files of their own. */
 const RUN_ALIKE: Readonly<Record<string, readonly string[]>> = {
   'docs/image.md': ['test/image/lab.sh', 'test/image/release.sh'],
+  'docs/kubernetes-migration.md': [
+    'test/kubernetes/tier2/bitnami-part.ts',
+    'test/kubernetes/tier2/release.ts',
+  ],
   'docs/kerberos.md': ['test/interop/client-kerberos.test.ts'],
   'docs/kubernetes.md': [
     'test/kubernetes/tier2/production-part.ts',
+    'test/kubernetes/tier2/release.ts',
+    'test/kubernetes/tier2/scaling-part.ts',
     'test/interop/manifests.test.ts',
+    'test/image/from-source.sh',
   ],
 };
 

@@ -10,7 +10,7 @@ import { Transcript } from './transcript.ts';
 
 export const ADDRESS = '10.244.0.1';
 export const MANIFEST = 'deploy/kubernetes/tutorial/zookeeper.yaml';
-const REGISTRY = `${ADDRESS}:5000`;
+export const REGISTRY = `${ADDRESS}:5000`;
 const SECONDS_MAX = 60;
 
 export class Bed {
@@ -48,9 +48,9 @@ export class Bed {
     for (let number = 0; number < count; number++) {
       const path = join(this.lab, 'volumes', `${part}-${number}`);
       mkdirSync(path, { recursive: true });
-      this.write(`volumes/${number}.yaml`, volume(`${part}-${number}`, path));
+      this.write(`volumes/${part}/${number}.yaml`, volume(`${part}-${number}`, path));
     }
-    await this.said('kubectl apply --filename volumes');
+    await this.said(`kubectl apply --filename volumes/${part}`);
   }
 
   /** When no claim is left that needs them. */
@@ -59,11 +59,9 @@ export class Bed {
   }
 }
 
-/** A manifest with the two changes that this cluster asks for: its registry, its age. */
+/** A manifest with this cluster's registry. */
 export function forThisCluster(manifest: string): string {
-  return manifest
-    .replaceAll(/image: localhost\//g, `image: ${REGISTRY}/`)
-    .replace('apiVersion: policy/v1\n', 'apiVersion: policy/v1beta1\n');
+  return manifest.replaceAll(/image: localhost\//g, `image: ${REGISTRY}/`);
 }
 
 /** Any node may mount it: all are on one machine. */

@@ -1,7 +1,7 @@
 # A cluster of four nodes on this machine, for test/kubernetes/tier2: control plane, registry, name
 # service, and for each node a containerd and a kubelet with mounts of their own. All of it hangs on
-# one bridge that leads nowhere else. Sourced, after test/image/lab.sh, whose LAB is where
-# everything is kept; PROGRAMS is the folder of install.sh.
+# one bridge that leads nowhere else. Sourced after test/image/lab.sh, whose LAB is where
+# everything is kept. cluster_up expects its own network and mount namespaces.
 #
 # Every process is born in the control group GROUP, containers in those of their nodes; so what has
 # to be ended is known by its id, whatever became of its parent.
@@ -9,6 +9,7 @@
 BRIDGE=cni0
 ADDRESS=10.244.0.1
 REGISTRY=$ADDRESS:5000
+SERVICES=10.96.0.0/16
 NODES='1 2 3 4'
 CGROUPS=/sys/fs/cgroup
 GROUP=zabra-kubernetes
@@ -16,9 +17,9 @@ NODE_GROUP=zabra-node
 # Where nodes keep things, each below its own mounts.
 NODE_FOLDERS='/var/lib/kubelet /var/log/pods /var/log/containers /var/lib/cni /run/containerd
   /run/netns'
-# What a kubelet sets as it starts.
-KERNEL_SETTINGS='vm.overcommit_memory vm.panic_on_oom kernel.panic kernel.panic_on_oops
-  kernel.keys.root_maxkeys kernel.keys.root_maxbytes'
+# A kubelet sets these for the whole machine, unless it finds these values.
+KERNEL_SETTINGS='vm/overcommit_memory=1 vm/panic_on_oom=0 kernel/panic=10 kernel/panic_on_oops=1
+  kernel/keys/root_maxkeys=1000000 kernel/keys/root_maxbytes=25000000'
 
 cluster_check() {
   if [ "$(id -u)" -ne 0 ]; then
@@ -30,8 +31,8 @@ cluster_check() {
       'start Linux with systemd.unified_cgroup_hierarchy=0' >&2
     return 1
   fi
-  if ip link show "$BRIDGE" >/dev/null 2>&1; then
-    echo "Cannot start a cluster: a bridge $BRIDGE is there already" >&2
+  if [ -d $CGROUPS/pids/$GROUP ]; then
+    echo "Cannot start a cluster: another one uses $CGROUPS/pids/$GROUP" >&2
     return 1
   fi
 }
@@ -83,15 +84,32 @@ contexts:
     user: admin
 current-context: laboratory
 CONFIG
-  export KUBECONFIG=$LAB/kubeconfig PATH=$PROGRAMS/bin:$PATH
+  export KUBECONFIG=$LAB/kubeconfig KUBECACHEDIR=$LAB/kubectl HELM_CACHE_HOME=$LAB/helm
+}
+
+# Keeps what nodes write and set from reaching the machine.
+cluster_mounts() {
+  local folder setting file
+  for folder in /run /var/lib /var/log; do mount -t tmpfs tmpfs "$folder" || return 1; done
+  # shellcheck disable=SC2086
+  mkdir -p $NODE_FOLDERS "$LAB/kernel"
+  for setting in $KERNEL_SETTINGS; do
+    file=$(mktemp -p "$LAB/kernel")
+    echo "${setting#*=}" >"$file"
+    mount --bind "$file" "/proc/sys/${setting%=*}" || return 1
+  done
 }
 
 cluster_network() {
+  ip link set dev lo up
+  # Replies from a service's pod must pass the rules of kube-proxy, although they are bridged.
+  sysctl -q -w net.ipv4.ip_forward=1 net.bridge.bridge-nf-call-iptables=1 || return 1
   ip link add name "$BRIDGE" type bridge
   # Of its own: else it would take one of the pods', and change it as they come and go.
   ip link set dev "$BRIDGE" address 02:00:0a:f4:00:01
   ip address add "$ADDRESS/16" dev "$BRIDGE"
   ip link set dev "$BRIDGE" up
+  ip route add "$SERVICES" dev "$BRIDGE"
 }
 
 cluster_registry() {
@@ -107,37 +125,48 @@ CONFIG
   wait_for 20 bash -c "exec 3<>/dev/tcp/${REGISTRY/:/\/}"
 }
 
-# cluster_image IMAGE NAME: into the registry; and what holds a pod's name spaces, made from it.
-cluster_image() {
-  printf 'FROM %s\nUSER 0\nENTRYPOINT ["sleep", "infinity"]\n' "$1" >"$LAB/Containerfile.pause"
+# Pushes our images, and a sandbox image that is made from them.
+cluster_images() {
+  local release push='podman push --quiet --tls-verify=false'
+  release=$(node -p 'require("./packages/server/package.json").version')
+  printf 'FROM %s\nUSER 0\nENTRYPOINT ["sleep", "infinity"]\n' "$IMAGE" >"$LAB/Containerfile.pause"
   podman build --quiet --tag localhost/pause --file "$LAB/Containerfile.pause" "$LAB/keys" &&
-    podman push --quiet --tls-verify=false "$1" "docker://$REGISTRY/$2" &&
-    podman push --quiet --tls-verify=false localhost/pause "docker://$REGISTRY/pause:1"
+    $push "$IMAGE" "docker://$REGISTRY/zabra:$release" &&
+    $push "${IMAGE%:*}:bitnami" "docker://$REGISTRY/zabra:bitnami" &&
+    $push localhost/pause "docker://$REGISTRY/pause:1"
 }
 
-control_plane() {
+api_server() {
   local keys=$LAB/keys etcd=http://127.0.0.1:12379 peer=http://127.0.0.1:12380
   begin etcd etcd --name laboratory --data-dir "$LAB/etcd" --unsafe-no-fsync \
     --listen-client-urls $etcd --advertise-client-urls $etcd --listen-peer-urls $peer \
     --initial-advertise-peer-urls $peer --initial-cluster laboratory=$peer
   # Exec and logs go to nodes by their address: nobody resolves their names.
   begin apiserver kube-apiserver --etcd-servers=$etcd --bind-address=$ADDRESS \
-    --secure-port=16443 --advertise-address=$ADDRESS --service-cluster-ip-range=10.96.0.0/16 \
+    --secure-port=16443 --advertise-address=$ADDRESS --service-cluster-ip-range=$SERVICES \
     --client-ca-file="$keys/ca.crt" --tls-cert-file="$keys/apiserver.crt" \
     --tls-private-key-file="$keys/apiserver.key" --cert-dir="$LAB/apiserver" \
     --kubelet-client-certificate="$keys/admin.crt" --kubelet-client-key="$keys/admin.key" \
-    --kubelet-preferred-address-types=InternalIP --authorization-mode=AlwaysAllow \
+    --kubelet-preferred-address-types=InternalIP --authorization-mode=RBAC \
     --service-account-key-file="$keys/accounts.key" \
     --service-account-signing-key-file="$keys/accounts.key" \
     --service-account-issuer=https://kubernetes.default.svc \
-    --disable-admission-plugins=ServiceAccount,DefaultStorageClass
-  wait_for 60 kubectl get --raw /readyz || return 1
+    --disable-admission-plugins=DefaultStorageClass
+  wait_for 120 kubectl get --raw /readyz
+}
+
+controllers() {
+  local keys=$LAB/keys
   begin controller-manager kube-controller-manager --kubeconfig="$KUBECONFIG" \
     --service-account-private-key-file="$keys/accounts.key" --root-ca-file="$keys/ca.crt" \
-    --leader-elect=false --bind-address=127.0.0.1 --port=0 --secure-port=11257 \
+    --leader-elect=false --bind-address=127.0.0.1 --secure-port=11257 \
     --cert-dir="$LAB/controller-manager"
   begin scheduler kube-scheduler --kubeconfig="$KUBECONFIG" --leader-elect=false \
-    --bind-address=127.0.0.1 --port=0 --secure-port=11259 --cert-dir="$LAB/scheduler"
+    --bind-address=127.0.0.1 --secure-port=11259 --cert-dir="$LAB/scheduler"
+  # One for all nodes, which share a network. The limits of conntrack belong to the machine.
+  begin proxy kube-proxy --kubeconfig="$KUBECONFIG" --hostname-override=node-1 \
+    --proxy-mode=iptables --masquerade-all --oom-score-adj=0 --conntrack-max-per-core=0 \
+    --conntrack-tcp-timeout-established=0 --conntrack-tcp-timeout-close-wait=0
   begin names node test/dist/kubernetes/tier2/names.js "$LAB"
 }
 
@@ -154,13 +183,7 @@ node_groups() {
 }
 
 nodes() {
-  local node folder
-  for folder in $NODE_FOLDERS; do
-    if [ ! -d "$folder" ]; then
-      mkdir -p "$folder"
-      echo "$folder" >>"$LAB/made-folders"
-    fi
-  done
+  local node
   for node in $NODES; do
     mkdir -p "$LAB/node-$node"
     node_groups "$node"
@@ -176,16 +199,17 @@ nodes() {
   done
 }
 
-# cluster_up IMAGE NAME: all of it, and IMAGE in its registry.
-cluster_up() {
-  cluster_check || return 1
+# Only etcd and the API server.
+cluster_api_up() {
   mkdir $CGROUPS/pids/$GROUP || return 1
   # From here on there is something to end.
   CLUSTER_IS_UP=yes
-  # shellcheck disable=SC2086
-  sysctl $KERNEL_SETTINGS 2>/dev/null | tr -d ' ' >"$LAB/kernel-settings"
-  cluster_network && cluster_keys && cluster_registry && cluster_image "$1" "$2" >/dev/null &&
-    control_plane && nodes
+  cluster_network && cluster_keys && api_server
+}
+
+cluster_up() {
+  cluster_mounts && cluster_api_up && cluster_registry && cluster_images >/dev/null &&
+    controllers && nodes
 }
 
 # Ids of all that runs in the laboratory.
@@ -202,15 +226,9 @@ cluster_is_empty() {
 
 # Mounts end with the last process that sees them, addresses of pods with their name spaces.
 cluster_down() {
-  local setting folder
   if [ "${CLUSTER_IS_UP:-}" != yes ]; then return; fi
   wait_for 60 cluster_is_empty || echo "Cannot end these processes: $(cluster_processes)"
   find $CGROUPS/*/$GROUP $CGROUPS/*/$NODE_GROUP-* -depth -type d -exec rmdir {} + 2>/dev/null
-  ip link delete dev "$BRIDGE"
-  while read -r setting; do sysctl -q -w "$setting"; done <"$LAB/kernel-settings"
-  if [ -f "$LAB/made-folders" ]; then
-    while read -r folder; do rmdir "$folder" 2>/dev/null; done <"$LAB/made-folders"
-  fi
   if [ -n "$(find $CGROUPS -maxdepth 2 -name "$NODE_GROUP-*")" ]; then
     echo "Control groups of nodes are left below $CGROUPS"
   fi

@@ -32,11 +32,10 @@ writes this page.
 | run | ${date} UTC, commit ${commit} |
 | outcome | **${passed} passed, ${failed} failed** |
 | image | Zabra ${version}, built by \`deploy/image/build.sh\` |
-| Kubernetes | ${kubelet}, built from Debian's source package; four kubelets on one machine |
+| Kubernetes | ${kubelet} from conda-forge; four kubelets on one machine |
 | beside it | ${runtime.replace('://', ' ')}, ${etcd.replace(' Version:', '')} |
 | machine | ${system}, Linux ${kernel} |
 
-Two lines of the manifest are changed: \`image\`, as the tutorial says, and \`policy/v1beta1\` for
-the budget, since this Kubernetes is older than 1.21.
+Only \`image\` is changed in the manifest, as the tutorial says.
 `;
 }

@@ -17,9 +17,9 @@ const PER_SECOND = 20;
 /** Reads on their way at once. */
 const READS_MAX = 200;
 
-const [, , servers = ''] = process.argv;
-const writing = await LastingClient.open(servers, 'the writer');
-const living = await LastingClient.open(servers, 'the session');
+const [, , servers = '', security = '{}'] = process.argv;
+const writing = await LastingClient.open(servers, 'the writer', JSON.parse(security));
+const living = await LastingClient.open(servers, 'the session', JSON.parse(security));
 await writing.zk.create(ROOT);
 const ephemeral = new Ephemeral(living, '/living');
 await ephemeral.begin();

@@ -37,12 +37,27 @@ export class Load {
     });
   }
 
-  /** Resolves when both clients have their sessions. */
-  static async begin(lab: string, nameServer: string, servers: string): Promise<Load> {
+  /** Resolves when both clients have their sessions. `security` has their `tls` and `sasl`. */
+  static async begin(
+    lab: string,
+    nameServer: string,
+    servers: string,
+    security = {},
+  ): Promise<Load> {
     const resolver = join(lab, 'resolv.conf');
     writeFileSync(resolver, `nameserver ${nameServer}\n`);
     const mount = 'mount --bind "$0" "$(readlink -f /etc/resolv.conf)" && exec "$@"';
-    const args = ['--mount', 'bash', '-c', mount, resolver, process.execPath, PROGRAM, servers];
+    const args = [
+      '--mount',
+      'bash',
+      '-c',
+      mount,
+      resolver,
+      process.execPath,
+      PROGRAM,
+      servers,
+      JSON.stringify(security),
+    ];
     const load = new Load(spawn('unshare', args, { stdio: ['ignore', 'inherit', 'pipe', 'ipc'] }));
     await load.#answer();
     return load;

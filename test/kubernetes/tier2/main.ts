@@ -3,16 +3,19 @@
  *
  *   main.js LAB [PART...]
  *
- * Parts are tutorial, upstream, production; all of them without any. Writes the transcript to
- * transcript.md in LAB. Ends with "N passed, N failed".
+ * Runs all parts unless some are named. Writes the transcript to transcript.md in LAB.
+ * Ends with "N passed, N failed".
  */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import process from 'node:process';
 import { Bed } from './bed.ts';
+import { bitnamiPart } from './bitnami-part.ts';
 import { documentHead } from './document-head.ts';
+import { memoryPart } from './memory-part.ts';
 import { productionPart } from './production-part.ts';
+import { scalingPart } from './scaling-part.ts';
 import { tutorialPart } from './tutorial-part.ts';
 import { upstreamPart } from './upstream-part.ts';
 
@@ -20,6 +23,9 @@ const PARTS: Readonly<Record<string, (bed: Bed) => Promise<void>>> = {
   tutorial: tutorialPart,
   upstream: upstreamPart,
   production: productionPart,
+  scaling: scalingPart,
+  memory: memoryPart,
+  bitnami: bitnamiPart,
 };
 
 const [, , lab = '', ...asked] = process.argv;

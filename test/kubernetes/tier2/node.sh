@@ -24,6 +24,7 @@ cat >"$own/cni/10-bridge.conflist" <<CONFIG
   "plugins": [{
     "type": "bridge",
     "bridge": "$bridge",
+    "hairpinMode": true,
     "ipam": {
       "type": "host-local",
       "dataDir": "$lab/leases",
@@ -95,5 +96,5 @@ until [ -S "$own/containerd.sock" ]; do
   sleep 0.1
 done
 exec kubelet --kubeconfig="$lab/kubeconfig" --config="$own/kubelet.yaml" \
-  --hostname-override="node-$number" --node-ip="$address" --container-runtime=remote \
+  --hostname-override="node-$number" --node-ip="$address" \
   --container-runtime-endpoint="unix://$own/containerd.sock" --cert-dir="$own/certificates"

@@ -55,8 +55,8 @@ export class Pods {
   /** What has been read of the watch's output. */
   #read = 0;
 
-  constructor(shell: Shell, selector: string) {
-    const what = `kubectl get pods --watch --selector ${selector}`;
+  constructor(shell: Shell, selector: string, namespace = 'default') {
+    const what = `kubectl get pods --namespace ${namespace} --watch --selector ${selector}`;
     this.#watch = shell.start(`${what} --output json --output-watch-events`);
     this.#watch.onOutput(() => this.#parse());
   }

@@ -11,7 +11,7 @@ import { containerOf, Pods } from './pods.ts';
 import { beforeRoll, followRoll, ROLL_SECONDS_MAX } from './roll.ts';
 import type { Step } from './transcript.ts';
 
-const FILE = 'production/k8s-1.20.yaml';
+const FILE = 'production/production.yaml';
 const DOMAIN = 'zk-hs.default.svc.cluster.local';
 const THREE = ['zk-0', 'zk-1', 'zk-2'] as const;
 const SERVERS = THREE.map((name) => `${name}.${DOMAIN}:2181`).join(',');
@@ -33,7 +33,7 @@ export async function productionPart(bed: Bed): Promise<void> {
 }
 
 async function apply(bed: Bed, pods: Pods): Promise<void> {
-  bed.write(FILE, forThisCluster(readFileSync(`${GOLDEN}/k8s-1.20.yaml`, 'utf8')));
+  bed.write(FILE, forThisCluster(readFileSync(`${GOLDEN}/production.yaml`, 'utf8')));
   await bed.transcript.step('P01', 'make the objects', async (step) => {
     const secret = await step.command(
       'kubectl create secret generic zk-admin --from-literal=password="$(openssl rand -hex 16)"',
@@ -149,7 +149,5 @@ async function cleanUp(bed: Bed, pods: Pods): Promise<void> {
   });
 }
 
-const TEXT = `\`deploy/kubernetes/production\` with its component \`k8s-1.20\`, as kustomize
-renders it (the kubectl of this Kubernetes has an older kustomize, without components). Commands are
-those of [kubernetes.md](kubernetes.md). There is no kube-proxy, so clients name servers, not the
-service.`;
+const TEXT = `\`deploy/kubernetes/production\` as kustomize renders it, with the commands of
+[kubernetes.md](kubernetes.md).`;

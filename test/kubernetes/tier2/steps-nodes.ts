@@ -184,7 +184,11 @@ export async function cleanUp(tutorial: Tutorial): Promise<void> {
     await tutorial.command(step, `kubectl delete -f ${MANIFEST}`);
     await pods.until('no pods', 120, () => pods.now.size === 0);
     const { stdout } = await tutorial.command(step, 'kubectl delete pvc -l app=zk');
-    step.same('three claims are deleted', stdout.match(/ "datadir-zk-\d" deleted$/gm)?.length, 3);
+    step.same(
+      'three claims are deleted',
+      stdout.match(/ "datadir-zk-\d" deleted from default/gm)?.length,
+      3,
+    );
     const left = await step.command('kubectl get all,pvc,pdb -o name');
     step.same('nothing is left', left.stdout, 'service/kubernetes\n');
     step.same('all commands of the page have been given', page.notGiven, []);

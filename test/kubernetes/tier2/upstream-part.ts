@@ -73,5 +73,5 @@ async function cleanUp(bed: Bed, pods: Pods): Promise<void> {
 
 const TEXT = `What Kubernetes' page publishes today has \`app.kubernetes.io/name\` for a label, so
 its anti-affinity, which says \`app\`, keeps no pods apart, and its \`-l app=zk\` finds none. It
-comes up all the same. The image is replaced and the budget is \`policy/v1beta1\`, as above; nothing
+comes up all the same. The image is replaced, as above; nothing
 else is changed.`;

@@ -1,0 +1,79 @@
+#!/usr/bin/env bash
+# Checks the manifests and the chart against a real API server, in a network namespace of its own
+# and without nodes. Needs root and micromamba. Ends with "N passed, N failed".
+set -uo pipefail
+cd "$(dirname "$0")/../.." || exit 1
+# shellcheck source=test/image/lab.sh
+. test/image/lab.sh
+# shellcheck source=test/kubernetes/tier2/cluster.sh
+. test/kubernetes/tier2/cluster.sh
+if [ "${1:-}" != --isolated ]; then
+  programs=$(test/kubernetes/tier2/install.sh) || exit 1
+  PATH=$programs:$PATH exec unshare --net bash test/kubernetes/api-server.sh --isolated
+fi
+
+CHART=deploy/helm/zookeeper
+GROUP=zabra-api-$$
+NODE_GROUP=$GROUP
+LAB=$(mktemp -d)
+trap 'cluster_down; rm -rf "$LAB"' EXIT
+cluster_api_up || { tail -n 5 "$LAB"/*.log; exit 1; }
+
+# custom_kind GROUP KIND: test/kubernetes/schema.test.ts checks the fields of these.
+custom_kind() {
+  local plural=${2,,}s
+  kubectl apply --filename - >/dev/null <<KIND
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata: {name: $plural.$1}
+spec:
+  group: $1
+  scope: Namespaced
+  names: {kind: $2, plural: $plural}
+  versions:
+  - name: v1
+    served: true
+    storage: true
+    schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}
+KIND
+}
+
+accepts() {
+  kubectl apply --dry-run=server --validate=strict --warnings-as-errors --filename - 2>&1
+}
+
+rendered() { helm template y $CHART "$@" | accepts; }
+
+custom_kind cert-manager.io Certificate
+custom_kind monitoring.coreos.com ServiceMonitor
+custom_kind monitoring.coreos.com PrometheusRule
+kubectl wait --for=condition=established crd --all >/dev/null
+kubectl label namespace default pod-security.kubernetes.io/warn=restricted >/dev/null
+
+for file in test/golden/manifests/*.yaml; do
+  if [ "${file##*/}" != k8s-1.20.yaml ]; then check "${file##*/} is accepted" accepts <"$file"; fi
+done
+check 'K6: a release named y, with values of Bitnami' rendered -f $CHART/values-bitnami.yaml \
+  --set podSecurityContext.enabled=true,livenessProbe.enabled=true,fullnameOverride=y
+check 'a restore' rendered --set replicaCount=0,restore.backup=latest
+matches 'a misspelt field is refused' 'unknown field' rendered --set readinessProbe.period=1
+matches 'a privileged pod is refused' PodSecurity rendered --set podSecurityContext.runAsUser=0
+
+# The API server refuses changes of immutable fields.
+for release in ac0d74e 3476f35; do
+  mkdir "$LAB/$release"
+  git archive $release $CHART | tar -x -C "$LAB/$release"
+  check "the chart of $release" helm install "r$release" "$LAB/$release/$CHART"
+  for values in --reuse-values --reset-values; do
+    check "its upgrade with $values" helm upgrade "r$release" $CHART $values --timeout 10s
+  done
+done
+
+passwords() { kubectl get secret my-zookeeper-{admin,client-auth} --output jsonpath='{..data}'; }
+check 'an install with SASL' helm install my $CHART --set auth.client.enabled=true
+before=$(passwords)
+check 'an upgrade of the same size runs no hook' helm upgrade my $CHART --reuse-values --timeout 10s
+said 'it keeps the generated passwords' "$before" passwords
+matches 'another layout is refused' 'need persistence.layout=zabra' \
+  sh -c "helm upgrade my $CHART --set persistence.layout=bitnami 2>&1"
+lab_end
