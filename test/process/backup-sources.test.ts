@@ -118,6 +118,9 @@ it('overlooks no emptied save, and replaces none by another history with its zxi
       await client.create('/old');
       await expect(0, /Saved/, 'snapshot', 'save', join(home, 'zoo.cfg'), saves);
       await expect(0, /Saved/, 'snapshot', 'save', join(home, 'zoo.cfg'), saves);
+      fs.cpSync(join(home, 'data/version-2'), `${saves}version-2`, { recursive: true });
+      await expect(1, /has the save .* and a server's files/, 'snapshot', 'verify', saves);
+      fs.rmSync(`${saves}version-2`, { recursive: true });
       fs.writeFileSync(`${saves}newer`, '');
       await expect(0, /Not checked: "newer"/, 'snapshot', 'verify', saves);
       fs.renameSync(`${saves}newer`, `${saves}newer.gz`);

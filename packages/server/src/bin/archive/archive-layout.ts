@@ -43,7 +43,8 @@ export async function prepareDirectory(
   const archive = path.join(directory, ARCHIVE);
   if (fs.existsSync(path.join(archive, MANIFEST_FILE))) return archive;
   if (fs.existsSync(path.join(directory, MARK_FILE))) {
-    const reason = 'its archive or the manifest is gone. Bring it back, or name another directory';
+    const reason =
+      'its archive or the manifest is gone. Bring the newest back, or name another directory';
     throw new Error(`Cannot record into "${directory}": ${reason}`);
   }
   const servers =

@@ -28,10 +28,13 @@ import {
 } from './manifest.ts';
 import type { ArchivedFile, ArchivedSegment, Range } from './manifest.ts';
 import { copySnapshot, hasLastSnapshot } from './snapshot-copy.ts';
+import { setTailAside } from './unlisted-tail.ts';
 
 export class ArchiveWriter {
   readonly directory: string;
   ranges: Range[];
+  /** Has the end of the log that the manifest did not list at the start. */
+  readonly tailFile: string | null;
   #open: { readonly file: HashedFile; readonly listed: ArchivedSegment } | null = null;
   /** Where the last transaction begins in the working directory. */
   #cursor = { name: '', position: 0 };
@@ -42,13 +45,8 @@ export class ArchiveWriter {
     const isNew = !fs.existsSync(path.join(directory, MANIFEST_FILE)) && this.#highestId() === 0;
     this.ranges = isNew ? [] : readManifest(directory);
     if (isNew) this.save();
-    // What was appended after the manifest was last written is copied again.
     const { range } = this;
-    const segment = range?.segments.at(-1);
-    if (range === undefined || segment === undefined) return;
-    const file = pathOf(directory, range, segment);
-    const size = fs.statSync(file, { throwIfNoEntry: false })?.size ?? 0;
-    if (size > segment.bytes) fs.truncateSync(file, segment.bytes);
+    this.tailFile = range === undefined ? null : setTailAside(directory, range);
   }
 
   /** The one that is being recorded. */

@@ -21,9 +21,25 @@ import { timeText } from '../quantities.ts';
 import { loadSaved } from './saved-snapshots.ts';
 import type { Wanted } from './snapshot-backup.ts';
 
+/** A directory of backups is no backup, and a server's files must not hide saves beside them. */
+function refuseSeveral(place: string, { snap }: DataDirectories): void {
+  if (snap === path.resolve(place)) return;
+  const names = fs.readdirSync(place).sort();
+  const refuse = (reason: string): never => {
+    throw new Error(`Cannot use "${place}": ${reason}. Name the one that you mean`);
+  };
+  if (fs.existsSync(snap) && fs.readdirSync(snap).length > 0) {
+    const saved = names.find((name) => /(?:^|\.)snapshot(?:\.|$)|\.gz$/.test(name));
+    if (saved !== undefined) refuse(`it has the save "${saved}" and a server's files in "${snap}"`);
+  }
+  const newest = names.findLast((name) => /^zookeeper-\d{8}T/.test(name));
+  if (newest !== undefined) refuse(`it holds backups, of which "${newest}" is the newest`);
+}
+
 /** Throws unless the place has snapshots, and shows where its log is. */
 export function directoriesOf(place: string): DataDirectories {
   const directories = historyAt(place);
+  if (!isConfiguration(place)) refuseSeveral(place, directories);
   const missing = [directories.snap, directories.log].find((one) => !fs.existsSync(one));
   if (missing !== undefined) {
     throw new Error(`Cannot read "${place}": it has no snapshot, and "${missing}" does not exist`);

@@ -31,7 +31,8 @@ export async function restore(
   say: Say,
 ): Promise<void> {
   const whole = { file: from, path: '/' };
-  const { file, path: root } = fs.existsSync(from) ? whole : (insideFile(from) ?? whole);
+  const { file, path } = fs.existsSync(from) ? whole : (insideFile(from) ?? whole);
+  const root = path.replace(/(?<=.)\/$/, '');
   const isLive = /^[^/]*:\d+(?:[,/]|$)/.test(to) && !isExistingFile(to);
   if (!isLive && root !== '/') {
     throw new Error(`Cannot restore "${root}" alone into files: name servers`);

@@ -51,6 +51,9 @@ export async function record(
   try {
     const writer = new ArchiveWriter(archive);
     undo.push(() => writer.close());
+    if (writer.tailFile !== null) {
+      say(`Moved the end of the log that the manifest does not list to "${writer.tailFile}"`);
+    }
     markArchived(directory);
     if (flags.metrics !== undefined) {
       const server = await serveMetrics(flags.metrics, () => writer.ranges, say);

@@ -50,9 +50,8 @@ export async function move(
   const marker = pathAt(from.root, `/${MOVING_NAME}`);
   const whole = withoutChild(withoutSystemZnode(from), MOVING_NAME, true);
   await refuseUnmovable(whole, progress);
-  if (`${to.root}/`.startsWith(`/${SYSTEM_NAME}/`)) {
-    throw new Error(`Cannot move to "${to.root}": exports and copies leave out /${SYSTEM_NAME}`);
-  }
+  const own = [from, to].find(({ root }) => `${root}/`.startsWith(`/${SYSTEM_NAME}/`));
+  if (own) throw new Error(`Cannot move from or to "${own.root}": it belongs to the servers`);
   await refuseNested(from, to, flags);
   await refuseMovingAncestor(from);
   await refuseMovingTarget(to);

@@ -20,6 +20,10 @@ export class Rehearsal implements TreeTarget {
     return this.#tell('set the ACL of', path);
   }
 
+  checkAcl(): Promise<void> {
+    return Promise.resolve();
+  }
+
   protect(): Promise<void> {
     return Promise.resolve();
   }

@@ -98,6 +98,14 @@ it('a move that has not reported success spares its target from a recreated sour
   }
 });
 
+it('an invalid ACL erases nothing', async () => {
+  await client.create('/typo', 'precious', { acl: [{ scheme: 'ip', id: '127.0.0.1', perms: 31 }] });
+  const source = { data: Buffer.from('new'), acl: [{ scheme: 'digets', id: 'a:b', perms: 31 }] };
+  const from = { tree: new PlainTree({ '/': source }), root: '/' };
+  await assert.rejects(copy(from, at('/typo'), {}, progress, silent), /it is invalid/);
+  assert.equal(await getText(client, '/typo'), 'precious');
+});
+
 it('the old data of a target never gets new readers, whichever request fails', async () => {
   const own = { scheme: 'ip', id: '127.0.0.0/8', perms: 31 };
   for (const [scheme, id] of [

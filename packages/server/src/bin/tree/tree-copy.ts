@@ -241,6 +241,7 @@ export class TreeCopy {
     let version = present?.version ?? 0;
     if (!isPublic(acl) && (present !== null || isAnonymous)) {
       if (present?.data?.length && hasNewReaders(acl, present.acl)) {
+        await target.checkAcl(path, acl);
         await this.#setData(path, null, version++);
         await target.end();
       }
@@ -266,7 +267,7 @@ export class TreeCopy {
     if (count > counterLimit) {
       this.#counts.failures.push(
         `Cannot raise the sequence counter of "${path}" by ${count}: each step takes two writes. ` +
-          `Everything else is done. Add --counter-limit ${count}, or --no-counters`,
+          `Everything else is copied. Add --counter-limit ${count}, or --no-counters`,
       );
       return;
     }

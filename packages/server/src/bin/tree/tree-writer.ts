@@ -4,6 +4,8 @@
  */
 
 import type { Acl, CreateOp, DeleteOp, SetDataOp, ZooKeeperClient } from '@zabra/client';
+import { hasCode } from './failure.ts';
+import { pathAt } from './znode.ts';
 
 export type Change = CreateOp | DeleteOp | SetDataOp;
 
@@ -13,6 +15,8 @@ export interface TreeTarget {
   setAcl(path: string, acl: readonly Acl[]): Promise<void>;
   /** As `setAcl`, but nothing that follows is sent unless this has succeeded. */
   protect(path: string, acl: readonly Acl[]): Promise<void>;
+  /** Rejects if the servers would refuse that ACL as invalid. Changes nothing. */
+  checkAcl(path: string, acl: readonly Acl[]): Promise<void>;
   /** The znode's next sequential child gets a number that is higher by `count`. */
   raiseCounter(path: string, count: number, onStep: () => void): Promise<void>;
   /** All of it is written. */
@@ -53,9 +57,17 @@ export class TreeWriter implements TreeTarget {
     await this.end();
   }
 
+  async checkAcl(path: string, acl: readonly Acl[]): Promise<void> {
+    const create = { op: 'create', path: pathAt(path, `/${COUNTING_NAME}`), acl } as const;
+    await this.#client.multi([create, create]).catch((error: unknown) => {
+      if (hasCode(error, 'INVALIDACL'))
+        throw new Error(`Cannot set the ACL of "${path}": it is invalid`);
+    });
+  }
+
   /** Servers count what is created below a znode, and nothing else moves that counter. */
   async raiseCounter(path: string, count: number, onStep: () => void): Promise<void> {
-    const child = `${path === '/' ? '' : path}/${COUNTING_NAME}`;
+    const child = pathAt(path, `/${COUNTING_NAME}`);
     for (let done = 0; done < count; done++) {
       onStep();
       await this.#add([
