@@ -9,6 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { connect } from '@zabra/client';
+import { askWord } from '#server/bin/four-letter-word.js';
 import { freePorts } from '#server/bin/free-ports.test-kit.js';
 import { Authority, CN } from '#server/io/certificates.test-kit.js';
 import { Pod } from './pod.ts';
@@ -77,6 +78,24 @@ describe('one pod', { concurrency: 1 }, () => {
       await pod.waitUntilReady();
       assert.match(pod.file('conf/zoo.cfg'), /^tickTime=1000$/m);
       await assertKept(pod, '/hello');
+    });
+  });
+
+  it('K1: opens no plain port, although its line in the member list gets one', async () => {
+    await withPods(1, async ([pod]) => {
+      assert.ok(pod !== undefined);
+      const [plain] = await freePorts(1);
+      const line = `server.1=zk-0.zk-hs.test:${pod.ports.quorum}:${pod.ports.election};${plain}`;
+      for (let start = 0; start < 2; start++) {
+        pod.start('skipACL=yes');
+        await pod.waitUntilReady();
+        await using zk = await connect(serversOf([pod]), CLIENT);
+        if (start === 0) await zk.reconfig({ joining: [line] });
+        assert.ok(Buffer.from((await zk.getConfig()).data ?? []).includes(`:${plain}`));
+        await assert.rejects(askWord('127.0.0.1', plain ?? 0, 'srvr', 5000, null), /REFUSED/);
+        await zk.close();
+        await pod.end();
+      }
     });
   });
 });

@@ -101,7 +101,7 @@ export class Admission {
     if (frameBytes > this.#smallBytesMax) this.#largeBytes += frameBytes;
     if (frameBytes > LARGE_FRAME_BYTES) this.#input.queuedBytes += frameBytes;
     if (pending.isResting) this.#restingCount++;
-    if (pending.kind === 'order') this.#orderedBytes += frameBytes;
+    if (pending.kind === 'order') this.#orderedBytes += pending.orderedBytes;
     if (pending.kind === 'held') {
       this.#held.push(pending);
       this.#server.stats.throttleWaitCount++;
@@ -192,13 +192,13 @@ export class Admission {
   /** A held request is ordered now. */
   order(pending: PendingRequest): void {
     pending.kind = 'order';
-    this.#orderedBytes += pending.frameBytes;
+    this.#orderedBytes += pending.orderedBytes;
   }
 
   /** A request that was ordered, or was to be, is in process no more. */
-  onEnded({ kind, frameBytes }: PendingRequest): void {
+  onEnded({ kind, orderedBytes }: PendingRequest): void {
     this.#server.stats.outstandingRequests--;
-    if (kind === 'order') this.#orderedBytes -= frameBytes;
+    if (kind === 'order') this.#orderedBytes -= orderedBytes;
   }
 
   onApplied(pending: PendingRequest): void {
@@ -219,7 +219,7 @@ export class Admission {
 
   /** A request that was released, or ordered, needs only its turn. */
   rest(pending: PendingRequest, kind: 'read' | 'canned'): void {
-    if (pending.kind === 'order') this.#orderedBytes -= pending.frameBytes;
+    if (pending.kind === 'order') this.#orderedBytes -= pending.orderedBytes;
     pending.kind = kind;
     this.#restingCount++;
   }

@@ -37,6 +37,10 @@ const NO_BYTES = new Uint8Array(0);
 /** What a client is told that asks for SASL where there is none, or that fails and may go on. */
 const NOTHING: SaslAnswer = { code: ErrorCode.OK, token: null };
 
+/** Without its id; and of a create with one `auth` entry, in a multi. */
+const ACL_ENTRY_BYTES = 18;
+const CREATE_BYTES_MIN = 48;
+
 export class Authentication {
   readonly #server: ServerContext;
   readonly #config: AuthenticationConfig;
@@ -143,6 +147,11 @@ export class Authentication {
   #add(connection: ClientConnection, identities: readonly Id[]): void {
     if (identities.length === 0) return;
     connection.identities = [...connection.identities, ...identities];
+    const aclBytes = connection.identities.reduce(
+      (sum, { id }) => sum + ACL_ENTRY_BYTES + (id?.length ?? 0),
+      0,
+    );
+    connection.aclFactor = Math.max(1, Math.floor(aclBytes / CREATE_BYTES_MIN));
   }
 
   #countAsked(code: number, data: Uint8Array | null): void {

@@ -109,6 +109,8 @@ export class ClientConnection implements Output, Watcher, FrameSink, Shareholder
   readonly queue = new RingQueue<PendingRequest>();
   /** Replaced, never changed, when an identity is added: requests keep the list they came with. */
   identities: readonly Id[];
+  /** How many times its size a write may have as a transaction, whose `auth` ACLs are expanded. */
+  aclFactor = 1;
   speaksKeeper = false;
   /** The SASL exchange, null before its first token. */
   sasl: DigestMd5 | null = null;
@@ -326,6 +328,8 @@ export class PendingRequest implements OpRequest {
   readonly receivedMs: number;
   /** Of the frame it came in. */
   readonly frameBytes: number;
+  /** What it counts as while it is ordered. */
+  readonly orderedBytes: number;
   /** The whole reply of a request that was finished before an earlier one; null otherwise. */
   reply: Uint8Array | null = null;
   /** Of a canned reply; of a write, what to say when it is refused, OK to say why it was. */
@@ -359,6 +363,7 @@ export class PendingRequest implements OpRequest {
     this.identities = request.identities;
     this.receivedMs = receivedMs;
     this.frameBytes = HEADER_BYTES + request.end - request.start;
+    this.orderedBytes = this.frameBytes * connection.aclFactor;
   }
 
   /** Memory that it stands for while it waits for its reply. */

@@ -91,6 +91,12 @@ describe('a server of another ensemble at our election port', () => {
     }
   });
 
+  it('is not believed if its configuration is older than the one that removed us', () => {
+    const bed = new MemberBed({ ...ON, configVersionMin: version + 1 });
+    callIn(bed, { config: textOf(version, NINE, THREE) });
+    assert.deepEqual(stored(bed), []);
+  });
+
   it('is one of ours when its configuration has us where we are', () => {
     const bed = new MemberBed(ON);
     callIn(bed, { config: textOf(version, NINE, THREE) });

@@ -169,6 +169,13 @@ describe('judgeReconfig', () => {
     assert.equal(errorName(judge({ leaving: '3' }, context).code), 'RECONFIGINPROGRESS');
   });
 
+  it('K1: lets a member join without a client port only if the leader has no plain one', () => {
+    const joining = 'server.9=h9:2888:3888:observer';
+    assert.equal(errorName(judge({ joining }).code), 'BADARGUMENTS');
+    const context = contextOf(CURRENT, { isSecureOnly: true });
+    assert.equal(errorName(judge({ joining }, context).code), 'OK');
+  });
+
   it('lets one voter remain where no server stands alone', () => {
     const context = contextOf(CURRENT, { standaloneEnabled: false });
     assert.equal(errorName(judge({ leaving: '2,3' }, context).code), 'OK');

@@ -387,4 +387,24 @@ describe('full memory', () => {
       [0, 2, 2, 0, 0, 2, 0],
     );
   });
+
+  it('lets no cycle of deletes and creates grow the process to its limit', () => {
+    const room = new MemoryRoom(() => undefined);
+    let residentBytes = 890 * MIB;
+    const levelAt = (dataMib: number): number => {
+      const allocatedBytes = dataMib * MIB;
+      room.measure(allocatedBytes, 0);
+      room.onSample({ limitBytes: 1000 * MIB, source: '', residentBytes, allocatedBytes });
+      room.measure(allocatedBytes, 0);
+      return room.level;
+    };
+    assert.equal(levelAt(500), 1);
+    // No freed byte is reused.
+    for (let cycle = 0; cycle < 100; cycle++) {
+      for (let dataMib = 450; levelAt(dataMib) < 2; dataMib++) residentBytes += MIB;
+      levelAt(500);
+    }
+    assert.ok(residentBytes <= 940 * MIB, `${residentBytes / MIB}`);
+    assert.equal(levelAt(100), 0);
+  });
 });

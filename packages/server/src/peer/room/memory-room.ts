@@ -13,7 +13,10 @@ const BUFFER_BYTES_MIN = 4 * MIB;
 const RESERVE_PART = 1 / 16;
 const PRESSED_PART = 0.92;
 const RELIEVED_PART = 0.88;
+const GROWN_PART = 0.94;
 const ALLOCATED_PART = 0.97;
+/** Of the capacity. With less data, what was freed is contiguous enough to be reused. */
+const FRAGMENTED_PART = 1 / 4;
 
 export interface MemorySample {
   readonly limitBytes: number;
@@ -43,6 +46,7 @@ export class MemoryRoom extends ResourceRoom {
   #pressedResidentBytes = 0;
   /** Granted by `allocate` since the sample. */
   #grantedBytes = 0;
+  #usedAtSampleBytes = 0;
 
   constructor(log: RoomLog) {
     super('Memory', log);
@@ -98,6 +102,7 @@ export class MemoryRoom extends ResourceRoom {
     const { limitBytes, residentBytes, allocatedBytes } = sample;
     this.#sample = sample;
     this.#grantedBytes = 0;
+    this.#usedAtSampleBytes = this.usedBytes;
     this.limitBytes = limitBytes;
     this.capacityBytes = capacityOf(limitBytes);
     const pressedBytes = Math.max(limitBytes * PRESSED_PART, this.#pressedResidentBytes);
@@ -117,9 +122,18 @@ export class MemoryRoom extends ResourceRoom {
     this.watchBytes = watchBytes;
     if (this.#sample === null) return;
     const capacity = this.capacityBytes;
-    const free = capacity - this.usedBytes;
+    const free = Math.min(capacity - this.usedBytes, this.#growableBytes(this.#sample));
     const thresholds = { lowBytes: capacity / 5, marginBytes: capacity / 64 };
     this.setHeadroom(this.isPressed ? Math.min(free, 0) : free, thresholds);
+  }
+
+  /** The holes between large znodes may not fit new ones, so these may all enlarge the process. */
+  #growableBytes({ limitBytes, residentBytes }: MemorySample): number {
+    const grownBytes = residentBytes + Math.max(0, this.usedBytes - this.#usedAtSampleBytes);
+    const isAtRisk =
+      grownBytes > limitBytes * RELIEVED_PART &&
+      this.usedBytes > this.capacityBytes * FRAGMENTED_PART;
+    return isAtRisk ? Math.max(0, limitBytes * GROWN_PART - grownBytes) : Number.POSITIVE_INFINITY;
   }
 
   protected describe(): string {
