@@ -82,8 +82,11 @@ export class Release {
     await this.pods.untilReady(count, SECONDS_MAX);
   }
 
+  /** As the manual advises: behind a service, a connection can wait for a pod that is gone. */
   async beginLoad(port: number, security = {}): Promise<void> {
-    this.#load = await Load.begin(this.bed.lab, ADDRESS, `${this.service}:${port}`, security);
+    const domain = `${this.set}-headless.${this.namespace}.svc.cluster.local`;
+    const servers = [0, 1, 2].map((ordinal) => `${this.set}-${ordinal}.${domain}:${port}`);
+    this.#load = await Load.begin(this.bed.lab, ADDRESS, servers.join(','), security);
   }
 
   /** Throws if a session was lost. Returns the number of acknowledged writes. */

@@ -4,7 +4,8 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { Progress } from '../progress.ts';
 import { exportTree, readExport } from './export-file.ts';
-import { contentsOf, PlainTree } from './trees.test-kit.ts';
+import { diff } from './reading.ts';
+import { contentsOf, type Facts, PlainTree } from './trees.test-kit.ts';
 
 /** One for all exports, since each listens for signals. */
 const progress = new Progress('Wrote');
@@ -19,6 +20,16 @@ async function textOf(tree: PlainTree): Promise<string> {
 const read = (text: string) => readExport([Buffer.from(text)], 'x.yaml');
 
 describe('readExport', () => {
+  it('lets diff see that a protected znode has become open', async () => {
+    const acl = [{ scheme: 'ip', id: '127.0.0.1', perms: 31 }];
+    const exported = async (facts: Facts) => {
+      return { tree: await read(await textOf(new PlainTree({ '/a': facts }))), root: '/' };
+    };
+    let lines = '';
+    await diff(await exported({ acl }), await exported({}), progress, (line) => (lines += line));
+    assert.equal(lines, '~ /a  ACL\n');
+  });
+
   it('takes what editors make of the file', async () => {
     const text = '# remark\n/: ~\n/a: |\n  one\n  two\n/b: 8080\n';
     const wanted = await contentsOf({ tree: await read(text), root: '/' });

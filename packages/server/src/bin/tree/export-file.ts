@@ -82,11 +82,10 @@ export async function readExport(
 ): Promise<WrittenTree> {
   const tree = new WrittenTree();
   let line = 1;
-  let isExport = false;
   try {
     for await (const { text, isLast } of partsOf(textsOf(chunks, name), name)) {
-      if (line === 1) isExport = hasExportHeader(text);
-      if (isLast && isExport && !text.trimEnd().endsWith(`\n${END}`)) {
+      if (line === 1) tree.isExport = hasExportHeader(text);
+      if (isLast && tree.isExport && !text.trimEnd().endsWith(`\n${END}`)) {
         throw new Error(`Cannot use "${name}": its end is missing, expected "${END}" last`);
       }
       addPart(tree, text, onZnode, (offset, reason) => {

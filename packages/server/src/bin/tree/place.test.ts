@@ -52,4 +52,7 @@ it('no file stands in for servers, and none of another kind is overwritten', (t)
     assert.throws(() => checkOutputName(name, false), /Cannot write/);
   }
   checkOutputName('a.snapshot', true);
+  fs.mkdirSync('archive');
+  fs.writeFileSync('zabra.archived', '');
+  assert.throws(() => checkOutputName('archive/1/snapshot.5', true), /archive of a schedule/);
 });

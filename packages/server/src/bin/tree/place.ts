@@ -7,6 +7,7 @@
  */
 
 import fs from 'node:fs';
+import { basename, dirname, resolve } from 'node:path';
 import { validatePath } from '@zabra/protocol';
 import { isConfiguration } from '../offline/stored-history.ts';
 
@@ -43,6 +44,11 @@ export function checkOutputName(name: string, isSnapshot: boolean): void {
     throw new Error(`Cannot write "${name}": ${reason}`);
   };
   if (ADDRESS.test(name)) refuse(`it is the address of servers. For a file, write "./${name}"`);
+  const directory = dirname(resolve(name));
+  const archive = [directory, dirname(directory)].find((one) => basename(one) === 'archive');
+  if (archive !== undefined && fs.existsSync(`${archive}/../zabra.archived`)) {
+    refuse('it is in the archive of a schedule');
+  }
   if (!fs.statSync(name, { throwIfNoEntry: false })?.isFile()) return;
   const isSnapshotName = /(?:^|[./])snapshot(?:\.[0-9a-f]+)?(?:\.gz)?$/.test(name);
   if (isConfiguration(name) || (isSnapshotName && !isSnapshot)) {

@@ -7,6 +7,7 @@ import { differences, lasting, withoutSystemZnode } from './comparison.ts';
 import { indentJson } from './json-layout.ts';
 import { Ancestors, everyChild, walk } from './walk.ts';
 import type { Say } from './writing.ts';
+import { withOpenAcls } from './written-tree.ts';
 import { pathAt, type Subtree, type Znode } from './znode.ts';
 
 const UNPACKED_BYTES_MAX = 256 << 20;
@@ -216,7 +217,7 @@ export async function diff(
     isDifferent = true;
     say(`${line}\n`);
   };
-  const subtrees = [from, to].map(withoutSystemZnode);
+  const subtrees = [from, to].map(withOpenAcls).map(withoutSystemZnode);
   for await (const { path, found } of walk(subtrees, everyChild, progress.signal)) {
     const [one, other] = [lasting(found[0]), lasting(found[1])];
     progress.onZnode(one?.data?.length ?? 0);

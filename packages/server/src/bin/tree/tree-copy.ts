@@ -41,6 +41,8 @@ export interface CopyOptions {
    * at the version that was read, so that a copy that was suspended overwrites nothing newer.
    */
   readonly syncSource?: (() => Promise<unknown>) | undefined;
+  /** That protected znode is open to everybody until its children are written. */
+  readonly onOpen?: (path: string) => void;
   /** Throws unless these source znodes are the ones that were read, and none is being moved. */
   readonly confirm: (znodes: readonly ReadZnode[]) => Promise<void>;
   /** The most that one sequence counter is raised by; null: none is raised. */
@@ -161,6 +163,7 @@ export class TreeCopy {
     const acl = from.acl.length === 0 ? OPEN_ACL_UNSAFE : from.acl;
     const isLarge = (from.data?.length ?? 0) > CREATED_BYTES_MAX;
     const isHeldBack = (isLarge || isFilled) && aclKey(acl) !== OPEN_KEY;
+    if (isHeldBack && aclKey(meanwhileAcl) === OPEN_KEY) this.#options.onOpen?.(this.#at(path));
     const { parent } = this.#above;
     if (parent !== undefined) parent.createdBelow++;
     this.#enter(path, from, null, isHeldBack);

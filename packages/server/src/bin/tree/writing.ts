@@ -120,7 +120,15 @@ export async function copyOnce(
   const hasIdentity = identities.some(({ authScheme }) => authScheme !== 'ip');
   const users = identities.map(({ user }) => user);
   const writer = new TreeWriter(client);
+  let isWarned = false;
+  const onOpen = (path: string): void => {
+    const what = `protected znodes such as "${path}" are open until their children exist`;
+    if (!isWarned)
+      say(`Warning: without a login, ${what}. Any --auth digest:NAME:WORD avoids it\n`);
+    isWarned = true;
+  };
   const copying = new TreeCopy({
+    onOpen,
     from,
     to: withoutSystemZnode(to),
     target: dryRun ? new Rehearsal((line) => (brief ? undefined : say(`${line}\n`))) : writer,

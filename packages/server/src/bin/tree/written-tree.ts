@@ -3,12 +3,13 @@
  * depends only on the number of znodes. Ancestors of a path need not have an entry.
  */
 
+import { OPEN_ACL_UNSAFE } from '@zabra/client';
 import { validatePath } from '@zabra/protocol';
 import { aclOfWord } from './acl-text.ts';
 import type { Value } from './entry-text.ts';
 import { Field, PathIndex } from './path-index.ts';
 import { Spool } from './spool.ts';
-import type { TreeSource, Znode } from './znode.ts';
+import type { Subtree, TreeSource, Znode } from './znode.ts';
 
 const FIELDS: readonly string[] = ['data', 'acl', 'kind'];
 const COUNTER_MAX = 2 ** 31 - 1;
@@ -31,6 +32,8 @@ export class WrittenTree implements TreeSource {
   readonly hasSystemZnode = false;
   readonly #index = new PathIndex();
   readonly #spool = new Spool();
+  /** It has the header of an export, which omits exactly the open ACLs. */
+  isExport = false;
 
   get isEmpty(): boolean {
     return this.#index.count === 1 && this.#spool.size === 0;
@@ -135,4 +138,15 @@ function kindOf(word: unknown): Facts {
   if (ttl !== undefined) return { kind: 'ttl', ttlMs: Number(ttl) };
   if (word === 'persistent' || word === 'container') return { kind: word };
   throw new Error(`the kind is "${String(word)}", expected persistent, container or "ttl ‹ms›"`);
+}
+
+/** For comparisons. A copy leaves an ACL that an export omits as it is, and so never opens one. */
+export function withOpenAcls(subtree: Subtree): Subtree {
+  const { tree, root } = subtree;
+  if (!(tree instanceof WrittenTree && tree.isExport)) return subtree;
+  const open = (znode: Znode | null): Znode | null =>
+    znode?.acl.length === 0 && !znode.isDataOmitted ? { ...znode, acl: OPEN_ACL_UNSAFE } : znode;
+  const read: TreeSource['read'] = async (paths) => (await tree.read(paths)).map(open);
+  const bytesOf = (path: string): number => tree.bytesOf(path);
+  return { tree: { hasSystemZnode: false, read, bytesOf, close: () => tree.close() }, root };
 }
