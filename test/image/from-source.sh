@@ -30,9 +30,9 @@ podman build --quiet --tag localhost/node "$LAB/node" >/dev/null
 git clone --quiet . "$LAB/checkout"
 cd "$LAB/checkout" || exit 1
 check 'the image builds from source' podman build -f deploy/image/Containerfile --target tutorial \
-  -t "$IMAGE" --network host --build-arg NODE_IMAGE=localhost/node \
+  -t "$IMAGE" --pull-never --network host --build-arg NODE_IMAGE=localhost/node \
   --build-arg DEBIAN_IMAGE=localhost/debian .
-podman run --detach --name zk-0 --hostname zk-0 --network none "$IMAGE" \
+podman run --pull never --detach --name zk-0 --hostname zk-0 --network none "$IMAGE" \
   start-zookeeper --servers=1 >/dev/null
 check 'it serves' wait_for 60 podman exec zk-0 zookeeper-ready --serving 2181
 lab_end
