@@ -118,7 +118,8 @@ it('overlooks no emptied save, and replaces none by another history with its zxi
       await client.create('/old');
       await expect(0, /Saved/, 'snapshot', 'save', join(home, 'zoo.cfg'), saves);
       await expect(0, /Saved/, 'snapshot', 'save', join(home, 'zoo.cfg'), saves);
-      fs.cpSync(join(home, 'data/version-2'), `${saves}version-2`, { recursive: true });
+      fs.mkdirSync(`${saves}version-2`);
+      fs.writeFileSync(`${saves}version-2/log.1`, '');
       await expect(1, /has the save .* and a server's files/, 'snapshot', 'verify', saves);
       fs.rmSync(`${saves}version-2`, { recursive: true });
       fs.writeFileSync(`${saves}newer`, '');

@@ -8,7 +8,7 @@ import { timeText } from '../quantities.ts';
 import type { SessionFlags } from '../session-flags.ts';
 import { MovingError } from '../tree/comparison.ts';
 import { openTarget } from '../tree/open-tree.ts';
-import { insideFile, isExistingFile } from '../tree/place.ts';
+import { insideFile, isExistingFile, refuseArchived } from '../tree/place.ts';
 import { StoredTree } from '../tree/stored-tree.ts';
 import { copy, type CopyFlags } from '../tree/writing.ts';
 import { loadBackup } from './backup.ts';
@@ -40,9 +40,12 @@ export async function restore(
   if (isLive && (flags.epoch !== undefined || flags.keepSessions === true)) {
     throw new Error('Cannot use --epoch or --keep-sessions over running servers');
   }
+  if (!isLive && ADDRESS.test(to)) {
+    throw new Error(`Cannot restore: "${to}" has no port. Write HOST:PORT/PATH, or "./${to}"`);
+  }
+  if (!isLive) refuseArchived(to);
   if (!isLive && flags.yes === true) {
     const why = `"${to}" has no port, and --yes applies only to running servers`;
-    if (ADDRESS.test(to)) throw new Error(`Cannot restore: ${why}. Write HOST:PORT/PATH`);
     say(`Warning: ${why}. Restoring into a directory`);
   }
   const stored = await loadBackup(file, flags);

@@ -44,15 +44,18 @@ export function checkOutputName(name: string, isSnapshot: boolean): void {
     throw new Error(`Cannot write "${name}": ${reason}`);
   };
   if (ADDRESS.test(name)) refuse(`it is the address of servers. For a file, write "./${name}"`);
-  const directory = dirname(resolve(name));
-  const archive = [directory, dirname(directory)].find((one) => basename(one) === 'archive');
-  if (archive !== undefined && fs.existsSync(`${archive}/../zabra.archived`)) {
-    refuse('it is in the archive of a schedule');
-  }
+  refuseArchived(name);
   if (!fs.statSync(name, { throwIfNoEntry: false })?.isFile()) return;
   const isSnapshotName = /(?:^|[./])snapshot(?:\.[0-9a-f]+)?(?:\.gz)?$/.test(name);
   if (isConfiguration(name) || (isSnapshotName && !isSnapshot)) {
     refuse('it exists, and its name is that of another kind of file');
+  }
+}
+
+export function refuseArchived(name: string): void {
+  for (let at = resolve(name); at !== dirname(at); at = dirname(at)) {
+    if (basename(at) !== 'archive' || !fs.existsSync(`${at}/../zabra.archived`)) continue;
+    throw new Error(`Cannot write "${name}": it is in the archive of a schedule`);
   }
 }
 
