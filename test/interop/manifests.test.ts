@@ -61,6 +61,9 @@ describe('manifests and chart', () => {
       ],
       ['auth.client.enabled=true,auth.client.clientPassword=a b', /cannot contain white space/],
       ['persistence.existingClaim=one', /cannot share an existingClaim/],
+      ['replicaCount=0,persistentVolumeClaimRetentionPolicy.whenScaled=Delete', /delete all data/],
+      ['service.type=NodePort,service.loadBalancerSourceRanges[0]=a', /does not restrict/],
+      ['allowAnonymousLogin=false', /allowAnonymousLogin is not implemented/],
       ['restore.backup=latest', /needs replicaCount=0/],
     ] as const) {
       assert.throws(() => template(set), message, set);
@@ -75,6 +78,7 @@ describe('manifests and chart', () => {
       ['global.imagePullSecrets[0].name=pull', '- name: "pull"'],
       ['global.defaultStorageClass=fast', 'storageClassName: "fast"'],
       ['replicaCount=1,persistence.existingClaim=mine', 'claimName: "mine"'],
+      ['podManagementPolicy=OrderedReady', 'minReadySeconds: 15'],
       ['sidecars[0].name=side', '- name: side'],
       ['initContainers[0].name=first', 'initContainers:\n      - name: first'],
       ['extraVolumes[0].name=more', '- name: more'],

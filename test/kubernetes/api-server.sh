@@ -76,4 +76,23 @@ check 'an upgrade of the same size runs no hook' helm upgrade my $CHART --reuse-
 said 'it keeps the generated passwords' "$before" passwords
 matches 'another layout is refused' 'need persistence.layout=zabra' \
   sh -c "helm upgrade my $CHART --set persistence.layout=bitnami 2>&1"
+
+# says NAME PATTERN COMMAND [FLAGS]: without nodes, a hook that runs makes Helm time out.
+says() { matches "$1" "$2" sh -c "helm $3 $CHART --timeout 3s ${4:-} 2>&1"; }
+helm install one "$LAB/3476f35/$CHART" --set initialMembers=1 >/dev/null
+says 'pods that never joined make the hooks run' 'pre-upgrade hooks failed' 'upgrade one'
+helm install q $CHART --set auth.quorum.enabled=true >/dev/null
+says 'a new quorum password is refused' 'would refuse the new login' 'upgrade q --reuse-values' \
+  '--set auth.quorum.learnerPassword=new'
+for set in serverUsers=zookeeper\;new learnerUser=new serverUsers=new; do
+  check "it changes in steps: $set" helm upgrade q $CHART --reuse-values --set "auth.quorum.$set"
+done
+kubectl apply --filename - >/dev/null <<CLAIM
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: {name: data-old-zookeeper-1}
+spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 8Gi}}}
+CLAIM
+says 'a claim from a larger size stops a takeover' 'could start a second ensemble' 'install old' \
+  "-f $CHART/values-bitnami.yaml"
 lab_end

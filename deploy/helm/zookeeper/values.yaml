@@ -33,6 +33,8 @@ initialMembers: null
 # The hooks that change the voters. Their timeout should be below that of Helm.
 scaling:
   enabled: true
+  # Also in upgrades that keep the size, to repair voters that differ from the pods.
+  always: false
   timeout: 4m
 # Ordinal of the first pod; Kubernetes 1.27 and later. Its server id is one more.
 ordinals:

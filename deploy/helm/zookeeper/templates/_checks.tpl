@@ -19,12 +19,14 @@
   (list "tls" $values.tls "client quorum existingSecret certManager resources resourcesPreset")
   (list "tls.client" $values.tls.client "enabled auth keystorePath truststorePath")
   (list "tls.quorum" $values.tls.quorum "enabled auth keystorePath truststorePath")
+  (list "tls.certManager" $values.tls.certManager "create issuerKind issuerName dnsNames")
   (list "networkPolicy" $values.networkPolicy "enabled allowExternal allowExternalEgress extraIngress extraEgress") -}}
 {{- include "zookeeper.refuseUnknown" (dict "path" (index . 0) "values" (index . 1) "known" (index . 2)) -}}
 {{- end -}}
 {{- range $key, $value := dict
   "configuration" $values.configuration
   "existingConfigmap" $values.existingConfigmap
+  "allowAnonymousLogin" (and (eq (toString $values.allowAnonymousLogin) "false") (not ($values.auth.client).enabled))
   "zooServers" $values.zooServers
   "namespaceOverride" $values.namespaceOverride
   "minServerId" (ne (int ($values.minServerId | default 1)) 1)
@@ -37,6 +39,15 @@
 {{- end -}}
 {{- if and (gt (int $values.replicaCount) 1) (or $values.persistence.existingClaim ($values.persistence.dataLogDir).existingClaim) -}}
 {{- fail "Servers cannot share an existingClaim. Set replicaCount to 1" -}}
+{{- end -}}
+{{- if and $values.persistence.enabled (not (int $values.replicaCount)) (eq (toString ($values.persistentVolumeClaimRetentionPolicy).whenScaled) "Delete") -}}
+{{- fail "replicaCount=0 would delete all data. Set persistentVolumeClaimRetentionPolicy.whenScaled=Retain" -}}
+{{- end -}}
+{{- range $key := list "service" "externalAccess" -}}
+{{- $service := get $values $key | default dict -}}
+{{- if and $service.loadBalancerSourceRanges (eq (toString $service.type) "NodePort") -}}
+{{- fail (printf "%s.loadBalancerSourceRanges does not restrict a NodePort. Remove it, or use a LoadBalancer" $key) -}}
+{{- end -}}
 {{- end -}}
 {{- end -}}
 
@@ -59,6 +70,21 @@
 {{- $isOn := (get (get $.Values (first $parts)) (last $parts) | default dict).enabled -}}
 {{- if and $isTheirs (has (get $variables $variable) (list "yes" "true")) (not $isOn) -}}
 {{- fail (printf "The running servers have %s.enabled, and these values do not. Add your own values with -f" $value) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{- /* Their volumes have data and no member list. Pods on old ones could later elect each other. */ -}}
+{{- define "zookeeper.checkLeftClaims" -}}
+{{- $live := include "zookeeper.liveSet" . | fromYaml -}}
+{{- $isTheirs := or (not $live) (hasKey (include "zookeeper.liveVariables" . | fromYaml) "ZOO_SERVERS") -}}
+{{- if and $isTheirs (eq (include "zookeeper.layout" .) "bitnami") -}}
+{{- $prefix := printf "data-%s-" (include "zookeeper.fullname" .) -}}
+{{- range (lookup "v1" "PersistentVolumeClaim" .Release.Namespace "").items -}}
+{{- $ordinal := trimPrefix $prefix .metadata.name -}}
+{{- if and (hasPrefix $prefix .metadata.name) (regexMatch "^[0-9]+$" $ordinal) (ge (atoi $ordinal) (int $.Values.replicaCount)) -}}
+{{- fail (printf "The claim %s belongs to no pod of replicaCount=%d, and its old data could start a second ensemble. Correct replicaCount, or delete the claim" .metadata.name (int $.Values.replicaCount)) -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}

@@ -7,8 +7,10 @@
 {{- $after := list "post-rollback" }}
 {{- /* A ConfigMap exists from the start of a change until it has succeeded. */}}
 {{- $isUnfinished := lookup "v1" "ConfigMap" .Release.Namespace (print $name "-scaling") }}
-{{- $asked := get (($live.metadata).annotations | default dict) "zabra/replicas" | default $size }}
-{{- if or (not $live) $isUnfinished (ne $size (int $asked)) (ne $size (int ($live.spec).replicas)) }}
+{{- /* Earlier charts have only the first size, as an argument. */}}
+{{- $first := regexFind "--members=[0-9]+" (toJson $live.spec) | trimPrefix "--members=" }}
+{{- $asked := coalesce (get (($live.metadata).annotations | default dict) "zabra/replicas") $first $size }}
+{{- if or (not $live) (.Values.scaling).always $isUnfinished (ne $size (int $asked)) (ne $size (int ($live.spec).replicas)) }}
 {{- $before = append $before "pre-upgrade" }}
 {{- $after = append $after "post-upgrade" }}
 {{- end }}

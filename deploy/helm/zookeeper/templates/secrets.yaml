@@ -36,6 +36,10 @@ data:
 {{- if and $login.password (ne $own $login.password) }}
 {{- fail (printf "auth.%s gives the user %q two different passwords" $kind $login.user) }}
 {{- end }}
+{{- $size := ((include "zookeeper.liveSet" $ | fromYaml).spec).replicas | int }}
+{{- if and (eq $kind "quorum") $before $kept (gt $size 1) (ne $own (get $kept $login.user)) }}
+{{- fail "The running members would refuse the new login of auth.quorum. First add it to serverUsers as a second user, then make that learnerUser; see docs/helm.md" }}
+{{- end }}
 ---
 apiVersion: v1
 kind: Secret

@@ -1,5 +1,8 @@
 {{- include "zookeeper.checkValues" . }}
 {{- include "zookeeper.checkUpgrade" . }}
+{{- include "zookeeper.checkLeftClaims" . }}
+{{- /* Then a pod must become ready without a quorum, or the next one is never created. */}}
+{{- $isOrdered := and (eq .Values.podManagementPolicy "OrderedReady") (gt (int .Values.replicaCount) 1) }}
 {{- $name := include "zookeeper.fullname" . }}
 {{- $persistence := .Values.persistence }}
 {{- $log := $persistence.dataLogDir | default dict }}
@@ -25,6 +28,9 @@ spec:
     start: {{ . }}
   {{- end }}
   podManagementPolicy: {{ .Values.podManagementPolicy }}
+  {{- if $isOrdered }}
+  minReadySeconds: 15
+  {{- end }}
   updateStrategy: {{- toYaml .Values.updateStrategy | nindent 4 }}
   {{- if and .Values.persistence.enabled (semverCompare ">=1.23-0" .Capabilities.KubeVersion.Version) }}
   persistentVolumeClaimRetentionPolicy:
@@ -109,7 +115,7 @@ spec:
           containerPort: {{ .Values.containerPorts.election }}
         - name: metrics
           containerPort: {{ .Values.containerPorts.metrics }}
-        {{- range $probe, $path := dict "startupProbe" "/started" "readinessProbe" "/ready" "livenessProbe" "/live" }}
+        {{- range $probe, $path := dict "startupProbe" "/started" "readinessProbe" (ternary "/started" "/ready" $isOrdered) "livenessProbe" "/live" }}
         {{- $settings := get $.Values $probe | default dict }}
         {{- if ne (toString $settings.enabled) "false" }}
         {{- $request := dict "httpGet" (dict "path" $path "port" "metrics") }}
