@@ -9,7 +9,6 @@ import path from 'node:path';
 import { epochOf, ZXID_NONE } from '@zabra/protocol';
 import { whyDiscontinuous } from '../../log/continuity.ts';
 import type { DiskReader } from '../../log/disk.ts';
-import { EPOCH_LEAP } from '../../log/epoch-files.ts';
 import { segmentName } from '../../log/file-names.ts';
 import { txnTimeMs } from '../../log/log-entry.ts';
 import { ENTRY_HEAD_BYTES, LOG_HEADER_BYTES, writeLogHeader } from '../../log/log-format.ts';
@@ -21,6 +20,7 @@ import { HashedFile } from './hashed-file.ts';
 import {
   isMissingOrCut,
   MANIFEST_FILE,
+  nextTimeline,
   pathOf,
   readManifest,
   whyDamaged,
@@ -173,12 +173,4 @@ export class ArchiveWriter {
     const names = fs.readdirSync(this.directory).filter((name) => /^\d+$/.test(name));
     return Math.max(0, ...names.map(Number));
   }
-}
-
-/** A restore and a recovery both skip many epochs; other replacements show by id or zxid. */
-function nextTimeline(last: Range | undefined, zxid: number, historyId: number): number {
-  if (last === undefined) return 1;
-  const isOther = historyId !== 0 && last.historyId !== 0 && historyId !== last.historyId;
-  const hasLeapt = epochOf(zxid) - epochOf(last.lastZxid) >= EPOCH_LEAP / 2;
-  return last.timeline + Number(isOther || hasLeapt || zxid < last.lastZxid);
 }

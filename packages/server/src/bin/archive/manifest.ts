@@ -6,7 +6,8 @@
 import { createHash } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
-import { zxidFromHex, zxidToHex } from '@zabra/protocol';
+import { epochOf, zxidFromHex, zxidToHex } from '@zabra/protocol';
+import { EPOCH_LEAP } from '../../log/epoch-files.ts';
 import { syncPath } from '../../config/make-directory.ts';
 import { PRIVATE_FILE } from '../new-file.ts';
 
@@ -122,4 +123,12 @@ export function whyDamaged(archive: string, range: Range, file: ArchivedFile): s
   } finally {
     if (fd >= 0) fs.closeSync(fd);
   }
+}
+
+/** A restore and a recovery both skip many epochs; other replacements show by id or zxid. */
+export function nextTimeline(last: Range | undefined, zxid: number, historyId: number): number {
+  if (last === undefined) return 1;
+  const isOther = historyId !== 0 && last.historyId !== 0 && historyId !== last.historyId;
+  const hasLeapt = epochOf(zxid) - epochOf(last.lastZxid) >= EPOCH_LEAP / 2;
+  return last.timeline + Number(isOther || hasLeapt || zxid < last.lastZxid);
 }

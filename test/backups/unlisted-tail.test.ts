@@ -4,9 +4,9 @@ import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
 import { test } from 'node:test';
-import { makeDirectory } from '../program.test-kit.ts';
-import type { Range } from './manifest.ts';
-import { setTailAside } from './unlisted-tail.ts';
+import { makeDirectory } from '#server/bin/program.test-kit.js';
+import type { Range } from '#server/bin/archive/manifest.js';
+import { setTailAside } from '#server/bin/archive/unlisted-tail.js';
 
 test('the listed part and the tail make the whole segment', (t) => {
   const directory = makeDirectory();
