@@ -26,6 +26,7 @@ export interface Firing {
 }
 
 interface Cursor {
+  hasLeft: boolean;
   readonly watcherId: number;
   /** Number of the first change that it has not been told of. */
   next: number;
@@ -40,6 +41,7 @@ const TURN_COST = 8_000;
 /** A round that takes longer gets twice as much of each turn, and so on, this many times. */
 const PATIENCE_MS = 1000;
 const DOUBLINGS_MAX = 6;
+const PROBED_CHANGES = 256;
 /** A watcher of few paths is told by its watches, unless they meet more changes than this. */
 const COLLECTED_MAX = 4096;
 /** With its site and its place in the index. */
@@ -83,10 +85,12 @@ export class WatchBacklog {
 
   /** A watcher from now on: what is in the backlog does not concern it. */
   join(watcherId: number): void {
-    this.#cursors.set(watcherId, { watcherId, next: this.#end });
+    this.#cursors.set(watcherId, { watcherId, next: this.#end, hasLeft: false });
   }
 
   leave(watcherId: number): void {
+    const cursor = this.#cursors.get(watcherId);
+    if (cursor !== undefined) cursor.hasLeft = true;
     this.#cursors.delete(watcherId);
     if (this.#current?.watcherId === watcherId) this.#current = null;
   }
@@ -103,7 +107,12 @@ export class WatchBacklog {
 
   /** Tells everybody of everything, whatever that costs. */
   flush(): void {
-    for (const cursor of this.#cursors.values()) this.#advance(cursor, Number.POSITIVE_INFINITY);
+    for (const cursor of this.#cursors.values()) {
+      // A flooded watcher leaves after a few events, before all its changes are collected.
+      const probeEnd = Math.min(this.#end, cursor.next + PROBED_CHANGES);
+      while (cursor.next < probeEnd && !cursor.hasLeft) this.#meet(cursor, cursor.next++, 0);
+      if (!cursor.hasLeft) this.#advance(cursor, Number.POSITIVE_INFINITY);
+    }
     this.#current = null;
     this.#goal = this.#end;
     this.#endRound();
@@ -218,7 +227,8 @@ export class WatchBacklog {
   }
 
   /** One change and one watcher; what came before it in this turn cost `before`. */
-  #meet({ watcherId }: Cursor, number: number, before: number): number {
+  #meet({ watcherId, hasLeft }: Cursor, number: number, before: number): number {
+    if (hasLeft) return LOOK_COST;
     const firing = this.#firings[number - this.#first] as Firing;
     if (!this.#watches.fireFor(watcherId, firing.type, firing.site)) return LOOK_COST;
     this.#tell(watcherId, firing);

@@ -43,6 +43,9 @@ export class WatchEvents {
   #isFlushing = false;
   /** Of events that flushes have written in this turn. */
   #flushedBytes = 0;
+  #flushedWatcherId = -1;
+  /** Of that watcher's events in this flush which it may not see. */
+  #hiddenBytes = 0;
   /** Made once, so that a trigger costs no closure; the fields below are its arguments. */
   readonly #visit: (watcherId: number) => void;
   #type = 0;
@@ -166,6 +169,7 @@ export class WatchEvents {
     if (this.#backlog.bytes <= this.#roomBytes) return;
     // One transaction can delete a million ephemerals, and the backlog cannot wait for its end.
     this.#isFlushing = true;
+    this.#hiddenBytes = 0;
     this.#backlog.flush();
     this.#isFlushing = false;
   }
@@ -189,13 +193,21 @@ export class WatchEvents {
   ): void {
     const watcher = this.#watchers.get(watcherId);
     this.onFired(type);
-    if (watcher === undefined || acl === null) return;
-    if (!this.#database.permitsRead(acl, watcher.identities)) return;
-    watcher.onWatchEvent(type, path, zxid);
-    if (!this.#isFlushing) return;
-    this.#flushedBytes += EVENT_BYTES + path.length;
-    const isOver = this.#flushedBytes > this.#roomBytes && watcher.closeIfFlooded?.() === true;
-    if (isOver) this.#backlog.leave(watcherId);
+    if (watcher === undefined) return;
+    const isVisible = acl !== null && this.#database.permitsRead(acl, watcher.identities);
+    if (isVisible) watcher.onWatchEvent(type, path, zxid);
+    if (this.#isFlushing) this.#countFlushed(watcher, EVENT_BYTES + path.length, isVisible);
+  }
+
+  /** Events that an ACL hides take as long as others. A flush takes one watcher after another. */
+  #countFlushed(watcher: Watcher, bytes: number, isVisible: boolean): void {
+    if (watcher.watcherId !== this.#flushedWatcherId) this.#hiddenBytes = 0;
+    this.#flushedWatcherId = watcher.watcherId;
+    this.#flushedBytes += bytes;
+    if (!isVisible) this.#hiddenBytes += bytes;
+    if (this.#flushedBytes <= this.#roomBytes) return;
+    if (watcher.closeIfFlooded?.(this.#hiddenBytes) === true)
+      this.#backlog.leave(watcher.watcherId);
   }
 
   #loadAcl(): void {

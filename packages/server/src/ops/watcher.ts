@@ -19,7 +19,7 @@ export interface Watcher {
    */
   onWatchEvent(type: number, path: string, zxid: number): void;
   /** Memory cannot hold more events. True if it has many waiting, and is disconnected for that. */
-  closeIfFlooded?(): boolean;
+  closeIfFlooded?(hiddenBytes: number): boolean;
   /**
    * Appends immutable bytes to the reply in `w` by reference. False if that is not possible: the
    * caller copies them then.

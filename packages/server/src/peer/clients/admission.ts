@@ -47,7 +47,11 @@ export class Admission {
   /** Connections whose queue is not empty. */
   #busyCount = 0;
   #window = new WriteWindow();
-  readonly #input = new LargeInput();
+  readonly #input = new LargeInput((connection) => {
+    const why = 'its large request has stalled, and memory is short (see zabra.memoryLimit)';
+    this.#server.log('warn', 'Headroom', `Closing ${connection.address}: ${why}`);
+    connection.closeNow();
+  });
 
   constructor(server: ServerContext) {
     const { throttle, juteMaxBufferBytes, ensemble } = server.config;

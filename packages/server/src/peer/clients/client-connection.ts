@@ -198,10 +198,10 @@ export class ClientConnection implements Output, Watcher, FrameSink, Shareholder
     this.#owner.stats.watchBytes += w.position - frame;
   }
 
-  closeIfFlooded(): boolean {
+  closeIfFlooded(hiddenBytes: number): boolean {
     if (this.destroy) return true;
-    if (this.bytes.position < FLOODED_BYTES_MIN) return false;
-    const why = 'one change has more watch events than memory allows (see zabra.memoryLimit)';
+    if (this.bytes.position + hiddenBytes < FLOODED_BYTES_MIN) return false;
+    const why = 'it has more watch events than memory allows (see zabra.memoryLimit)';
     this.#owner.ready.log('warn', 'main', 'Headroom', `Closing ${this.address}: ${why}`);
     this.#owner.stats.slowReaderCount++;
     this.closeNow();

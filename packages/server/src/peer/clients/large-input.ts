@@ -23,6 +23,12 @@ export class LargeInput {
   readonly #grants = new Map<ClientConnection, Grant>();
   /** In the order of their arrival. */
   readonly #waiting = new Set<ClientConnection>();
+  readonly #evict: (connection: ClientConnection) => void;
+
+  /** `evict` closes a connection whose frame has stalled, when such frames take too much. */
+  constructor(evict: (connection: ClientConnection) => void) {
+    this.#evict = evict;
+  }
 
   /** Whether more of the frame that is arriving may be read. One frame always may. */
   admits(connection: ClientConnection, bytesMax: number, nowMs: number): boolean {
@@ -36,6 +42,8 @@ export class LargeInput {
     const usedBytes = this.queuedBytes + this.#grantedBytes(nowMs);
     if (usedBytes > 0 && usedBytes + bytes > bytesMax) return false;
     this.#waiting.delete(connection);
+    this.#grants.delete(connection);
+    this.#evictStalled(bytesMax, nowMs);
     this.#grants.set(connection, { bytes, untilMs: nowMs + GRANT_MS, packetsReceived });
     return true;
   }
@@ -48,6 +56,20 @@ export class LargeInput {
   forget(connection: ClientConnection): void {
     this.#waiting.delete(connection);
     this.#grants.delete(connection);
+  }
+
+  /** The oldest first. A paused connection waits for us, not for its client. */
+  #evictStalled(bytesMax: number, nowMs: number): void {
+    const stalled = [...this.#grants].filter(
+      ([{ reader }, { untilMs }]) => nowMs >= untilMs && !reader.paused,
+    );
+    let total = stalled.reduce((sum, [, { bytes }]) => sum + bytes, 0);
+    for (const [connection, { bytes }] of stalled.slice(0, -1)) {
+      if (total <= bytesMax) return;
+      total -= bytes;
+      this.#grants.delete(connection);
+      this.#evict(connection);
+    }
   }
 
   #grantedBytes(nowMs: number): number {

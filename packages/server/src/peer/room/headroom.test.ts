@@ -8,6 +8,7 @@ import {
   type JuteWriter,
   OPEN_ACL_UNSAFE,
   OpCode,
+  writeAclVector,
   writeCreateRequest,
   writeStringVector,
 } from '@zabra/protocol';
@@ -356,6 +357,25 @@ describe('full memory', () => {
     bed.run();
     assert.deepEqual([flooded.connection.destroy, modest.connection.destroy], [true, false]);
     assert.equal(modest.replies().filter(({ xid }) => xid === -1).length, 1);
+  });
+
+  it('counts the events that an ACL hides from a watcher', () => {
+    const bed = new RoomBed();
+    const [owner, flooded] = [bed.client(), bed.client()];
+    const acl = [{ scheme: 'ip', id: '192.0.2.1', perms: 31 }];
+    for (let index = 0; index < 700; index++) {
+      const path = `/small/${index}`.padEnd(20_000, 'e');
+      const hidden: Op = [
+        OpCode.create,
+        (w) => [w.string(path), w.bytes(null), writeAclVector(w, acl), w.int(CreateMode.EPHEMERAL)],
+      ];
+      assert.equal(bed.ask(hidden, owner), 'OK');
+    }
+    bed.ask([OpCode.addWatch, (w) => [w.string('/small'), w.int(1)]], flooded);
+    bed.setLimit(32 * MIB);
+    owner.request(9999, OpCode.closeSession, () => undefined);
+    bed.run();
+    assert.equal(flooded.connection.destroy, true);
   });
 
   it('only warns of the budget', () => {

@@ -1,0 +1,18 @@
+/** Large requests that stall on their way hold a bounded amount of memory. */
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { ClientConnection } from './client-connection.ts';
+import { LargeInput } from './large-input.ts';
+
+test('the oldest stalled requests are closed, and none that waits for the server', () => {
+  const evicted: number[] = [];
+  const input = new LargeInput(({ id }) => evicted.push(id));
+  for (let id = 0; id < 10; id++) {
+    const reader = { paused: false, heldFrameBytes: 1e6 };
+    const connection = { id, reader, packetsReceived: 0 } as ClientConnection;
+    assert.equal(input.admits(connection, 4e6, id * 1000), true);
+    reader.paused = id === 1;
+  }
+  assert.deepEqual(evicted, [0, 2, 3, 4]);
+});
