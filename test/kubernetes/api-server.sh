@@ -8,6 +8,10 @@ cd "$(dirname "$0")/../.." || exit 1
 # shellcheck source=test/kubernetes/tier2/cluster.sh
 . test/kubernetes/tier2/cluster.sh
 if [ "${1:-}" != --isolated ]; then
+  if ! dpkg --status iproute2 procps openssl >/dev/null 2>&1; then
+    apt='apt-get -qq -o DPkg::Lock::Timeout=600'
+    { $apt update && $apt install -y iproute2 procps openssl; } >/dev/null || exit 1
+  fi
   programs=$(test/kubernetes/tier2/install.sh) || exit 1
   PATH=$programs:$PATH exec unshare --net bash test/kubernetes/api-server.sh --isolated
 fi

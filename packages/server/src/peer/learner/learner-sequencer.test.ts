@@ -18,7 +18,7 @@ import { ServerBed } from '../server-bed.test-kit.ts';
 type Code = (typeof ErrorCode)['OK' | 'SESSIONEXPIRED' | 'SESSIONMOVED'];
 
 const HI = 0x01000000;
-const NOBODY = null as unknown as ClientConnection;
+const NOBODY = { aclFactor: 1 } as ClientConnection;
 
 /** What the leader and the client port see of the order. */
 class OrderBed implements OrderClient {
