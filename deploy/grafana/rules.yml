@@ -25,7 +25,7 @@ groups:
     annotations:
       summary: A voter is not in step; the next failure may cost the quorum
   - alert: ZooKeeperFollowerWithoutVote
-    expr: synced_non_voting_followers{job="zookeeper"} > 0
+    expr: zabra_unjoined_followers{job="zookeeper"} > 0
     for: 10m
     labels:
       severity: warning

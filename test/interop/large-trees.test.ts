@@ -7,10 +7,10 @@
 
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { setTimeout as pause } from 'node:timers/promises';
 import { connect } from '@zabra/client';
 import { Program, ZABRA } from '#server/bin/program.test-kit.js';
 import { ChangingEnsemble } from '../process/changing-ensemble.ts';
+import { waitFor } from '../process/wait-for.ts';
 
 const COUNT = Number(process.env['ZABRA_COPY_COUNT'] ?? 10_000);
 const PER_PARENT = 1000;
@@ -29,12 +29,12 @@ interface Ran {
   readonly memoryMib: number;
 }
 
-/** Ends it by SIGINT after a while, if that is given. */
-async function zabra(args: readonly string[], endAfterMs = 0): Promise<Ran> {
+/** Ends it by SIGINT when `endsWhen` has resolved, if that is given. */
+async function zabra(args: readonly string[], endsWhen?: () => Promise<unknown>): Promise<Ran> {
   const startMs = performance.now();
   const program = new Program(process.execPath, ['--import', TELLS_MEMORY, ZABRA, ...args]);
-  if (endAfterMs > 0) {
-    await pause(endAfterMs);
+  if (endsWhen !== undefined) {
+    await endsWhen();
     program.process.kill('SIGINT');
   }
   const { code } = await program.ended;
@@ -65,9 +65,12 @@ it(`copies ${COUNT} znodes, however often it is interrupted`, async () => {
     await fill(from, '/large', 10 * COUNT);
     const whole = await zabra(['tree', 'cp', `${from}/tree`, `${to}/whole`]);
     assert.equal(whole.code, 0, whole.text);
-    for (const part of [3, 2]) {
-      const endAfterMs = (whole.seconds * 1000) / part;
-      const broken = await zabra(['tree', 'cp', `${from}/tree`, `${to}/tree`], endAfterMs);
+    await using target = await connect(to, { sessionTimeoutMs: 20_000 });
+    const copied = () => target.getAllChildrenNumber('/tree').catch(() => 0);
+    for (let round = 0; round < 2; round++) {
+      const before = await copied();
+      const hasWritten = () => waitFor('a write', 60_000, async () => (await copied()) > before, 2);
+      const broken = await zabra(['tree', 'cp', `${from}/tree`, `${to}/tree`], hasWritten);
       assert.match(
         broken.text,
         /^Ended by SIGINT, looked at [\d,]+ znodes?,.*same command to continue$/m,

@@ -212,8 +212,10 @@ it('B6: a schedule records large znodes, frees old files, and fails visibly', ()
         return !fs.existsSync(first);
       });
       await expect(0, /3\.8 MiB/, 'snapshot', 'verify', to, '--at', new Date().toISOString());
-      const lastZxid = (await client.setData('/', null)).mzxid.toString(16);
-      await recorder.until(new RegExp(`no change since 0x${lastZxid}`), PATIENCE_MS);
+      const { mzxid } = await client.setData('/', null);
+      // The end of another session may follow that write.
+      const zxids = [0n, 1n, 2n].map((more) => (mzxid + more).toString(16)).join('|');
+      await recorder.until(new RegExp(`no change since 0x(?:${zxids})`), PATIENCE_MS);
       // A session that expires now leads to a newer snapshot, which hides the damaged one.
       let damaged = '';
       await waitFor('a new range', PATIENCE_MS, () => {

@@ -1,4 +1,4 @@
-# kustomize build deploy/kubernetes/production/overlays/all # sources e3eb22d9b3f6555a
+# kustomize build deploy/kubernetes/production/overlays/all # sources f56fb9d584a13dab
 apiVersion: v1
 data:
   tls.cfg: |
@@ -583,7 +583,7 @@ spec:
     - alert: ZooKeeperFollowerWithoutVote
       annotations:
         summary: A server follows without a vote, so it adds no fault tolerance
-      expr: synced_non_voting_followers{job="zk-hs"} > 0
+      expr: zabra_unjoined_followers{job="zk-hs"} > 0
       for: 10m
       labels:
         severity: warning

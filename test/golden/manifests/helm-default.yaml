@@ -1,4 +1,4 @@
-# helm template my deploy/helm/zookeeper --kube-version 1.30.0 # sources 79ae8388fbc93bd5
+# helm template my deploy/helm/zookeeper --kube-version 1.30.0 # sources 3f27e73f07296c31
 ---
 # Source: zookeeper/templates/disruption-budget.yaml
 apiVersion: policy/v1

@@ -1,4 +1,4 @@
-# kustomize build deploy/kubernetes/production/overlays/k8s-1.20 # sources e3eb22d9b3f6555a
+# kustomize build deploy/kubernetes/production/overlays/k8s-1.20 # sources f56fb9d584a13dab
 apiVersion: v1
 data:
   zoo.cfg: |

@@ -1,4 +1,4 @@
-# kustomize build deploy/kubernetes/production/overlays/metrics # sources e3eb22d9b3f6555a
+# kustomize build deploy/kubernetes/production/overlays/metrics # sources f56fb9d584a13dab
 apiVersion: v1
 data:
   zoo.cfg: |
@@ -255,7 +255,7 @@ spec:
     - alert: ZooKeeperFollowerWithoutVote
       annotations:
         summary: A server follows without a vote, so it adds no fault tolerance
-      expr: synced_non_voting_followers{job="zk-hs"} > 0
+      expr: zabra_unjoined_followers{job="zk-hs"} > 0
       for: 10m
       labels:
         severity: warning

@@ -1,4 +1,4 @@
-# kustomize build deploy/kubernetes/production/overlays/networkpolicy # sources e3eb22d9b3f6555a
+# kustomize build deploy/kubernetes/production/overlays/networkpolicy # sources f56fb9d584a13dab
 apiVersion: v1
 data:
   zoo.cfg: |

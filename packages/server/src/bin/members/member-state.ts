@@ -42,7 +42,7 @@ export interface MemberState {
   readonly watchCount: number | null;
   readonly dataBytes: number | null;
   readonly diskFreeBytes: number | null;
-  /** Followers of a leader that are not in the member list. */
+  /** Followers of a leader that are not in the member list, without recorders and observers. */
   readonly nonVotingCount?: number;
   /** Of the tree, by zxid in hex digits; empty where it does not say. */
   readonly digests: ReadonlyMap<string, string>;
@@ -107,7 +107,7 @@ export async function askMember(place: MemberPlace, options: AskOptions): Promis
     watchCount: number('watch_count'),
     dataBytes: number('approximate_data_size'),
     diskFreeBytes: number('zabra_disk_free_bytes'),
-    nonVotingCount: number('synced_non_voting_followers') ?? 0,
+    nonVotingCount: number('zabra_unjoined_followers') ?? 0,
     digests,
     integrity: integrityOf(facts),
     limits: limitsOf(facts),

@@ -23,7 +23,7 @@ import type { Wanted } from './snapshot-backup.ts';
 
 /** A directory of backups is no backup, and a server's files must not hide saves beside them. */
 function refuseSeveral(place: string, { snap }: DataDirectories): void {
-  if (snap === path.resolve(place)) return;
+  if (isConfiguration(place) || snap === path.resolve(place)) return;
   const names = fs.readdirSync(place).sort();
   const refuse = (reason: string): never => {
     throw new Error(`Cannot use "${place}": ${reason}. Name the one that you mean`);
@@ -39,9 +39,9 @@ function refuseSeveral(place: string, { snap }: DataDirectories): void {
 /** Throws unless the place has snapshots, and shows where its log is. */
 export function directoriesOf(place: string): DataDirectories {
   const directories = historyAt(place);
-  if (!isConfiguration(place)) refuseSeveral(place, directories);
   const missing = [directories.snap, directories.log].find((one) => !fs.existsSync(one));
   if (missing !== undefined) {
+    refuseSeveral(place, directories);
     throw new Error(`Cannot read "${place}": it has no snapshot, and "${missing}" does not exist`);
   }
   const { logNames, snapNames, segments } = withReader(directories, surveyDirectories);
@@ -55,6 +55,7 @@ export function directoriesOf(place: string): DataDirectories {
         "restore. Name the server's zoo.cfg, or one snapshot file",
     );
   }
+  refuseSeveral(place, directories);
   return directories;
 }
 

@@ -34,6 +34,7 @@ export interface MetricView {
   readonly servesObservers: boolean;
   readonly syncedObserverCount: number;
   readonly syncedNonVotingCount: number;
+  readonly unjoinedCount: number;
   readonly pendingSyncCount: number;
   readonly leaderUptimeMs: number;
   readonly lastZxid: number;

@@ -86,6 +86,7 @@ describe('the table of metrics', () => {
     assert.equal(value('learners'), 3);
     assert.equal(value('synced_followers'), 2);
     assert.equal(value('synced_non_voting_followers'), 1);
+    assert.equal(value('zabra_unjoined_followers'), 1);
     forwardCreate(link, '/a');
     forward(link, 0, 0, OpCode.sync, new Uint8Array(4));
     bed.disk.isLogStuck = true;

@@ -191,6 +191,10 @@ const OWN_METRICS: readonly MetricSpec[] = [
     gauge('zabra_silent_members', 'Members closed for their silence', (v) => v.silenceCount),
   ),
   only(
+    'leader',
+    gauge('zabra_unjoined_followers', 'Followers up to id 100, no vote', (v) => v.unjoinedCount),
+  ),
+  only(
     'ensemble',
     gauge(
       'zabra_detection_floor_ms',

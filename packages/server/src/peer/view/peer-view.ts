@@ -25,6 +25,8 @@ import type { ServerStats } from './server-stats.ts';
 /** A leader is heard every half tick at least; whoever missed four of those is not in step. */
 const IN_STEP_TICKS = 2;
 
+const VOTER_POD_ID_MAX = 100;
+
 export class PeerView implements AdminView, MetricView {
   readonly #server: ServerContext;
   readonly #clients: Clients;
@@ -234,6 +236,12 @@ export class PeerView implements AdminView, MetricView {
 
   get syncedNonVotingCount(): number {
     return this.#countSynced(({ isObserver, sid }) => !isObserver && !this.#isVoter(sid));
+  }
+
+  /** Recorders and the pods of an observer set are not listed either, and have higher ids. */
+  get unjoinedCount(): number {
+    const isUnjoined = (sid: number): boolean => sid <= VOTER_POD_ID_MAX && !this.#isVoter(sid);
+    return this.#countSynced(({ isObserver, sid }) => !isObserver && isUnjoined(sid));
   }
 
   get packetsToLearners(): ReadonlyMap<string, number> {
