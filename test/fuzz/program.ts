@@ -62,7 +62,9 @@ export function drawBatch(seed: number, kind: ServerKind): Batch {
   const visits: Visit[] = [];
   const drawer = new InputDrawer(prng.fork(), kind);
   // One kind of server alone has read-only mode: there it must come often enough for every row.
-  const costlyOfFour = costly.some(({ name }) => name === 'read-only mode') ? 3 : 1;
+  const rare = costly.filter(({ name }) => name === 'read-only mode');
+  const costlyOfFour = rare.length > 0 ? 3 : 1;
+  costly.push(...rare, ...rare, ...rare);
   for (let index = 0; index < VISITS; index++) {
     // At most one of them in a batch, the last one, and not in every batch.
     const isCostly = index === VISITS - 1 && costly.length > 0 && prng.chance(costlyOfFour, 4);
