@@ -14,7 +14,7 @@ const ARCHIVE = 'archive';
 const EARLIER = 'earlier';
 const WORK = 'version-2';
 /** Shows that there was an archive, so that the working files never pass for the backup. */
-const MARK_FILE = 'zabra.archived';
+export const MARK_FILE = 'zabra.archived';
 
 /** The archive in that place, or that place itself if it is one; null if there is none. */
 export function archiveAt(place: string): string | null {

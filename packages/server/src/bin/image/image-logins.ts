@@ -68,8 +68,8 @@ function usersOf(variables: ImageVariables, prefix: string): Users {
   const [users, passwords] = [listOf(`${prefix}_USERS`), listOf(`${prefix}_PASSWORDS`)];
   if (users.length === 0 || users.length !== passwords.length) {
     throw refusal(
-      `Cannot switch logins on: ${prefix}_USERS has ${users.length} names, ` +
-        `${prefix}_PASSWORDS ${passwords.length}, wanted as many, and one at least`,
+      `Cannot enable SASL: ${prefix}_USERS has ${users.length} names, ` +
+        `${prefix}_PASSWORDS ${passwords.length}, expected equal numbers above 0`,
     );
   }
   return users.map((user, index) => [user, passwords[index] ?? '']);

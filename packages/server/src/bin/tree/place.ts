@@ -9,6 +9,7 @@
 import fs from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
 import { validatePath } from '@zabra/protocol';
+import { MARK_FILE } from '../archive/archive-layout.ts';
 import { isConfiguration } from '../offline/stored-history.ts';
 
 export interface Place {
@@ -54,7 +55,7 @@ export function checkOutputName(name: string, isSnapshot: boolean): void {
 
 export function refuseArchived(name: string): void {
   for (let at = resolve(name); at !== dirname(at); at = dirname(at)) {
-    if (basename(at) !== 'archive' || !fs.existsSync(`${at}/../zabra.archived`)) continue;
+    if (basename(at) !== 'archive' || !fs.existsSync(`${at}/../${MARK_FILE}`)) continue;
     throw new Error(`Cannot write "${name}": it is in the archive of a schedule`);
   }
 }

@@ -37,8 +37,9 @@ const NO_BYTES = new Uint8Array(0);
 /** What a client is told that asks for SASL where there is none, or that fails and may go on. */
 const NOTHING: SaslAnswer = { code: ErrorCode.OK, token: null };
 
-/** Without its id; and of a create with one `auth` entry, in a multi. */
+/** The size of an ACL entry without its id. */
 const ACL_ENTRY_BYTES = 18;
+/** The size of the smallest create with an `auth` ACL in a multi. */
 const CREATE_BYTES_MIN = 48;
 
 export class Authentication {
