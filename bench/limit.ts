@@ -16,11 +16,11 @@ import {
   writeConnectResponse,
 } from '@zabra/protocol';
 import { systemClock } from '#server/io/clock.js';
-import { FileDisk } from '#server/io/file-disk.js';
+import { FileDisk } from '#server/io/disk/file-disk.js';
 import { Loop } from '#server/io/loop.js';
-import type { Machine } from '#server/peer/machine.js';
-import { SocketGate } from '#server/io/socket-gate.js';
-import { type ListenKind, type Output, Ready } from '#server/peer/ready.js';
+import { SocketGate } from '#server/io/net/socket-gate.js';
+import type { Machine } from '#server/peer/api/machine.js';
+import { type ListenKind, type Output, Ready } from '#server/peer/api/ready.js';
 
 const LOG = 'log';
 /** As `preAllocSize` of a server. */

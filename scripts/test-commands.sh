@@ -6,10 +6,17 @@ cd "$(dirname "$0")/.."
 . scripts/parts.sh
 
 SUITES=(
-  'packages/server/src/bin/*'
-  packages/server/src/bin/offline
-  packages/server/src/bin/pod
-  packages/server/src/bin/tree
+  'packages/server/src/cli/*'
+  packages/server/src/cli/container/pod
+  packages/server/src/cli/doctor
+  packages/server/src/cli/ensemble
+  packages/server/src/cli/recover
+  packages/server/src/cli/snapshot
+  packages/server/src/cli/status
+  packages/server/src/cli/tree
+  packages/server/src/daemon
+  packages/server/src/host
+  packages/server/src/offline
 )
 
 part 'build' bash scripts/build.sh

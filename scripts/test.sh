@@ -10,20 +10,18 @@ UNIT_SUITES=(
   packages/protocol/src
   packages/client/src
   packages/server/src/admin
-  packages/server/src/bin/doctor
-  packages/server/src/bin/ensemble
-  packages/server/src/bin/image
-  packages/server/src/bin/k8s
-  packages/server/src/bin/members
-  packages/server/src/bin/top
-  packages/server/src/bin/perf
-  packages/server/src/bin/recover
-  packages/server/src/bin/shell
+  packages/server/src/cli/check
+  packages/server/src/cli/container/image
+  packages/server/src/cli/container/k8s
+  packages/server/src/cli/shell
+  packages/server/src/cli/terminal
+  packages/server/src/cli/top
   packages/server/src/config
   packages/server/src/io
   packages/server/src/log
   packages/server/src/ops
   packages/server/src/peer
+  packages/server/src/remote
   packages/server/src/testing
   packages/server/src/tree
   packages/server/src/zab

@@ -6,7 +6,7 @@
 import { createHash } from 'node:crypto';
 import { connect } from '@zabra/client';
 import { Perms } from '@zabra/protocol';
-import { Authority, CN, der, derOid, pemOf } from '#server/io/certificates.test-kit.js';
+import { Authority, CN, der, derOid, pemOf } from '#server/io/tls/certificates.test-kit.js';
 import type { TestEnsemble } from '../process/ensemble.ts';
 import { basicCredentials, direct, leaf, onlyAcme, otherRoot, root } from './certificate-cases.ts';
 import type { Scenario, Suite } from './suite.ts';

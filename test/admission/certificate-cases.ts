@@ -16,7 +16,7 @@ import {
   keyUsage,
   type Wanted,
   type WantedAuthority,
-} from '#server/io/certificates.test-kit.js';
+} from '#server/io/tls/certificates.test-kit.js';
 import type { Credential } from './tls-probes.ts';
 import { chainPem } from './tls-server.ts';
 

@@ -3,9 +3,9 @@
  * contents of the truststore, `ssl.clientAuth`, and revocation checks.
  */
 
-import { freePorts } from '#server/bin/free-ports.test-kit.js';
-import { Authority, CN, der, extension, Holder } from '#server/io/certificates.test-kit.js';
-import { Publisher } from '#server/io/revocation.test-kit.js';
+import { freePorts } from '#server/host/free-ports.test-kit.js';
+import { Authority, CN, der, extension, Holder } from '#server/io/tls/certificates.test-kit.js';
+import { Publisher } from '#server/io/tls/revocation.test-kit.js';
 import {
   CRL_CASES,
   crl,
@@ -13,7 +13,7 @@ import {
   OCSP_CASES,
   type RevocationCase,
   RevocationLab,
-} from '#server/io/revocation-cases.test-kit.js';
+} from '#server/io/tls/revocation-cases.test-kit.js';
 import {
   algorithmCredentials,
   basicCredentials,

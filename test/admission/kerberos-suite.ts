@@ -5,11 +5,11 @@
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { freePorts } from '#server/bin/free-ports.test-kit.js';
+import { freePorts } from '#server/host/free-ports.test-kit.js';
 import { type Kdc, OTHER_REALM, REALM } from '../interop/kdc.ts';
 import {
-  clientScenario,
   type Credentials,
+  clientScenario,
   MEMBERS_MUST_LOG_IN,
   memberScenario,
   observerMasterScenario,

@@ -3,9 +3,9 @@
  * the probes pose as its observers, on its quorum and election ports and as a server that it dials.
  */
 
-import { freePorts } from '#server/bin/free-ports.test-kit.js';
-import { Publisher } from '#server/io/revocation.test-kit.js';
-import { crl, listing, RevocationLab } from '#server/io/revocation-cases.test-kit.js';
+import { freePorts } from '#server/host/free-ports.test-kit.js';
+import { Publisher } from '#server/io/tls/revocation.test-kit.js';
+import { crl, listing, RevocationLab } from '#server/io/tls/revocation-cases.test-kit.js';
 import { initOf } from '../process/bad-peer.ts';
 import {
   basicCredentials,

@@ -5,8 +5,8 @@
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { freePorts } from '#server/bin/free-ports.test-kit.js';
 import { connect, type ZooKeeperClient } from '@zabra/client';
+import { freePorts } from '#server/host/free-ports.test-kit.js';
 import type { Kdc } from '../interop/kdc.ts';
 import { type EnsembleOptions, TestEnsemble } from '../process/ensemble.ts';
 import { CACHE, type ServerProcess } from '../process/server-process.ts';

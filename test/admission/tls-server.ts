@@ -9,7 +9,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import net from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Holder } from '#server/io/certificates.test-kit.js';
+import type { Holder } from '#server/io/tls/certificates.test-kit.js';
 import { type EnsembleOptions, TestEnsemble } from '../process/ensemble.ts';
 import { SHORT_LIVED_JVM } from '../process/server-process.ts';
 import { waitFor } from '../process/wait-for.ts';

@@ -4,9 +4,9 @@ import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
 import { test } from 'node:test';
-import { makeDirectory } from '#server/bin/program.test-kit.js';
-import type { Range } from '#server/bin/archive/manifest.js';
-import { setTailAside } from '#server/bin/archive/unlisted-tail.js';
+import { makeDirectory } from '#server/host/program.test-kit.js';
+import type { Range } from '#server/offline/archive/manifest.js';
+import { setTailAside } from '#server/offline/archive/unlisted-tail.js';
 
 test('the listed part and the tail make the whole segment', (t) => {
   const directory = makeDirectory();

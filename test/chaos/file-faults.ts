@@ -6,7 +6,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import type { Prng } from '@zabra/protocol';
-import { FileReader } from '#server/io/file-reader.js';
+import { FileReader } from '#server/io/disk/file-reader.js';
 import { isSegmentName, isSnapshotName, WATERMARK_FILE } from '#server/log/file-names.js';
 import { SegmentReader } from '#server/log/segment-reader.js';
 import { surveyDirectories } from '#server/log/survey.js';

@@ -6,8 +6,8 @@
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
+import { FileDisk } from '#server/io/disk/file-disk.js';
 import type { DiskReader, DiskRequest } from '#server/log/disk.js';
-import { FileDisk } from '#server/io/file-disk.js';
 import { type DiskCompletion, type DiskOnTrial, diskContract } from './disk-contract.ts';
 
 class FileDiskOnTrial implements DiskOnTrial {

@@ -7,9 +7,9 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
+import { FileReader } from '#server/io/disk/file-reader.js';
+import { OverlayDisk } from '#server/io/disk/overlay-disk.js';
 import type { DiskRequest } from '#server/log/disk.js';
-import { FileReader } from '#server/io/file-reader.js';
-import { OverlayDisk } from '#server/io/overlay-disk.js';
 import { type DiskCompletion, type DiskOnTrial, diskContract } from './disk-contract.ts';
 
 class OverlayDiskOnTrial implements DiskOnTrial {

@@ -1,8 +1,8 @@
 /** The simulated disk keeps the contract of a disk while nothing goes wrong with it. */
 
 import { Prng } from '@zabra/protocol';
-import { SimClock } from '#server/sim/sim-clock.js';
-import { SimDisk } from '#server/sim/sim-disk.js';
+import { SimClock } from '#server/sim/world/sim-clock.js';
+import { SimDisk } from '#server/sim/world/sim-disk.js';
 import { type DiskCompletion, type DiskOnTrial, diskContract } from './disk-contract.ts';
 
 function makeSimDisk(): Promise<DiskOnTrial> {

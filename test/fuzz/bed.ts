@@ -6,12 +6,12 @@
  */
 
 import { PlainDisk } from '#server/log/plain-disk.test-kit.js';
-import { parseEnsembleText } from '#server/zab/ensemble-text.js';
+import type { PeerConfig } from '#server/peer/api/peer-config.js';
+import type { LogEvent } from '#server/peer/api/ready.js';
 import { configOf, HASHES, START_MS, WALL_START_MS } from '#server/peer/bed-config.test-kit.js';
 import type { ClientConnection } from '#server/peer/clients/client-connection.js';
-import type { PeerConfig } from '#server/peer/peer-config.js';
 import { Peer } from '#server/peer/peer.js';
-import type { LogEvent } from '#server/peer/ready.js';
+import { parseEnsembleText } from '#server/zab/ensemble-text.js';
 import { FuzzClient } from './fuzz-client.ts';
 import { LinkNet } from './link-net.ts';
 import { LogTap } from './log-tap.ts';

@@ -4,7 +4,7 @@
  * arrives in the next.
  */
 
-import { isLinkKind, type LinkKind, type Listen, type Output } from '#server/peer/ready.js';
+import { isLinkKind, type LinkKind, type Listen, type Output } from '#server/peer/api/ready.js';
 import type { Host } from './bed.ts';
 
 interface End {

@@ -78,7 +78,11 @@ export const MUTATIONS: readonly Mutation[] = [
     find: 'code === ErrorCode.OK && READS_OF_PATHS',
     replace: 'READS_OF_PATHS',
     also: [
-      { file: 'server/dist/peer/view/namespace-bytes.js', find: 'printable(', replace: 'String(' },
+      {
+        file: 'server/dist/peer/context/namespace-bytes.js',
+        find: 'printable(',
+        replace: 'String(',
+      },
       {
         file: 'server/dist/peer/view/four-letter-words.js',
         find: 'encodeURIComponent',

@@ -3,12 +3,12 @@
  * three, and which part of the inputs it gets.
  */
 
-import { SaslUsers } from '#server/ops/sasl-users.js';
 import { NO_SCHEMES } from '#server/ops/auth.js';
 import { digestIdentity } from '#server/ops/digest-provider.js';
+import { SaslUsers } from '#server/ops/sasl-users.js';
+import type { PeerConfig } from '#server/peer/api/peer-config.js';
+import { NO_THROTTLE } from '#server/peer/api/throttle-config.js';
 import { HASHES } from '#server/peer/bed-config.test-kit.js';
-import type { PeerConfig } from '#server/peer/peer-config.js';
-import { NO_THROTTLE } from '#server/peer/throttle-config.js';
 
 export type Place = 'alone' | 'follower' | 'leader';
 

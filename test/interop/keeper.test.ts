@@ -9,7 +9,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { connect, isZooKeeperError, type ZooKeeperClient } from '@zabra/client';
-import { freePorts } from '#server/bin/free-ports.test-kit.js';
+import { freePorts } from '#server/host/free-ports.test-kit.js';
 import { TestEnsemble } from '../process/ensemble.ts';
 import { ROOT, type ServerKind, ServerProcess } from '../process/server-process.ts';
 import { runScript } from './client-script.ts';

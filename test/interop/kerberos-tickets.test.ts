@@ -6,8 +6,8 @@ import { once } from 'node:events';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import net from 'node:net';
 import { after, before, describe, it } from 'node:test';
-import { KerberosDoor } from '#server/io/kerberos-door.js';
-import type { SaslAnswer } from '#server/peer/ready.js';
+import { KerberosDoor } from '#server/io/kerberos/kerberos-door.js';
+import type { SaslAnswer } from '#server/peer/api/ready.js';
 import { waitFor } from '../process/wait-for.ts';
 import { Kdc, REALM } from './kdc.ts';
 

@@ -9,7 +9,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { connect } from '@zabra/client';
-import { KerberosDoor } from '#server/io/kerberos-door.js';
+import { KerberosDoor } from '#server/io/kerberos/kerberos-door.js';
 import { TestEnsemble } from '../process/ensemble.ts';
 import { classPathOf, type ServerKind } from '../process/server-process.ts';
 import { waitFor } from '../process/wait-for.ts';

@@ -10,7 +10,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { readKeyEntry } from '#server/io/key-store.js';
+import { readKeyEntry } from '#server/io/tls/key-store.js';
 import { TestEnsemble } from '../process/ensemble.ts';
 import { classPathOf, SHORT_LIVED_JVM } from '../process/server-process.ts';
 

@@ -8,7 +8,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { connect } from '@zabra/client';
-import { Program, ZABRA } from '#server/bin/program.test-kit.js';
+import { Program, ZABRA } from '#server/host/program.test-kit.js';
 import { ChangingEnsemble } from '../process/changing-ensemble.ts';
 import { waitFor } from '../process/wait-for.ts';
 

@@ -9,10 +9,10 @@ import fs from 'node:fs';
 import os from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { after, before, it } from 'node:test';
-import { loggerNameOf } from '#server/config/logger-names.js';
-import { filesBelow, LogRig } from '#server/io/log-rig.test-kit.js';
-import type { LogEvent } from '#server/peer/ready.js';
 import { Prng } from '@zabra/protocol';
+import { loggerNameOf } from '#server/config/logger-names.js';
+import { filesBelow, LogRig } from '#server/io/logging/log-rig.test-kit.js';
+import type { LogEvent } from '#server/peer/api/ready.js';
 import { CACHE, classPathOf, SHORT_LIVED_JVM } from '../process/server-process.ts';
 import {
   configurationsIn,

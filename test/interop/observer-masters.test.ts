@@ -8,7 +8,7 @@
 import assert from 'node:assert/strict';
 import { before, describe, it } from 'node:test';
 import { connect } from '@zabra/client';
-import { freePorts } from '#server/bin/free-ports.test-kit.js';
+import { freePorts } from '#server/host/free-ports.test-kit.js';
 import { figure } from '../process/observer-masters.test-kit.ts';
 import { runningMs } from '../process/running-clock.ts';
 import { sampled } from '../process/sampled.ts';

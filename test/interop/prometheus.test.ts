@@ -10,7 +10,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { it } from 'node:test';
 import { connect, type ZooKeeperClient } from '@zabra/client';
-import { freePort } from '#server/bin/free-ports.test-kit.js';
+import { freePort } from '#server/host/free-ports.test-kit.js';
 import { TestEnsemble } from '../process/ensemble.ts';
 import { ROOT } from '../process/server-process.ts';
 import { waitFor } from '../process/wait-for.ts';

@@ -8,7 +8,7 @@ import assert from 'node:assert/strict';
 import { connect as dial } from 'node:net';
 import { describe, it } from 'node:test';
 import { connect } from '@zabra/client';
-import { freePorts } from '#server/bin/free-ports.test-kit.js';
+import { freePorts } from '#server/host/free-ports.test-kit.js';
 import { QuorumKeys } from '../process/quorum-security.test-kit.ts';
 import { MixedEnsemble } from './mixed-ensemble.ts';
 

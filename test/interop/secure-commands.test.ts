@@ -5,9 +5,9 @@ import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { it } from 'node:test';
-import { freePorts } from '#server/bin/free-ports.test-kit.js';
-import { Program, ZABRA } from '#server/bin/program.test-kit.js';
-import { Authority, CN } from '#server/io/certificates.test-kit.js';
+import { freePorts } from '#server/host/free-ports.test-kit.js';
+import { Program, ZABRA } from '#server/host/program.test-kit.js';
+import { Authority, CN } from '#server/io/tls/certificates.test-kit.js';
 import { ServerProcess } from '../process/server-process.ts';
 import { waitFor } from '../process/wait-for.ts';
 

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { ICronJob } from 'kubernetes-models/batch/v1';
-import { packageVersion } from '#server/bin/version.js';
+import { packageVersion } from '#server/host/version.js';
 import { zabra } from '../process/recover-command.ts';
 import { ManifestSet, serverOf } from './manifest-set.ts';
 import { goldenFile, RENDERINGS } from './renderings.ts';

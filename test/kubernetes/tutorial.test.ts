@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { TUTORIAL_FLAGS } from '#server/bin/pod/tutorial-flags.test-kit.js';
+import { TUTORIAL_FLAGS } from '#server/cli/container/pod/tutorial-flags.test-kit.js';
 import { ManifestSet, podLabels, podsOf, serverOf } from './manifest-set.ts';
 import { TUTORIAL } from './renderings.ts';
 

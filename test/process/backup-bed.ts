@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { connect, type ZooKeeperClient } from '@zabra/client';
-import { type Program, runZabra } from '#server/bin/program.test-kit.js';
+import { type Program, runZabra } from '#server/host/program.test-kit.js';
 import { ChangingEnsemble } from './changing-ensemble.ts';
 import { zabra } from './recover-command.ts';
 

@@ -5,13 +5,13 @@ import fs from 'node:fs';
 import { join } from 'node:path';
 import { it } from 'node:test';
 import { acquireLock, connect } from '@zabra/client';
-import { Program } from '#server/bin/program.test-kit.js';
+import { Program } from '#server/host/program.test-kit.js';
 import {
   createMany,
   expect,
   PATIENCE_MS,
-  schedule,
   SESSION,
+  schedule,
   stop,
   withServer,
 } from './backup-bed.ts';

@@ -9,7 +9,7 @@ import fs from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { connect } from '@zabra/client';
-import { runZabra } from '#server/bin/program.test-kit.js';
+import { runZabra } from '#server/host/program.test-kit.js';
 import { ChangingEnsemble } from './changing-ensemble.ts';
 import { zabra } from './recover-command.ts';
 import type { ServerKind } from './server-process.ts';

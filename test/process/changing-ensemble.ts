@@ -9,9 +9,9 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Identity } from '@zabra/client';
-import { freePorts } from '#server/bin/free-ports.test-kit.js';
+import { freePorts } from '#server/host/free-ports.test-kit.js';
 import { readQuorum } from './health.ts';
-import { ServerProcess, type ServerKind } from './server-process.ts';
+import { type ServerKind, ServerProcess } from './server-process.ts';
 import { waitFor } from './wait-for.ts';
 
 /** What of a server's line is not as it was at first. */

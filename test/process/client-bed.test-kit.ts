@@ -8,7 +8,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type ConnectOptions, connect, type TlsOptions, type ZooKeeperClient } from '@zabra/client';
-import { Authority, CN } from '#server/io/certificates.test-kit.js';
+import { Authority, CN } from '#server/io/tls/certificates.test-kit.js';
 import { TestEnsemble } from './ensemble.ts';
 import type { ServerKind, ServerProcess } from './server-process.ts';
 

@@ -6,8 +6,8 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { freePorts } from '#server/bin/free-ports.test-kit.js';
-import { ServerProcess, type ServerKind } from './server-process.ts';
+import { freePorts } from '#server/host/free-ports.test-kit.js';
+import { type ServerKind, ServerProcess } from './server-process.ts';
 import { waitFor } from './wait-for.ts';
 
 export interface EnsembleOptions {

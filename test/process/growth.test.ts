@@ -9,7 +9,7 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, it } from 'node:test';
 import { connect } from '@zabra/client';
-import { freePorts } from '#server/bin/free-ports.test-kit.js';
+import { freePorts } from '#server/host/free-ports.test-kit.js';
 import { TestEnsemble } from './ensemble.ts';
 import { dataOf, recover } from './recover-command.ts';
 import { ServerProcess } from './server-process.ts';

@@ -6,7 +6,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { connect } from '@zabra/client';
-import { freePorts } from '#server/bin/free-ports.test-kit.js';
+import { freePorts } from '#server/host/free-ports.test-kit.js';
 import { ChangingEnsemble } from './changing-ensemble.ts';
 import type { TestEnsemble } from './ensemble.ts';
 import { ServerProcess } from './server-process.ts';

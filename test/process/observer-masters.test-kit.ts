@@ -5,7 +5,7 @@
 
 import assert from 'node:assert/strict';
 import { connect } from '@zabra/client';
-import { freePorts } from '#server/bin/free-ports.test-kit.js';
+import { freePorts } from '#server/host/free-ports.test-kit.js';
 import type { TestEnsemble } from './ensemble.ts';
 import { askWord } from './four-letter-word.ts';
 import {

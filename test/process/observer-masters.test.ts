@@ -5,7 +5,7 @@
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { freePorts } from '#server/bin/free-ports.test-kit.js';
+import { freePorts } from '#server/host/free-ports.test-kit.js';
 import { PATIENT, TestEnsemble } from './ensemble.ts';
 import { askWord } from './four-letter-word.ts';
 import { drillSecuredMasters, MASTER_SECURITY, masterOf } from './observer-masters.test-kit.ts';

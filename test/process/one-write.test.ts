@@ -54,36 +54,42 @@ async function entriesOf(
 
 /** The way of every request to the disk and back, that of the watermark as well. */
 const EACH_TURN: ReadonlySet<string> = new Set([
-  'bin/server-process',
-  'io/disk-channel',
-  'io/file-disk',
+  'daemon/server-process',
+  'io/disk/disk-channel',
+  'io/disk/file-disk',
   'io/loop',
   'log/disk-port onDisk',
   'log/side-record',
   'log/storage',
   'log/watermark',
   'peer/peer onDisk',
-  'peer/server-context',
+  'peer/context/server-context',
   'zab/member-pace',
 ]);
 
 /** Timers that fire now and then: for the log line about our signal, and to count open files. */
 const TIMERS: ReadonlySet<string> = new Set([
-  'bin/memory-limit',
-  'bin/memory-watch',
-  'io/log-pipe',
+  'host/memory-limit',
+  'daemon/memory-watch',
+  'io/logging/log-pipe',
   'io/open-files',
 ]);
 
 const fileOf = (place: string): string => place.split(' ')[0] ?? '';
 /** These count the work of a request, and answer whether its connection may go on. */
 const METERS: ReadonlySet<string> = new Set([
+  'peer/context/activity',
+  'peer/context/namespace-bytes',
+  'peer/context/operation-counts',
+  'peer/context/sampler',
+  'peer/context/server-stats',
+  'peer/context/summary',
   'peer/clients/write-window',
   'ops/bulk-work',
   'peer/clients/admission',
   'peer/clients/fair-shares',
   'peer/clients/reading',
-  'peer/room/headroom',
+  'peer/headroom/headroom',
 ]);
 /** Where it is only counted. */
 const isCount = ({ to }: Entry): boolean => to.startsWith('peer/view/') || METERS.has(fileOf(to));

@@ -9,9 +9,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { connect } from '@zabra/client';
-import { askWord } from '#server/bin/four-letter-word.js';
-import { freePorts } from '#server/bin/free-ports.test-kit.js';
-import { Authority, CN } from '#server/io/certificates.test-kit.js';
+import { freePorts } from '#server/host/free-ports.test-kit.js';
+import { Authority, CN } from '#server/io/tls/certificates.test-kit.js';
+import { askWord } from '#server/remote/four-letter-word.js';
 import { Pod } from './pod.ts';
 import { runningMs } from './running-clock.ts';
 

@@ -9,7 +9,7 @@ import net from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect } from '@zabra/client';
-import { Authority, CN } from '#server/io/certificates.test-kit.js';
+import { Authority, CN } from '#server/io/tls/certificates.test-kit.js';
 import { type EnsembleOptions, TestEnsemble } from './ensemble.ts';
 import type { ServerProcess } from './server-process.ts';
 import { waitFor } from './wait-for.ts';

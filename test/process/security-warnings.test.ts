@@ -8,7 +8,7 @@ import { X509Certificate } from 'node:crypto';
 import { appendFileSync } from 'node:fs';
 import { it } from 'node:test';
 import { connect } from '@zabra/client';
-import { Authority, CN, writePem } from '#server/io/certificates.test-kit.js';
+import { Authority, CN, writePem } from '#server/io/tls/certificates.test-kit.js';
 import { TestEnsemble } from './ensemble.ts';
 import { waitFor } from './wait-for.ts';
 

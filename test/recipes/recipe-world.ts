@@ -8,11 +8,11 @@ import crypto, { type UUID } from 'node:crypto';
 import { syncBuiltinESMExports } from 'node:module';
 import { ZooKeeperClient } from '@zabra/client';
 import type { SessionOptions } from '@zabra/client/session';
-import { Drill } from '#server/sim/drill.test-kit.js';
-import { CLIENT_PORT } from '#server/sim/member-config.js';
-import { SimClient } from '#server/sim/sim-client.js';
-import type { Planned } from '#server/sim/sim-clock.js';
 import { OPEN_ACL_UNSAFE, Prng } from '@zabra/protocol';
+import { Drill } from '#server/sim/drill.test-kit.js';
+import { CLIENT_PORT } from '#server/sim/world/member-config.js';
+import { SimClient } from '#server/sim/world/sim-client.js';
+import type { Planned } from '#server/sim/world/sim-clock.js';
 import { TappedSession } from './tapped-session.ts';
 
 /** As simulated clients count. */

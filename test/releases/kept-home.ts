@@ -9,7 +9,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { connect } from '@zabra/client';
-import { freePorts } from '#server/bin/free-ports.test-kit.js';
+import { freePorts } from '#server/host/free-ports.test-kit.js';
 import { readQuorum } from '../process/health.ts';
 import { type Release, versionOf } from '../process/releases.ts';
 import { ROOT, type ServerKind, ServerProcess } from '../process/server-process.ts';

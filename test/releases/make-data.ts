@@ -10,11 +10,11 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect } from '@zabra/client';
-import { freePorts } from '#server/bin/free-ports.test-kit.js';
+import { freePorts } from '#server/host/free-ports.test-kit.js';
 import { ChangingEnsemble, SUPER } from '../process/changing-ensemble.ts';
-import { isRelease, type Release, RELEASES } from '../process/releases.ts';
+import { isRelease, RELEASES, type Release } from '../process/releases.ts';
 import { ServerProcess } from '../process/server-process.ts';
-import { CONTENTS, KeptHome, keepHome, type KeptName } from './kept-home.ts';
+import { CONTENTS, KeptHome, type KeptName, keepHome } from './kept-home.ts';
 import { Load, SUPER_DIGEST } from './load.ts';
 import { tearLog } from './tear-log.ts';
 

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type * as client from '@zabra/client';
-import { freePorts } from '#server/bin/free-ports.test-kit.js';
+import { freePorts } from '#server/host/free-ports.test-kit.js';
 import type { Release } from '../process/releases.ts';
 import { rootOf, ServerProcess } from '../process/server-process.ts';
 

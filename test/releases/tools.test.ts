@@ -9,7 +9,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { connect, type ZooKeeperClient } from '@zabra/client';
-import { freePorts } from '#server/bin/free-ports.test-kit.js';
+import { freePorts } from '#server/host/free-ports.test-kit.js';
 import { programIn } from '../process/releases.ts';
 import { rootOf } from '../process/server-process.ts';
 import { waitFor } from '../process/wait-for.ts';

@@ -8,14 +8,15 @@
  */
 
 import { createHash, type Hash } from 'node:crypto';
+import fs from 'node:fs';
 import path from 'node:path';
 import process from 'node:process';
 import { pathToFileURL } from 'node:url';
 import { Prng } from '@zabra/protocol';
-import type { Plan } from '#server/sim/plan.js';
-import type { SimDisk } from '#server/sim/sim-disk.js';
-import type { Endpoint } from '#server/sim/sim-net.js';
 import type { RunResult } from '#server/sim/simulation.js';
+import type { Plan } from '#server/sim/world/plan.js';
+import type { SimDisk } from '#server/sim/world/sim-disk.js';
+import type { Endpoint } from '#server/sim/world/sim-net.js';
 
 const [dist = '', plans = '', first = '', count = ''] = process.argv.slice(2);
 
@@ -27,9 +28,13 @@ interface Build {
 }
 
 async function load(folder: string): Promise<Build> {
-  const files = ['simulation', 'sim-net', 'sim-disk', 'plan'].map((name) => `sim/${name}.js`);
   const modules = await Promise.all(
-    files.map((file) => import(pathToFileURL(path.resolve(folder, file)).href)),
+    ['simulation', 'sim-net', 'sim-disk', 'plan'].map((name) => {
+      // Earlier commits have all of these files in `sim`.
+      const moved = path.resolve(folder, `sim/world/${name}.js`);
+      const file = fs.existsSync(moved) ? moved : path.resolve(folder, `sim/${name}.js`);
+      return import(pathToFileURL(file).href);
+    }),
   );
   return Object.assign({}, ...modules) as Build;
 }

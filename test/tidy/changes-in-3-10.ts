@@ -92,7 +92,7 @@ export const CHANGES_IN_3_10: readonly Change[] = [
     since: 'who connects wants the host that it dials there (`ssl.quorum.hostnameVerification`)',
     ours: 'warns of a wrong name, and refuses it where that key is set to `true`',
     test: [
-      'packages/server/src/io/quorum-tls.test.ts',
+      'packages/server/src/io/tls/quorum-tls.test.ts',
       'takes a certificate that names nobody here, and says so once, at both ends',
     ],
   },
@@ -121,7 +121,7 @@ export const CHANGES_IN_3_10: readonly Change[] = [
     before: 'the shell ends by `quit`',
     since: 'by `exit`, too',
     ours: 'as 3.10',
-    test: ['packages/server/src/bin/shell/shell-golden.test.ts', 'exit is quit'],
+    test: ['packages/server/src/cli/shell/shell-golden.test.ts', 'exit is quit'],
   },
 ];
 

@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { findingTable } from '#server/bin/doctor/finding-table.test-kit.js';
+import { findingTable } from '#server/cli/doctor/finding-table.test-kit.js';
 import { keyTables } from '#server/config/key-tables.test-kit.js';
 import { protocolTables } from '#server/ops/protocol-tables.test-kit.js';
 import { OPERATOR_DIFFERENCES } from '../process/operator-differences.ts';

@@ -10,15 +10,23 @@ import { acknowledgements } from './acknowledgements.ts';
 import { CHANGES_IN_3_10, changeRows } from './changes-in-3-10.ts';
 import { CLIENT_TRAPS, namedTests, trapOf, trapRows } from './client-traps.ts';
 import { expectTable } from './generated-table.ts';
+import {
+  folderCycles,
+  importsOf,
+  importViolation,
+  MODULES,
+  moduleOf,
+  moduleOfFolder,
+  resolveImport,
+} from './modules.ts';
 import { scenarioFaults, scenarioRows } from './quorum-scenarios.ts';
 import { RECOMMENDATIONS, recommendationRows } from './recommendations.ts';
-import { importsOf, judgeImport, ROOMS, resolveImport, roomOf, roomOfFolder } from './rooms.ts';
 import { isTest, isTypeScript, matches, readSources, type Source } from './sources.ts';
 import { bannedWords } from './words.ts';
 
 const COLUMNS_MAX = 100;
 /** What programs import. */
-const DOORS = [
+const ENTRY_POINTS = [
   'packages/protocol/src/index.ts',
   'packages/client/src/index.ts',
   'packages/client/src/session/index.ts',
@@ -30,7 +38,7 @@ const HEAD_CHARACTERS_MIN = 30;
 const sources = readSources();
 const byPath: ReadonlyMap<string, Source> = new Map(sources.map((source) => [source.path, source]));
 const code = sources.filter(({ path }) => /\.(?:ts|mjs|sh)$/.test(path));
-const housed = code.filter(({ path }) => isTypeScript(path) && roomOf(path) !== undefined);
+const moduleSources = code.filter(({ path }) => isTypeScript(path) && moduleOf(path) !== undefined);
 
 function expectNone(broken: readonly string[]): void {
   if (broken.length > 0) assert.fail(`Found ${broken.length}\n${broken.join('\n')}`);
@@ -62,46 +70,56 @@ rule('no file is named for being of use', sources, ({ path }) => {
   return /(?:^|[/-])(?:utils?|helpers?|common|managers?|misc)(?:[-./]|$)/.test(path) ? [path] : [];
 });
 
-rule('file names are words in lower case with hyphens', housed, ({ path }) => {
+rule('file names are words in lower case with hyphens', moduleSources, ({ path }) => {
   const name = path.slice(path.lastIndexOf('/') + 1);
   return /^[a-z0-9]+(?:-[a-z0-9]+)*(?:\.test|\.test-kit)?\.ts$/.test(name) ? [] : [path];
 });
 
-rule('only the doors of packages are called index', housed, ({ path }) => {
-  return path.endsWith('/index.ts') && !DOORS.includes(path) ? [path] : [];
+rule('only the entry points of packages are called index', moduleSources, ({ path }) => {
+  return path.endsWith('/index.ts') && !ENTRY_POINTS.includes(path) ? [path] : [];
 });
 
 rule('no text speaks of unfinished business, one machine or its own making', sources, bannedWords);
 
-rule('imports point down, and never sideways between strangers', housed, (source) => {
+rule('a module imports only the modules below it', moduleSources, (source) => {
   return importsOf(source).flatMap((specifier) => {
-    const reason = judgeImport(source, specifier);
+    const reason = importViolation(source, specifier);
     return reason === null ? [] : [`${source.path} imports ${specifier}: ${reason}`];
   });
 });
 
-test('the compiler knows the same floors: its references are the rooms below', () => {
-  for (const [name, { folder, below, world }] of ROOMS) {
+test('folders have no import cycles', () => {
+  expectNone(folderCycles(moduleSources.filter(({ path }) => !isTest(path))));
+  const cycle = [
+    { path: 'a/one.ts', text: "import type { B } from '../b/two.ts';" },
+    { path: 'b/three.ts', text: "import { c } from '../a/four.ts';" },
+  ];
+  assert.equal(folderCycles(cycle).length, 2);
+});
+
+test('project references name only the modules below', () => {
+  for (const [name, { folder, below, usesNode }] of MODULES) {
     if (!name.includes('/')) continue;
     const config = byPath.get(`${folder}/tsconfig.json`) ?? assert.fail(`${name} has no config`);
     const { compilerOptions, references } = JSON.parse(config.text) as {
       compilerOptions: { types: string[] };
       references: { path: string }[];
     };
-    assert.deepEqual(compilerOptions.types, world ? ['node'] : [], name);
+    assert.deepEqual(compilerOptions.types, usesNode ? ['node'] : [], name);
     for (const { path } of references) {
-      const target = roomOfFolder(resolveImport(`${folder}/x`, path));
+      const target = moduleOfFolder(resolveImport(`${folder}/x`, path));
       assert.ok(target !== undefined && below.includes(target), `${name} references ${path}`);
     }
   }
 });
 
-test('every source is reached from a door or a command, or serves tests alone', () => {
+test('every source is reachable from an entry point, or is used only by tests', () => {
   const reached = new Set<string>();
   const entries = [
-    ...DOORS,
+    ...ENTRY_POINTS,
     'packages/server/src/bin/zabra.ts',
-    ...housed.filter(({ path }) => isTest(path)).map(({ path }) => path),
+    'packages/server/src/bin/zk-cli.ts',
+    ...moduleSources.filter(({ path }) => isTest(path)).map(({ path }) => path),
   ];
   const visit = (path: string, fromTest: boolean): void => {
     const source = byPath.get(path);
@@ -114,17 +132,17 @@ test('every source is reached from a door or a command, or serves tests alone', 
     }
   };
   for (const entry of entries) visit(entry, isTest(entry));
-  expectNone(housed.map(({ path }) => path).filter((path) => !reached.has(path)));
+  expectNone(moduleSources.map(({ path }) => path).filter((path) => !reached.has(path)));
 });
 
-rule('no test is left out, and every file of tests has one', housed, (source) => {
+rule('no test is left out, and every file of tests has one', moduleSources, (source) => {
   if (!source.path.endsWith('.test.ts')) return [];
   const leftOut = matches(source, /\b(?:test|it|describe|suite)\.(?:skip|todo|only)\b|skip: true/g);
   const hasTest = /\b(?:test|it|describe)\(|\bcheck\w*\(/.test(source.text);
   return hasTest ? leftOut : [...leftOut, `${source.path} has no test`];
 });
 
-rule('hosts are compared by protocol/base/host alone', housed, (source) => {
+rule('hosts are compared by protocol/base/host alone', moduleSources, (source) => {
   // The simulation has hosts of its own, and those of connections come from `javaHost`.
   if (isTest(source.path) || /\/base\/host\.ts$|\/src\/sim\//.test(source.path)) return [];
   const isAsText =
@@ -132,12 +150,12 @@ rule('hosts are compared by protocol/base/host alone', housed, (source) => {
   return matches(source, isAsText);
 });
 
-rule('no loop runs over the keys of an object in an order of its own', housed, (source) => {
+rule('no loop runs over the keys of an object in an order of its own', moduleSources, (source) => {
   return matches(source, /\bfor \((?:const|let) \w+ in\b/g);
 });
 
 test('acknowledgements are spoken where the disk has answered', () => {
-  const zab = housed.filter(({ path }) => roomOf(path) === 'server/zab' && !isTest(path));
+  const zab = moduleSources.filter(({ path }) => moduleOf(path) === 'server/zab' && !isTest(path));
   const found = zab.flatMap(acknowledgements);
   // ACKEPOCH, the ACK of NEWLEADER and that of a proposal: each is spoken, and each is entered.
   assert.ok(found.length >= 6, `Found ${found.length} places only: does the rule still see them?`);

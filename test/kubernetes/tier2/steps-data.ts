@@ -1,6 +1,6 @@
 /** T11 to T22: data outlives its pods; settings, logs, users. */
 
-import { TUTORIAL_FLAGS } from '#server/bin/pod/tutorial-flags.test-kit.js';
+import { TUTORIAL_FLAGS } from '#server/cli/container/pod/tutorial-flags.test-kit.js';
 import { waitFor } from '../../process/wait-for.ts';
 import { MANIFEST } from './bed.ts';
 import { Container } from './containers.ts';

@@ -13,7 +13,7 @@ import { pipeline } from 'node:stream/promises';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { type Id, javaHost, zxidToHex } from '@zabra/protocol';
 import type { AdminSettings } from '../config/admin-settings.ts';
-import { FileReader } from '../io/file-reader.ts';
+import { FileReader } from '../io/disk/file-reader.ts';
 import { snapshotName } from '../log/file-names.ts';
 import { SnapshotReader } from '../log/snapshot-reader.ts';
 import { SnapshotSource } from '../log/snapshot-source.ts';

@@ -9,12 +9,12 @@ import type net from 'node:net';
 import { TLSSocket } from 'node:tls';
 import type { Id } from '@zabra/protocol';
 import type { AdminSettings } from '../config/admin-settings.ts';
-import { certificatesIn, pathToAnchor, pemBlocks } from '../io/certificate-path.ts';
-import { identitiesOf } from '../io/certificate-subject.ts';
-import { LastGoodTrust } from '../io/last-good-trust.ts';
-import { checkConstraints } from '../io/path-constraints.ts';
-import { PeerTrust } from '../io/peer-trust.ts';
-import { onChainRefused, peerCertificate, presentedChain } from '../io/presented-chain.ts';
+import { certificatesIn, pathToAnchor, pemBlocks } from '../io/tls/certificate-path.ts';
+import { identitiesOf } from '../io/tls/certificate-subject.ts';
+import { LastGoodTrust } from '../io/tls/last-good-trust.ts';
+import { checkConstraints } from '../io/tls/path-constraints.ts';
+import { PeerTrust } from '../io/tls/peer-trust.ts';
+import { onChainRefused, peerCertificate, presentedChain } from '../io/tls/presented-chain.ts';
 
 export class AdminIdentity {
   readonly #isHttps: boolean;

@@ -7,12 +7,12 @@ import fs from 'node:fs';
 import path from 'node:path';
 import type { AdminSettings } from '../config/admin-settings.ts';
 import type { ServerSettings } from '../config/settings.ts';
-import type { LogSink } from '../io/log-lines.ts';
-import type { Preface } from '../io/net.ts';
-import { TlsFront } from '../io/tls-front.ts';
+import type { LogSink } from '../io/logging/log-lines.ts';
+import type { Preface } from '../io/net/net.ts';
+import { TlsFront } from '../io/tls/tls-front.ts';
 import { snapshotName } from '../log/file-names.ts';
+import type { TlsStats } from '../peer/context/server-stats.ts';
 import type { AdminWorld } from '../peer/view/admin-commands.ts';
-import type { TlsStats } from '../peer/view/server-stats.ts';
 
 /** Handshakes under way at once. */
 const HANDSHAKES_MAX = 64;

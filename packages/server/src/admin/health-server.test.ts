@@ -4,10 +4,10 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import net from 'node:net';
 import { afterEach, describe, it } from 'node:test';
-import { SocketGate } from '../io/socket-gate.ts';
+import { SocketGate } from '../io/net/socket-gate.ts';
+import type { PeerStatus } from '../peer/api/peer-status.ts';
+import { Summary } from '../peer/context/summary.ts';
 import type { MetricRow } from '../peer/view/metrics.ts';
-import { Summary } from '../peer/view/summary.ts';
-import type { PeerStatus } from '../peer/peer-status.ts';
 import { HealthServer } from './health-server.ts';
 
 const SERVING: PeerStatus = {

@@ -6,9 +6,9 @@
  */
 
 import type http from 'node:http';
-import { listenAt } from '../io/listening.ts';
-import type { SocketGate } from '../io/socket-gate.ts';
-import type { PeerStatus } from '../peer/peer-status.ts';
+import { listenAt } from '../io/net/listening.ts';
+import type { SocketGate } from '../io/net/socket-gate.ts';
+import type { PeerStatus } from '../peer/api/peer-status.ts';
 import { boundedServer } from './bounded-server.ts';
 import type { MetricNames } from './metric-families.ts';
 import type { HealthSource, MetricsText } from './metrics-text.ts';

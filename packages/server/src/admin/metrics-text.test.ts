@@ -2,8 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { Summary } from '../peer/context/summary.ts';
 import type { MetricRow } from '../peer/view/metrics.ts';
-import { Summary } from '../peer/view/summary.ts';
 import { MetricsText } from './metrics-text.ts';
 
 test('a namespace forges no label and no sample', async () => {

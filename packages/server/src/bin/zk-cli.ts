@@ -1,16 +1,6 @@
-/**
- * `bin/zkCli.sh`: the shell as a process. Reads the arguments, nothing else.
- */
+/** The entry point of `bin/zkCli.sh`. It starts faster than `zabra shell`. */
 
 import process from 'node:process';
-import { exitIfWaitingForKdc } from '../io/kdc-waits.ts';
-import { runShell } from './shell/run-shell.ts';
+import { runShellProcess } from '../cli/shell/shell-main.ts';
 
-/** A reader that has had enough (`zkCli.sh ls -R / | head`) is no failure of ours. */
-process.stdout.on('error', (error: NodeJS.ErrnoException) => {
-  process.exit(error.code === 'EPIPE' ? 0 : 1);
-});
-
-const { stdin: input, stdout: output, stderr: error } = process;
-process.exitCode = await runShell(process.argv.slice(2), { input, output, error });
-await exitIfWaitingForKdc();
+await runShellProcess(process.argv.slice(2));

@@ -6,8 +6,8 @@
 
 import { SaslUsers } from '../ops/sasl-users.ts';
 import type { SchemeOptions } from '../ops/state-options.ts';
-import type { AuthenticationConfig } from '../peer/authentication-config.ts';
-import type { QuorumAuthConfig } from '../peer/quorum-auth-config.ts';
+import type { AuthenticationConfig } from '../peer/api/authentication-config.ts';
+import type { QuorumAuthConfig } from '../peer/api/quorum-auth-config.ts';
 import { ConfigError, EXIT_UNEXPECTED } from './config-error.ts';
 import type { ConfigValues } from './config-values.ts';
 import { findSection, kerberosLogin, neededSection, usersOf } from './jaas-sections.ts';

@@ -5,11 +5,11 @@
 
 import fs from 'node:fs';
 import { COUNTER_MAX, JUTE_MAXBUFFER_EXTRA_MIN } from '@zabra/protocol';
-import type { AuthenticationConfig } from '../peer/authentication-config.ts';
-import type { ReaperConfig } from '../peer/reaper-config.ts';
-import type { PeerConfig } from '../peer/peer-config.ts';
-import type { QuorumAuthConfig } from '../peer/quorum-auth-config.ts';
-import type { ThrottleConfig } from '../peer/throttle-config.ts';
+import type { AuthenticationConfig } from '../peer/api/authentication-config.ts';
+import type { PeerConfig } from '../peer/api/peer-config.ts';
+import type { QuorumAuthConfig } from '../peer/api/quorum-auth-config.ts';
+import type { ReaperConfig } from '../peer/api/reaper-config.ts';
+import type { ThrottleConfig } from '../peer/api/throttle-config.ts';
 import type { ClientAddress, EnsembleConfig } from '../zab/ensemble-config.ts';
 import {
   adminAsksCertificates,

@@ -4,7 +4,7 @@
  * server.
  */
 
-import type { LogEvent } from '../peer/ready.ts';
+import type { LogEvent } from '../peer/api/ready.ts';
 
 export const EXIT_UNEXPECTED = 1;
 export const EXIT_INVALID_CONFIG = 2;
@@ -27,4 +27,9 @@ export class ConfigError extends Error {
     this.exitCode = exitCode;
     this.notes = notes;
   }
+}
+
+/** An error for scripts that know no code but 1. */
+export function refusal(message: string): ConfigError {
+  return new ConfigError(message, EXIT_UNEXPECTED);
 }

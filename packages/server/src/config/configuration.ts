@@ -6,7 +6,7 @@
  */
 
 import path from 'node:path';
-import type { LogEvent } from '../peer/ready.ts';
+import type { LogEvent } from '../peer/api/ready.ts';
 import { ConfigError } from './config-error.ts';
 import { configFindings } from './config-findings.ts';
 import { type ConfigLine, ConfigValues } from './config-values.ts';

@@ -4,7 +4,7 @@
  */
 
 import { type NameRule, parsePrincipal, SaslNames } from '../ops/sasl-names.ts';
-import type { MemberPrincipals } from '../peer/member/member-principals.ts';
+import type { MemberPrincipals } from '../peer/api/member-principals.ts';
 import { ConfigError, EXIT_UNEXPECTED } from './config-error.ts';
 import type { ConfigValues } from './config-values.ts';
 import { type KerberosLogin, kerberosLogin } from './jaas-sections.ts';

@@ -6,7 +6,7 @@
 
 import os from 'node:os';
 import process from 'node:process';
-import type { PeerConfig } from '../peer/peer-config.ts';
+import type { PeerConfig } from '../peer/api/peer-config.ts';
 import { orElse } from './attempt.ts';
 import { dateText } from './calendar.ts';
 

@@ -3,11 +3,11 @@
  * what the machine knows; `edge` is what the world around it needs to carry the machine.
  */
 
-import type { LogEvent } from '../peer/ready.ts';
-import type { PeerConfig } from '../peer/peer-config.ts';
-import type { DataDirectories } from './data-directories.ts';
+import type { PeerConfig } from '../peer/api/peer-config.ts';
+import type { LogEvent } from '../peer/api/ready.ts';
 import type { AdminSettings, HttpPlace } from './admin-settings.ts';
 import type { KerberosLogins } from './authentication-settings.ts';
+import type { DataDirectories } from './data-directories.ts';
 import type { LogPlan } from './log-plan.ts';
 import type { QuorumTlsSettings, TlsSettings } from './tls-settings.ts';
 

@@ -2,9 +2,9 @@
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { REAPER_DEFAULTS } from '../peer/reaper-config.ts';
-import type { PeerConfig } from '../peer/peer-config.ts';
-import { NO_THROTTLE } from '../peer/throttle-config.ts';
+import type { PeerConfig } from '../peer/api/peer-config.ts';
+import { REAPER_DEFAULTS } from '../peer/api/reaper-config.ts';
+import { NO_THROTTLE } from '../peer/api/throttle-config.ts';
 import { load, notes, refusal, STANDALONE, useDirectory } from './zoo-cfg.test-kit.ts';
 
 useDirectory();

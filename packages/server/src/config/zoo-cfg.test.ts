@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { describe, it } from 'node:test';
-import type { PeerConfig } from '../peer/peer-config.ts';
+import type { PeerConfig } from '../peer/api/peer-config.ts';
 import type { ConfigError } from './config-error.ts';
 import { Level } from './log-plan.ts';
 import {

@@ -3,13 +3,13 @@
  * (storage-and-config.md 13). Whatever is wrong is one ConfigError, one sentence.
  */
 
-import type { LogEvent } from '../peer/ready.ts';
+import type { LogEvent } from '../peer/api/ready.ts';
 import { checkQuorumSasl } from './authentication-settings.ts';
 import {
   buildSettings,
   type Identity,
-  securitySettings,
   SNAP_RETAIN_MIN,
+  securitySettings,
 } from './build-settings.ts';
 import { ConfigError, EXIT_UNEXPECTED } from './config-error.ts';
 import type { ConfigValues } from './config-values.ts';

@@ -6,18 +6,18 @@
 import { once } from 'node:events';
 import net from 'node:net';
 import { type Id, JuteWriter } from '@zabra/protocol';
-import type { Machine } from '../peer/machine.ts';
+import type { Machine } from '../peer/api/machine.ts';
 import {
   type LinkKind,
   type ListenKind,
   type Output,
   Ready,
   type StoreConfig,
-} from '../peer/ready.ts';
+} from '../peer/api/ready.ts';
 import { systemClock } from './clock.ts';
 import { Loop } from './loop.ts';
-import type { NetworkOptions } from './net.ts';
-import { SocketGate } from './socket-gate.ts';
+import type { NetworkOptions } from './net/net.ts';
+import { SocketGate } from './net/socket-gate.ts';
 
 export interface Heard {
   readonly what: string;

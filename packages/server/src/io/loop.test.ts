@@ -7,9 +7,9 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import net from 'node:net';
 import { afterEach, describe, it } from 'node:test';
-import type { ListenKind, Output } from '../peer/ready.ts';
+import type { ListenKind, Output } from '../peer/api/ready.ts';
 import { BARE, endWorlds, makeWorld, readToEnd } from './fake-machine.test-kit.ts';
-import type { Preface } from './net.ts';
+import type { Preface } from './net/net.ts';
 
 afterEach(endWorlds);
 

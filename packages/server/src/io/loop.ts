@@ -10,7 +10,7 @@
 
 import type { Id } from '@zabra/protocol';
 import type { DiskRequest } from '../log/disk.ts';
-import type { Machine } from '../peer/machine.ts';
+import type { Machine } from '../peer/api/machine.ts';
 import {
   type Exit,
   isLinkKind,
@@ -21,10 +21,10 @@ import {
   type SaslAnswer,
   type SaslStep,
   type StoreConfig,
-} from '../peer/ready.ts';
+} from '../peer/api/ready.ts';
 import type { Clock } from './clock.ts';
-import type { Connection } from './connection.ts';
-import { Network, type NetworkEvents, type NetworkOptions } from './net.ts';
+import type { Connection } from './net/connection.ts';
+import { Network, type NetworkEvents, type NetworkOptions } from './net/net.ts';
 
 /** Longest time between two turns. */
 const TURN_INTERVAL_MS = 20;

@@ -1,7 +1,7 @@
 /**
  * The shape of a disk as the machine sees it: requests that leave through a lane, completions
- * that come back, and bounded synchronous reads for recovery. `io/file-disk` and `sim/sim-disk`
- * implement both sides and pass one contract suite (`test/contracts/disk-contract`).
+ * that come back, and bounded synchronous reads for recovery. `io/disk/file-disk` and
+ * `sim/world/sim-disk` implement it and pass one contract suite (`test/contracts/disk-contract`).
  *
  * Requests of one channel are carried out and completed strictly in the order of submission;
  * the two channels ('log' and 'snap') are independent. A request completes only when all it

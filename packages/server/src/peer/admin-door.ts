@@ -7,12 +7,12 @@
 import { type Id, Perms, utf8Encode } from '@zabra/protocol';
 import type { Database } from '../ops/database.ts';
 import type { StateLoad } from '../ops/whole-state.ts';
-import type { ServerContext } from './server-context.ts';
+import type { ServerContext } from './context/server-context.ts';
+import type { ServerStats } from './context/server-stats.ts';
 import type { SnapshotKeeper } from './snapshot-keeper.ts';
 import { type AdminWorld, answerCommand, type Parameters } from './view/admin-commands.ts';
 import { type Json, Monitored } from './view/json-text.ts';
 import type { PeerView } from './view/peer-view.ts';
-import type { ServerStats } from './view/server-stats.ts';
 
 /** Who asks: by what it says, and by what is known of its connection. */
 export interface Asker {

@@ -7,9 +7,15 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type MultiOp, OpCode, Perms, writeMultiEnd, writeMultiHeader } from '@zabra/protocol';
 import { NO_SCHEMES } from '../ops/auth.ts';
-import { createBody, multiBody, pathBody, pathWatchBody } from '../ops/state-bed.test-kit.ts';
-import { setAclBody, worldAcl } from '../ops/state-bed.test-kit.ts';
-import { NO_AUTHENTICATION } from './authentication-config.ts';
+import {
+  createBody,
+  multiBody,
+  pathBody,
+  pathWatchBody,
+  setAclBody,
+  worldAcl,
+} from '../ops/state-bed.test-kit.ts';
+import { NO_AUTHENTICATION } from './api/authentication-config.ts';
 import { ReportBed } from './report-bed.test-kit.ts';
 
 const CONTAINER = { opcode: OpCode.createContainer, flags: 4 };

@@ -2,10 +2,10 @@
 
 import { createHash } from 'node:crypto';
 import type { Hashes } from '../ops/state-options.ts';
-import { NO_AUTHENTICATION } from './authentication-config.ts';
-import { REAPER_DEFAULTS } from './reaper-config.ts';
-import type { PeerConfig } from './peer-config.ts';
-import { NO_THROTTLE } from './throttle-config.ts';
+import { NO_AUTHENTICATION } from './api/authentication-config.ts';
+import type { PeerConfig } from './api/peer-config.ts';
+import { REAPER_DEFAULTS } from './api/reaper-config.ts';
+import { NO_THROTTLE } from './api/throttle-config.ts';
 
 export const HASHES: Hashes = {
   hash: (algorithm, bytes) => new Uint8Array(createHash(algorithm).update(bytes).digest()),

@@ -6,16 +6,16 @@
 import {
   int64Hex,
   JuteWriter,
-  packetName,
   PacketType,
+  packetName,
   type QuorumPacket,
   QuorumPacketReader,
   type QuorumPacketSink,
   writeQuorumPacket,
   zxidToHex,
 } from '@zabra/protocol';
+import type { Output } from './api/ready.ts';
 import type { Peer } from './peer.ts';
-import type { Output } from './ready.ts';
 
 /** Ends the body of a SNAP; its first letter does not come again in it. */
 const SIGNATURE = 'BenWasHere';

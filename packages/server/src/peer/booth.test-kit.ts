@@ -15,8 +15,8 @@ import {
   writeNotification,
 } from '@zabra/protocol';
 import { declare, readDeclaration, ZABRA_VERSION } from '../zab/declaration.ts';
+import type { Output } from './api/ready.ts';
 import type { Peer } from './peer.ts';
-import type { Output } from './ready.ts';
 
 /** Of a member of our own kind when it has a `pendingText`, else of Apache's. */
 export interface Said extends Notification {

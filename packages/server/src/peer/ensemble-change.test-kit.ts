@@ -7,10 +7,10 @@ import assert from 'node:assert/strict';
 import { CONFIG_PATH, makeZxid, OpCode, PacketType } from '@zabra/protocol';
 import type { EnsembleConfig } from '../zab/ensemble-config.ts';
 import { parseEnsembleText } from '../zab/ensemble-text.ts';
+import type { PeerConfig } from './api/peer-config.ts';
 import type { BedLink } from './bed-link.test-kit.ts';
 import { finish, follow, written } from './ensemble-script.test-kit.ts';
 import { MemberBed } from './member-bed.test-kit.ts';
-import type { PeerConfig } from './peer-config.ts';
 
 const { PROPOSAL, COMMITANDACTIVATE, DIFF } = PacketType;
 export const ON: Partial<PeerConfig> = { reconfigEnabled: true, skipAcl: true };

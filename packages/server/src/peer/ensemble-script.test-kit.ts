@@ -11,16 +11,16 @@ import {
   OPEN_ACL_UNSAFE,
   OpCode,
   PacketType,
-  writeAclVector,
   writeAckEpochData,
+  writeAclVector,
   writeLearnerInfo,
 } from '@zabra/protocol';
 import type { GeneralCode } from '../ops/general-refusals.ts';
 import { ReplicatedState } from '../ops/replicated-state.ts';
+import { stateOptions } from './api/options.ts';
+import { configOf, HASHES, WALL_START_MS } from './bed-config.test-kit.ts';
 import type { BedLink } from './bed-link.test-kit.ts';
 import { AGREE, ledBy2, MemberBed } from './member-bed.test-kit.ts';
-import { stateOptions } from './options.ts';
-import { configOf, HASHES, WALL_START_MS } from './bed-config.test-kit.ts';
 
 const SESSION_HI = 0x01000000;
 

@@ -9,14 +9,14 @@ import {
   JuteReader,
   OpCode,
   opName,
-  packetName,
   PacketType,
+  packetName,
 } from '@zabra/protocol';
+import type { PeerConfig } from './api/peer-config.ts';
 import type { BedClient } from './bed-client.test-kit.ts';
 import type { BedLink } from './bed-link.test-kit.ts';
 import { finish, follow, History, written } from './ensemble-script.test-kit.ts';
 import { MemberBed } from './member-bed.test-kit.ts';
-import type { PeerConfig } from './peer-config.ts';
 
 /** A follower that serves, and its leader, which orders what is forwarded when it is told to. */
 export class FollowerBed {

@@ -6,7 +6,7 @@
 
 import { isSameHost } from '@zabra/protocol';
 import { memberOf } from '../zab/ensemble-config.ts';
-import type { PeerConfig } from './peer-config.ts';
+import type { PeerConfig } from './api/peer-config.ts';
 
 /** The system's words for an address that no interface of the machine has. */
 const NOT_HERE = /EADDRNOTAVAIL/;

@@ -6,8 +6,8 @@
  */
 
 import type { Clients } from './clients/clients.ts';
-import type { EnsembleMember } from './member/ensemble-member.ts';
-import type { ServerContext } from './server-context.ts';
+import type { ServerContext } from './context/server-context.ts';
+import type { EnsembleMember } from './roles/ensemble-member.ts';
 
 /** How long the hand-over may take, until we follow the new leader. */
 const HAND_OVER_MS_MAX = 2500;

@@ -7,16 +7,16 @@
 
 import assert from 'node:assert/strict';
 import { ServerState } from '@zabra/protocol';
+import { PlainDisk } from '../log/plain-disk.test-kit.ts';
 import { parseEnsembleText } from '../zab/ensemble-text.ts';
+import type { PeerConfig } from './api/peer-config.ts';
+import type { Dial, Listen, LogEvent, Output, StoreConfig } from './api/ready.ts';
 import { BedClient, type ClientHost } from './bed-client.test-kit.ts';
+import { configOf, HASHES, START_MS, WALL_START_MS } from './bed-config.test-kit.ts';
 import { BedLink } from './bed-link.test-kit.ts';
 import { type Answer, Booth, type BoothHost, type Voter } from './booth.test-kit.ts';
 import type { ClientConnection } from './clients/client-connection.ts';
-import { PlainDisk } from '../log/plain-disk.test-kit.ts';
-import type { PeerConfig } from './peer-config.ts';
 import { Peer } from './peer.ts';
-import type { Dial, Listen, LogEvent, Output, StoreConfig } from './ready.ts';
-import { configOf, HASHES, START_MS, WALL_START_MS } from './bed-config.test-kit.ts';
 
 const TURNS_MAX = 2000;
 export const THREE_TEXT = [

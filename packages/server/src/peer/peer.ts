@@ -12,26 +12,26 @@
 
 import { formatHostPort, type Id } from '@zabra/protocol';
 import { EXIT_WRITE } from '../log/storage-types.ts';
-import { AdminDoor } from './admin-door.ts';
-import { Clients } from './clients/clients.ts';
-import { EnsembleMember } from './member/ensemble-member.ts';
-import { GracefulShutdown } from './graceful-shutdown.ts';
-import { foreignAddressHint } from './foreign-address.ts';
-import { judgeLoneStart, standaloneGapText } from './lone-start.ts';
 import { endSessions } from '../ops/end-sessions.ts';
 import type { StateLoad } from '../ops/whole-state.ts';
-import type { MetricRow } from './view/metrics.ts';
-import type { TlsStats } from './view/server-stats.ts';
-import { ServerContext, type PeerSeed } from './server-context.ts';
-import type { PeerStatus } from './peer-status.ts';
-import { PeerView } from './view/peer-view.ts';
-import type { LinkKind, ListenKind, Output, Ready, SaslAnswer } from './ready.ts';
-import type { DiskSpaces } from './room/disk-room.ts';
-import type { MemorySample } from './room/memory-room.ts';
-import { MemorySaver } from './room/memory-saver.ts';
-import { UnreadOutput } from './room/unread-output.ts';
-import { SnapshotKeeper } from './snapshot-keeper.ts';
+import { AdminDoor } from './admin-door.ts';
+import type { PeerStatus } from './api/peer-status.ts';
+import type { LinkKind, ListenKind, Output, Ready, SaslAnswer } from './api/ready.ts';
+import { Clients } from './clients/clients.ts';
+import { type PeerSeed, ServerContext } from './context/server-context.ts';
+import type { TlsStats } from './context/server-stats.ts';
+import { foreignAddressHint } from './foreign-address.ts';
+import { GracefulShutdown } from './graceful-shutdown.ts';
+import type { DiskSpaces } from './headroom/disk-room.ts';
+import type { MemorySample } from './headroom/memory-room.ts';
 import { SoloServer } from './leader/solo-server.ts';
+import { judgeLoneStart, standaloneGapText } from './lone-start.ts';
+import { MemorySaver } from './memory-saver.ts';
+import { EnsembleMember } from './roles/ensemble-member.ts';
+import { SnapshotKeeper } from './snapshot-keeper.ts';
+import { UnreadOutput } from './unread-output.ts';
+import type { MetricRow } from './view/metrics.ts';
+import { PeerView } from './view/peer-view.ts';
 
 /** Bytes of history read from disk in one turn while loading; some milliseconds of work. */
 const RECOVERY_SLICE_BYTES = 256 * 1024;

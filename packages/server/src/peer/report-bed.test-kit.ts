@@ -3,10 +3,10 @@
 import type { JuteWriter } from '@zabra/protocol';
 import { OpCode, utf8Encode } from '@zabra/protocol';
 import { AdminDoor } from './admin-door.ts';
+import type { PeerConfig } from './api/peer-config.ts';
+import type { LogEvent } from './api/ready.ts';
 import type { BedClient } from './bed-client.test-kit.ts';
 import { AUDIT_SOURCE } from './clients/audit-log.ts';
-import type { PeerConfig } from './peer-config.ts';
-import type { LogEvent } from './ready.ts';
 import { ServerBed } from './server-bed.test-kit.ts';
 import { SnapshotKeeper } from './snapshot-keeper.ts';
 import { jsonText } from './view/json-text.ts';

@@ -6,14 +6,14 @@
 
 import assert from 'node:assert/strict';
 import type { Id } from '@zabra/protocol';
-import { configOf, HASHES, START_MS, WALL_START_MS } from './bed-config.test-kit.ts';
-import { BedClient, type ClientHost } from './bed-client.test-kit.ts';
-import { Clients } from './clients/clients.ts';
 import { PlainDisk } from '../log/plain-disk.test-kit.ts';
-import type { PeerConfig } from './peer-config.ts';
-import { ServerContext } from './server-context.ts';
-import { PeerView } from './view/peer-view.ts';
+import type { PeerConfig } from './api/peer-config.ts';
+import { BedClient, type ClientHost } from './bed-client.test-kit.ts';
+import { configOf, HASHES, START_MS, WALL_START_MS } from './bed-config.test-kit.ts';
+import { Clients } from './clients/clients.ts';
+import { ServerContext } from './context/server-context.ts';
 import { SoloServer } from './leader/solo-server.ts';
+import { PeerView } from './view/peer-view.ts';
 
 const TURNS_MAX = 1000;
 

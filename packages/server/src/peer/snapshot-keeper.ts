@@ -3,9 +3,9 @@
  * is due, and when somebody asks for one.
  */
 
-import { Level } from './room/resource-room.ts';
-import { RoomSnapshots } from './room/room-snapshots.ts';
-import type { ServerContext } from './server-context.ts';
+import type { ServerContext } from './context/server-context.ts';
+import { Level } from './headroom/resource-room.ts';
+import { RoomSnapshots } from './room-snapshots.ts';
 
 /** Bytes of a snapshot written in one turn. */
 const SLICE_BYTES = 128 * 1024;

@@ -8,7 +8,7 @@
 import { ReconfigRequest } from '@zabra/client/session';
 import type { Prng } from '@zabra/protocol';
 import type { Configuration } from './checkers/configurations.ts';
-import { CLIENT_PORTS, ELECTION_PORTS, hostOf, QUORUM_PORTS } from './member-config.ts';
+import { CLIENT_PORTS, ELECTION_PORTS, hostOf, QUORUM_PORTS } from './world/member-config.ts';
 
 const NOBODY = 'server.0=10.0.0.200:2888:3888:observer;10.0.0.200:2181';
 

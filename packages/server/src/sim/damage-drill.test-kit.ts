@@ -13,9 +13,9 @@ import { readWatermark } from '../log/watermark.ts';
 import type { Peer } from '../peer/peer.ts';
 import { durableReader, logBytesUpTo } from './checkers/durable-history.ts';
 import { type DamageKind, damageFile } from './damage-kinds.ts';
-import { type DiskFile, SECTOR_BYTES } from './disk-file.ts';
 import { Drill } from './drill.test-kit.ts';
-import type { Plan } from './plan.ts';
+import { type DiskFile, SECTOR_BYTES } from './world/disk-file.ts';
+import type { Plan } from './world/plan.ts';
 
 const EPOCHS = 4;
 const WRITES = 12;

@@ -2,8 +2,8 @@
  * The kinds of damage that a simulated disk suffers, each at one position of one file.
  */
 
-import { type DiskFile, SECTOR_BYTES } from './disk-file.ts';
-import { FileDamage } from './file-damage.ts';
+import { type DiskFile, SECTOR_BYTES } from './world/disk-file.ts';
+import { FileDamage } from './world/file-damage.ts';
 
 export const DAMAGE_KINDS = [
   'flipped bit',

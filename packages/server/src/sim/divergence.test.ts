@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { DamageDrill } from './damage-drill.test-kit.ts';
 import { diverge } from './divergence.ts';
-import { FileDamage } from './file-damage.ts';
+import { FileDamage } from './world/file-damage.ts';
 
 const WRONG = 'The history has diverged';
 const LINK_OFFSET = 8;

@@ -12,8 +12,8 @@ import {
 } from '@zabra/client/session';
 import {
   type Acl,
-  counterOf,
   CreateMode,
+  counterOf,
   ErrorCode,
   OPEN_ACL_UNSAFE,
   OpCode,
@@ -24,15 +24,15 @@ import {
 } from '@zabra/protocol';
 import type { Peer } from '../peer/peer.ts';
 import { SimEnsemble } from './ensemble.ts';
-import { CLIENT_PORT } from './member-config.ts';
-import { HEALTHY_DISK, HEALTHY_PACE, type Plan } from './plan.ts';
 import { QUIET_PLAN } from './quiet-plan.test-kit.ts';
-import type { PaceOptions } from './process-life.ts';
-import { SimClient } from './sim-client.ts';
-import { SimClock } from './sim-clock.ts';
-import { SimNet } from './sim-net.ts';
 import type { SimServer } from './sim-server.ts';
 import { Trace } from './trace.ts';
+import { CLIENT_PORT } from './world/member-config.ts';
+import { HEALTHY_DISK, HEALTHY_PACE, type Plan } from './world/plan.ts';
+import type { PaceOptions } from './world/process-life.ts';
+import { SimClient } from './world/sim-client.ts';
+import { SimClock } from './world/sim-clock.ts';
+import { SimNet } from './world/sim-net.ts';
 
 const POLL_US = 10_000;
 const PATIENCE_US = 60_000_000;

@@ -8,20 +8,20 @@ import { assert, type Prng } from '@zabra/protocol';
 import type { DiskRequest } from '../log/disk.ts';
 import { INTENT_FILE, zxidOfSegmentName, zxidOfSnapshotName } from '../log/file-names.ts';
 import { keepsSnapshot, readIntent } from '../log/intent.ts';
+import type { PeerStatus } from '../peer/api/peer-status.ts';
+import type { Exit } from '../peer/api/ready.ts';
 import type { Peer } from '../peer/peer.ts';
-import type { PeerStatus } from '../peer/peer-status.ts';
-import type { Exit } from '../peer/ready.ts';
 import { type EnsembleConfig, memberOf } from '../zab/ensemble-config.ts';
 import { formatEnsembleText, parseEnsembleText } from '../zab/ensemble-text.ts';
 import { Checkers } from './checkers/checkers.ts';
 import { durableReader } from './checkers/durable-history.ts';
-import { ensembleOf, joinerConfig, sidOf } from './member-config.ts';
-import type { Plan } from './plan.ts';
 import { makeMembers } from './sim-member.ts';
-import type { Endpoint, SimNet } from './sim-net.ts';
 import type { ServerObserver, SimServer } from './sim-server.ts';
 import type { Trace } from './trace.ts';
 import { hideDeclarations } from './undeclared.ts';
+import { ensembleOf, joinerConfig, sidOf } from './world/member-config.ts';
+import type { Plan } from './world/plan.ts';
+import type { Endpoint, SimNet } from './world/sim-net.ts';
 
 /** Told of what the run may want to react to. */
 export interface EnsembleListener {

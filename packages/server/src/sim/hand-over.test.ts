@@ -8,11 +8,11 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { CreateMode } from '@zabra/protocol';
 import { createRequest, Drill } from './drill.test-kit.ts';
-import { CLIENT_PORT } from './member-config.ts';
 import { sayWord } from './operator.ts';
-import type { Plan } from './plan.ts';
 import { QUIET_PLAN } from './quiet-plan.test-kit.ts';
 import { simulate } from './simulation.ts';
+import { CLIENT_PORT } from './world/member-config.ts';
+import type { Plan } from './world/plan.ts';
 
 /** By then every ensemble serves and every client has its session. */
 const SETTLED_US = 1_000_000;

@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { Drill } from './drill.test-kit.ts';
-import type { SimClient } from './sim-client.ts';
+import type { SimClient } from './world/sim-client.ts';
 
 const CLIENT_COUNT = 30;
 const TIMEOUT_MS = 4000;

@@ -8,9 +8,9 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { ErrorCode, errorName } from '@zabra/protocol';
 import { createRequest, Drill } from './drill.test-kit.ts';
-import { CLIENT_PORT } from './member-config.ts';
 import { sayWord } from './operator.ts';
-import type { Plan } from './plan.ts';
+import { CLIENT_PORT } from './world/member-config.ts';
+import type { Plan } from './world/plan.ts';
 
 /** The first client of a drill. */
 const CLIENT_HOST = '10.0.1.1';

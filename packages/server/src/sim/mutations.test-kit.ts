@@ -219,7 +219,7 @@ export const MUTATIONS: readonly Mutation[] = [
   },
   {
     rule: 'Votes are ordered by epoch first',
-    file: 'zab/election/vote.js',
+    file: 'zab/vote.js',
     find: `if (epoch !== thanEpoch)
         return epoch > thanEpoch;`,
     replace: '',

@@ -7,14 +7,14 @@
 
 import type { Prng } from '@zabra/protocol';
 import type { DiskRequest } from '../log/disk.ts';
-import type { Machine } from '../peer/machine.ts';
-import { CLIENT_PORT, sidOf } from './member-config.ts';
+import type { Machine } from '../peer/api/machine.ts';
 import { sayWord } from './operator.ts';
-import type { FaultWeights, Plan } from './plan.ts';
-import type { SimClock } from './sim-clock.ts';
-import type { Connection, SimNet } from './sim-net.ts';
 import type { SimServer } from './sim-server.ts';
 import type { Trace } from './trace.ts';
+import { CLIENT_PORT, sidOf } from './world/member-config.ts';
+import type { FaultWeights, Plan } from './world/plan.ts';
+import type { SimClock } from './world/sim-clock.ts';
+import type { Connection, SimNet } from './world/sim-net.ts';
 
 /** Longest time for which something stays broken. */
 const BROKEN_US_MAX = 3_000_000;

@@ -5,9 +5,9 @@
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { Plan } from './plan.ts';
 import { QUIET_PLAN } from './quiet-plan.test-kit.ts';
 import { simulate } from './simulation.ts';
+import type { Plan } from './world/plan.ts';
 
 const PLAN: Plan = {
   ...QUIET_PLAN,

@@ -26,7 +26,7 @@ import {
   utf8Encode,
 } from '@zabra/protocol';
 import { ModelWatch } from './checkers/watches.ts';
-import type { WorkloadOptions } from './plan.ts';
+import type { WorkloadOptions } from './world/plan.ts';
 
 const PARENTS = ['/a', '/b', '/c', '/a/deep'];
 const OTHER_ACL: readonly Acl[] = [

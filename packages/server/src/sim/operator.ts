@@ -4,7 +4,7 @@
  */
 
 import { utf8Encode } from '@zabra/protocol';
-import { DEAF, type SimNet } from './sim-net.ts';
+import { DEAF, type SimNet } from './world/sim-net.ts';
 
 const OPERATOR_HOST = '10.0.2.1';
 

@@ -2,8 +2,8 @@
  * QuietPlan: three voters in a world without faults, for scenarios and for tests.
  */
 
-import { MAJORITIES } from './hierarchy.ts';
-import { HEALTHY_DISK, HEALTHY_NET, HEALTHY_PACE, type Plan } from './plan.ts';
+import { MAJORITIES } from './world/hierarchy.ts';
+import { HEALTHY_DISK, HEALTHY_NET, HEALTHY_PACE, type Plan } from './world/plan.ts';
 
 export const QUIET_PLAN: Plan = {
   voterCount: 3,

@@ -5,12 +5,12 @@
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { ErrorCode } from '@zabra/protocol';
 import { GetACLRequest, ReconfigRequest } from '@zabra/client/session';
+import { ErrorCode } from '@zabra/protocol';
 import { createRequest, Drill, setRequest } from './drill.test-kit.ts';
-import { CLIENT_PORT, ELECTION_PORT, hostOf, QUORUM_PORT } from './member-config.ts';
-import { DEAF } from './sim-net.ts';
 import { cutLinks, cutPower, kill, playStruck, type Strike } from './strikes.test-kit.ts';
+import { CLIENT_PORT, ELECTION_PORT, hostOf, QUORUM_PORT } from './world/member-config.ts';
+import { DEAF } from './world/sim-net.ts';
 
 const LOAD_US = 3000;
 

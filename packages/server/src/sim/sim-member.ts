@@ -6,15 +6,15 @@
  */
 
 import type { Prng } from '@zabra/protocol';
+import type { PeerConfig } from '../peer/api/peer-config.ts';
 import { Peer } from '../peer/peer.ts';
-import type { PeerConfig } from '../peer/peer-config.ts';
 import { type EnsembleConfig, memberOf } from '../zab/ensemble-config.ts';
-import { ensembleOf, hostOf, joinerConfig, peerConfig } from './member-config.ts';
-import type { Plan } from './plan.ts';
-import type { SimConfigStore } from './sim-config-store.ts';
 import { simHashes } from './sim-hashes.ts';
-import type { SimNet } from './sim-net.ts';
 import { type ServerObserver, SimServer } from './sim-server.ts';
+import { ensembleOf, hostOf, joinerConfig, peerConfig } from './world/member-config.ts';
+import type { Plan } from './world/plan.ts';
+import type { SimConfigStore } from './world/sim-config-store.ts';
+import type { SimNet } from './world/sim-net.ts';
 
 const WALL_OFFSET_MS_MAX = 2000;
 

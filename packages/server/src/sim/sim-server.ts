@@ -7,13 +7,13 @@
 
 import { assert, type Prng } from '@zabra/protocol';
 import type { DiskReader, DiskRequest } from '../log/disk.ts';
-import type { Machine } from '../peer/machine.ts';
-import type { Exit, LogEvent } from '../peer/ready.ts';
-import { type PaceOptions, ProcessLife } from './process-life.ts';
-import type { SimClock } from './sim-clock.ts';
-import { SimConfigStore } from './sim-config-store.ts';
-import { type DiskOptions, SimDisk } from './sim-disk.ts';
-import type { SimNet } from './sim-net.ts';
+import type { Machine } from '../peer/api/machine.ts';
+import type { Exit, LogEvent } from '../peer/api/ready.ts';
+import { type PaceOptions, ProcessLife } from './world/process-life.ts';
+import type { SimClock } from './world/sim-clock.ts';
+import { SimConfigStore } from './world/sim-config-store.ts';
+import { type DiskOptions, SimDisk } from './world/sim-disk.ts';
+import type { SimNet } from './world/sim-net.ts';
 
 /** 2026-01-01 in UTC: where the wall clocks of the simulation start, milliseconds. */
 const WALL_START_MS = 1_767_225_600_000;

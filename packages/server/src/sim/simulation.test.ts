@@ -3,9 +3,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { Prng } from '@zabra/protocol';
-import { drawPlan, type Plan } from './plan.ts';
 import { QUIET_PLAN } from './quiet-plan.test-kit.ts';
 import { simulate } from './simulation.ts';
+import { drawPlan, type Plan } from './world/plan.ts';
 
 /** Enough to meet elections, crashes and every operation; the long runs are `npm run sim`. */
 const SEEDS = 6;

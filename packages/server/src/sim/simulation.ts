@@ -14,8 +14,11 @@ import { Damager } from './damager.ts';
 import { diverge } from './divergence.ts';
 import { SimEnsemble } from './ensemble.ts';
 import { lostServers } from './lost-servers.ts';
-import { CLIENT_PORT, CLIENT_PORTS } from './member-config.ts';
 import { Nemesis } from './nemesis.ts';
+import type { SimServer } from './sim-server.ts';
+import { Trace, type TraceListener } from './trace.ts';
+import { Workload } from './workload.ts';
+import { CLIENT_PORT, CLIENT_PORTS } from './world/member-config.ts';
 import {
   drawDamagePlan,
   drawPlan,
@@ -23,12 +26,9 @@ import {
   HEALTHY_NET,
   HEALTHY_PACE,
   type Plan,
-} from './plan.ts';
-import { SimClock } from './sim-clock.ts';
-import { SimNet } from './sim-net.ts';
-import type { SimServer } from './sim-server.ts';
-import { Trace, type TraceListener } from './trace.ts';
-import { Workload } from './workload.ts';
+} from './world/plan.ts';
+import { SimClock } from './world/sim-clock.ts';
+import { SimNet } from './world/sim-net.ts';
 
 export type RunCounts = ReturnType<Simulation['counts']>;
 

@@ -8,7 +8,7 @@
 
 import assert from 'node:assert/strict';
 import { Drill } from './drill.test-kit.ts';
-import { HEALTHY_DISK, HEALTHY_PACE, type Plan } from './plan.ts';
+import { HEALTHY_DISK, HEALTHY_PACE, type Plan } from './world/plan.ts';
 
 export type Strike = (drill: Drill) => void;
 

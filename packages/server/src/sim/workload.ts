@@ -11,11 +11,11 @@ import type { Changes } from './changes.ts';
 import type { Sessions } from './checkers/sessions.ts';
 import { sessionKey } from './checkers/txn.ts';
 import { Operations } from './operations.ts';
-import type { WorkloadOptions } from './plan.ts';
-import { type ClientObserver, SimClient } from './sim-client.ts';
-import type { SimClock } from './sim-clock.ts';
-import type { SimNet } from './sim-net.ts';
 import type { Trace } from './trace.ts';
+import type { WorkloadOptions } from './world/plan.ts';
+import { type ClientObserver, SimClient } from './world/sim-client.ts';
+import type { SimClock } from './world/sim-clock.ts';
+import type { SimNet } from './world/sim-net.ts';
 
 export interface ServerAddress {
   readonly host: string;

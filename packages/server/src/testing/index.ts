@@ -10,8 +10,8 @@ import path from 'node:path';
 import { setImmediate as nextTurn, setTimeout as pause } from 'node:timers/promises';
 import { connect, type ZooKeeperClient } from '@zabra/client';
 import { systemClock } from '../io/clock.ts';
-import { freePorts } from '../io/listening.ts';
-import type { LogSink } from '../io/log-lines.ts';
+import type { LogSink } from '../io/logging/log-lines.ts';
+import { freePorts } from '../io/net/listening.ts';
 import { TestMember } from './test-member.ts';
 
 export interface TestServerOptions {

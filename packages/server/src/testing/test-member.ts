@@ -5,16 +5,16 @@
 
 import { randomInt } from 'node:crypto';
 import type { Socket } from 'node:net';
-import type { ServerSettings } from '../config/settings.ts';
 import { openDataDirectories } from '../config/data-directories.ts';
+import type { ServerSettings } from '../config/settings.ts';
 import { loadSettings } from '../config/zoo-cfg.ts';
 import type { Clock } from '../io/clock.ts';
-import { FileDisk } from '../io/file-disk.ts';
+import { FileDisk } from '../io/disk/file-disk.ts';
 import { nodeHashes } from '../io/hashes.ts';
-import type { LogSink } from '../io/log-lines.ts';
+import type { LogSink } from '../io/logging/log-lines.ts';
 import { Loop } from '../io/loop.ts';
-import type { Preface } from '../io/net.ts';
-import { SocketGate } from '../io/socket-gate.ts';
+import type { Preface } from '../io/net/net.ts';
+import { SocketGate } from '../io/net/socket-gate.ts';
 import { Peer } from '../peer/peer.ts';
 
 const SEED_MAX = 2 ** 47;

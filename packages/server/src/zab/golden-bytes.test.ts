@@ -16,13 +16,13 @@ import {
   ZXID_MIN,
 } from '@zabra/protocol';
 import { ElectionMesh } from './election/election-mesh.ts';
-import { formatEnsembleText } from './ensemble-text.ts';
 import { FastLeaderElection } from './election/fast-leader-election.ts';
+import { formatEnsembleText } from './ensemble-text.ts';
 import { LeaderRig } from './leader/leader-rig.test-kit.ts';
 import { LearnerRig } from './learner/learner-rig.test-kit.ts';
 import { makeVerifier } from './quorum-verifier.ts';
 import { bytesOf, configOf, ScriptLink } from './script-host.test-kit.ts';
-import type { Vote } from './election/vote.ts';
+import type { Vote } from './vote.ts';
 
 const z = makeZxid;
 

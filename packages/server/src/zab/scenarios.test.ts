@@ -13,7 +13,7 @@ import { LeaderRig } from './leader/leader-rig.test-kit.ts';
 import { LearnerRig } from './learner/learner-rig.test-kit.ts';
 import { makeVerifier } from './quorum-verifier.ts';
 import { bytesOf, configOf, ScriptLink, THREE_TEXT } from './script-host.test-kit.ts';
-import type { Vote } from './election/vote.ts';
+import type { Vote } from './vote.ts';
 
 const z = makeZxid;
 const { PROPOSAL, COMMIT, NEWLEADER, UPTODATE, DIFF, TRUNC, SNAP } = PacketType;

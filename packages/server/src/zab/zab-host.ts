@@ -25,13 +25,13 @@ import type { CommittedLog } from './committed-log.ts';
 import type { EnsembleConfig } from './ensemble-config.ts';
 import type { Hearing } from './hearing.ts';
 import type { MemberPace } from './member-pace.ts';
+import type { ToldHistory } from './other-histories.ts';
 import type { ForwardedRequest } from './packet.ts';
 import type { Proposal } from './proposal.ts';
-import type { ToldHistory } from './election/other-histories.ts';
 import type { QuorumVerifier } from './quorum-verifier.ts';
 import type { ReconfigHost } from './reconfig-host.ts';
 import type { Testimony, TreeWitness } from './testimony.ts';
-import type { Vote } from './election/vote.ts';
+import type { Vote } from './vote.ts';
 
 export type LogLevel = 'error' | 'warn' | 'info' | 'debug';
 

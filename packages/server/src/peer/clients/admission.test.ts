@@ -5,10 +5,10 @@
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { JuteWriter, OpCode, OPEN_ACL_UNSAFE, writeAclVector } from '@zabra/protocol';
+import { JuteWriter, OPEN_ACL_UNSAFE, OpCode, writeAclVector } from '@zabra/protocol';
+import { NO_THROTTLE, type ThrottleConfig } from '../api/throttle-config.ts';
 import type { BedClient } from '../bed-client.test-kit.ts';
 import { ServerBed } from '../server-bed.test-kit.ts';
-import { NO_THROTTLE, type ThrottleConfig } from '../throttle-config.ts';
 
 function bedWith(changes: Partial<ThrottleConfig>): ServerBed {
   return new ServerBed({ throttle: { ...NO_THROTTLE, ...changes } });

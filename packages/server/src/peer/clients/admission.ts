@@ -10,9 +10,9 @@
 
 import { OpCode, RingQueue } from '@zabra/protocol';
 import { QUEUE_BYTES_MAX_DEFAULT } from '../../zab/zab-host.ts';
+import type { ThrottleConfig } from '../api/throttle-config.ts';
+import type { ServerContext } from '../context/server-context.ts';
 import type { ClientConnection, PendingRequest } from './client-connection.ts';
-import type { ServerContext } from '../server-context.ts';
-import type { ThrottleConfig } from '../throttle-config.ts';
 import { LARGE_FRAME_BYTES, LargeInput } from './large-input.ts';
 import { PIPELINE_LENGTH, PIPELINE_MS, WriteWindow } from './write-window.ts';
 

@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { type MultiOp, OPEN_ACL_UNSAFE, OpCode } from '@zabra/protocol';
 import { removeBody } from '../../ops/keeper-bed.test-kit.ts';
 import { createBody, multiBody, setAclBody, setDataBody } from '../../ops/state-bed.test-kit.ts';
-import type { PeerConfig } from '../peer-config.ts';
+import type { PeerConfig } from '../api/peer-config.ts';
 import { ReportBed } from '../report-bed.test-kit.ts';
 
 const KEEPER = { keeper: { availabilityZone: '' } };

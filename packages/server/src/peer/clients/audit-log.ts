@@ -20,8 +20,8 @@ import {
   truncated,
 } from '@zabra/protocol';
 import type { ApplyResult } from '../../ops/apply-result.ts';
-import type { ServerContext } from '../server-context.ts';
-import { REPEATED_USER_LENGTH_MAX, VALUE_LENGTH_MAX } from '../text-limits.ts';
+import type { ServerContext } from '../context/server-context.ts';
+import { REPEATED_USER_LENGTH_MAX, VALUE_LENGTH_MAX } from '../context/text-limits.ts';
 import type { PendingRequest } from './client-connection.ts';
 
 export const AUDIT_SOURCE = 'Slf4jAuditLogger';

@@ -20,10 +20,10 @@ import {
 import { NO_SCHEMES } from '../../ops/auth.ts';
 import { SaslUsers } from '../../ops/sasl-users.ts';
 import { createBody } from '../../ops/state-bed.test-kit.ts';
-import type { AuthenticationConfig } from '../authentication-config.ts';
-import { NO_AUTHENTICATION } from '../authentication-config.ts';
-import { HASHES } from '../bed-config.test-kit.ts';
+import type { AuthenticationConfig } from '../api/authentication-config.ts';
+import { NO_AUTHENTICATION } from '../api/authentication-config.ts';
 import type { BedClient, Reply } from '../bed-client.test-kit.ts';
+import { HASHES } from '../bed-config.test-kit.ts';
 import { ServerBed } from '../server-bed.test-kit.ts';
 
 const SASL: AuthenticationConfig = {

@@ -5,11 +5,11 @@
  */
 
 import {
-  printable,
   CONNECTION_IDENTITIES_MAX,
   CONNECTION_IDENTITY_CHARACTERS_MAX,
   ErrorCode,
   type Id,
+  printable,
   utf8Decode,
 } from '@zabra/protocol';
 import { type AuthOutcome, SASL_SCHEME } from '../../ops/auth.ts';
@@ -17,11 +17,11 @@ import { DigestMd5 } from '../../ops/digest-md5.ts';
 import { ENSEMBLE_SCHEME } from '../../ops/ensemble-provider.ts';
 import type { PeerCode } from '../../ops/peer-operations.ts';
 import type { NameOutcome } from '../../ops/sasl-names.ts';
-import type { AuthenticationConfig } from '../authentication-config.ts';
-import type { SaslAnswer as WorldAnswer } from '../ready.ts';
+import type { AuthenticationConfig } from '../api/authentication-config.ts';
+import type { SaslAnswer as WorldAnswer } from '../api/ready.ts';
+import type { ServerContext } from '../context/server-context.ts';
+import { SCHEME_LENGTH_MAX } from '../context/text-limits.ts';
 import type { ClientConnection } from './client-connection.ts';
-import type { ServerContext } from '../server-context.ts';
-import { SCHEME_LENGTH_MAX } from '../text-limits.ts';
 
 export interface SaslAnswer {
   /** Other than OK: the connection closes behind the reply. */

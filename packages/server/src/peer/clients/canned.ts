@@ -4,7 +4,7 @@ import { ErrorCode } from '@zabra/protocol';
 import { partCountOf } from '../../ops/demand.ts';
 import type { PeerCode } from '../../ops/peer-operations.ts';
 import type { OpRequest } from '../../ops/request.ts';
-import type { ServerContext } from '../server-context.ts';
+import type { ServerContext } from '../context/server-context.ts';
 import { type ClientConnection, PendingRequest } from './client-connection.ts';
 
 export const NO_BODY = new Uint8Array(0);

@@ -8,8 +8,8 @@
 
 import type { FrameFault, FrameSink, Id } from '@zabra/protocol';
 import {
-  formatHostPort,
   FrameReader,
+  formatHostPort,
   int64Hex,
   JuteWriter,
   KeeperState,
@@ -21,10 +21,10 @@ import type { PeerCode } from '../../ops/peer-operations.ts';
 import type { ReplicatedState } from '../../ops/replicated-state.ts';
 import type { OpRequest } from '../../ops/request.ts';
 import type { Watcher } from '../../ops/watcher.ts';
+import type { Output, Ready, SharedBytes } from '../api/ready.ts';
+import type { ServerStats } from '../context/server-stats.ts';
 import { AnswerStats } from './answer-stats.ts';
 import type { Shareholder } from './fair-shares.ts';
-import type { Output, Ready, SharedBytes } from '../ready.ts';
-import type { ServerStats } from '../view/server-stats.ts';
 
 /** Length, xid, zxid and error code. */
 const REPLY_HEAD_BYTES = 20;

@@ -4,10 +4,10 @@
  * gone without a word, whose session is somebody else's affair.
  */
 
+import type { ServerContext } from '../context/server-context.ts';
 import type { ClientConnection } from './client-connection.ts';
 import { ConnectionLimits, type TooMany } from './connection-limits.ts';
 import { ConnectionLog } from './connection-log.ts';
-import type { ServerContext } from '../server-context.ts';
 
 /** A connection that never shook hands is closed after this long (`nio.sessionlessCnxnTimeout`). */
 export const SESSIONLESS_TIMEOUT_MS = 10_000;

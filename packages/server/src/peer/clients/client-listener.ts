@@ -7,7 +7,7 @@
 
 import { formatHostPort, isSamePlace } from '@zabra/protocol';
 import type { ClientAddress } from '../../zab/ensemble-config.ts';
-import type { ServerContext } from '../server-context.ts';
+import type { ServerContext } from '../context/server-context.ts';
 
 const RETRY_MS = 1000;
 

@@ -7,9 +7,8 @@
 
 import type { ConnectRequest, FrameFault, Id } from '@zabra/protocol';
 import { foreignProtocol, JuteReader, OpCode, readConnectRequest } from '@zabra/protocol';
-import type { ServerContext } from '../server-context.ts';
-import { Strangers } from '../strangers.ts';
-import { type WordAnswer, WordWriter } from '../view/word-writer.ts';
+import type { ServerContext } from '../context/server-context.ts';
+import { Strangers } from '../context/strangers.ts';
 import { Authentication } from './authentication.ts';
 import { BoundSessions } from './bound-sessions.ts';
 import { ClientConnection, type ConnectionOwner } from './client-connection.ts';
@@ -20,6 +19,7 @@ import { KeptClients } from './kept-clients.ts';
 import { LocalSessions } from './local-sessions.ts';
 import { Reading } from './reading.ts';
 import { Requests } from './requests.ts';
+import { type WordAnswer, WordWriter } from './word-writer.ts';
 import type { OrderClient, WriteSequencer } from './write-sequencer.ts';
 
 /** Answer to a four-letter word with what came behind it; null for a word that does not exist. */

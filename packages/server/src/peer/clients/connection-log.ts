@@ -5,8 +5,8 @@
  * at DEBUG then.
  */
 
+import type { ServerContext } from '../context/server-context.ts';
 import type { ClientConnection } from './client-connection.ts';
-import type { ServerContext } from '../server-context.ts';
 
 const SOURCE = 'NIOServerCnxn';
 

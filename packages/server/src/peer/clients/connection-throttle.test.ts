@@ -3,9 +3,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { Prng } from '@zabra/protocol';
-import { ConnectionThrottle } from './connection-throttle.ts';
+import { type ConnectionThrottleConfig, NO_THROTTLE } from '../api/throttle-config.ts';
 import { ServerBed } from '../server-bed.test-kit.ts';
-import { type ConnectionThrottleConfig, NO_THROTTLE } from '../throttle-config.ts';
+import { ConnectionThrottle } from './connection-throttle.ts';
 
 function configOf(changes: Partial<ConnectionThrottleConfig>): ConnectionThrottleConfig {
   return { ...NO_THROTTLE.connections, ...changes };

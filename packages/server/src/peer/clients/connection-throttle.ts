@@ -9,7 +9,7 @@
  */
 
 import type { Prng } from '@zabra/protocol';
-import type { ConnectionThrottleConfig } from '../throttle-config.ts';
+import type { ConnectionThrottleConfig } from '../api/throttle-config.ts';
 
 const UINT32_SPAN = 0x100000000;
 

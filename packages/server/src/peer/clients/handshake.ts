@@ -7,9 +7,9 @@
 import type { ConnectRequest } from '@zabra/protocol';
 import {
   bytesEqual,
-  int64Hex,
   counterOf,
   epochOf,
+  int64Hex,
   OpCode,
   PASSWORD_BYTES,
   sessionPassword,
@@ -18,7 +18,7 @@ import {
 } from '@zabra/protocol';
 import type { ApplyResult } from '../../ops/apply-result.ts';
 import { CurrentRequest } from '../../ops/request.ts';
-import type { ServerContext } from '../server-context.ts';
+import type { ServerContext } from '../context/server-context.ts';
 import type { BoundSessions } from './bound-sessions.ts';
 import type { ClientConnection } from './client-connection.ts';
 import { ConnectionThrottle } from './connection-throttle.ts';

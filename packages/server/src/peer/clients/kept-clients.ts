@@ -8,12 +8,12 @@
  *   held -> kept, by `keep`: the role is over -> reading again, by `serve`, or closed
  */
 
-import type { ServerContext } from '../server-context.ts';
+import type { ServerContext } from '../context/server-context.ts';
 import type { ClientConnections } from './client-connections.ts';
 import type { LocalSessions } from './local-sessions.ts';
 import type { Reading } from './reading.ts';
 import type { Requests } from './requests.ts';
-import type { WriteSequencer, Unanswered } from './write-sequencer.ts';
+import type { Unanswered, WriteSequencer } from './write-sequencer.ts';
 
 export class KeptClients {
   readonly #server: ServerContext;

@@ -14,9 +14,9 @@
 import { ErrorCode, type Id, int64Hex, OpCode } from '@zabra/protocol';
 import type { GeneralCode } from '../../ops/general-refusals.ts';
 import { CurrentRequest, type OpRequest } from '../../ops/request.ts';
-import type { ServerContext } from '../server-context.ts';
-import type { WriteSequencer } from './write-sequencer.ts';
+import type { ServerContext } from '../context/server-context.ts';
 import { SessionTracker } from './session-tracker.ts';
+import type { WriteSequencer } from './write-sequencer.ts';
 
 const TIMEOUT_BYTES = 4;
 const NO_IDENTITIES: readonly Id[] = [];

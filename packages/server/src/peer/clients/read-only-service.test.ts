@@ -14,10 +14,10 @@ import {
   sessionPassword,
   ZXID_MAX,
 } from '@zabra/protocol';
+import type { PeerConfig } from '../api/peer-config.ts';
 import type { BedClient } from '../bed-client.test-kit.ts';
 import { finish, follow, type History, memberWith } from '../ensemble-script.test-kit.ts';
 import { MemberBed } from '../member-bed.test-kit.ts';
-import type { PeerConfig } from '../peer-config.ts';
 
 const READ_ONLY = { readOnlyAfterMs: 2000, fourLetterWords: new Set(['*']) };
 const WITH_LOCAL = { ...READ_ONLY, localSessionsEnabled: true };

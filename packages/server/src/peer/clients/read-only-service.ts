@@ -7,7 +7,7 @@
  * What it shows may be undone: like the vote, it is of all that stands in the log.
  */
 
-import type { ServerContext } from '../server-context.ts';
+import type { ServerContext } from '../context/server-context.ts';
 import type { ClientConnection, PendingRequest } from './client-connection.ts';
 import type { Clients } from './clients.ts';
 import type { WriteSequencer } from './write-sequencer.ts';

@@ -14,8 +14,8 @@
  */
 
 import { OpCode } from '@zabra/protocol';
-import { outputBytesMax } from '../options.ts';
-import type { ServerContext } from '../server-context.ts';
+import { outputBytesMax } from '../api/options.ts';
+import type { ServerContext } from '../context/server-context.ts';
 import type { ClientConnection } from './client-connection.ts';
 import { ENTRY_WORK, FairShares, REQUEST_WORK } from './fair-shares.ts';
 

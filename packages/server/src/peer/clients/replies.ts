@@ -7,7 +7,7 @@
 import { copyBytes, ErrorCode, JuteWriter, OpCode } from '@zabra/protocol';
 import { writeRefusedMulti } from '../../ops/multi-reply.ts';
 import type { CurrentRequest } from '../../ops/request.ts';
-import type { ServerContext } from '../server-context.ts';
+import type { ServerContext } from '../context/server-context.ts';
 import type { Admission } from './admission.ts';
 import { type ClientConnection, type PendingRequest, ZXID_CURRENT } from './client-connection.ts';
 import { ENTRY_WORK } from './fair-shares.ts';

@@ -9,8 +9,8 @@ import {
   copyBytes,
   ErrorCode,
   JuteReader,
-  opName,
   OpCode,
+  opName,
   readAuthPacket,
   Xid,
   ZXID_NONE,
@@ -19,10 +19,10 @@ import type { ApplyResult } from '../../ops/apply-result.ts';
 import { MultiForm } from '../../ops/multi-form.ts';
 import { CurrentRequest, type OpRequest } from '../../ops/request.ts';
 import { RequestKind } from '../../ops/table.ts';
-import type { ServerContext } from '../server-context.ts';
+import type { SaslAnswer as WorldAnswer } from '../api/ready.ts';
+import type { ServerContext } from '../context/server-context.ts';
 import { Admission } from './admission.ts';
 import { AuditLog } from './audit-log.ts';
-import type { SaslAnswer as WorldAnswer } from '../ready.ts';
 import type { Authentication } from './authentication.ts';
 import type { BoundSessions } from './bound-sessions.ts';
 import { CannedReplies, NO_BODY, ZXID_OF_AUTH } from './canned.ts';
@@ -31,7 +31,7 @@ import type { ClientConnections } from './client-connections.ts';
 import type { LocalSessions } from './local-sessions.ts';
 import type { Reading } from './reading.ts';
 import { Replies } from './replies.ts';
-import type { OrderClient, WriteSequencer, Unanswered } from './write-sequencer.ts';
+import type { OrderClient, Unanswered, WriteSequencer } from './write-sequencer.ts';
 
 /** Who waits for a session to be made, or to be found alive. */
 export interface SessionOpener {

@@ -19,18 +19,18 @@ import {
 } from '@zabra/protocol';
 import { CurrentRequest, type OpRequest } from '../../ops/request.ts';
 import type { Hearing } from '../../zab/hearing.ts';
-import type { CommitSink } from '../../zab/zab-host.ts';
 import type { Proposal } from '../../zab/proposal.ts';
+import type { CommitSink } from '../../zab/zab-host.ts';
 import type {
   ClientConnection,
   ClientSession,
   PendingRequest,
 } from '../clients/client-connection.ts';
-import { ClosedSessions } from './closed-sessions.ts';
-import type { ServerContext } from '../server-context.ts';
-import { NodeReaper } from './node-reaper.ts';
-import type { OrderClient, WriteSequencer } from '../clients/write-sequencer.ts';
 import { type SessionCode, type SessionOwner, SessionTracker } from '../clients/session-tracker.ts';
+import type { OrderClient, WriteSequencer } from '../clients/write-sequencer.ts';
+import type { ServerContext } from '../context/server-context.ts';
+import { ClosedSessions } from './closed-sessions.ts';
+import { NodeReaper } from './node-reaper.ts';
 
 /** Whoever makes a proposal final: a leader with its quorum, or the disk alone. */
 export interface Proposer {

@@ -8,6 +8,8 @@ import type { EnsembleConfig } from '../../zab/ensemble-config.ts';
 import type { Hearing } from '../../zab/hearing.ts';
 import { Leader } from '../../zab/leader/leader.ts';
 import { hasSyncedQuorum } from '../../zab/leader/learner-liveness.ts';
+import type { ForwardedRequest } from '../../zab/packet.ts';
+import type { Proposal } from '../../zab/proposal.ts';
 import type { QuorumVerifier } from '../../zab/quorum-verifier.ts';
 import type {
   HistoryStream,
@@ -16,14 +18,12 @@ import type {
   SnapshotStream,
   SyncKind,
 } from '../../zab/zab-host.ts';
-import type { ForwardedRequest } from '../../zab/packet.ts';
-import type { Proposal } from '../../zab/proposal.ts';
-import { LeaderSequencer } from './leader-sequencer.ts';
-import { judgeReconfig, type ReconfigContext } from '../member/reconfig-judge.ts';
+import { QuorumRoom } from '../headroom/quorum-room.ts';
 import type { Campaign } from '../member/campaign.ts';
 import type { MemberContext } from '../member/member-context.ts';
-import { QuorumRoom } from '../room/quorum-room.ts';
+import { judgeReconfig, type ReconfigContext } from '../member/reconfig-judge.ts';
 import { RoleHost } from '../member/role-host.ts';
+import { LeaderSequencer } from './leader-sequencer.ts';
 
 export class Leading extends RoleHost implements LeaderHost {
   /** 0 while nobody can give it one. */

@@ -5,9 +5,9 @@
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { CreateMode, OpCode, OPEN_ACL_UNSAFE, writeAclVector } from '@zabra/protocol';
+import { CreateMode, OPEN_ACL_UNSAFE, OpCode, writeAclVector } from '@zabra/protocol';
+import { REAPER_DEFAULTS, type ReaperConfig } from '../api/reaper-config.ts';
 import { type BedClient, eventsOf } from '../bed-client.test-kit.ts';
-import { REAPER_DEFAULTS, type ReaperConfig } from '../reaper-config.ts';
 import { ServerBed } from '../server-bed.test-kit.ts';
 
 const MINUTE_MS = 60_000;

@@ -11,8 +11,8 @@
 import { type Id, JuteWriter, OpCode } from '@zabra/protocol';
 import { CurrentRequest, type OpRequest } from '../../ops/request.ts';
 import type { DataTree } from '../../tree/data-tree.ts';
-import type { ReaperConfig } from '../reaper-config.ts';
-import type { ServerContext } from '../server-context.ts';
+import type { ReaperConfig } from '../api/reaper-config.ts';
+import type { ServerContext } from '../context/server-context.ts';
 
 /** Znodes looked at in one turn: less than a millisecond. */
 const LOOKS_PER_TURN = 10_000;

@@ -5,10 +5,10 @@
 
 import { assert } from '@zabra/protocol';
 import { Proposals } from '../../zab/leader/proposals.ts';
-import { majorityOf, type QuorumVerifier } from '../../zab/quorum-verifier.ts';
 import type { Proposal } from '../../zab/proposal.ts';
+import { majorityOf, type QuorumVerifier } from '../../zab/quorum-verifier.ts';
 import type { Clients } from '../clients/clients.ts';
-import type { ServerContext } from '../server-context.ts';
+import type { ServerContext } from '../context/server-context.ts';
 import { LeaderSequencer, type Proposer } from './leader-sequencer.ts';
 
 export class SoloServer implements Proposer {

@@ -8,26 +8,26 @@
 import { JuteWriter, OpCode, RingQueue } from '@zabra/protocol';
 import type { ApplyResult } from '../../ops/apply-result.ts';
 import type { OpRequest } from '../../ops/request.ts';
+import { Since } from '../../zab/declaration.ts';
 import type { Learner } from '../../zab/learner/learner.ts';
 import { isOfSession } from '../../zab/learner/learner-traffic.ts';
-import { Since } from '../../zab/declaration.ts';
-import type { CommitSink } from '../../zab/zab-host.ts';
 import type { Proposal } from '../../zab/proposal.ts';
+import type { CommitSink } from '../../zab/zab-host.ts';
 import type {
   ClientConnection,
   ClientSession,
   PendingRequest,
 } from '../clients/client-connection.ts';
-import { keyOf, type ObserverSessions } from './observer-sessions.ts';
-import type { ServerContext } from '../server-context.ts';
 import type {
   OrderClient,
-  WriteSequencer,
   Revalidation,
   SessionId,
   Unanswered,
   Upgrade,
+  WriteSequencer,
 } from '../clients/write-sequencer.ts';
+import type { ServerContext } from '../context/server-context.ts';
+import { keyOf, type ObserverSessions } from './observer-sessions.ts';
 
 /** A session that moves to one of our observers. */
 interface ObserverRevalidation extends SessionId {

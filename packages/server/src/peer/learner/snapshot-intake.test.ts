@@ -4,9 +4,9 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
 import { ReplicatedState } from '../../ops/replicated-state.ts';
-import { History } from '../ensemble-script.test-kit.ts';
-import { stateOptions } from '../options.ts';
+import { stateOptions } from '../api/options.ts';
 import { configOf, HASHES } from '../bed-config.test-kit.ts';
+import { History } from '../ensemble-script.test-kit.ts';
 import { SnapshotIntake } from './snapshot-intake.ts';
 
 const SIGNATURE_BYTES = 14;

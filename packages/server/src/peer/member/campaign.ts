@@ -14,16 +14,12 @@ import {
 } from '@zabra/protocol';
 import { ClaimedEpochs } from '../../zab/election/claimed-epochs.ts';
 import { ElectionMesh } from '../../zab/election/election-mesh.ts';
-import { electionAddresses, type EnsembleConfig } from '../../zab/ensemble-config.ts';
 import { FastLeaderElection } from '../../zab/election/fast-leader-election.ts';
 import { type HeardVote, HeldVotes } from '../../zab/election/held-votes.ts';
-import {
-  OtherHistories,
-  SINCE_NEVER,
-  type ToldHistory,
-} from '../../zab/election/other-histories.ts';
+import { type EnsembleConfig, electionAddresses } from '../../zab/ensemble-config.ts';
+import { OtherHistories, SINCE_NEVER, type ToldHistory } from '../../zab/other-histories.ts';
 import { isVoterOfAny, type QuorumVerifier } from '../../zab/quorum-verifier.ts';
-import type { Vote } from '../../zab/election/vote.ts';
+import type { Vote } from '../../zab/vote.ts';
 import type {
   DeclaredVoter,
   ElectionHost,
@@ -31,10 +27,10 @@ import type {
   LogLevel,
   MeshHost,
 } from '../../zab/zab-host.ts';
+import { ReadOnlyService } from '../clients/read-only-service.ts';
 import { Candidacy } from './candidacy.ts';
 import type { MemberContext } from './member-context.ts';
 import { PendingConfig } from './pending-config.ts';
-import { ReadOnlyService } from '../clients/read-only-service.ts';
 
 /** Names that do not resolve and members that are missing are tried again at least this often. */
 const POLL_MAX_MS = 2000;

@@ -5,7 +5,7 @@
 
 import { COUNTER_MAX, makeZxid, zxidToHex } from '@zabra/protocol';
 import { Standing } from '../../ops/digest-agreement.ts';
-import type { ToldHistory } from '../../zab/election/other-histories.ts';
+import type { ToldHistory } from '../../zab/other-histories.ts';
 import { hasQuorumOfAll } from '../../zab/quorum-verifier.ts';
 import type { MemberContext } from './member-context.ts';
 

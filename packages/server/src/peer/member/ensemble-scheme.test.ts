@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { OpCode, utf8Encode } from '@zabra/protocol';
 import { NO_SCHEMES } from '../../ops/auth.ts';
-import { NO_AUTHENTICATION } from '../authentication-config.ts';
+import { NO_AUTHENTICATION } from '../api/authentication-config.ts';
 import type { BedClient } from '../bed-client.test-kit.ts';
 import { ServerBed } from '../server-bed.test-kit.ts';
 

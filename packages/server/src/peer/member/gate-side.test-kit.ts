@@ -5,23 +5,23 @@ import {
   bytesToHex,
   type JuteWriter,
   packetName,
-  writeInit,
   JuteWriter as Writer,
+  writeInit,
 } from '@zabra/protocol';
 import { SaslUsers } from '../../ops/sasl-users.ts';
+import type { Packet } from '../../zab/packet.ts';
 import type { ElectionLink } from '../../zab/zab-host.ts';
+import type { QuorumAuthConfig } from '../api/quorum-auth-config.ts';
+import { type LinkKind, type LogLevel, type Output, Ready } from '../api/ready.ts';
 import { configOf } from '../bed-config.test-kit.ts';
-import { type LinksOwner, type MeshLink, PeerLinks, type QuorumLink } from './peer-links.ts';
-import type { QuorumAuthConfig } from '../quorum-auth-config.ts';
+import { ServerStats } from '../context/server-stats.ts';
+import { Strangers } from '../context/strangers.ts';
 import {
   type GateMesh,
   LinkAuthenticator,
   type LinkAuthenticatorOwner,
 } from './link-authenticator.ts';
-import { type LinkKind, type LogLevel, type Output, Ready } from '../ready.ts';
-import { ServerStats } from '../view/server-stats.ts';
-import { Strangers } from '../strangers.ts';
-import type { Packet } from '../../zab/packet.ts';
+import { type LinksOwner, type MeshLink, PeerLinks, type QuorumLink } from './peer-links.ts';
 
 export const SYNC_LIMIT_MS = 10_000;
 

@@ -18,8 +18,8 @@ import {
   writeQuorumPacket,
 } from '@zabra/protocol';
 import { SaslUsers } from '../../ops/sasl-users.ts';
+import type { Output } from '../api/ready.ts';
 import { AUTH, GateSide, INIT, pump, SYNC_LIMIT_MS, taken, written } from './gate-side.test-kit.ts';
-import type { Output } from '../ready.ts';
 
 const HELLO = written((w) => writeQuorumPacket(w, PacketType.FOLLOWERINFO, 0, null, null));
 const FRAME = bytesFromHex('0000000401020304') ?? new Uint8Array(0);

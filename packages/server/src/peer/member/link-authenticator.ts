@@ -17,6 +17,10 @@ import {
 } from '@zabra/protocol';
 import { DigestMd5, QUORUM_SERVICE } from '../../ops/digest-md5.ts';
 import type { ElectionLink } from '../../zab/zab-host.ts';
+import { memberRefusal } from '../api/member-principals.ts';
+import type { QuorumAuthConfig } from '../api/quorum-auth-config.ts';
+import type { LinkKind, Output, SaslAnswer } from '../api/ready.ts';
+import type { ServerContext } from '../context/server-context.ts';
 import {
   AcceptedExchange,
   type AuthExchange,
@@ -24,12 +28,8 @@ import {
   type SayAuth,
   type Verdict,
 } from './auth-exchange.ts';
-import { memberRefusal } from './member-principals.ts';
-import { AcceptedTicket, DialedTicket, TicketExchange } from './ticket-exchange.ts';
-import type { ServerContext } from '../server-context.ts';
 import { type LinkGate, MeshLink, type PeerLinks, type QuorumLink } from './peer-links.ts';
-import type { QuorumAuthConfig } from '../quorum-auth-config.ts';
-import type { LinkKind, Output, SaslAnswer } from '../ready.ts';
+import { AcceptedTicket, DialedTicket, TicketExchange } from './ticket-exchange.ts';
 
 /** Accepted connections that wait; beyond it the oldest is closed. */
 const WAITING_MAX = 64;

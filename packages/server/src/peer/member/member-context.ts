@@ -6,9 +6,9 @@
 import type { EnsembleConfig } from '../../zab/ensemble-config.ts';
 import type { QuorumVerifier } from '../../zab/quorum-verifier.ts';
 import type { Clients } from '../clients/clients.ts';
-import { LearnerMasters } from '../learner/learner-masters.ts';
+import type { ServerContext } from '../context/server-context.ts';
+import { LearnerMasters } from './learner-masters.ts';
 import { Membership } from './membership.ts';
-import type { ServerContext } from '../server-context.ts';
 import type { PeerLinks } from './peer-links.ts';
 import { QuorumListener } from './quorum-listener.ts';
 import { Reconfiguration } from './reconfiguration.ts';

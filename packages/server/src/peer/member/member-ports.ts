@@ -5,11 +5,11 @@
  */
 
 import { type HostPort, isSamePlace, placeKey } from '@zabra/protocol';
-import { hasSameQuorumAddresses } from '../../zab/leader/designated-leader.ts';
 import type { ElectionMesh } from '../../zab/election/election-mesh.ts';
-import { electionAddresses, type EnsembleConfig } from '../../zab/ensemble-config.ts';
+import { type EnsembleConfig, electionAddresses } from '../../zab/ensemble-config.ts';
+import { hasSameQuorumAddresses } from '../../zab/leader/designated-leader.ts';
+import type { ListenKind } from '../api/ready.ts';
 import type { MemberContext } from './member-context.ts';
-import type { ListenKind } from '../ready.ts';
 import type { ReconfigurationOwner } from './reconfiguration.ts';
 
 export class MemberPorts implements ReconfigurationOwner {

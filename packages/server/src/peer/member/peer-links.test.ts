@@ -2,12 +2,12 @@
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { JuteWriter, packetName, PacketType, writeQuorumPacket } from '@zabra/protocol';
-import { type LinksOwner, type MeshLink, PeerLinks, type QuorumLink } from './peer-links.ts';
-import { Ready } from '../ready.ts';
-import { configOf } from '../bed-config.test-kit.ts';
-import { Strangers } from '../strangers.ts';
+import { JuteWriter, PacketType, packetName, writeQuorumPacket } from '@zabra/protocol';
 import type { Packet } from '../../zab/packet.ts';
+import { Ready } from '../api/ready.ts';
+import { configOf } from '../bed-config.test-kit.ts';
+import { Strangers } from '../context/strangers.ts';
+import { type LinksOwner, type MeshLink, PeerLinks, type QuorumLink } from './peer-links.ts';
 
 class Owner implements LinksOwner {
   readonly ready = new Ready();

@@ -18,10 +18,10 @@ import {
 } from '@zabra/protocol';
 import type { Packet } from '../../zab/packet.ts';
 import type { ElectionLink, PacketLink } from '../../zab/zab-host.ts';
-import { packetBytesMax } from '../options.ts';
-import type { PeerConfig } from '../peer-config.ts';
-import type { LinkKind, Output, Ready } from '../ready.ts';
-import type { Strangers } from '../strangers.ts';
+import { packetBytesMax } from '../api/options.ts';
+import type { PeerConfig } from '../api/peer-config.ts';
+import type { LinkKind, Output, Ready } from '../api/ready.ts';
+import type { Strangers } from '../context/strangers.ts';
 
 export class LinkOutput implements Output {
   readonly id: number;

@@ -6,6 +6,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { PacketType, ServerState } from '@zabra/protocol';
+import type { PeerConfig } from '../api/peer-config.ts';
 import type { Answer, Said } from '../booth.test-kit.ts';
 import {
   configOf,
@@ -15,12 +16,11 @@ import {
   ONE,
   reconfig,
   stored,
-  textOf,
   THREE,
+  textOf,
   z,
 } from '../ensemble-change.test-kit.ts';
 import { MemberBed } from '../member-bed.test-kit.ts';
-import type { PeerConfig } from '../peer-config.ts';
 
 const { LOOKING, FOLLOWING } = ServerState;
 const COMMITTED = textOf(z(1, 0), ...LINES);

@@ -14,7 +14,7 @@
 import type { EnsembleConfig } from '../../zab/ensemble-config.ts';
 import { parseEnsembleText } from '../../zab/ensemble-text.ts';
 import { hasQuorumOfAll, isVoterOfAny } from '../../zab/quorum-verifier.ts';
-import { isBetter, type Vote } from '../../zab/election/vote.ts';
+import { isBetter, type Vote } from '../../zab/vote.ts';
 import type { MemberContext } from './member-context.ts';
 
 /** Whoever looks speaks every two seconds at least, and is answered. */

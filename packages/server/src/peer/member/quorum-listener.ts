@@ -9,7 +9,7 @@
 import { type HostPort, isSamePlace, placeKey } from '@zabra/protocol';
 import type { Leader } from '../../zab/leader/leader.ts';
 import { isVoterOfAny } from '../../zab/quorum-verifier.ts';
-import type { ServerContext } from '../server-context.ts';
+import type { ServerContext } from '../context/server-context.ts';
 import type { Membership } from './membership.ts';
 import type { QuorumLink } from './peer-links.ts';
 

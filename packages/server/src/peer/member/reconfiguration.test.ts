@@ -6,6 +6,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { PacketType, utf8Encode } from '@zabra/protocol';
+import type { PeerConfig } from '../api/peer-config.ts';
 import {
   change,
   configOf,
@@ -17,14 +18,13 @@ import {
   reconfig,
   sidBytes,
   stored,
-  textOf,
   THREE,
   TWO,
+  textOf,
   z,
 } from '../ensemble-change.test-kit.ts';
 import { follow } from '../ensemble-script.test-kit.ts';
 import { AGREE, MemberBed } from '../member-bed.test-kit.ts';
-import type { PeerConfig } from '../peer-config.ts';
 
 const { PROPOSAL, COMMIT, COMMITANDACTIVATE, DIFF, NEWLEADER, UPTODATE } = PacketType;
 

@@ -13,9 +13,9 @@ import { utf8Encode } from '@zabra/protocol';
 import type { NodeStore } from '../../tree/node-store.ts';
 import type { EnsembleConfig } from '../../zab/ensemble-config.ts';
 import { formatEnsembleText, parseEnsembleText } from '../../zab/ensemble-text.ts';
+import type { StoreConfig } from '../api/ready.ts';
+import type { ServerContext } from '../context/server-context.ts';
 import { isSameMembership, type Membership } from './membership.ts';
-import type { ServerContext } from '../server-context.ts';
-import type { StoreConfig } from '../ready.ts';
 import { shownConfig, shownVersion } from './shown-config.ts';
 
 /** Whoever owns what a membership is made of. */

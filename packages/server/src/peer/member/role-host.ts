@@ -5,22 +5,22 @@
  */
 
 import { OpCode } from '@zabra/protocol';
+import type { Storage } from '../../log/storage.ts';
 import type { CommittedLog } from '../../zab/committed-log.ts';
 import type { MemberPace } from '../../zab/member-pace.ts';
-import type { Storage } from '../../log/storage.ts';
-import type { CommitSink, ZabLimits } from '../../zab/zab-host.ts';
 import type { Proposal } from '../../zab/proposal.ts';
 import type { TreeWitness } from '../../zab/testimony.ts';
-import type { Campaign } from './campaign.ts';
-import type { MemberContext } from './member-context.ts';
-import { zabLimits } from '../options.ts';
-import type { ServerContext } from '../server-context.ts';
-import type { LogLevel } from '../ready.ts';
+import type { CommitSink, ZabLimits } from '../../zab/zab-host.ts';
+import { zabLimits } from '../api/options.ts';
+import type { LogLevel } from '../api/ready.ts';
 import {
   NOTHING_UNANSWERED,
-  type WriteSequencer,
   type Unanswered,
+  type WriteSequencer,
 } from '../clients/write-sequencer.ts';
+import type { ServerContext } from '../context/server-context.ts';
+import type { Campaign } from './campaign.ts';
+import type { MemberContext } from './member-context.ts';
 import { RoleReconfig } from './role-reconfig.ts';
 
 export abstract class RoleHost implements CommitSink {

@@ -13,6 +13,7 @@ import {
   SID_NONE,
   utf8Decode,
 } from '@zabra/protocol';
+import type { PeerConfig } from '../api/peer-config.ts';
 import type { BedClient } from '../bed-client.test-kit.ts';
 import type { BedLink } from '../bed-link.test-kit.ts';
 import {
@@ -23,14 +24,13 @@ import {
   reconfig,
   sidBytes,
   stored,
-  textOf,
   THREE,
   TWO,
+  textOf,
   z,
 } from '../ensemble-change.test-kit.ts';
 import { forwardCreate, hello, joinLate, lead } from '../ensemble-script.test-kit.ts';
 import { ledBy2, MemberBed } from '../member-bed.test-kit.ts';
-import type { PeerConfig } from '../peer-config.ts';
 
 const { PROPOSAL, COMMITANDACTIVATE, ACK } = PacketType;
 

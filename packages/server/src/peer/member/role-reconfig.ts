@@ -14,12 +14,12 @@ import {
   utf8Decode,
   zxidToHex,
 } from '@zabra/protocol';
-import { hasSameQuorumAddresses } from '../../zab/leader/designated-leader.ts';
 import type { EnsembleConfig } from '../../zab/ensemble-config.ts';
 import { parseEnsembleText } from '../../zab/ensemble-text.ts';
+import { hasSameQuorumAddresses } from '../../zab/leader/designated-leader.ts';
 import type { ReconfigHost } from '../../zab/reconfig-host.ts';
+import type { ServerContext } from '../context/server-context.ts';
 import type { Membership } from './membership.ts';
-import type { ServerContext } from '../server-context.ts';
 import type { Reconfiguration } from './reconfiguration.ts';
 import { shownConfig } from './shown-config.ts';
 

@@ -10,7 +10,7 @@ import {
   QuorumAuthStatus,
   readQuorumAuthPacket,
 } from '@zabra/protocol';
-import type { SaslAnswer } from '../ready.ts';
+import type { SaslAnswer } from '../api/ready.ts';
 import type { AuthExchange, SayAuth, Verdict } from './auth-exchange.ts';
 
 const NO_TOKEN = new Uint8Array(0);

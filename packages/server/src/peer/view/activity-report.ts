@@ -5,7 +5,7 @@
  */
 
 import { formatHostPort, type Id, opName, printable } from '@zabra/protocol';
-import type { ActivityWindow, Sample } from './activity.ts';
+import type { ActivityWindow, Sample } from '../context/activity.ts';
 
 /** A table has this many rows by requests, and as many by bytes. */
 export const ROWS_MAX = 50;

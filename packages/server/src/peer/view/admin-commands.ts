@@ -5,8 +5,9 @@
  */
 
 import { counterOf, epochOf, formatHostPort, type HostPort, int64Decimal } from '@zabra/protocol';
-import type { LearnerHandler } from '../../zab/leader/learner-handler.ts';
 import type { EnsembleConfig, Member } from '../../zab/ensemble-config.ts';
+import type { LearnerHandler } from '../../zab/leader/learner-handler.ts';
+import type { Summary } from '../context/summary.ts';
 import {
   briefConnections,
   connections,
@@ -22,7 +23,6 @@ import {
   type WordView,
 } from './four-letter-words.ts';
 import { Elements, Entries, type Entry, type Json, type Members, NumberText } from './json-text.ts';
-import type { Summary } from './summary.ts';
 
 export interface AdminView extends WordView {
   readonly ensemble: EnsembleConfig | null;

@@ -6,7 +6,7 @@
 
 import { int64Decimal, truncated } from '@zabra/protocol';
 import type { ClientConnection } from '../clients/client-connection.ts';
-import { VALUE_BYTES_MAX, VALUE_LENGTH_MAX } from '../text-limits.ts';
+import { VALUE_BYTES_MAX, VALUE_LENGTH_MAX } from '../context/text-limits.ts';
 import { Elements, Entries, type Entry, type Members, NumberText } from './json-text.ts';
 import type { LongWordView } from './long-words.ts';
 

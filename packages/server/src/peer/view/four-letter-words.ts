@@ -5,6 +5,10 @@
  */
 
 import { int64Decimal, JuteReader, printable, zxidToHex } from '@zabra/protocol';
+import type { PeerConfig } from '../api/peer-config.ts';
+import type { WordAnswer } from '../clients/word-writer.ts';
+import type { ServerStats } from '../context/server-stats.ts';
+import { VALUE_LENGTH_MAX } from '../context/text-limits.ts';
 import { activityText } from './activity-report.ts';
 import { LEADERSHIP_WORDS, type LeadershipView } from './leadership-words.ts';
 import {
@@ -17,13 +21,9 @@ import {
   wchp,
   wchs,
 } from './long-words.ts';
-import type { MetricRow } from './metrics.ts';
-import type { PeerConfig } from '../peer-config.ts';
-import { VALUE_LENGTH_MAX } from '../text-limits.ts';
 import type { SummaryView } from './metric-spec.ts';
+import type { MetricRow } from './metrics.ts';
 import type { ReportGuard } from './report-guard.ts';
-import type { ServerStats } from './server-stats.ts';
-import type { WordAnswer } from './word-writer.ts';
 
 const NOT_SERVING = 'This ZooKeeper instance is not currently serving requests\n';
 

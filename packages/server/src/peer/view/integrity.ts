@@ -4,7 +4,7 @@
 
 import { zxidToHex } from '@zabra/protocol';
 import { listAside } from '../../log/set-aside.ts';
-import type { ServerContext } from '../server-context.ts';
+import type { ServerContext } from '../context/server-context.ts';
 
 /** Without autopurge the directories are large, so they are not listed for each request. */
 const LISTING_MS = 60_000;

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { CreateMode, OpCode, utf8Encode } from '@zabra/protocol';
 import { createBody, pathVersionBody } from '../../ops/state-bed.test-kit.ts';
-import type { PeerConfig } from '../peer-config.ts';
+import type { PeerConfig } from '../api/peer-config.ts';
 import { ReportBed } from '../report-bed.test-kit.ts';
 
 const HOUR_MS = 3_600_000;

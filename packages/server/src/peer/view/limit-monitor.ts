@@ -4,7 +4,7 @@
  * checked periodically on every member, so also after a restart and under an Apache leader.
  */
 
-import type { ServerContext } from '../server-context.ts';
+import type { ServerContext } from '../context/server-context.ts';
 import { LimitLog } from './limit-log.ts';
 import {
   highestSequences,

@@ -9,9 +9,9 @@ import type { SessionTable } from '../../tree/session-table.ts';
 import type { WatchReport } from '../../tree/watch-report.ts';
 import type { ClientConnection } from '../clients/client-connection.ts';
 import type { Clients } from '../clients/clients.ts';
-import type { LongWordView } from './long-words.ts';
-import type { ServerContext } from '../server-context.ts';
 import type { SessionTracker } from '../clients/session-tracker.ts';
+import type { ServerContext } from '../context/server-context.ts';
+import type { LongWordView } from './long-words.ts';
 
 export class ListView implements LongWordView {
   readonly #server: ServerContext;

@@ -13,7 +13,7 @@ import type { WatchReport } from '../../tree/watch-report.ts';
 import type { ClientConnection } from '../clients/client-connection.ts';
 import { SESSIONLESS_TIMEOUT_MS } from '../clients/client-connections.ts';
 import type { SessionTracker } from '../clients/session-tracker.ts';
-import { VALUE_BYTES_MAX, VALUE_LENGTH_MAX } from '../text-limits.ts';
+import { VALUE_BYTES_MAX, VALUE_LENGTH_MAX } from '../context/text-limits.ts';
 
 /** ZooKeeper keeps connections in buckets of this width (`nio.sessionlessCnxnTimeout`). */
 const CONNECTION_BUCKET_MS = SESSIONLESS_TIMEOUT_MS;

@@ -2,11 +2,11 @@
  * What a row of the table of metrics is, and the words that the tables are written in.
  */
 
-import type { Headroom } from '../room/headroom.ts';
+import type { ServerStats } from '../context/server-stats.ts';
+import type { Summary } from '../context/summary.ts';
+import type { Headroom } from '../headroom/headroom.ts';
 import type { IntegrityView } from './integrity.ts';
 import type { LimitMonitor } from './limit-monitor.ts';
-import type { ServerStats } from './server-stats.ts';
-import type { Summary } from './summary.ts';
 
 export interface MetricView {
   readonly stats: ServerStats;

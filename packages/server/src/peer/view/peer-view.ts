@@ -7,8 +7,12 @@ import { counterOf, int64Hex } from '@zabra/protocol';
 import type { EnsembleConfig } from '../../zab/ensemble-config.ts';
 import type { LearnerHandler } from '../../zab/leader/learner-handler.ts';
 import type { ObserverMaster } from '../../zab/leader/observer-master.ts';
+import type { PeerConfig } from '../api/peer-config.ts';
+import type { PeerStatus, Role } from '../api/peer-status.ts';
 import type { Clients } from '../clients/clients.ts';
-import type { EnsembleMember } from '../member/ensemble-member.ts';
+import type { ServerContext } from '../context/server-context.ts';
+import type { ServerStats } from '../context/server-stats.ts';
+import type { EnsembleMember } from '../roles/ensemble-member.ts';
 import type { AdminView } from './admin-commands.ts';
 import { answerWord, TRACE_MASK_DEFAULT, type TraceMask } from './four-letter-words.ts';
 import { IntegrityView } from './integrity.ts';
@@ -16,11 +20,7 @@ import { LimitMonitor } from './limit-monitor.ts';
 import { ListView } from './list-view.ts';
 import type { MetricView } from './metric-spec.ts';
 import { type MetricRow, readMetrics } from './metrics.ts';
-import type { PeerConfig } from '../peer-config.ts';
-import type { ServerContext } from '../server-context.ts';
-import type { PeerStatus, Role } from '../peer-status.ts';
 import { ReportGuard } from './report-guard.ts';
-import type { ServerStats } from './server-stats.ts';
 
 /** A leader is heard every half tick at least; whoever missed four of those is not in step. */
 const IN_STEP_TICKS = 2;

@@ -5,6 +5,9 @@
  */
 
 import { EventType } from '@zabra/protocol';
+import { OPERATIONS } from '../context/operation-counts.ts';
+import type { ServerStats } from '../context/server-stats.ts';
+import type { Summary } from '../context/summary.ts';
 import {
   atOnce,
   counter,
@@ -13,13 +16,10 @@ import {
   gauge,
   type MetricSpec,
   type MetricView,
+  type SummarySet,
   summary,
   summarySet,
-  type SummarySet,
 } from './metric-spec.ts';
-import { OPERATIONS } from './operation-counts.ts';
-import type { ServerStats } from './server-stats.ts';
-import type { Summary } from './summary.ts';
 
 const NOTHING = atOnce(0);
 const NO_QUEUE = 'Packets to a learner, by learner: they leave at once';

@@ -6,8 +6,8 @@
 import { printable } from '@zabra/protocol';
 import { QUOTA_NONE } from '../../ops/quota-text.ts';
 import type { QuotaUsage } from '../../ops/quota-usage.ts';
-import { NAMESPACE_LENGTH_MAX } from '../text-limits.ts';
-import { NAMESPACES_MAX } from './namespace-bytes.ts';
+import { NAMESPACES_MAX } from '../context/namespace-bytes.ts';
+import { NAMESPACE_LENGTH_MAX } from '../context/text-limits.ts';
 
 /** Reading one takes microseconds, and clients wait meanwhile. */
 const QUOTAS_MAX = 10_000;

@@ -6,8 +6,8 @@
  */
 
 import { AssertionError } from '@zabra/protocol';
-import type { ServerContext } from '../server-context.ts';
-import type { WordAnswer } from './word-writer.ts';
+import type { WordAnswer } from '../clients/word-writer.ts';
+import type { ServerContext } from '../context/server-context.ts';
 
 const EXIT_UNEXPECTED = 1;
 

@@ -5,13 +5,13 @@ import { DigestLog } from '../../ops/digest-log.ts';
 import { DataTree } from '../../tree/data-tree.ts';
 import { SessionTable } from '../../tree/session-table.ts';
 import { WatchTable } from '../../tree/watch-table.ts';
-import { AnswerStats } from '../clients/answer-stats.ts';
 import { configOf } from '../bed-config.test-kit.ts';
+import { AnswerStats } from '../clients/answer-stats.ts';
 import type { ClientConnection } from '../clients/client-connection.ts';
+import { ServerStats } from '../context/server-stats.ts';
 import { answerWord, type WordView } from './four-letter-words.ts';
 import type { LongWordView } from './long-words.ts';
 import type { MetricRow } from './metrics.ts';
-import { ServerStats } from './server-stats.ts';
 
 const GOLDEN = new URL('../../../../../test/golden/operations/4lw/', import.meta.url);
 const VERSION =

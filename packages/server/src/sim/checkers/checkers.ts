@@ -5,10 +5,10 @@
 
 import { counterOf, epochOf } from '@zabra/protocol';
 import type { DiskRequest } from '../../log/disk.ts';
-import type { PeerStatus, Role } from '../../peer/peer-status.ts';
-import type { Exit } from '../../peer/ready.ts';
-import { ELECTION_PORTS, OBSERVER_MASTER_PORT, QUORUM_PORTS } from '../member-config.ts';
-import type { Endpoint } from '../sim-net.ts';
+import type { PeerStatus, Role } from '../../peer/api/peer-status.ts';
+import type { Exit } from '../../peer/api/ready.ts';
+import { ELECTION_PORTS, OBSERVER_MASTER_PORT, QUORUM_PORTS } from '../world/member-config.ts';
+import type { Endpoint } from '../world/sim-net.ts';
 import { Configurations } from './configurations.ts';
 import { Durability } from './durability.ts';
 import { ElectionWire } from './election-wire.ts';

@@ -9,7 +9,7 @@
 
 import { zxidToHex } from '@zabra/protocol';
 import type { DiskRequest } from '../../log/disk.ts';
-import type { SimDisk } from '../sim-disk.ts';
+import type { SimDisk } from '../world/sim-disk.ts';
 import { DurableHistory } from './durable-history.ts';
 import type { Ledger } from './ledger.ts';
 import { expectThat } from './violation.ts';

@@ -11,8 +11,8 @@ import { adler32, utf8Decode, zxidFromHex } from '@zabra/protocol';
 import type { DiskReader, DiskRequest } from '../../log/disk.ts';
 import { INTENT_FILE } from '../../log/file-names.ts';
 import { type Intent, readIntent } from '../../log/intent.ts';
-import type { DiskFile } from '../disk-file.ts';
-import type { SimDisk } from '../sim-disk.ts';
+import type { DiskFile } from '../world/disk-file.ts';
+import type { SimDisk } from '../world/sim-disk.ts';
 
 const LOG_HEADER_BYTES = 16;
 const CHECKSUM_BYTES = 8;

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { JuteWriter, ServerState, writeInit, writeNotification } from '@zabra/protocol';
-import { ELECTION_PORT } from '../member-config.ts';
+import { ELECTION_PORT } from '../world/member-config.ts';
 import { ElectionWire } from './election-wire.ts';
 import { ONE, WireBench } from './wire.test-kit.ts';
 

@@ -14,7 +14,7 @@ import {
   ServerState,
   zxidToHex,
 } from '@zabra/protocol';
-import type { Endpoint } from '../sim-net.ts';
+import type { Endpoint } from '../world/sim-net.ts';
 import type { DurableHistory } from './durable-history.ts';
 import { expectThat } from './violation.ts';
 

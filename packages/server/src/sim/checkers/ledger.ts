@@ -12,14 +12,14 @@ import { ReconfigRequest, type Request } from '@zabra/client/session';
 import {
   bytesEqual,
   counterOf,
-  epochOf,
   ErrorCode,
+  epochOf,
   makeZxid,
   OpCode,
   type Stat,
   zxidToHex,
 } from '@zabra/protocol';
-import type { LocalSessionsPlan } from '../plan.ts';
+import type { LocalSessionsPlan } from '../world/plan.ts';
 import type { Configurations } from './configurations.ts';
 import type { DurableHistory } from './durable-history.ts';
 import { judgeReconfig } from './reconfig-judge.ts';

@@ -19,12 +19,12 @@ import {
 } from '@zabra/protocol';
 import { decodeLeaderInfo, decodeLearnerInfo } from '../../zab/learner-info.ts';
 import { isOwnPacket } from '../../zab/own-packets.ts';
-import type { Endpoint } from '../sim-net.ts';
+import type { Packet } from '../../zab/packet.ts';
+import type { Endpoint } from '../world/sim-net.ts';
 import type { Durability } from './durability.ts';
 import type { Ledger } from './ledger.ts';
 import { SnapSkipper } from './snap-skipper.ts';
 import { expectThat } from './violation.ts';
-import type { Packet } from '../../zab/packet.ts';
 
 const SPEAK = 'Nothing is said before it is on disk';
 const ORDER = 'Packets of one connection are in order';

@@ -11,8 +11,8 @@ import {
   SetDataRequest,
 } from '@zabra/client/session';
 import { CreateMode, ErrorCode, OPEN_ACL_UNSAFE, OpCode, utf8Encode } from '@zabra/protocol';
-import type { LocalSessionsPlan } from '../plan.ts';
-import type { SimClient } from '../sim-client.ts';
+import type { LocalSessionsPlan } from '../world/plan.ts';
+import type { SimClient } from '../world/sim-client.ts';
 import { votersOf } from './configurations.test-kit.ts';
 import type { DurableHistory } from './durable-history.ts';
 import { Ledger } from './ledger.ts';

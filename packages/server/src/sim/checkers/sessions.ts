@@ -29,7 +29,7 @@ import {
   type Stat,
   zxidToHex,
 } from '@zabra/protocol';
-import type { SimClient } from '../sim-client.ts';
+import type { SimClient } from '../world/sim-client.ts';
 import type { IssuedRequest, Ledger } from './ledger.ts';
 import { clientStat } from './tree-model.ts';
 import { sessionKey, type Txn } from './txn.ts';

@@ -6,7 +6,7 @@ import { JuteWriter, PacketType, writeQuorumPacket } from '@zabra/protocol';
 import { DataTree } from '../../tree/data-tree.ts';
 import { SessionTable } from '../../tree/session-table.ts';
 import { StateStream } from '../../tree/state-stream.ts';
-import { sidOf } from '../member-config.ts';
+import { sidOf } from '../world/member-config.ts';
 import { SnapSkipper } from './snap-skipper.ts';
 import { ONE, WireBench } from './wire.test-kit.ts';
 

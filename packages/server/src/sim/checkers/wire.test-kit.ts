@@ -9,11 +9,11 @@ import {
   writeLearnerInfo,
   writeQuorumPacket,
 } from '@zabra/protocol';
-import { QUORUM_PORT, sidOf } from '../member-config.ts';
-import { HEALTHY_DISK, HEALTHY_NET } from '../plan.ts';
-import { SimClock } from '../sim-clock.ts';
-import { SimDisk } from '../sim-disk.ts';
-import { type Endpoint, SimNet } from '../sim-net.ts';
+import { QUORUM_PORT, sidOf } from '../world/member-config.ts';
+import { HEALTHY_DISK, HEALTHY_NET } from '../world/plan.ts';
+import { SimClock } from '../world/sim-clock.ts';
+import { SimDisk } from '../world/sim-disk.ts';
+import { type Endpoint, SimNet } from '../world/sim-net.ts';
 import { votersOf } from './configurations.test-kit.ts';
 import { Durability } from './durability.ts';
 import { Ledger } from './ledger.ts';

@@ -29,7 +29,7 @@ import {
   validatePath,
   zxidToHex,
 } from '@zabra/protocol';
-import type { LocalSessionsPlan } from '../plan.ts';
+import type { LocalSessionsPlan } from '../world/plan.ts';
 import type { TreeModel } from './tree-model.ts';
 import type { Txn, TxnOp } from './txn.ts';
 import { expectThat } from './violation.ts';

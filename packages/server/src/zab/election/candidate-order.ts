@@ -5,7 +5,7 @@
 
 import { SID_NONE } from '@zabra/protocol';
 import type { QuorumVerifier } from '../quorum-verifier.ts';
-import { isBetter } from './vote.ts';
+import { isBetter } from '../vote.ts';
 
 /** What a vote proposes, without the voter's own state and round. */
 export interface Candidate {

@@ -5,7 +5,7 @@
  */
 
 import { ServerState } from '@zabra/protocol';
-import type { Vote } from './vote.ts';
+import type { Vote } from '../vote.ts';
 
 /** Of servers that nothing is known of. */
 export const EPOCH_UNKNOWN = -1;

@@ -4,11 +4,11 @@
  */
 
 import { ServerState } from '@zabra/protocol';
-import { FastLeaderElection } from './fast-leader-election.ts';
 import { makeVerifier, type QuorumVerifier } from '../quorum-verifier.ts';
 import { configOf, THREE_TEXT } from '../script-host.test-kit.ts';
-import type { Vote } from './vote.ts';
+import type { Vote } from '../vote.ts';
 import type { ElectionHost } from '../zab-host.ts';
+import { FastLeaderElection } from './fast-leader-election.ts';
 
 const { LOOKING, FOLLOWING, LEADING } = ServerState;
 const names = ['LOOKING', 'FOLLOWING', 'LEADING', 'OBSERVING'];

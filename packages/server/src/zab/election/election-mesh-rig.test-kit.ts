@@ -15,10 +15,10 @@ import {
   writeInit,
   writeNotification,
 } from '@zabra/protocol';
-import { ElectionMesh } from './election-mesh.ts';
 import { bytesOf, configOf, ScriptLink, THREE_TEXT } from '../script-host.test-kit.ts';
-import type { Vote } from './vote.ts';
+import type { Vote } from '../vote.ts';
 import type { ElectionLink, MeshHost } from '../zab-host.ts';
+import { ElectionMesh } from './election-mesh.ts';
 
 export function vote(zxid: number): Vote {
   return { state: ServerState.LOOKING, leader: 2, zxid, electionEpoch: 1, peerEpoch: 0 };

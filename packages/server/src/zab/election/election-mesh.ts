@@ -16,8 +16,8 @@ import {
   type HostPort,
   JuteReader,
   JuteWriter,
-  parseHostPort,
   type Prng,
+  parseHostPort,
   readInit,
   readNotification,
   SID_ANONYMOUS,
@@ -25,10 +25,10 @@ import {
   writeNotification,
 } from '@zabra/protocol';
 import { declare, readDeclaration, Since } from '../declaration.ts';
-import { ElectionPeer, type ElectionPeerOwner } from './election-peer.ts';
 import { electionAddresses, type Member } from '../ensemble-config.ts';
-import type { Vote } from './vote.ts';
+import type { Vote } from '../vote.ts';
 import type { ElectionLink, MeshHost } from '../zab-host.ts';
+import { ElectionPeer, type ElectionPeerOwner } from './election-peer.ts';
 
 export interface MeshOptions {
   /** Send INIT in its second form, with all addresses (every member must understand it). */

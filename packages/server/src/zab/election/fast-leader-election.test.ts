@@ -5,10 +5,10 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { ServerState, SID_NONE, ZXID_MIN, ZXID_NONE } from '@zabra/protocol';
-import { ElectionBed, looking, settled, show, started } from './election-bed.test-kit.ts';
 import { makeVerifier } from '../quorum-verifier.ts';
 import { configOf, THREE_TEXT } from '../script-host.test-kit.ts';
-import type { Vote } from './vote.ts';
+import type { Vote } from '../vote.ts';
+import { ElectionBed, looking, settled, show, started } from './election-bed.test-kit.ts';
 
 const { FOLLOWING, LEADING, OBSERVING } = ServerState;
 

@@ -16,11 +16,11 @@
  */
 
 import { ServerState, SID_NONE, ZXID_MIN, ZXID_NONE, zxidToHex } from '@zabra/protocol';
-import { type Candidate, CandidateOrder } from './candidate-order.ts';
 import { hasQuorumOfAll, isVoterOfAny, type QuorumVerifier } from '../quorum-verifier.ts';
-import { sameLookingVote, supports, type Vote } from './vote.ts';
-import { ToldAskers } from './told-askers.ts';
+import { sameLookingVote, supports, type Vote } from '../vote.ts';
 import type { ElectionHost } from '../zab-host.ts';
+import { type Candidate, CandidateOrder } from './candidate-order.ts';
+import { ToldAskers } from './told-askers.ts';
 import { VotesAhead } from './votes-ahead.ts';
 
 /** How long a quorum waits for a better vote, as in Apache. */

@@ -6,7 +6,7 @@
  * answer.
  */
 
-import { sameLookingVote, type Vote } from './vote.ts';
+import { sameLookingVote, type Vote } from '../vote.ts';
 
 /** Half of the shortest time between two polls. */
 const AGAIN_MS = 100;

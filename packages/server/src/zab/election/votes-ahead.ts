@@ -6,7 +6,7 @@
  */
 
 import { ServerState } from '@zabra/protocol';
-import type { Vote } from './vote.ts';
+import type { Vote } from '../vote.ts';
 
 /** Longer than it takes to notice a closed connection and to settle a disk that works. */
 const KEPT_MS = 500;

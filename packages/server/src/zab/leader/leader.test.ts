@@ -5,11 +5,11 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { EPOCH_MAX, JuteWriter, makeZxid, OpCode, PacketType, ServerState } from '@zabra/protocol';
-import { LeaderRig } from './leader-rig.test-kit.ts';
 import { encodeLearnerInfo } from '../learner-info.ts';
 import { makeVerifier } from '../quorum-verifier.ts';
-import { configOf, type ScriptLink, packetOf } from '../script-host.test-kit.ts';
-import type { Vote } from '../election/vote.ts';
+import { configOf, packetOf, type ScriptLink } from '../script-host.test-kit.ts';
+import type { Vote } from '../vote.ts';
+import { LeaderRig } from './leader-rig.test-kit.ts';
 
 const z = makeZxid;
 const VOTE: Vote = {

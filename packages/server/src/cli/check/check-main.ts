@@ -1,0 +1,58 @@
+/** `zabra check perf`: whether this machine's disk and network carry an ensemble. */
+
+import process from 'node:process';
+import { Command, InvalidArgumentError } from 'commander';
+import { openSession, type SessionFlags } from '../../remote/session.ts';
+import { endWith } from '../terminal/exit.ts';
+import { parseSeconds } from '../terminal/quantities.ts';
+import { withSession } from '../terminal/session-options.ts';
+import { type Finding, judgeDelays, judgeDisk, judgeTrips } from './judgement.ts';
+import { measureDisk, measureTrips, measureWrites, whileWatchingDelays } from './measuring.ts';
+
+interface PerfFlags extends SessionFlags {
+  readonly directory: string;
+  readonly seconds: number;
+}
+
+const EXIT_BAD = 1;
+
+export async function runCheck(args: readonly string[]): Promise<void> {
+  const program = new Command('zabra check').showHelpAfterError();
+  withSession(program.command('perf [servers...]'))
+    .description('disk, processor, and the way to servers: host:port each, written to a little')
+    .option('--directory <directory>', 'where the log of a server would be', '.')
+    .option('--seconds <count>', 'for each part', seconds, 10)
+    .action((servers: string[], flags: PerfFlags) => {
+      return endWith(EXIT_BAD, () => checkPerf(servers, flags));
+    });
+  await program.parseAsync([...args], { from: 'user' });
+}
+
+async function checkPerf(servers: readonly string[], flags: PerfFlags): Promise<void> {
+  const tell = ({ grade, text }: Finding): void => {
+    process.stdout.write(`${text}\n`);
+    if (grade === 'bad') process.exitCode = EXIT_BAD;
+  };
+  const { directory } = flags;
+  process.stderr.write(`Measuring for ${flags.seconds * (1 + 2 * servers.length)} s\n`);
+  const { result, delayMs } = await whileWatchingDelays(() =>
+    measureDisk(directory, flags.seconds),
+  );
+  tell(judgeDisk(directory, result));
+  tell(judgeDelays(delayMs));
+  for (const server of servers) {
+    const client = await openSession(server, flags);
+    try {
+      const trips = await measureTrips(client, flags.seconds);
+      tell(judgeTrips(server, trips, await measureWrites(client, flags.seconds)));
+    } finally {
+      await client.close();
+    }
+  }
+}
+
+function seconds(text: string): number {
+  const count = parseSeconds(text);
+  if (count >= 1 && count <= 999) return count;
+  throw new InvalidArgumentError(`It is "${text}", wanted 1 to 999`);
+}

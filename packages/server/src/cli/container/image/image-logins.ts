@@ -1,0 +1,98 @@
+/** SASL DIGEST-MD5 for clients and between members, from Bitnami's variables. */
+
+import { refusal } from '../../../config/config-error.ts';
+import type { ImageVariables } from './image-variables.ts';
+
+const MODULE = 'org.apache.zookeeper.server.auth.DigestLoginModule';
+const PROVIDER = 'org.apache.zookeeper.server.auth.SASLAuthenticationProvider';
+const QUORUM_KEYS = ['enableSasl', 'learnerRequireSasl', 'serverRequireSasl'];
+
+interface Logins {
+  /** The text of the JAAS file; empty for none. Only it has the passwords. */
+  readonly jaas: string;
+  /** Of zoo.cfg. */
+  readonly lines: readonly string[];
+}
+
+const NONE: Logins = { jaas: '', lines: [] };
+
+/** Throws a ConfigError for logins that cannot work. */
+export function logins(variables: ImageVariables): Logins {
+  const [client, quorum] = [clientLogins(variables), quorumLogins(variables)];
+  return { jaas: client.jaas + quorum.jaas, lines: [...client.lines, ...quorum.lines] };
+}
+
+function clientLogins(variables: ImageVariables): Logins {
+  if (!variables.isOn('ZOO_ENABLE_AUTH')) {
+    if (!variables.isOff('ALLOW_ANONYMOUS_LOGIN')) return NONE;
+    throw refusal(
+      'Cannot start: ALLOW_ANONYMOUS_LOGIN says no and ZOO_ENABLE_AUTH does not say yes',
+    );
+  }
+  const users = usersOf(variables, 'ZOO_SERVER');
+  const user = variables.text('ZOO_CLIENT_USER');
+  const password = variables.text('ZOO_CLIENT_PASSWORD');
+  return {
+    jaas: serverSection('Server', users) + (user === '' ? '' : login('Client', user, password)),
+    lines: [
+      `authProvider.1=${PROVIDER}`,
+      ...(variables.isOn('ALLOW_ANONYMOUS_LOGIN') ? [] : ['sessionRequireClientSASLAuth=true']),
+    ],
+  };
+}
+
+/** Members may have different learners, so a login that this one does not accept is no error. */
+function quorumLogins(variables: ImageVariables): Logins {
+  if (!variables.isOn('ZOO_ENABLE_QUORUM_AUTH')) return NONE;
+  const users = usersOf(variables, 'ZOO_QUORUM_SERVER');
+  const user = variables.text('ZOO_QUORUM_LEARNER_USER');
+  const password = variables.text('ZOO_QUORUM_LEARNER_PASSWORD');
+  if (user === '' || password === '') {
+    const names = 'ZOO_QUORUM_LEARNER_USER and ZOO_QUORUM_LEARNER_PASSWORD';
+    throw refusal(`Cannot enable SASL between members: set ${names}`);
+  }
+  return {
+    jaas: serverSection('QuorumServer', users) + login('QuorumLearner', user, password),
+    lines: QUORUM_KEYS.map((key) => `quorum.auth.${key}=true`),
+  };
+}
+
+type Users = readonly (readonly [name: string, password: string])[];
+
+function usersOf(variables: ImageVariables, prefix: string): Users {
+  const listOf = (name: string) =>
+    variables
+      .text(name)
+      .split(/[,;\s]+/)
+      .filter((word) => word !== '');
+  const [users, passwords] = [listOf(`${prefix}_USERS`), listOf(`${prefix}_PASSWORDS`)];
+  if (users.length === 0 || users.length !== passwords.length) {
+    throw refusal(
+      `Cannot enable SASL: ${prefix}_USERS has ${users.length} names, ` +
+        `${prefix}_PASSWORDS ${passwords.length}, expected equal numbers above 0`,
+    );
+  }
+  return users.map((user, index) => [user, passwords[index] ?? '']);
+}
+
+function serverSection(name: string, users: Users): string {
+  return section(
+    name,
+    users.map(([user, password]) => option(`user_${user}`, password)),
+  );
+}
+
+function login(name: string, user: string, password: string): string {
+  return section(name, [option('username', user), option('password', password)]);
+}
+
+function section(name: string, options: readonly string[]): string {
+  return `${name} {\n  ${MODULE} required\n  ${options.join('\n  ')};\n};\n`;
+}
+
+function option(name: string, value: string): string {
+  if (/["\\$\s]/.test(name) || /["\\\r\n]|\$\{/.test(value)) {
+    throw refusal(`Cannot write the login "${name}": it or its password has \\, " or $\{`);
+  }
+  return `${name}="${value}"`;
+}

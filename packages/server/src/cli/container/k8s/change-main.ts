@@ -1,0 +1,114 @@
+/** `zabra k8s leave`, `join`, `scale` and `backup`: commands on a running ensemble. */
+
+import { lookup } from 'node:dns/promises';
+import process from 'node:process';
+import { Deadline } from '../../../remote/deadline.ts';
+import { EnsembleView, type ViewOptions } from '../../../remote/ensemble-view.ts';
+import { type SessionFlags, wordTlsOf } from '../../../remote/session.ts';
+import { endWith } from '../../terminal/exit.ts';
+import { type ChangeOptions, join, type LeaveOptions, leave } from './membership-change.ts';
+import { type BackupOptions, backUp } from './pod-backup.ts';
+import { ownLine, type PodFlags, planOf } from './pod-config.ts';
+import { useLogins } from './pod-logins.ts';
+import { hostOfPod, type ScaleOptions, scale } from './scaling.ts';
+import { adminLogin } from './super-user.ts';
+
+interface ChangeFlags extends SessionFlags {
+  readonly server: string;
+  readonly timeout: number;
+  readonly dryRun?: boolean;
+  readonly clientPort: number;
+  readonly adminPasswordFile: string;
+}
+
+export type LeaveFlags = ChangeFlags & Omit<LeaveOptions, keyof ChangeOptions>;
+export type JoinFlags = ChangeFlags & PodFlags & { readonly line?: string };
+export type ScaleFlags = Omit<ChangeFlags, 'server'> &
+  Omit<ScaleOptions, keyof ChangeOptions> & { readonly securePort: number };
+export type BackupFlags = ChangeFlags & Omit<BackupOptions, 'servers'>;
+
+/** A new attempt then reports why the last one failed. */
+const CONNECT_MS_MAX = 10_000;
+
+const say = (line: string): void => void process.stdout.write(`${line}\n`);
+
+export function runLeave(flags: LeaveFlags): Promise<void> {
+  return change(flags, (view, options) => leave(view, { ...flags, ...options }));
+}
+
+export function runJoin(flags: JoinFlags): Promise<void> {
+  return change(flags, async (view, options) => {
+    // A plain port in its line would open one on an ensemble that has none.
+    const { members } = await view.config();
+    const isPlain = wordTlsOf(flags) === null || members.every(({ client }) => client !== null);
+    const clientPort = isPlain ? flags.clientPort : 0;
+    await join(view, { ...options, line: flags.line ?? ownLine(planOf({ ...flags, clientPort })) });
+  });
+}
+
+export function runScale(flags: ScaleFlags): Promise<void> {
+  const port = flags.clientPort || flags.securePort;
+  const server = Array.from({ length: flags.replicas }, (_, index) => {
+    return `${hostOfPod(flags, index)}:${port}`;
+  }).join(',');
+  return withDeadline(flags, (deadline) => {
+    // Only now: the upgrade that follows may be the one that creates the passwords.
+    const open = () => {
+      useLogins(process.env);
+      const options = viewOptions({ ...flags, server, clientPort: port });
+      return EnsembleView.open(options, deadline, CONNECT_MS_MAX);
+    };
+    return scale({ open, resolves }, { ...flags, deadline, say });
+  });
+}
+
+/** Rejects unless DNS says that the name exists, or that it does not. */
+async function resolves(host: string): Promise<boolean> {
+  try {
+    await lookup(`${host}.`);
+    return true;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOTFOUND') return false;
+    throw error;
+  }
+}
+
+export function runBackup(flags: BackupFlags): Promise<void> {
+  return withDeadline(flags, (deadline) => {
+    useLogins(process.env);
+    return backUp({ ...flags, ...viewOptions(flags) }, deadline, say);
+  });
+}
+
+function change(
+  flags: ChangeFlags,
+  run: (view: EnsembleView, options: ChangeOptions) => Promise<void>,
+): Promise<void> {
+  return withDeadline(flags, async (deadline) => {
+    useLogins(process.env);
+    const view = await EnsembleView.open(viewOptions(flags), deadline);
+    try {
+      await run(view, { deadline, dryRun: flags.dryRun === true, say });
+    } finally {
+      await view.close();
+    }
+  });
+}
+
+async function withDeadline(
+  { timeout }: Pick<ChangeFlags, 'timeout'>,
+  run: (deadline: Deadline) => Promise<void>,
+): Promise<void> {
+  const deadline = new Deadline(timeout * 1000, say);
+  // What was begun is taken back before the process ends.
+  deadline.giveUpOnSignals();
+  await endWith(1, () => run(deadline));
+  deadline.end();
+}
+
+function viewOptions(flags: ChangeFlags): ViewOptions {
+  const login = adminLogin(flags.adminPasswordFile);
+  // Without a password the servers' ACLs decide.
+  const auth = login === null ? flags.auth : [...flags.auth, `digest:${login}`];
+  return { ...flags, servers: flags.server, auth };
+}

@@ -1,0 +1,25 @@
+/** A server that starts without its log has lost everything since its last snapshot. */
+
+import fs from 'node:fs';
+import { orElse } from '../../../config/attempt.ts';
+import { ConfigError, EXIT_DATA_DIRECTORY } from '../../../config/config-error.ts';
+import { dataDirectories } from '../../../config/data-directories.ts';
+import { parseProperties } from '../../../config/properties-file.ts';
+import { isSegmentName } from '../../../log/file-names.ts';
+
+/** `last` is the text of the zoo.cfg of the last start. Throws a ConfigError. */
+export function refuseMovedLog(last: string, base: string): void {
+  const directoriesOf = (text: string) => {
+    const properties = parseProperties(text);
+    return dataDirectories(properties.get('dataDir') ?? '', properties.get('dataLogDir') ?? '');
+  };
+  const [before, now] = [directoriesOf(last), directoriesOf(base)];
+  const namesIn = (directory: string) => orElse([], () => fs.readdirSync(directory));
+  const hasData = namesIn(before.snap).length > 0;
+  if (before.log === now.log || !hasData || namesIn(now.log).some(isSegmentName)) return;
+  const remedy = 'Restore the setting, or move the log files there';
+  throw new ConfigError(
+    `Cannot start with the log in "${now.log}": it was in "${before.log}". ${remedy}`,
+    EXIT_DATA_DIRECTORY,
+  );
+}

@@ -1,0 +1,59 @@
+/**
+ * `zabra k8s backup`: `zabra snapshot save` into a directory named by time and zxid, with a limit
+ * on their number. Each has `data` and `log`, like the volume of a pod.
+ */
+
+import fs from 'node:fs';
+import path from 'node:path';
+import { makeDurably, syncPath } from '../../../config/make-directory.ts';
+import { snapshotName } from '../../../log/file-names.ts';
+import { hex } from '../../../offline/archive/manifest.ts';
+import { writeSnapshot } from '../../../offline/backup/snapshot-output.ts';
+import type { Deadline } from '../../../remote/deadline.ts';
+import { type FollowFlags, takeCopy } from '../../../remote/recorder/following.ts';
+
+export interface BackupOptions extends FollowFlags {
+  readonly servers: string;
+  /** Directory of all backups. */
+  readonly to: string;
+  /** How many are kept, the newest; 0: all. */
+  readonly keep: number;
+  readonly dryRun?: boolean;
+}
+
+type Say = (line: string) => void;
+
+/** Rejects when there is no backup; nothing is left of one that was begun. */
+export async function backUp(options: BackupOptions, deadline: Deadline, say: Say): Promise<void> {
+  const { servers, to } = options;
+  if (options.dryRun === true) {
+    say(`Would back up ${servers} into "${to}"`);
+    return;
+  }
+  makeDurably(to);
+  const { state } = await takeCopy(servers, to, options, deadline);
+  const zxid = state.lastProcessedZxid;
+  const stamp = new Date().toISOString().replaceAll(/[-:]|\.\d+/g, '');
+  const name = `zookeeper-${stamp}-${hex(zxid)}`;
+  const work = fs.mkdtempSync(path.join(to, '.unfinished-zabra-'));
+  try {
+    for (const part of ['data', 'log']) makeDurably(path.join(work, part, 'version-2'));
+    await writeSnapshot(path.join(work, 'data/version-2', snapshotName(zxid)), state);
+    fs.renameSync(work, path.join(to, name));
+    syncPath(to);
+  } finally {
+    fs.rmSync(work, { recursive: true, force: true });
+  }
+  say(`Backed up to "${path.join(to, name)}"`);
+  dropOld(options, name, say);
+}
+
+/** Names begin with the time. The new backup stays even if the clock was set back. */
+function dropOld({ to, keep }: BackupOptions, newest: string, say: Say): void {
+  const isOther = (name: string) => name !== newest && /^zookeeper-\d{8}T\d{6}Z-0x/.test(name);
+  const others = fs.readdirSync(to).filter(isOther).sort().reverse();
+  for (const name of keep === 0 ? [] : others.slice(keep - 1)) {
+    fs.rmSync(path.join(to, name), { recursive: true });
+    say(`Removed the old "${path.join(to, name)}"`);
+  }
+}

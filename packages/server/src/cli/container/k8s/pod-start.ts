@@ -1,0 +1,88 @@
+/**
+ * `zabra k8s start`: the start of a server in a pod of a StatefulSet: it says who it is by its host
+ * name, writes `myid` and `conf/zoo.cfg` on the volume, and goes on as `zabra server`. Only the
+ * volume and nothing else is written to, so the root file system may be read-only.
+ */
+
+import fs from 'node:fs';
+import path from 'node:path';
+import { attempt } from '../../../config/attempt.ts';
+import { ConfigError, EXIT_DATA_DIRECTORY } from '../../../config/config-error.ts';
+import { makeDirectory } from '../../../config/make-directory.ts';
+import { readMyid } from '../../../config/myid-file.ts';
+import { parseProperties } from '../../../config/properties-file.ts';
+import { readBase, readConfigText } from '../../../host/config-parts.ts';
+import { checkHeapVariables, fitHeap } from '../../../host/memory-limit.ts';
+import { replaceFiles } from '../../../host/server-files.ts';
+import { refuseMovedLog } from './moved-log.ts';
+import { FORMER_KEY, type PodPlan, podIdentity, podZooCfg } from './pod-config.ts';
+import { withLoginLines } from './pod-logins.ts';
+import { adminLogin, superDigestFlags } from './super-user.ts';
+
+export interface PodStart {
+  readonly plan: PodPlan;
+  /** The operator's part of zoo.cfg: a file, or a directory of which all `*.cfg` count. */
+  readonly config: string;
+  /** Directory on the volume; `conf` is made in it. */
+  readonly home: string;
+  /** File with the password of `super`, empty: there is none. */
+  readonly adminPasswordFile: string;
+  /** Variables that may have flags of the server. */
+  readonly environment: Readonly<Record<string, string | undefined>>;
+  readonly memoryLimitBytes: number;
+}
+
+const MEMORY_KEY = 'zabra.memory';
+
+/** Writes the files of the pod; the arguments of `zabra server`. Throws a ConfigError. */
+export function preparePod(start: PodStart): string[] {
+  const { plan, config, home, adminPasswordFile, memoryLimitBytes } = start;
+  const base = withLoginLines(readBase(config), start.environment);
+  const login = adminLogin(adminPasswordFile);
+  checkHeapVariables(start.environment, memoryLimitBytes);
+  const budget = parseProperties(base).get(MEMORY_KEY);
+  if (budget !== undefined) fitHeap(budget, true, memoryLimitBytes, MEMORY_KEY);
+  const zooCfg = path.join(home, 'conf', 'zoo.cfg');
+  const text = podZooCfg(base, plan, listedIn(zooCfg));
+  const dataDir = parseProperties(base).get('dataDir') ?? '';
+  if (!path.isAbsolute(dataDir)) {
+    throw new ConfigError(`Cannot use "${config}": dataDir is "${dataDir}", wanted a full path`);
+  }
+  if (fs.existsSync(zooCfg)) refuseMovedLog(readConfigText(zooCfg), base);
+  writeMyid(dataDir, podIdentity(plan).id);
+  writeWhole(zooCfg, text);
+  return [...superDigestFlags(login, base, start.environment), zooCfg];
+}
+
+/** The member list that the ensemble left on this volume; null when it has not changed yet. */
+function listedIn(zooCfg: string): { readonly file: string; readonly text: string } | null {
+  if (!fs.existsSync(zooCfg)) return null;
+  const properties = parseProperties(readConfigText(zooCfg));
+  const named = properties.get('dynamicConfigFile') ?? properties.get(FORMER_KEY);
+  if (named === undefined) return null;
+  const file = path.resolve(path.dirname(zooCfg), named);
+  return { file, text: readConfigText(file) };
+}
+
+/** An id that is there already is a volume of another pod: never overwritten. */
+function writeMyid(dataDir: string, id: number): void {
+  const file = path.join(dataDir, 'myid');
+  const found = readMyid(dataDir);
+  if (found === null) writeWhole(file, `${id}\n`);
+  else if (found !== id) {
+    const what = `"${file}" says that this volume is of server ${found}`;
+    throw new ConfigError(
+      `Cannot start server ${id}: ${what}. Give the pod its own volume`,
+      EXIT_DATA_DIRECTORY,
+    );
+  }
+}
+
+function writeWhole(file: string, text: string): void {
+  const write = () => {
+    makeDirectory(path.dirname(file));
+    // As it was read, and as the server will read it.
+    replaceFiles({ [file]: text }, 'latin1');
+  };
+  attempt(`Cannot write "${file}"`, write, EXIT_DATA_DIRECTORY);
+}

@@ -1,0 +1,89 @@
+/**
+ * `zabra k8s scale`: makes the pods of a StatefulSet its voters (ADR 38). The chart's hooks run it
+ * before and after the set changes. Each attempt starts from the committed configuration, so it can
+ * be interrupted and repeated.
+ */
+
+import type { EnsembleView } from '../../../remote/ensemble-view.ts';
+import { parseEnsembleText } from '../../../zab/ensemble-text.ts';
+import { leavingMembers } from './leave-plan.ts';
+import { type ChangeOptions, join, removeSurplus } from './membership-change.ts';
+import { type SetPlan, voterLine } from './pod-config.ts';
+
+export interface ScaleOptions extends Omit<ChangeOptions, 'dryRun'>, SetPlan {
+  readonly set: string;
+  readonly replicas: number;
+  readonly shrinkOnly?: boolean;
+}
+
+type View = Pick<EnsembleView, 'config' | 'states' | 'reconfigure' | 'close'>;
+
+export interface Cluster {
+  open(): Promise<View>;
+  /** A headless service has a name for each pod that has an address. */
+  resolves(host: string): Promise<boolean>;
+}
+
+/** How many pods above the new size are looked for. */
+const SURPLUS_MAX = 16;
+
+export function hostOfPod(
+  { set, domain, firstOrdinal }: Pick<ScaleOptions, 'set' | 'domain' | 'firstOrdinal'>,
+  index: number,
+): string {
+  return `${set}-${firstOrdinal + index}.${domain}`;
+}
+
+/** Pods may restart and get their passwords meanwhile, so it retries until its deadline. */
+export async function scale(cluster: Cluster, options: ScaleOptions): Promise<void> {
+  const { deadline, replicas, say } = options;
+  if (replicas === 0)
+    throw new Error('Cannot scale to 0 voters. Stop the pods without this command');
+  for (;;) {
+    try {
+      say(await attempt(cluster, options));
+      return;
+    } catch (error) {
+      deadline.signal.throwIfAborted();
+      await deadline.pause(`the members to change. ${(error as Error).message}`);
+    }
+  }
+}
+
+/** Resolves with the outcome, as a sentence. */
+async function attempt(cluster: Cluster, options: ScaleOptions): Promise<string> {
+  const { replicas, shrinkOnly = false } = options;
+  if (shrinkOnly) {
+    // This needs no quorum, so it does not block an upgrade that repairs the ensemble.
+    const hosts = Array.from({ length: SURPLUS_MAX }, (_, n) => hostOfPod(options, replicas + n));
+    const found = await Promise.all(hosts.map((host) => cluster.resolves(host)));
+    if (!found.includes(true)) return 'No running pod will be removed';
+  }
+  const view = await cluster.open();
+  try {
+    const change = { ...options, firstId: 1, dryRun: false };
+    if (leavingMembers(await view.config(), change).length > 0) await removeSurplus(view, change);
+    if (!shrinkOnly) await addMissing(view, options);
+    const voters = (await view.config()).members.filter(({ role }) => role === 'participant');
+    return `The voters are servers ${voters.map(({ sid }) => sid).join(', ')}`;
+  } finally {
+    await view.close();
+  }
+}
+
+/** Only when all new pods follow: the even number of voters in between gains nothing. */
+async function addMissing(view: View, options: ScaleOptions): Promise<void> {
+  const { set, replicas, firstOrdinal } = options;
+  const { members } = await view.config();
+  const lines = Array.from({ length: replicas }, (_, index) => index)
+    .filter((index) => members.every(({ sid }) => sid !== firstOrdinal + index + 1))
+    .map((index) => voterLine(options, set, index));
+  if (lines.length === 0) return;
+  const { config: joiners, error } = parseEnsembleText(lines.join('\n'));
+  if (joiners === null) throw new Error(`Cannot name the new members: ${error}`);
+  for (const [sid, { mode, reason }] of await view.states(joiners)) {
+    if (mode === 'follower') continue;
+    throw new Error(`Server ${sid} does not follow: ${reason || `its mode is ${mode}`}`);
+  }
+  for (const line of lines) await join(view, { ...options, dryRun: false, line });
+}

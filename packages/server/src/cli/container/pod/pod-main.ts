@@ -1,0 +1,209 @@
+/**
+ * `zabra pod-files`: what `start-zookeeper` and `zkGenConfig.sh` do before a server starts: read
+ * flags or variables, find out who this pod is, write the files. Standard output is for the script
+ * that called; what a person reads goes to standard error.
+ */
+
+import fs from 'node:fs';
+import path from 'node:path';
+import process from 'node:process';
+import { attempt } from '../../../config/attempt.ts';
+import { EXIT_UNEXPECTED, refusal } from '../../../config/config-error.ts';
+import { makeDirectory } from '../../../config/make-directory.ts';
+import {
+  checkHeapVariables,
+  fitHeap,
+  type Heap,
+  memoryLimitBytes,
+} from '../../../host/memory-limit.ts';
+import { replaceFiles, serverLine, zooCfgText } from '../../../host/server-files.ts';
+import { endWith } from '../../terminal/exit.ts';
+import {
+  FIRST_ORDINAL_VARIABLE,
+  firstOrdinal,
+  listedIdentity,
+  ownHostName,
+  type PodIdentity,
+  podIdentity,
+} from './pod-identity.ts';
+import {
+  ensembleHosts,
+  POD_OPTIONS,
+  type PodSettings,
+  type PodWords,
+  podFlags,
+  podUsage,
+  podVariables,
+  printedVariables,
+  readOptions,
+} from './pod-options.ts';
+
+/** The words that the image of the tutorial answers: all but those that list every watch. */
+const TUTORIAL_WORDS = 'conf,cons,crst,dirs,dump,envi,gtmk,isro,mntr,ruok,srst,srvr,stat,stmk,wchs';
+
+/** Young objects and code need as much, whatever the budget of the data is. */
+const OLD_SPACE_MIB_MIN = 64;
+const MIB = 1024 * 1024;
+
+/** What the caller goes on by when the usage was all that was wanted. */
+const EXIT_USAGE = 64;
+
+export function runPodFiles(args: readonly string[]): Promise<void> {
+  return endWith(EXIT_UNEXPECTED, () => {
+    if (args[0] === '--from-variables') fromVariables();
+    else fromFlags(args);
+  });
+}
+
+function fromFlags(args: readonly string[]): void {
+  const words = podFlags(args);
+  if (words === null) {
+    process.stdout.write(podUsage());
+    process.exitCode = EXIT_USAGE;
+    return;
+  }
+  const settings = readOptions(words);
+  const { files, heap } = writeAll(words, settings, identityOf(settings));
+  process.stderr.write(files['zoo.cfg'] ?? '');
+  process.stdout.write(`${startLines(settings, heap).join('\n')}\n`);
+}
+
+/** What the script goes on with, a line each: directory, limit of the old space, JVM flags. */
+function startLines({ confDir, logFormat }: PodSettings, heap: Heap): readonly string[] {
+  const flags = [
+    `-Dzookeeper.4lw.commands.whitelist=${TUTORIAL_WORDS}`,
+    '-Dzabra.connectionLog=true',
+    `-Dzabra.log=${logFormat}`,
+  ];
+  const oldSpaceMib = Math.max(OLD_SPACE_MIB_MIN, Math.floor(heap.bytes / MIB));
+  return [confDir, String(oldSpaceMib), flags.join(' ')];
+}
+
+function fromVariables(): void {
+  const words = podVariables(process.env);
+  const settings = readOptions(words);
+  const hosts = ensembleHosts(process.env);
+  const isListed = hosts.length > 0;
+  const identity = isListed ? listedIdentity(ownHostName(), hosts) : identityOf(settings);
+  const { files } = writeAll(words, settings, identity);
+  process.stdout.write(printedVariables(settings, identity.id));
+  for (const name of Object.keys(files)) {
+    process.stdout.write(`Wrote ${settings.confDir}/${name}\n`);
+  }
+  process.stdout.write(files['zoo.cfg'] ?? '');
+}
+
+/** By the ordinal in the name of this machine. */
+function identityOf({ servers }: PodSettings): PodIdentity {
+  return podIdentity(ownHostName(), servers, firstOrdinal(process.env[FIRST_ORDINAL_VARIABLE]));
+}
+
+function writeAll({ texts, nameOf }: PodWords, settings: PodSettings, identity: PodIdentity) {
+  const limitBytes = memoryLimitBytes();
+  const { heap: option } = POD_OPTIONS;
+  const heap = fitHeap(settings.heap, texts.has(option.flag), limitBytes, nameOf(option));
+  checkHeapVariables(process.env, limitBytes);
+  const files = podFiles(settings, identity, heap.text);
+  writePodFiles(settings, identity, files);
+  if (heap.warning !== null) process.stderr.write(`WARN ${heap.warning}\n`);
+  return { files, heap };
+}
+
+function zooCfg(s: PodSettings, { hosts, firstId }: PodIdentity): string {
+  const ports = { quorumPort: s.serverPort, electionPort: s.electionPort };
+  const servers = hosts.map((host, index) => serverLine(firstId + index, { host, ...ports }));
+  const settings = {
+    clientPort: s.clientPort,
+    dataDir: s.dataDir,
+    dataLogDir: s.dataLogDir,
+    tickTime: s.tickTime,
+    initLimit: s.initLimit,
+    syncLimit: s.syncLimit,
+    maxClientCnxns: s.maxClientCnxns,
+    minSessionTimeout: s.minSessionTimeout,
+    maxSessionTimeout: s.maxSessionTimeout,
+    'autopurge.snapRetainCount': s.snapRetainCount,
+    'autopurge.purgeInterval': s.purgeInterval,
+  };
+  const text = zooCfgText(settings, servers.length > 1 ? servers : []);
+  return `# Written at each start; changes here are lost\n${text}`;
+}
+
+/** Sourced by the scripts; the heap is the memory budget of the server. */
+function javaEnv({ logDir }: PodSettings, heap: string): string {
+  return `ZOO_LOG_DIR=${logDir}\nJVMFLAGS="-Xmx${heap} -Xms${heap}"\n`;
+}
+
+/** The level in it is the server's. */
+function log4jProperties({ logLevel }: PodSettings): string {
+  return [
+    'zookeeper.root.logger=CONSOLE',
+    `zookeeper.console.threshold=${logLevel}`,
+    'log4j.rootLogger=${zookeeper.root.logger}',
+    'log4j.appender.CONSOLE=org.apache.log4j.ConsoleAppender',
+    'log4j.appender.CONSOLE.Threshold=${zookeeper.console.threshold}',
+    'log4j.appender.CONSOLE.layout=org.apache.log4j.PatternLayout',
+    'log4j.appender.CONSOLE.layout.ConversionPattern=' +
+      '%d{ISO8601} [myid:%X{myid}] - %-5p [%t:%C{1}@%L] - %m%n',
+    '',
+  ].join('\n');
+}
+
+/**
+ * Texts by the names of the files. They are those of the tutorial's image, key by key and in its
+ * order, but for the key of the purge interval, which the image misspells.
+ */
+export function podFiles(
+  settings: PodSettings,
+  identity: PodIdentity,
+  heap: string,
+): Readonly<Record<string, string>> {
+  return {
+    'zoo.cfg': zooCfg(settings, identity),
+    'java.env': javaEnv(settings, heap),
+    'log4j.properties': log4jProperties(settings),
+  };
+}
+
+/**
+ * Judges all before anything is written; throws a ConfigError and leaves what was there, or writes
+ * everything, each file whole. A `myid` of another server is never replaced: its data are that
+ * server's.
+ */
+function writePodFiles(
+  { confDir, dataDir, dataLogDir, logDir }: PodSettings,
+  { id, hosts }: PodIdentity,
+  files: Readonly<Record<string, string>>,
+): void {
+  const isEnsemble = hosts.length > 1;
+  const hasMyid = isEnsemble && checkMyid(path.join(dataDir, 'myid'), id);
+  for (const directory of [confDir, dataDir, dataLogDir]) {
+    makeAll(directory);
+    const { R_OK, W_OK, X_OK } = fs.constants;
+    attempt(`Cannot write into "${directory}"`, () => {
+      fs.accessSync(directory, R_OK | W_OK | X_OK);
+    });
+  }
+  makeAll(logDir);
+  replaceIn(confDir, files);
+  if (isEnsemble && !hasMyid) replaceIn(dataDir, { myid: `${id}\n` });
+}
+
+/** Whether it is there. */
+function checkMyid(file: string, id: number): boolean {
+  if (!fs.existsSync(file)) return false;
+  const found = attempt(`Cannot read "${file}"`, () => fs.readFileSync(file, 'utf8')).trim();
+  if (found === String(id)) return true;
+  throw refusal(`Cannot start server ${id}: "${file}" says "${found}", the host name says ${id}`);
+}
+
+function replaceIn(directory: string, files: Readonly<Record<string, string>>): void {
+  const texts = Object.entries(files).map(([name, text]) => [path.join(directory, name), text]);
+  attempt(`Cannot write the configuration into "${directory}"`, () => {
+    replaceFiles(Object.fromEntries(texts));
+  });
+}
+
+function makeAll(directory: string): void {
+  attempt(`Cannot make "${directory}"`, () => makeDirectory(directory));
+}

@@ -1,0 +1,230 @@
+/**
+ * The configuration as the server would read it at its start: the settings when it would start, and
+ * every reason why not that can be told apart; and what becomes of each key and system property:
+ * honoured, without effect, refused, unknown. The registries of `config/` decide; here are only the
+ * sentences. Values are shown where the server's own messages show them, and nowhere else. Files
+ * that the configuration names are read, none is written.
+ */
+
+import { ACCEPTED_KEYS, ACCEPTED_PREFIXES, isTriggered } from '../../config/accepted-keys.ts';
+import { tried } from '../../config/attempt.ts';
+import { isKnownProvider } from '../../config/authentication-settings.ts';
+import { buildSettings, securitySettings } from '../../config/build-settings.ts';
+import { ConfigError } from '../../config/config-error.ts';
+import { configFindings } from '../../config/config-findings.ts';
+import { type ConfigLine, ConfigValues, isDynamicKey } from '../../config/config-values.ts';
+import { type DataDirectories, dataDirectories } from '../../config/data-directories.ts';
+import { readEnsembleSection } from '../../config/ensemble-section.ts';
+import { myidPath, readMyid } from '../../config/myid-file.ts';
+import { type Property, readProperties, readPropertiesText } from '../../config/properties-file.ts';
+import { type ConfigKey, KEYS, spelling } from '../../config/server-keys.ts';
+import type { ServerSettings } from '../../config/settings.ts';
+import { settingsOf } from '../../config/zoo-cfg.ts';
+import type { EnsembleConfig } from '../../zab/ensemble-config.ts';
+import { type Findings, someOf } from './findings.ts';
+
+export interface ExaminedConfig {
+  /** Without the keys that cannot be read or are refused; null when that is no help. */
+  readonly settings: ServerSettings | null;
+  /** By these the data can be read even when the server would not start. */
+  readonly dataSettings: ServerSettings | null;
+  /** Null when dataDir is not known. */
+  readonly directories: DataDirectories | null;
+  /** Null for a server that stands alone. */
+  readonly ensemble: EnsembleConfig | null;
+  readonly keys: readonly KeyReport[];
+}
+
+const NOTHING: ExaminedConfig = {
+  settings: null,
+  dataSettings: null,
+  directories: null,
+  ensemble: null,
+  keys: [],
+};
+
+export function examineConfig(
+  file: string,
+  flags: ReadonlyMap<string, string>,
+  findings: Findings,
+): ExaminedConfig {
+  const properties = readFile(file, findings);
+  if (properties === null) return NOTHING;
+  for (const { code, sentence } of configFindings(properties, flags)) {
+    findings.add(code, sentence);
+  }
+  const lines = properties.map(({ key, value }): ConfigLine => [key, value]);
+  const keys = examineKeys(new Map(lines), flags, findings);
+  const values = new ConfigValues(lines, flags);
+  const ensemble = examineIdentity(values, findings);
+  const wrong = keys.filter(({ verdict }) => verdict === 'bad' || verdict === 'refused');
+  const names = new Set(wrong.map(({ name }) => name));
+  const without = (of: Iterable<ConfigLine>) => [...of].filter(([name]) => !names.has(name));
+  const usable = () => new ConfigValues(without(lines), new Map(without(flags)), file);
+  const settings = examineSettings(usable(), findings);
+  const dataDir = values.get('dataDir');
+  const directories = dataDir === '' ? null : dataDirectories(dataDir, values.get('dataLogDir'));
+  const dataSettings = settings ?? (dataDir === '' ? null : settingsOfData(usable()));
+  return { settings, dataSettings, directories, ensemble, keys };
+}
+
+function readFile(file: string, findings: Findings): readonly Property[] | null {
+  try {
+    return readProperties(readPropertiesText(file));
+  } catch (error) {
+    findings.add('CONFIG-UNREADABLE', `Cannot read "${file}": ${(error as Error).message}`);
+    return null;
+  }
+}
+
+/** The ensemble, null when there is none; `myid` must say which member this server is. */
+function examineIdentity(values: ConfigValues, findings: Findings): EnsembleConfig | null {
+  const section = tried(() => readEnsembleSection(values));
+  // What is wrong with it, the server's own words say, which follow from its settings.
+  if (section instanceof ConfigError || !section.isDistributed) return null;
+  const dataDir = values.get('dataDir');
+  if (section.members !== null && dataDir !== '') examineMyid(dataDir, section.members, findings);
+  return section.members;
+}
+
+function examineMyid(dataDir: string, { members }: EnsembleConfig, findings: Findings): void {
+  const file = myidPath(dataDir);
+  const listed = members.map(({ sid }) => sid).join(', ');
+  const myid = tried(() => readMyid(dataDir));
+  if (myid instanceof ConfigError) {
+    findings.add('MYID', `${myid.message}; the list has ${listed}`);
+  } else if (myid === null) {
+    findings.add('MYID', `"${file}" is missing; the list has ${listed}`);
+  } else if (!members.some(({ sid }) => sid === myid)) {
+    findings.add('MYID', `"${file}" says ${myid}, the server list has ${listed}`);
+  }
+}
+
+export interface KeyReport {
+  /** As it was spelt, in zoo.cfg or as a property. */
+  readonly name: string;
+  readonly source: 'zoo.cfg' | 'property';
+  readonly verdict: 'honoured' | 'no effect' | 'ignored' | 'refused' | 'bad' | 'unknown';
+  /** Why, where it is not honoured. */
+  readonly reason: string;
+}
+
+type Judgement = Pick<KeyReport, 'verdict' | 'reason'>;
+
+const HONOURED: Judgement = { verdict: 'honoured', reason: '' };
+const PROVIDER = /^(?:zookeeper\.)?authProvider\./;
+const FAMILY = /^(?:zookeeper\.)?(?:authProvider|superUser)\./;
+/** Of the virtual machine and its libraries; those of ZooKeeper are `config-findings`'. */
+const JVM_PROPERTY = /^(?!zookeeper\.|zabra\.)/;
+
+function examineKeys(
+  entries: ReadonlyMap<string, string>,
+  properties: ReadonlyMap<string, string>,
+  findings: Findings,
+): readonly KeyReport[] {
+  const values = new ConfigValues(entries, properties);
+  const reports: KeyReport[] = [];
+  for (const [name, text] of entries) {
+    reports.push({ name, source: 'zoo.cfg', ...judge(name, text, 'key', values) });
+  }
+  for (const [name, text] of properties) {
+    // What zoo.cfg sets as well wins.
+    const isOverridden = entries.has(name.replace(/^zookeeper\./, '')) || entries.has(name);
+    if (isOverridden && name !== 'zabra.memory') continue;
+    reports.push({ name, source: 'property', ...judge(name, text, 'property', values) });
+  }
+  tell(reports, findings);
+  for (const [name, text] of [...entries, ...properties]) {
+    if (!PROVIDER.test(name) || isKnownProvider(text)) continue;
+    findings.add('AUTH-PROVIDER', `${name} names the class "${text}"`);
+  }
+  return reports;
+}
+
+function judge(
+  name: string,
+  text: string,
+  spelt: 'key' | 'property',
+  values: ConfigValues,
+): Judgement {
+  const own = rowOf(Object.values<ConfigKey<unknown>>(KEYS), name, spelt);
+  if (own !== undefined) return readable(own, values) ?? HONOURED;
+  if (FAMILY.test(name)) return HONOURED;
+  const accepted = rowOf(ACCEPTED_KEYS, name, spelt);
+  if (accepted !== undefined) {
+    const bad = readable(accepted, values);
+    if (bad !== null) return bad;
+    const sentence = `"${spelling(accepted)}=${text}": ${accepted.meaning}`;
+    if (!isTriggered(accepted, text)) {
+      return { verdict: 'no effect', reason: accepted.meaning };
+    }
+    return { verdict: accepted.effect === 'refuse' ? 'refused' : 'ignored', reason: sentence };
+  }
+  if (spelt === 'key' && isDynamicKey(name)) return HONOURED;
+  if (ACCEPTED_PREFIXES.some((prefix) => name.startsWith(prefix))) {
+    return { verdict: 'no effect', reason: 'its family has no counterpart' };
+  }
+  return { verdict: 'unknown', reason: '' };
+}
+
+function rowOf<Row extends ConfigKey<unknown>>(
+  rows: readonly Row[],
+  name: string,
+  spelt: 'key' | 'property',
+): Row | undefined {
+  return rows.find((row) => row[spelt] === name);
+}
+
+/** Null when the server can read the value. */
+function readable(row: ConfigKey<unknown>, values: ConfigValues): Judgement | null {
+  const found = tried(() => values.read(row));
+  return found instanceof ConfigError ? { verdict: 'bad', reason: found.message } : null;
+}
+
+function tell(reports: readonly KeyReport[], findings: Findings): void {
+  const those = (verdict: KeyReport['verdict']) =>
+    reports.filter((report) => report.verdict === verdict);
+  for (const { reason } of those('bad')) findings.add('KEY-BAD', reason);
+  for (const { reason } of those('refused')) findings.add('KEY-REFUSED', reason);
+  for (const { reason } of those('ignored')) findings.add('KEY-IGNORED', reason);
+  const foreign = those('unknown').filter(({ name, source }) => {
+    return source === 'property' && JVM_PROPERTY.test(name);
+  });
+  if (foreign.length > 0) {
+    findings.add('PROPERTY-UNKNOWN', someOf(foreign.map(({ name }) => `-D${name}`)));
+  }
+  const idle = those('no effect').map(({ name }) => name);
+  if (idle.length > 0) findings.add('KEYS-WITHOUT-EFFECT', someOf(idle));
+}
+
+const NO_KEYS: ReadonlyMap<string, string> = new Map();
+
+/** What is wrong with a key was said already; this is about what keys must be together. */
+function examineSettings(values: ConfigValues, findings: Findings): ServerSettings | null {
+  const told = findings.list.map(({ sentence }) => sentence);
+  const settings = tried(() => settingsOf(values, [], ''));
+  if (settings instanceof ConfigError) {
+    const isMyid = findings.list.some(({ code }) => code === 'MYID');
+    if (!isMyid || !/\bid\b|myid/.test(settings.message)) {
+      findings.add('CONFIG-REFUSED', settings.message);
+    }
+    return null;
+  }
+  for (const { level, message } of settings.notes) {
+    if (level !== 'warn' || told.some((sentence) => message.endsWith(sentence))) continue;
+    findings.add('CONFIG-WARNING', message);
+  }
+  return settings;
+}
+
+/** Those of a server alone that reads its data by the same keys, whoever it is and serves. */
+function settingsOfData(values: ConfigValues): ServerSettings | null {
+  const nobody = { myid: null, ensemble: null, proposed: null, configFile: null };
+  const nowhere = { client: null, secureClient: null };
+  const timeouts = { minSessionTimeoutMs: 0, maxSessionTimeoutMs: 0 };
+  const security = securitySettings(new ConfigValues(NO_KEYS, NO_KEYS), false, false);
+  const identity = { ...nobody, ...nowhere, ...timeouts, security };
+  const settings = tried(() => buildSettings(values, identity, [], ''));
+  // The server is refused already, and a finding says why.
+  return settings instanceof ConfigError ? null : settings;
+}

@@ -1,0 +1,159 @@
+/** What the doctor finds in the surroundings of a server: one that runs, ports, owners, space. */
+
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import net from 'node:net';
+import path from 'node:path';
+import { afterEach, beforeEach, describe, it, mock } from 'node:test';
+import { freePort } from '../../host/free-ports.test-kit.ts';
+import { DirectoryLock } from '../../io/lock/directory-lock.ts';
+import { writeHistory } from '../../offline/history.test-kit.ts';
+import { parseEnsembleText } from '../../zab/ensemble-text.ts';
+import { codesOf, Patient, sentenceOf } from './doctor.test-kit.ts';
+import { Findings } from './findings.ts';
+import { examineDirectories, examineDiskSpace, examineNames } from './host-examination.ts';
+
+const QUIET = { onLost: () => undefined, log: () => undefined };
+const LOCK = path.join(import.meta.dirname, '../../io/lock/directory-lock.js');
+
+let patient: Patient;
+beforeEach(() => {
+  patient = new Patient(null);
+});
+afterEach(() => patient.dispose());
+
+/** A server of the plainest kind: it says these words to everybody. */
+async function withListener(says: string, use: (port: number) => Promise<void>): Promise<void> {
+  const server = net.createServer((socket) => void socket.resume().end(says));
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  try {
+    await use((server.address() as net.AddressInfo).port);
+  } finally {
+    await new Promise((resolve) => server.close(resolve));
+  }
+}
+
+describe('the doctor and a server that runs', () => {
+  it('tells of one that holds the directories, and wants it gone when told so', async () => {
+    await writeHistory(patient.versionDir, []);
+    patient.configure('clientPort=0');
+    const outcome = await DirectoryLock.take(patient.versionDir, QUIET);
+    assert.equal(outcome.kind, 'taken');
+    const running = await patient.examine();
+    assert.deepEqual(codesOf(running), ['SERVER-RUNS']);
+    assert.equal(
+      sentenceOf(running, 'SERVER-RUNS'),
+      `Process ${process.pid} has the data directories`,
+    );
+    assert.equal(running.findings.verdict, 'ready');
+    const stopped = await patient.examine({ isStopped: true });
+    assert.deepEqual(codesOf(stopped), ['SERVER-STILL-RUNS']);
+    assert.equal(stopped.findings.verdict, 'blockers');
+    if (outcome.kind === 'taken') await outcome.lock.release();
+    assert.deepEqual(codesOf(await patient.examine({ isStopped: true })), []);
+  });
+
+  it('finds flags that only the running process has', async () => {
+    await writeHistory(patient.versionDir, []);
+    patient.configure('clientPort=0', 'maxCnxns=5');
+    const script =
+      `import { DirectoryLock } from ${JSON.stringify(LOCK)};` +
+      `const quiet = { onLost: () => {}, log: () => {} };` +
+      `await DirectoryLock.take(${JSON.stringify(patient.versionDir)}, quiet);` +
+      "console.log('held'); setInterval(() => {}, 1000);";
+    const flags = ['-Dzookeeper.snapCount=9', '-Dzookeeper.maxCnxns=5', '-Djava.io.tmpdir=/x'];
+    const args = ['--input-type=module', '-e', script, '--', ...flags];
+    const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] });
+    const gone = new Promise((resolve) => child.once('exit', resolve));
+    try {
+      await new Promise((resolve) => child.stdout.once('data', resolve));
+      const report = await patient.examine();
+      assert.equal(report.running?.pid, child.pid);
+      assert.equal(sentenceOf(report, 'FLAGS-OF-PROCESS'), '-Dzookeeper.snapCount');
+    } finally {
+      child.kill('SIGKILL');
+      await gone;
+    }
+  });
+
+  it('knows one by its answer at the client port, and how old it is', async () => {
+    await writeHistory(patient.versionDir, []);
+    const says =
+      'Zookeeper version: 3.4.14-4c25d480e66aadd371de8bd2fd8da255ac140bcf\nMode: follower\n';
+    await withListener(says, async (port) => {
+      patient.configure(`clientPort=${port}`, 'clientPortAddress=127.0.0.1');
+      const report = await patient.examine();
+      assert.deepEqual(codesOf(report), ['SERVER-OLD', 'SERVER-RUNS']);
+      assert.match(sentenceOf(report, 'SERVER-RUNS'), /^3\.4\.14-4c25\w+ answers at 127\.0\.0\.1:/);
+    });
+  });
+
+  it('tells a port that somebody else has from one that cannot be had', async () => {
+    await writeHistory(patient.versionDir, []);
+    await withListener('', async (port) => {
+      patient.configure(`clientPort=${port}`, 'clientPortAddress=127.0.0.1');
+      assert.deepEqual(codesOf(await patient.examine()), ['PORT-TAKEN']);
+    });
+    patient.configure(`clientPort=${await freePort()}`, 'clientPortAddress=[::1]');
+    assert.deepEqual(codesOf(await patient.examine()), []);
+    patient.configure('clientPort=2181', 'clientPortAddress=192.0.2.1');
+    const report = await patient.examine();
+    assert.match(sentenceOf(report, 'PORT-REFUSED'), /192\.0\.2\.1:2181: EADDRNOTAVAIL/);
+  });
+});
+
+describe('the doctor and the names of members', () => {
+  it('tells of each without an address, and waits for no resolver that says nothing', async () => {
+    const lines = ['10.0.0.1', 'silent', 'gone', 'there'].map(
+      (host, index) => `server.${index + 1}=${host}:2888:3888;2181\n`,
+    );
+    const { config: ensemble } = parseEnsembleText(`${lines.join('')}version=0\n`);
+    const findings = new Findings();
+    mock.timers.enable({ apis: ['setTimeout'] });
+    try {
+      const ask = (host: string): Promise<unknown> => {
+        if (host === 'silent') return new Promise(() => {});
+        return host === 'there' ? Promise.resolve() : Promise.reject(new Error(`who is ${host}?`));
+      };
+      const done = examineNames(ensemble, findings, ask);
+      await new Promise(setImmediate);
+      mock.timers.tick(5000);
+      await done;
+    } finally {
+      mock.timers.reset();
+    }
+    assert.deepEqual(
+      findings.list.map(({ sentence }) => sentence),
+      ['"silent": no answer within 5000 ms', '"gone": who is gone?'],
+    );
+  });
+});
+
+describe('the doctor and the files of a server', () => {
+  it('finds files that this user may not use, and files of several users', async () => {
+    await writeHistory(patient.versionDir, []);
+    const findings = new Findings();
+    const directories = { snap: patient.versionDir, log: patient.versionDir };
+    const isReadable = examineDirectories(
+      directories,
+      {
+        owner: (file) => (file.endsWith('snapshot.0') ? 0 : 1000),
+        mayUse: (file) => !file.endsWith('snapshot.0'),
+      },
+      findings,
+    );
+    assert.equal(isReadable, false);
+    const codes = findings.list.map(({ code }) => code);
+    assert.deepEqual(codes, ['DATA-PERMISSION', 'DATA-OWNERS']);
+  });
+
+  it('finds that there is too little space', () => {
+    const findings = new Findings();
+    const directories = { snap: patient.root, log: patient.root };
+    examineDiskSpace(directories, Number.MAX_SAFE_INTEGER, 1, findings);
+    assert.deepEqual(
+      findings.list.map(({ code }) => code),
+      ['DISK-SPACE'],
+    );
+  });
+});

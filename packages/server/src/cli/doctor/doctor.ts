@@ -1,0 +1,146 @@
+/**
+ * The doctor: looks at a configuration and its data directories, changes nothing, and says what
+ * will and what will not carry over to a server of ours. Each part of the examination knows one
+ * thing; here is the order, and what is passed over when something before it is missing.
+ */
+
+import path from 'node:path';
+import { exposureWarning } from '../../config/admin-settings.ts';
+import { offlineOptions } from '../../offline/offline-store.ts';
+import type { ReplicatedState } from '../../ops/replicated-state.ts';
+import { controlsRoot } from '../../peer/admin-door.ts';
+import { judgeLoneStart } from '../../peer/lone-start.ts';
+import { type ExaminedConfig, examineConfig } from './config-examination.ts';
+import { Findings } from './findings.ts';
+import { examineHistory } from './history-examination.ts';
+import * as host from './host-examination.ts';
+import * as jvm from './jvm-environment.ts';
+import { examineKerberos } from './kerberos-examination.ts';
+import type { Report } from './report.ts';
+import { askServer, findRunningServer } from './running-server.ts';
+import { examineTls } from './tls-examination.ts';
+import { examineTree } from './tree-examination.ts';
+
+export interface DoctorOptions {
+  /** Flags of a JVM that the server would be started with. */
+  readonly flags: readonly string[];
+  readonly environment: NodeJS.ProcessEnv;
+  /** The server is said to be stopped: one that runs all the same is a blocker. */
+  readonly isStopped: boolean;
+}
+
+/** The oldest version that mixed ensembles are tested with. */
+const TESTED_SINCE = [3, 8] as const;
+
+type DataFacts = Pick<Report, 'history' | 'tree' | 'memory'>;
+
+const NO_DATA: DataFacts = { history: null, tree: null, memory: null };
+
+export function examine(configName: string, options: DoctorOptions): Promise<Report> {
+  return new Examination(path.resolve(configName), options).run();
+}
+
+class Examination {
+  readonly #configFile: string;
+  readonly #isStopped: boolean;
+  readonly #findings = new Findings();
+  /** System properties, by the flags that the server would be started with. */
+  readonly #properties: ReadonlyMap<string, string>;
+  readonly #config: ExaminedConfig;
+
+  constructor(configFile: string, { flags, environment, isStopped }: DoctorOptions) {
+    this.#configFile = configFile;
+    this.#isStopped = isStopped;
+    const findings = this.#findings;
+    this.#properties = jvm.readJvmProperties(configFile, flags, environment, findings);
+    this.#config = examineConfig(configFile, this.#properties, findings);
+  }
+
+  async run(): Promise<Report> {
+    const { settings, directories, keys } = this.#config;
+    const running = await this.#examineRunning();
+    const isRunning = running !== null;
+    const findings = this.#findings;
+    const ports = settings === null ? [] : await host.examinePorts(settings, isRunning, findings);
+    if (settings !== null) {
+      await examineTls(settings, findings);
+      await examineKerberos(settings, findings);
+      await host.examineNames(settings.peer.ensemble, findings);
+    }
+    const data = await this.#examineData(isRunning);
+    const configFile = this.#configFile;
+    const server = this.#serverFacts();
+    return { configFile, server, directories, keys, running, ports, ...data, findings };
+  }
+
+  #serverFacts(): Report['server'] {
+    const { settings, ensemble } = this.#config;
+    return {
+      mode: ensemble === null ? 'standalone' : 'ensemble',
+      sid: ensemble === null ? null : (settings?.peer.sid ?? null),
+      members: (ensemble?.members ?? []).map(({ sid, role }) => ({ sid, role })),
+    };
+  }
+
+  async #examineRunning(): Promise<Report['running']> {
+    const { settings, directories, keys } = this.#config;
+    if (directories === null) return null;
+    const found = await findRunningServer(this.#configFile, directories);
+    const [said, where] = await askServer(settings?.peer.clientAddress ?? { host: '', port: -1 });
+    if (found === null && said.version === null) return null;
+    const pid = found?.pid ?? 0;
+    const who = pid === 0 ? 'A process' : `Process ${pid}`;
+    const byFiles = found === null ? null : `${who} has the data directories`;
+    const version = said.version?.split(',', 1)[0];
+    const byPort = said.version === null ? null : `${version} answers at ${where}`;
+    const sentence = [byFiles, byPort].filter((part) => part !== null).join('; ');
+    const findings = this.#findings;
+    findings.add(this.#isStopped ? 'SERVER-STILL-RUNS' : 'SERVER-RUNS', sentence);
+    if (said.version !== null && isOld(said.version)) findings.add('SERVER-OLD', said.version);
+    const inFile = keys.filter(({ source }) => source === 'zoo.cfg').map(({ name }) => name);
+    const missing = jvm.missingFlags(found?.commandLine ?? [], this.#properties, inFile);
+    if (missing.length > 0) findings.add('FLAGS-OF-PROCESS', jvm.flagNames(missing));
+    return { pid, ...said };
+  }
+
+  async #examineData(isLive: boolean): Promise<DataFacts> {
+    const { dataSettings, directories, ensemble } = this.#config;
+    const findings = this.#findings;
+    if (directories === null || dataSettings === null) return NO_DATA;
+    if (!host.examineDirectories(directories, host.OWN_ACCESS, findings)) return NO_DATA;
+    const { peer, edge } = dataSettings;
+    const { storage, ...rest } = offlineOptions(dataSettings);
+    const options = { ...rest, storage: { ...storage, isEnsemble: ensemble !== null } };
+    const history = await examineHistory(directories, options, isLive, findings);
+    const { facts, state } = history;
+    if (state === null) return { ...NO_DATA, history: facts };
+    this.#examineLoneStart(history.voters, state);
+    this.#examineAdminServer(state);
+    const tree = examineTree(state, peer, findings);
+    host.examineDiskSpace(directories, tree.treeBytes, peer.preAllocBytes, findings);
+    const memory = host.examineMemory(tree.treeBytes, edge.memoryBytes, findings);
+    return { history: facts, tree, memory };
+  }
+
+  #examineAdminServer({ database }: ReplicatedState): void {
+    const admin = this.#config.settings?.edge.admin ?? null;
+    const warning = admin !== null && controlsRoot(database, []) ? exposureWarning(admin) : null;
+    if (warning !== null) this.#findings.add('ADMIN-OPEN', warning);
+  }
+
+  /** As the server will judge it. */
+  #examineLoneStart(voters: readonly number[] | null, { database }: ReplicatedState): void {
+    const peer = this.#config.settings?.peer;
+    if (peer === undefined || peer.ensemble !== null) return;
+    const judgement = judgeLoneStart(voters, database.tree.nodes, peer.mayGoOnAlone);
+    if (judgement === null) return;
+    const code = judgement.isRefused ? 'CONFIG-REFUSED' : 'CONFIG-WARNING';
+    this.#findings.add(code, judgement.sentence);
+  }
+}
+
+function isOld(version: string): boolean {
+  const [, major = '0', minor = '0'] = /^(\d+)\.(\d+)/.exec(version) ?? [];
+  const [majorMin, minorMin] = TESTED_SINCE;
+  return Number(major) < majorMin || (Number(major) === majorMin && Number(minor) < minorMin);
+}

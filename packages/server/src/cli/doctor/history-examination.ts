@@ -1,0 +1,244 @@
+/**
+ * The history on disk: the server's own recovery, rehearsed. Whatever it would refuse, cut, repair
+ * or leave aside is a finding; what it comes to is the facts.
+ */
+
+import { counterOf, EPOCH_MAX, epochOf, int64Hex, ZXID_MAX, zxidToHex } from '@zabra/protocol';
+import { type DataDirectories, misplacedHistory } from '../../config/data-directories.ts';
+import { whyMergeUnfinished } from '../../host/merge-mark.ts';
+import type { DiskReader, DiskRequest } from '../../log/disk.ts';
+import { compressionOfName } from '../../log/file-names.ts';
+import { readIntent } from '../../log/intent.ts';
+import type { StorageFailure } from '../../log/storage-types.ts';
+import {
+  plausibleSnapshots,
+  type Survey,
+  surveyDirectories,
+  wrongDirectories,
+} from '../../log/survey.ts';
+import { readWatermark } from '../../log/watermark.ts';
+import { OfflineStore, RehearsalDisk, type StoreOptions } from '../../offline/offline-store.ts';
+import { ReadProgress } from '../../offline/read-progress.ts';
+import type { ReplicatedState } from '../../ops/replicated-state.ts';
+import { FileExamination } from './file-examination.ts';
+import { counted, type Findings, someOf } from './findings.ts';
+
+export type HistoryFacts = ReturnType<typeof factsOf> & {
+  /** Null when the server would refuse the history. */
+  readonly recovered: ReturnType<typeof recoveredFacts> | null;
+};
+
+interface ExaminedHistory {
+  readonly facts: HistoryFacts;
+  /** Null when nothing could be recovered. */
+  readonly state: ReplicatedState | null;
+  /** Who wrote the history last, as far as it is known. */
+  readonly voters: readonly number[] | null;
+}
+
+const REPAIRS =
+  'The member would repair itself from a leader; if most members are damaged, use ' +
+  'zabra recover --merge';
+const DOES_NOT_REPAIR = 'The member would not repair itself';
+const PLAUSIBLE_MAX = 100;
+/** Three quarters of the way. */
+const EPOCH_HIGH = Math.floor((EPOCH_MAX / 4) * 3);
+/** The names that servers give. */
+const PROPER_NAME = /^(?:log\.[0-9a-f]+|snapshot\.[0-9a-f]+(?:\.gz|\.snappy)?)$/;
+
+/** `isLive`: a server may be writing there. */
+export async function examineHistory(
+  directories: DataDirectories,
+  storeOptions: StoreOptions,
+  isLive: boolean,
+  findings: Findings,
+): Promise<ExaminedHistory> {
+  const { watch } = new ReadProgress();
+  const disk = new RehearsalDisk(directories, isLive, watch);
+  const before = lookAround(disk.reader, isLive);
+  const { survey } = before;
+  const facts = { ...factsOf(survey), recovered: null };
+  examineNames(survey, findings);
+  const wrong = storeOptions.storage.isLogDirectorySeparate
+    ? wrongDirectories(disk.reader, survey)
+    : null;
+  if (wrong !== null) {
+    findings.add('DATA-MIXED', wrong);
+    return { facts, state: null, voters: null };
+  }
+  if (readIntent(disk.reader) !== null) {
+    findings.add('CHANGE-UNFINISHED', 'There is a "zabra.intent"');
+  }
+  if (survey.segments.length === 0 && survey.snapshots.length === 0) {
+    const misplaced = misplacedHistory(directories);
+    const where = misplaced === null ? '' : `, and ${misplaced}`;
+    findings.add('HISTORY-EMPTY', `"${directories.snap}" holds no history${where}`);
+  }
+  let outcome = await rehearse(disk, storeOptions);
+  const { storage } = storeOptions;
+  const isAsFound = outcome.failure === null;
+  if (outcome.failure !== null && survey.snapshots.length === 0 && !storage.snapshotTrustEmpty) {
+    const first = survey.segments[0];
+    // Whoever trusts such logs loses what was before them.
+    if (first !== undefined && counterOf(first.zxid) !== 1) {
+      findings.add('HISTORY-INCOMPLETE', `No snapshot, and the first log is "${first.name}"`);
+    } else findings.add('HISTORY-WITHOUT-SNAPSHOT', outcome.failure.message);
+    // What else there is to say of it.
+    outcome = await rehearse(new RehearsalDisk(directories, isLive, watch), {
+      ...storeOptions,
+      storage: { ...storage, snapshotTrustEmpty: true },
+    });
+  }
+  const { store } = outcome;
+  // The trial has changed its own view of the files.
+  const untouched = new RehearsalDisk(directories, false, watch);
+  const files = new FileExamination(untouched.reader, storage, findings);
+  files.run(store.storage.ownSinceZxid, isLive);
+  if (outcome.failure === null) files.noteUnchecked(store);
+  await untouched.close();
+  const refusal = whyMergeUnfinished(directories.snap) ?? outcome.failure?.message ?? null;
+  if (refusal !== null) {
+    findings.add('HISTORY-REFUSED', refusal);
+    return { facts, state: null, voters: null };
+  }
+  if (isAsFound) examineAgreement(store, storage, findings);
+  examineRecovery(before, outcome, findings);
+  const { voters } = store.storage.origin;
+  return { facts: { ...facts, recovered: recoveredFacts(outcome) }, state: store.state, voters };
+}
+
+type FirstSight = ReturnType<typeof lookAround>;
+
+/** What is seen before anything is tried; `usable` are snapshots that look whole. */
+function lookAround(reader: DiskReader, isLive: boolean) {
+  const survey = surveyDirectories(reader);
+  const usable = new Set(plausibleSnapshots(reader, survey.snapshots, PLAUSIBLE_MAX));
+  return { isLive, survey, usable, hasWatermark: readWatermark(reader) !== null };
+}
+
+interface Outcome {
+  readonly store: OfflineStore;
+  readonly failure: StorageFailure | null;
+  readonly changes: readonly DiskRequest[];
+}
+
+async function rehearse(disk: RehearsalDisk, options: StoreOptions): Promise<Outcome> {
+  const { awaitsRepair, isEnsemble } = options.storage;
+  const store = new OfflineStore(disk, { ...options, toleratesDamage: awaitsRepair });
+  try {
+    const refusal = await store.recover();
+    const reason = refusal?.message ?? store.storage.damage?.reason;
+    if (reason === undefined) return { store, failure: null, changes: disk.changes };
+    const repair = isEnsemble ? `. ${refusal === null ? REPAIRS : DOES_NOT_REPAIR}` : '';
+    return { store, failure: { code: 1, message: reason + repair }, changes: [] };
+  } catch (error) {
+    // A server that runs may purge what is about to be read.
+    return { store, failure: { code: 1, message: (error as Error).message }, changes: [] };
+  } finally {
+    await store.close();
+  }
+}
+
+function factsOf({ snapshots, segments }: Survey) {
+  return {
+    snapshots: snapshots.length,
+    logs: segments.length,
+    // Names of the files; null when there are none.
+    newestSnapshot: snapshots[0]?.name ?? null,
+    newestLog: segments.at(-1)?.name ?? null,
+  };
+}
+
+function examineNames({ snapshots, segments }: Survey, findings: Findings): void {
+  const odd = [...segments, ...snapshots].map(({ name }) => name);
+  const copies = odd.filter((name) => !PROPER_NAME.test(name));
+  if (copies.length > 0) findings.add('DATA-NAMES', someOf(copies));
+  const compressed = snapshots.filter(({ name }) => compressionOfName(name) !== 'none');
+  if (compressed.length > 0) {
+    findings.add('SNAPSHOTS-COMPRESSED', someOf(compressed.map(({ name }) => name)));
+  }
+}
+
+function examineRecovery(
+  { isLive, survey, usable, hasWatermark }: FirstSight,
+  { store, changes }: Outcome,
+  findings: Findings,
+): void {
+  const { state, storage, events } = store;
+  for (const snapshot of survey.snapshots) {
+    const isTried = snapshot.zxid > storage.snapshotZxid && usable.has(snapshot);
+    // One that does not look whole may be on its way to disk.
+    if (isTried || (!isLive && !usable.has(snapshot))) {
+      findings.add('SNAPSHOT-DAMAGED', snapshot.name);
+    }
+  }
+  for (const change of changes) {
+    if (isLive || change.kind !== 'truncate' || change.directory !== 'log') continue;
+    findings.add('LOG-TORN', `"${change.name}" is whole up to ${counted(change.bytes, 'byte')}`);
+  }
+  // Apache writes snapshots while it works: one may hold a transaction more than its digest says.
+  // Where the digests behind it are right again, it was whole.
+  const isConfirmed = store.replayedCount > 0 && !state.agreement.isMismatching;
+  for (const { level, message } of events) {
+    // The recovery of a history that is not refused complains of digests alone.
+    if (level === 'error' && !isConfirmed) findings.add('SNAPSHOT-DIGEST', message);
+  }
+  if (hasWatermark && storage.ownSinceZxid === ZXID_MAX) {
+    findings.add('WATERMARK-VOID', 'zabra.watermark speaks of another log');
+  }
+  if (state.digestMismatchCount > 0) {
+    const first = zxidToHex(state.digestMismatchZxid);
+    const count = counted(state.digestMismatchCount, 'transaction');
+    const code = state.agreement.isMismatching ? 'LOG-DIGEST' : 'LOG-DIGEST-ENDED';
+    findings.add(code, `${count}, the first is 0x${first}`);
+  }
+  const epoch = Math.max(storage.acceptedEpoch, epochOf(storage.lastLoggedZxid));
+  if (epoch > EPOCH_HIGH) findings.add('EPOCH-HIGH', `acceptedEpoch is ${epoch}`);
+}
+
+function examineAgreement(
+  { state }: OfflineStore,
+  { awaitsRepair }: StoreOptions['storage'],
+  findings: Findings,
+): void {
+  const { gap, isMismatching, mismatchingSinceZxid } = state.agreement;
+  if (!isMismatching) return;
+  const repairIf = (condition: string): string =>
+    awaitsRepair ? `The member would repair itself if ${condition}` : 'It would not be repaired';
+  if (gap === null) {
+    const since = `No digest matches from 0x${zxidToHex(mismatchingSinceZxid)} on`;
+    findings.add('HISTORY-DIVERGED', `${since}. ${repairIf('a Zabra leader finds it wrong')}`);
+    return;
+  }
+  const between = `Between 0x${zxidToHex(gap.afterZxid)} and 0x${zxidToHex(gap.beforeZxid)}`;
+  findings.add('HISTORY-GAP', `${between}. ${repairIf('its leader has them')}`);
+}
+
+function recoveredFacts({ store, changes }: Outcome) {
+  const { state, storage, replayedCount } = store;
+  const { hi, lo } = state.digest();
+  const { ownSinceZxid, lastLoggedZxid } = storage;
+  return {
+    zxid: `0x${zxidToHex(lastLoggedZxid)}`,
+    acceptedEpoch: storage.acceptedEpoch,
+    currentEpoch: storage.currentEpoch,
+    // Of the snapshot that the recovery stands on; null when there is none.
+    baseZxid: storage.snapshotZxid < 0 ? null : `0x${zxidToHex(storage.snapshotZxid)}`,
+    transactions: replayedCount,
+    // All zeros when digests are off.
+    digest: `0x${int64Hex(hi | 0, lo | 0)}`,
+    digestMismatches: state.digestMismatchCount,
+    // Of this server's own hand since here; null when it wrote none of the log.
+    ownSince: ownSinceZxid > lastLoggedZxid ? null : `0x${zxidToHex(ownSinceZxid)}`,
+    // What the start would change, a line each.
+    changes: changes.map(changeText),
+  };
+}
+
+function changeText(change: DiskRequest): string {
+  if (change.kind === 'remove') return `remove ${change.names.join(', ')}`;
+  const what = `${change.kind} ${change.name}`;
+  if (change.kind === 'truncate') return `${what} to ${change.bytes} bytes`;
+  if (change.kind !== 'replace') return what;
+  return `${what}: ${Buffer.from(change.bytes).toString('latin1')}`;
+}

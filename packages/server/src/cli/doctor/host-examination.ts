@@ -1,0 +1,216 @@
+/**
+ * What the machine gives the server: its directories and their owner, room on disk, memory, ports
+ * and names.
+ */
+
+import { lookup } from 'node:dns/promises';
+import fs from 'node:fs';
+import net from 'node:net';
+import path from 'node:path';
+import { distinctHosts, formatHostPort } from '@zabra/protocol';
+import type { DataDirectories } from '../../config/data-directories.ts';
+import type { ServerSettings } from '../../config/settings.ts';
+import { memoryLimitBytes } from '../../host/memory-limit.ts';
+import { tryListen } from '../../host/port-trial.ts';
+import { blockBytes } from '../../io/disk/disk-space.ts';
+import { isSegmentName, LOG_MARK } from '../../log/file-names.ts';
+import { foreignAddressHint } from '../../peer/foreign-address.ts';
+import { type EnsembleConfig, memberOf } from '../../zab/ensemble-config.ts';
+import { type Findings, mebibytes, someOf } from './findings.ts';
+
+export interface PortReport {
+  readonly name: string;
+  readonly host: string;
+  readonly port: number;
+  readonly state: 'free' | 'taken' | 'refused';
+}
+
+const MIB = 1 << 20;
+/** A server without a tree, and what it needs to work. */
+const PROCESS_BYTES = 100 * MIB;
+/** Copies that a snapshot in progress may hold, at the most. */
+const SNAPSHOT_BYTES_MAX = 256 * MIB;
+const LOOKUP_MS_MAX = 5000;
+
+type FileAccess = typeof OWN_ACCESS;
+
+const { R_OK, W_OK, X_OK } = fs.constants;
+
+/** What the user who runs this process may do with a file, and whose it is. */
+export const OWN_ACCESS = {
+  /** User id; -1 when the file is gone. */
+  owner: (file: string): number => fs.statSync(file, { throwIfNoEntry: false })?.uid ?? -1,
+  /** Read and write it, and search it when it is a directory. */
+  mayUse(file: string, isDirectory: boolean): boolean {
+    try {
+      fs.accessSync(file, R_OK | W_OK | (isDirectory ? X_OK : 0));
+      return true;
+    } catch {
+      return false;
+    }
+  },
+};
+
+/** One of two directories is missing, and what is in the other one goes on in it. */
+function hasOtherHalf({ snap, log }: DataDirectories, missing: string): boolean {
+  if (snap === log) return false;
+  const other = missing === log ? snap : log;
+  if (!fs.existsSync(other)) return false;
+  const isRest = missing === log ? (name: string) => name === LOG_MARK : isSegmentName;
+  return fs.readdirSync(other).some(isRest);
+}
+
+/** Whether the directories can be read at all. */
+export function examineDirectories(
+  directories: DataDirectories,
+  access: FileAccess,
+  findings: Findings,
+): boolean {
+  let isReadable = true;
+  const owners = new Set<number>();
+  for (const directory of new Set([directories.snap, directories.log])) {
+    if (!fs.existsSync(directory)) {
+      const isLost = hasOtherHalf(directories, directory);
+      const code = isLost ? 'DATA-MIXED' : 'DATA-MISSING';
+      const though = isLost ? ', though this server has written there' : '';
+      findings.add(code, `"${directory}" does not exist${though}`);
+      isReadable = false;
+      continue;
+    }
+    const denied = deniedIn(directory, access, owners);
+    if (denied.length === 0) continue;
+    const names = denied.map((name) => `"${name}"`);
+    findings.add('DATA-PERMISSION', someOf(names, 3));
+    isReadable = false;
+  }
+  if (owners.size > 1) {
+    findings.add('DATA-OWNERS', `They belong to the user ids ${[...owners].join(', ')}`);
+  }
+  return isReadable;
+}
+
+function deniedIn(directory: string, access: FileAccess, owners: Set<number>): string[] {
+  owners.add(access.owner(directory));
+  if (!access.mayUse(directory, true)) return [directory];
+  const denied: string[] = [];
+  for (const name of fs.readdirSync(directory)) {
+    const file = path.join(directory, name);
+    const isDenied = !access.mayUse(file, false);
+    const owner = access.owner(file);
+    // A server that runs may have taken it away.
+    if (owner === -1) continue;
+    owners.add(owner);
+    if (isDenied) denied.push(file);
+  }
+  return denied;
+}
+
+/** Room for one more snapshot, which is smaller than the tree, and for one more log file. */
+export function examineDiskSpace(
+  directories: DataDirectories,
+  treeBytes: number,
+  preAllocBytes: number,
+  findings: Findings,
+): void {
+  for (const [directory, wanted] of [
+    [directories.snap, treeBytes],
+    [directories.log, preAllocBytes],
+  ] as const) {
+    const stats = fs.statfsSync(directory);
+    const free = stats.bavail * blockBytes(directory, stats);
+    if (free >= wanted) continue;
+    const sentence = `"${directory}" has ${mebibytes(free)} left, wanted ${mebibytes(wanted)}`;
+    findings.add('DISK-SPACE', sentence);
+  }
+}
+
+export type MemoryFacts = ReturnType<typeof examineMemory>;
+
+/**
+ * What a server with this tree needs, a snapshot in progress included, against what it may have: a
+ * budget of 0 is none.
+ */
+export function examineMemory(treeBytes: number, budgetBytes: number, findings: Findings) {
+  const neededBytes = PROCESS_BYTES + treeBytes + Math.min(SNAPSHOT_BYTES_MAX, treeBytes);
+  const machineBytes = memoryLimitBytes();
+  for (const [name, bytes] of [
+    ['the budget (-Xmx, zabra.memory)', budgetBytes],
+    ['the memory of this machine', machineBytes],
+  ] as const) {
+    if (bytes === 0 || bytes >= neededBytes) continue;
+    findings.add('MEMORY', `${name} is ${mebibytes(bytes)}, needed are ${mebibytes(neededBytes)}`);
+  }
+  return { neededBytes, budgetBytes, machineBytes };
+}
+
+/** `isServerHere`: a server of this configuration runs and has the ports. */
+export async function examinePorts(
+  settings: ServerSettings,
+  isServerHere: boolean,
+  findings: Findings,
+): Promise<readonly PortReport[]> {
+  const reports: PortReport[] = [];
+  for (const [name, host, port] of portsOf(settings)) {
+    const reason = await tryListen(host, port);
+    const state = reason === null ? 'free' : reason === 'EADDRINUSE' ? 'taken' : 'refused';
+    reports.push({ name, host, port, state });
+    const where = `${name} ${formatHostPort({ host, port })}`;
+    if (state === 'refused') {
+      const hint = foreignAddressHint(host, reason ?? '', settings.peer);
+      findings.add('PORT-REFUSED', `${where}: ${reason}${hint}`);
+    }
+    if (state === 'taken' && !isServerHere) findings.add('PORT-TAKEN', where);
+  }
+  return reports;
+}
+
+function portsOf({ peer, edge }: ServerSettings): readonly (readonly [string, string, number])[] {
+  const { clientAddress, secureClientAddress, ensemble, sid, quorumListenOnAllIps } = peer;
+  const ports: [string, string, number][] = [];
+  const add = (name: string, host: string, port: number): void => {
+    if (port > 0) ports.push([name, host, port]);
+  };
+  add('client port', clientAddress.host, clientAddress.port);
+  if (secureClientAddress !== null) {
+    add('secure client port', secureClientAddress.host, secureClientAddress.port);
+  }
+  const own = ensemble === null ? null : memberOf(ensemble, sid);
+  for (const address of own?.addresses ?? []) {
+    const host = quorumListenOnAllIps ? '0.0.0.0' : address.host;
+    add('quorum port', host, address.quorumPort);
+    add('election port', host, address.electionPort);
+  }
+  if (edge.health !== null) add('health port', edge.health.host, edge.health.port);
+  return ports;
+}
+
+/** Names of members that have no address. A resolver that says nothing keeps nobody waiting. */
+export async function examineNames(
+  ensemble: EnsembleConfig | null,
+  findings: Findings,
+  ask: (host: string) => Promise<unknown> = lookup,
+): Promise<void> {
+  const members = ensemble?.members ?? [];
+  const hosts = distinctHosts(members.flatMap(({ addresses }) => addresses));
+  const names = hosts.filter((host) => net.isIP(host) === 0);
+  const reasons = await Promise.all(names.map((name) => whyUnknown(ask(name))));
+  for (const [index, reason] of reasons.entries()) {
+    if (reason !== null) findings.add('NAME-UNKNOWN', `"${names[index]}": ${reason}`);
+  }
+}
+
+async function whyUnknown(answer: Promise<unknown>): Promise<string | null> {
+  let timer: NodeJS.Timeout | undefined;
+  const silence = new Promise<string>((resolve) => {
+    timer = setTimeout(resolve, LOOKUP_MS_MAX, `no answer within ${LOOKUP_MS_MAX} ms`);
+  });
+  const reason = answer.then(
+    () => null,
+    (error: NodeJS.ErrnoException) => error.code ?? error.message,
+  );
+  try {
+    return await Promise.race([reason, silence]);
+  } finally {
+    clearTimeout(timer);
+  }
+}

@@ -1,0 +1,15 @@
+/**
+ * Whether the server would find its Kerberos library and the keys of its principals. The KDC is not
+ * contacted.
+ */
+
+import type { ServerSettings } from '../../config/settings.ts';
+import { KerberosDoor } from '../../io/kerberos/kerberos-door.ts';
+import type { Findings } from './findings.ts';
+
+export async function examineKerberos({ edge }: ServerSettings, findings: Findings): Promise<void> {
+  if (edge.kerberos === null) return;
+  await KerberosDoor.open(edge.kerberos, () => {}).catch(({ message }: Error) => {
+    findings.add('CONFIG-REFUSED', `Cannot log in by Kerberos: ${message}`);
+  });
+}

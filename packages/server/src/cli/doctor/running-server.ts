@@ -1,0 +1,89 @@
+/**
+ * RunningServer: whether a server works on the data directories right now, whosever it is. Ours
+ * hold a lock; Apache's are found, on Linux, by their arguments and by the files they have open,
+ * and everywhere by the file of the process id that zkServer.sh writes. What the server says of
+ * itself it is asked by the four-letter word that every server answers.
+ */
+
+import fs from 'node:fs';
+import path from 'node:path';
+import { formatHostPort, type HostPort } from '@zabra/protocol';
+import { orElse } from '../../config/attempt.ts';
+import type { DataDirectories } from '../../config/data-directories.ts';
+import {
+  commandLineOf,
+  PID_FILE,
+  serverArguments,
+  serverOfPidFile,
+} from '../../host/server-processes.ts';
+import { lockHolder } from '../../io/lock/directory-lock.ts';
+import { localHost } from '../../io/net/listening.ts';
+import { askWord, parseSrvr } from '../../remote/four-letter-word.ts';
+
+interface RunningServer {
+  /** 0 when it is not known. */
+  readonly pid: number;
+  /** Empty when it cannot be read. */
+  readonly commandLine: readonly string[];
+}
+
+const ASK_MS_MAX = 2000;
+const NO_WORD: ServerWord = { version: null, mode: null };
+
+/** Null when none is seen. */
+export async function findRunningServer(
+  configFile: string,
+  directories: DataDirectories,
+): Promise<RunningServer | null> {
+  for (const directory of new Set([directories.log, directories.snap])) {
+    if (!fs.existsSync(directory)) continue;
+    const holder = await lockHolder(directory);
+    if (holder !== null) return serverOf(Number(holder) || 0);
+  }
+  const dataDir = path.dirname(directories.snap);
+  const pidFile = path.join(dataDir, PID_FILE);
+  const pid = processAtWork(configFile, directories) ?? serverOfPidFile(pidFile, dataDir);
+  return pid === null ? null : serverOf(pid);
+}
+
+/** What a server says of itself; nulls when nobody answers. */
+interface ServerWord {
+  readonly version: string | null;
+  readonly mode: string | null;
+}
+
+/** Asks whoever listens at that address of this machine, and says where that was. */
+export async function askServer({ host, port }: HostPort): Promise<[ServerWord, where: string]> {
+  const at = { host: localHost(host), port };
+  const where = formatHostPort(at);
+  try {
+    if (port <= 0) return [NO_WORD, where];
+    const { version, mode } = parseSrvr(await askWord(at.host, port, 'srvr', ASK_MS_MAX));
+    return [{ version, mode }, where];
+  } catch {
+    return [NO_WORD, where];
+  }
+}
+
+function serverOf(pid: number): RunningServer {
+  return { pid, commandLine: pid === 0 ? [] : commandLineOf(pid) };
+}
+
+function processAtWork(configFile: string, { log, snap }: DataDirectories): number | null {
+  for (const entry of namesIn('/proc')) {
+    const pid = Number(entry);
+    if (!(pid > 0) || pid === process.pid) continue;
+    const line = commandLineOf(pid);
+    if (serverArguments(line)?.includes(configFile) === true) return pid;
+    const open = `/proc/${entry}/fd`;
+    for (const fd of namesIn(open)) {
+      const directory = path.dirname(orElse('', () => fs.readlinkSync(path.join(open, fd))));
+      if (directory === log || directory === snap) return pid;
+    }
+  }
+  return null;
+}
+
+function namesIn(directory: string): readonly string[] {
+  return orElse([], () => fs.readdirSync(directory));
+}

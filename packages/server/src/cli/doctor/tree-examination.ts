@@ -1,0 +1,146 @@
+/**
+ * The state that the history comes to, znode by znode: what would be lost, unreadable or out of
+ * reach on this server, and how much memory it takes, which is measured, not guessed.
+ */
+
+import { NodeKind, nodeKind } from '../../ops/owner.ts';
+import type { ReplicatedState } from '../../ops/replicated-state.ts';
+import { outputBytesMax } from '../../peer/api/options.ts';
+import type { PeerConfig } from '../../peer/api/peer-config.ts';
+import {
+  highestSequences,
+  listText,
+  longestLists,
+  type ParentUsage,
+  sequenceText,
+  WARNING_RATIO,
+} from '../../peer/view/parent-limits.ts';
+import { counted, type Findings, someOf } from './findings.ts';
+
+export type TreeFacts = ReturnType<typeof examineTree>;
+
+/** Schemes that are there whatever the configuration says, and those that it decides. */
+const BUILT_IN_SCHEMES = ['world', 'auth', 'ip', 'super'];
+const CONFIGURED_SCHEMES = ['digest', 'ensemble', 'sasl', 'x509'] as const;
+/** What a name in a list of children takes beside its bytes. */
+const NAME_OVERHEAD_BYTES = 4;
+/** Longer names are rare. */
+const NAME_BYTES_MAX = 256;
+/** Bits of an owner's high half that are zero in the encoding of a TTL. */
+const TTL_ZEROS = 0x00ffff00;
+
+type Census = ReturnType<typeof takeCensus>;
+
+/** Lists of children that cannot make a reply of `replyBytes` are not measured. */
+function takeCensus({ database }: ReplicatedState, replyBytes: number) {
+  const { nodes } = database.tree;
+  const census = {
+    dataBytes: 0,
+    ephemerals: 0,
+    containers: 0,
+    ttls: 0,
+    largestData: { path: '', bytes: 0 },
+    largestChildren: { path: '', bytes: 0 },
+  };
+  const compare = (found: { path: string; bytes: number }, ref: number, bytes: number): void => {
+    if (bytes > found.bytes) Object.assign(found, { path: nodes.path(ref), bytes });
+  };
+  // Without extended types a server may have the id 255, and sessions that look like it.
+  const isTtl = (hi: number, lo: number): boolean =>
+    (hi & TTL_ZEROS) === 0 && !database.sessions.has(hi, lo);
+  const childrenMin = replyBytes / (NAME_BYTES_MAX + NAME_OVERHEAD_BYTES);
+  nodes.forEachInSubtree(nodes.root, (ref) => {
+    const bytes = Math.max(0, nodes.dataBytes(ref));
+    census.dataBytes += bytes;
+    compare(census.largestData, ref, bytes);
+    const [hi, lo] = [nodes.ownerHi(ref), nodes.ownerLo(ref)];
+    const kind = nodeKind(hi, lo, true);
+    if (kind === NodeKind.CONTAINER) census.containers++;
+    else if (kind === NodeKind.TTL && isTtl(hi, lo)) census.ttls++;
+    else if (kind !== NodeKind.PERSISTENT) census.ephemerals++;
+    if (nodes.childCount(ref) < childrenMin) return;
+    let namesBytes = 0;
+    nodes.forEachChild(ref, (_, name) => {
+      namesBytes += Buffer.byteLength(name) + NAME_OVERHEAD_BYTES;
+    });
+    compare(census.largestChildren, ref, namesBytes);
+  });
+  return census;
+}
+
+export function examineTree(state: ReplicatedState, config: PeerConfig, findings: Findings) {
+  const census = takeCensus(state, outputBytesMax(config));
+  const { tree, sessions } = state.database;
+  if (census.ttls > 0 && !config.extendedTypesEnabled) {
+    findings.add('TTL-OFF', counted(census.ttls, 'znode'));
+  }
+  examineSizes(census, config, findings);
+  examineParents(state, config, findings);
+  examineOwners(state, findings);
+  return {
+    // The root among them.
+    znodes: tree.nodes.count,
+    dataBytes: census.dataBytes,
+    ephemerals: census.ephemerals,
+    containers: census.containers,
+    ttls: census.ttls,
+    sessions: sessions.size,
+    aclSchemes: examineAcls(state, config, findings),
+    // What the packed tree takes in memory, measured.
+    treeBytes: tree.bytes,
+  };
+}
+
+function examineSizes(census: Census, config: PeerConfig, findings: Findings): void {
+  const { juteMaxBufferBytes } = config;
+  const data = census.largestData;
+  if (data.bytes > juteMaxBufferBytes) {
+    const sentence = `"${data.path}" has ${counted(data.bytes, 'byte')} of data`;
+    findings.add('ZNODE-LARGE', `${sentence}, jute.maxbuffer is ${juteMaxBufferBytes}`);
+  }
+  const children = census.largestChildren;
+  if (children.bytes > outputBytesMax(config)) {
+    const sentence = `the children of "${children.path}" make a reply of ${children.bytes} bytes`;
+    findings.add('CHILDREN-MANY', sentence);
+  }
+}
+
+function examineParents(state: ReplicatedState, config: PeerConfig, findings: Findings): void {
+  const { nodes } = state.database.tree;
+  const { juteMaxBufferBytes } = config;
+  const isNear = ({ ratio }: ParentUsage): boolean => ratio >= WARNING_RATIO;
+  for (const usage of longestLists(nodes, juteMaxBufferBytes).filter(isNear)) {
+    findings.add('CHILDREN-NEAR-LIMIT', listText(usage, juteMaxBufferBytes));
+  }
+  for (const usage of highestSequences(nodes).filter(isNear)) {
+    findings.add('SEQUENCE-NEAR-LIMIT', sequenceText(usage));
+  }
+}
+
+function examineOwners(state: ReplicatedState, findings: Findings): void {
+  const { tree } = state.database;
+  let count = 0;
+  state.forEachDeadOwner((hi, lo) => {
+    // With extended types off, those with a TTL are told of elsewhere.
+    if (nodeKind(hi, lo, true) === NodeKind.EPHEMERAL) count += tree.ephemeralCount(hi, lo);
+  });
+  if (count > 0) findings.add('EPHEMERALS-WITHOUT-SESSION', counted(count, 'znode'));
+}
+
+/** All schemes that ACLs name. */
+function examineAcls(
+  state: ReplicatedState,
+  config: PeerConfig,
+  findings: Findings,
+): readonly string[] {
+  const { schemes } = config.authentication;
+  const configured = CONFIGURED_SCHEMES.filter((name) => schemes[name]);
+  const known = new Set<string>([...BUILT_IN_SCHEMES, ...configured]);
+  const used = new Set<string>();
+  state.database.tree.acls.forEach((_, acl) => {
+    for (const { scheme } of acl) used.add(scheme);
+  });
+  const foreign = [...used].filter((scheme) => !known.has(scheme));
+  if (foreign.length > 0) findings.add('ACL-SCHEME', someOf(foreign.map((name) => `"${name}"`)));
+  return [...used].sort();
+}

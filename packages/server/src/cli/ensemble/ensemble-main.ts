@@ -1,0 +1,85 @@
+/**
+ * `zabra ensemble`, which is `npm start`: an ensemble of three servers on this machine with one
+ * command, its data kept between runs. Ctrl-C ends all of them, a second Ctrl-C at once.
+ */
+
+import { makeDirectory } from '../../config/make-directory.ts';
+import { lockData } from '../../host/data-lock.ts';
+import { EXECUTABLE } from '../../host/executable.ts';
+import { LocalEnsemble } from './local-ensemble.ts';
+import {
+  BASE_PORT_MAX,
+  findTakenPort,
+  makePlan,
+  type Plan,
+  prepare,
+  SERVER_COUNT_MAX,
+} from './plan.ts';
+
+export interface EnsembleOptions {
+  readonly basePort: string;
+  readonly data: string;
+  readonly servers: string;
+}
+
+const EXIT_FAILED = 1;
+const EXIT_INVALID = 2;
+
+export async function runEnsemble(options: EnsembleOptions): Promise<void> {
+  const basePort = numberOf('--base-port', options.basePort, BASE_PORT_MAX);
+  const serverCount = numberOf('--servers', options.servers, SERVER_COUNT_MAX);
+  const plan = makePlan(options.data, basePort, serverCount);
+  const taken = await findTakenPort(plan);
+  if (taken !== null) fail(taken, EXIT_FAILED);
+  inData(plan, () => makeDirectory(plan.dataDirectory));
+  const place = { log: plan.dataDirectory, snap: plan.dataDirectory };
+  // Held until the process ends, however it does.
+  await lockData(place, { log: say, onLost: say }).catch(({ message }: Error) => {
+    fail(`${message}; choose another --data`);
+  });
+  // It writes over the configuration of whoever runs there.
+  const refusal = inData(plan, () => prepare(plan));
+  if (refusal !== null) fail(refusal);
+  run(plan);
+}
+
+function inData<Result>({ dataDirectory }: Plan, action: () => Result): Result {
+  try {
+    return action();
+  } catch (error) {
+    const { message } = error as Error;
+    return fail(
+      `Cannot use the data directory "${dataDirectory}": ${message}; choose another --data`,
+    );
+  }
+}
+
+function run(plan: Plan): void {
+  let stopCount = 0;
+  const stop = (code: number): void => {
+    stopCount += 1;
+    if (stopCount === 1) process.stdout.write('ending all servers\n');
+    void ensemble.stop(stopCount > 1).then(() => process.exit(code));
+  };
+  const command = [process.execPath, EXECUTABLE, 'server'];
+  const ensemble = new LocalEnsemble(plan, command, process.stdout, (reason) => {
+    say(reason);
+    stop(EXIT_FAILED);
+  });
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => stop(0));
+  ensemble.start();
+}
+
+function numberOf(option: string, text: string, max: number): number {
+  const value = /^[0-9]{1,5}$/.test(text) ? Number(text) : 0;
+  return value >= 1 && value <= max ? value : fail(`${option} wants a number from 1 to ${max}`);
+}
+
+function fail(message: string, code: number = EXIT_INVALID): never {
+  say(message);
+  process.exit(code);
+}
+
+function say(message: string): void {
+  process.stderr.write(`${message}\n`);
+}

@@ -1,0 +1,244 @@
+/**
+ * LocalEnsemble: the servers of a plan as child processes, looked at once a second by the
+ * four-letter word `srvr` alone, and ended together. It draws on a terminal and prints lines of
+ * change elsewhere.
+ */
+
+import { type ChildProcess, spawn } from 'node:child_process';
+import fs from 'node:fs';
+import { orElse } from '../../config/attempt.ts';
+import { askWord, parseSrvr } from '../../remote/four-letter-word.ts';
+import { HOST, type Plan, type PlannedServer } from './plan.ts';
+import { changes, hints, isServing, type ServerState, screen } from './view.ts';
+
+const LOOK_MS = 1000;
+/** While not all servers serve, looking is cheap and somebody waits. */
+const LOOK_EARLY_MS = 100;
+const ASK_MS_MAX = 1000;
+/** Servers that do not end on SIGTERM within this long are killed. */
+const STOP_MS_MAX = 12_000;
+
+type Screen = Pick<NodeJS.WriteStream, 'isTTY' | 'columns' | 'write'>;
+
+export class LocalEnsemble {
+  readonly #plan: Plan;
+  readonly #screen: Screen;
+  readonly #servers: readonly ChildServer[];
+  readonly #startedMs = Date.now();
+  readonly #events: string[] = [];
+  #states: readonly ServerState[] = [];
+  #drawn = '';
+  #wasReady = false;
+  #timer: NodeJS.Timeout | null = null;
+  #isStopping = false;
+
+  /** `onGivenUp`: a server cannot be started; the caller ends the ensemble. */
+  constructor(
+    plan: Plan,
+    command: readonly string[],
+    out: Screen,
+    onGivenUp: (reason: string) => void,
+  ) {
+    this.#plan = plan;
+    this.#screen = out;
+    const say = (event: string): void => this.#say(event);
+    this.#servers = plan.servers.map((one) => new ChildServer(one, command, say, onGivenUp));
+  }
+
+  start(): void {
+    for (const server of this.#servers) if (!this.#isStopping) server.start();
+    if (this.#isStopping) return;
+    if (!this.#screen.isTTY) {
+      const ports = this.#plan.servers.map(({ clientPort }) => clientPort).join(', ');
+      this.#screen.write(
+        `starting ${this.#servers.length} servers, clients at ${HOST}: ${ports}\n`,
+      );
+    }
+    void this.#look();
+  }
+
+  /** Ends all servers; hard, or gracefully first. */
+  async stop(isHard: boolean): Promise<void> {
+    this.#isStopping = true;
+    if (this.#timer !== null) clearTimeout(this.#timer);
+    const gone = this.#servers.map((server) => server.stop(isHard ? 'SIGKILL' : 'SIGTERM'));
+    const harder = setTimeout(() => {
+      for (const server of this.#servers) void server.stop('SIGKILL');
+    }, STOP_MS_MAX);
+    await Promise.all(gone);
+    clearTimeout(harder);
+  }
+
+  /** One look at every server, then the next one later. */
+  async #look(): Promise<void> {
+    const states = await Promise.all(this.#servers.map((server) => stateOf(server)));
+    if (this.#isStopping) return;
+    this.#show(states);
+    const isReady = states.every(isServing);
+    this.#timer = setTimeout(() => void this.#look(), isReady ? LOOK_MS : LOOK_EARLY_MS);
+  }
+
+  #show(states: readonly ServerState[]): void {
+    const before = this.#states;
+    this.#states = states;
+    if (!this.#screen.isTTY) {
+      for (const line of changes(before, states)) this.#screen.write(`${line}\n`);
+    }
+    if (!this.#wasReady && states.every(isServing)) this.#onReady();
+    if (this.#screen.isTTY) this.#draw();
+  }
+
+  #onReady(): void {
+    this.#wasReady = true;
+    const seconds = ((Date.now() - this.#startedMs) / 1000).toFixed(1);
+    this.#say(`all servers serve, ${seconds} s after the start`);
+    if (this.#screen.isTTY) return;
+    this.#screen.write(`${hints(this.#plan, this.#states).join('\n')}\n`);
+  }
+
+  #say(event: string): void {
+    this.#events.push(`${new Date().toTimeString().slice(0, 8)}  ${event}`);
+    if (this.#screen.isTTY) this.#draw();
+    else this.#screen.write(`${event}\n`);
+  }
+
+  /** Goes back to the first line of what was drawn last, and draws over it. */
+  #draw(): void {
+    // Longer lines would wrap and spoil the drawing in place.
+    const width = this.#screen.columns - 1;
+    const text = screen(this.#plan, this.#states, this.#events)
+      .split('\n')
+      .map((line) => line.slice(0, width))
+      .join('\n');
+    if (text === this.#drawn) return;
+    const back = this.#drawn === '' ? '' : `\u001b[${this.#drawn.split('\n').length}A\r\u001b[J`;
+    this.#drawn = text;
+    this.#screen.write(`${back}${text}\n`);
+  }
+}
+
+async function stateOf(server: ChildServer): Promise<ServerState> {
+  const { sid, clientPort } = server.plan;
+  const unknown = { sid, clientPort, pid: server.pid, zxid: '', clientCount: 0 };
+  if (server.pid === null) return { ...unknown, role: 'down' };
+  try {
+    const answer = await askWord(HOST, clientPort, 'srvr', ASK_MS_MAX);
+    const { mode, zxid, clientCount } = parseSrvr(answer);
+    if (mode === null) return { ...unknown, role: 'looking' };
+    return { ...unknown, role: mode, zxid, clientCount };
+  } catch {
+    return { ...unknown, role: server.pid === null ? 'down' : 'starting' };
+  }
+}
+
+const RESTART_MS = 1000;
+/** A child that ends within this long of its start has not really started. */
+const QUICK_END_MS = 5000;
+const QUICK_ENDS_MAX = 3;
+/** A log longer than this is begun anew at the start of the ensemble. */
+const LOG_BYTES_MAX = 32 * 1024 * 1024;
+const TAIL_BYTES = 4096;
+
+/**
+ * One server as a child process. A child that ends although nobody asked it to is started again
+ * after a second, as a supervisor would; one that ends at once three times in a row cannot start,
+ * and is given up with the last line it wrote.
+ *
+ * A child is its own process group, so that Ctrl-C in the terminal reaches the parent alone, which
+ * then ends the children in its own way; should the parent vanish, the closed channel between them
+ * ends the child.
+ */
+class ChildServer {
+  readonly plan: PlannedServer;
+  readonly #command: readonly string[];
+  readonly #say: (event: string) => void;
+  readonly #onGivenUp: (reason: string) => void;
+  #process: ChildProcess | null = null;
+  #startedMs = 0;
+  #quickEnds = 0;
+  #isStopping = false;
+  #restart: NodeJS.Timeout | null = null;
+  #onGone: (() => void) | null = null;
+
+  /** `command` is the program and the arguments before the name of the configuration. */
+  constructor(
+    plan: PlannedServer,
+    command: readonly string[],
+    say: (event: string) => void,
+    onGivenUp: (reason: string) => void,
+  ) {
+    this.plan = plan;
+    this.#command = command;
+    this.#say = say;
+    this.#onGivenUp = onGivenUp;
+  }
+
+  /** Null while it does not run. */
+  get pid(): number | null {
+    return this.#process?.pid ?? null;
+  }
+
+  start(): void {
+    const { sid, logFile, configFile } = this.plan;
+    let log = -1;
+    try {
+      if ((fs.statSync(logFile, { throwIfNoEntry: false })?.size ?? 0) > LOG_BYTES_MAX) {
+        fs.rmSync(logFile);
+      }
+      log = fs.openSync(logFile, 'a');
+    } catch (error) {
+      return this.#onGivenUp(`Cannot open the log of server ${sid}: ${(error as Error).message}`);
+    }
+    const [program = '', ...args] = this.#command;
+    const child = spawn(program, [...args, configFile], {
+      detached: true,
+      stdio: ['ignore', log, log, 'ipc'],
+      env: { ...process.env, UV_THREADPOOL_SIZE: process.env['UV_THREADPOOL_SIZE'] ?? '8' },
+    });
+    fs.closeSync(log);
+    this.#process = child;
+    this.#startedMs = Date.now();
+    child.on('error', (error) => this.#onEnded(child, error.message));
+    child.on('exit', (code, signal) => {
+      this.#onEnded(child, signal === null ? `exit code ${code}` : `signal ${signal}`);
+    });
+  }
+
+  /** Resolves when the process is gone; `signal` may be sent again, harder. */
+  stop(signal: NodeJS.Signals): Promise<void> {
+    this.#isStopping = true;
+    if (this.#restart !== null) clearTimeout(this.#restart);
+    const child = this.#process;
+    if (child === null) return Promise.resolve();
+    return new Promise((resolve) => {
+      this.#onGone = resolve;
+      child.kill(signal);
+    });
+  }
+
+  #onEnded(child: ChildProcess, how: string): void {
+    if (this.#process !== child) return;
+    this.#process = null;
+    this.#onGone?.();
+    if (this.#isStopping) return;
+    const isQuick = Date.now() - this.#startedMs < QUICK_END_MS;
+    this.#quickEnds = isQuick ? this.#quickEnds + 1 : 0;
+    const { sid, logFile } = this.plan;
+    if (this.#quickEnds >= QUICK_ENDS_MAX) {
+      const reason = orElse(how, () => lastLine(logFile)) || how;
+      this.#onGivenUp(`Server ${sid} does not start: ${reason} (${logFile})`);
+      return;
+    }
+    this.#say(`server ${sid} ended (${how}); it is started again`);
+    this.#restart = setTimeout(() => this.start(), RESTART_MS);
+  }
+}
+
+function lastLine(file: string): string {
+  const size = fs.statSync(file).size;
+  const buffer = Buffer.alloc(Math.min(size, TAIL_BYTES));
+  const fd = fs.openSync(file, 'r');
+  fs.readSync(fd, buffer, 0, buffer.length, size - buffer.length);
+  fs.closeSync(fd);
+  return buffer.toString().trimEnd().split('\n').at(-1) ?? '';
+}

@@ -1,0 +1,123 @@
+/**
+ * The plan of a local ensemble: which servers, on which ports, with which zoo.cfg, in which
+ * directories.
+ *
+ * Ports of server n of N, from the base port b: clients b+n-1, servers among each other b+100+n-1
+ * (quorum) and b+200+n-1 (election), health b+1000+n-1. Everything listens on the loopback address
+ * alone, because nothing here asks anybody who they are.
+ */
+
+import fs from 'node:fs';
+import path from 'node:path';
+import { makeDirectory } from '../../config/make-directory.ts';
+import { tryListen } from '../../host/port-trial.ts';
+import { serverLine, zooCfgText } from '../../host/server-files.ts';
+
+export const HOST = '127.0.0.1';
+export const SERVER_COUNT_MAX = 9;
+/** Above it the health ports would not exist. */
+export const BASE_PORT_MAX = 64_000;
+
+const QUORUM_OFFSET = 100;
+const ELECTION_OFFSET = 200;
+const HEALTH_OFFSET = 1000;
+
+export type PlannedServer = ReturnType<typeof planServer>;
+
+export interface Plan {
+  readonly dataDirectory: string;
+  readonly servers: readonly PlannedServer[];
+}
+
+export function makePlan(dataDirectory: string, basePort: number, serverCount: number): Plan {
+  const data = path.resolve(dataDirectory);
+  const servers = Array.from({ length: serverCount }, (_, n) => planServer(data, basePort, n));
+  return { dataDirectory: data, servers };
+}
+
+function planServer(data: string, basePort: number, index: number) {
+  const directory = path.join(data, `server-${index + 1}`);
+  return {
+    sid: index + 1,
+    directory,
+    configFile: path.join(directory, 'zoo.cfg'),
+    logFile: path.join(directory, 'server.log'),
+    clientPort: basePort + index,
+    quorumPort: basePort + QUORUM_OFFSET + index,
+    electionPort: basePort + ELECTION_OFFSET + index,
+    healthPort: basePort + HEALTH_OFFSET + index,
+  };
+}
+
+/** Names of ports as a message about one of them says it. */
+export function namedPorts(server: PlannedServer): readonly (readonly [string, number])[] {
+  return [
+    [`clients of server ${server.sid}`, server.clientPort],
+    [`quorum of server ${server.sid}`, server.quorumPort],
+    [`election of server ${server.sid}`, server.electionPort],
+    [`health of server ${server.sid}`, server.healthPort],
+  ];
+}
+
+/** The first port that cannot be had, as a sentence; null when all are free. */
+export async function findTakenPort(plan: Plan): Promise<string | null> {
+  for (const [name, port] of plan.servers.flatMap(namedPorts)) {
+    const reason = await tryListen(HOST, port);
+    if (reason === null) continue;
+    const why = reason === 'EADDRINUSE' ? 'is taken by another program' : `fails: ${reason}`;
+    return `Port ${port} (${name}) ${why}; choose others with --base-port`;
+  }
+  return null;
+}
+
+export function connectString(plan: Plan): string {
+  return plan.servers.map(({ clientPort }) => `${HOST}:${clientPort}`).join(',');
+}
+
+function configText({ servers }: Plan, server: PlannedServer): string {
+  const settings = {
+    tickTime: 2000,
+    initLimit: 10,
+    syncLimit: 5,
+    dataDir: server.directory,
+    clientPort: server.clientPort,
+    clientPortAddress: HOST,
+    maxClientCnxns: 0,
+    'autopurge.purgeInterval': 1,
+    '4lw.commands.whitelist': '*,topp',
+    'zabra.emptyNeedsAllVoters': true,
+    'zabra.healthPort': server.healthPort,
+    'zabra.healthAddress': HOST,
+  };
+  const members = servers.map(({ sid, quorumPort, electionPort, clientPort }) => {
+    // Commands that are told of one member find the others by it.
+    const client = `${HOST}:${clientPort}`;
+    return serverLine(sid, { host: HOST, quorumPort, electionPort, clientPort: client });
+  });
+  const text = zooCfgText(settings, members.length > 1 ? members : []);
+  return `# Written anew at each start of the local ensemble.\n${text}`;
+}
+
+/**
+ * Makes directories and configurations; a server that has no data yet gets an `initialize` file.
+ * Returns null, or why the data cannot be used.
+ */
+export function prepare(plan: Plan): string | null {
+  const { dataDirectory, servers } = plan;
+  makeDirectory(dataDirectory);
+  const present = fs.readdirSync(dataDirectory).filter((name) => /^server-[0-9]+$/.test(name));
+  if (present.length > 0 && present.length !== servers.length) {
+    return (
+      `The data in ${dataDirectory} is that of ${present.length} servers, not of ` +
+      `${servers.length}: choose another --data, or --servers ${present.length}`
+    );
+  }
+  for (const server of servers) {
+    const isNew = !fs.existsSync(path.join(server.directory, 'version-2'));
+    makeDirectory(server.directory);
+    fs.writeFileSync(server.configFile, configText(plan, server));
+    fs.writeFileSync(path.join(server.directory, 'myid'), `${server.sid}\n`);
+    if (isNew) fs.writeFileSync(path.join(server.directory, 'initialize'), '');
+  }
+  return null;
+}

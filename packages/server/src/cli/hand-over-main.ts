@@ -1,0 +1,74 @@
+/**
+ * `zabra hand-over`: moves the leadership of a running ensemble and waits until it has moved: away
+ * from the server that is named, or to it. It asks by the words `ydld` and `rqld`, which the server
+ * must name in `4lw.commands.whitelist`.
+ */
+
+import process from 'node:process';
+import { parseHostPort } from '@zabra/protocol';
+import { Deadline } from '../remote/deadline.ts';
+import { askWord, parseSrvr } from '../remote/four-letter-word.ts';
+import { wordTls } from '../remote/session.ts';
+import { endWith } from './terminal/exit.ts';
+
+export interface HandOverOptions {
+  /** To the server that is named, instead of away from it. */
+  readonly to?: boolean;
+  readonly secure?: boolean;
+}
+
+const ASK_MS_MAX = 5000;
+/** How long all of it may take. */
+const MOVE_MS_MAX = 15_000;
+/** The others have a second for it; if that was too short, this is when they are asked again. */
+const ASK_AGAIN_MS = 2000;
+const EXIT_FAILED = 1;
+const EXIT_INVALID = 2;
+
+export async function runHandOver(address: string, options: HandOverOptions): Promise<void> {
+  const at = parseHostPort(address);
+  if (at === null) {
+    process.stderr.write('Usage: zabra hand-over [--to] [--secure] <host:port>\n');
+    process.exit(EXIT_INVALID);
+  }
+  const say = (line: string): void => void process.stdout.write(`${line}\n`);
+  const deadline = new Deadline(MOVE_MS_MAX, say);
+  await endWith(EXIT_FAILED, async () => {
+    const tls = wordTls(options.secure === true);
+    const ask = (word: string): Promise<string> =>
+      askWord(at.host, at.port, word, Math.min(ASK_MS_MAX, deadline.leftMs), tls);
+    say(await move(address, ask, options.to === true, deadline));
+  });
+  deadline.end();
+}
+
+/** What has become of it, as a sentence; throws when it comes to nothing. */
+async function move(
+  address: string,
+  ask: (word: string) => Promise<string>,
+  isTo: boolean,
+  deadline: Deadline,
+): Promise<string> {
+  const mode = await modeOf(ask);
+  if ((mode === 'leader') === isTo) return `${address} is ${mode ?? 'without a role'} already`;
+  const word = isTo ? 'rqld' : 'ydld';
+  const answer = (await ask(word)).trim();
+  if (!answer.startsWith('Sent ')) {
+    throw new Error(`${address} does not hand over: ${answer === '' ? 'no answer' : answer}`);
+  }
+  let askAgainMs = performance.now() + ASK_AGAIN_MS;
+  for (;;) {
+    const now = await modeOf(ask);
+    if (now !== null && (now === 'leader') === isTo) return `${address} is ${now} now`;
+    const wanted = isTo ? 'lead' : 'follow';
+    const found = now ?? 'without a role';
+    await deadline.pause(`${address} to ${wanted}: it is ${found}, and its log says why`);
+    if (performance.now() < askAgainMs) continue;
+    await ask(word);
+    askAgainMs += ASK_AGAIN_MS;
+  }
+}
+
+async function modeOf(ask: (word: string) => Promise<string>): Promise<string | null> {
+  return parseSrvr(await ask('srvr')).mode;
+}

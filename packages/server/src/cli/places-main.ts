@@ -1,0 +1,35 @@
+/**
+ * `zabra places`: what `bin/zkServer.sh` has to know of a zoo.cfg, as assignments of a shell: where
+ * the data, the logs and the file of the process id are, and the process if a server runs by it.
+ * Whether the server would start with this configuration is not asked.
+ */
+
+import path from 'node:path';
+import process from 'node:process';
+import { readConfiguration } from '../config/configuration.ts';
+import { PID_FILE, serverOfPidFile } from '../host/server-processes.ts';
+import { endWith } from './terminal/exit.ts';
+
+const EXIT_INVALID = 2;
+
+export function runPlaces(file: string): Promise<void> {
+  return endWith(EXIT_INVALID, () => {
+    const quoted = (text: string) => `'${text.replaceAll("'", `'\\''`)}'`;
+    for (const [name, text] of Object.entries(placesOf(file))) {
+      process.stdout.write(`${name}=${quoted(text)}\n`);
+    }
+  });
+}
+
+function placesOf(file: string): Readonly<Record<string, string>> {
+  const { values } = readConfiguration([file], process.env);
+  const dataDir = values.get('dataDir');
+  if (dataDir === '') throw new Error(`Cannot use "${file}": dataDir is not set`);
+  const pidFile = process.env['ZOOPIDFILE'] || path.join(path.resolve(dataDir), PID_FILE);
+  return {
+    data_dir: path.resolve(dataDir),
+    log_dir: path.resolve(values.get('dataLogDir') || dataDir),
+    pid_file: pidFile,
+    pid: String(serverOfPidFile(pidFile, dataDir) ?? ''),
+  };
+}

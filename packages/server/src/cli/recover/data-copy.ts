@@ -1,0 +1,94 @@
+/**
+ * Copies of data directories: of all that a recovery is about to change, on stable storage before
+ * the first change; and of histories that others have replaced. File systems that can do so share
+ * the blocks.
+ */
+
+import fs from 'node:fs';
+import path from 'node:path';
+import type { DataDirectories } from '../../config/data-directories.ts';
+import { makeDirectory, makeDurably, syncPath } from '../../config/make-directory.ts';
+import { FileReader } from '../../io/disk/file-reader.ts';
+import { LOCK_FILE } from '../../io/lock/lock-socket.ts';
+import { parseKeptName } from '../../log/file-names.ts';
+import { isMediaError, TolerantReader } from '../../log/media-errors.ts';
+
+const { COPYFILE_EXCL, COPYFILE_FICLONE } = fs.constants;
+
+/**
+ * Copies both directories and the files into a new directory `to`, or throws. What was copied half
+ * stays: nothing else has been touched.
+ */
+export function copyData(
+  to: string,
+  { snap, log }: DataDirectories,
+  files: readonly string[],
+): void {
+  if (fs.existsSync(to)) {
+    throw new Error(`Cannot copy the present data to "${to}": it exists; name another --backup`);
+  }
+  makeDurably(to);
+  copyDirectory(snap, path.join(to, 'version-2'));
+  if (log !== snap) copyDirectory(log, path.join(to, 'log-version-2'));
+  for (const file of files) copyFile(file, path.join(to, path.basename(file)));
+  syncPath(to);
+}
+
+function copyDirectory(from: string, to: string): void {
+  fs.mkdirSync(to);
+  for (const entry of fs.readdirSync(from, { withFileTypes: true })) {
+    if (entry.name === LOCK_FILE || !entry.isFile()) continue;
+    copyFile(path.join(from, entry.name), path.join(to, entry.name));
+  }
+  syncPath(to);
+}
+
+function copyFile(from: string, to: string): void {
+  try {
+    fs.copyFileSync(from, to, COPYFILE_EXCL | COPYFILE_FICLONE);
+  } catch (error) {
+    if (!isMediaError((error as Error).message)) throw error;
+    copyReadable(from, to);
+  }
+  syncPath(to);
+}
+
+/** Unreadable blocks become invalid bytes, so the copy is damaged in the same places. */
+function copyReadable(from: string, to: string): void {
+  const files = new FileReader({ log: path.dirname(from), snap: path.dirname(from) });
+  const reader = new TolerantReader(files);
+  const chunk = new Uint8Array(1 << 20);
+  fs.writeFileSync(to, '');
+  try {
+    for (let at = 0, count = chunk.length; count === chunk.length; at += count) {
+      count = reader.read('log', path.basename(from), at, chunk, 0, chunk.length);
+      fs.appendFileSync(to, chunk.subarray(0, count));
+    }
+  } finally {
+    files.close();
+  }
+}
+
+/**
+ * Histories that another one has replaced: their files stay beside the present ones, under names
+ * that nothing reads. Each becomes a data directory below `to`, from which a server alone starts.
+ * What was done is returned as text.
+ */
+export function copyKeptHistories({ snap, log }: DataDirectories, to: string): string {
+  const made = new Set<string>();
+  for (const directory of new Set([snap, log])) {
+    for (const file of fs.readdirSync(directory)) {
+      const kept = parseKeptName(file);
+      if (kept === null) continue;
+      const dataDir = path.join(to, `until-${kept.end}`);
+      const versionDir = path.join(dataDir, 'version-2');
+      if (!made.has(dataDir)) makeDirectory(versionDir);
+      made.add(dataDir);
+      const copy = path.join(versionDir, kept.name);
+      fs.copyFileSync(path.join(directory, file), copy, COPYFILE_EXCL | COPYFILE_FICLONE);
+    }
+  }
+  if (made.size === 0) throw new Error(`No replaced history is kept in "${snap}"`);
+  const lines = [...made].map((dataDir) => `bin/zabra server 21810 ${dataDir}\n`);
+  return `To look into what was replaced, start a server alone on it:\n${lines.join('')}`;
+}

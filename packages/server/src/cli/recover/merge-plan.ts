@@ -1,0 +1,166 @@
+/**
+ * The plan of a merge: whose history is followed, whether it is complete, and what is written.
+ *
+ * It is an election held offline. Every committed transaction is on a quorum, so a history that is
+ * at least as new as the upper bounds of a quorum has them all.
+ */
+
+import { EPOCH_MAX, makeZxid } from '@zabra/protocol';
+import { EPOCH_LEAP } from '../../log/epoch-files.ts';
+import type { StoreOptions } from '../../offline/offline-store.ts';
+import { endSessions } from '../../ops/end-sessions.ts';
+import { shownConfig } from '../../peer/member/shown-config.ts';
+import type { EnsembleConfig } from '../../zab/ensemble-config.ts';
+import { recoveryTimeMs } from '../../zab/history-id.ts';
+import { makeVerifier } from '../../zab/quorum-verifier.ts';
+import { hex } from './merge-replay.ts';
+import type { MergeSource } from './merge-source.ts';
+import { type MergedHistory, mergeHistory } from './merged-history.ts';
+
+export type MergePlan = ReturnType<typeof planMerge>;
+
+export interface MergeInput {
+  /** The first is the directory that is written. */
+  readonly sources: readonly [MergeSource, ...MergeSource[]];
+  /** Null for a standalone server. */
+  readonly ensemble: EnsembleConfig | null;
+  readonly options: StoreOptions;
+  /** Null: far above all that are known. */
+  readonly epoch: number | null;
+}
+
+/** Changes nothing; throws if the directories cannot be merged at all. */
+export function planMerge(input: MergeInput) {
+  const { sources, ensemble, options } = input;
+  assertOneHistory(sources);
+  const head = sources.reduce((best, one) => (isAfter(one.epoch, one.zxid, best) ? one : best));
+  if (head.zxid === 0) throw new Error('Cannot merge: none of the directories has a history');
+  const epoch = ensemble === null ? null : newEpoch(input);
+  const merged = mergeHistory(sources, head.zxid, options);
+  const { losses, replay } = merged;
+  if (ensemble !== null) assertCurrentList(ensemble, merged);
+  if (losses.length > 0 && replay.zxid < head.zxid) {
+    losses.push(`Everything after ${hex(replay.zxid)} is lost, up to ${hex(head.zxid)}`);
+  }
+  const doubt = whyEndUnknown(input, head);
+  if (doubt !== null) losses.push(doubt);
+  for (const { place } of sources.filter(({ hasWatermark }) => !hasWatermark)) {
+    merged.notes.push(`"${place}" has no watermark, so a lost end of its log leaves no trace`);
+  }
+  return {
+    ...merged,
+    sources,
+    voters: ensemble === null ? null : makeVerifier(ensemble).voters,
+    head,
+    epoch,
+    /** Of the new snapshot. Never lower than a zxid that clients are known to have seen. */
+    zxid: epoch === null ? head.zxid : makeZxid(epoch, 0),
+    historyId: sources.find(({ historyId }) => historyId !== 0)?.historyId ?? 0,
+    confirmation: `${losses.length === 0 ? 'merge' : 'lose-after'}@${hex(replay.zxid)}`,
+  };
+}
+
+/** Sessions end if history is lost, because their locks and watches may be lost with it. */
+export function moveToNewZxid({ replay: { state }, zxid, losses }: MergePlan): void {
+  if (losses.length > 0) endSessions(state, zxid);
+  state.lastProcessedZxid = zxid;
+}
+
+function isAfter(epoch: number, zxid: number, other: MergeSource): boolean {
+  return epoch === other.epoch ? zxid > other.zxid : epoch > other.epoch;
+}
+
+function assertOneHistory(sources: readonly MergeSource[]): void {
+  for (const [index, one] of sources.entries()) {
+    for (const other of sources.slice(0, index)) {
+      const why = whyUnrelated(one, other);
+      if (why === null) continue;
+      throw new Error(
+        `Cannot merge: "${other.place}" and "${one.place}" hold different histories (${why}). ` +
+          'Name only directories of one ensemble, from after its last recovery or restore',
+      );
+    }
+  }
+}
+
+function whyUnrelated(one: MergeSource, other: MergeSource): string | null {
+  const areNamed = one.historyId !== 0 && other.historyId !== 0;
+  if (areNamed && one.historyId !== other.historyId) return 'their ids differ';
+  if (predatesRecovery(one, other) || predatesRecovery(other, one)) {
+    return 'one was recovered from a loss, and the other has no transaction since';
+  }
+  for (const [zxid, timeMs] of one.times) {
+    if ((other.times.get(zxid) ?? timeMs) !== timeMs) return `they differ at ${hex(zxid)}`;
+  }
+  return null;
+}
+
+/** For files without an id. */
+function predatesRecovery({ historyId, zxid, times }: MergeSource, other: MergeSource): boolean {
+  const recoveredMs = recoveryTimeMs(other.historyId);
+  if (historyId !== 0 || zxid === 0 || recoveredMs === null) return false;
+  return ![...times.values()].some((timeMs) => timeMs >= recoveredMs);
+}
+
+/** The quorum is judged by this server's list, so it must not have missed a reconfiguration. */
+function assertCurrentList(ensemble: EnsembleConfig, { replay }: MergedHistory): void {
+  const shown = shownConfig(replay.state.database.tree.nodes);
+  if (shown === null || shown.version <= ensemble.version) return;
+  const [own, newer] = [ensemble, shown].map((config) => makeVerifier(config).voters.join(', '));
+  if (own === newer) return;
+  throw new Error(
+    `Cannot merge: the voters became ${newer} at ${hex(shown.version)}, but this server's list ` +
+      `has ${own}. Run the merge on a member with the newer list`,
+  );
+}
+
+function newEpoch({ sources, epoch: asked }: MergeInput): number {
+  const known = Math.max(...sources.flatMap(({ acceptedEpoch, epoch }) => [acceptedEpoch, epoch]));
+  const epoch = asked ?? known + EPOCH_LEAP;
+  if (epoch <= known) throw new Error(`--epoch is ${epoch}, expected more than ${known}`);
+  if (epoch > EPOCH_MAX) throw new Error(`There is no epoch ${epoch}: the highest is ${EPOCH_MAX}`);
+  return epoch;
+}
+
+/** Why transactions after the end of `head` may have been committed; null if none was. */
+function whyEndUnknown({ sources, ensemble }: MergeInput, head: MergeSource): string | null {
+  const doubt = `Transactions after ${hex(head.zxid)} may have been committed`;
+  if (ensemble === null) return sources[0].isEndKnown ? null : `${doubt}: the log has lost its end`;
+  const isCovered = ({ epochMax, zxid, isEndKnown }: MergeSource): boolean =>
+    !isAfter(epochMax, isEndKnown ? zxid : Infinity, head);
+  const covered: number[] = [];
+  const reasons: string[] = [];
+  const verifier = makeVerifier(ensemble);
+  for (const sid of verifier.voters) {
+    const own = sources.filter((source) => source.sid === sid);
+    if (own.length === 0) reasons.push(`no directory has the myid ${sid}`);
+    else if (own.every(isCovered)) covered.push(sid);
+    else reasons.push(`the end of member ${sid} is unknown`);
+  }
+  if (verifier.isQuorum((sid) => covered.includes(sid))) return null;
+  return `${doubt}, because no quorum is known to end there: ${reasons.join(', ')}`;
+}
+
+export function mergePlanText(plan: MergePlan, backup: string): string {
+  const { sources, head, replay, epoch, losses, notes } = plan;
+  const { tree, sessions } = replay.state.database;
+  const counts = `${tree.nodes.count} znodes, ${sessions.size} sessions`;
+  const rows = [
+    ...sources.map((source) => ['directory', sourceText(source)]),
+    ['follows', head.place],
+    ['built from', `${plan.base} and ${replay.count} transactions`],
+    ['history', `zxid ${hex(replay.zxid)}, ${counts}`],
+    ...(epoch === null ? [] : [['new epoch', `${epoch}`]]),
+    ['written to', sources[0].place],
+    ['copy', backup],
+    ...notes.map((note) => ['not checked', note]),
+    ...(losses.length === 0 ? ['nothing'] : losses).map((loss) => ['lost', loss]),
+  ];
+  return rows.map(([name = '', text = '']) => `${name.padEnd(13)}  ${text}\n`).join('');
+}
+
+function sourceText({ place, sid, zxid, isEndKnown, damage }: MergeSource): string {
+  const end = `ends at ${hex(zxid)}${isEndKnown ? '' : ' or later'}`;
+  const member = sid === null ? 'no myid' : `member ${sid}`;
+  return `${place}: ${member}, ${end}${damage === null ? '' : `\n${' '.repeat(17)}${damage}`}`;
+}

@@ -1,0 +1,103 @@
+/**
+ * MergeReplay: one attempt to build a state from a snapshot of any member and the intact entries
+ * of all. It records where the state contradicts a digest, and leaves the decisions to its caller.
+ */
+
+import { int64Equal, ZXID_MAX, zxidToHex } from '@zabra/protocol';
+import { nodeHashes } from '../../io/hashes.ts';
+import { BaseLoader } from '../../log/base-loader.ts';
+import type { NamedFile } from '../../log/survey.ts';
+import { CountingRecovery, type StoreOptions } from '../../offline/offline-store.ts';
+import { ReplicatedState } from '../../ops/replicated-state.ts';
+import { CommittedLog } from '../../zab/committed-log.ts';
+import { type MergeSource, openRun, type Run } from './merge-source.ts';
+
+const SLICE_BYTES = 4 << 20;
+
+export class MergeReplay {
+  readonly state: ReplicatedState;
+  /** Of the last transaction applied, or of the snapshot. */
+  zxid = 0;
+  readonly #sources: readonly MergeSource[];
+  readonly #sink: CountingRecovery;
+  #contradiction: string | null = null;
+
+  constructor(sources: readonly MergeSource[], options: StoreOptions) {
+    this.state = new ReplicatedState(options.state, nodeHashes);
+    this.#sources = sources;
+    this.#sink = new CountingRecovery(this.state, new CommittedLog(1));
+    this.#sink.begin();
+  }
+
+  get count(): number {
+    return this.#sink.count;
+  }
+
+  /** The snapshot was written while its server worked, and has changes from after `zxid`. */
+  get isAhead(): boolean {
+    return this.#sink.exactZxid !== ZXID_MAX && this.#sink.exactZxid > this.zxid;
+  }
+
+  /** Why the state is not the one that the members had; null if nothing says so. */
+  get contradiction(): string | null {
+    const { isMismatching, mismatchingSinceZxid } = this.state.agreement;
+    if (!isMismatching) return this.#contradiction;
+    return `From ${hex(mismatchingSinceZxid)} on, the data does not have the digests in the log`;
+  }
+
+  /** False if the file is damaged. */
+  load({ reader }: MergeSource, file: NamedFile): boolean {
+    const loader = new BaseLoader(reader, [file], ZXID_MAX, this.#sink, (level, message) => {
+      if (level === 'error') this.#contradiction = message;
+    });
+    let result = loader.step(SLICE_BYTES);
+    while (result === 'more') result = loader.step(SLICE_BYTES);
+    this.zxid = file.zxid;
+    this.#compareCheckpoints();
+    return result === 'loaded';
+  }
+
+  /** Applies the transactions `from` to `to` of one epoch; false if one has no intact copy. */
+  apply(from: number, to: number): boolean {
+    for (let next = from; next <= to; next = this.zxid + 1) {
+      const isApplied = this.#sources.some((source) =>
+        source.runs.some((run) => this.#applyRun(source, run, next, to)),
+      );
+      if (!isApplied) return false;
+    }
+    return true;
+  }
+
+  /** False if it did not advance. */
+  #applyRun(source: MergeSource, run: Run, from: number, to: number): boolean {
+    if (run.firstZxid > from || run.lastZxid < from) return false;
+    const segment = openRun(source, run);
+    const last = Math.min(to, run.lastZxid);
+    const { agreement } = this.state;
+    for (let next = from; next <= last && segment.next() === 'entry'; ) {
+      if (segment.zxid !== next) continue;
+      this.#sink.applyTxn(segment.buffer, segment.start, segment.end);
+      const error = this.#sink.txnError;
+      if (error !== null) throw new Error(`Cannot apply the transaction ${hex(next)}: ${error}`);
+      this.zxid = next++;
+      // A later match shows that an earlier contradiction was harmless, or has been overwritten.
+      if (agreement.agreed.zxid === this.zxid) this.#contradiction = null;
+      else this.#compareCheckpoints();
+    }
+    return this.zxid >= from;
+  }
+
+  #compareCheckpoints(): void {
+    for (const { checkpoint, isDiverged, place } of this.#sources) {
+      if (checkpoint?.zxid !== this.zxid || isDiverged || this.isAhead) continue;
+      const { hi, lo } = this.state.digest();
+      const isOff = (hi === 0 && lo === 0) || (checkpoint.hi === 0 && checkpoint.lo === 0);
+      if (isOff || int64Equal(hi | 0, lo | 0, checkpoint.hi | 0, checkpoint.lo | 0)) continue;
+      this.#contradiction = `At ${hex(this.zxid)}, the data is not what "${place}" had`;
+    }
+  }
+}
+
+export function hex(zxid: number): string {
+  return `0x${zxidToHex(zxid)}`;
+}

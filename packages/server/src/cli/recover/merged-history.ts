@@ -1,0 +1,187 @@
+/**
+ * Builds one history from the intact parts of several directories. It traces the path of the
+ * history backwards from its end, epoch by epoch (`epoch-joint`), loads the newest intact snapshot
+ * on that path, and replays the rest. Only zxids on the path are applied, so a discarded tail never
+ * is. Where the path is uncertain, the digests choose between the candidates. The replay stops at
+ * the first transaction without an intact copy: it never continues after a gap.
+ */
+
+import { epochOf, makeZxid } from '@zabra/protocol';
+import type { NamedFile } from '../../log/survey.ts';
+import type { StoreOptions } from '../../offline/offline-store.ts';
+import { findJoint, type Proof } from './epoch-joint.ts';
+import { hex, MergeReplay } from './merge-replay.ts';
+import type { MergeSource } from './merge-source.ts';
+
+/** Intact snapshots that are tried before a contradiction is reported. */
+const BASES_MAX = 4;
+
+/** The part of the path within one epoch. */
+interface Leg {
+  readonly epoch: number;
+  readonly lastZxid: number;
+  /** How certain it is that it follows the previous leg. `broken`: no candidate fits. */
+  readonly proof: Proof | 'broken';
+  /** The previous leg is only a guess, which digests must confirm. */
+  readonly isGuess: boolean;
+  readonly marks: readonly number[];
+}
+
+interface Base {
+  /** Null: the empty state before the first transaction. */
+  readonly snapshot: { readonly source: MergeSource; readonly file: NamedFile } | null;
+  readonly zxid: number;
+  readonly legIndex: number;
+}
+
+export interface MergedHistory {
+  readonly replay: MergeReplay;
+  readonly base: string;
+  /** What is lost or may be lost; the operator must accept each. */
+  readonly losses: string[];
+  /** What could be checked only in part. */
+  readonly notes: string[];
+}
+
+/** A number is the epoch whose joint was chosen wrongly. */
+type Attempt = MergedHistory | number;
+
+export function mergeHistory(
+  sources: readonly MergeSource[],
+  endZxid: number,
+  options: StoreOptions,
+): MergedHistory {
+  const choices = new Map<number, number>();
+  for (;;) {
+    const legs = tracePath(sources, endZxid, choices);
+    const attempt = new PathReplay(sources, legs, options).run();
+    if (typeof attempt !== 'number') return attempt;
+    choices.set(attempt, (choices.get(attempt) ?? 0) + 1);
+  }
+}
+
+/** Oldest first. `choices` has the index of the candidate to take, by epoch. */
+function tracePath(
+  sources: readonly MergeSource[],
+  endZxid: number,
+  choices: ReadonlyMap<number, number>,
+): Leg[] {
+  const legs: Leg[] = [];
+  for (let lastZxid: number | undefined = endZxid; lastZxid !== undefined; ) {
+    const epoch = epochOf(lastZxid);
+    const { candidates, proof, marks } = findJoint(sources, epoch);
+    const choice = choices.get(epoch) ?? 0;
+    const isBroken = choice >= candidates.length;
+    const isGuess = choice > 0 && !isBroken;
+    const certain = isGuess ? 'unknown' : proof;
+    legs.unshift({ epoch, lastZxid, proof: isBroken ? 'broken' : certain, isGuess, marks });
+    lastZxid = epoch === 0 ? undefined : candidates[isBroken ? 0 : choice];
+  }
+  return legs;
+}
+
+class PathReplay {
+  readonly #sources: readonly MergeSource[];
+  readonly #legs: readonly Leg[];
+  readonly #options: StoreOptions;
+
+  constructor(sources: readonly MergeSource[], legs: readonly Leg[], options: StoreOptions) {
+    this.#sources = sources;
+    this.#legs = legs;
+    this.#options = options;
+  }
+
+  run(): Attempt {
+    const contradicted: Base[] = [];
+    for (const base of this.#bases()) {
+      const attempt = this.#replayFrom(base);
+      if (typeof attempt === 'number') return attempt;
+      if (attempt === null || attempt.replay.isAhead) continue;
+      if (attempt.replay.contradiction === null && contradicted.length === 0) return attempt;
+      // An older snapshot is better only if it leads to the end.
+      if (attempt.replay.contradiction === null && attempt.losses.length === 0) return attempt;
+      if (contradicted.push(base) === BASES_MAX) break;
+    }
+    const attempt = contradicted[0] === undefined ? null : this.#replayFrom(contradicted[0]);
+    const result = attempt ?? this.#legs.find(({ isGuess }) => isGuess)?.epoch;
+    if (result !== undefined) return result;
+    throw new Error('Cannot merge: no snapshot of this history is intact. Restore a backup');
+  }
+
+  /** Newest first. */
+  #bases(): Base[] {
+    const bases: Base[] = [];
+    for (const source of this.#sources.filter(({ isDiverged }) => !isDiverged)) {
+      for (const file of source.snapshots) {
+        const { zxid } = file;
+        const legIndex = this.#legs.findLastIndex(
+          (leg) =>
+            (leg.epoch === epochOf(zxid) && zxid <= leg.lastZxid) || leg.marks.includes(zxid),
+        );
+        if (legIndex >= 0) bases.push({ snapshot: { source, file }, zxid, legIndex });
+      }
+    }
+    if (this.#legs[0]?.epoch === 0) bases.push({ snapshot: null, zxid: 0, legIndex: 0 });
+    return bases.sort((a, b) => b.zxid - a.zxid);
+  }
+
+  /** Null: the snapshot is damaged. */
+  #replayFrom({ snapshot, legIndex }: Base): Attempt | null {
+    const replay = new MergeReplay(this.#sources, this.#options);
+    if (snapshot !== null && !replay.load(snapshot.source, snapshot.file)) return null;
+    const base =
+      snapshot === null ? 'the empty tree' : `${snapshot.source.place}/${snapshot.file.name}`;
+    const merged: MergedHistory = { replay, base, losses: [], notes: [] };
+    const legs = this.#legs.slice(legIndex);
+    for (const [index, leg] of legs.entries()) {
+      const outcome = this.#replayLeg(merged, leg, index > 0);
+      if (outcome === 'refuted') return leg.epoch;
+      if (outcome === 'done') continue;
+      const guess = legs.slice(index + 1).find(({ isGuess }) => isGuess);
+      if (guess !== undefined) return guess.epoch;
+      break;
+    }
+    const { gap } = replay.state.agreement;
+    const suspect = legs.slice(1).find(({ epoch }) => epoch === epochOf(gap?.beforeZxid ?? 0));
+    if (suspect !== undefined && suspect.proof !== 'proven') return suspect.epoch;
+    if (replay.contradiction !== null) merged.losses.push(replay.contradiction);
+    return merged;
+  }
+
+  #replayLeg(merged: MergedHistory, leg: Leg, hasJoint: boolean): 'done' | 'stopped' | 'refuted' {
+    const { replay, losses, notes } = merged;
+    const { agreement } = replay.state;
+    const from = Math.max(replay.zxid + 1, makeZxid(leg.epoch, 1));
+    const between = `between ${hex(replay.zxid)} and ${hex(from)}`;
+    if (hasJoint && leg.proof === 'broken') {
+      losses.push(`Transactions ${between} are missing, or damage hides whether there were any`);
+      return 'stopped';
+    }
+    const { mismatchCount } = agreement;
+    const isComplete = replay.apply(from, leg.lastZxid);
+    if (!isComplete) losses.push(this.#holeText(Math.max(from, replay.zxid + 1), leg.lastZxid));
+    const isCrossed = hasJoint && leg.proof !== 'proven' && (isComplete || replay.zxid >= from);
+    if (isCrossed || (hasJoint && leg.isGuess)) {
+      const hasMismatch = agreement.mismatchCount > mismatchCount;
+      const isConfirmed = !hasMismatch && agreement.agreed.zxid >= from;
+      if (leg.proof === 'unknown' && !isConfirmed) return 'refuted';
+      if (leg.proof === 'disputed' && hasMismatch) return 'refuted';
+      if (leg.proof === 'disputed' && !isConfirmed) {
+        losses.push(`A member has transactions ${between}; nothing shows if they were committed`);
+      } else if (!isConfirmed) {
+        notes.push(`Only the order of the files shows that nothing is missing ${between}`);
+      } else if (leg.proof !== 'likely') {
+        notes.push(`Digests show that no znode changed ${between}; they do not cover sessions`);
+      }
+    }
+    return isComplete ? 'done' : 'stopped';
+  }
+
+  #holeText(from: number, lastZxid: number): string {
+    const starts = this.#sources.flatMap(({ runs }) => runs.map(({ firstZxid }) => firstZxid));
+    const to = starts.reduce((end, at) => (at > from ? Math.min(end, at - 1) : end), lastZxid);
+    return from === to
+      ? `The transaction ${hex(from)} has no intact copy`
+      : `The transactions ${hex(from)} to ${hex(to)} have no intact copy`;
+  }
+}

@@ -1,0 +1,165 @@
+/**
+ * `zabra recover`: the way out of a permanent loss of quorum, on the disk of a survivor, offline
+ * and confirmed by hand. Without a confirmation it shows what it would do and changes nothing. Exit
+ * code 0: done, or shown; 1: it could not, or was not confirmed; 2: bad arguments or configuration.
+ */
+
+import path from 'node:path';
+import process from 'node:process';
+import { createInterface } from 'node:readline/promises';
+import { zxidToHex } from '@zabra/protocol';
+import { ConfigError, EXIT_INVALID_CONFIG } from '../../config/config-error.ts';
+import { isJvmFlag } from '../../config/jvm-flags.ts';
+import type { ServerSettings } from '../../config/settings.ts';
+import { loadSettings } from '../../config/zoo-cfg.ts';
+import { versionText } from '../../host/version.ts';
+import { carryOut } from './carry-out.ts';
+import { copyKeptHistories } from './data-copy.ts';
+import { merge } from './merge.ts';
+import { afterText, makePlan, planText, type Wish } from './plan.ts';
+import { claimData, examineSurvivor } from './survivor.ts';
+
+export interface RecoverCommandOptions {
+  readonly merge?: readonly string[];
+  readonly acceptLoss?: boolean;
+  readonly keep?: string;
+  readonly add: readonly string[];
+  readonly epoch?: string;
+  readonly backup?: string;
+  readonly kept?: string;
+  readonly yes?: string;
+}
+
+const EXIT_REFUSED = 1;
+const USAGE =
+  'Usage: zabra recover --kept <directory> <zoo.cfg>\n' +
+  '       zabra recover --merge [<place> [--merge <place>]...] [--accept-loss]\n' +
+  '         [--epoch <number>] [--backup <directory>] [--yes <confirmation>] <zoo.cfg>\n' +
+  '       zabra recover [--keep <ids>] [--add <server line>]... [--epoch <number>]\n' +
+  '         [--backup <directory>] [--yes <confirmation>] [-Dname=value]... <zoo.cfg>\n';
+
+export async function runRecover(
+  args: readonly string[],
+  options: RecoverCommandOptions,
+): Promise<void> {
+  const flags = args.filter(isJvmFlag);
+  const places = options.merge ?? [];
+  // In `--merge zoo.cfg`, the only place is the server's own.
+  const alone = places.length === 1 && places[0] !== '' ? places[0] : undefined;
+  const [configFile = alone, ...rest] = args.filter((argument) => !isJvmFlag(argument));
+  const keep = options.keep?.split(',').map(numberOf) ?? null;
+  const epoch = options.epoch === undefined ? null : numberOf(options.epoch);
+  const isBad = configFile === undefined || rest.length > 0 || epoch === -1;
+  if (isBad || isMixed(options) || keep?.includes(-1) === true) {
+    process.stderr.write(USAGE);
+    process.exitCode = EXIT_INVALID_CONFIG;
+    return;
+  }
+  try {
+    const file = path.resolve(configFile);
+    const settings = loadSettings([...flags, file], process.env, versionText());
+    if (places.length > 0) await runMerge(file, settings, epoch, options);
+    else if (options.kept === undefined) {
+      await recover(file, settings, { keep, add: options.add, epoch }, options);
+    } else {
+      const to = path.resolve(options.kept);
+      process.stdout.write(copyKeptHistories(settings.edge.directories, to));
+    }
+  } catch (error) {
+    process.stderr.write(`${(error as Error).message}\n`);
+    const isInvalid = error instanceof ConfigError && error.exitCode === EXIT_INVALID_CONFIG;
+    process.exitCode = isInvalid ? EXIT_INVALID_CONFIG : EXIT_REFUSED;
+  }
+}
+
+/** A merge keeps the server list, and only a merge can lose a part of this server's history. */
+function isMixed({ merge: places = [], keep, add, kept, acceptLoss }: RecoverCommandOptions) {
+  if (places.length === 0) return acceptLoss === true;
+  return keep !== undefined || kept !== undefined || add.length > 0;
+}
+
+async function runMerge(
+  configFile: string,
+  settings: ServerSettings,
+  epoch: number | null,
+  options: RecoverCommandOptions,
+): Promise<void> {
+  if (epoch !== null && settings.peer.ensemble === null) {
+    throw new ConfigError('A standalone server has no epoch: omit --epoch', EXIT_INVALID_CONFIG);
+  }
+  const lock = await claimData(configFile, settings);
+  try {
+    await merge({
+      settings,
+      fences: lock.fences,
+      places: options.merge?.filter((place) => place !== '') ?? [],
+      epoch,
+      backup: options.backup ?? null,
+      acceptsLoss: options.acceptLoss === true,
+      confirm: (confirmation) => isConfirmed(confirmation, options.yes),
+      say: (text) => void process.stdout.write(text),
+    });
+  } finally {
+    await lock.release();
+  }
+}
+
+/**
+ * From the first look to the end the directories are locked and known to be nobody's, and what was
+ * rehearsed is what is carried out.
+ */
+async function recover(
+  configFile: string,
+  settings: ServerSettings,
+  wish: Wish,
+  { backup, yes }: RecoverCommandOptions,
+): Promise<void> {
+  const lock = await claimData(configFile, settings);
+  try {
+    const plan = makePlan(await examineSurvivor(settings), wish);
+    if (typeof plan === 'string') throw new ConfigError(plan, EXIT_INVALID_CONFIG);
+    const dataDir = path.dirname(settings.edge.directories.snap);
+    const name = zxidToHex(plan.zxid);
+    const places = {
+      configFile,
+      backup: path.resolve(backup ?? path.join(dataDir, `before-recovery-${name}`)),
+      record: path.join(dataDir, `recovery-${name}.json`),
+    };
+    process.stdout.write(planText(plan, places));
+    if (!(await isConfirmed(plan.confirmation, yes))) return;
+    await carryOut({ plan, places, settings, fences: lock.fences, wallMs: Date.now() });
+    process.stdout.write(`\n${afterText(plan, configFile)}`);
+  } finally {
+    await lock.release();
+  }
+}
+
+/** False when nobody is there to ask; throws for another answer than the one that is wanted. */
+async function isConfirmed(confirmation: string, yes: string | undefined): Promise<boolean> {
+  if (yes === undefined && !process.stdin.isTTY) {
+    process.stdout.write(`\nNothing was changed. To do it, add: --yes ${confirmation}\n`);
+    return false;
+  }
+  const said = yes ?? (await ask(`\nType ${confirmation} to do it: `));
+  if (said === confirmation) return true;
+  throw new Error(`Confirmed is "${said}", wanted "${confirmation}"; nothing was changed`);
+}
+
+async function ask(question: string): Promise<string> {
+  // The terminal edits the line: the escape sequences of Node's editor would be printed as text.
+  const terminal = createInterface({
+    input: process.stdin,
+    output: process.stdout,
+    terminal: false,
+  });
+  try {
+    return (await terminal.question(question)).trim();
+  } finally {
+    terminal.close();
+  }
+}
+
+/** -1 for what is none. */
+function numberOf(text: string): number {
+  return /^\d{1,9}$/.test(text.trim()) ? Number(text) : -1;
+}

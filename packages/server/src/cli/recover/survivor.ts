@@ -1,0 +1,76 @@
+/**
+ * Survivor: what one member has left, found out by a rehearsal of its recovery: how far its history
+ * goes, in which epochs it has been, who the others were.
+ */
+
+import fs from 'node:fs';
+import process from 'node:process';
+import { ConfigError, EXIT_UNEXPECTED } from '../../config/config-error.ts';
+import type { ServerSettings } from '../../config/settings.ts';
+import { type DataLock, lockData } from '../../host/data-lock.ts';
+import { readWatermark } from '../../log/watermark.ts';
+import { OfflineStore, offlineOptions, RehearsalDisk } from '../../offline/offline-store.ts';
+import { askServer, findRunningServer } from '../doctor/running-server.ts';
+
+const MERGE = 'To combine what is intact here and on the other members, use zabra recover --merge';
+
+export type Survivor = Awaited<ReturnType<typeof examineSurvivor>>;
+
+/** Changes nothing; throws ConfigError when there is nothing to recover, or it cannot be read. */
+export async function examineSurvivor(settings: ServerSettings) {
+  const { ensemble, sid } = settings.peer;
+  if (ensemble === null) refuse('this server is no member of an ensemble and needs no quorum');
+  const disk = new RehearsalDisk(settings.edge.directories);
+  const watermark = readWatermark(disk.reader);
+  const store = new OfflineStore(disk, { ...offlineOptions(settings), toleratesDamage: true });
+  try {
+    const failure = await store.recover();
+    if (failure !== null) refuse(failure.message);
+    const { storage, state } = store;
+    if (storage.damage !== null) refuse(`${storage.damage.reason}. ${MERGE}`);
+    if (storage.isEmpty) refuse('this server has no history; take a survivor that has');
+    const { hi, lo } = state.digest();
+    const isOwn = storage.ownSinceZxid <= storage.lastLoggedZxid;
+    return {
+      sid,
+      ensemble,
+      lastZxid: storage.lastLoggedZxid,
+      acceptedEpoch: storage.acceptedEpoch,
+      currentEpoch: storage.currentEpoch,
+      znodes: state.database.tree.nodes.count,
+      sessions: state.database.sessions.size,
+      digest: { hi, lo },
+      // Acknowledged by this server, at least; null when another wrote the end of the log.
+      syncedZxid: isOwn ? (watermark?.syncedZxid ?? null) : null,
+    };
+  } finally {
+    await store.close();
+  }
+}
+
+function refuse(why: string): never {
+  throw new ConfigError(`Cannot recover: ${why}`, EXIT_UNEXPECTED);
+}
+
+/**
+ * Claims data directories that are about to be rewritten: they are there, no server of either kind
+ * runs on them, and none of ours can start on them until the claim is given up. Throws a
+ * ConfigError with the reason why not.
+ */
+export async function claimData(configFile: string, settings: ServerSettings): Promise<DataLock> {
+  const { directories } = settings.edge;
+  for (const directory of [directories.snap, directories.log]) {
+    if (fs.existsSync(directory)) continue;
+    refuse(`"${directory}" does not exist. Run this on a member with data, or create it`);
+  }
+  const running = await findRunningServer(configFile, directories);
+  if (running !== null) {
+    const who = running.pid === 0 ? 'a server' : `process ${running.pid}`;
+    refuse(`${who} runs on "${directories.snap}"; stop it first`);
+  }
+  const [{ version }, where] = await askServer(settings.peer.clientAddress);
+  if (version !== null) refuse(`a server answers at ${where}; stop it first`);
+  const log = (message: string): void => void process.stderr.write(`${message}\n`);
+  // What is written next fails and says so.
+  return await lockData(directories, { log, onLost: log });
+}

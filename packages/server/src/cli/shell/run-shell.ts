@@ -1,0 +1,113 @@
+/**
+ * From the command line to an exit code: connects, runs the one command or the interactive shell,
+ * ends the session (operations.md 4.1 and 4.2).
+ */
+
+import process from 'node:process';
+import { open } from '@zabra/client';
+import { ConfigError } from '../../config/config-error.ts';
+import { clientLimits, clientSecurity } from '../../remote/client-configuration.ts';
+import type { OpenClient, ShellClient } from './command.ts';
+import { runInteractive, ShellOutput } from './interactive.ts';
+import { Printer } from './printer.ts';
+import { Shell } from './shell.ts';
+import { EXIT_FAILURE, EXIT_OK, failureLine, keeperLine } from './shell-failure.ts';
+import { parseShellOptions, type ShellOptions } from './shell-options.ts';
+
+/** How long the first prompt waits for a session, ms: it shows whether there is one. */
+const FIRST_PROMPT_WAIT_MS = 1000;
+
+export interface ShellStreams {
+  readonly input: NodeJS.ReadStream;
+  readonly output: NodeJS.WriteStream;
+  readonly error: NodeJS.WriteStream;
+}
+
+export async function runShell(
+  args: readonly string[],
+  streams: ShellStreams,
+  openClient: OpenClient = open,
+): Promise<number> {
+  const options = parseShellOptions(args);
+  const output = new ShellOutput(streams.output);
+  const isOld = process.env['ZK_CLI_COMPAT'] === '3.4';
+  const printer = new Printer(output, streams.error, isOld);
+  for (const note of options.notes) printer.errorLine(note);
+  if (options.isHelp) return EXIT_OK;
+  printer.line(`Connecting to ${options.servers}`);
+  let shell: Shell;
+  try {
+    const warn = (warning: string): void => printer.errorLine(warning);
+    const security = clientSecurity(options.configurationFile, process.env, warn);
+    const limits = clientLimits(options.configurationFile, process.env, warn);
+    const openLimited: OpenClient = (servers, rest) => openClient(servers, { ...rest, ...limits });
+    shell = new Shell(options, printer, openLimited, security);
+  } catch (error) {
+    printer.errorLine(error instanceof Error ? error.message : failureLine(error));
+    return error instanceof ConfigError ? error.exitCode : EXIT_FAILURE;
+  }
+  // A pod is asked as soon as it runs, when there may be no leader yet.
+  const isWaiting = options.waitForConnection || (isOld && options.command.length > 0);
+  if (isWaiting && !(await hasSession(shell, options))) {
+    printer.errorLine(keeperLine('CONNECTIONLOSS', null));
+    await shell.leave();
+    return EXIT_FAILURE;
+  }
+  await run(shell, options, streams, output);
+  await shell.leave();
+  return shell.exitCode;
+}
+
+async function run(
+  shell: Shell,
+  options: ShellOptions,
+  streams: ShellStreams,
+  output: ShellOutput,
+): Promise<void> {
+  // A server that cannot be reached is what the command will say.
+  const reached = shell.reached();
+  if (options.command.length > 0) {
+    await reached;
+    await shell.run(options.command);
+    return;
+  }
+  await Promise.race([reached, delay(FIRST_PROMPT_WAIT_MS)]);
+  shell.printer.line('Welcome to ZooKeeper!');
+  // What scripts that drive the original through a pipe wait for.
+  shell.printer.line('JLine support is enabled');
+  await runInteractive(shell, streams.input, output);
+}
+
+/** The shell replaces its client when an optional login fails. */
+async function hasSession(shell: Shell, options: ShellOptions): Promise<boolean> {
+  const { client } = shell;
+  if (await hasConnected(client, options)) return true;
+  return client !== shell.client && (await hasConnected(shell.client, options));
+}
+
+/** A read-only server does not count, unless one will do. */
+function hasConnected(
+  client: ShellClient,
+  { timeoutMs, readOnly, waitForConnection }: ShellOptions,
+): Promise<boolean> {
+  return new Promise((resolve) => {
+    const finish = (isConnected: boolean): void => {
+      stopListening();
+      clearTimeout(timer);
+      resolve(isConnected);
+    };
+    const timer = setTimeout(() => finish(false), timeoutMs);
+    const stopListening = client.onState((state) => {
+      const isReadOnly = state === 'CONNECTEDREADONLY' && readOnly && !waitForConnection;
+      if (state === 'CONNECTED' || isReadOnly) finish(true);
+      // What has ended will not connect any more.
+      if (state === 'EXPIRED' || state === 'AUTH_FAILED' || state === 'CLOSED') finish(false);
+    });
+  });
+}
+
+function delay(ms: number): Promise<void> {
+  return new Promise((resolve) => {
+    setTimeout(resolve, ms).unref();
+  });
+}

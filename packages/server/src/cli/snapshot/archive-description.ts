@@ -1,0 +1,44 @@
+/** `zabra snapshot show` of an archive. */
+
+import { sizeText } from '../../host/amount-text.ts';
+import { timeText } from '../../host/time-text.ts';
+import { earlierBackupOf } from '../../offline/archive/archive-layout.ts';
+import { rangeText } from '../../offline/archive/archive-reader.ts';
+import { breakText } from '../../offline/archive/archiver.ts';
+import { hex, isMissingOrCut, pathOf, readManifest } from '../../offline/archive/manifest.ts';
+import { columns } from '../terminal/table.ts';
+
+type Say = (line: string) => void;
+
+/** By the manifest and the sizes of the files; `verify` reads them. */
+export function describeArchive(archive: string, maxAge: number | null, say: Say): void {
+  const ranges = readManifest(archive);
+  const rows = ranges.flatMap(({ id, snapshots }) =>
+    snapshots.map((one) => [
+      hex(one.zxid),
+      timeText(one.timeMs),
+      sizeText(one.bytes),
+      `${id}/${one.name}`,
+    ]),
+  );
+  say(columns([['zxid', 'time', 'size', 'snapshot'], ...rows], [2]));
+  const earlier = earlierBackupOf(archive);
+  if (earlier !== null) say(`Earlier moments are in "${earlier}"`);
+  for (const [index, range] of ranges.entries()) {
+    const before = ranges[index - 1];
+    if (before !== undefined) say(breakText(before, range));
+    say(`Restores ${rangeText(range)}`);
+  }
+  const short = ranges.flatMap((range) =>
+    [...range.snapshots, ...range.segments]
+      .filter((file) => isMissingOrCut(archive, range, file))
+      .map((file) => pathOf(archive, range, file)),
+  );
+  if (short.length > 0) throw new Error(['Missing or cut short:', ...short].join('\n  '));
+  const last = ranges.at(-1);
+  if (last === undefined) throw new Error(`Nothing was recorded in "${archive}" yet`);
+  const ageSeconds = Math.round((Date.now() - last.untilMs) / 1000);
+  const age = `The archive is complete up to ${ageSeconds} s ago`;
+  if (maxAge !== null && ageSeconds > maxAge) throw new Error(`${age}, more than --max-age`);
+  say(age);
+}

@@ -1,0 +1,41 @@
+/** `/metrics` of a schedule, for an alert on the age of its archive. */
+
+import type http from 'node:http';
+import type { HostPort } from '@zabra/protocol';
+import { boundedServer } from '../../admin/bounded-server.ts';
+import { listenAt } from '../../io/net/listening.ts';
+import type { Range } from '../../offline/archive/manifest.ts';
+
+const LIMITS = { requestMsMax: 3000, stillMsMax: 10_000 };
+
+function archiveMetrics(ranges: readonly Range[]): string {
+  const range = ranges.at(-1);
+  const seconds = (timeMs = 0): number => timeMs / 1000;
+  const gauges = [
+    ['complete_timestamp_seconds', 'Nothing is missing up to this time', seconds(range?.untilMs)],
+    ['last_transaction_timestamp_seconds', 'Time of the last transaction', seconds(range?.lastMs)],
+    ['gaps', 'Gaps between the ranges that are kept', Math.max(0, ranges.length - 1)],
+    ['timeline', 'Rises when the ensemble is restored or replaced', range?.timeline ?? 0],
+  ] as const;
+  const lines = gauges.map(([suffix, help, value]) => {
+    const name = `zabra_backup_${suffix}`;
+    return `# HELP ${name} ${help}\n# TYPE ${name} gauge\n${name} ${value}\n`;
+  });
+  return lines.join('');
+}
+
+export async function serveMetrics(
+  at: HostPort,
+  ranges: () => readonly Range[],
+  say: (line: string) => void,
+): Promise<http.Server> {
+  const server = boundedServer({ ...LIMITS, onError: say }, (request, response) => {
+    const isKnown = request.url?.split('?')[0] === '/metrics';
+    response.writeHead(isKnown ? 200 : 404, { 'content-type': 'text/plain; version=0.0.4' });
+    response.end(isKnown ? archiveMetrics(ranges()) : 'Only /metrics is here\n');
+    return Promise.resolve();
+  });
+  const { port } = await listenAt(server, at);
+  say(`Serving /metrics on port ${port}`);
+  return server;
+}

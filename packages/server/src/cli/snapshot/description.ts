@@ -1,0 +1,65 @@
+/** `zabra snapshot show`: what a backup holds, and to which moments it can be restored. */
+
+// oxlint-disable import/max-dependencies -- it describes every kind of backup
+import fs from 'node:fs';
+import path from 'node:path';
+import { int64Hex, ZXID_MAX } from '@zabra/protocol';
+import { sizeText } from '../../host/amount-text.ts';
+import { timeText } from '../../host/time-text.ts';
+import { archiveAt } from '../../offline/archive/archive-layout.ts';
+import { hex } from '../../offline/archive/manifest.ts';
+import { checkExists } from '../../offline/backup/backup.ts';
+import { directoriesOf } from '../../offline/backup/directory-backup.ts';
+import { surveyBackup } from '../../offline/backup/directory-survey.ts';
+import { loadSnapshot } from '../../offline/backup/snapshot-backup.ts';
+import { isHistory, lastChangeMs } from '../../offline/stored-history.ts';
+import { Progress } from '../terminal/progress.ts';
+import { columns } from '../terminal/table.ts';
+import { top } from '../tree/reading.ts';
+import { StoredTree } from '../tree/stored-tree.ts';
+import { describeArchive } from './archive-description.ts';
+
+const LARGEST_COUNT = 5;
+
+type Say = (line: string) => void;
+
+/** Rejects if it has seen damage, or if an archive is older than `maxAge` seconds. */
+export async function describe(backup: string, maxAge: number | null, say: Say): Promise<void> {
+  checkExists(backup);
+  const archive = archiveAt(backup);
+  if (archive === null && maxAge !== null) {
+    throw new Error(`Cannot use --max-age with "${backup}": only a schedule knows its age`);
+  }
+  if (archive !== null) describeArchive(archive, maxAge, say);
+  else if (isHistory(backup)) describeDirectory(backup, say);
+  else await describeFile(backup, say);
+}
+
+async function describeFile(file: string, say: Say): Promise<void> {
+  const { state, notes } = loadSnapshot(file, { moment: null, acceptInexact: true });
+  const { tree, sessions } = state.database;
+  const { hi, lo, zxid } = state.digest();
+  say(`zxid         ${hex(zxid)}`);
+  say(`last change  ${timeText(lastChangeMs(tree))}`);
+  say(`digest       0x${int64Hex(hi | 0, lo | 0)}`);
+  say(`sessions     ${sessions.size}`);
+  for (const line of [...notes, '']) say(line);
+  const subtree = { tree: new StoredTree(tree), root: '/' };
+  await top(subtree, LARGEST_COUNT, new Progress('Read'), (text) => say(text.trimEnd()));
+}
+
+function describeDirectory(place: string, say: Say): void {
+  const directories = directoriesOf(place);
+  const { snapshots, runs, damage } = surveyBackup(directories);
+  const rows = snapshots.map(({ name, heldZxid }) => {
+    const { mtimeMs, size } = fs.statSync(path.join(directories.snap, name));
+    return [heldZxid === ZXID_MAX ? '?' : hex(heldZxid), timeText(mtimeMs), sizeText(size), name];
+  });
+  say(columns([['zxid', 'written', 'size', 'snapshot'], ...rows], [2]));
+  for (const { firstZxid, lastZxid, firstMs, lastMs } of runs) {
+    const times = `from ${timeText(firstMs)} to ${timeText(lastMs)}`;
+    say(`Restores ${hex(firstZxid)} to ${hex(lastZxid)}, any moment ${times}`);
+  }
+  if (runs.length === 0) say('Restores only the snapshots: no log follows them');
+  if (damage.length > 0) throw new Error(['Damaged:', ...damage].join('\n  '));
+}

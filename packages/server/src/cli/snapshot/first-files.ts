@@ -1,0 +1,81 @@
+/**
+ * The files of a restored server: one snapshot at the start of a new epoch. Its zxid is above every
+ * old one, so no log that was left behind can undo the restore, and no client is ahead of it.
+ */
+
+import fs from 'node:fs';
+import path from 'node:path';
+import process from 'node:process';
+import { makeZxid } from '@zabra/protocol';
+import { type DataDirectories, hasHistory } from '../../config/data-directories.ts';
+import { makeDurably, syncPath } from '../../config/make-directory.ts';
+import { counted } from '../../host/amount-text.ts';
+import { lockData } from '../../host/data-lock.ts';
+import { replaceFiles } from '../../host/server-files.ts';
+import { ACCEPTED_EPOCH_FILE, CURRENT_EPOCH_FILE, snapshotName } from '../../log/file-names.ts';
+import { writeSnapshot } from '../../offline/backup/snapshot-output.ts';
+import { historyAt, isConfiguration, type StoredState } from '../../offline/stored-history.ts';
+import { endSessions } from '../../ops/end-sessions.ts';
+import { claimEpoch } from './restore-epoch.ts';
+
+export interface FilesFlags {
+  readonly epoch?: number;
+  readonly keepSessions?: boolean;
+}
+
+type Say = (line: string) => void;
+
+export async function restoreFiles(
+  backup: string,
+  { state, epoch: knownEpoch }: StoredState,
+  to: string,
+  flags: FilesFlags,
+  say: Say,
+): Promise<void> {
+  const directories = emptyDirectories(to);
+  const dataDir = path.dirname(directories.snap);
+  const lock = await lockData(directories, { log: say, onLost: say });
+  try {
+    const askedEpoch = flags.epoch ?? null;
+    const question = { backup, dataDir, zxid: state.lastProcessedZxid, knownEpoch, askedEpoch };
+    const epoch = claimEpoch(question, say);
+    const zxid = makeZxid(epoch, 0);
+    const ended = flags.keepSessions === true ? 0 : endSessions(state, zxid);
+    state.lastProcessedZxid = zxid;
+    const at = (name: string): string => path.join(directories.snap, name);
+    await writeSnapshot(at(snapshotName(zxid)), state);
+    const epochs = { [at(ACCEPTED_EPOCH_FILE)]: `${epoch}`, [at(CURRENT_EPOCH_FILE)]: `${epoch}` };
+    replaceFiles(epochs, { flush: true });
+    syncPath(directories.snap);
+    if (ended > 0) say(`Ended ${counted(ended, 'session')}, and deleted their ephemerals`);
+    say(`Restored into "${directories.snap}". Do the same for each member, then start them`);
+    say(`The new epoch is ${epoch}. It must be the same on all members: use --epoch if it is not`);
+  } finally {
+    await lock.release();
+    giveToOwner(directories);
+  }
+}
+
+function emptyDirectories(to: string): DataDirectories {
+  if (/^zoo\.\w+$/.test(path.basename(to)) && !isConfiguration(to) && !fs.existsSync(to)) {
+    throw new Error(`Cannot restore into "${to}": it does not exist, and looks like a zoo.cfg`);
+  }
+  const isVersion = path.basename(to) === 'version-2';
+  const directories = historyAt(isVersion ? path.dirname(to) : to);
+  for (const directory of [directories.log, directories.snap]) makeDurably(directory);
+  if (!hasHistory(directories)) return directories;
+  const places = [...new Set([directories.snap, directories.log])].join('" and "');
+  const remedy = `Stop its server and move "${places}" away, or name running servers instead`;
+  throw new Error(`Cannot restore into "${to}": it has data. ${remedy}`);
+}
+
+/** Of the directory above: whoever restores as root does not run the server as root. */
+function giveToOwner({ log, snap }: DataDirectories): void {
+  if (process.getuid?.() !== 0) return;
+  for (const directory of new Set([log, snap])) {
+    const { uid, gid } = fs.statSync(path.dirname(directory));
+    for (const name of ['', ...fs.readdirSync(directory, { recursive: true })]) {
+      fs.lchownSync(path.join(directory, String(name)), uid, gid);
+    }
+  }
+}

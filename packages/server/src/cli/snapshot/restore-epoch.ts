@@ -1,0 +1,96 @@
+/**
+ * The epoch in which a restored ensemble begins (ADR 36). It must be above every epoch that clients
+ * have seen, also after earlier restores, and the same on all members of one restore: a member that
+ * joined later with a higher one could replace what the others have written since.
+ */
+
+import fs from 'node:fs';
+import os from 'node:os';
+import path from 'node:path';
+import { EPOCH_MAX } from '@zabra/protocol';
+import { orElse } from '../../config/attempt.ts';
+import { readMyid } from '../../config/myid-file.ts';
+import { replaceFiles } from '../../host/server-files.ts';
+import { timeText } from '../../host/time-text.ts';
+import { EPOCH_LEAP } from '../../log/epoch-files.ts';
+import { ACCEPTED_EPOCH_FILE } from '../../log/file-names.ts';
+
+/** In the data directory, where it outlives `version-2`, and beside the backup. */
+const RECORD_FILE = 'zabra.restore-epoch';
+/** Other members that are restored to the same zxid within this time get the same epoch. */
+const ROUND_MS = 6 * 3_600_000;
+
+interface RestoreRecord {
+  readonly epoch: number;
+  readonly zxid: number;
+  readonly timeMs: number;
+  readonly members: readonly string[];
+}
+
+export interface EpochQuestion {
+  readonly backup: string;
+  readonly dataDir: string;
+  /** That is restored, and the highest epoch that the backup shows. */
+  readonly zxid: number;
+  readonly knownEpoch: number;
+  readonly askedEpoch: number | null;
+}
+
+/** Chooses and records it. Throws if the epoch that was asked for is too low. */
+export function claimEpoch(question: EpochQuestion, say: (line: string) => void): number {
+  const { backup, dataDir, zxid, knownEpoch, askedEpoch } = question;
+  const [own, shared] = [path.join(dataDir, RECORD_FILE), path.join(homeOf(backup), RECORD_FILE)];
+  const member = String(readMyid(dataDir) ?? `${os.hostname()}:${dataDir}`);
+  const last = readRecord(shared);
+  const seen = Math.max(knownEpoch, readRecord(own)?.epoch ?? 0);
+  const isRound =
+    last !== null &&
+    last.zxid === zxid &&
+    last.epoch > seen &&
+    Date.now() - last.timeMs < ROUND_MS &&
+    !last.members.includes(member);
+  const highest = Math.max(seen, epochMovedAside(dataDir));
+  // Members have seen different epochs, and must arrive at the same one.
+  const next = (Math.floor(Math.max(highest, last?.epoch ?? 0) / EPOCH_LEAP) + 2) * EPOCH_LEAP;
+  const epoch = askedEpoch ?? (isRound && last.epoch > highest ? last.epoch : next);
+  if (epoch <= highest || epoch >= EPOCH_MAX) {
+    throw new Error(
+      `Cannot restore in epoch ${epoch}: expected ${highest + 1} to ${EPOCH_MAX - 1}`,
+    );
+  }
+  if (askedEpoch === null && epoch === last?.epoch) {
+    const earlier = `Continuing the restore of ${timeText(last.timeMs)} on another member`;
+    say(`${earlier}. If the ensemble has run since, restore again with --epoch ${next}`);
+  }
+  const members = [...(last?.epoch === epoch ? last.members : []), member];
+  const text = `${JSON.stringify({ epoch, zxid, timeMs: Date.now(), members })}\n`;
+  replaceFiles({ [own]: text }, { flush: true });
+  try {
+    replaceFiles({ [shared]: text }, { flush: true });
+  } catch (error) {
+    const remedy = `To restore it again onto new disks, add --epoch ${epoch + 2 * EPOCH_LEAP}`;
+    say(`Cannot note this restore beside the backup: ${(error as Error).message}. ${remedy}`);
+  }
+  return epoch;
+}
+
+/** The backups of `zabra k8s backup` share the directory above them. */
+function homeOf(backup: string): string {
+  const isOwn =
+    fs.statSync(backup).isDirectory() && !/^zookeeper-\d{8}T/.test(path.basename(backup));
+  return isOwn ? backup : path.dirname(backup);
+}
+
+function readRecord(file: string): RestoreRecord | null {
+  const found = orElse(null, () => JSON.parse(fs.readFileSync(file, 'utf8')) as RestoreRecord);
+  return Number.isInteger(found?.epoch) && Array.isArray(found?.members) ? found : null;
+}
+
+/** Of a `version-2` that was renamed within the data directory. */
+function epochMovedAside(dataDir: string): number {
+  const epochs = fs.readdirSync(dataDir).map((name) => {
+    const file = path.join(dataDir, name, ACCEPTED_EPOCH_FILE);
+    return Number(orElse('', () => fs.readFileSync(file, 'latin1')));
+  });
+  return Math.max(0, ...epochs.filter((epoch) => Number.isInteger(epoch) && epoch < EPOCH_MAX / 2));
+}

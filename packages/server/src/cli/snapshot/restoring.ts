@@ -1,0 +1,95 @@
+/** `zabra snapshot restore`: into the empty directories of a server, or over a running tree. */
+
+import fs from 'node:fs';
+import { timeText } from '../../host/time-text.ts';
+import { hex } from '../../offline/archive/manifest.ts';
+import { loadBackup } from '../../offline/backup/backup.ts';
+import type { Wanted } from '../../offline/backup/snapshot-backup.ts';
+import type { StoredState } from '../../offline/stored-history.ts';
+import type { SessionFlags } from '../../remote/session.ts';
+import { Progress } from '../terminal/progress.ts';
+import { MovingError } from '../tree/comparison.ts';
+import { openTarget } from '../tree/open-tree.ts';
+import { insideFile, isExistingFile, refuseArchived } from '../tree/place.ts';
+import { StoredTree } from '../tree/stored-tree.ts';
+import { type CopyFlags, copy } from '../tree/writing.ts';
+import { type FilesFlags, restoreFiles } from './first-files.ts';
+
+export interface RestoreFlags extends SessionFlags, Wanted, FilesFlags, CopyFlags {
+  readonly yes?: boolean;
+}
+
+/** Without a port. */
+const ADDRESS = /^(?:localhost|\d+(?:\.\d+){3})(?:[,/]|$)/;
+
+type Say = (line: string) => void;
+
+export async function restore(
+  from: string,
+  to: string,
+  flags: RestoreFlags,
+  say: Say,
+): Promise<void> {
+  const whole = { file: from, path: '/' };
+  const { file, path } = fs.existsSync(from) ? whole : (insideFile(from) ?? whole);
+  const root = path.replace(/(?<=.)\/$/, '');
+  const isLive = /^[^/]*:\d+(?:[,/]|$)/.test(to) && !isExistingFile(to);
+  if (!isLive && root !== '/') {
+    throw new Error(`Cannot restore "${root}" alone into files: name servers`);
+  }
+  if (isLive && (flags.epoch !== undefined || flags.keepSessions === true)) {
+    throw new Error('Cannot use --epoch or --keep-sessions over running servers');
+  }
+  if (!isLive && ADDRESS.test(to)) {
+    throw new Error(`Cannot restore: "${to}" has no port. Write HOST:PORT/PATH, or "./${to}"`);
+  }
+  if (!isLive) refuseArchived(to);
+  if (!isLive && flags.yes === true) {
+    const why = `"${to}" has no port, and --yes applies only to running servers`;
+    say(`Warning: ${why}. Restoring into a directory`);
+  }
+  const stored = await loadBackup(file, flags);
+  const { state, timeMs, notes, damage } = stored;
+  const when = timeMs === null ? '' : ` of ${timeText(timeMs)}`;
+  say(`Read "${file}" up to its transaction ${hex(state.lastProcessedZxid)}${when}`);
+  for (const text of damage) say(`Warning: ${text}. This moment does not depend on it`);
+  for (const note of notes) say(note);
+  if (isLive) await restoreOver(stored, root, to, flags, say);
+  else {
+    await restoreFiles(file, stored, to, flags, say).catch((error: Error) => {
+      if (!('syscall' in error)) throw error;
+      throw new Error(`Cannot restore into "${to}": ${error.message}`, { cause: error });
+    });
+  }
+}
+
+/** As `tree cp --mirror`, from the backup. */
+async function restoreOver(
+  { state }: StoredState,
+  root: string,
+  to: string,
+  flags: RestoreFlags,
+  say: Say,
+): Promise<void> {
+  const target = await openTarget(to, flags);
+  try {
+    const dryRun = flags.yes !== true;
+    const from = { tree: new StoredTree(state.database.tree), root };
+    const how = {
+      ...flags,
+      dryRun,
+      mirror: true,
+      brief: true,
+      isHalfMoveAccepted: flags.acceptInexact === true,
+    };
+    await copy(from, target, how, new Progress('Looked at'), (text) => say(text.trimEnd()));
+    if (dryRun) say('Nothing has changed. Add --yes to do it');
+  } catch (error) {
+    if (!(error instanceof MovingError)) throw error;
+    const reason = `a move had deleted a part of "${error.path}" at that moment`;
+    const remedy = 'Choose another, or add --accept-inexact if the target has none of that part';
+    throw new Error(`Cannot restore: ${reason}. ${remedy}`, { cause: error });
+  } finally {
+    await target.tree.close();
+  }
+}

@@ -1,0 +1,81 @@
+/** `zabra snapshot save`: one snapshot of running servers or of another backup, or a schedule. */
+
+import fs from 'node:fs';
+import os from 'node:os';
+import path from 'node:path';
+import { orElse } from '../../config/attempt.ts';
+import { makePrivateDirectory } from '../../host/new-file.ts';
+import { snapshotName } from '../../log/file-names.ts';
+import { archiveAt } from '../../offline/archive/archive-layout.ts';
+import { hex } from '../../offline/archive/manifest.ts';
+import { loadBackup } from '../../offline/backup/backup.ts';
+import type { Wanted } from '../../offline/backup/snapshot-backup.ts';
+import { writeSnapshot } from '../../offline/backup/snapshot-output.ts';
+import { readSnapshotFile } from '../../offline/snapshot-file.ts';
+import type { StoredState } from '../../offline/stored-history.ts';
+import { Deadline } from '../../remote/deadline.ts';
+import { takeCopy } from '../../remote/recorder/following.ts';
+import { checkOutputName, isExistingFile } from '../tree/place.ts';
+import { record, type ScheduleFlags } from './schedule.ts';
+
+export interface SaveFlags extends Omit<ScheduleFlags, 'schedule'>, Wanted {
+  readonly schedule?: number;
+}
+
+type Say = (line: string) => void;
+
+export async function save(from: string, to: string, flags: SaveFlags, say: Say): Promise<void> {
+  const { schedule } = flags;
+  const isStored = isExistingFile(from);
+  checkOutputName(to, true);
+  const refuse = (reason: string): never => {
+    throw new Error(`Cannot save "${from}": ${reason}`);
+  };
+  if (!isStored && /^[./]/.test(from)) refuse('there is no such file');
+  if (!isStored && (flags.moment !== null || flags.timeline !== undefined)) {
+    refuse('--at and --timeline need a backup; running servers have only the present');
+  }
+  if (!isStored && from.includes('/')) say('Ignoring the chroot: a backup holds the whole tree');
+  if (schedule !== undefined) {
+    if (isStored || to === '-') refuse('--schedule needs running servers and a directory');
+    await record(from, to, { ...flags, schedule }, say);
+    return;
+  }
+  const { state, notes, damage } = isStored
+    ? await loadBackup(from, flags)
+    : await copyOfServers(from, flags, say);
+  for (const line of [...damage.map((text) => `Warning: ${text}`), ...notes]) say(line);
+  const zxid = state.lastProcessedZxid;
+  const file = fileFor(to, zxid);
+  if (file !== to && hasOtherState(file, state)) {
+    refuse(`"${file}" has the same zxid and other data. Name another directory`);
+  }
+  await writeSnapshot(file, state);
+  say(`Saved ${hex(zxid)}, ${state.database.tree.nodes.count} znodes, to "${file}"`);
+}
+
+function fileFor(to: string, zxid: number): string {
+  const isDirectory = to.endsWith('/') || fs.statSync(to, { throwIfNoEntry: false })?.isDirectory();
+  if (/\.snappy$/i.test(to)) throw new Error(`Cannot write "${to}": only .gz is compressed`);
+  if (isDirectory !== true) return to;
+  if (archiveAt(to) !== null) {
+    throw new Error(`Cannot save into "${to}": a schedule records there. Name another directory`);
+  }
+  makePrivateDirectory(to);
+  return path.join(to, snapshotName(zxid));
+}
+
+/** A rebuilt ensemble uses its zxids again. A damaged file may be replaced. */
+function hasOtherState(file: string, state: StoredState['state']): boolean {
+  const [ours, theirs] = [
+    state.digest(),
+    orElse(null, () => readSnapshotFile(file).state.digest()),
+  ];
+  return theirs !== null && (theirs.hi !== ours.hi || theirs.lo !== ours.lo);
+}
+
+async function copyOfServers(servers: string, flags: SaveFlags, say: Say): Promise<StoredState> {
+  const deadline = new Deadline(flags.timeout * 1000, say);
+  deadline.giveUpOnSignals();
+  return await takeCopy(servers, os.tmpdir(), flags, deadline).finally(() => deadline.end());
+}

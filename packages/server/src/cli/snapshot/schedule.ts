@@ -1,0 +1,174 @@
+/**
+ * `zabra snapshot save --schedule`: runs a recorder and archives what it receives, until a signal
+ * comes or nothing could be recorded for `--timeout`.
+ */
+
+import fs from 'node:fs';
+import process from 'node:process';
+import { setTimeout as pause } from 'node:timers/promises';
+import type { HostPort } from '@zabra/protocol';
+import { lockData } from '../../host/data-lock.ts';
+import { makePrivateDirectory } from '../../host/new-file.ts';
+import { readWatermark } from '../../log/watermark.ts';
+import { markArchived, prepareDirectory, workOf } from '../../offline/archive/archive-layout.ts';
+import { ArchiveWriter } from '../../offline/archive/archive-writer.ts';
+import { Archiver } from '../../offline/archive/archiver.ts';
+import { Deadline } from '../../remote/deadline.ts';
+import type { FollowFlags } from '../../remote/recorder/following.ts';
+import { LiveRecording } from '../../remote/recorder/live-recording.ts';
+import { serveMetrics } from './archive-metrics.ts';
+
+export interface ScheduleFlags extends FollowFlags {
+  /** Seconds between two snapshots. */
+  readonly schedule: number;
+  readonly keep: number;
+  readonly metrics?: HostPort;
+}
+
+type Say = (line: string) => void;
+
+const STEP_MS = 1000;
+const FIRST_STEP_MS = 100;
+
+export async function record(
+  servers: string,
+  directory: string,
+  flags: ScheduleFlags,
+  say: Say,
+): Promise<void> {
+  const archive = await prepareDirectory(directory, say);
+  const over = new AbortController();
+  let failure: string | null = null;
+  const onLost = (reason: string): void => {
+    failure = reason;
+    over.abort();
+  };
+  const lock = await lockData({ log: archive, snap: archive }, { log: say, onLost });
+  for (const name of ['SIGINT', 'SIGTERM'] as const) process.on(name, () => over.abort());
+  // Nobody asked it to stop: a terminal was closed, or a reload was meant.
+  process.on('SIGHUP', () => onLost('The schedule has stopped recording: it received SIGHUP'));
+  const undo: (() => unknown)[] = [() => lock.release()];
+  try {
+    const writer = new ArchiveWriter(archive);
+    undo.push(() => writer.close());
+    if (writer.tailFile !== null) {
+      say(`Moved the end of the log that the manifest does not list to "${writer.tailFile}"`);
+    }
+    markArchived(directory);
+    if (flags.metrics !== undefined) {
+      const server = await serveMetrics(flags.metrics, () => writer.ranges, say);
+      undo.push(() => server.close().closeAllConnections());
+    }
+    await new Schedule({ servers, directory, archive, flags, writer, say }, over.signal).run();
+    if (failure !== null) throw new Error(failure);
+  } catch (error) {
+    throw new Error(`Cannot record into "${directory}": ${(error as Error).message}`, {
+      cause: error,
+    });
+  } finally {
+    for (const step of undo.toReversed()) await step();
+  }
+}
+
+interface Parts {
+  readonly servers: string;
+  readonly directory: string;
+  readonly archive: string;
+  readonly flags: ScheduleFlags;
+  readonly writer: ArchiveWriter;
+  readonly say: Say;
+}
+
+class Schedule {
+  readonly #parts: Parts;
+  readonly #over: AbortSignal;
+  #recordedMs = performance.now();
+  /** Since the working directory was last emptied. */
+  #hasRecorded = true;
+  #isAnnounced = false;
+
+  constructor(parts: Parts, over: AbortSignal) {
+    this.#parts = parts;
+    this.#over = over;
+  }
+
+  /** The working directory is only a cache, so the first remedy for a failure is to empty it. */
+  async run(): Promise<void> {
+    const { directory, say } = this.#parts;
+    for (;;) {
+      makePrivateDirectory(workOf(directory));
+      const failure = await this.#runRecorder();
+      if (failure === null) return;
+      if (!this.#hasRecorded) throw new Error(failure);
+      say(`Starting again with an empty working directory: ${failure}`);
+      fs.rmSync(workOf(directory), { recursive: true, force: true });
+      this.#hasRecorded = false;
+    }
+  }
+
+  /** Returns why the recorder is of no more use; null after a signal. */
+  async #runRecorder(): Promise<string | null> {
+    const { servers, directory, flags, writer, say } = this.#parts;
+    const recording = new LiveRecording(servers, directory, flags);
+    const deadline = new Deadline(flags.timeout * 1000, say);
+    const giveUp = (): void => deadline.giveUp('Ended by a signal');
+    this.#over.addEventListener('abort', giveUp);
+    try {
+      // The leader may replace the files as soon as the recorder connects.
+      this.#archiveCommitted(recording);
+      await recording.start(deadline).finally(() => deadline.end());
+      const policy = { scheduleMs: flags.schedule * 1000, keep: flags.keep };
+      const failure = await this.#loop(recording, new Archiver(writer, recording, policy, say));
+      await recording.stop();
+      if (failure === null) this.#archiveCommitted(recording);
+      return failure;
+    } finally {
+      this.#over.removeEventListener('abort', giveUp);
+      deadline.end();
+      await recording.stop();
+    }
+  }
+
+  async #loop(recording: LiveRecording, archiver: Archiver): Promise<string | null> {
+    const { directory, archive, flags } = this.#parts;
+    const isLost = (): boolean => !fs.existsSync(workOf(directory));
+    for (;;) {
+      const isLast = this.#over.aborted;
+      const outcome = await archiver.step().catch((error: unknown) => {
+        if (!isLost()) throw error;
+      });
+      if (isLost()) {
+        if (fs.existsSync(archive)) return 'the working directory was deleted';
+        throw new Error('the archive was moved or deleted');
+      }
+      if (isLast) return null;
+      if (outcome === 'astray') return 'the recorder has another history than the ensemble';
+      if (outcome === 'recorded') this.#onRecorded(recording);
+      else if (performance.now() - this.#recordedMs > flags.timeout * 1000) {
+        throw new Error(`nothing was recorded for ${flags.timeout} s: ${recording.trouble}`);
+      }
+      const stepMs = this.#isAnnounced ? STEP_MS : FIRST_STEP_MS;
+      await pause(stepMs, undefined, { signal: this.#over }).catch(() => {});
+      if (recording.hasExited && !this.#over.aborted) return recording.trouble;
+    }
+  }
+
+  #onRecorded(recording: LiveRecording): void {
+    const { directory, flags, writer, say } = this.#parts;
+    this.#recordedMs = performance.now();
+    this.#hasRecorded = true;
+    recording.purge(writer.range?.lastZxid ?? 0);
+    if (this.#isAnnounced) return;
+    this.#isAnnounced = true;
+    const kept = flags.keep === 0 ? 'all' : flags.keep;
+    say(
+      `Follows into "${directory}": a snapshot each ${flags.schedule} s, ${kept} of them are kept`,
+    );
+  }
+
+  #archiveCommitted({ work }: LiveRecording): void {
+    const { writer } = this.#parts;
+    writer.append(work, readWatermark(work)?.committedZxid ?? 0);
+    writer.save();
+  }
+}

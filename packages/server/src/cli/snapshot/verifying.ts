@@ -1,0 +1,46 @@
+/** `zabra snapshot verify`: reads every byte of a backup, or what one moment needs. */
+
+import { counted, sizeText } from '../../host/amount-text.ts';
+import { archiveAt, earlierBackupOf } from '../../offline/archive/archive-layout.ts';
+import { verifyRange } from '../../offline/archive/archive-reader.ts';
+import { breakText } from '../../offline/archive/archiver.ts';
+import { hex, readManifest } from '../../offline/archive/manifest.ts';
+import { checkExists, loadBackup } from '../../offline/backup/backup.ts';
+import { directoriesOf } from '../../offline/backup/directory-backup.ts';
+import { surveyBackup } from '../../offline/backup/directory-survey.ts';
+import type { Wanted } from '../../offline/backup/snapshot-backup.ts';
+import { isHistory } from '../../offline/stored-history.ts';
+
+type Say = (line: string) => void;
+
+export async function verify(backup: string, wanted: Wanted, say: Say): Promise<void> {
+  checkExists(backup);
+  if (wanted.moment === null) refuseDamage(backup, damageIn(backup, say));
+  const { state, notes, damage } = await loadBackup(backup, wanted);
+  refuseDamage(backup, damage);
+  const { nodes } = state.database.tree;
+  const size = `${nodes.count} znodes, ${sizeText(nodes.contentBytes)}`;
+  say(`"${backup}" is whole up to ${hex(state.lastProcessedZxid)}: ${size}`);
+  for (const note of notes) say(note);
+}
+
+function damageIn(backup: string, say: Say): readonly string[] {
+  const archive = archiveAt(backup);
+  if (archive === null) return isHistory(backup) ? surveyBackup(directoriesOf(backup)).damage : [];
+  const ranges = readManifest(archive);
+  for (const [index, range] of ranges.entries()) {
+    const before = ranges[index - 1];
+    if (before !== undefined) say(breakText(before, range));
+  }
+  const earlier = earlierBackupOf(archive);
+  const ofEarlier = earlier === null ? [] : damageIn(earlier, say);
+  return [
+    ...ofEarlier.map((damage) => `in "${earlier}", ${damage}`),
+    ...ranges.flatMap((range) => verifyRange(archive, range)),
+  ];
+}
+
+function refuseDamage(backup: string, damage: readonly string[]): void {
+  if (damage.length === 0) return;
+  throw new Error([`"${backup}" has ${counted(damage.length, 'fault')}:`, ...damage].join('\n  '));
+}

@@ -1,0 +1,102 @@
+/**
+ * `zabra status`: whether the server of a zoo.cfg serves, and as what, in the words and with the
+ * exit codes of `zkServer.sh status` of Apache ZooKeeper. It finds the client port as the server
+ * does.
+ */
+
+import process from 'node:process';
+import { isEveryHost, unbracketed } from '@zabra/protocol';
+import { tried } from '../../config/attempt.ts';
+import { ConfigError } from '../../config/config-error.ts';
+import type { ConfigValues } from '../../config/config-values.ts';
+import { readConfiguration } from '../../config/configuration.ts';
+import { clientAddress, portAddress, readEnsembleSection } from '../../config/ensemble-section.ts';
+import { readMyid } from '../../config/myid-file.ts';
+import { askWord } from '../../remote/four-letter-word.ts';
+import { wordTls } from '../../remote/session.ts';
+import type { ClientAddress, Member } from '../../zab/ensemble-config.ts';
+
+const ASK_MS_MAX = 5000;
+const EXIT_FAILED = 1;
+
+type Say = (line: string) => void;
+
+export async function runStatus(file: string): Promise<void> {
+  const say: Say = (line) => void process.stdout.write(`${line}\n`);
+  const found = findClients(file, say);
+  if (found === null) {
+    say('Unable to find either secure or unsecure client port in any configs. Terminating.');
+    process.exitCode = EXIT_FAILED;
+    return;
+  }
+  const { isSecure, host, port } = found;
+  say(`Client port found: ${port}. Client address: ${host}. Client SSL: ${isSecure}.`);
+  const mode = await modeOf(host, port, isSecure);
+  if (mode !== '') {
+    say(mode);
+    return;
+  }
+  say('Error contacting service. It is probably not running.');
+  process.exitCode = EXIT_FAILED;
+}
+
+async function modeOf(host: string, port: number, isSecure: boolean): Promise<string> {
+  try {
+    const answer = await askWord(host, port, 'srvr', ASK_MS_MAX, wordTls(isSecure));
+    return /^Mode: .*$/m.exec(answer)?.[0] ?? '';
+  } catch (error) {
+    // That nobody listens is said anyway; over TLS there are more reasons.
+    if (isSecure) process.stderr.write(`${(error as Error).message}\n`);
+    return '';
+  }
+}
+
+/** The plain port where there is one, at an address to ask; null when clients have none at all. */
+export function findClients(
+  file: string,
+  say: Say,
+): (ClientAddress & { readonly isSecure: boolean }) | null {
+  return orComplain(() => {
+    const { values } = readConfiguration([file], process.env);
+    const fixed = portAddress(values, 'clientPort');
+    const own = ownLine(values, fixed === null ? say : () => {});
+    const plain = clientAddress(values, 'clientPort', fixed, own);
+    if (plain === null) {
+      say('Client port not found. Looking for secureClientPort in the static config.');
+    }
+    const secure = portAddress(values, 'secureClientPort');
+    const found = plain ?? secure ?? own?.secureClient ?? null;
+    if (found === null) return null;
+    const host = isEveryHost(found.host) ? 'localhost' : unbracketed(found.host);
+    return { host, port: found.port, isSecure: plain === null };
+  });
+}
+
+function ownLine(values: ConfigValues, say: Say): Member | null {
+  return orComplain(() => {
+    const myid = readMyid(values.get('dataDir'));
+    if (myid === null) {
+      say(
+        'myid could not be determined, will not able to locate clientPort in the server configs.',
+      );
+      return null;
+    }
+    if (values.has('dynamicConfigFile')) {
+      say('Client port not found in static config file. Looking in dynamic config file.');
+    }
+    const { members } = readEnsembleSection(values);
+    const own = members?.members.find(({ sid }) => sid === myid) ?? null;
+    if (!own?.client) say('Client port not found in the server configs');
+    return own;
+  });
+}
+
+/**
+ * Null for a configuration that cannot be read: it may have been spoilt since the server started.
+ */
+function orComplain<T>(action: () => T): T | null {
+  const found = tried(action);
+  if (!(found instanceof ConfigError)) return found;
+  process.stderr.write(`${found.message}\n`);
+  return null;
+}

@@ -1,0 +1,70 @@
+/**
+ * `zabra status`: all members of an ensemble, found from one address; for a zoo.cfg, whether its
+ * server serves, as `zkServer.sh status` says it.
+ */
+
+import fs from 'node:fs';
+import process from 'node:process';
+import { setTimeout as pause } from 'node:timers/promises';
+import { isSameHost } from '@zabra/protocol';
+import { Command } from 'commander';
+import { askMember } from '../../remote/member-state.ts';
+import { findMembers } from '../../remote/members.ts';
+import { type SessionFlags, wordTlsOf } from '../../remote/session.ts';
+import { writeUnescaped } from '../terminal/escaping.ts';
+import { endWith } from '../terminal/exit.ts';
+import { withSession } from '../terminal/session-options.ts';
+import { judge, statusJson, statusTable } from './status-table.ts';
+
+interface StatusFlags extends SessionFlags {
+  readonly json?: boolean;
+  readonly watch?: boolean;
+  readonly adminPort: string;
+}
+
+const AGAIN_MS = 2000;
+const EXIT_FAULTS = 1;
+/** Moves to the upper left corner and clears what is below. */
+const CLEAR = '\x1b[H\x1b[J';
+
+export async function runStatus(args: readonly string[]): Promise<void> {
+  const program = new Command('zabra status')
+    .description('all members of an ensemble in one table; ends with 1 if anything is wrong')
+    .showHelpAfterError()
+    .argument(
+      '[servers]',
+      'one member or more, host:port; a zoo.cfg shows only the mode of its server',
+      '127.0.0.1:2181',
+    )
+    .option('--json', 'for programs')
+    .option('--watch', 'again and again')
+    .option('--admin-port <port>', 'of AdminServers, for what no four-letter word says', '8080')
+    .action(async (place: string, flags: StatusFlags) => {
+      const isPath = place.includes('/') && !/^[^/]+:\d+\//.test(place);
+      const isFile = isPath || place.endsWith('.cfg') || fs.existsSync(place);
+      if (isFile) await (await import('./server-status.ts')).runStatus(place);
+      else await endWith(EXIT_FAULTS, () => showMembers(place, flags));
+    });
+  await withSession(program).parseAsync([...args], { from: 'user' });
+}
+
+async function showMembers(servers: string, flags: StatusFlags): Promise<void> {
+  const { json = false, watch = false, adminPort } = flags;
+  const tls = wordTlsOf(flags);
+  for (;;) {
+    const members = await findMembers(servers, flags);
+    const states = await Promise.all(
+      members.map((member) => {
+        const isAlone = members.filter(({ host }) => isSameHost(host, member.host)).length === 1;
+        return askMember(member, { tls, adminPort: isAlone ? Number(adminPort) : null });
+      }),
+    );
+    const judgement = judge(states);
+    const text = json ? statusJson(states, judgement) : statusTable(states, judgement);
+    if (watch && process.stdout.isTTY) writeUnescaped(process.stdout, CLEAR);
+    process.stdout.write(text);
+    process.exitCode = judgement.faults.length > 0 ? EXIT_FAULTS : 0;
+    if (!watch) return;
+    await pause(AGAIN_MS);
+  }
+}

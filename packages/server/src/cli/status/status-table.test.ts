@@ -1,0 +1,175 @@
+/** What is said of members, by what each of them has said. */
+
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import type { MemberState } from '../../remote/member-state.ts';
+import { judge, statusJson, statusTable } from './status-table.ts';
+
+const GIB = 2 ** 30;
+
+function member(sid: number, facts: Partial<MemberState> = {}): MemberState {
+  return {
+    place: { sid, host: `zk${sid}`, port: 2181 },
+    version: '3.9.5',
+    role: sid === 2 ? 'leader' : 'follower',
+    zxid: 0x100000100,
+    clientCount: 4,
+    watchCount: 2,
+    dataBytes: 1000,
+    diskFreeBytes: 50 * GIB,
+    digests: new Map([
+      ['100000080', '11'],
+      ['100000100', '12'],
+    ]),
+    integrity: null,
+    limits: null,
+    room: null,
+    reason: '',
+    ...facts,
+  };
+}
+
+const intact = { isDamaged: false, isDiverged: false, scrubState: 1, scrubPassCount: 1 };
+const down: Partial<MemberState> = { role: null, reason: 'refused', digests: new Map() };
+
+describe('judge', () => {
+  const rows: readonly (readonly [name: string, states: MemberState[], faults: RegExp[]])[] = [
+    ['nothing of members in step', [member(1), member(2), member(3)], []],
+    ['nothing of one server alone', [member(1, { role: 'standalone' })], []],
+    [
+      'who does not serve',
+      [member(1, down), member(2), member(3)],
+      [/^zk1:2181 does not serve: refused/],
+    ],
+    [
+      'that servers follow without a vote',
+      [member(1), member(2, { nonVotingCount: 2 }), member(3)],
+      [/^zk2:2181 has 2 followers without a vote/],
+    ],
+    ['that nobody leads', [member(1), member(3)], [/^There are 0 leaders, wanted 1$/]],
+    [
+      'a disk that is soon full',
+      [member(1, { diskFreeBytes: GIB / 2 }), member(2), member(3)],
+      [/^zk1:2181 has 512.0 MiB of disk left, wanted 1.0 GiB$/],
+    ],
+    [
+      'whose data differs, at a zxid that all have',
+      [member(1), member(2), member(3, { digests: new Map([['100000080', '13']]) })],
+      [/^The data of zk3:2181 differs from that of the others$/],
+    ],
+    [
+      'whose data differs, although a third member has no zxid in common',
+      [
+        member(1, { digests: new Map([['1', '13']]) }),
+        member(2),
+        member(3, { digests: new Map([['100000080', '13']]) }),
+      ],
+      [/^The data of zk2:2181, zk3:2181 differs/],
+    ],
+    [
+      'who reports damage or divergence',
+      [
+        member(1, { integrity: { ...intact, isDamaged: true } }),
+        member(2, { integrity: intact }),
+        member(3, { integrity: { ...intact, isDiverged: true } }),
+      ],
+      [/^zk1:2181 has damaged files/, /^zk3:2181 reports that its data may have diverged/],
+    ],
+    [
+      'nothing where no zxid is common',
+      [member(1), member(2), member(3, { digests: new Map([['1', '13']]) })],
+      [],
+    ],
+  ];
+  for (const [name, states, wanted] of rows) {
+    it(`tells ${name}`, () => {
+      const { faults } = judge(states);
+      assert.equal(faults.length, wanted.length, faults.join('\n'));
+      for (const [index, pattern] of wanted.entries()) assert.match(faults[index] ?? '', pattern);
+    });
+  }
+});
+
+it('statusTable has a row for each, and how far behind it is', () => {
+  const states = [member(1, { zxid: 0x1000000f0 }), member(2), member(3, { zxid: 0x99 })];
+  const lines = statusTable(states, judge(states)).split('\n');
+  assert.match(
+    lines[0] ?? '',
+    /^member +version +role +zxid +behind +clients +watches +data +disk left/,
+  );
+  assert.match(
+    lines[1] ?? '',
+    /^zk1:2181 +3\.9\.5 +follower +0x1000000f0 +16 +4 +2 +1000 B +50\.0 GiB/,
+  );
+  assert.match(lines[2] ?? '', /leader +0x100000100 +0 .* same at 0x100000100$/);
+  assert.match(lines[3] ?? '', / an epoch /);
+});
+
+it('says what it could not check', () => {
+  const states = [
+    member(1),
+    member(2, { integrity: intact }),
+    member(3, { integrity: { ...intact, scrubState: -1 }, digests: new Map([['1', '13']]) }),
+    member(4, { version: '3.9.5-zabra.0.3.0', watchCount: null }),
+  ];
+  const judgement = judge(states);
+  assert.deepEqual(JSON.parse(statusJson(states, judgement)).unchecked, [
+    "damage on zk1:2181: Apache's servers do not report it",
+    'the files of zk3:2181: the scrub cannot read all of them',
+    'the data of zk3:2181: no other member has a digest at the same zxid',
+    'damage on zk4:2181: mntr is not allowed, or has failed',
+  ]);
+  assert.match(statusTable(states, judgement), /^Not checked: damage on zk1:2181/m);
+});
+
+it('statusJson says the same to programs', () => {
+  const states = [member(1, down), member(2), member(3)];
+  const said = JSON.parse(statusJson(states, judge(states)));
+  assert.equal(said.ok, false);
+  assert.deepEqual(said.members[1], {
+    sid: 2,
+    address: 'zk2:2181',
+    version: '3.9.5',
+    role: 'leader',
+    clientCount: 4,
+    watchCount: 2,
+    dataBytes: 1000,
+    diskFreeBytes: 50 * GIB,
+    reason: '',
+    zxid: '0x100000100',
+    digest: 'same at 0x100000100',
+  });
+});
+
+describe('limits', () => {
+  const near = (quota: number, sequence: number, childList: number): MemberState[] => [
+    member(1),
+    member(2, { limits: { quota: 0, sequence: 0, childList: 0 } }),
+    member(3, { limits: { quota, sequence, childList } }),
+  ];
+
+  it('that are near are warnings, which leave the status ok', () => {
+    assert.deepEqual(judge(near(0.89, 0.74, 0.74)).warnings, []);
+    const states = near(0.9, 0.75, 1.2);
+    const judgement = judge(states);
+    assert.match(
+      statusTable(states, judgement),
+      /^Warning: A sequence .* 75% .*zk3.*\nWarning: .* 120% of jute.maxbuffer.*\nWarning: .* 90%/m,
+    );
+    const { ok, warnings } = JSON.parse(statusJson(states, judgement));
+    assert.deepEqual([ok, warnings.length], [true, 3]);
+  });
+
+  it('are a fault when a sequence counter is almost at its end', () => {
+    assert.match(judge(near(0, 0.95, 0)).faults.join(), /^A sequence counter is at 95% /);
+  });
+});
+
+it('says when the scrub has not completed a pass, and when memory or disk is scarce', () => {
+  const room = { memory: 1, disk: 2, isRefusing: true, isSnapshotFailing: true };
+  const integrity = { ...intact, scrubPassCount: 0 };
+  const { faults, warnings, unchecked } = judge([member(1, { role: 'leader', room, integrity })]);
+  assert.match(faults.join('\n'), /disk is full.*\n.*cannot write a snapshot.*\nWrites that grow/);
+  assert.match(warnings.join(), /memory is low/);
+  assert.match(unchecked.join(), /the scrub has not completed a pass yet/);
+});

@@ -1,0 +1,14 @@
+/** How a command fails: with one message on standard error, and an exit code. */
+
+import process from 'node:process';
+
+/** Runs a command; what it throws is said, and the process ends with the code. */
+export async function endWith(exitCode: number, run: () => unknown): Promise<void> {
+  try {
+    await run();
+  } catch (error) {
+    process.stderr.write(`${(error as Error).message}\n`);
+    // A signal has a code of its own.
+    process.exitCode ||= exitCode;
+  }
+}

@@ -1,0 +1,64 @@
+/**
+ * Progress: what a command that works through many znodes tells a person: how far it is, now and
+ * then, on standard error, and a word about how to go on when it is interrupted.
+ */
+
+import process from 'node:process';
+import { counted } from '../../host/amount-text.ts';
+
+const SAY_FIRST_MS = 2000;
+const SAY_AGAIN_MS = 5000;
+const MIB = 1 << 20;
+const EXIT_SIGNALS = { SIGINT: 130, SIGTERM: 143 } as const;
+
+export class Progress {
+  readonly #what: string;
+  readonly #startMs = performance.now();
+  readonly #abort = new AbortController();
+  #sayAtMs = this.#startMs + SAY_FIRST_MS;
+  #count = 0;
+  #bytes = 0;
+  readonly #describe = (): string => this.#text();
+
+  /** `what` is done to znodes, in the past tense. */
+  constructor(what: string) {
+    this.#what = what;
+    for (const name of ['SIGINT', 'SIGTERM'] as const) {
+      process.once(name, () => {
+        process.exitCode = EXIT_SIGNALS[name];
+        const done = this.#text().replace(/^./, (letter) => letter.toLowerCase());
+        const reason = `Ended by ${name}, ${done}; run the same command to continue`;
+        this.#abort.abort(new Error(reason));
+      });
+    }
+  }
+
+  /** Aborted when the command is to end; its reason is the error to end with. */
+  get signal(): AbortSignal {
+    return this.#abort.signal;
+  }
+
+  readonly onZnode = (bytes: number): void => {
+    this.#count++;
+    this.#bytes += bytes;
+    this.onWork(this.#describe);
+  };
+
+  /** Prints the text now and then, and throws once the command is interrupted. */
+  onWork(text: () => string): void {
+    this.signal.throwIfAborted();
+    const nowMs = performance.now();
+    if (nowMs < this.#sayAtMs) return;
+    this.#sayAtMs = nowMs + SAY_AGAIN_MS;
+    process.stderr.write(`${text()}\n`);
+  }
+
+  get seconds(): string {
+    return ((performance.now() - this.#startMs) / 1000).toFixed(1);
+  }
+
+  #text(): string {
+    const bytes = (this.#bytes / MIB).toFixed(1);
+    return `${this.#what} ${counted(this.#count, 'znode')}, ${bytes} MiB in ${this.seconds} s`;
+  }
+}

@@ -1,0 +1,228 @@
+/**
+ * `zkSnapshotComparer.sh`: which znodes of two snapshots differ much in size or in number, depth by
+ * depth, in the lines of ZooKeeper's SnapshotComparer (operations.md 5.3).
+ */
+
+import path from 'node:path';
+import process from 'node:process';
+import { createInterface } from 'node:readline/promises';
+import { parseArgs } from 'node:util';
+import { EXIT_INVALID_CONFIG } from '../../config/config-error.ts';
+import { readSnapshotFile } from '../../offline/snapshot-file.ts';
+import type { DataTree } from '../../tree/data-tree.ts';
+import { subtreeTotals } from './subtree-walk.ts';
+
+const OPTIONS = {
+  left: { type: 'string', short: 'l' },
+  right: { type: 'string', short: 'r' },
+  bytes: { type: 'string', short: 'b' },
+  nodes: { type: 'string', short: 'n' },
+  debug: { type: 'boolean', short: 'd' },
+  interactive: { type: 'boolean', short: 'i' },
+} as const;
+
+const USAGE = `usage: zkSnapshotComparer.sh
+ -b,--bytes <BYTETHRESHOLD>   (Required) Least difference in bytes of a znode that is printed
+ -d,--debug                   Say what is compared
+ -i,--interactive             Ask what to print
+ -l,--left <LEFT>             (Required) One snapshot
+ -n,--nodes <NODETHRESHOLD>   (Required) Least difference in descendants of a znode that is printed
+ -r,--right <RIGHT>           (Required) The other snapshot
+`;
+
+const MENU = `- Press enter to move to print current depth layer;
+- Type a number to jump to and print all nodes at a given depth;
+- Enter an ABSOLUTE path to print the immediate subtree of a node. Path must start with '/'.
+`;
+
+interface Node {
+  readonly path: string;
+  /** Its data and all below. */
+  readonly bytes: number;
+  readonly descendants: number;
+}
+
+interface Limits {
+  readonly bytes: number;
+  readonly nodes: number;
+  readonly isDebug: boolean;
+  /** What is below the limits is printed as well. */
+  readonly showsFiltered: boolean;
+}
+
+export async function runSnapshotComparer(args: readonly string[]): Promise<void> {
+  const wanted = parse(args);
+  if (wanted === null) return;
+  say('Successfully parsed options!');
+  const [left, right] = [load(wanted.left), load(wanted.right)];
+  for (const layers of [left, right]) describe(layers);
+  const limits = {
+    bytes: Number(wanted.bytes),
+    nodes: Number(wanted.nodes),
+    isDebug: wanted.debug === true,
+    showsFiltered: wanted.debug === true || wanted.interactive === true,
+  };
+  const depthMax = Math.max(left.length, right.length) - 1;
+  const layer = (depth: number): void => {
+    say(`Analysis for depth ${depth}`);
+    compare(left[depth] ?? [], right[depth] ?? [], limits);
+  };
+  const head =
+    `Printing analysis for nodes difference larger than ${limits.bytes} bytes or node count ` +
+    `difference larger than ${limits.nodes}.`;
+  if (wanted.interactive !== true) {
+    say(head);
+    for (let depth = 0; depth <= depthMax; depth++) layer(depth);
+  } else {
+    let depth = 0;
+    process.stdout.write(prompt(depth));
+    for await (const line of createInterface({ input: process.stdin })) {
+      say(head);
+      depth = choose(line.trim(), depth);
+      if (depth > depthMax) break;
+      process.stdout.write(prompt(depth));
+    }
+  }
+  say('All layers compared.');
+
+  function choose(word: string, depth: number): number {
+    if (word === '') {
+      layer(depth);
+      say('');
+      return depth + 1;
+    }
+    if (word.startsWith('/')) {
+      compareSubtree(word, [left, right], limits);
+      say('');
+      return depth;
+    }
+    const asked = /^\d{1,9}$/.test(word) ? Number(word) : -1;
+    if (asked < 0 || asked > depthMax) {
+      say(`Depth must be in range [0, ${depthMax}]`);
+      return depth;
+    }
+    layer(asked);
+    say('');
+    return asked + 1;
+  }
+}
+
+type Layers = readonly (readonly Node[])[];
+
+function compareSubtree(root: string, trees: readonly [Layers, Layers], limits: Limits): void {
+  say(`Analysis for node ${root}`);
+  const name = root === '/' ? '' : root;
+  const [ones = null, others = null] = trees.map((layers) => {
+    const depth = layers.findIndex((nodes) => nodes.some((node) => node.path === name));
+    if (depth < 0) return null;
+    const isChild = (node: Node): boolean => node.path.replace(/\/[^/]*$/, '') === name;
+    return (layers[depth + 1] ?? []).filter(isChild);
+  });
+  if (ones === null && others === null) {
+    say(`Path ${root} is neither found in left tree nor right tree.`);
+  } else compare(ones ?? [], others ?? [], limits);
+}
+
+function prompt(depth: number): string {
+  return `Current depth is ${depth}\n${MENU}`;
+}
+
+function parse(args: readonly string[]) {
+  let reason: string;
+  try {
+    const { values } = parseArgs({ args: [...args], options: OPTIONS });
+    const { left, right, bytes, nodes, ...others } = values;
+    if (left !== undefined && right !== undefined && bytes !== undefined && nodes !== undefined) {
+      return { left, right, bytes, nodes, ...others };
+    }
+    const missing = ['left', 'right', 'bytes', 'nodes'].filter((name) => !(name in values));
+    reason = `Missing required options: ${missing.map((name) => name.charAt(0)).join(', ')}`;
+  } catch (error) {
+    reason = (error as Error).message;
+  }
+  process.stdout.write(USAGE);
+  process.stderr.write(`${reason}\n`);
+  process.exitCode = EXIT_INVALID_CONFIG;
+  return null;
+}
+
+/** Znodes by their depth, each layer by path. */
+function load(file: string): readonly (readonly Node[])[] {
+  const seconds = (sinceMs: number): string => ((performance.now() - sinceMs) / 1000).toFixed(6);
+  const openedMs = performance.now();
+  const { tree } = readSnapshotFile(file);
+  say(`Deserialized snapshot in ${path.basename(file)} in ${seconds(openedMs)} seconds`);
+  const readMs = performance.now();
+  const layers = layersOf(tree);
+  for (const nodes of layers) nodes.sort((a, b) => (a.path < b.path ? -1 : 1));
+  say(`Processed data tree in ${seconds(readMs)} seconds`);
+  return layers;
+}
+
+function layersOf(tree: DataTree): Node[][] {
+  const layers: Node[][] = [];
+  for (const { ref, depth, bytes, descendants } of subtreeTotals(tree, tree.nodes.root)) {
+    // That of the root is empty in Java.
+    const name = depth === 0 ? '' : tree.nodes.path(ref);
+    layers[depth] ??= [];
+    layers[depth]?.push({ path: name, bytes, descendants });
+  }
+  return layers;
+}
+
+function describe(layers: readonly (readonly Node[])[]): void {
+  const [root] = layers[0] ?? [];
+  say(`Node count: ${(root?.descendants ?? 0) + 1}`);
+  say(`Total size: ${root?.bytes ?? 0}`);
+  say(`Max depth: ${layers.length}`);
+  for (const [depth, nodes] of layers.entries()) {
+    say(`Count of nodes at depth ${depth}: ${nodes.length}`);
+  }
+  say('');
+}
+
+/** Both lists go by path. */
+function compare(left: readonly Node[], right: readonly Node[], limits: Limits): void {
+  let [i, j] = [0, 0];
+  while (i < left.length || j < right.length) {
+    const [one, other] = [left[i], right[j]];
+    if (limits.isDebug && one !== undefined && other !== undefined) {
+      say(`Comparing ${one.path} to ${other.path}`);
+      say(
+        one.path === other.path ? 'same' : one.path < other.path ? 'left is less' : 'right is less',
+      );
+    }
+    if (one !== undefined && other !== undefined && one.path === other.path) {
+      both(one, other, limits);
+      i++;
+      j++;
+    } else if (other === undefined || (one !== undefined && one.path < other.path)) {
+      alone('left', one as Node, limits);
+      i++;
+    } else {
+      alone('right', other, limits);
+      j++;
+    }
+  }
+}
+
+function both(left: Node, right: Node, { bytes, nodes, showsFiltered }: Limits): void {
+  const [size, count] = [right.bytes - left.bytes, right.descendants - left.descendants];
+  if (Math.abs(size) > bytes || Math.abs(count) > nodes) {
+    say(`Node ${left.path} found in both trees. Delta: ${size} bytes, ${count} descendants`);
+  } else if (showsFiltered) {
+    say(`Filtered node ${left.path} of left size ${left.bytes}, right size ${right.bytes}`);
+  }
+}
+
+function alone(side: 'left' | 'right', node: Node, limits: Limits): void {
+  const { bytes, descendants } = node;
+  if (bytes > limits.bytes || descendants > limits.nodes) {
+    const counts = `Descendant size: ${bytes}. Descendant count: ${descendants}`;
+    say(`Node ${node.path} found only in ${side} tree. ${counts}`);
+  } else if (limits.showsFiltered) say(`Filtered ${side} node ${node.path} of size ${bytes}`);
+}
+
+function say(text: string): void {
+  process.stdout.write(`${text}\n`);
+}

@@ -1,0 +1,25 @@
+/** `zabra tool NAME`: the tools of ZooKeeper's scripts for log files and snapshots. */
+
+import { EXIT_INVALID_CONFIG, EXIT_UNEXPECTED } from '../../config/config-error.ts';
+import { endWith } from '../terminal/exit.ts';
+import { runSnapshotComparer } from './snapshot-comparer.ts';
+import { runSnapshotSummary, runSnapshotToolkit } from './snapshot-toolkit.ts';
+import { runTxnLogToolkit } from './txn-log-toolkit.ts';
+
+const TOOLS: Readonly<Record<string, (args: readonly string[]) => unknown>> = {
+  'txn-log': runTxnLogToolkit,
+  snapshot: runSnapshotToolkit,
+  'snapshot-summary': runSnapshotSummary,
+  'snapshot-comparer': runSnapshotComparer,
+};
+
+export async function runTool([name = '', ...args]: readonly string[]): Promise<void> {
+  const run = Object.hasOwn(TOOLS, name) ? TOOLS[name] : undefined;
+  if (run !== undefined) {
+    await endWith(EXIT_UNEXPECTED, () => run(args));
+    return;
+  }
+  const known = Object.keys(TOOLS).join(', ');
+  process.stderr.write(`There is no tool "${name}"; there are ${known}\n`);
+  process.exitCode = EXIT_INVALID_CONFIG;
+}

@@ -1,0 +1,202 @@
+/**
+ * `zkTxnLogToolkit.sh`: shows a log file, mends its checksums, or cuts it at a transaction, with
+ * the options and lines of ZooKeeper's TxnLogToolkit (operations.md 5.3). It writes beside the
+ * file, never into it.
+ */
+
+import fs from 'node:fs';
+import process from 'node:process';
+import { createInterface } from 'node:readline/promises';
+import { parseArgs } from 'node:util';
+import { ZXID_NONE } from '@zabra/protocol';
+import { EXIT_INVALID_CONFIG, EXIT_UNEXPECTED } from '../../config/config-error.ts';
+import { whyDiscontinuous } from '../../log/continuity.ts';
+import { zxidOfPayload } from '../../log/log-entry.ts';
+import { entryBytes, type TxnEntry, TxnFile } from '../../offline/txn-file.ts';
+import { txnText } from './txn-text.ts';
+
+const OPTIONS = {
+  chop: { type: 'boolean', short: 'c' },
+  dump: { type: 'boolean', short: 'd' },
+  help: { type: 'boolean', short: 'h' },
+  recover: { type: 'boolean', short: 'r' },
+  verbose: { type: 'boolean', short: 'v' },
+  yes: { type: 'boolean', short: 'y' },
+  zxid: { type: 'string', short: 'z' },
+} as const;
+
+const HELP = `usage: TxnLogToolkit [-dhrvc] <txn_log_file_name> (-z <zxid>)
+ -c,--chop         Writes a copy that ends at the zxid of -z
+ -d,--dump         Prints all transactions (default)
+ -h,--help         Prints this
+ -r,--recover      Writes a copy with right checksums
+ -v,--verbose      With -r: prints all transactions, not only those that were mended
+ -y,--yes          With -r: mends without asking
+ -z,--zxid <arg>   Where -c ends the copy
+`;
+
+export async function runTxnLogToolkit(args: readonly string[]): Promise<void> {
+  const parsed = parse(args);
+  if (parsed === null) return;
+  const { values, positionals } = parsed;
+  const [name] = positionals;
+  if (values.help === true || name === undefined) {
+    process.stdout.write(HELP);
+    process.exitCode = values.help === true ? 0 : EXIT_UNEXPECTED;
+    return;
+  }
+  let file: TxnFile;
+  try {
+    file = new TxnFile(name);
+  } catch {
+    fail(`File doesn't exist or not readable: ${name}`);
+    return;
+  }
+  if (!file.isLog) {
+    fail(`Invalid magic number for ${name}`, EXIT_INVALID_CONFIG);
+    return;
+  }
+  if (values.recover === true) {
+    await recover(file, name, values.verbose === true, values.yes === true);
+    return;
+  }
+  say(title(file));
+  if (values.chop === true && values.zxid !== undefined) chop(file, name, BigInt(values.zxid));
+  else dump(file);
+}
+
+function parse(args: readonly string[]) {
+  try {
+    return parseArgs({ args: [...args], options: OPTIONS, allowPositionals: true });
+  } catch (error) {
+    process.stdout.write(HELP);
+    fail((error as Error).message);
+    return null;
+  }
+}
+
+function title({ header }: TxnFile): string {
+  const [dbid, version] = [header.readBigInt64BE(8), header.readInt32BE(4)];
+  return `ZooKeeper Transactional Log File with dbid ${dbid} txnlog format version ${version}`;
+}
+
+function dump(file: TxnFile): void {
+  let count = 0;
+  for (const entry of entriesOf(file)) {
+    const text = txnText(entry.payload);
+    if (entry.found !== entry.wanted) say(`CRC ERROR - ${text}`);
+    say(text);
+    count++;
+  }
+  sayEnd(count);
+}
+
+async function recover(
+  file: TxnFile,
+  name: string,
+  isVerbose: boolean,
+  isYes: boolean,
+): Promise<void> {
+  const target = `${name}.fixed`;
+  let fd: number;
+  try {
+    fd = fs.openSync(target, 'wx');
+  } catch {
+    fail(`Recovery file ${target} already exists or not writable`);
+    return;
+  }
+  say(title(file));
+  const console = createInterface({ input: process.stdin });
+  const answers = console[Symbol.asyncIterator]();
+  let [count, fixedCount] = [0, 0];
+  fs.writeSync(fd, file.header);
+  for (const entry of entriesOf(file)) {
+    count++;
+    const text = txnText(entry.payload);
+    let isFixed = false;
+    if (entry.found !== entry.wanted) {
+      const answer = isYes ? 'y' : await ask(text, answers);
+      if (answer === 'a') {
+        fail('Recovery aborted.', 0);
+        break;
+      }
+      isFixed = answer === 'y';
+      if (isFixed) fixedCount++;
+      if (isYes) say(`CRC FIXED - ${text}`);
+    }
+    if (isVerbose && !isYes) say(text);
+    fs.writeSync(fd, entryBytes(isFixed ? entry : { ...entry, wanted: entry.found }));
+  }
+  console.close();
+  fs.closeSync(fd);
+  if (process.exitCode === 0) return;
+  sayEnd(count);
+  say(`Recovery file ${target} has been written with ${fixedCount} fixed CRC error(s)`);
+}
+
+/** `y`, `n` or `a`; the end of the input is a yes, as with Java's toolkit. */
+async function ask(text: string, answers: AsyncIterator<string>): Promise<string> {
+  say(`CRC ERROR - ${text}`);
+  for (;;) {
+    process.stdout.write('Would you like to fix it (Yes/No/Abort) ? ');
+    const { done, value } = await answers.next();
+    const letter = done === true ? 'y' : String(value).trim().charAt(0).toLowerCase() || 'y';
+    if ('yna'.includes(letter)) return letter;
+  }
+}
+
+function chop(file: TxnFile, name: string, zxid: bigint): void {
+  const target = `${name}.chopped${zxid}`;
+  const fd = fs.openSync(target, 'w');
+  fs.writeSync(fd, file.header);
+  const wanted = Number(zxid);
+  let [count, last] = [0, -1];
+  const hex = (value: number | bigint): string => value.toString(16);
+  for (const entry of entriesOf(file)) {
+    if (entry.found !== entry.wanted) {
+      say(`Got exception: CRC doesn't match ${entry.found} vs ${entry.wanted}`);
+      break;
+    }
+    const at = zxidOf(entry);
+    if (last >= 0 && whyDiscontinuous(last, at, ZXID_NONE) !== null) {
+      say(`There is intra-epoch gap between ${hex(last)} and ${hex(at)}`);
+    }
+    last = at;
+    fs.writeSync(fd, entryBytes(entry));
+    count++;
+    if (at !== wanted) continue;
+    say(`Chopping at ${hex(zxid)} new log has ${count} records`);
+    fs.closeSync(fd);
+    return;
+  }
+  fs.closeSync(fd);
+  fs.rmSync(target);
+  say(`This log does not contain zxid ${hex(zxid)}`);
+}
+
+function zxidOf({ payload }: TxnEntry): number {
+  return zxidOfPayload(new DataView(payload.buffer, payload.byteOffset, payload.length), 0);
+}
+
+/** Ends the process with a word when the last one is not all there. */
+function* entriesOf(file: TxnFile): Generator<TxnEntry> {
+  for (let entry = file.next(); entry !== null; entry = file.next()) {
+    yield entry;
+    if (entry.isEnded) continue;
+    fail('Last transaction was partial.');
+    return;
+  }
+}
+
+function sayEnd(count: number): void {
+  if (process.exitCode !== EXIT_UNEXPECTED) say(`EOF reached after ${count} txns.`);
+}
+
+function say(text: string): void {
+  process.stdout.write(`${text}\n`);
+}
+
+function fail(text: string, exitCode = EXIT_UNEXPECTED): void {
+  process.stderr.write(`${text}\n`);
+  process.exitCode = exitCode;
+}

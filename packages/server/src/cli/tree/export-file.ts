@@ -1,0 +1,175 @@
+/**
+ * An export as a stream: written from a walk, and read in parts into a `WrittenTree`. The whole
+ * file is read before anything is imported. A file that begins as an export must end as one.
+ */
+
+import { counted } from '../../host/amount-text.ts';
+import { writeNewFile } from '../../host/new-file.ts';
+import { Progress } from '../terminal/progress.ts';
+import { lasting, withoutSystemZnode } from './comparison.ts';
+import { counterText, ENTRY_START, readSubset, znodeText } from './entry-text.ts';
+import { checkOutputName } from './place.ts';
+import { Ancestors, everyChild, walk } from './walk.ts';
+import { WrittenTree } from './written-tree.ts';
+import { type Fail, readYaml } from './yaml-entries.ts';
+import type { Subtree } from './znode.ts';
+
+const ORIGIN = 'by zabra tree export';
+const END = '# end';
+/** Parsed at once. YAML aliases work within a part. */
+const PART_LENGTH = 1 << 16;
+/** A znode of 64 MiB in base64, with room to spare. */
+const ENTRY_LENGTH_MAX = 1 << 28;
+
+interface Parent {
+  readonly path: string;
+  readonly counter: number;
+  /** Other children were deleted, or are ephemeral. */
+  writtenCount: number;
+}
+
+export function exportToFile(
+  subtree: Subtree,
+  place: string,
+  file: string,
+  beforeEnd?: () => Promise<void>,
+): Promise<void> {
+  if (/\.snappy$/i.test(file)) throw new Error(`Cannot write "${file}": only .gz is compressed`);
+  checkOutputName(file, false);
+  return writeNewFile(file, exportTree(subtree, place, new Progress('Wrote'), beforeEnd));
+}
+
+/** Ephemerals are left out. If `beforeEnd` rejects, the text lacks its last line. */
+export async function* exportTree(
+  subtree: Subtree,
+  place: string,
+  progress: Progress,
+  beforeEnd?: () => Promise<void>,
+): AsyncGenerator<string, void, void> {
+  const above = new Ancestors<Parent>();
+  const origin = place.replaceAll(/[\p{Cc}\u2028\u2029]/gu, ' ');
+  let text = `# ${origin} at ${new Date().toISOString()}, ${ORIGIN}\n`;
+  const leave = (path: string | null): void => {
+    for (const { path: left, counter, writtenCount } of above.left(path)) {
+      if (counter > writtenCount) text += counterText(left || '/', counter);
+    }
+  };
+  const visits = walk([withoutSystemZnode(subtree)], everyChild, progress.signal);
+  for await (const { path, found } of visits) {
+    const znode = lasting(found[0]);
+    if (path === '' && znode === null) {
+      throw new Error(`Cannot export "${subtree.root}": it does not exist, or is ephemeral`);
+    }
+    leave(path);
+    if (znode === null) continue;
+    progress.onZnode(znode.data?.length ?? 0);
+    text += znodeText(path || '/', znode);
+    if (above.parent !== undefined) above.parent.writtenCount++;
+    above.enter({ path, counter: znode.counter, writtenCount: 0 });
+    if (text.length < PART_LENGTH) continue;
+    yield text;
+    text = '';
+  }
+  leave(null);
+  await beforeEnd?.();
+  yield `${text}${END}\n`;
+}
+
+/** `name` is for messages. Rejects with the line that cannot be read. */
+export async function readExport(
+  chunks: Iterable<Uint8Array> | AsyncIterable<Uint8Array>,
+  name: string,
+  onZnode: (bytes: number) => void = () => {},
+): Promise<WrittenTree> {
+  const tree = new WrittenTree();
+  let line = 1;
+  try {
+    for await (const { text, isLast } of partsOf(textsOf(chunks, name), name)) {
+      if (line === 1) tree.isExport = hasExportHeader(text);
+      if (isLast && tree.isExport && !text.trimEnd().endsWith(`\n${END}`)) {
+        throw new Error(`Cannot use "${name}": its end is missing, expected "${END}" last`);
+      }
+      addPart(tree, text, onZnode, (offset, reason) => {
+        const at = line + lineEndsIn(text.slice(0, offset));
+        throw new Error(`Cannot read "${name}", line ${at}: ${reason}`);
+      });
+      line += lineEndsIn(text);
+    }
+    // As a mirror it would delete everything.
+    if (tree.isEmpty) throw new Error(`Cannot use "${name}": there is no znode in it`);
+    return tree;
+  } catch (error) {
+    await tree.close();
+    throw error;
+  }
+}
+
+function addPart(tree: WrittenTree, text: string, onZnode: (bytes: number) => void, fail: Fail) {
+  const entries = readSubset(text) ?? readYaml(text, fail);
+  for (const { path, value, offset } of entries) {
+    const reason = tree.add(path, value);
+    if (reason !== null) fail(offset, reason);
+    onZnode(text.length / entries.length);
+  }
+}
+
+function lineEndsIn(text: string): number {
+  let count = 0;
+  for (let at = text.indexOf('\n'); at >= 0; at = text.indexOf('\n', at + 1)) count++;
+  return count;
+}
+
+/** Cut where an entry begins. */
+async function* partsOf(texts: AsyncIterable<string>, name: string) {
+  let part = '';
+  let lastCharacter = '';
+  for await (const text of texts) {
+    const start = part.length < PART_LENGTH ? -1 : (lastCharacter + text).search(ENTRY_START);
+    lastCharacter = text.at(-1) ?? lastCharacter;
+    // The closing brace of a JSON object and an end marker belong to what precedes them.
+    if (start < 0 || /[}.]/.test(text[start - 1] ?? '')) part += text;
+    else {
+      yield { text: part + text.slice(0, start - 1), isLast: false };
+      part = text.slice(start - 1);
+    }
+    if (part.length > ENTRY_LENGTH_MAX) {
+      const limit = counted(ENTRY_LENGTH_MAX, 'character');
+      throw new Error(`Cannot read "${name}": an entry has more than ${limit}`);
+    }
+  }
+  yield { text: part, isLast: true };
+}
+
+/** UTF-8, or UTF-16 with a byte order mark; all line ends become LF. */
+async function* textsOf(chunks: Iterable<Uint8Array> | AsyncIterable<Uint8Array>, name: string) {
+  let decoder: InstanceType<typeof TextDecoder> | null = null;
+  let endsInReturn = false;
+  const decode = (bytes: Uint8Array, stream: boolean): string => {
+    decoder ??= new TextDecoder(encodingOf(bytes), { fatal: true });
+    let text: string;
+    try {
+      text = decoder.decode(bytes, { stream });
+    } catch {
+      throw new Error(`Cannot read "${name}": it is not ${decoder.encoding.toUpperCase()} text`);
+    }
+    const start = endsInReturn && text.startsWith('\n') ? 1 : 0;
+    if (text !== '') endsInReturn = text.endsWith('\r');
+    return text.slice(start).replaceAll(/\r\n?/g, '\n');
+  };
+  for await (const chunk of chunks) {
+    for (let at = 0; at < chunk.length; at += PART_LENGTH) {
+      yield decode(chunk.subarray(at, at + PART_LENGTH), true);
+    }
+  }
+  yield decode(new Uint8Array(0), false);
+}
+
+/** Neither byte occurs in UTF-8. */
+function encodingOf([first]: Uint8Array): string {
+  if (first === 0xfe) return 'utf-16be';
+  return first === 0xff ? 'utf-16le' : 'utf-8';
+}
+
+export function hasExportHeader(text: string): boolean {
+  return new RegExp(`^#.*${ORIGIN}\\s*$`, 'm').test(text);
+}

@@ -1,0 +1,95 @@
+/** What a move must not overwrite at its target: it deletes the source, so nothing is left. */
+
+import { type Acl, Perms } from '@zabra/client';
+import {
+  aclKey,
+  isOtherAcl,
+  isOtherData,
+  lasting,
+  OPEN_KEY,
+  WRITE_ONLY,
+  withoutSystemZnode,
+} from './comparison.ts';
+import { everyChild, walk } from './walk.ts';
+import { pathAt, type Subtree, type Znode } from './znode.ts';
+
+/**
+ * A znode that was created after deleting began may stand in the place of one that has moved. If it
+ * is empty and open, like the parents that clients create, the copy keeps its data and ACL. An ACL
+ * that protects it is never dropped.
+ */
+export function sparingCopies(
+  { tree, root }: Subtree,
+  to: Subtree,
+  sinceZxid: () => bigint | null,
+): Subtree {
+  const spare = async (znode: Znode | null, path: string): Promise<Znode | null> => {
+    const since = sinceZxid();
+    if (znode === null || since === null || (znode.czxid ?? 0n) <= since) return znode;
+    const at = pathAt(to.root, root === '/' ? path : path.slice(root.length));
+    const [copied = null] = await to.tree.read([at]);
+    if (copied === null) return znode;
+    const hasOtherAcl = aclKey(znode.acl) !== OPEN_KEY && isOtherAcl(znode.acl, copied.acl);
+    const isSameData = !isOtherData(znode, copied);
+    if (!hasOtherAcl && (isEmpty(znode) || isSameData)) {
+      return { ...znode, isDataOmitted: true, acl: [] };
+    }
+    // An interrupted copy leaves a protected znode empty until its children are there.
+    if (aclKey(znode.acl) !== OPEN_KEY && (isEmpty(copied) || isSameData)) return znode;
+    const remedy = 'Both are kept. Delete one of them, and run the command again';
+    const reason = `it was created during the move, and "${at}" has other data`;
+    throw new Error(`Cannot move "${path}": ${reason}. ${remedy}`);
+  };
+  const read: typeof tree.read = async (paths) =>
+    await Promise.all(
+      (await tree.read(paths)).map((znode, index) => spare(znode, paths[index] ?? '')),
+    );
+  return { tree: { hasSystemZnode: false, read, close: () => tree.close() }, root };
+}
+
+function isEmpty({ data, version }: Znode): boolean {
+  return (data?.length ?? 0) === 0 && version === 0;
+}
+
+/** A source without data below it may be only the parents that clients recreate after a move. */
+export async function refuseEmptying(from: Subtree, to: Subtree): Promise<void> {
+  for await (const { found } of walk([from], everyChild)) {
+    const znode = lasting(found[0]);
+    if (znode !== null && !isEmpty(znode)) return;
+  }
+  for await (const { path, found } of walk([from, withoutSystemZnode(to)], everyChild)) {
+    if (lasting(found[0]) !== null || lasting(found[1]) === null || path === '') continue;
+    const reason = `it has no data, and "${pathAt(to.root, path)}" would be deleted`;
+    const remedy =
+      'It may have moved already. Omit --mirror, or run "zabra tree cp --mirror" first';
+    throw new Error(`Cannot mirror "${from.root}": ${reason}. ${remedy}`);
+  }
+}
+
+/**
+ * An empty source znode may be a parent that a client has recreated, or a part of an unfinished
+ * copy, which has the ACL of those `users` or an open one. The target then has the only original.
+ */
+export function refuseErasing(
+  path: string,
+  from: Znode,
+  to: Znode,
+  users: readonly string[],
+): void {
+  const isOwn = ({ id, perms }: Acl): boolean =>
+    perms === Perms.ALL && users.some((user) => `${id}:`.startsWith(`${user}:`));
+  const isBlank = !from.isDataOmitted && isEmpty(from);
+  const isCreated = aclKey(from.acl) === OPEN_KEY || from.acl.every(isOwn);
+  const added = from.acl.filter(
+    (entry) => !to.acl.some((one) => aclKey([one]) === aclKey([entry])),
+  );
+  const isBeingFilled =
+    from.acl.length === to.acl.length + added.length &&
+    (aclKey(added) === aclKey(WRITE_ONLY) || added.every(isOwn));
+  const isTemporary = (isBlank && from.data === null && isCreated) || isBeingFilled;
+  const losesAcl = isTemporary && isOtherAcl(from.acl, to.acl) && aclKey(to.acl) !== OPEN_KEY;
+  if (!losesAcl && !(isBlank && (to.data?.length ?? 0) > 0)) return;
+  const reason = losesAcl ? 'a temporary ACL would replace its own' : 'its data would be erased';
+  const remedy = 'The source may be an unfinished copy. To overwrite, run "zabra tree cp" first';
+  throw new Error(`Cannot move to "${path}": ${reason}. ${remedy}`);
+}

@@ -1,0 +1,252 @@
+/**
+ * `zabra tree mv`: copies, reads the copy back, and deletes each source znode at the version that
+ * equals its copy. A marker below the source shows that deleting has begun: from then on the source
+ * is incomplete, so a repeated `--mirror` must not delete what it lacks. The last transaction
+ * replaces it by a receipt beside the source, which stays until the command has reported success.
+ */
+
+import { getText, isZooKeeperError } from '@zabra/client';
+import type { Progress } from '../terminal/progress.ts';
+import {
+  differences,
+  lasting,
+  MOVING_NAME,
+  MovingError,
+  SYSTEM_NAME,
+  withoutChild,
+  withoutSystemZnode,
+} from './comparison.ts';
+import { hasCode } from './failure.ts';
+import { refuseEmptying, sparingCopies } from './move-guards.ts';
+import { TreeWriter } from './tree-writer.ts';
+import { Ancestors, everyChild, walk } from './walk.ts';
+import type { CopyFlags, Say, Target } from './writing.ts';
+import {
+  ChangedError,
+  copyOnce,
+  refuseMovingAncestor,
+  refuseNested,
+  withAttempts,
+} from './writing.ts';
+import { pathAt, type Subtree } from './znode.ts';
+
+const MARKER_TEXT = 'zabra tree mv was interrupted here; run it again with the target ';
+
+const RECEIPT_REFUSALS = ['NOAUTH', 'QUOTAEXCEEDED', 'OPERATIONTIMEOUT', 'NODEEXISTS'];
+
+interface Copied {
+  readonly path: string;
+  readonly version: number;
+}
+
+export async function move(
+  from: Target,
+  to: Target,
+  flags: CopyFlags,
+  progress: Progress,
+  say: Say,
+): Promise<void> {
+  const { client } = from.tree;
+  const marker = pathAt(from.root, `/${MOVING_NAME}`);
+  const whole = withoutChild(withoutSystemZnode(from), MOVING_NAME, true);
+  await refuseUnmovable(whole, progress);
+  const own = [from, to].find(({ root }) => `${root}/`.startsWith(`/${SYSTEM_NAME}/`));
+  if (own) throw new Error(`Cannot move from or to "${own.root}": it belongs to the servers`);
+  await refuseNested(from, to, flags);
+  await refuseMovingAncestor(from);
+  await refuseMovingTarget(to);
+  /** Where deleting began. */
+  let sinceZxid: bigint | null = null;
+  let hasMarked = false;
+  const isRepeat = await hasReceipt(from, to);
+  const source = { ...sparingCopies(whole, to, () => sinceZxid), live: from };
+  await withAttempts([from, to], async () => {
+    await client.sync();
+    const isReceived = await hasReceipt(from, to);
+    // The reply to the last delete was lost.
+    if (hasMarked && isReceived && !isRepeat) return;
+    if ((sinceZxid !== null || isReceived) && (await client.exists(from.root)) === null) return;
+    const found = await client.exists(marker);
+    const isResumed = found !== null;
+    if (hasMarked && !isResumed) {
+      throw new Error(`Cannot finish: "${marker}" was deleted, so the move was given up`);
+    }
+    if (isResumed) await refuseOtherTarget(from, marker, to);
+    if ((isResumed || isReceived) && sinceZxid === null) {
+      say('Resuming an interrupted move; nothing is deleted at the target\n');
+    }
+    sinceZxid ??= (isReceived ? await client.exists(receiptOf(from)) : found)?.czxid ?? null;
+    const mirror = sinceZxid === null && flags.mirror === true;
+    if (mirror) await refuseUnmarkable(from, marker);
+    if (mirror) await refuseEmptying(whole, to);
+    await copyOnce(source, to, { ...flags, mirror, isMove: true }, progress, say);
+    if (flags.dryRun === true) return;
+    const isMarked = isResumed || (await mark(from, marker, to, flags));
+    if (!isMarked) say(`Cannot create "${marker}". If this move stops, do not copy its source\n`);
+    sinceZxid ??= client.lastZxid;
+    // Of two opposite moves, the one that marks its source last sees the other's marker.
+    await refuseMovingTarget(to).catch(async (error: unknown) => {
+      if (isMarked && !isResumed && !isZooKeeperError(error)) await client.delete(marker);
+      throw error;
+    });
+    hasMarked = isMarked;
+    const writer = new TreeWriter(client, isMarked ? marker : null);
+    const { version } = await deleteCopied(from, source, to, flags, progress, writer);
+    if (from.root !== '/') await deleteRoot(from, to, version, isMarked ? marker : null, say);
+  });
+  if (flags.dryRun === true) return;
+  say(`Moved "${from.root}" to "${to.root}". Repeating the command would be a new move\n`);
+  await withAttempts([from], () => deleteReceipt(from, to));
+}
+
+/** The root cannot be deleted, so its marker serves as the receipt. */
+async function deleteReceipt(from: Target, to: Target): Promise<void> {
+  const { client } = from.tree;
+  if (from.root === '/' && (await client.exists(`/${MOVING_NAME}`)) !== null) {
+    await client.delete(`/${MOVING_NAME}`);
+  } else if (await hasReceipt(from, to)) await client.delete(receiptOf(from));
+}
+
+function receiptOf({ root }: Target): string {
+  return `${root}.zabra-moved`;
+}
+
+/** Whether a move to that target has deleted the source, and may not have reported it. */
+async function hasReceipt(from: Target, to: Target): Promise<boolean> {
+  const text = await getText(from.tree.client, receiptOf(from));
+  return typeof text === 'string' && text === (await markerText(to));
+}
+
+async function deleteRoot(
+  from: Target,
+  to: Target,
+  version: number,
+  marker: string | null,
+  say: Say,
+): Promise<void> {
+  const { client } = from.tree;
+  const deletes = [
+    ...(marker === null ? [] : [{ op: 'delete', path: marker } as const]),
+    { op: 'delete', path: from.root, version } as const,
+  ];
+  const [path, data] = [receiptOf(from), await markerText(to)];
+  const isThere = (await getText(client, path))?.startsWith(MARKER_TEXT) === true;
+  try {
+    await client.multi([...deletes, { op: isThere ? 'setData' : 'create', path, data }]);
+  } catch (error) {
+    // Servers that are full, a quota or an ACL may allow only the deletes.
+    if (!RECEIPT_REFUSALS.some((code) => hasCode(error, code))) throw error;
+    say(`Cannot create "${path}". If this move stops, check its source before you repeat it\n`);
+    await client.multi(deletes);
+  }
+}
+
+async function refuseUnmovable(source: Subtree, { signal }: Progress): Promise<void> {
+  for await (const { path, found } of walk([source], everyChild, signal)) {
+    const at = pathAt(source.root, path);
+    if (found[0]?.children.includes(MOVING_NAME) === true) throw new MovingError(at);
+    if (found[0]?.kind !== 'ephemeral') continue;
+    throw new Error(`Cannot move "${source.root}": "${at}" is ephemeral, and belongs to a session`);
+  }
+}
+
+/** What is copied there may be deleted again, or may overwrite what has not moved yet. */
+async function refuseMovingTarget({ tree, root }: Target): Promise<void> {
+  await tree.client.sync();
+  await refuseMovingAncestor({ tree, root: pathAt(root, `/${MOVING_NAME}`) }).catch(
+    (error: unknown) => {
+      throw error instanceof MovingError ? movingTarget(error.path) : error;
+    },
+  );
+}
+
+function movingTarget(path: string): Error {
+  const remedy = `Finish that move, or delete "${pathAt(path, `/${MOVING_NAME}`)}" to give it up`;
+  return new Error(`Cannot move to "${path}": it is the source of an unfinished move. ${remedy}`);
+}
+
+/** One ensemble has many addresses, so the target is named by its path and its creation. */
+async function markerText({ tree, root }: Target): Promise<string> {
+  const stat = await tree.client.exists(root);
+  return `${MARKER_TEXT}${root}\n${stat?.czxid} ${stat?.ctimeMs}`;
+}
+
+async function refuseOtherTarget(from: Target, marker: string, to: Target): Promise<void> {
+  const text = (await getText(from.tree.client, marker)) ?? '';
+  const isOurs = text.startsWith(MARKER_TEXT);
+  const isSame = isOurs
+    ? text === (await markerText(to))
+    : (await to.tree.client.exists(to.root)) !== null;
+  if (isSame) return;
+  const [path = to.root] = isOurs ? text.slice(MARKER_TEXT.length).split('\n') : [];
+  const target = path === to.root ? 'other servers, or to a znode that is gone' : `"${path}"`;
+  const reason = `an interrupted move took a part of it to ${target}`;
+  const remedy = `Finish that move first, or delete "${marker}" to move only the rest`;
+  throw new Error(`Cannot move "${from.root}": ${reason}. ${remedy}`);
+}
+
+/** An earlier move may have deleted without a marker. The transaction fails either way. */
+async function refuseUnmarkable({ tree, root }: Target, marker: string): Promise<void> {
+  const create = { op: 'create', path: marker } as const;
+  const error = await tree.client.multi([create, create]).catch((reason: unknown) => reason);
+  if (hasCode(error, 'NODEEXISTS')) return;
+  if (!hasCode(error, 'NOAUTH')) throw error;
+  throw new Error(`Cannot mirror "${root}": its ACL forbids "${marker}". Omit --mirror`);
+}
+
+/** False if the ACL does not allow it and the move is safe without. */
+async function mark(
+  { tree }: Target,
+  marker: string,
+  to: Target,
+  { mirror }: CopyFlags,
+): Promise<boolean> {
+  try {
+    await tree.client.create(marker, await markerText(to));
+    return true;
+  } catch (error) {
+    if (mirror !== true && hasCode(error, 'NOAUTH')) return false;
+    throw error;
+  }
+}
+
+/** Everything below the root, which is returned. */
+async function deleteCopied(
+  from: Target,
+  source: Subtree,
+  to: Target,
+  { counters = true }: CopyFlags,
+  progress: Progress,
+  writer: TreeWriter,
+): Promise<Copied> {
+  const above = new Ancestors<Copied>();
+  const leave = async (path: string | null): Promise<Copied | null> => {
+    for (const { path: left, version } of above.left(path)) {
+      if (left === '') return { path: left, version };
+      await writer.write({ op: 'delete', path: pathAt(from.root, left), version });
+    }
+    return null;
+  };
+  const children: typeof everyChild = ({ found }) => found[0]?.children ?? [];
+  try {
+    for await (const { path, found } of walk([source, to], children, progress.signal)) {
+      await leave(path);
+      const [one = null, other] = [found[0], lasting(found[1])];
+      if (other?.children.includes(MOVING_NAME) === true) throw movingTarget(pathAt(to.root, path));
+      if (one === null && path !== '') continue;
+      const isCopied =
+        one !== null &&
+        one.kind !== 'ephemeral' &&
+        other !== null &&
+        differences(counters ? one : { ...one, counter: 0 }, other).length === 0;
+      if (!isCopied) throw new ChangedError(pathAt(from.root, path));
+      above.enter({ path, version: one.version });
+      progress.onZnode(0);
+    }
+    const root = (await leave(null)) as Copied;
+    await writer.end();
+    return root;
+  } finally {
+    await writer.settle();
+  }
+}

@@ -1,0 +1,95 @@
+/** From a place, as somebody typed it, to the tree that is there. */
+
+import fs from 'node:fs';
+import process from 'node:process';
+import { pipeline } from 'node:stream';
+import v8 from 'node:v8';
+import { createGunzip } from 'node:zlib';
+import { loadBackup } from '../../offline/backup/backup.ts';
+import { isHistory } from '../../offline/stored-history.ts';
+import { openSession, type SessionFlags } from '../../remote/session.ts';
+import { Progress } from '../terminal/progress.ts';
+import { hasExportHeader, readExport } from './export-file.ts';
+import { LiveTree } from './live-tree.ts';
+import { type Place, parsePlace } from './place.ts';
+import { StoredTree } from './stored-tree.ts';
+import type { Subtree, TreeSource } from './znode.ts';
+
+const SNAPSHOT_MAGIC = 'ZKSN';
+
+export interface SourceFlags extends SessionFlags {
+  /** A snapshot that mixes several moments is used with a warning. */
+  readonly acceptInexact?: boolean;
+}
+
+export async function openSubtree(
+  text: string,
+  flags: SourceFlags,
+  readsAcls = true,
+): Promise<Subtree> {
+  const place = parsePlace(text);
+  if (place.file !== '') return { tree: await openFile(place.file, flags), root: place.path };
+  return { tree: await openLive(place, flags, readsAcls), root: place.path };
+}
+
+/** For an argument that names a file, or a path within one. */
+export function placeOfFile(text: string): string {
+  return text.includes(':/') && !fs.existsSync(text) ? text : `${text}:/`;
+}
+
+/** Throws for a place that cannot be written to. */
+export async function openTarget(
+  text: string,
+  flags: SessionFlags,
+): Promise<Subtree & { readonly tree: LiveTree }> {
+  const place = parsePlace(text);
+  if (place.file === '') return { tree: await openLive(place, flags, true), root: place.path };
+  throw new Error(`Cannot write to "${text}": it is a file, wanted servers as zk1:2181/path`);
+}
+
+async function openLive({ servers }: Place, flags: SessionFlags, readsAcls: boolean) {
+  const client = await openSession(servers, flags);
+  try {
+    // What another command has written is there, whichever member this is.
+    await client.sync();
+  } catch (error) {
+    client.abandon();
+    throw error;
+  }
+  return new LiveTree(client, readsAcls);
+}
+
+async function openFile(file: string, { acceptInexact }: SourceFlags): Promise<TreeSource> {
+  const readText = (chunks: AsyncIterable<Uint8Array>): Promise<TreeSource> => {
+    // Otherwise uncollected garbage takes more memory than the index of a million znodes.
+    v8.setFlagsFromString('--optimize-for-size');
+    return readExport(chunks, file, new Progress('Read').onZnode);
+  };
+  if (file === '-') return await readText(process.stdin);
+  if (!fs.existsSync(file)) throw new Error(`Cannot read "${file}": there is no such file`);
+  // A pipe can be read only once.
+  const head = fs.statSync(file).isFile() ? await headOf(file) : '';
+  const isSnapshot = head.startsWith(SNAPSHOT_MAGIC);
+  if (isSnapshot || (isHistory(file) && !hasExportHeader(head))) {
+    const wanted = { moment: null, acceptInexact, isTreeOnly: true };
+    const { state, notes, damage } = await loadBackup(file, wanted);
+    for (const note of [...damage, ...notes]) process.stderr.write(`${note}\n`);
+    return new StoredTree(state.database.tree);
+  }
+  return await readText(chunksOf(file));
+}
+
+async function* chunksOf(file: string): AsyncGenerator<Buffer, void, void> {
+  const stream = fs.createReadStream(file);
+  try {
+    yield* /\.gz$/i.test(file) ? pipeline(stream, createGunzip(), () => {}) : stream;
+  } catch (error) {
+    throw new Error(`Cannot read "${file}": ${(error as Error).message}`, { cause: error });
+  }
+}
+
+async function headOf(file: string): Promise<string> {
+  if (/\.snappy$/i.test(file)) return SNAPSHOT_MAGIC;
+  for await (const chunk of chunksOf(file)) return chunk.toString('latin1');
+  return '';
+}

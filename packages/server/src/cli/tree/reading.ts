@@ -1,0 +1,237 @@
+/** The commands that look at a tree: `ls`, `get`, `find`, `grep`, `top` and `diff`. */
+
+import process from 'node:process';
+import { gunzipSync } from 'node:zlib';
+import { counted, sizeText } from '../../host/amount-text.ts';
+import { type Progress } from '../terminal/progress.ts';
+import { columns } from '../terminal/table.ts';
+import { differences, lasting, withoutSystemZnode } from './comparison.ts';
+import { indentJson } from './json-layout.ts';
+import { Ancestors, everyChild, walk } from './walk.ts';
+import type { Say } from './writing.ts';
+import { withOpenAcls } from './written-tree.ts';
+import { pathAt, type Subtree, type Znode } from './znode.ts';
+
+const UNPACKED_BYTES_MAX = 256 << 20;
+
+export interface ListFlags {
+  readonly long?: boolean;
+  readonly recursive?: boolean;
+  readonly after: string;
+  readonly limit: number;
+}
+
+/** Names, or paths from the place on. Long lists come in pages: `after` is the last name of one. */
+export async function list(subtree: Subtree, flags: ListFlags, say: Say): Promise<void> {
+  const { after, limit, long = false, recursive = false } = flags;
+  let count = 0;
+  const children: typeof everyChild = (visit) => {
+    if (visit.path !== '' && !recursive) return [];
+    return everyChild(visit).filter((name) => visit.path !== '' || name > after);
+  };
+  if (!long && !recursive) {
+    // Nothing has to be known of the children but their names.
+    const [znode] = await subtree.tree.read([subtree.root]);
+    const names = (await there(subtree, znode)).children.filter((name) => name > after).toSorted();
+    for (const name of names.slice(0, limit)) say(`${name}\n`);
+    return;
+  }
+  for await (const { path, found } of walk([subtree], children)) {
+    const [znode = null] = found;
+    if (path === '') await there(subtree, znode);
+    if (path === '' || znode === null) continue;
+    if (count++ >= limit) return;
+    say(long ? `${longLine(znode)}  ${path.slice(1)}\n` : `${path.slice(1)}\n`);
+  }
+}
+
+function there({ root }: Subtree, znode: Znode | null | undefined): Promise<Znode> {
+  if (znode !== null && znode !== undefined) return Promise.resolve(znode);
+  return Promise.reject(new Error(`Cannot read "${root}": it does not exist`));
+}
+
+/** Kind, bytes, children, version and time of the last change. */
+function longLine({ kind, data, children, version, mtimeMs }: Znode): string {
+  const size = data === null ? '-' : String(data.length);
+  const time = mtimeMs === 0 ? '-' : `${new Date(mtimeMs).toISOString().slice(0, 19)}Z`;
+  const numbers = [
+    size.padStart(8),
+    String(children.length).padStart(7),
+    `v${version}`.padStart(6),
+  ];
+  return [kind.padEnd(10), ...numbers, time.padEnd(20)].join(' ');
+}
+
+/** Writes the data to standard output; `isText`: unpacked, and JSON indented. */
+export async function get(subtree: Subtree, isText: boolean): Promise<void> {
+  const [znode] = await subtree.tree.read([subtree.root]);
+  const { data } = await there(subtree, znode);
+  const text = isText ? indentJson(readable(data).toString()).replace(/(?<!\n)$/, '\n') : null;
+  process.stdout.write(text ?? data ?? '');
+}
+
+export interface FindFlags {
+  /** With `*` and `?`. */
+  readonly name?: string;
+  readonly kind?: string;
+  readonly larger?: number;
+  /** Changed in so many seconds before now. */
+  readonly newer?: number;
+  readonly long?: boolean;
+}
+
+export async function find(subtree: Subtree, flags: FindFlags, say: Say): Promise<void> {
+  const { name, kind, larger = -1, newer, long = false } = flags;
+  const pattern = name === undefined ? null : globPattern(name);
+  const sinceMs = newer === undefined ? -1 : Date.now() - newer * 1000;
+  for await (const { path, found } of walk([subtree], everyChild)) {
+    const [znode = null] = found;
+    if (path === '') await there(subtree, znode);
+    if (znode === null) continue;
+    const isFound =
+      (pattern === null || pattern.test(path.slice(path.lastIndexOf('/') + 1))) &&
+      (kind === undefined || kind === znode.kind) &&
+      (znode.data?.length ?? 0) > larger &&
+      znode.mtimeMs >= sinceMs;
+    if (!isFound) continue;
+    const at = pathAt(subtree.root, path);
+    say(long ? `${longLine(znode)}  ${at}\n` : `${at}\n`);
+  }
+}
+
+function globPattern(glob: string): RegExp {
+  const source = glob.replaceAll(/[.+^${}()|[\]\\]/g, '\\$&');
+  return new RegExp(`^${source.replaceAll('*', '.*').replaceAll('?', '.')}$`, 'su');
+}
+
+export interface GrepFlags {
+  readonly ignoreCase?: boolean;
+  /** Paths alone. */
+  readonly files?: boolean;
+}
+
+/** Lines of data that match, as `grep` prints them; whether there were any. */
+export async function grep(
+  pattern: string,
+  subtree: Subtree,
+  { ignoreCase = false, files = false }: GrepFlags,
+  say: Say,
+): Promise<boolean> {
+  let wanted: RegExp;
+  try {
+    wanted = new RegExp(pattern, ignoreCase ? 'iu' : 'u');
+  } catch (error) {
+    throw new Error(`Cannot look for "${pattern}": ${(error as Error).message}`, { cause: error });
+  }
+  let isFound = false;
+  for await (const { path, found } of walk([subtree], everyChild)) {
+    const [znode = null] = found;
+    if (path === '') await there(subtree, znode);
+    const lines = readable(znode?.data ?? null)
+      .toString()
+      .split('\n');
+    for (const line of lines.filter((text) => wanted.test(text))) {
+      isFound = true;
+      const at = pathAt(subtree.root, path);
+      say(files ? `${at}\n` : `${at}: ${plain(line)}\n`);
+      if (files) break;
+    }
+  }
+  return isFound;
+}
+
+/** Without what would steer a terminal. */
+function plain(line: string): string {
+  return line.replaceAll(/(?!\t)\p{Cc}/gu, '\ufffd');
+}
+
+/** Unpacked, where it is packed by gzip. */
+function readable(data: Uint8Array | null): Buffer {
+  const bytes = Buffer.from(data ?? []);
+  if (bytes[0] !== 0x1f || bytes[1] !== 0x8b) return bytes;
+  try {
+    return gunzipSync(bytes, { maxOutputLength: UNPACKED_BYTES_MAX });
+  } catch {
+    return bytes;
+  }
+}
+
+interface Family {
+  readonly path: string;
+  readonly childCount: number;
+  /** Of the data of its children. */
+  bytes: number;
+}
+
+/** The largest znodes, and those whose children are the most together. */
+export async function top(
+  subtree: Subtree,
+  limit: number,
+  progress: Progress,
+  say: Say,
+): Promise<void> {
+  const above = new Ancestors<Family>();
+  let families: Family[] = [];
+  let znodes: { readonly path: string; readonly bytes: number }[] = [];
+  let [count, bytes] = [0, 0];
+  const largest = <T extends { readonly bytes: number }>(all: T[]): T[] =>
+    all.toSorted((a, b) => b.bytes - a.bytes).slice(0, limit);
+  const leave = (family: Family): void => {
+    if (family.bytes > 0) families.push(family);
+    if (families.length > 100 * limit) families = largest(families);
+  };
+  for await (const { path, found } of walk([subtree], everyChild, progress.signal)) {
+    const [znode = null] = found;
+    if (path === '') await there(subtree, znode);
+    for (const family of above.left(path)) leave(family);
+    if (znode === null) continue;
+    const size = znode.data?.length ?? 0;
+    progress.onZnode(size);
+    count++;
+    bytes += size;
+    if (above.parent !== undefined) above.parent.bytes += size;
+    above.enter({ path, childCount: znode.children.length, bytes: 0 });
+    if (size > 0) znodes.push({ path, bytes: size });
+    if (znodes.length > 100 * limit) znodes = largest(znodes);
+  }
+  for (const family of above.left(null)) leave(family);
+  const at = ({ path }: { readonly path: string }): string => pathAt(subtree.root, path);
+  say(`${counted(count, 'znode')}, ${sizeText(bytes)} of data\n\n`);
+  const one = largest(znodes).map((znode) => [sizeText(znode.bytes), at(znode)]);
+  say(columns([['data', 'largest znodes'], ...one], [0]));
+  const many = largest(families).map((family) => [
+    sizeText(family.bytes),
+    family.childCount.toLocaleString('en'),
+    at(family),
+  ]);
+  say(`\n${columns([['data', 'children', 'largest families'], ...many], [0, 1])}`);
+}
+
+/** A line for each difference; whether there were any. */
+export async function diff(
+  from: Subtree,
+  to: Subtree,
+  progress: Progress,
+  say: Say,
+): Promise<boolean> {
+  let isDifferent = false;
+  const tell = (line: string): void => {
+    isDifferent = true;
+    say(`${line}\n`);
+  };
+  const subtrees = [from, to].map(withOpenAcls).map(withoutSystemZnode);
+  for await (const { path, found } of walk(subtrees, everyChild, progress.signal)) {
+    const [one, other] = [lasting(found[0]), lasting(found[1])];
+    progress.onZnode(one?.data?.length ?? 0);
+    const name = path || '/';
+    if (path === '') await Promise.all([there(from, one), there(to, other)]);
+    if (one === null && other === null) continue;
+    if (other === null) tell(`- ${name}`);
+    else if (one === null) tell(`+ ${name}`);
+    else {
+      const what = differences(one, other);
+      if (what.length > 0) tell(`~ ${name}  ${what.join(', ')}`);
+    }
+  }
+  return isDifferent;
+}

@@ -1,0 +1,287 @@
+/**
+ * TreeCopy: makes a subtree as another one is, whatever was there before: what differs is written
+ * and the rest left alone, so that a copy that was interrupted goes on when it is begun again. Of a
+ * znode with children the ACL comes last, since it may forbid to create below it; until then the
+ * znode has no data either. Ephemerals are left out: they belong to sessions.
+ */
+
+import { type Acl, OPEN_ACL_UNSAFE } from '@zabra/client';
+import type { Progress } from '../terminal/progress.ts';
+import {
+  aclKey,
+  differences,
+  hasNewReaders,
+  isOtherAcl,
+  isOtherData,
+  isPublic,
+  lasting,
+  MOVING_NAME,
+  MovingError,
+  OPEN_KEY,
+  WRITE_ONLY,
+} from './comparison.ts';
+import type { TreeTarget } from './tree-writer.ts';
+import { Ancestors, everyChild, type Visit, walk } from './walk.ts';
+import { pathAt, type Subtree, type Znode } from './znode.ts';
+
+export interface CopyOptions {
+  readonly from: Subtree;
+  readonly to: Subtree;
+  readonly target: TreeTarget;
+  /** Of a znode that is being filled. */
+  readonly meanwhileAcl: readonly Acl[];
+  /** What only the target has is deleted. */
+  readonly isMirror: boolean;
+  /** A source that a move has partly deleted is not refused. */
+  readonly isHalfMoveAccepted?: boolean;
+  /** May throw to keep the znode at that path of the target as it is. */
+  readonly beforeChange?: (path: string, from: Znode, present: Znode) => void;
+  /**
+   * For a move: brings the source up to date. It is then read after the target, and data is written
+   * at the version that was read, so that a copy that was suspended overwrites nothing newer.
+   */
+  readonly syncSource?: (() => Promise<unknown>) | undefined;
+  /** That protected znode is open to everybody until its children are written. */
+  readonly onOpen?: (path: string) => void;
+  /** Throws unless these source znodes are the ones that were read, and none is being moved. */
+  readonly confirm: (znodes: readonly ReadZnode[]) => Promise<void>;
+  /** The most that one sequence counter is raised by; null: none is raised. */
+  readonly counterLimit: number | null;
+  readonly progress: Progress;
+}
+
+export interface ReadZnode {
+  readonly path: string;
+  readonly czxid: bigint | undefined;
+}
+
+export interface Copied {
+  createdCount: number;
+  changedCount: number;
+  deletedCount: number;
+  sameCount: number;
+  ephemeralCount: number;
+  /** What a mirror could not delete, because ephemerals are below it. */
+  readonly kept: string[];
+  /** What could not be copied, as sentences. Everything else was. */
+  readonly failures: string[];
+}
+
+interface Place {
+  readonly path: string;
+  /** Null: it is to be deleted. */
+  readonly from: Znode | null;
+  /** Null: there was none. */
+  readonly to: Znode | null;
+  /** Data and ACL are still to come. */
+  readonly isHeldBack: boolean;
+  createdBelow: number;
+  hasEphemeralBelow: boolean;
+  /** The source's children, once it is confirmed that no move has taken any of the others. */
+  confirmed: ReadonlySet<string> | null;
+}
+
+/** A create is longer than a `setData`, so the largest data that servers take may not fit it. */
+const CREATED_BYTES_MAX = 1_040_000;
+
+export class TreeCopy {
+  readonly #options: CopyOptions;
+  readonly #above = new Ancestors<Place>();
+  readonly #counts: Copied = {
+    createdCount: 0,
+    changedCount: 0,
+    deletedCount: 0,
+    sameCount: 0,
+    ephemeralCount: 0,
+    kept: [],
+    failures: [],
+  };
+
+  constructor(options: CopyOptions) {
+    this.#options = options;
+  }
+
+  async run(): Promise<Copied> {
+    const { from, to, target, isMirror, progress, syncSource } = this.#options;
+    const children = (visit: Visit): readonly string[] => {
+      const [source, present] = visit.found;
+      if (present?.kind === 'ephemeral') return [];
+      return isMirror ? everyChild(visit) : (source?.children ?? []);
+    };
+    for await (const { path, found } of walk([from, to], children, progress.signal, syncSource)) {
+      for (const place of this.#above.left(path)) await this.#leave(place);
+      const [source = null, present = null] = found;
+      if (path === '' && lasting(source) === null) {
+        throw new Error(`Cannot copy "${from.root}": it does not exist, or is ephemeral`);
+      }
+      // The target may have the only copy of what has moved.
+      const replaces = !this.#options.isHalfMoveAccepted && (isMirror || present !== null);
+      if (replaces && source?.children.includes(MOVING_NAME) === true) {
+        throw new MovingError(pathAt(from.root, path));
+      }
+      await this.#visit(path, source, present);
+      progress.onZnode(source?.data?.length ?? 0);
+    }
+    for (const place of this.#above.left(null)) await this.#leave(place);
+    await target.end();
+    return this.#counts;
+  }
+
+  async #visit(path: string, source: Znode | null, present: Znode | null): Promise<void> {
+    const from = lasting(source);
+    if (source !== null && from === null) this.#counts.ephemeralCount++;
+    if (present?.kind === 'ephemeral') {
+      // It belongs to a session of the target, and ends with that.
+      this.#keepParent();
+      if (from === null) return;
+      this.#counts.failures.push(`Cannot copy to "${this.#at(path)}": there is an ephemeral`);
+      return;
+    }
+    if (from !== null && present !== null) await this.#change(path, from, present);
+    else if (from !== null) await this.#create(path, from);
+    else if (present !== null && this.#options.isMirror) {
+      await this.#confirmAbsence(path);
+      this.#enter(path, null, present);
+    }
+  }
+
+  /** A move may have overtaken this copy. Then the target has the only copy of the znode. */
+  async #confirmAbsence(path: string): Promise<void> {
+    const { parent, all } = this.#above;
+    if (parent === undefined || parent.from === null) return;
+    if (parent.confirmed?.has(path.slice(parent.path.length + 1)) === false) return;
+    const { from, confirm } = this.#options;
+    await confirm(
+      all.map((one) => ({ path: pathAt(from.root, one.path), czxid: one.from?.czxid })),
+    );
+    parent.confirmed ??= new Set(parent.from.children);
+  }
+
+  async #create(path: string, from: Znode): Promise<void> {
+    const { target, meanwhileAcl } = this.#options;
+    const isFilled = from.children.length > 0 || from.counter > 0;
+    const acl = from.acl.length === 0 ? OPEN_ACL_UNSAFE : from.acl;
+    const isLarge = (from.data?.length ?? 0) > CREATED_BYTES_MAX;
+    const isHeldBack = (isLarge || isFilled) && aclKey(acl) !== OPEN_KEY;
+    if (isHeldBack && aclKey(meanwhileAcl) === OPEN_KEY) this.#options.onOpen?.(this.#at(path));
+    const { parent } = this.#above;
+    if (parent !== undefined) parent.createdBelow++;
+    this.#enter(path, from, null, isHeldBack);
+    this.#counts.createdCount++;
+    await target.write({
+      op: 'create',
+      path: this.#at(path),
+      data: isHeldBack || isLarge ? null : from.data,
+      acl: isHeldBack ? meanwhileAcl : acl,
+      ...(from.kind === 'container' ? { container: true } : {}),
+      ...(from.kind === 'ttl' ? { ttlMs: from.ttlMs } : {}),
+    });
+    if (isLarge && !isHeldBack) {
+      await this.#setData(this.#at(path), from.data, 0);
+    }
+  }
+
+  async #change(path: string, from: Znode, present: Znode): Promise<void> {
+    this.#options.beforeChange?.(this.#at(path), from, present);
+    // Data that a new ACL is to protect must not be readable under the old one.
+    const isHeldBack = isOtherData(from, present) && isOtherAcl(from.acl, present.acl);
+    this.#enter(path, from, present, isHeldBack);
+    if (differences(from, present).length === 0) {
+      this.#counts.sameCount++;
+      return;
+    }
+    this.#counts.changedCount++;
+    if (isHeldBack || !isOtherData(from, present)) return;
+    await this.#setData(this.#at(path), from.data, present.version);
+  }
+
+  /** A restore must also succeed beside clients that keep writing to its target. */
+  #setData(path: string, data: Uint8Array | null, readVersion: number): Promise<void> {
+    const { target, syncSource } = this.#options;
+    const version = syncSource === undefined ? undefined : readVersion;
+    return target.write({ op: 'setData', path, data, version });
+  }
+
+  #keepParent(): void {
+    const { parent } = this.#above;
+    if (parent !== undefined) parent.hasEphemeralBelow = true;
+  }
+
+  #enter(path: string, from: Znode | null, to: Znode | null, isHeldBack = false): void {
+    this.#above.enter({
+      path,
+      from,
+      to,
+      isHeldBack,
+      createdBelow: 0,
+      hasEphemeralBelow: false,
+      confirmed: null,
+    });
+  }
+
+  /** All below it is written. */
+  async #leave(place: Place): Promise<void> {
+    const { path, from, to, isHeldBack, createdBelow } = place;
+    const { target } = this.#options;
+    const at = this.#at(path);
+    if (from === null) {
+      await this.#delete(at, place);
+      return;
+    }
+    await this.#raiseCounter(at, from.counter - (to?.counter ?? 0) - createdBelow);
+    if (isHeldBack && (from.data !== null || to !== null)) await this.#writeProtected(at, from, to);
+    if (isHeldBack || (to !== null && isOtherAcl(from.acl, to.acl)))
+      await target.setAcl(at, from.acl);
+  }
+
+  /**
+   * No request writes data and ACL at once. Neither the old nor the new data may be readable under
+   * the other's ACL, and the final ACL may forbid us to write. Resolves when the data is written.
+   */
+  async #writeProtected(path: string, { acl, data }: Znode, present: Znode | null): Promise<void> {
+    const { target, meanwhileAcl } = this.#options;
+    const isAnonymous = aclKey(meanwhileAcl) === OPEN_KEY;
+    let version = present?.version ?? 0;
+    if (!isPublic(acl) && (present !== null || isAnonymous)) {
+      if (present?.data?.length && hasNewReaders(acl, present.acl)) {
+        await target.checkAcl(path, acl);
+        await this.#setData(path, null, version++);
+        await target.end();
+      }
+      await target.protect(path, [...acl, ...(isAnonymous ? WRITE_ONLY : meanwhileAcl)]);
+    }
+    await this.#setData(path, data, version);
+    await target.end();
+  }
+
+  async #delete(path: string, { to, hasEphemeralBelow }: Place): Promise<void> {
+    if (hasEphemeralBelow) {
+      this.#counts.kept.push(path);
+      this.#keepParent();
+      return;
+    }
+    this.#counts.deletedCount++;
+    await this.#options.target.write({ op: 'delete', path, version: to?.version });
+  }
+
+  async #raiseCounter(path: string, count: number): Promise<void> {
+    const { target, counterLimit, progress } = this.#options;
+    if (count <= 0 || counterLimit === null) return;
+    if (count > counterLimit) {
+      this.#counts.failures.push(
+        `Cannot raise the sequence counter of "${path}" by ${count}: each step takes two writes. ` +
+          `Everything else is copied. Add --counter-limit ${count}, or --no-counters`,
+      );
+      return;
+    }
+    let done = 0;
+    await target.raiseCounter(path, count, () => {
+      progress.onWork(() => `Raised the counter of "${path}" by ${done} of ${count}`);
+      done++;
+    });
+  }
+
+  #at(path: string): string {
+    return pathAt(this.#options.to.root, path);
+  }
+}

@@ -1,0 +1,241 @@
+/** The commands that write to a tree: `put`, `cp` and `import`, and what `mv` shares with them. */
+
+import fs from 'node:fs';
+import process from 'node:process';
+import { buffer } from 'node:stream/consumers';
+import type { ZooKeeperClient } from '@zabra/client';
+import { CREATOR_ALL_ACL, ensurePath, isZooKeeperError, OPEN_ACL_UNSAFE } from '@zabra/client';
+import { counted } from '../../host/amount-text.ts';
+import { type Progress } from '../terminal/progress.ts';
+import { MOVING_NAME, MovingError, SYSTEM_NAME, withoutSystemZnode } from './comparison.ts';
+import { hasCode } from './failure.ts';
+import { LiveTree } from './live-tree.ts';
+import { refuseErasing } from './move-guards.ts';
+import { Rehearsal } from './rehearsal.ts';
+import { isSameEnsemble } from './same-ensemble.ts';
+import { type Copied, type ReadZnode, TreeCopy } from './tree-copy.ts';
+import { TreeWriter } from './tree-writer.ts';
+import { pathAt, type Subtree } from './znode.ts';
+
+export type Say = (text: string) => void;
+export type Target = Subtree & { readonly tree: LiveTree };
+
+export interface CopyFlags {
+  readonly dryRun?: boolean;
+  /** What only the target has is deleted. */
+  readonly mirror?: boolean;
+  /** A dry run prints only the totals. */
+  readonly brief?: boolean;
+  /** A source that a move has partly deleted is not refused. */
+  readonly isHalfMoveAccepted?: boolean;
+  /** The source will be deleted. */
+  readonly isMove?: boolean;
+  /** False: sequence counters are left as they come. */
+  readonly counters?: boolean;
+  readonly counterLimit?: number;
+}
+
+/** Raising a sequence counter by one takes a create and a delete. */
+export const COUNTER_LIMIT_DEFAULT = 1_000_000;
+
+const ATTEMPTS_MAX = 10;
+const CONNECT_MS_MAX = 60_000;
+const DISCONNECTED: readonly string[] = ['CONNECTIONLOSS', 'SESSIONEXPIRED', 'OPERATIONTIMEOUT'];
+const CONFLICTS: readonly string[] = ['NONODE', 'NODEEXISTS', 'NOTEMPTY', 'BADVERSION'];
+
+export class ChangedError extends Error {
+  constructor(path: string) {
+    super(`Cannot finish: "${path}" keeps changing. Stop its writers, and run the command again`);
+  }
+}
+
+/** Creates the znode with its ancestors, or writes its data. `-` is standard input. */
+export async function put({ tree, root }: Target, file: string): Promise<void> {
+  if (file === '-' && fs.fstatSync(0).isDirectory()) {
+    throw new Error('Cannot read standard input: it is a directory');
+  }
+  const data = await buffer(file === '-' ? process.stdin : fs.createReadStream(file));
+  const { client } = tree;
+  try {
+    await client.setData(root, data);
+  } catch (error) {
+    if (!hasCode(error, 'NONODE')) throw error;
+    await makeParents(client, root);
+    await client.create(root, data);
+  }
+}
+
+export async function copy(
+  from: Subtree,
+  to: Target,
+  flags: CopyFlags,
+  progress: Progress,
+  say: Say,
+): Promise<void> {
+  if (from.tree instanceof LiveTree) await refuseNested(from as Target, to, flags);
+  const checkUnmoved = flags.isHalfMoveAccepted === true ? null : await guardAgainstMoves(from);
+  const live = from.tree instanceof LiveTree ? (from as Target) : null;
+  const source = { ...withoutSystemZnode(from), live };
+  await withAttempts([to], () => copyOnce(source, to, flags, progress, say));
+  await checkUnmoved?.();
+}
+
+/** Rejects within a half-moved subtree. The result rejects if a move has overtaken the reader. */
+export async function guardAgainstMoves(source: Subtree): Promise<() => Promise<void>> {
+  const { tree, root } = source;
+  if (!(tree instanceof LiveTree)) {
+    await refuseMovingAncestor(source);
+    return () => Promise.resolve();
+  }
+  const look = async () => {
+    await refuseMovingAncestor(source);
+    const marker = await tree.client.exists(pathAt(root, `/${MOVING_NAME}`));
+    // One that this session may not read is reported by the reader.
+    const stat = await tree.client.exists(root).catch((error: unknown) => {
+      if (!hasCode(error, 'NOAUTH')) throw error;
+    });
+    return { isMoving: marker !== null, czxid: stat?.czxid };
+  };
+  const before = await look();
+  return async () => {
+    const { isMoving, czxid } = await look();
+    if (isMoving && !before.isMoving) throw new MovingError(root);
+    if (czxid === before.czxid) return;
+    throw new Error(`Cannot finish: "${root}" was moved or deleted, so the result is incomplete`);
+  };
+}
+
+/** Rejects unless the target is a complete copy afterwards. `live`: the servers behind `from`. */
+export async function copyOnce(
+  from: Subtree & { readonly live: Target | null },
+  to: Target,
+  flags: CopyFlags,
+  progress: Progress,
+  say: Say,
+): Promise<void> {
+  const { dryRun = false, mirror = false, brief = false, counters = true } = flags;
+  const { client } = to.tree;
+  await checkSource(from, to);
+  if (!dryRun) await makeParents(client, to.root);
+  const identities = await client.whoAmI().catch(() => []);
+  const hasIdentity = identities.some(({ authScheme }) => authScheme !== 'ip');
+  const users = identities.map(({ user }) => user);
+  const writer = new TreeWriter(client);
+  let isWarned = false;
+  const onOpen = (path: string): void => {
+    const what = `protected znodes such as "${path}" are open until their children exist`;
+    if (!isWarned)
+      say(`Warning: without a login, ${what}. Any --auth digest:NAME:WORD avoids it\n`);
+    isWarned = true;
+  };
+  const copying = new TreeCopy({
+    onOpen,
+    from,
+    to: withoutSystemZnode(to),
+    target: dryRun ? new Rehearsal((line) => (brief ? undefined : say(`${line}\n`))) : writer,
+    meanwhileAcl: hasIdentity ? CREATOR_ALL_ACL : OPEN_ACL_UNSAFE,
+    isMirror: mirror,
+    beforeChange: (...change) =>
+      flags.isMove === true ? refuseErasing(...change, users) : undefined,
+    syncSource: flags.isMove === true ? async () => await from.live?.tree.client.sync() : undefined,
+    isHalfMoveAccepted: flags.isHalfMoveAccepted === true,
+    confirm: async (znodes) => (from.live === null ? undefined : await confirm(from.live, znodes)),
+    counterLimit: counters ? (flags.counterLimit ?? COUNTER_LIMIT_DEFAULT) : null,
+    progress,
+  });
+  const copied = await copying.run().finally(() => writer.settle());
+  say(`${dryRun ? 'Would have: ' : ''}${summary(copied)}, in ${progress.seconds} s\n`);
+  const { kept, failures } = copied;
+  if (kept.length > 0) {
+    const more = kept.length === 1 ? '' : ` and ${counted(kept.length - 1, 'more znode')}`;
+    say(`Not deleted, because of ephemerals below: "${kept[0]}"${more}\n`);
+  }
+  if (failures.length > 0) {
+    const more = failures.length === 1 ? '' : ` (and ${failures.length - 1} more such failures)`;
+    throw new Error(`${failures[0]}${more}`);
+  }
+}
+
+async function checkSource(from: Subtree, to: Target): Promise<void> {
+  const [root = null] = await from.tree.read([from.root]);
+  const refuse = (reason: string): never => {
+    throw new Error(`Cannot copy "${from.root}": ${reason}`);
+  };
+  if (root === null || root.kind === 'ephemeral')
+    return refuse('it does not exist, or is ephemeral');
+  if (to.root === '/' && root.children.includes(SYSTEM_NAME)) {
+    refuse(`its child "${SYSTEM_NAME}" would replace the servers' own. Copy to another path`);
+  }
+}
+
+/** A move deletes its marker together with its root, so the markers are looked for first. */
+async function confirm(source: Target, znodes: readonly ReadZnode[]): Promise<void> {
+  const { client } = source.tree;
+  await refuseMovingAncestor(source);
+  const markers = znodes.map(({ path }) => client.exists(pathAt(path, `/${MOVING_NAME}`)));
+  const stats = await Promise.all([...markers, ...znodes.map(({ path }) => client.exists(path))]);
+  for (const [index, { path, czxid }] of znodes.entries()) {
+    if (stats[index] !== null) throw new MovingError(path);
+    if (stats[znodes.length + index]?.czxid !== czxid) throw new ChangedError(path);
+  }
+}
+
+/** Markers within the source are found by the copy itself. */
+export async function refuseMovingAncestor({ tree, root }: Subtree): Promise<void> {
+  for (let above = root === '/' ? '' : root; above !== ''; ) {
+    above = above.slice(0, above.lastIndexOf('/'));
+    const marker = `${above}/${MOVING_NAME}`;
+    const found =
+      tree instanceof LiveTree ? await tree.client.exists(marker) : (await tree.read([marker]))[0];
+    if ((found ?? null) !== null) throw new MovingError(above || '/');
+  }
+}
+
+/** Repeats the work after lost connections and concurrent changes; it skips what is done. */
+export async function withAttempts(
+  targets: readonly Target[],
+  work: () => Promise<void>,
+): Promise<void> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      await work();
+      return;
+    } catch (error) {
+      const code = isZooKeeperError(error) ? error.code : '';
+      const isPassing =
+        error instanceof ChangedError || [...DISCONNECTED, ...CONFLICTS].includes(code);
+      if (!isPassing || attempt === ATTEMPTS_MAX) throw error;
+      const signal = AbortSignal.timeout(CONNECT_MS_MAX);
+      for (const { tree } of targets) {
+        await tree.client.connected({ signal }).catch(() => Promise.reject(error));
+      }
+    }
+  }
+}
+
+function summary(copied: Copied): string {
+  const { createdCount, changedCount, deletedCount, sameCount, ephemeralCount } = copied;
+  return [
+    counted(createdCount, 'znode').concat(' created'),
+    `${changedCount.toLocaleString('en')} changed`,
+    `${deletedCount.toLocaleString('en')} deleted`,
+    `${sameCount.toLocaleString('en')} were the same`,
+    ...(ephemeralCount === 0 ? [] : [`${ephemeralCount} ephemerals left out`]),
+  ].join(', ');
+}
+
+/** A copy into itself would not end, and a move onto itself would delete the only copy. */
+export async function refuseNested(from: Target, to: Target, { dryRun }: CopyFlags): Promise<void> {
+  const [one = '', other = ''] = [from, to].map(({ root }) => `${root}/`.replace('//', '/'));
+  if (!one.startsWith(other) && !other.startsWith(one)) return;
+  const isSame = await isSameEnsemble(from.tree.client, to.tree.client, to.root, dryRun !== true);
+  if (isSame === false) return;
+  const doubt =
+    isSame === null ? ', unless the ensembles only look alike; a dry run cannot tell' : '';
+  throw new Error(`Cannot copy "${from.root}" to "${to.root}": one is within the other${doubt}`);
+}
+
+async function makeParents(client: ZooKeeperClient, path: string): Promise<void> {
+  const parent = path.slice(0, path.lastIndexOf('/'));
+  if (parent !== '') await ensurePath(client, parent);
+}

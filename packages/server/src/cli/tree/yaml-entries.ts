@@ -1,0 +1,58 @@
+/** The entries of an export in any style of YAML, as people and earlier releases write it. */
+
+import type { DocumentOptions, ParseOptions, SchemaOptions } from 'yaml';
+import { isMap, isScalar, parseDocument, type ScalarTag } from 'yaml';
+import { decodeBase64, ENTRY_START, type Entry, type Value } from './entry-text.ts';
+
+/** Throws with the line in which the character at `offset` is. */
+export type Fail = (offset: number, reason: string) => never;
+
+/** The library's own tag skips whatever is not base64. */
+const BINARY: ScalarTag = {
+  tag: 'tag:yaml.org,2002:binary',
+  default: false,
+  resolve(text, onError) {
+    return decodeBase64(text) ?? onError('the text after !!binary is not base64');
+  },
+};
+
+/** All scalars are texts, as typed, except null and binary data. */
+const YAML: DocumentOptions & ParseOptions & SchemaOptions = {
+  schema: 'failsafe',
+  customTags: ['null', BINARY],
+  uniqueKeys: false,
+  prettyErrors: false,
+};
+
+export function readYaml(text: string, fail: Fail): readonly Entry[] {
+  const document = parseDocument(text, YAML);
+  const [fault] = [...document.errors, ...document.warnings];
+  if (fault !== undefined) fail(offsetOfFault(text) ?? fault.pos[0], fault.message);
+  const { contents } = document;
+  if (contents === null) return [];
+  if (!isMap(contents)) return fail(contents.range[0], 'expected "/path: data"');
+  return contents.items.map(({ key, value }) => {
+    const offset = key.range?.[0] ?? 0;
+    if (!isScalar(key) || typeof key.value !== 'string') return fail(offset, 'there is no path');
+    const isEmpty = value === null || (isScalar(value) && value.value === null && !value.source);
+    try {
+      const read: unknown = isEmpty ? undefined : value.toJS(document, { mapAsMap: true });
+      if (isMap(value) && (read as Map<string, unknown>).size < value.items.length) {
+        throw new Error(`"${key.value}" has a field twice`);
+      }
+      return { path: key.value, value: read as Value, offset };
+    } catch (error) {
+      return fail(offset, (error as Error).message);
+    }
+  });
+}
+
+/** A quote that is never closed is reported at the end; the entry that it is in says more. */
+function offsetOfFault(text: string): number | null {
+  let offset = 0;
+  for (const entry of text.split(ENTRY_START)) {
+    if (parseDocument(entry, YAML).errors.length > 0) return offset;
+    offset += entry.length;
+  }
+  return null;
+}

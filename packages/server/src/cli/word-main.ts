@@ -1,0 +1,27 @@
+/**
+ * `zabra word`: a four-letter word from the command line, without a session and without netcat,
+ * over TLS if it is told to, with the keys that the flags of the client name. `zkServer.sh status`
+ * asks by it.
+ */
+
+import process from 'node:process';
+import { parseHostPort } from '@zabra/protocol';
+import { askWord } from '../remote/four-letter-word.ts';
+import { wordTls } from '../remote/session.ts';
+import { endWith } from './terminal/exit.ts';
+
+const ASK_MS_MAX = 5000;
+const EXIT_FAILED = 1;
+const EXIT_INVALID = 2;
+
+export async function runWord(word: string, address: string, isSecure: boolean): Promise<void> {
+  const at = parseHostPort(address);
+  if (word.length !== 4 || at === null) {
+    process.stderr.write('Usage: zabra word <four letters> <host:port>\n');
+    process.exit(EXIT_INVALID);
+  }
+  await endWith(EXIT_FAILED, async () => {
+    const tls = wordTls(isSecure);
+    process.stdout.write(await askWord(at.host, at.port, word, ASK_MS_MAX, tls));
+  });
+}

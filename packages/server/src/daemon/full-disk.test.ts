@@ -1,0 +1,57 @@
+/**
+ * A server that cannot write its log exits with code 10; one that cannot write a snapshot keeps
+ * serving. `/dev/full` stands in the place of the file that is written next.
+ */
+
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
+import { afterEach, beforeEach, describe, it } from 'node:test';
+import { connect } from '@zabra/client';
+import { freePort } from '../host/free-ports.test-kit.ts';
+import { makeDirectory, runZabra } from '../host/program.test-kit.ts';
+
+const SNAP_COUNT = 10;
+
+let root = '';
+beforeEach(() => {
+  root = makeDirectory();
+});
+afterEach(() => fs.rmSync(root, { recursive: true }));
+
+/** Writes enough for a snapshot while `file` cannot be written. */
+async function writeWithFull(file: string) {
+  const port = await freePort();
+  const config = path.join(root, 'zoo.cfg');
+  const places = [`dataDir=${root}/data`, `dataLogDir=${root}/log`];
+  fs.writeFileSync(config, [...places, `clientPort=${port}`, `snapCount=${SNAP_COUNT}`].join('\n'));
+  const server = runZabra('server', config);
+  await server.until(/Wrote a snapshot/);
+  fs.symlinkSync('/dev/full', path.join(root, file));
+  const client = await connect(`127.0.0.1:${port}`, { connectTimeoutMs: 2000 }).catch(() => null);
+  const writes = Array.from({ length: 2 * SNAP_COUNT }, (_, n) => client?.create(`/a${n}`));
+  return { server, client, results: Promise.allSettled(writes) };
+}
+
+describe('zabra server, on a full disk', () => {
+  it('exits with code 10 when dataLogDir is full', async () => {
+    const { server, client, results } = await writeWithFull('log/version-2/creating.log.1');
+    assert.equal((await server.ended).code, 10);
+    const says = `^Severe unrecoverable error, exiting: .*"log.1" in "${root}.*ENOSPC: .*\\n$`;
+    assert.match(server.err, new RegExp(says));
+    await client?.close().catch(() => undefined);
+    await results;
+  });
+
+  it('keeps serving when dataDir is full, and writes the snapshot later', async (context) => {
+    const file = 'data/version-2/creating.zabra.snapshot';
+    const { server, client, results } = await writeWithFull(file);
+    context.after(() => server.process.kill('SIGKILL'));
+    context.after(() => client?.abandon());
+    await server.until(/"zabra.snapshot" in .*ENOSPC: .*The snapshot will be tried again/);
+    await results;
+    assert.equal(await client?.create('/later'), '/later');
+    fs.rmSync(path.join(root, file));
+    await server.until(/Wrote a snapshot of zxid 0x[1-9]/);
+  });
+});

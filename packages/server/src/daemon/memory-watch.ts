@@ -1,0 +1,79 @@
+/**
+ * Samples the memory of this process for the machine. Near the limit it samples more often and runs
+ * the garbage collector, because V8 does not know how little room there is for dead buffers.
+ */
+
+import fs from 'node:fs';
+import os from 'node:os';
+import process from 'node:process';
+import v8 from 'node:v8';
+import vm from 'node:vm';
+import { orElse } from '../config/attempt.ts';
+import { memoryLimitBytes } from '../host/memory-limit.ts';
+import type { MemorySample } from '../peer/headroom/memory-room.ts';
+
+const FAR_MS = 250;
+const NEAR_MS = 25;
+/** A container can be resized while it runs. */
+const LIMIT_MS = 5000;
+/** Parts of the limit. */
+const NEAR_PART = 0.5;
+const COLLECT_PART = 0.75;
+const GARBAGE_PART = 1 / 32;
+const CRITICAL_PART = 0.88;
+const CRITICAL_COLLECT_MS = 1000;
+
+/** `configuredBytes` is `zabra.memoryLimit`, 0 if it is not set. The first call is synchronous. */
+export function watchMemory(configuredBytes: number, onSample: (s: MemorySample) => void): void {
+  let limit = limitOf(configuredBytes);
+  let limitAtMs = performance.now();
+  let collectedAtMs = 0;
+  /** The least that was allocated since the last collection. */
+  let floorBytes = 0;
+  const look = (): void => {
+    const nowMs = performance.now();
+    if (nowMs > limitAtMs + LIMIT_MS) [limit, limitAtMs] = [limitOf(configuredBytes), nowMs];
+    let usage = usageNow();
+    const part = usage.residentBytes / limit.limitBytes;
+    floorBytes = Math.min(floorBytes, usage.allocatedBytes);
+    const hasGrown = usage.allocatedBytes > floorBytes + limit.limitBytes * GARBAGE_PART;
+    const isDue = part > CRITICAL_PART && nowMs > collectedAtMs + CRITICAL_COLLECT_MS;
+    if (isDue || (part > COLLECT_PART && hasGrown)) {
+      collectGarbage();
+      usage = usageNow();
+      [collectedAtMs, floorBytes] = [nowMs, usage.allocatedBytes];
+    }
+    onSample({ ...limit, ...usage });
+    setTimeout(look, part > NEAR_PART ? NEAR_MS : FAR_MS).unref();
+  };
+  look();
+}
+
+function limitOf(configuredBytes: number): Pick<MemorySample, 'limitBytes' | 'source'> {
+  if (configuredBytes > 0) return { limitBytes: configuredBytes, source: 'zabra.memoryLimit' };
+  const limitBytes = memoryLimitBytes();
+  const owner = limitBytes < os.totalmem() ? "the container's limit" : "the machine's memory";
+  return { limitBytes, source: `${owner}; zabra.memoryLimit sets another` };
+}
+
+function usageNow(): Pick<MemorySample, 'residentBytes' | 'allocatedBytes'> {
+  const { total_physical_size: heapBytes, external_memory: bufferBytes } = v8.getHeapStatistics();
+  return { residentBytes: privateBytes(), allocatedBytes: heapBytes + bufferBytes };
+}
+
+/** The resident size, on Linux without mapped files: the kernel can reclaim those. */
+function privateBytes(): number {
+  const status = orElse('', () => fs.readFileSync('/proc/self/status', 'latin1'));
+  const kib = /^RssAnon:\s*(\d+) kB$/m.exec(status)?.[1];
+  return kib === undefined ? orElse(0, process.memoryUsage.rss) : Number(kib) * 1024;
+}
+
+let collector: (() => void) | null = null;
+
+function collectGarbage(): void {
+  if (collector === null) {
+    v8.setFlagsFromString('--expose-gc');
+    collector = vm.runInNewContext('gc') as () => void;
+  }
+  collector();
+}

@@ -1,0 +1,221 @@
+/**
+ * `zabra server`: from arguments to a running server and to its end. The first SIGTERM, SIGINT or
+ * SIGHUP ends it gracefully, a second one at once; a parent that goes away (the local ensemble)
+ * counts as a signal. Everything that ends it badly is one line on standard error.
+ */
+
+import fs from 'node:fs';
+import os from 'node:os';
+import { AssertionError } from '@zabra/protocol';
+import {
+  ConfigError,
+  EXIT_DATA_DIRECTORY,
+  EXIT_HEALTH_PORT,
+  EXIT_UNEXPECTED,
+  EXIT_WRITE,
+} from '../config/config-error.ts';
+import { misplacedHistory, openDataDirectories } from '../config/data-directories.ts';
+import type { ServerSettings } from '../config/settings.ts';
+import { loadSettings } from '../config/zoo-cfg.ts';
+import { type DataLock, lockData } from '../host/data-lock.ts';
+import { whyMergeUnfinished } from '../host/merge-mark.ts';
+import { versionText } from '../host/version.ts';
+import { isAskingKdc } from '../io/kerberos/kerberos-tickets.ts';
+import { logConsole, SIGNAL_EXIT_BASE } from '../io/logging/log-console.ts';
+import { framesOf, type LogSink, safeMessage, type TracedEvent } from '../io/logging/log-lines.ts';
+import type { LogLevel } from '../peer/api/ready.ts';
+import { PLAIN_LOG, ServerLog } from './server-log.ts';
+import { ServerProcess } from './server-process.ts';
+
+const ENDING_SIGNALS = ['SIGTERM', 'SIGINT', 'SIGHUP'] as const;
+/** On Linux it weighs as much as six threads. */
+const NICENESS = -8;
+/** A graceful end that takes longer is cut short. */
+const STOP_MS_MAX = 10_000;
+
+/** ZooKeeper's words for why a start failed, by exit code. */
+const FAILURES: Readonly<Record<number, string>> = {
+  1: 'Unexpected exception, exiting abnormally',
+  2: 'Invalid config, exiting abnormally',
+  [EXIT_DATA_DIRECTORY]: 'Unable to access datadir, exiting abnormally',
+  [EXIT_HEALTH_PORT]: 'Unable to start the health server, exiting abnormally',
+  [EXIT_WRITE]: 'Severe unrecoverable error, exiting',
+};
+
+export async function runServer(args: readonly string[]): Promise<void> {
+  nameProcess(process.env['ZABRA_PROCESS_NAME']);
+  askForProcessor();
+  let { write: log } = new ServerLog(PLAIN_LOG);
+  process.on('uncaughtException', (error) => {
+    const event: TracedEvent = {
+      level: 'error',
+      thread: 'main',
+      source: 'ZooKeeperServer',
+      message: `${FAILURES[1]}: ${String(error)}`,
+      frames: framesOf(error),
+    };
+    log([event]);
+    die(EXIT_UNEXPECTED, error.message);
+  });
+  try {
+    const settings = loadSettings(args, process.env, versionText());
+    const serverLog = new ServerLog(settings.edge);
+    log = serverLog.write;
+    log(settings.notes);
+    describe(settings, log);
+    openDataDirectories(settings.edge.directories, settings.edge.datadirAutocreate);
+    const misplaced = misplacedHistory(settings.edge.directories);
+    if (misplaced !== null) say(log, 'warn', `Starting without history, though ${misplaced}`);
+    // Held until the process ends, however it does, or until somebody else has them.
+    const lock = await lockData(settings.edge.directories, {
+      log: (message) => say(log, 'warn', message),
+      onLost: (reason) => fail(log, EXIT_DATA_DIRECTORY, reason),
+    });
+    const unfinished = whyMergeUnfinished(settings.edge.directories.snap);
+    if (unfinished !== null) throw new Error(unfinished);
+    serverLog.openFiles();
+    await serve(settings, lock, serverLog);
+  } catch (error) {
+    const code = error instanceof ConfigError ? error.exitCode : EXIT_UNEXPECTED;
+    const { message } = error as Error;
+    if (error instanceof ConfigError) log(error.notes);
+    fail(log, code, message);
+  }
+}
+
+async function serve(
+  settings: ServerSettings,
+  lock: DataLock,
+  serverLog: ServerLog,
+): Promise<void> {
+  const log = serverLog.write;
+  /** Exit code of a graceful end: that of the signal, as a JVM has it. */
+  let stopCode = 0;
+  let isStopping = false;
+  const server = new ServerProcess(settings, lock.fences, log, ({ code, reason }) => {
+    if (code !== 0) die(code, reason);
+    leave(stopCode);
+  });
+  const stop = (code: number, why: string): void => {
+    if (isStopping) leave(code);
+    isStopping = true;
+    stopCode = code;
+    say(log, 'info', `${why}: stopping gracefully`);
+    setTimeout(() => {
+      say(log, 'warn', `Stopping takes longer than ${STOP_MS_MAX} ms: ending at once`);
+      leave(code);
+    }, STOP_MS_MAX).unref();
+    server.stop();
+  };
+  // Set by bin/zabra, where `nohup` has it ignore the end of a terminal.
+  const ignoresHangup = process.env['ZABRA_IGNORES_HANGUP'] === '1';
+  for (const signal of ENDING_SIGNALS) {
+    process.on(signal, () => {
+      // Whoever moves log files away says so by it.
+      if (signal === 'SIGHUP' && serverLog.reopen()) say(log, 'info', 'SIGHUP: log files reopened');
+      else if (signal === 'SIGHUP' && ignoresHangup) {
+        say(log, 'info', 'SIGHUP: going on, under nohup');
+      } else stop(SIGNAL_EXIT_BASE + os.constants.signals[signal], signal);
+    });
+  }
+  // A JVM prints its threads and goes on, so operators send it to servers that work.
+  process.on('SIGQUIT', () => {
+    try {
+      say(log, 'info', `SIGQUIT: ${server.statusLine()}`);
+    } catch (error) {
+      // The server has logged why there is no status.
+      if (error instanceof AssertionError) throw error;
+    }
+  });
+  // Tools that rotate logs send these. Node would open its debugger, or exit without flushing.
+  for (const signal of ['SIGUSR1', 'SIGUSR2']) {
+    process.on(signal, () => say(log, 'info', `Ignoring ${signal}; SIGHUP reopens log files`));
+  }
+  process.on('disconnect', () => stop(0, 'The parent process is gone'));
+  await server.start();
+}
+
+/**
+ * The name that `ps` and `pkill` know the process by, where the system has one. Newer Nodes call
+ * their first thread, and so the process, by a name of their own.
+ */
+function nameProcess(name: string | undefined): void {
+  if (name === undefined || name === '') return;
+  try {
+    fs.writeFileSync('/proc/self/comm', name);
+  } catch {
+    // A name is a convenience, and not every system has a place for it.
+  }
+}
+
+/**
+ * Asks for a share of the processor, but for a server that was started with a priority of its own.
+ * All its work for clients is done by one thread. Where others are many and busy, the system gives
+ * each thread the same, and so a server of many threads more. Root may ask, and whoever has
+ * CAP_SYS_NICE or a limit that allows it.
+ */
+function askForProcessor(): void {
+  if (os.getPriority() !== 0) return;
+  try {
+    os.setPriority(NICENESS);
+  } catch {
+    // Most may not; then it is for the unit or the manifest to give weight.
+  }
+}
+
+/**
+ * Ends the process with the code. A lookup of a name that nobody answers holds a thread for ten
+ * seconds and more, for which the runtime would wait at its end; then the signal that this end
+ * comes from ends the process itself, which gives its parent the same code. Process 1 of a
+ * container cannot be ended so, and waits. The same holds for a request to a silent KDC.
+ */
+function leave(code: number): never {
+  const isAsking = process.getActiveResourcesInfo().includes('GetAddrInfoReqWrap');
+  const number = code - SIGNAL_EXIT_BASE;
+  const signal = ENDING_SIGNALS.find((name) => os.constants.signals[name] === number);
+  if ((isAsking || isAskingKdc()) && signal !== undefined) {
+    process.emit('exit', code);
+    process.removeAllListeners('exit');
+    process.removeAllListeners(signal);
+    process.kill(process.pid, signal);
+  }
+  process.exit(code);
+}
+
+/** What the operator finds at the head of every log. */
+function describe({ peer, edge }: ServerSettings, log: LogSink): void {
+  if (peer.ensemble === null) {
+    const why = 'Either no config or no quorum defined in config, running in standalone mode';
+    say(log, 'warn', why, 'QuorumPeerMain');
+  } else {
+    say(log, 'info', `Starting quorum peer, myid=${peer.sid}`, 'QuorumPeerMain');
+  }
+  const environment = [['zookeeper.version', peer.versionText] as const, ...peer.environment()];
+  for (const [name, value] of environment) {
+    say(log, 'info', `Server environment:${name}=${value}`, 'Environment');
+  }
+  say(log, 'info', `tickTime set to ${peer.tickTimeMs} ms`);
+  say(log, 'info', `minSessionTimeout set to ${peer.minSessionTimeoutMs} ms`);
+  say(log, 'info', `maxSessionTimeout set to ${peer.maxSessionTimeoutMs} ms`);
+  if (peer.ensemble !== null) {
+    say(log, 'info', `initLimit set to ${peer.initLimitTicks}`, 'QuorumPeer');
+    say(log, 'info', `syncLimit set to ${peer.syncLimitTicks}`, 'QuorumPeer');
+  }
+  const { snap, log: logs } = edge.directories;
+  say(log, 'info', `dataLogdir ${logs} snapdir ${snap}`);
+}
+
+function say(log: LogSink, level: LogLevel, message: string, source = 'ZooKeeperServer'): void {
+  log([{ level, thread: 'main', source, message }]);
+}
+
+function fail(log: LogSink, code: number, message: string): never {
+  say(log, 'error', `${FAILURES[code]}: ${message}`);
+  die(code, message);
+}
+
+function die(code: number, message: string): never {
+  const reason = safeMessage(message.split('\n', 1)[0] ?? '', false);
+  logConsole().stderr.notify(`${FAILURES[code] ?? FAILURES[1]}: ${reason}\n`);
+  process.exit(code);
+}

@@ -1,0 +1,267 @@
+/**
+ * ServerProcess: one server as a process: settings become a disk, a machine, a loop and a health
+ * port; signals end it gracefully; whatever ends it badly leaves one clear line and the exit code
+ * that ZooKeeper's supervisors know (storage-and-config.md 15, operations.md 7.4).
+ */
+
+// oxlint-disable import/max-dependencies -- this file wires the parts of a server together
+import { randomInt } from 'node:crypto';
+import fs from 'node:fs';
+import { formatHostPort } from '@zabra/protocol';
+import { AdminServer } from '../admin/admin-server.ts';
+import { adminPreface, adminWorld } from '../admin/admin-world.ts';
+import { HealthServer } from '../admin/health-server.ts';
+import { closedPortWarning, type HttpPlace } from '../config/admin-settings.ts';
+import {
+  ConfigError,
+  EXIT_HEALTH_PORT,
+  EXIT_UNEXPECTED,
+  EXIT_WRITE,
+} from '../config/config-error.ts';
+import {
+  type DataDirectories,
+  hasHistory,
+  initializeMarkerPath,
+} from '../config/data-directories.ts';
+import type { ServerSettings } from '../config/settings.ts';
+import { systemClock } from '../io/clock.ts';
+import { ConfigFiles } from '../io/disk/config-files.ts';
+import { watchDiskSpace } from '../io/disk/disk-space.ts';
+import { type Fences, FileDisk } from '../io/disk/file-disk.ts';
+import { nodeHashes } from '../io/hashes.ts';
+import { KerberosDoor } from '../io/kerberos/kerberos-door.ts';
+import type { LogSink } from '../io/logging/log-lines.ts';
+import { Loop, type LoopParts } from '../io/loop.ts';
+import { SocketGate } from '../io/net/socket-gate.ts';
+import { openFileMax, watchOpenFiles } from '../io/open-files.ts';
+import { serverPrefaces } from '../io/tls/quorum-tls.ts';
+import type { LogLevel } from '../peer/api/ready.ts';
+import { AUDIT_SOURCE, auditServer } from '../peer/clients/audit-log.ts';
+import { Peer } from '../peer/peer.ts';
+import { watchMemory } from './memory-watch.ts';
+
+type Tail<T extends readonly unknown[]> = T extends readonly [unknown, ...infer R] ? R : never;
+
+interface Extra {
+  readonly name: 'AdminServer' | 'metrics';
+  readonly place: HttpPlace;
+  /** Throws when its files cannot be used. */
+  readonly make: () => AdminServer | HealthServer;
+}
+
+const SEED_MAX = 2 ** 47;
+const MIB = 1 << 20;
+
+export class ServerProcess {
+  readonly #settings: ServerSettings;
+  readonly #log: LogSink;
+  readonly #disk: FileDisk;
+  readonly #configs: ConfigFiles | null;
+  readonly #peer: Peer;
+  readonly #loop: Loop;
+  #kerberos: KerberosDoor | null = null;
+  readonly #health: HealthServer | null;
+  /** The port for Prometheus and the AdminServer: what goes wrong with them ends no server. */
+  readonly #extras: readonly Extra[];
+  readonly #onHttpError = (message: string): void => this.#say('warn', 'HealthServer', message);
+
+  /** `onExit` is called once, when the machine has ended and its output has left. */
+  constructor(settings: ServerSettings, fences: Fences, log: LogSink, onExit: LoopParts['onExit']) {
+    const { peer: config, edge } = settings;
+    this.#settings = settings;
+    this.#log = log;
+    this.#disk = new FileDisk({
+      paths: edge.directories,
+      writesDirectly: edge.writesDirectly,
+      fences,
+      onDone: (token, error) => this.#loop.onDisk(token, error),
+      onLogWrite: (elapsedMs, name) => this.#onLogWrite(elapsedMs, name),
+    });
+    const onStored = (token: number, error: string | null) =>
+      this.#loop.onConfigStored(token, error);
+    this.#configs =
+      edge.configFile === null ? null : new ConfigFiles(edge.configFile, config.sid, onStored);
+    const seed = randomInt(SEED_MAX);
+    const gate = new SocketGate(openFileMax(), log);
+    this.#peer = new Peer(
+      { config, disk: this.#disk.reader, hashes: nodeHashes, seed },
+      systemClock.nowMs(),
+      systemClock.wallMs(),
+    );
+    this.#loop = new Loop({
+      machine: this.#peer,
+      disk: this.#disk,
+      configs: this.#configs,
+      sasl:
+        edge.kerberos === null
+          ? null
+          : {
+              submit: (step) => this.#kerberos?.submit(step),
+              forget: (lane, id) => this.#kerberos?.forget(lane, id),
+            },
+      clock: systemClock,
+      network: { ...edge, gate, prefaces: serverPrefaces(edge, log, this.#peer.tlsStats) },
+      onEvents: log,
+      onExit,
+    });
+    const { health, memoryBytes, metricNames } = edge;
+    const shown = { memoryBytes, names: metricNames, onError: this.#onHttpError };
+    this.#health =
+      health === null ? null : new HealthServer(this.#peer, { ...health, ...shown, gate });
+    this.#extras = this.#makeExtras(gate);
+  }
+
+  /** Rejects with a ConfigError when the health port, or a copy of zoo.cfg, cannot be had. */
+  async start(): Promise<void> {
+    const { backsUpConfig, directories } = this.#settings.edge;
+    if (backsUpConfig) await this.#configs?.backUp().catch(endWith(EXIT_WRITE));
+    await this.#openKerberos();
+    await watchOpenFiles((count, countMax) => this.#peer.onOpenFiles(count, countMax));
+    await watchDiskSpace(directories, (spaces) => this.#peer.onDiskSpace(spaces));
+    watchMemory(this.#settings.edge.memoryLimitBytes, (sample) => this.#peer.onMemory(sample));
+    const isServing = () => this.#peer.status().serving;
+    removeMarkerInTime(directories, isServing, (message) => this.#say('warn', 'Peer', message));
+    if (this.#health !== null) {
+      const port = await this.#health.start().catch(endWith(EXIT_HEALTH_PORT));
+      const at = `http://${this.#settings.edge.health?.host}:${port}/ready`;
+      this.#say('info', 'HealthServer', `Health at ${at}`);
+    }
+    for (const extra of this.#extras) await this.#startExtra(extra);
+    this.#loop.start();
+    this.#audit('serverStart', 'success');
+  }
+
+  stop(): void {
+    this.#audit('serverStop', 'invoked');
+    this.#loop.stop();
+  }
+
+  /** What an operator asks first, in one line. */
+  statusLine(): string {
+    const { role, phase, currentEpoch, lastProcessedZxid, ...counts } = this.#peer.status();
+    return [
+      `${role} in ${phase}`,
+      `epoch ${currentEpoch}`,
+      `zxid 0x${lastProcessedZxid.toString(16)}`,
+      `connections ${counts.connectionCount}`,
+      `outstanding requests ${counts.outstandingRequestCount}`,
+      `memory ${Math.round(process.memoryUsage.rss() / MIB)} MiB`,
+    ].join(', ');
+  }
+
+  async #openKerberos(): Promise<void> {
+    const { kerberos } = this.#settings.edge;
+    if (kerberos === null) return;
+    this.#kerberos = await KerberosDoor.open(
+      kerberos,
+      (answer) => this.#loop.onSaslAnswer(answer),
+      (message) => this.#say('warn', 'Login', message),
+    ).catch(({ message }: Error) => {
+      throw new ConfigError(`Cannot log in by Kerberos: ${message}`, EXIT_UNEXPECTED);
+    });
+  }
+
+  #makeExtras(gate: SocketGate): Extra[] {
+    const { admin, metrics, health, memoryBytes, metricNames, directories } = this.#settings.edge;
+    const directory = directories.snap;
+    const extras: Extra[] = [];
+    if (metrics !== null && metrics.port !== health?.port) {
+      const make = () =>
+        new HealthServer(this.#peer, {
+          ...metrics,
+          memoryBytes,
+          names: metricNames,
+          gate,
+          onError: this.#onHttpError,
+        });
+      extras.push({ name: 'metrics', place: metrics, make });
+    }
+    if (admin !== null) {
+      const make = () =>
+        new AdminServer(this.#peer.admin, adminWorld(this.#settings), {
+          ...admin,
+          directory,
+          preface: adminPreface(admin, this.#log, this.#peer.tlsStats),
+          gate,
+          warn: (message) => this.#say('warn', 'JettyAdminServer', message),
+          inform: (message) => this.#say('info', 'JettyAdminServer', message),
+        });
+      extras.push({ name: 'AdminServer', place: admin, make });
+    }
+    return extras;
+  }
+
+  async #startExtra({ name, place, make }: Extra): Promise<void> {
+    try {
+      const port = await make().start();
+      const at = formatHostPort({ host: place.host, port });
+      this.#say('info', 'JettyAdminServer', `Started ${name} on ${at}`);
+    } catch (error) {
+      const reason = `Cannot start on ${formatHostPort(place)}: ${(error as Error).message}`;
+      this.#say('warn', 'JettyAdminServer', closedPortWarning(name, reason));
+    }
+  }
+
+  #audit(...what: Tail<Parameters<typeof auditServer>>): void {
+    const { auditEnabled, userName } = this.#settings.peer;
+    if (auditEnabled) this.#say('info', AUDIT_SOURCE, auditServer(userName, ...what));
+  }
+
+  #say(level: LogLevel, source: string, message: string): void {
+    this.#log([{ level, thread: 'main', source, message }]);
+  }
+
+  #onLogWrite(elapsedMs: number, name: string): void {
+    const { edge, peer } = this.#settings;
+    if (elapsedMs <= edge.slowLogWriteMs) return;
+    this.#peer.onSlowSync();
+    const thread = `SyncThread:${peer.sid}`;
+    // Operators' alerts match this text, the missing blank included.
+    const message =
+      `fsync-ing the write ahead log in ${thread} took ${Math.round(elapsedMs)}ms which will ` +
+      'adversely effect operation latency.File size is ' +
+      `${this.#disk.reader.sizeBytes('log', name)} bytes. See the ZooKeeper troubleshooting guide`;
+    this.#log([{ level: 'warn', thread, source: 'FileTxnLog', message }]);
+  }
+}
+
+/** For what a start waits for: its failure is the server's, with this exit code. */
+function endWith(code: number): (error: Error) => never {
+  return ({ message }) => {
+    throw new ConfigError(message, code);
+  };
+}
+
+/** How often it is looked whether the file has done its work. */
+const POLL_MS = 500;
+
+/**
+ * The `initialize` file, by which an operator allows a server without history to begin one, goes as
+ * soon as there is some, and not before, so that a server that dies in between still has it.
+ */
+function removeMarkerInTime(
+  directories: DataDirectories,
+  isServing: () => boolean,
+  warn: (message: string) => void,
+): void {
+  const marker = initializeMarkerPath(directories);
+  if (!fs.existsSync(marker)) return;
+  const remove = (): void => {
+    try {
+      fs.rmSync(marker, { force: true });
+    } catch (error) {
+      // Left there, it lets this server begin anew if its data is lost.
+      warn(`Cannot remove "${marker}", remove it yourself: ${(error as Error).message}`);
+    }
+  };
+  if (hasHistory(directories)) {
+    remove();
+    return;
+  }
+  const timer = setInterval(() => {
+    if (!isServing()) return;
+    remove();
+    clearInterval(timer);
+  }, POLL_MS);
+  timer.unref();
+}

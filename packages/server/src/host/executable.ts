@@ -1,0 +1,5 @@
+/** The path of the `zabra` program, for commands that start servers as child processes. */
+
+import path from 'node:path';
+
+export const EXECUTABLE = path.resolve(import.meta.dirname, '../bin/zabra.js');

@@ -1,0 +1,44 @@
+/** Parses and formats points in time, in ISO 8601. */
+
+const DAY_MS = 86_400_000;
+const DATE = /(\d{4}-\d\d-\d\d)(?:[T ](?=\d)|$)/;
+const CLOCK = /(\d\d:\d\d)(?::(\d\d)(?:[.,](\d{1,9}))?)? ?(Z|[+-]\d\d(?::?\d\d)?)?/;
+const TIME = new RegExp(`^(?:${DATE.source})?(?:${CLOCK.source})?$`, 'i');
+
+/**
+ * ISO 8601, in ms since 1970. A time without a date is today's, and one without an offset is local.
+ * A string says why the text does not name exactly one instant.
+ */
+export function parseTime(text: string, nowMs: number): number | string {
+  const [, date, minute, second = '00', fraction = '', zone] = TIME.exec(text) ?? [];
+  if (date === undefined && minute === undefined) return 'it is not a time';
+  const zoneMs = zone === undefined ? null : offsetOfZone(zone);
+  if (Number.isNaN(zoneMs)) return 'there is no such offset';
+  const today = new Date(nowMs + (zoneMs ?? localOffsetMs(nowMs))).toISOString().slice(0, 10);
+  const ms = fraction.padEnd(3, '0').slice(0, 3);
+  const wall = `${date ?? today}T${minute ?? '00:00'}:${second}.${ms}Z`;
+  const wallMs = Date.parse(wall);
+  // Date.parse takes 30 February for a day in March.
+  if (Number.isNaN(wallMs) || new Date(wallMs).toISOString() !== wall) {
+    return 'there is no such date or time';
+  }
+  if (zoneMs !== null) return wallMs - zoneMs;
+  const offsets = new Set([wallMs - DAY_MS, wallMs + DAY_MS].map(localOffsetMs));
+  const [first, other] = [...offsets].filter((offset) => localOffsetMs(wallMs - offset) === offset);
+  if (first === undefined) return 'the local clock skips that time';
+  return other === undefined ? wallMs - first : 'that local time occurs twice; add its offset';
+}
+
+function offsetOfZone(zone: string): number {
+  const [, sign = '+', hours = '0', minutes = '0'] = /^([+-])(\d\d):?(\d\d)?$/.exec(zone) ?? [];
+  if (Number(hours) > 23 || Number(minutes) > 59) return Number.NaN;
+  return (sign === '-' ? -60_000 : 60_000) * (Number(hours) * 60 + Number(minutes));
+}
+
+function localOffsetMs(timeMs: number): number {
+  return -60_000 * new Date(timeMs).getTimezoneOffset();
+}
+
+export function timeText(timeMs: number): string {
+  return new Date(timeMs).toISOString();
+}

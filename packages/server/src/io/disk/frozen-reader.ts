@@ -1,0 +1,96 @@
+/**
+ * FrozenReader: data directories as they are at one moment, read while a server goes on writing.
+ * Files that come later are not seen, nor what is appended. A log is lengthened with zeros in
+ * advance, so that its size says nothing: its end is where the zeros begin, looked for from behind,
+ * since what is written meanwhile lies behind what was found. What is written in its place is
+ * copied first of all, marks and epochs before the watermark, and that before the log: neither
+ * speaks of what the next one does not hold.
+ *
+ * A file that the server purges meanwhile cannot be read any more; that is an error of the system.
+ */
+
+import type { DiskDirectory, DiskReader } from '../../log/disk.ts';
+import {
+  ACCEPTED_EPOCH_FILE,
+  CURRENT_EPOCH_FILE,
+  LOG_MARK,
+  NEWEST_LOG_MARK,
+  WATERMARK_FILE,
+} from '../../log/file-names.ts';
+
+const CHUNK_BYTES = 1 << 20;
+/** In the reverse order of their writing. */
+const BEFORE_WATERMARK = [LOG_MARK, NEWEST_LOG_MARK, CURRENT_EPOCH_FILE, ACCEPTED_EPOCH_FILE];
+
+export class FrozenReader implements DiskReader {
+  readonly #base: DiskReader;
+  /** Names and sizes at the moment. */
+  readonly #sizes: Readonly<Record<DiskDirectory, ReadonlyMap<string, number>>>;
+  readonly #copies: ReadonlyMap<string, Uint8Array>;
+
+  /** `isGrowing`: names of files in the directory of logs whose end is to be looked for. */
+  constructor(base: DiskReader, isGrowing: (name: string) => boolean) {
+    this.#base = base;
+    this.#copies = new Map([
+      ...BEFORE_WATERMARK.map((name) => [`snap ${name}`, copyOf(base, 'snap', name)] as const),
+      [`log ${WATERMARK_FILE}`, copyOf(base, 'log', WATERMARK_FILE)],
+    ]);
+    const sizesOf = (directory: DiskDirectory) => {
+      const names = base.list(directory);
+      return new Map(names.map((name) => [name, base.sizeBytes(directory, name)]));
+    };
+    this.#sizes = { log: sizesOf('log'), snap: sizesOf('snap') };
+    for (const [name, size] of this.#sizes.log) {
+      if (isGrowing(name))
+        (this.#sizes.log as Map<string, number>).set(name, this.#end(name, size));
+    }
+  }
+
+  list(directory: DiskDirectory): string[] {
+    return [...this.#sizes[directory].keys()];
+  }
+
+  sizeBytes(directory: DiskDirectory, name: string): number {
+    const copy = this.#copies.get(`${directory} ${name}`);
+    if (copy !== undefined) return copy.length || -1;
+    return this.#sizes[directory].get(name) ?? -1;
+  }
+
+  read(
+    directory: DiskDirectory,
+    name: string,
+    position: number,
+    target: Uint8Array,
+    offset: number,
+    length: number,
+  ): number {
+    const count = Math.min(length, this.sizeBytes(directory, name) - position);
+    if (count <= 0) return 0;
+    const copy = this.#copies.get(`${directory} ${name}`);
+    if (copy === undefined) {
+      return this.#base.read(directory, name, position, target, offset, count);
+    }
+    target.set(copy.subarray(position, position + count), offset);
+    return count;
+  }
+
+  /** Behind the last byte that is not zero. */
+  #end(name: string, size: number): number {
+    const chunk = new Uint8Array(CHUNK_BYTES);
+    for (let end = size; end > 0; ) {
+      const start = Math.max(0, end - CHUNK_BYTES);
+      const got = this.#base.read('log', name, start, chunk, 0, end - start);
+      const last = chunk.subarray(0, got).findLastIndex((byte) => byte !== 0);
+      if (last >= 0) return start + last + 1;
+      end = start;
+    }
+    return 0;
+  }
+}
+
+/** Of a small file; empty when there is none. */
+function copyOf(base: DiskReader, directory: DiskDirectory, name: string): Uint8Array {
+  const bytes = new Uint8Array(Math.max(0, base.sizeBytes(directory, name)));
+  if (bytes.length > 0) base.read(directory, name, 0, bytes, 0, bytes.length);
+  return bytes;
+}

@@ -1,0 +1,161 @@
+/**
+ * KerberosClient: the SASL mechanism GSSAPI for the sessions of the shell and the tools. Each login
+ * acquires its credentials anew, so it sees a new keytab or a new `kinit`. Tickets from a keytab
+ * stay in a cache in memory, where the library reuses and renews them.
+ */
+
+import { randomUUID } from 'node:crypto';
+import type { KerberosClientSettings } from '../../config/kerberos-client-settings.ts';
+import { CallLimit } from './call-limit.ts';
+import { GssApi } from './gssapi.ts';
+import { waitForKdc } from './kdc-waits.ts';
+import { DialedVisit, type TicketSource } from './kerberos-door.ts';
+import { type ReachedServer, serverPrincipal } from './server-principal.ts';
+
+const KEYTAB_CACHE = `MEMORY:${randomUUID()}`;
+/** A silent KDC blocks a thread, and retries must not take those that resolve names. */
+const KDC_REQUESTS = new CallLimit(1);
+/** MIT's minor statuses for KDC_ERR_S_PRINCIPAL_UNKNOWN, KDC_UNREACH and REALM_UNKNOWN. */
+const [NO_SERVER, NO_KDC, NO_REALM] = [7, 156, 154].map((code) => 0x96c73a00 + code);
+const KDC_ADVICE = 'Check that the KDC runs, and that krb5.conf names it for that realm';
+const SERVER_SETTINGS =
+  'zookeeper.server.principal, or zookeeper.sasl.client.username and zookeeper.server.realm';
+
+type Slot = [unknown];
+
+interface Exchange {
+  step(challenge: Uint8Array): Promise<{ token: Uint8Array | null; isComplete: boolean }>;
+  dispose(): void;
+}
+
+/** The library's types can be declared only once in a process. */
+let sharedApi: GssApi | null = null;
+
+export class KerberosClient {
+  readonly #settings: KerberosClientSettings;
+  /** The server's principal in the latest login. */
+  #target = '';
+
+  constructor(settings: KerberosClientSettings) {
+    this.#settings = settings;
+  }
+
+  /** For the client's option `saslMechanism`. */
+  readonly mechanism = async (
+    server: ReachedServer & { readonly signal: AbortSignal },
+  ): Promise<Exchange> => {
+    sharedApi ??= new GssApi(this.#settings.krb5);
+    const api = sharedApi;
+    const name = await serverPrincipal(this.#settings.server, server);
+    return await KDC_REQUESTS.run(async () => {
+      server.signal.throwIfAborted();
+      return await waitForKdc(() => this.#begin(api, name), api.exitAtOnce);
+    });
+  };
+
+  /** Adds advice to the reason of a login that timed out, or that the server ended. */
+  explain(reason: string): string {
+    if (reason.endsWith('mechanism did not answer in time')) return `${reason}. ${KDC_ADVICE}`;
+    if (!/the server (?:refused the|offers no|ended the|continued the) SASL/.test(reason)) {
+      return reason;
+    }
+    return (
+      `${reason}. Check in the server's log that it uses Kerberos as "${this.#target}". ` +
+      `For another principal, set ${SERVER_SETTINGS}`
+    );
+  }
+
+  /** Does all that may contact the KDC, up to the first token. */
+  async #begin(api: GssApi, serverName: string): Promise<Exchange> {
+    const { credentials, principal } = await this.#acquire(api);
+    const realm = principal.slice(principal.lastIndexOf('@'));
+    const target = serverName.includes('@') ? serverName : serverName + realm;
+    this.#target = target;
+    const name: Slot = [null];
+    const tickets: TicketSource = {
+      initiate: (_, context, token) => api.initiate(context, credentials[0], name, token),
+    };
+    const visit = new DialedVisit(api, tickets, target);
+    const dispose = (): void => {
+      visit.release();
+      api.releaseName(name);
+      api.releaseCredentials(credentials);
+    };
+    try {
+      [name[0]] = await api.importName(target);
+      return { step: stepsOf(visit, await visit.step(Buffer.alloc(0)), target), dispose };
+    } catch (error) {
+      dispose();
+      const advice = 'Check the ticket with "klist", and renew it with "kinit"';
+      throw failure(`"${principal}" gets no Kerberos ticket for "${target}"`, error, advice);
+    }
+  }
+
+  async #acquire(api: GssApi): Promise<{ credentials: Slot; principal: string }> {
+    const { principal, ticketCache, keytab } = this.#settings;
+    let cacheFailure = '';
+    if (ticketCache !== null) {
+      try {
+        return await named(api, await api.acquireFromCache(principal, ticketCache));
+      } catch (error) {
+        const cache = ticketCache === '' ? 'the default cache' : `the cache "${ticketCache}"`;
+        const whose = principal === null ? '' : ` of "${principal}"`;
+        const what = `there is no valid Kerberos ticket${whose} in ${cache}`;
+        if (keytab === null) throw failure(what, error, 'Run "kinit"');
+        cacheFailure = `${what}, and `;
+      }
+    }
+    try {
+      const cache = `${KEYTAB_CACHE}-${principal}`;
+      return await named(api, await api.acquireToGo(principal ?? '', keytab ?? '', cache));
+    } catch (error) {
+      const what = `"${principal}" gets no Kerberos ticket with the keytab "${keytab}"`;
+      const advice = 'Check that "klist -k" lists the principal, and try "kinit -k -t"';
+      throw failure(cacheFailure + what, error, advice);
+    }
+  }
+}
+
+function stepsOf(
+  visit: DialedVisit,
+  first: { readonly token: Buffer | null },
+  target: string,
+): Exchange['step'] {
+  let isFirst = true;
+  return async (challenge) => {
+    if (isFirst) {
+      isFirst = false;
+      return { token: first.token, isComplete: false };
+    }
+    try {
+      const { token, userName } = await visit.step(Buffer.from(challenge));
+      return { token, isComplete: userName !== null };
+    } catch (error) {
+      const advice = 'Check that the server uses Kerberos with that principal';
+      throw failure(`the server did not prove that it is "${target}"`, error, advice);
+    }
+  };
+}
+
+/** Rejects for expired credentials, and releases them. */
+async function named(api: GssApi, acquired: unknown) {
+  const credentials: Slot = [acquired];
+  try {
+    return { credentials, principal: await api.principalOf(acquired) };
+  } catch (error) {
+    api.releaseCredentials(credentials);
+    throw error;
+  }
+}
+
+function failure(what: string, cause: unknown, otherAdvice: string): Error {
+  const { message, minor } = cause as Error & { readonly minor?: number };
+  // A generic major status and a minor status of 0 say nothing.
+  const why = message.replace(/^Unspecified GSS failure\.[^:]*: |: Success$/g, '');
+  let advice = otherAdvice;
+  if (minor === NO_SERVER) advice = `Name the server's principal with ${SERVER_SETTINGS}`;
+  if (minor === NO_KDC || minor === NO_REALM) {
+    advice = KDC_ADVICE;
+  }
+  return new Error(`${what}: ${why}. ${advice}`, { cause });
+}

@@ -1,0 +1,201 @@
+/**
+ * KerberosTickets: a service ticket for each member, renewed in the background. The library would
+ * renew during a login, and so make an election wait for the KDC although its ticket is valid.
+ * Each ticket has credentials and a cache of its own, because the library locks credentials while
+ * it waits for the KDC, and a failed renewal must leave the old ticket in place.
+ */
+
+import { randomUUID } from 'node:crypto';
+import type { KerberosLogin } from '../../config/jaas-sections.ts';
+import { CallLimit } from './call-limit.ts';
+import type { GssApi } from './gssapi.ts';
+
+/** How long a login without a ticket waits. The request continues, for the next login. */
+const WAIT_MS_MAX = 2000;
+/** The library would contact the KDC for a ticket that expires just before its use. */
+const EXPIRY_MARGIN_MS = 1500;
+const RETRY_MS_MIN = 1000;
+const RETRY_MS_MAX = 60_000;
+/** Between renewals that failed logins cause. */
+const REFUSED_MS_MIN = 5000;
+const TIMER_MS_MAX = 2 ** 31 - 1;
+
+type Slot = [unknown];
+
+interface Ticket {
+  readonly cache: string;
+  readonly credentials: Slot;
+  readonly name: Slot;
+  untilMs: number;
+  /** Logins in flight, plus one while it is the current ticket. */
+  userCount: number;
+}
+
+interface Member {
+  readonly target: string;
+  ticket: Ticket | null;
+  /** In flight. Resolves to the failure, or null. */
+  renewal: Promise<string | null> | null;
+  triedAtMs: number;
+  failure: string | null;
+  timer: NodeJS.Timeout | undefined;
+}
+
+let requestCount = 0;
+
+/** Whether a thread may be waiting for the KDC, which delays `process.exit`. */
+export function isAskingKdc(): boolean {
+  return requestCount > 0;
+}
+
+export class KerberosTickets {
+  readonly #api: GssApi;
+  readonly #login: KerberosLogin;
+  readonly #warn: (message: string) => void;
+  readonly #members = new Map<string, Member>();
+  /** A request blocks a thread of the pool that also syncs the log. */
+  readonly #requests = new CallLimit(1);
+
+  constructor(api: GssApi, login: KerberosLogin, warn: (message: string) => void) {
+    this.#api = api;
+    this.#login = login;
+    this.#warn = warn;
+  }
+
+  /** Gets a ticket in the background, for a member that may have to be dialed later. */
+  prefetch(target: string): void {
+    if (!this.#members.has(target)) void this.#renew(this.#memberOf(target));
+  }
+
+  /** Resolves once there is a valid ticket. Rejects with the reason if none comes soon. */
+  async obtain(target: string): Promise<void> {
+    const member = this.#memberOf(target);
+    if (remainingMs(member) > 0) return;
+    let timer: NodeJS.Timeout | undefined;
+    const late = new Promise<string>((resolve) => {
+      const reason = this.#failureOf(target, `no answer within ${WAIT_MS_MAX} ms`);
+      timer = setTimeout(resolve, WAIT_MS_MAX, reason);
+    });
+    const failure = await Promise.race([this.#renew(member), late]);
+    clearTimeout(timer);
+    if (failure !== null) throw new Error(failure);
+  }
+
+  /** A step of a login with the current ticket. Does not contact the KDC. */
+  async initiate(target: string, context: Slot, token: Buffer): ReturnType<GssApi['initiate']> {
+    const member = this.#memberOf(target);
+    const { ticket } = member;
+    if (ticket === null || (context[0] === null && remainingMs(member) <= 0)) {
+      throw new Error(this.#failureOf(target, 'the last one has expired'));
+    }
+    ticket.userCount++;
+    try {
+      return await this.#api.initiate(context, ticket.credentials[0], ticket.name, token);
+    } finally {
+      this.#release(ticket);
+    }
+  }
+
+  /**
+   * The member did not accept the ticket: it may have a new key. It may also just have stopped, so
+   * the ticket stays until there is another.
+   */
+  onUnaccepted(target: string): void {
+    const member = this.#members.get(target);
+    if (member === undefined || member.renewal !== null) return;
+    this.#renewIn(member, member.triedAtMs + REFUSED_MS_MIN - performance.now());
+  }
+
+  #memberOf(target: string): Member {
+    const member = this.#members.get(target) ?? {
+      target,
+      ticket: null,
+      renewal: null,
+      triedAtMs: 0,
+      failure: null,
+      timer: undefined,
+    };
+    this.#members.set(target, member);
+    return member;
+  }
+
+  #renewIn(member: Member, delayMs: number): void {
+    clearTimeout(member.timer);
+    const boundedMs = Math.min(Math.max(delayMs, 0), TIMER_MS_MAX);
+    member.timer = setTimeout(() => void this.#renew(member), boundedMs).unref();
+  }
+
+  #renew(member: Member): Promise<string | null> {
+    clearTimeout(member.timer);
+    member.renewal ??= this.#requests
+      .run(() => this.#request(member.target))
+      .then(
+        (ticket) => this.#onTicket(member, ticket),
+        ({ message }: Error) => this.#onFailure(member, message),
+      )
+      .finally(() => {
+        member.renewal = null;
+        member.triedAtMs = performance.now();
+      });
+    return member.renewal;
+  }
+
+  #onTicket(member: Member, ticket: Ticket): null {
+    if (member.ticket !== null) this.#release(member.ticket);
+    member.ticket = ticket;
+    member.failure = null;
+    this.#renewIn(member, Math.max(remainingMs(member) / 2, RETRY_MS_MIN));
+    return null;
+  }
+
+  #onFailure(member: Member, reason: string): string {
+    const failure = this.#failureOf(member.target, reason);
+    const leftMs = remainingMs(member);
+    if (failure !== member.failure) {
+      const rest = leftMs > 0 ? `. The current one expires in ${Math.ceil(leftMs / 1000)} s` : '';
+      this.#warn(`Kerberos login at other members: ${failure}${rest}`);
+    }
+    member.failure = failure;
+    const delayMs = leftMs > 0 ? Math.max(leftMs / 4, RETRY_MS_MIN) : RETRY_MS_MAX;
+    this.#renewIn(member, Math.min(delayMs, RETRY_MS_MAX));
+    return failure;
+  }
+
+  #failureOf(target: string, reason: string): string {
+    return `no ticket for "${target}" from the KDC of "${this.#login.principal}": ${reason}`;
+  }
+
+  async #request(target: string): Promise<Ticket> {
+    const { principal, keytab } = this.#login;
+    const cache = `MEMORY:${randomUUID()}`;
+    const ticket: Ticket = { cache, credentials: [null], name: [null], untilMs: 0, userCount: 1 };
+    const { credentials, name } = ticket;
+    const context: Slot = [null];
+    requestCount++;
+    try {
+      [name[0]] = await this.#api.importName(target);
+      credentials[0] = await this.#api.acquireToGo(principal, keytab, cache);
+      // The first step of a login puts the service ticket into the cache.
+      const { lifeMs } = await this.#api.initiate(context, credentials[0], name, Buffer.alloc(0));
+      ticket.untilMs = Date.now() + lifeMs - EXPIRY_MARGIN_MS;
+      return ticket;
+    } catch (error) {
+      this.#release(ticket);
+      throw error;
+    } finally {
+      requestCount--;
+      this.#api.release(context);
+    }
+  }
+
+  #release(ticket: Ticket): void {
+    if (--ticket.userCount > 0) return;
+    this.#api.releaseName(ticket.name);
+    this.#api.releaseCredentials(ticket.credentials);
+    this.#api.destroyCache(ticket.cache);
+  }
+}
+
+function remainingMs({ ticket }: Member): number {
+  return (ticket?.untilMs ?? 0) - Date.now();
+}

@@ -1,0 +1,64 @@
+/**
+ * The text of log events. A message may contain what a client sent, so this is the one place that
+ * makes it safe: bounded, on one line, and free of anything that a terminal would act on. Only the
+ * frames of a stack trace, which no client controls, get lines of their own.
+ */
+
+import { printable, truncated } from '@zabra/protocol';
+import type { LogEvent } from '../../peer/api/ready.ts';
+import { AUDIT_SOURCE } from '../../peer/clients/audit-log.ts';
+import { MESSAGE_LENGTH_MAX } from '../../peer/context/text-limits.ts';
+
+/** Takes the events of one turn. */
+export type LogSink = (events: readonly LogEvent[]) => void;
+
+/** An event that reports an exception. */
+export interface TracedEvent extends LogEvent {
+  /** Such as `at serve (file.js:1:2)`. */
+  readonly frames?: readonly string[];
+}
+
+/** Counted before escaping. */
+const THREAD_CHARACTERS_MAX = 512;
+
+/**
+ * Tabs separate the fields of an audit line, and no other message may imitate them. An audit line
+ * is never cut: its values are bounded already, and a long one must not push out the others.
+ */
+export function safeMessage(message: string, isAudit: boolean): string {
+  if (!isAudit) return printable(truncated(message, MESSAGE_LENGTH_MAX));
+  return message.replaceAll(/[^\t]+/g, (field) => printable(field));
+}
+
+export function safeThread(thread: string): string {
+  return printable(truncated(thread, THREAD_CHARACTERS_MAX));
+}
+
+/** One indented line for each frame, as in Java; empty for an event without an exception. */
+export function stackText({ frames }: TracedEvent): string {
+  return frames?.map((frame) => `\t${safeMessage(frame, false)}\n`).join('') ?? '';
+}
+
+/** The message of an error may itself contain lines that look like frames; they are not taken. */
+export function framesOf(error: unknown): string[] {
+  if (!(error instanceof Error) || typeof error.stack !== 'string') return [];
+  const end = error.stack.indexOf(`${error.message}\n    at `);
+  if (end < 0) return [];
+  const lines = error.stack.slice(end + error.message.length).split('\n');
+  return lines.filter((line) => line.startsWith('    at ')).map((line) => line.trim());
+}
+
+export function jsonLine(event: TracedEvent, wallMs: number, myid: string): string {
+  const json = JSON.stringify({
+    level: event.level,
+    time: new Date(wallMs).toISOString(),
+    myid: myid === '' ? undefined : myid,
+    thread: truncated(event.thread, THREAD_CHARACTERS_MAX),
+    source: event.source,
+    message:
+      event.source === AUDIT_SOURCE ? event.message : truncated(event.message, MESSAGE_LENGTH_MAX),
+    stack: event.frames,
+  });
+  // JSON itself escapes only C0.
+  return `${printable(json)}\n`;
+}

@@ -1,0 +1,82 @@
+/**
+ * The subject of a certificate as Java prints it (`X500Principal.getName`, RFC 2253), because ACLs
+ * of scheme `x509` compare text:
+ *
+ *   name   = rdn *( "," rdn )          the last of the certificate first
+ *   rdn    = pair *( "+" pair )        in the order of the certificate
+ *   pair   = keyword "=" text          for the nine keywords and the kinds of text below
+ *          | ( keyword | oid ) "=#" hex of the DER value
+ *
+ * A backslash stands before `, + = < > # ; " \` wherever they are and before blanks and carriage
+ * returns at either end of a text; the NUL character is `\00`. All kinds of text are taken for
+ * UTF-8, right or wrong. From the DER bytes, since Node's own rendering loses what is needed here.
+ */
+
+import type { X509Certificate } from 'node:crypto';
+import type { Id } from '@zabra/protocol';
+import { X509_SCHEME } from '../../ops/x509-provider.ts';
+import { Der, Tag } from './der.ts';
+import { certificateFields } from './x509-fields.ts';
+
+/** RFC 2253's, and no others. */
+const KEYWORDS: Readonly<Record<string, string>> = {
+  '2.5.4.3': 'CN',
+  '2.5.4.6': 'C',
+  '2.5.4.7': 'L',
+  '2.5.4.8': 'ST',
+  '2.5.4.9': 'STREET',
+  '2.5.4.10': 'O',
+  '2.5.4.11': 'OU',
+  '0.9.2342.19200300.100.1.1': 'UID',
+  '0.9.2342.19200300.100.1.25': 'DC',
+};
+
+/** UTF8, Printable, T61, IA5, General and BMP strings. */
+const TEXT_TAGS: ReadonlySet<number> = new Set([0x0c, 0x13, 0x14, 0x16, 0x1b, 0x1e]);
+const ESCAPED = /[,+=<>#;"\\]/g;
+const EDGES = /^[ \r]+|[ \r]+$/g;
+
+/** What a certificate proves of a client. */
+export function identitiesOf(certificate: X509Certificate): readonly Id[] {
+  const id = certificateSubject(certificate.raw);
+  return id === null ? [] : [{ scheme: X509_SCHEME, id }];
+}
+
+/** Null when the bytes are not a certificate. */
+export function certificateSubject(certificate: Buffer): string | null {
+  try {
+    return nameText(certificateFields(certificate).subject);
+  } catch {
+    return null;
+  }
+}
+
+/** Null when the bytes are not the DER encoding of a name. */
+export function distinguishedName(name: Buffer): string | null {
+  try {
+    return nameText(Der.parse(name));
+  } catch {
+    return null;
+  }
+}
+
+function nameText(name: Der): string {
+  const rdns = name.items().map((rdn) => rdn.items(Tag.SET).map(pairText).join('+'));
+  return rdns.toReversed().join(',');
+}
+
+function pairText(pair: Der): string {
+  const [oid, value] = [pair.at(0).oid(), pair.at(1)];
+  const keyword = KEYWORDS[oid];
+  if (keyword === undefined || !TEXT_TAGS.has(value.tag)) {
+    return `${keyword ?? oid}=#${value.encoded.toString('hex')}`;
+  }
+  return `${keyword}=${escaped(value.content(value.tag).toString('utf8'))}`;
+}
+
+function escaped(text: string): string {
+  return text
+    .replaceAll(ESCAPED, '\\$&')
+    .replaceAll('\0', '\\00')
+    .replaceAll(EDGES, (blanks) => blanks.replaceAll(/[ \r]/g, '\\$&'));
+}

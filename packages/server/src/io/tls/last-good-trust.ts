@@ -1,0 +1,62 @@
+/**
+ * A truststore as it is now or, while its file is unusable or damaged, as it last was intact. The
+ * file is also read when it changes: otherwise the copy could have a CA that was removed since.
+ */
+
+import fs from 'node:fs';
+import { orElse } from '../../config/attempt.ts';
+import type { TlsTrust } from '../../config/tls-settings.ts';
+import { currentAnchors } from './current-anchors.ts';
+import { POLL_MS, readAuthorities, truststoreDamage } from './pem-files.ts';
+
+export class LastGoodTrust {
+  readonly #settings: TlsTrust;
+  readonly #warn: (message: string) => void;
+  readonly #files: readonly string[];
+  #pem: string | null = null;
+  /** The files' content when `#pem` was taken: decrypting a store blocks for long. */
+  #content: string | null = null;
+
+  constructor(settings: TlsTrust, warn: (message: string) => void) {
+    this.#settings = settings;
+    this.#warn = warn;
+    this.#files = [settings.trustFile, settings.trustPassword.file].filter((file) => file !== '');
+    for (const file of this.#files) {
+      fs.watchFile(file, { interval: POLL_MS, persistent: false }, this.#read);
+    }
+    this.#read();
+  }
+
+  /** The anchors that are valid now. Throws if the file has never been usable. */
+  anchors(): string {
+    const fault = this.#read();
+    if (this.#pem === null) throw new Error(fault ?? 'there is no truststore');
+    if (fault !== null) this.#warn(`Using the previous truststore for an x509 login: ${fault}`);
+    return currentAnchors(this.#pem);
+  }
+
+  close(): void {
+    for (const file of this.#files) fs.unwatchFile(file, this.#read);
+  }
+
+  /** Returns why the file was not applied, or null. As at a port, the first may be damaged. */
+  readonly #read = (): string | null => {
+    const { prefix, trustFile, trustPassword } = this.#settings;
+    try {
+      const content = this.#files.map(contentOf).join(' ');
+      if (content === this.#content) return null;
+      const { ca } = readAuthorities(trustFile, `${prefix}trustStore`, trustPassword);
+      const isChanged = this.#pem !== null && ca !== this.#pem;
+      const damage = isChanged ? truststoreDamage(ca, this.#settings) : null;
+      if (damage === null) [this.#pem, this.#content] = [ca, content];
+      return damage;
+    } catch (error) {
+      return (error as Error).message;
+    }
+  };
+}
+
+/** Empty if it cannot be read; the reader of the store then says why. */
+function contentOf(file: string): string {
+  return orElse('', () => fs.readFileSync(file, 'base64'));
+}

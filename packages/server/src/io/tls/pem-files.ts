@@ -1,0 +1,307 @@
+/**
+ * PemFiles: private key, certificates and authorities of this server as they stand in files now,
+ * PEM or Java's keystores, and word of it when they change. A file is looked at by its name,
+ * through links, so that a directory that is exchanged as a whole (as Kubernetes does with secrets)
+ * counts as a change.
+ */
+
+import { X509Certificate } from 'node:crypto';
+import fs from 'node:fs';
+import { createSecureContext, DEFAULT_CIPHERS, type SecureContextOptions } from 'node:tls';
+import { attempt } from '../../config/attempt.ts';
+import { ConfigError, EXIT_UNEXPECTED } from '../../config/config-error.ts';
+import type { StorePassword, TlsIdentity } from '../../config/tls-settings.ts';
+import { expiryWarning, firstExpiry } from './certificate-expiry.ts';
+import { certificatesIn, isInValidity, pemBlocks, subjectOf } from './certificate-path.ts';
+import { isKeyStore, readKeyEntry, readTrustedEntries } from './key-store.ts';
+
+/** How often the files are looked at. */
+export const POLL_MS = 2000;
+/** Several files may change one behind the other, and one may be half written. */
+const SETTLE_MS = 300;
+const RETRY_MS_MAX = 3_600_000;
+const NO_KEY = 'it holds no key and certificate in PEM form';
+const ENCRYPTED = /-----BEGIN ENCRYPTED PRIVATE KEY-----|^Proc-Type: 4,ENCRYPTED/m;
+const MARKER = /(?:BEGIN|END)\s+(?:TRUSTED |X509 )?CERTIFICATE(?! REQUEST)|^-----B[A-Z ]*$/m;
+/** A certificate whose first line is commented out, or any other comment line. */
+const COMMENT = /^(?:#|;|\/\/)(?:.*-----BEGIN .*\n[^-]*-----END )?.*/gm;
+/** Keys of 1024 bits and more, as in Java. Node 20 has this level by default, Node 24 a higher. */
+const SECURITY_LEVEL = '@SECLEVEL=1';
+
+export interface PemListener {
+  /** What the changed files hold has been found good. */
+  onChanged(context: SecureContextOptions): void;
+  /** It has not: the present ones stay. */
+  onUnusable(reason: string): void;
+}
+
+export class PemFiles {
+  readonly #settings: TlsIdentity;
+  #timer: NodeJS.Timeout | null = null;
+  #watched: readonly string[] = [];
+  #loaded: SecureContextOptions | null = null;
+
+  constructor(settings: TlsIdentity) {
+    this.#settings = settings;
+  }
+
+  /** What the files hold now. Throws ConfigError, which never shows anything of a key. */
+  read(): SecureContextOptions {
+    const { prefix, keyFile, keyPassword, trustFile, trustPassword } = this.#settings;
+    const { minVersion, maxVersion, ciphers } = this.#settings;
+    const own = readOwn(keyFile, `${prefix}keyStore`, keyPassword);
+    const context: SecureContextOptions = {
+      ...own,
+      minVersion,
+      maxVersion,
+      ciphers: withSecurityLevel(ciphers === '' ? DEFAULT_CIPHERS : ciphers),
+      ...(ciphers === '' ? {} : { honorCipherOrder: true }),
+      ...(trustFile === '' ? {} : readAuthorities(trustFile, `${prefix}trustStore`, trustPassword)),
+    };
+    try {
+      createSecureContext(context);
+    } catch (error) {
+      const reason = reasonOf(error as Error, String(own.key));
+      throw unusable(keyFile, `${prefix}keyStore.location`, reason);
+    }
+    // Node takes an empty text for "no key".
+    if (certificatesIn(own.cert).length === 0) {
+      throw unusable(keyFile, `${prefix}keyStore.location`, NO_KEY);
+    }
+    return context;
+  }
+
+  /** Subject and end of the own certificate, for the log. */
+  describe(context: SecureContextOptions): string {
+    const own = new X509Certificate(String(context.cert));
+    return `certificate of ${subjectOf(own)}, valid until ${own.validTo}`;
+  }
+
+  /** What is wrong with a truststore that can be used all the same. */
+  warnings(context: SecureContextOptions): string[] {
+    const { trustFile, prefix } = this.#settings;
+    const anchors = certificatesIn(String(context.ca ?? ''));
+    const stale = anchors.filter((anchor) => !isInValidity(anchor)).map(subjectOf);
+    const ignored =
+      `Ignoring certificates in "${trustFile}" (${prefix}trustStore.location) that are expired ` +
+      `or not valid yet: ${stale.join(', ')}`;
+    const ambiguous = sharedNames(anchors).map(
+      (name) =>
+        `"${trustFile}" (${prefix}trustStore.location) has several CAs named ${name}. Only one ` +
+        'of them validates certificates without an authority key identifier',
+    );
+    return [this.#damage(context) ?? [], ambiguous, stale.length > 0 ? ignored : []].flat();
+  }
+
+  #damage({ ca = '' }: SecureContextOptions): string | null {
+    return truststoreDamage(String(ca), this.#settings);
+  }
+
+  /** Why the own certificate has expired, or its chain is not valid yet; null if neither. */
+  staleness({ cert }: SecureContextOptions): string | null {
+    const own = notYetValid(String(cert)) ?? new X509Certificate(String(cert));
+    const { validFrom, validTo } = own;
+    const isEarly = Date.parse(validFrom) > Date.now();
+    if (!isEarly && Date.parse(validTo) >= Date.now()) return null;
+    const what = isEarly ? `is good only from ${validFrom} on` : `expired on ${validTo}`;
+    const reason = `the certificate of ${subjectOf(own)} ${what}`;
+    const { keyFile, prefix } = this.#settings;
+    return unusable(keyFile, `${prefix}keyStore.location`, reason).message;
+  }
+
+  /** `loaded` is what the files held when they were last read. */
+  watch(loaded: SecureContextOptions, listener: PemListener): void {
+    const { keyFile, keyPassword, trustFile, trustPassword } = this.#settings;
+    const files = [keyFile, keyPassword.file, trustFile, trustPassword.file];
+    this.#loaded = loaded;
+    this.#watched = files.filter((file) => file !== '');
+    for (const file of this.#watched) {
+      fs.watchFile(file, { interval: POLL_MS, persistent: false }, () => {
+        this.#reloadIn(SETTLE_MS, listener);
+      });
+    }
+  }
+
+  close(): void {
+    for (const file of this.#watched) fs.unwatchFile(file);
+    if (this.#timer !== null) clearTimeout(this.#timer);
+  }
+
+  #reloadIn(delayMs: number, listener: PemListener): void {
+    if (this.#timer !== null) clearTimeout(this.#timer);
+    this.#timer = setTimeout(() => {
+      // Whatever the files hold, it must not stop a running server.
+      try {
+        this.#reload(listener);
+      } catch (error) {
+        listener.onUnusable((error as Error).message);
+      }
+    }, delayMs).unref();
+  }
+
+  /** Only what has changed counts: an old fault in one file must not hold up the other. */
+  #newFault(context: SecureContextOptions): string | null {
+    const damage = context.ca === this.#loaded?.ca ? null : this.#damage(context);
+    if (context.cert === this.#loaded?.cert) return damage;
+    const [nowMs, expiry] = [Date.now(), firstExpiry({ cert: context.cert })];
+    const hadExpired = firstExpiry({ cert: (this.#loaded ?? context).cert }).atMs < nowMs;
+    const expired = expiry.atMs < nowMs && !hadExpired ? expiryWarning(expiry, nowMs) : null;
+    return this.staleness(context) ?? expired ?? damage;
+  }
+
+  #reload(listener: PemListener): void {
+    const context = this.read();
+    const fault = this.#newFault(context);
+    if (fault === null) {
+      listener.onChanged(context);
+      this.#loaded = context;
+      return;
+    }
+    listener.onUnusable(fault);
+    // The clock of the CA may be ahead of ours.
+    const starts = certificatesIn(String(context.cert)).map(({ validFrom }) =>
+      Date.parse(validFrom),
+    );
+    const earlyMs = Math.max(...starts) - Date.now();
+    if (earlyMs > -POLL_MS) {
+      this.#reloadIn(Math.min(earlyMs + POLL_MS, RETRY_MS_MAX), listener);
+    }
+  }
+}
+
+/** Says which part of a PEM truststore OpenSSL skips; null if it reads all of it. */
+export function truststoreDamage(
+  pem: string,
+  { trustFile, prefix }: Pick<TlsIdentity, 'trustFile' | 'prefix'>,
+): string | null {
+  const file = `"${trustFile}" (${prefix}trustStore.location)`;
+  const [readCount, blocks] = [certificatesIn(pem).length, pemBlocks(pem)];
+  if (readCount < blocks.length) {
+    const what = `Certificate ${readCount + 1} in ${file}`;
+    return `${what} is damaged: it and the certificates after it are not trusted`;
+  }
+  const blank = (text: string): string => text.replaceAll(/.+/g, '');
+  const rest = blocks.reduce(
+    (text, block) => text.replace(block, blank),
+    pem.replace(COMMENT, blank),
+  );
+  const at = rest.search(MARKER);
+  if (at < 0) return null;
+  return (
+    `The certificate at line ${rest.slice(0, at).split('\n').length} of ${file} is damaged and ` +
+    'not trusted: its BEGIN and END markers must be complete, and each on a line of its own'
+  );
+}
+
+/** A certificate of the chain that is not valid yet. */
+function notYetValid(pem: string): X509Certificate | undefined {
+  return certificatesIn(pem).find(({ validFrom }) => Date.parse(validFrom) > Date.now());
+}
+
+/** The subjects that CAs with different keys have in common. */
+function sharedNames(anchors: readonly X509Certificate[]): string[] {
+  const firstByName = new Map<string, X509Certificate>();
+  const shared = new Set<string>();
+  for (const anchor of anchors.filter(({ ca }) => ca)) {
+    const name = subjectOf(anchor);
+    const first = firstByName.get(name) ?? anchor;
+    firstByName.set(name, first);
+    if (first !== anchor && !first.publicKey.equals(anchor.publicKey)) shared.add(name);
+  }
+  return [...shared];
+}
+
+interface OwnIdentity {
+  readonly key: string;
+  readonly cert: string;
+  readonly passphrase?: string;
+}
+
+interface Authorities {
+  readonly ca: string;
+  /** As in Java, every certificate is a trust anchor, also one that is not self-signed. */
+  readonly allowPartialTrustChain: true;
+}
+
+/** The private key and its certificates, as OpenSSL wants them. */
+export function readOwn(file: string, store: string, password: StorePassword): OwnIdentity {
+  const bytes = readBytes(file, `${store}.location`);
+  const secret = readPassword(password, store);
+  if (!isKeyStore(bytes)) {
+    const text = pemText(bytes);
+    return { key: text, cert: text, ...(secret === '' ? {} : { passphrase: secret }) };
+  }
+  return fromStore(file, store, () => readKeyEntry(bytes, secret));
+}
+
+/** The trust anchors. */
+export function readAuthorities(file: string, store: string, password: StorePassword): Authorities {
+  const bytes = readBytes(file, `${store}.location`);
+  if (isKeyStore(bytes)) {
+    const secret = readPassword(password, store);
+    const ca = fromStore(file, store, () => readTrustedEntries(bytes, secret));
+    return { ca, allowPartialTrustChain: true };
+  }
+  const ca = pemText(bytes);
+  // OpenSSL would accept the file, and then refuse every peer.
+  if (certificatesIn(ca).length === 0) {
+    throw unusable(file, `${store}.location`, 'no certificate in PEM, JKS or PKCS12 form');
+  }
+  return { ca, allowPartialTrustChain: true };
+}
+
+/** Without the byte order marks and indentation that editors and templates leave. */
+function pemText(bytes: Buffer): string {
+  const isUtf16 = bytes[0] === 0xff && bytes[1] === 0xfe;
+  return bytes
+    .toString(isUtf16 ? 'utf16le' : 'utf8')
+    .replaceAll('\uFEFF', '')
+    .replaceAll(/(-----END [A-Z0-9 ]+-----)(?=-----BEGIN)/g, '$1\n')
+    .split('\n')
+    .map((line) => line.trim())
+    .join('\n');
+}
+
+function withSecurityLevel(ciphers: string): string {
+  const isTls13Only = ciphers.split(':').every((name) => name.startsWith('TLS_'));
+  if (ciphers.includes('@SECLEVEL')) return ciphers;
+  return isTls13Only ? ciphers : `${ciphers}:${SECURITY_LEVEL}`;
+}
+
+function fromStore<T>(file: string, store: string, read: () => T): T {
+  try {
+    return read();
+  } catch (error) {
+    throw unusable(file, `${store}.location`, (error as Error).message);
+  }
+}
+
+/** Empty for none; a file wins. */
+function readPassword({ text, file }: StorePassword, store: string): string {
+  if (file === '') return text?.reveal() ?? '';
+  return readBytes(file, `${store}.passwordPath`)
+    .toString()
+    .replace(/\r?\n$/, '');
+}
+
+function readBytes(file: string, key: string): Buffer {
+  return attempt(`Cannot use "${file}" (${key})`, () => fs.readFileSync(file));
+}
+
+function unusable(file: string, key: string, reason: string): ConfigError {
+  return new ConfigError(`Cannot use "${file}" (${key}): ${reason}`, EXIT_UNEXPECTED);
+}
+
+/** OpenSSL's words, which name functions and not contents, where there are no better ones. */
+function reasonOf({ message }: Error, pem: string): string {
+  const isUndecodable = /no start line|DECODER routines::unsupported/i.test(message);
+  const isLocked = /bad decrypt|empty password|interrupted or cancelled|bad password/i.test(
+    message,
+  );
+  if (isLocked || (isUndecodable && ENCRYPTED.test(pem))) {
+    return 'the password of the key is wrong or missing';
+  }
+  if (isUndecodable) return NO_KEY;
+  if (/key values mismatch/i.test(message)) return 'the key is not that of the first certificate';
+  return message.replace(/^error:[0-9A-F]+:/i, '');
+}

@@ -1,0 +1,193 @@
+/**
+ * QuorumTls: TLS on the connections between servers, in both directions (quorum-protocol.md 17;
+ * ZooKeeper's `QuorumX509Util` and `UnifiedServerSocket`). Who connects is told apart by its first
+ * byte: TLS begins with 16, INIT with ff, quorum packets with 00, SASL with 5f. Both sides show a
+ * certificate of the ensemble's authority, and it should be that of the host at the other end.
+ */
+
+import { X509Certificate } from 'node:crypto';
+import type net from 'node:net';
+import { isIP } from 'node:net';
+import { connect, type TLSSocket } from 'node:tls';
+import { canonicalHost, formatHostPort, javaHost } from '@zabra/protocol';
+import type { EdgeSettings } from '../../config/settings.ts';
+import type { QuorumTlsSettings } from '../../config/tls-settings.ts';
+import type { LogLevel } from '../../peer/api/ready.ts';
+import type { TlsStats } from '../../peer/context/server-stats.ts';
+import type { LogSink } from '../logging/log-lines.ts';
+import { NameResolver } from '../net/name-resolver.ts';
+import type { NetworkOptions, Preface } from '../net/net.ts';
+import { acceptedObjection, dialedObjection } from './certificate-hosts.ts';
+import { guardAgainstCycles, peerCertificate } from './presented-chain.ts';
+import { TlsFront, tlsPrefaces } from './tls-front.ts';
+import { SECURE_OPTIONS } from './tls-server.ts';
+
+type OnReady = Parameters<Preface>[3];
+
+/** Servers that may be at their handshake; there are never that many. */
+const HANDSHAKES_MAX = 256;
+/** Addresses that are remembered for what went wrong; some of them others have told us. */
+const TROUBLES_MAX = 256;
+/** From the handshake to the answer of the resolver. */
+const LOOKUP_MS_MAX = 5000;
+
+/** Of all ports of a server. Throws ConfigError when keys and certificates cannot be used. */
+export function serverPrefaces(
+  { tls, quorumTls }: Pick<EdgeSettings, 'tls' | 'quorumTls'>,
+  log: LogSink,
+  stats?: TlsStats,
+): NetworkOptions['prefaces'] {
+  const prefaces = tlsPrefaces(tls, log, stats);
+  if (quorumTls === null) return prefaces;
+  const { preface } = new QuorumTls(
+    quorumTls,
+    (level, message) => log([{ level, thread: 'main', source: 'QuorumX509Util', message }]),
+    stats?.expiries,
+  );
+  return { ...prefaces, election: preface, quorum: preface, observerMaster: preface };
+}
+
+export class QuorumTls {
+  readonly #settings: QuorumTlsSettings;
+  readonly #log: (level: LogLevel, message: string) => void;
+  readonly #front: TlsFront;
+  readonly #resolver = new NameResolver();
+  /** What went wrong last with each server that was dialed, so that it is told of once. */
+  readonly #troubles = new Map<string, string>();
+  /** Addresses whose certificate names another host, and was taken all the same. */
+  readonly #tolerated = new Set<string>();
+
+  /** Throws ConfigError when the files cannot be used. */
+  constructor(
+    settings: QuorumTlsSettings,
+    log: (level: LogLevel, message: string) => void,
+    expiries?: TlsStats['expiries'],
+  ) {
+    this.#settings = settings;
+    this.#log = log;
+    // Hosts of who connects are judged here: that takes a question to the resolver.
+    const bounds = { handshakesMax: HANDSHAKES_MAX, closesOldest: true };
+    const front = { ...settings, ...bounds, checksClientAddress: false };
+    this.#front = new TlsFront(front, log, expiries === undefined ? {} : { expiries });
+  }
+
+  readonly preface: Preface = (kind, direction, socket, onReady, host) => {
+    if (direction === 'accepted') this.#accept(kind, socket, onReady, host);
+    else if (this.#settings.dialsTls) this.#dial(kind, socket, onReady, host);
+    else onReady(socket, null);
+  };
+
+  close(): void {
+    this.#front.close();
+  }
+
+  #accept(kind: string, socket: net.Socket, onReady: OnReady, address: string): void {
+    const { takesPlain, acceptedHostCheck } = this.#settings;
+    const refuse = (stream: net.Socket, objection: string): void => {
+      const where = `/${placeOf(address, socket)} at the ${kind} port`;
+      this.#log('warn', `Refused ${where}: ${objection}`);
+      stream.destroy();
+    };
+    const onStream: OnReady = (stream, proven) => {
+      if (proven === null) {
+        if (takesPlain) onReady(stream, null);
+        else refuse(stream, 'it does not speak TLS, and portUnification is off');
+        return;
+      }
+      const certificate = peerCertificate(stream as TLSSocket);
+      if (certificate === undefined || acceptedHostCheck === 'none') {
+        onReady(stream, null);
+        return;
+      }
+      const judged = acceptedObjection(certificate, address, this.#resolver);
+      if (acceptedHostCheck === 'warn') {
+        onReady(stream, null);
+        void judged.then((objection) => this.#tolerate(address, address, objection));
+        return;
+      }
+      const timer = setTimeout(
+        () => refuse(stream, 'its host name was not resolved in time'),
+        LOOKUP_MS_MAX,
+      );
+      const onError = (): void => void stream.destroy();
+      stream.once('error', onError);
+      const onJudged = (objection: string | null): void => {
+        clearTimeout(timer);
+        if (stream.destroyed) return;
+        stream.off('error', onError);
+        if (objection === null) onReady(stream, null);
+        else refuse(stream, objection);
+      };
+      void judged.then(onJudged);
+    };
+    this.#front.unified('election', 'accepted', socket, onStream, address);
+  }
+
+  #dial(kind: string, socket: net.Socket, onReady: OnReady, host: string): void {
+    const address = javaHost(socket.remoteAddress ?? '');
+    const where = `${placeOf(host, socket)} at its ${kind} port`;
+    const stream = connect({
+      ...this.#front.context,
+      socket,
+      secureOptions: SECURE_OPTIONS,
+      rejectUnauthorized: true,
+      ...(isIP(host) === 0 ? { servername: canonicalHost(host) } : {}),
+      checkServerIdentity: (_name, { raw }) => {
+        const { dialedHostCheck } = this.#settings;
+        if (dialedHostCheck === 'none') return undefined;
+        const objection = dialedObjection(new X509Certificate(raw), host, address);
+        if (objection !== null && dialedHostCheck === 'refuse') return new Error(objection);
+        this.#tolerate(host, address, objection);
+        return undefined;
+      },
+    });
+    guardAgainstCycles(stream);
+    let isReady = false;
+    const { silenceMs } = this.#settings;
+    const timer = setTimeout(
+      () => stream.destroy(new Error(`no handshake within ${silenceMs} ms`)),
+      silenceMs,
+    );
+    stream.once('close', () => clearTimeout(timer));
+    stream.on('error', (error: Error & { reason?: string }) => {
+      // OpenSSL gives a reason. With TLS 1.3 our certificate is refused behind the handshake.
+      if (!isReady || error.reason !== undefined) {
+        this.#complain(where, error.reason ?? error.message);
+      }
+      socket.destroy(error);
+    });
+    const begin = (): void => {
+      isReady = true;
+      stream.allowHalfOpen = true;
+      onReady(stream, null);
+      stream.once('data', () => this.#troubles.delete(where));
+    };
+    stream.once('secureConnect', () => {
+      clearTimeout(timer);
+      this.#front.trust.check(stream, (objection) => {
+        if (objection === null) begin();
+        else stream.destroy(new Error(objection));
+      });
+    });
+  }
+
+  /** Its certificate is one of ours, and names another host: the log says so once an address. */
+  #tolerate(host: string, address: string, objection: string | null): void {
+    if (objection === null || this.#tolerated.has(address)) return;
+    if (this.#tolerated.size >= TROUBLES_MAX) this.#tolerated.clear();
+    this.#tolerated.add(address);
+    const remedy = 'ssl.quorum.hostnameVerification=true would refuse it';
+    this.#log('warn', `Taking ${host} for a member, though ${objection}; ${remedy}`);
+  }
+
+  #complain(where: string, reason: string): void {
+    if (this.#troubles.get(where) === reason) return;
+    if (this.#troubles.size >= TROUBLES_MAX) this.#troubles.clear();
+    this.#troubles.set(where, reason);
+    this.#log('warn', `Cannot speak TLS with ${where}: ${reason}`);
+  }
+}
+
+function placeOf(host: string, { remotePort = 0 }: net.Socket): string {
+  return formatHostPort({ host, port: remotePort });
+}

@@ -1,0 +1,85 @@
+/**
+ * The directory of a schedule. The recorder works at its top, where release 0.2.0 kept the whole
+ * backup; `archive` is beside that, and `earlier` holds what such a release had recorded.
+ */
+
+import fs from 'node:fs';
+import path from 'node:path';
+import { syncPath } from '../../config/make-directory.ts';
+import { lockData } from '../../host/data-lock.ts';
+import { makePrivateDirectory } from '../../host/new-file.ts';
+import { MANIFEST_FILE } from './manifest.ts';
+
+const ARCHIVE = 'archive';
+const EARLIER = 'earlier';
+const WORK = 'version-2';
+/** Shows that there was an archive, so that the working files never pass for the backup. */
+export const MARK_FILE = 'zabra.archived';
+
+/** The archive in that place, or that place itself if it is one; null if there is none. */
+export function archiveAt(place: string): string | null {
+  const isArchive = (directory: string): boolean =>
+    fs.existsSync(path.join(directory, MANIFEST_FILE));
+  const inside = path.join(place, ARCHIVE);
+  if (isArchive(inside) || fs.existsSync(path.join(place, MARK_FILE))) return inside;
+  return isArchive(place) ? place : null;
+}
+
+export function earlierBackupOf(archive: string): string | null {
+  const earlier = path.join(archive, '..', EARLIER);
+  return fs.existsSync(path.join(earlier, WORK)) ? earlier : null;
+}
+
+export function workOf(directory: string): string {
+  return path.resolve(directory, WORK);
+}
+
+/** Prepares the directory for a schedule, and returns its archive. Throws if it is a server's. */
+export async function prepareDirectory(
+  directory: string,
+  say: (line: string) => void,
+): Promise<string> {
+  makePrivateDirectory(directory);
+  const archive = path.join(directory, ARCHIVE);
+  if (fs.existsSync(path.join(archive, MANIFEST_FILE))) return archive;
+  if (fs.existsSync(path.join(directory, MARK_FILE))) {
+    const reason =
+      'its archive or the manifest is gone. Bring the newest back, or name another directory';
+    throw new Error(`Cannot record into "${directory}": ${reason}`);
+  }
+  const servers =
+    /^(?:myid|version-2|conf|zoo\.cfg|manifest\.json|zabra\.lock|currentEpoch|log\..+)$/;
+  const found = fs.readdirSync(directory).find((name) => servers.test(name));
+  if (found !== undefined && !isRecorders(directory)) {
+    const reason = `it has "${found}", which no schedule has made. Name an empty directory`;
+    throw new Error(`Cannot record into "${directory}": ${reason}`);
+  }
+  if (fs.existsSync(workOf(directory)) && !fs.existsSync(archive))
+    await keepEarlier(directory, say);
+  makePrivateDirectory(archive);
+  return archive;
+}
+
+/** Once the archive has its manifest. */
+export function markArchived(directory: string): void {
+  fs.writeFileSync(path.join(directory, MARK_FILE), '', { flush: true });
+}
+
+/** By settings that every schedule writes for its recorder, and that no member has. */
+function isRecorders(directory: string): boolean {
+  const file = path.join(directory, 'conf/zoo.cfg');
+  if (!fs.existsSync(file)) return false;
+  const text = fs.readFileSync(file, 'utf8');
+  return /^zabra\.healthPort=0$/m.test(text) && /^admin\.snapshot\.intervalInMS=0$/m.test(text);
+}
+
+async function keepEarlier(directory: string, say: (line: string) => void): Promise<void> {
+  const work = workOf(directory);
+  // The earlier release may still be recording.
+  await (await lockData({ log: work, snap: work }, { log: say, onLost: say })).release();
+  const earlier = path.join(directory, EARLIER);
+  makePrivateDirectory(earlier);
+  fs.renameSync(work, path.join(earlier, WORK));
+  for (const changed of [earlier, directory]) syncPath(changed);
+  say(`Moved the backup of an earlier release to "${earlier}". It stays until you delete it`);
+}

@@ -1,0 +1,140 @@
+/**
+ * Archiver: decides in each step what goes from a recorder into the archive (ADR 36): only
+ * committed transactions, a snapshot when one is due or the range is broken, and the time up to
+ * which nothing is missing. It knows no process and no clock, so the model test can drive it.
+ */
+
+import { counterOf, epochOf } from '@zabra/protocol';
+import { timeText } from '../../host/time-text.ts';
+import type { DiskReader } from '../../log/disk.ts';
+import type { ArchiveWriter } from './archive-writer.ts';
+import { hex, type Range } from './manifest.ts';
+import { applyRetention } from './retention.ts';
+
+export interface RecorderStatus {
+  /** It follows an established leader, so all that it has applied is committed. */
+  readonly isServing: boolean;
+  readonly zxid: number;
+  readonly acceptedEpoch: number;
+  /** Why its data is not the leader's; null if it is. */
+  readonly divergence: string | null;
+}
+
+export interface Recording {
+  readonly work: DiskReader;
+  nowMs(): number;
+  /** A zxid at or after everything that the ensemble has committed; null without an answer. */
+  sync(): Promise<number | null>;
+  /** Null while the recorder starts. */
+  status(): Promise<RecorderStatus | null>;
+  /** Its zxid; null if the recorder has lost its leader. */
+  takeSnapshot(): Promise<number | null>;
+}
+
+export interface ArchivePolicy {
+  readonly scheduleMs: number;
+  /** 0: nothing is deleted. */
+  readonly keep: number;
+}
+
+/** A log is written within moments, so after this many steps the missing part is damaged. */
+const STALLED_STEPS_MAX = 10;
+/** Steps in which the ensemble is behind the recorder before that counts as a rollback. */
+const AHEAD_STEPS_MAX = 5;
+
+export class Archiver {
+  readonly #writer: ArchiveWriter;
+  readonly #recording: Recording;
+  readonly #policy: ArchivePolicy;
+  readonly #say: (line: string) => void;
+  /** Until the recorder accepts another epoch, what it has received is committed. */
+  #servingEpoch = -1;
+  #stalledCount = 0;
+  #aheadCount = 0;
+  #dueMs: number;
+
+  constructor(
+    writer: ArchiveWriter,
+    recording: Recording,
+    policy: ArchivePolicy,
+    say: (line: string) => void,
+  ) {
+    this.#writer = writer;
+    this.#recording = recording;
+    this.#policy = policy;
+    this.#say = say;
+    this.#dueMs = (writer.range?.snapshots.at(-1)?.timeMs ?? 0) + policy.scheduleMs;
+  }
+
+  /** `astray`: the recorder holds another history than the ensemble, and must start empty. */
+  async step(): Promise<'recorded' | 'waiting' | 'astray'> {
+    const recording = this.#recording;
+    const askedMs = recording.nowMs();
+    const syncedZxid = await recording.sync();
+    const status = await recording.status();
+    if (status === null) return 'waiting';
+    const { isServing, zxid, acceptedEpoch } = status;
+    const isAhead = !isServing && syncedZxid !== null && syncedZxid < zxid;
+    this.#aheadCount = isAhead ? this.#aheadCount + 1 : 0;
+    if (status.divergence !== null || this.#aheadCount >= AHEAD_STEPS_MAX) return 'astray';
+    if (isServing) this.#servingEpoch = acceptedEpoch;
+    if (acceptedEpoch !== this.#servingEpoch) return 'waiting';
+    const before = this.#writer.range?.lastZxid;
+    const range = this.#append(zxid);
+    const isComplete = range !== null && isServing && covers(range, status, syncedZxid);
+    if (isComplete) range.untilMs = Math.max(range.untilMs, askedMs - 1);
+    // At the start of an epoch, a snapshot would have the zxid of no transaction.
+    const isDue = recording.nowMs() >= this.#dueMs && counterOf(zxid) > 0;
+    this.#writer.save();
+    if (isServing && (range === null || isDue)) await this.#snapshot(range === null);
+    // In a lower epoch than the named servers, the recorder may be following another ensemble.
+    const isCurrent = syncedZxid === null || epochOf(syncedZxid) <= acceptedEpoch;
+    const hasGrown = isCurrent && this.#writer.range?.lastZxid !== before;
+    return isComplete || hasGrown ? 'recorded' : 'waiting';
+  }
+
+  /** Null if the range cannot be continued. */
+  #append(zxid: number): Range | null {
+    const { range } = this.#writer;
+    const before = range?.lastZxid;
+    if (range === undefined || !this.#writer.append(this.#recording.work, zxid)) return null;
+    const isStalled = range.lastZxid === before && range.lastZxid < zxid && counterOf(zxid) > 0;
+    this.#stalledCount = isStalled ? this.#stalledCount + 1 : 0;
+    return this.#stalledCount < STALLED_STEPS_MAX ? range : null;
+  }
+
+  async #snapshot(isBroken: boolean): Promise<void> {
+    const [writer, recording] = [this.#writer, this.#recording];
+    const zxid = await recording.takeSnapshot();
+    if (zxid === null) return;
+    const last = writer.range;
+    // Its log may lag behind the snapshot. Another try is better than a gap.
+    const isLagging = writer.append(recording.work, zxid) && last?.lastZxid !== zxid;
+    if (!isBroken && isLagging) return;
+    const nowMs = recording.nowMs();
+    const newest = last?.snapshots.at(-1);
+    const range = writer.addSnapshot(recording.work, zxid, nowMs);
+    writer.save();
+    this.#stalledCount = 0;
+    if (last !== undefined && range !== last) this.#say(breakText(last, range));
+    const isSame = range.snapshots.at(-1) === newest;
+    this.#say(`${timeText(nowMs)} ${isSame ? 'no change since' : 'snapshot of'} ${hex(zxid)}`);
+    const { scheduleMs, keep } = this.#policy;
+    this.#dueMs = nowMs + scheduleMs;
+    if (keep > 0) applyRetention(writer, keep, nowMs - (keep - 1) * scheduleMs, this.#say);
+  }
+}
+
+function covers({ lastZxid }: Range, status: RecorderStatus, syncedZxid: number | null): boolean {
+  if (syncedZxid === null || epochOf(syncedZxid) > status.acceptedEpoch) return false;
+  if (counterOf(syncedZxid) > 0) return lastZxid >= syncedZxid;
+  return lastZxid === status.zxid;
+}
+
+export function breakText(last: Range, next: Range): string {
+  const [{ zxid, timeMs }] = next.snapshots;
+  const from = `${timeText(last.untilMs)} (${hex(last.lastZxid)})`;
+  const gap = `Gap: nothing was recorded between ${from} and ${timeText(timeMs)} (${hex(zxid)})`;
+  if (next.timeline === last.timeline) return gap;
+  return `${gap}. The ensemble was restored or replaced: timeline ${next.timeline} begins`;
+}

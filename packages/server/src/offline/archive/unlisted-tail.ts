@@ -1,0 +1,37 @@
+/**
+ * The end of an archive's last segment that its manifest does not list. After a crash the recorder
+ * copies it again, but under an older manifest it may be the only copy, so it is kept.
+ */
+
+import fs from 'node:fs';
+import path from 'node:path';
+import { syncPath } from '../../config/make-directory.ts';
+import { makePrivateDirectory, PRIVATE_FILE } from '../../host/new-file.ts';
+import { pathOf, type Range } from './manifest.ts';
+
+const CHUNK_BYTES = 1 << 20;
+
+/** Moves it into a file of its own, which is returned. Null if there is none. */
+export function setTailAside(directory: string, range: Range): string | null {
+  const segment = range.segments.at(-1);
+  if (segment === undefined) return null;
+  const file = pathOf(directory, range, segment);
+  const size = fs.statSync(file, { throwIfNoEntry: false })?.size ?? 0;
+  if (size <= segment.bytes) return null;
+  const name = `${range.id}-${segment.name}-bytes-${segment.bytes}-${size}`;
+  const aside = path.join(directory, 'unlisted', name);
+  makePrivateDirectory(path.dirname(aside));
+  const [from, to] = [fs.openSync(file, 'r'), fs.openSync(aside, 'w', PRIVATE_FILE)];
+  try {
+    const chunk = Buffer.alloc(CHUNK_BYTES);
+    for (let at = segment.bytes; at < size; at += CHUNK_BYTES) {
+      fs.writeFileSync(to, chunk.subarray(0, fs.readSync(from, chunk, 0, CHUNK_BYTES, at)));
+    }
+    fs.fsyncSync(to);
+  } finally {
+    for (const descriptor of [from, to]) fs.closeSync(descriptor);
+  }
+  syncPath(path.dirname(aside));
+  fs.truncateSync(file, segment.bytes);
+  return aside;
+}

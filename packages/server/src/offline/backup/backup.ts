@@ -1,0 +1,56 @@
+/** A backup of any kind, brought into memory: an archive, a directory of files, or one snapshot. */
+
+import fs from 'node:fs';
+import { setTimeout as pause } from 'node:timers/promises';
+import { archiveAt, earlierBackupOf } from '../archive/archive-layout.ts';
+import { loadArchive } from '../archive/archive-reader.ts';
+import { type Range, readManifest } from '../archive/manifest.ts';
+import type { Moment } from '../cut.ts';
+import { isHistory, type StoredState } from '../stored-history.ts';
+import { loadDirectory } from './directory-backup.ts';
+import { loadSnapshot, type Wanted } from './snapshot-backup.ts';
+
+/** A schedule that is running confirms a moment within this time. */
+const CONFIRMATION_MS = 4000;
+const POLL_MS = 100;
+
+export function checkExists(place: string): void {
+  if (!fs.existsSync(place)) throw new Error(`Cannot read "${place}": there is no such file`);
+}
+
+/** Exactly the state of that moment; otherwise it rejects with the reason. */
+export async function loadBackup(place: string, wanted: Wanted): Promise<StoredState> {
+  checkExists(place);
+  const { moment, timeline = null } = wanted;
+  const archive = archiveAt(place);
+  if (archive !== null) {
+    const ranges = await rangesReaching(archive, moment);
+    const earlier = earlierBackupOf(archive);
+    if (earlier === null || timeline !== null || !precedes(moment, ranges)) {
+      return loadArchive(archive, ranges, moment, timeline);
+    }
+    return await loadDirectory(earlier, wanted);
+  }
+  if (timeline !== null) {
+    throw new Error(`Cannot use --timeline with "${place}": only a schedule has timelines`);
+  }
+  return isHistory(place) ? await loadDirectory(place, wanted) : loadSnapshot(place, wanted);
+}
+
+async function rangesReaching(archive: string, moment: Moment | null): Promise<readonly Range[]> {
+  for (;;) {
+    const ranges = readManifest(archive);
+    const untilMs = ranges.at(-1)?.untilMs ?? 0;
+    const isAhead = moment !== null && 'timeMs' in moment && moment.timeMs > untilMs;
+    const nowMs = Date.now();
+    if (!isAhead || moment.timeMs > nowMs || nowMs > untilMs + CONFIRMATION_MS) return ranges;
+    await pause(POLL_MS);
+  }
+}
+
+function precedes(moment: Moment | null, ranges: readonly Range[]): boolean {
+  const first = ranges[0]?.snapshots[0];
+  if (first === undefined || moment === null) return first === undefined;
+  if ('timeMs' in moment) return moment.timeMs < first.timeMs;
+  return ranges.every(({ snapshots }) => moment.zxid < snapshots[0].zxid);
+}

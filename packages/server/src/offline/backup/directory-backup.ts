@@ -1,0 +1,121 @@
+/**
+ * A directory without a manifest as a backup: a server's, that of an earlier release's schedule, or
+ * one with saved snapshots. Crash recovery loads it, and whatever that would pass over in silence
+ * is refused or noted here.
+ */
+
+import fs from 'node:fs';
+import path from 'node:path';
+import { counterOf, epochOf, zxidFromHex } from '@zabra/protocol';
+import type { DataDirectories } from '../../config/data-directories.ts';
+import { timeText } from '../../host/time-text.ts';
+import { FileReader } from '../../io/disk/file-reader.ts';
+import { readEpochs } from '../../log/epoch-files.ts';
+import { CURRENT_EPOCH_FILE, LOG_MARK, WATERMARK_FILE } from '../../log/file-names.ts';
+import { type Survey, surveyDirectories } from '../../log/survey.ts';
+import { readWatermark } from '../../log/watermark.ts';
+import { hex } from '../archive/manifest.ts';
+import { type Cut, firstBehind, type Moment } from '../cut.ts';
+import type { StoredState } from '../stored-history.ts';
+import { historyAt, isConfiguration, loadHistory } from '../stored-history.ts';
+import { loadSaved } from './saved-snapshots.ts';
+import type { Wanted } from './snapshot-backup.ts';
+
+/** A directory of backups is no backup, and a server's files must not hide saves beside them. */
+function refuseSeveral(place: string, { snap }: DataDirectories): void {
+  if (isConfiguration(place) || snap === path.resolve(place)) return;
+  const names = fs.readdirSync(place).sort();
+  const refuse = (reason: string): never => {
+    throw new Error(`Cannot use "${place}": ${reason}. Name the one that you mean`);
+  };
+  if (fs.existsSync(snap) && fs.readdirSync(snap).length > 0) {
+    const saved = names.find((name) => /(?:^|\.)snapshot(?:\.|$)|\.gz$/.test(name));
+    if (saved !== undefined) refuse(`it has the save "${saved}" and a server's files in "${snap}"`);
+  }
+  const newest = names.findLast((name) => /^zookeeper-\d{8}T/.test(name));
+  if (newest !== undefined) refuse(`it holds backups, of which "${newest}" is the newest`);
+}
+
+/** Throws unless the place has snapshots, and shows where its log is. */
+export function directoriesOf(place: string): DataDirectories {
+  const directories = historyAt(place);
+  const missing = [directories.snap, directories.log].find((one) => !fs.existsSync(one));
+  if (missing !== undefined) {
+    refuseSeveral(place, directories);
+    throw new Error(`Cannot read "${place}": it has no snapshot, and "${missing}" does not exist`);
+  }
+  const { logNames, snapNames, segments } = withReader(directories, surveyDirectories);
+  const isServers =
+    snapNames.includes(CURRENT_EPOCH_FILE) || path.basename(directories.snap) === 'version-2';
+  const hasLog = segments.length > 0 || logNames.includes(WATERMARK_FILE);
+  const isElsewhere = snapNames.includes(LOG_MARK) || (isServers && !hasLog);
+  if (isElsewhere && directories.snap === directories.log && !isConfiguration(place)) {
+    throw new Error(
+      `Cannot read "${place}": it has no log, as with a separate dataLogDir or after a ` +
+        "restore. Name the server's zoo.cfg, or one snapshot file",
+    );
+  }
+  refuseSeveral(place, directories);
+  return directories;
+}
+
+export async function loadDirectory(place: string, wanted: Wanted): Promise<StoredState> {
+  const directories = directoriesOf(place);
+  const survey = withReader(directories, surveyDirectories);
+  const hasLog = survey.segments.length > 0 || survey.logNames.includes(WATERMARK_FILE);
+  const stored = hasLog
+    ? await loadWithLog(place, directories, survey, wanted.moment)
+    : loadSaved(place, directories, wanted);
+  // `zabra k8s backup` puts the zxid into the name.
+  const named = /^zookeeper-\d{8}T\d{6}Z-0x([0-9a-f]+)$/.exec(path.basename(place))?.[1];
+  const endZxid = named === undefined || wanted.moment !== null ? 0 : zxidFromHex(named);
+  if (stored.state.lastProcessedZxid < endZxid && counterOf(endZxid) > 0) {
+    const end = hex(stored.state.lastProcessedZxid);
+    throw new Error(`Cannot use "${place}": it ends at ${end}, before the zxid in its name`);
+  }
+  const { accepted, current } = withReader(directories, readEpochs);
+  const newest = [survey.segments.at(-1), survey.snapshots[0]].map((one) =>
+    epochOf(one?.zxid ?? 0),
+  );
+  return { ...stored, epoch: Math.max(stored.epoch, accepted ?? 0, current ?? 0, ...newest) };
+}
+
+async function loadWithLog(
+  place: string,
+  directories: DataDirectories,
+  { snapshots: [newest] }: Survey,
+  moment: Moment | null,
+): Promise<StoredState> {
+  const { store, cut } = await loadHistory(place, moment);
+  const { state } = store;
+  const zxid = state.lastProcessedZxid;
+  const notes = store.events.flatMap(({ level, message }) => (level === 'warn' ? message : []));
+  if (moment !== null) {
+    const next = withReader(directories, (reader) => firstBehind(reader, zxid));
+    const doubt = whyUncertain(moment, zxid, cut, next);
+    if (doubt !== null) throw new Error(`Cannot go to that moment in "${place}": ${doubt}`);
+  } else if (newest !== undefined && newest.zxid > zxid && counterOf(newest.zxid) > 0) {
+    const reason = `"${newest.name}" is damaged, and the log ends before it, at ${hex(zxid)}`;
+    throw new Error(`Cannot use "${place}": ${reason}. To restore that, add --at ${hex(zxid)}`);
+  } else if (withReader(directories, readWatermark) === null) {
+    notes.push(`Not checked: nothing in "${place}" shows whether the end of its log is missing`);
+  }
+  return { state, timeMs: cut?.timeMs ?? null, epoch: epochOf(zxid), notes, damage: [] };
+}
+
+/** A moment is certain only if it is a transaction's own, or the next one is known to be later. */
+function whyUncertain(moment: Moment, zxid: number, cut: Cut | null, next: Cut | null) {
+  if ('zxid' in moment ? moment.zxid === zxid : moment.timeMs === cut?.timeMs) return null;
+  if (cut === null) return `its log does not cover it. The snapshot before it holds ${hex(zxid)}`;
+  if (next !== null) return null;
+  return `its log ends at ${timeText(cut.timeMs)} with ${hex(zxid)}. Omit --at to restore that`;
+}
+
+function withReader<T>(directories: DataDirectories, read: (reader: FileReader) => T): T {
+  const reader = new FileReader(directories);
+  try {
+    return read(reader);
+  } finally {
+    reader.close();
+  }
+}

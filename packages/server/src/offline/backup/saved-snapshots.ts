@@ -1,0 +1,107 @@
+/** A directory of single saves as a backup. It stands for its newest, if that can be known. */
+
+import fs from 'node:fs';
+import path from 'node:path';
+import type { DataDirectories } from '../../config/data-directories.ts';
+import type { DataTree } from '../../tree/data-tree.ts';
+import { hex } from '../archive/manifest.ts';
+import { readSnapshotFile } from '../snapshot-file.ts';
+import type { StoredState } from '../stored-history.ts';
+import { type CheckedSnapshot, surveyBackup } from './directory-survey.ts';
+import { loadSnapshot, type Wanted } from './snapshot-backup.ts';
+
+/** What a backup of another kind has in its directory. */
+const BACKUP_PARTS = ['version-2', 'data/version-2', 'archive'];
+const SERVER_FILE = /^(?:\.|zabra\.|(?:myid|acceptedEpoch|currentEpoch)$)/;
+
+/** A damaged snapshot may be the newest, unless its name is older than the one that is chosen. */
+export function loadSaved(
+  place: string,
+  directories: DataDirectories,
+  wanted: Wanted,
+): StoredState {
+  const { snapshots, damage } = surveyBackup(directories);
+  const { moment } = wanted;
+  const [chosen, ...others] = snapshots
+    .filter(({ heldZxid }) => moment === null || ('zxid' in moment && moment.zxid === heldZxid))
+    .toSorted((a, b) => b.heldZxid - a.heldZxid || Number(!b.fault) - Number(!a.fault));
+  if (snapshots.length === 0) throw new Error(`Cannot read "${place}": it has no snapshot`);
+  if (chosen === undefined) {
+    const held = snapshots.map(({ heldZxid }) => hex(heldZxid)).join(', ');
+    throw new Error(`Cannot go to that moment in "${place}": without a log it holds only ${held}`);
+  }
+  if (chosen.fault !== null) {
+    throw new Error(`Cannot use "${place}": ${chosen.fault}. To use another snapshot, name it`);
+  }
+  const doubt = moment === null ? whyNotNewest(directories.snap, chosen, others) : null;
+  if (doubt !== null)
+    throw new Error(`Cannot use "${place}": ${doubt}. Name the one that you mean`);
+  const stored = loadSnapshot(path.join(directories.snap, chosen.name), wanted);
+  return { ...stored, notes: [...stored.notes, ...unread(directories.snap, snapshots)], damage };
+}
+
+/** A save whose first bytes are damaged looks like any other file. */
+function unread(directory: string, snapshots: readonly CheckedSnapshot[]): string[] {
+  const known = new Set(snapshots.map(({ name }) => name));
+  return fs
+    .readdirSync(directory, { withFileTypes: true })
+    .filter((entry) => !entry.isDirectory() && !known.has(entry.name))
+    .filter(({ name }) => !SERVER_FILE.test(name))
+    .map(({ name }) => `Not checked: "${name}" is no snapshot. If it was a save, it is damaged`);
+}
+
+function whyNotNewest(
+  directory: string,
+  chosen: CheckedSnapshot,
+  others: readonly CheckedSnapshot[],
+): string | null {
+  const nested = fs
+    .readdirSync(directory)
+    .find((name) => BACKUP_PARTS.some((part) => fs.existsSync(path.join(directory, name, part))));
+  if (nested !== undefined) return `it has the save "${chosen.name}" and the backup "${nested}"`;
+  const intact = others.filter(({ fault }) => fault === null);
+  if (intact.length === 0) return null;
+  const treeOf = ({ name }: CheckedSnapshot): DataTree =>
+    readSnapshotFile(path.join(directory, name)).tree;
+  const tree = treeOf(chosen);
+  const own = lastWrite(tree);
+  // Later data may have been deleted since, or the zxids have started again in a rebuilt ensemble.
+  const later = intact.find((other) => {
+    const otherTree = treeOf(other);
+    const { zxid, timeMs } = lastWrite(otherTree);
+    if (timeMs <= own.timeMs) return false;
+    return zxid <= own.zxid || !descends(tree, otherTree, other.heldZxid);
+  });
+  if (later === undefined) return null;
+  const reason = `"${later.name}" has later data, of another history`;
+  return `"${chosen.name}" has the highest zxid, but ${reason}`;
+}
+
+/** In one history, each znode that was created up to that zxid is in the earlier tree too. */
+function descends({ nodes }: DataTree, { nodes: earlier }: DataTree, zxid: number): boolean {
+  const times = new Map<number, number>();
+  earlier.forEachInSubtree(earlier.root, (ref) => {
+    times.set(earlier.czxid(ref), earlier.ctimeMs(ref));
+  });
+  let isKnown = true;
+  nodes.forEachInSubtree(nodes.root, (ref) => {
+    const czxid = nodes.czxid(ref);
+    if (czxid > 0 && czxid <= zxid) isKnown &&= times.get(czxid) === nodes.ctimeMs(ref);
+  });
+  return isKnown;
+}
+
+interface Write {
+  zxid: number;
+  timeMs: number;
+}
+
+function lastWrite({ nodes }: DataTree): Write {
+  const last = { zxid: 0, timeMs: 0 };
+  nodes.forEachInSubtree(nodes.root, (ref) => {
+    if (nodes.mzxid(ref) <= last.zxid) return;
+    last.zxid = nodes.mzxid(ref);
+    last.timeMs = nodes.mtimeMs(ref);
+  });
+  return last;
+}

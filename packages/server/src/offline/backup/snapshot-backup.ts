@@ -1,0 +1,46 @@
+/** One snapshot as a backup. Its contents say which moment it holds, whatever its name is. */
+
+import { counterOf, DIGEST_VERSION, epochOf } from '@zabra/protocol';
+import { isUnknown } from '../../log/snapshot-format.ts';
+import { hex } from '../archive/manifest.ts';
+import type { Moment } from '../cut.ts';
+import { readSnapshotFile } from '../snapshot-file.ts';
+import { newestTrace, type StoredState } from '../stored-history.ts';
+
+export interface Wanted {
+  /** Null: the end of the backup. */
+  readonly moment: Moment | null;
+  readonly timeline?: number | undefined;
+  /** A snapshot that mixes several moments is not refused. */
+  readonly acceptInexact?: boolean | undefined;
+  /** Only the znodes are used, so it does not matter if neither file nor name gives the zxid. */
+  readonly isTreeOnly?: boolean;
+}
+
+export function loadSnapshot(file: string, wanted: Wanted): StoredState {
+  const { moment, acceptInexact, isTreeOnly } = wanted;
+  const { state, tree, digest } = readSnapshotFile(file);
+  const named = state.lastProcessedZxid;
+  const found = state.digest();
+  const notes: string[] = [];
+  const hasDigest = digest?.version === DIGEST_VERSION && !isUnknown(digest);
+  let isExact = newestTrace(tree) <= named || (named === 0 && isTreeOnly === true);
+  if (hasDigest) {
+    isExact = digest.hi >>> 0 === found.hi && digest.lo >>> 0 === found.lo;
+    // At the start of an epoch, Apache's digest is that of the last transaction before it.
+    const isEpochStart = counterOf(named) === 0 && named > digest.zxid;
+    if (!isEpochStart) state.lastProcessedZxid = digest.zxid;
+  } else notes.push(`Not checked: "${file}" has no digest, so it may mix several moments`);
+  if (!isExact) {
+    const reason = 'it is not the state of one moment, as when Apache writes a snapshot under load';
+    const remedy = 'Name its data directory, whose log completes it, or add --accept-inexact';
+    if (acceptInexact !== true) throw new Error(`Cannot use "${file}": ${reason}. ${remedy}`);
+    notes.push(`Warning: ${reason}. Some of its last transactions are applied only in part`);
+    state.lastProcessedZxid = Math.max(state.lastProcessedZxid, newestTrace(tree));
+  }
+  const zxid = state.lastProcessedZxid;
+  if (moment !== null && !('zxid' in moment && moment.zxid === zxid)) {
+    throw new Error(`Cannot go to that moment in "${file}": it holds only ${hex(zxid)}`);
+  }
+  return { state, timeMs: null, epoch: epochOf(zxid), notes, damage: [] };
+}

@@ -1,0 +1,235 @@
+/**
+ * OfflineStore: what a server has on disk, read as a server reads it at its start, by a command
+ * that runs instead of one. The recovery is the server's own, so that what a command says of a
+ * directory is what the next start will do with it.
+ */
+
+import { Prng, ZXID_NONE } from '@zabra/protocol';
+import type { ServerSettings } from '../config/settings.ts';
+import { loadSettings } from '../config/zoo-cfg.ts';
+import { type Fences, FileDisk } from '../io/disk/file-disk.ts';
+import { FileReader } from '../io/disk/file-reader.ts';
+import { FrozenReader } from '../io/disk/frozen-reader.ts';
+import { OverlayDisk } from '../io/disk/overlay-disk.ts';
+import { nodeHashes } from '../io/hashes.ts';
+import type { DiskDirectory, DiskReader, DiskRequest } from '../log/disk.ts';
+import { isSegmentName } from '../log/file-names.ts';
+import { RECORD_BYTES_MAX } from '../log/segment-reader.ts';
+import { Storage } from '../log/storage.ts';
+import type { LogLevel, StorageFailure, StorageOptions } from '../log/storage-types.ts';
+import { ReplicatedState } from '../ops/replicated-state.ts';
+import type { StateOptions } from '../ops/state-options.ts';
+import { stateOptions, storageOptions } from '../peer/api/options.ts';
+import { StateRecovery } from '../peer/context/state-recovery.ts';
+import { CommittedLog } from '../zab/committed-log.ts';
+
+const SLICE_BYTES = 4 << 20;
+/** Nothing is served from it here. */
+const COMMITTED_COUNT = 1;
+
+interface StoreEvent {
+  readonly level: LogLevel;
+  readonly message: string;
+}
+
+export interface StoreOptions {
+  /** Its listener is replaced. */
+  readonly storage: StorageOptions;
+  readonly state: StateOptions;
+  /** A damaged history is not a failure: see `Storage.damage`. */
+  readonly toleratesDamage?: boolean;
+}
+
+const SEED = 1;
+const NOBODY = { onStored: () => {}, onTruncated: () => {} };
+
+/** Those of the server with these settings. */
+export function offlineOptions({ peer }: Pick<ServerSettings, 'peer'>): StoreOptions {
+  return { storage: storageOptions(peer, NOBODY), state: stateOptions(peer, SEED) };
+}
+
+/** For files of servers whose settings nobody knows: whatever these were allowed to write. */
+export function anyOptions(): StoreOptions {
+  const { storage, state } = offlineOptions(loadSettings(['2181', '/'], {}, ''));
+  return {
+    storage: { ...storage, recordBytesMax: RECORD_BYTES_MAX },
+    state: { ...state, extendedTypes: true, txnBytesMax: RECORD_BYTES_MAX },
+  };
+}
+
+/** Remembers what the snapshot was, and counts what the log adds to it. */
+export class CountingRecovery extends StateRecovery {
+  count = 0;
+  baseZxid = ZXID_NONE;
+  exactZxid = ZXID_NONE;
+
+  override begin(): void {
+    this.count = 0;
+    super.begin();
+  }
+
+  override installBody(zxid: number, exactZxid: number): void {
+    this.baseZxid = zxid;
+    this.exactZxid = exactZxid;
+    super.installBody(zxid, exactZxid);
+  }
+
+  override applyTxn(buffer: Uint8Array, start: number, end: number): void {
+    this.count++;
+    super.applyTxn(buffer, start, end);
+  }
+}
+
+export class OfflineStore {
+  readonly state: ReplicatedState;
+  readonly storage: Storage;
+  /** What the recovery had to say, in order. */
+  readonly events: StoreEvent[] = [];
+  /** Transactions that were replayed over the snapshot. */
+  replayedCount = 0;
+  /** Of the snapshot that it began with; ZXID_NONE: there was none. */
+  baseZxid = ZXID_NONE;
+  /** That snapshot may hold changes up to here; ZXID_MAX: nobody knows. */
+  exactZxid = ZXID_NONE;
+  readonly #disk: OfflineDisk;
+  readonly #kept = new Set<number>();
+
+  constructor(disk: OfflineDisk, options: StoreOptions) {
+    this.#disk = disk;
+    this.state = new ReplicatedState(options.state, nodeHashes);
+    const listener = {
+      onStored: (token: number) => void this.#kept.add(token),
+      onTruncated: () => {},
+    };
+    this.storage = new Storage(
+      { ...options.storage, awaitsRepair: options.toleratesDamage === true, listener },
+      disk.reader,
+      (request) => disk.submit(request),
+      (level, _, message) => this.events.push({ level, message }),
+      new Prng(1),
+    );
+  }
+
+  /** Loads the whole history into memory; why that cannot be, or null. */
+  async recover(): Promise<StorageFailure | null> {
+    const sink = new CountingRecovery(this.state, new CommittedLog(COMMITTED_COUNT));
+    this.storage.recover(sink);
+    for (;;) {
+      const step = this.storage.step(SLICE_BYTES);
+      if (step === 'failed') return this.storage.failure;
+      if (step === 'wait') await this.#complete();
+      if (step !== 'done') continue;
+      this.replayedCount = sink.count;
+      this.baseZxid = sink.baseZxid;
+      this.exactZxid = sink.exactZxid;
+      if (this.storage.lastLoggedZxid === ZXID_NONE) this.state.lastProcessedZxid = ZXID_NONE;
+      return null;
+    }
+  }
+
+  /** Waits until what a command of the storage promised is on stable storage; throws if not. */
+  async fulfil(token: number): Promise<void> {
+    while (!this.#kept.has(token)) {
+      const isMoreWanted = this.storage.stepWork(SLICE_BYTES);
+      this.storage.flush();
+      if (this.storage.failure !== null) throw new Error(this.storage.failure.message);
+      if (!this.#kept.has(token) && !isMoreWanted) await this.#complete();
+    }
+  }
+
+  /** Waits for everything that is under way. */
+  async close(): Promise<void> {
+    await this.#disk.close();
+  }
+
+  async #complete(): Promise<void> {
+    await this.#disk.next((token, error) => void this.storage.onDisk(token, error));
+  }
+}
+
+type OnCompletion = (token: number, error: string | null) => void;
+type DirectoryPaths = Readonly<Record<DiskDirectory, string>>;
+
+interface OfflineDisk {
+  readonly reader: DiskReader;
+  submit(request: DiskRequest): void;
+  /** Reports completions; waits for one when requests are under way and none is complete. */
+  next(onDone: OnCompletion): Promise<void>;
+  close(): Promise<void>;
+}
+
+/** Nothing on disk changes; `changes` is what would. */
+export class RehearsalDisk implements OfflineDisk {
+  readonly #files: FileReader;
+  readonly reader: OverlayDisk;
+
+  /**
+   * `isLive`: a server may write there meanwhile; what it writes from now on is not seen. `view`
+   * may hide a part of what is there.
+   */
+  constructor(
+    paths: DirectoryPaths,
+    isLive = false,
+    view: (reader: DiskReader) => DiskReader = (reader) => reader,
+  ) {
+    this.#files = new FileReader(paths);
+    const reader = isLive ? new FrozenReader(this.#files, isSegmentName) : this.#files;
+    this.reader = new OverlayDisk(view(reader), paths.log === paths.snap);
+  }
+
+  get changes(): readonly DiskRequest[] {
+    return this.reader.changes;
+  }
+
+  submit(request: DiskRequest): void {
+    this.reader.submit(request);
+  }
+
+  next(onDone: OnCompletion): Promise<void> {
+    this.reader.complete(onDone);
+    return Promise.resolve();
+  }
+
+  close(): Promise<void> {
+    this.#files.close();
+    return Promise.resolve();
+  }
+}
+
+/** The directories must be locked. */
+export class RealDisk implements OfflineDisk {
+  readonly #disk: FileDisk;
+  #done: { readonly token: number; readonly error: string | null }[] = [];
+  #wake: (() => void) | null = null;
+
+  constructor(paths: DirectoryPaths, fences: Fences) {
+    const onDone = (token: number, error: string | null): void => {
+      this.#done.push({ token, error });
+      this.#wake?.();
+    };
+    this.#disk = new FileDisk({ paths, writesDirectly: false, onDone, fences });
+  }
+
+  get reader(): DiskReader {
+    return this.#disk.reader;
+  }
+
+  submit(request: DiskRequest): void {
+    this.#disk.submit(request);
+  }
+
+  async next(onDone: OnCompletion): Promise<void> {
+    if (this.#done.length === 0) {
+      await new Promise<void>((resolve) => {
+        this.#wake = resolve;
+      });
+    }
+    const done = this.#done;
+    this.#done = [];
+    for (const { token, error } of done) onDone(token, error);
+  }
+
+  async close(): Promise<void> {
+    await this.#disk.close();
+  }
+}

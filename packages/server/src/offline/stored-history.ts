@@ -1,0 +1,166 @@
+/**
+ * What a server's files hold, brought into memory by the server's own recovery: all of it, or up to
+ * a moment. Every checksum and digest on the way is compared, and nothing on disk changes. A server
+ * may go on writing there.
+ */
+
+import fs from 'node:fs';
+import path from 'node:path';
+import { ZXID_MAX, zxidToHex } from '@zabra/protocol';
+import { readConfiguration } from '../config/configuration.ts';
+import { type DataDirectories, dataDirectories } from '../config/data-directories.ts';
+import { isSegmentName, isSnapshotName } from '../log/file-names.ts';
+import { listSegments } from '../log/survey.ts';
+import type { ReplicatedState } from '../ops/replicated-state.ts';
+import type { DataTree } from '../tree/data-tree.ts';
+import { type Cut, CutReader, cutBeforeLog, findCut, firstBehind, type Moment } from './cut.ts';
+import { anyOptions, OfflineStore, RehearsalDisk } from './offline-store.ts';
+
+/** A backup in memory. */
+export interface StoredState {
+  readonly state: ReplicatedState;
+  /** Of the last transaction, ms since 1970; null where it is not known. */
+  readonly timeMs: number | null;
+  /** The highest that its servers are known to have been in. */
+  readonly epoch: number;
+  /** For the operator, such as what could not be checked. */
+  readonly notes: readonly string[];
+  /** Of files that this state does not depend on. */
+  readonly damage: readonly string[];
+}
+
+export function isConfiguration(place: string): boolean {
+  return /\.(?:cfg|conf|properties)$/.test(place);
+}
+
+/** Whether it is the whole history of a server, and no single file of one. */
+export function isHistory(place: string): boolean {
+  return isConfiguration(place) || fs.statSync(place).isDirectory();
+}
+
+/**
+ * The directories of a server, by its zoo.cfg, its data directory or that with the files in it; or
+ * of a copy with `data` and `log`, as `zabra k8s backup` makes them.
+ */
+export function historyAt(place: string): DataDirectories {
+  if (isConfiguration(place)) {
+    const { values } = readConfiguration([place], process.env);
+    return dataDirectories(values.get('dataDir'), values.get('dataLogDir'));
+  }
+  const holds = (directory: string): boolean => {
+    const names = fs.existsSync(directory) ? fs.readdirSync(directory) : [];
+    return names.some((name) => isSegmentName(name) || isSnapshotName(name));
+  };
+  // A snapshot that was saved beside `version-2` is not the server's history.
+  const whole = dataDirectories(place, place);
+  if (holds(whole.snap)) return whole;
+  const parts = dataDirectories(path.join(place, 'data'), path.join(place, 'log'));
+  if (holds(parts.snap)) return parts;
+  return holds(place) ? { snap: path.resolve(place), log: path.resolve(place) } : whole;
+}
+
+const NO_CUT: Cut = { zxid: 0, timeMs: 0, segment: '', bytes: 0 };
+
+export interface StoredHistory {
+  readonly store: OfflineStore;
+  /** Null: all of it, or a snapshot alone. */
+  readonly cut: Cut | null;
+}
+
+/** Throws what is damaged or missing. */
+export async function loadHistory(place: string, moment: Moment | null): Promise<StoredHistory> {
+  const paths = historyAt(place);
+  if (!fs.existsSync(paths.snap)) {
+    throw new Error(`Cannot read "${place}": there is no snapshot and no log`);
+  }
+  if (moment === null)
+    return { store: await recovered(place, new RehearsalDisk(paths, true)), cut: null };
+  for (let snapshotZxidMax = ZXID_MAX; ; ) {
+    let cut = NO_CUT;
+    const disk = new RehearsalDisk(paths, true, (reader) => {
+      cut = findCut(reader, moment) ?? cutBeforeLog(reader, moment);
+      return new CutReader(reader, cut, snapshotZxidMax);
+    });
+    const store = await recovered(place, disk);
+    const { lastProcessedZxid, database } = store.state;
+    const isInLog = cut.segment !== '';
+    if (lastProcessedZxid <= 0 || (!isInLog && lastChangeMs(database.tree) > cut.timeMs)) {
+      throw new Error(`Cannot go back so far in "${place}": nothing there is as old`);
+    }
+    if (!isAhead(store)) {
+      const isNamed = 'zxid' in moment && moment.zxid === lastProcessedZxid;
+      if (!isNamed) await assertNothingLost(place, paths, store);
+      return { store, cut: isInLog ? cut : null };
+    }
+    // An older snapshot has nothing of what came behind the moment.
+    snapshotZxidMax = store.baseZxid - 1;
+  }
+}
+
+/**
+ * The search for a moment also stops at damage or at a gap, where earlier transactions may have
+ * been. So the history must be intact up to the next transaction, or to its end.
+ */
+async function assertNothingLost(
+  place: string,
+  paths: DataDirectories,
+  store: OfflineStore,
+): Promise<void> {
+  const last = store.state.lastProcessedZxid;
+  let isKnown = false;
+  const disk = new RehearsalDisk(paths, true, (reader) => {
+    const next = firstBehind(reader, last);
+    const hasLog = listSegments(reader).some(({ zxid }) => zxid <= last + 1);
+    // Before the log begins, only the snapshots are wanted.
+    isKnown = !hasLog || next?.zxid === last + 1;
+    return new CutReader(reader, next ?? { ...NO_CUT, zxid: ZXID_MAX }, store.baseZxid);
+  });
+  if (isKnown) await disk.close();
+  else await recovered(place, disk);
+}
+
+async function recovered(place: string, disk: RehearsalDisk): Promise<OfflineStore> {
+  const store = new OfflineStore(disk, anyOptions());
+  const failure = await store.recover();
+  await store.close();
+  const mismatch = store.events.find(({ level }) => level === 'error');
+  const reason = failure?.message ?? mismatch?.message ?? digestFault(store.state);
+  if (reason !== null) throw new Error(`Cannot use the history in "${place}": ${reason}`);
+  return store;
+}
+
+/** Mismatches that have ended again leave the tree that the leader had (ADR 32). */
+export function digestFault(state: ReplicatedState): string | null {
+  const { isMismatching, mismatchingSinceZxid, gap } = state.agreement;
+  if (!isMismatching) return null;
+  const first = `0x${zxidToHex(mismatchingSinceZxid)}`;
+  const cause =
+    gap === null ? '' : `; transactions after 0x${zxidToHex(gap.afterZxid)} are missing`;
+  return `after the transaction ${first} the tree is not what its leader had${cause}`;
+}
+
+/** A server that writes a snapshot goes on working, and some of what it does gets into the file. */
+function isAhead({ state, baseZxid, exactZxid }: OfflineStore): boolean {
+  const last = state.lastProcessedZxid;
+  if (baseZxid < 0) return false;
+  if (exactZxid !== ZXID_MAX && exactZxid > last) return true;
+  return newestTrace(state.database.tree) > last;
+}
+
+/** The last transaction that a znode shows. */
+export function newestTrace({ nodes }: DataTree): number {
+  let newest = 0;
+  nodes.forEachInSubtree(nodes.root, (ref) => {
+    newest = Math.max(newest, nodes.mzxid(ref), nodes.pzxid(ref));
+  });
+  return newest;
+}
+
+/** Of any znode, ms since 1970. */
+export function lastChangeMs({ nodes }: DataTree): number {
+  let last = 0;
+  nodes.forEachInSubtree(nodes.root, (ref) => {
+    last = Math.max(last, nodes.mtimeMs(ref));
+  });
+  return last;
+}

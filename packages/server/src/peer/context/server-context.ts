@@ -1,0 +1,298 @@
+/**
+ * ServerContext: what every part of a server works on: its configuration and clock, the outputs of
+ * the turn, the replicated state, the disk, and the counters. It can read the whole history from
+ * disk again; who wants that, and when, is not its affair.
+ */
+
+import {
+  assert,
+  counterOf,
+  epochOf,
+  int64Decimal,
+  Prng,
+  truncated,
+  ZXID_NONE,
+  zxidToHex,
+} from '@zabra/protocol';
+import type { DiskReader, DiskRequest } from '../../log/disk.ts';
+import { snapshotName } from '../../log/file-names.ts';
+import { txnTimeMs, txnType } from '../../log/log-entry.ts';
+import { Storage } from '../../log/storage.ts';
+import type { StorageListener } from '../../log/storage-types.ts';
+import { ReplicatedState } from '../../ops/replicated-state.ts';
+import type { Hashes } from '../../ops/state-options.ts';
+import { CommittedLog } from '../../zab/committed-log.ts';
+import { newHistoryId } from '../../zab/history-id.ts';
+import type { Proposal } from '../../zab/proposal.ts';
+import type { TreeWitness } from '../../zab/testimony.ts';
+import { memberPace, stateOptions, storageOptions } from '../api/options.ts';
+import type { PeerConfig } from '../api/peer-config.ts';
+import { type LogLevel, Ready } from '../api/ready.ts';
+import { Headroom } from '../headroom/headroom.ts';
+import { ServerStats } from './server-stats.ts';
+import { StateRecovery } from './state-recovery.ts';
+import { MESSAGE_LENGTH_MAX } from './text-limits.ts';
+
+/** What a driver gives a new server. */
+export interface PeerSeed {
+  /** Frozen: checked once by `config/`. */
+  readonly config: PeerConfig;
+  readonly disk: DiskReader;
+  readonly hashes: Hashes;
+  /** Any safe integer; the same seed and the same inputs give the same outputs. */
+  readonly seed: number;
+}
+
+export class ServerContext {
+  readonly config: PeerConfig;
+  readonly ready = new Ready();
+  readonly stats = new ServerStats((path) => this.state.database.tree.nodes.find(path) !== 0);
+  readonly room: Headroom;
+  readonly state: ReplicatedState;
+  readonly disk: Storage;
+  readonly reader: DiskReader;
+  readonly committedLog: CommittedLog;
+  readonly pace: ReturnType<typeof memberPace>;
+  readonly hashes: Hashes;
+  readonly prng: Prng;
+  /** The same throughout a turn, ms: monotonic, and of the wall. */
+  readonly clock: { nowMs: number; wallMs: number };
+  readonly #thread: string;
+  /** Called when the load under way is complete; null while none is. */
+  #afterLoad: (() => void) | null = null;
+  /** Of the synced log write under way, 0 while there is none. */
+  #logWriteToken = 0;
+  #logWriteAtMs = 0;
+  #logDoneMs = -1;
+  /** The load under way, when it began, and when its snapshot was there; -1: not yet. */
+  #recovery: StateRecovery | null = null;
+  #loadAtMs = 0;
+  #snapshotLoadedAtMs = -1;
+  #logQueueMs = 0;
+  /** Last transaction that a write to the log was counted for. */
+  #countedZxid = 0;
+  /** Time in the last transaction that was proposed to us and is not on disk, ms; 0: none. */
+  proposedMs = 0;
+  /** Of the snapshot begun last, ZXID_NONE once it is there. */
+  #snapshotZxid: number = ZXID_NONE;
+  #snapshotAtMs = 0;
+
+  constructor(seed: PeerSeed, listener: StorageListener, nowMs: number, wallMs: number) {
+    const { config } = seed;
+    this.config = config;
+    this.state = new ReplicatedState(stateOptions(config, seed.seed), seed.hashes);
+    this.state.database.events.onFired = (type) => this.stats.onWatchFired(type);
+    const { database } = this.state;
+    this.room = new Headroom(database, config, seed.disk, (...event) => this.log(...event));
+    database.admitsWatches = (id, bytes, count) => this.room.admitsWatches(id, bytes, count);
+    database.admitsList = (bytes) => this.room.admitsList(bytes);
+    this.reader = seed.disk;
+    this.hashes = seed.hashes;
+    this.prng = new Prng(seed.seed);
+    this.committedLog = new CommittedLog(config.commitLogCount);
+    this.pace = memberPace(config);
+    this.#thread = config.ensemble === null ? 'main' : `QuorumPeer[myid=${config.sid}]`;
+    this.clock = { nowMs, wallMs };
+    this.disk = new Storage(
+      storageOptions(config, listener),
+      seed.disk,
+      (request) => this.#submit(request),
+      (level, source, message) => this.log(level, source, message),
+      this.prng.fork(),
+    );
+    // The start of an epoch is not a transaction, so no replay passes it.
+    const isTxn = (): boolean =>
+      counterOf(this.state.lastProcessedZxid) > 0 && this.state.lastProcessedZxid > 0;
+    this.disk.checkpointBy(() => (config.digestEnabled && isTxn() ? this.state.digest() : null));
+  }
+
+  get witness(): TreeWitness {
+    const { hi, lo } = this.state.digest();
+    const { standing, copied, agreed } = this.state.agreement;
+    return { hi: hi | 0, lo: lo | 0, standing, copied, agreed };
+  }
+
+  setClock(nowMs: number, wallMs: number): void {
+    this.pace.onTurn(nowMs - this.clock.nowMs, nowMs);
+    if (this.pace.lagMs > 0) this.stats.pauseMs.add(Math.round(this.pace.lagMs));
+    this.clock.nowMs = nowMs;
+    this.clock.wallMs = wallMs;
+  }
+
+  /** Monotonic, milliseconds; the same throughout a turn. */
+  nowMs(): number {
+    return this.clock.nowMs;
+  }
+
+  wallMs(): number {
+    return this.clock.wallMs;
+  }
+
+  /** That of the history on disk, or of one that begins now. */
+  historyId(): number {
+    return this.disk.origin.id || newHistoryId(this.clock.wallMs, this.config.sid);
+  }
+
+  log(level: LogLevel, source: string, message: string): void {
+    this.ready.log(level, this.#thread, source, truncated(message, MESSAGE_LENGTH_MAX));
+  }
+
+  /** For a line whose fields are bounded one by one: its last field must not be cut off. */
+  logWhole(level: LogLevel, source: string, line: string): void {
+    this.ready.log(level, this.#thread, source, line);
+  }
+
+  /** Applies what is committed. The result is good until the next call. */
+  apply(proposal: Proposal): ReturnType<ReplicatedState['apply']> {
+    const { buffer, start, end } = proposal;
+    this.room.onApplied(proposal);
+    const result = this.state.apply(buffer, start, end);
+    assert(!result.isMalformed, 'Cannot apply a committed transaction: it is malformed');
+    this.stats.onApplied(txnType(buffer, start), buffer, start, end);
+    this.stats.propagationMs.add(this.sinceOrder(buffer, start));
+    return result;
+  }
+
+  /** How long ago, by the clocks of two members, the transaction at `start` was ordered, ms. */
+  sinceOrder(buffer: Uint8Array, start: number): number {
+    return Math.max(0, this.clock.wallMs - txnTimeMs(buffer, start));
+  }
+
+  /** Reads the whole state from disk, in slices, then calls back; one caller, the last. */
+  reload(then: () => void): void {
+    const isUnderWay = this.#afterLoad !== null;
+    this.#afterLoad = then;
+    if (isUnderWay) return;
+    this.#recovery = new StateRecovery(this.state, this.committedLog);
+    this.#loadAtMs = this.clock.nowMs;
+    this.#snapshotLoadedAtMs = -1;
+    this.disk.recover(this.#recovery);
+    this.ready.wantsTurn = true;
+  }
+
+  get isLoading(): boolean {
+    return this.#afterLoad !== null;
+  }
+
+  /** Begins a snapshot of the state as it is now, which must hold nothing uncommitted (S2). */
+  startSnapshot(): void {
+    const { config, state, disk } = this;
+    const { lastProcessedZxid } = state;
+    if (!disk.maySnapshot) return;
+    this.#snapshotZxid = lastProcessedZxid;
+    this.#snapshotAtMs = this.clock.nowMs;
+    const digest = config.digestEnabled ? state.digest() : null;
+    const file = `${config.dataDir}/${snapshotName(lastProcessedZxid)}`;
+    this.log(
+      'info',
+      'FileTxnSnapLog',
+      `Snapshotting: 0x${zxidToHex(lastProcessedZxid)} to ${file}`,
+    );
+    disk.startSnapshot(state.openStream(), lastProcessedZxid, digest);
+  }
+
+  /** Goes on with what runs beside the log; true when more is wanted soon. */
+  stepWork(bytesMax: number): boolean {
+    this.state.database.tree.nodes.retention.reclaim();
+    const isMoreWanted = this.disk.stepWork(bytesMax);
+    if (this.#snapshotZxid !== ZXID_NONE && this.disk.snapshotZxid === this.#snapshotZxid) {
+      this.#snapshotZxid = ZXID_NONE;
+      const tookMs = Math.round(this.clock.nowMs - this.#snapshotAtMs);
+      this.stats.snapshotTimeMs.add(tookMs);
+      this.log('info', 'ZooKeeperServer', `Snapshot taken in ${tookMs} ms`);
+    }
+    return isMoreWanted;
+  }
+
+  /** A disk request is complete. */
+  onDisk(token: number, error: string | null): void {
+    if (token === this.#logWriteToken) {
+      const tookMs = Math.round(this.clock.nowMs - this.#logWriteAtMs);
+      this.stats.fsyncTimeMs.add(tookMs);
+      this.stats.logTotalMs.add(tookMs + this.#logQueueMs);
+      this.pace.onSync(tookMs);
+      if (this.proposedMs > 0)
+        this.stats.ackMs.add(Math.max(0, this.clock.wallMs - this.proposedMs));
+      this.proposedMs = 0;
+      this.#logWriteToken = 0;
+      this.#logDoneMs = this.clock.nowMs;
+    }
+    this.disk.onDisk(token, error);
+  }
+
+  #submit(request: DiskRequest): void {
+    // One log write is in flight at a time: its token is enough to time it.
+    if (request.kind === 'write' && request.directory === 'log' && request.sync) {
+      this.#countLogWrite();
+      this.#logWriteToken = request.token;
+      this.#logWriteAtMs = this.clock.nowMs;
+    }
+    this.ready.disk.push(request);
+  }
+
+  /** Whatever was logged during the write before it has waited for that one, at most. */
+  #countLogWrite(): void {
+    const { stats, clock, disk } = this;
+    const { lastLoggedZxid } = disk;
+    const count = lastLoggedZxid - this.#countedZxid;
+    const isOneEpoch = count > 0 && epochOf(lastLoggedZxid) === epochOf(this.#countedZxid);
+    this.#countedZxid = lastLoggedZxid;
+    if (isOneEpoch) stats.logBatchSize.add(count);
+    const hasWaited = this.#logDoneMs === clock.nowMs;
+    this.#logQueueMs = hasWaited ? Math.round(clock.nowMs - this.#logWriteAtMs) : 0;
+    stats.logQueueMs.add(this.#logQueueMs);
+  }
+
+  /** One slice of a load, if one is under way. */
+  loadStep(bytesMax: number): void {
+    if (this.#afterLoad === null) return;
+    const step = this.disk.step(bytesMax);
+    if (step === 'more') this.ready.wantsTurn = true;
+    const isSnapshotNew = this.#snapshotLoadedAtMs < 0 && this.#recovery?.hasSnapshot === true;
+    if (isSnapshotNew) this.#snapshotLoadedAtMs = this.clock.nowMs;
+    if (step !== 'done') return;
+    this.#countLoad();
+    // Without history, and without leave to begin one, a server is at no zxid: not even at 0.
+    if (this.disk.lastLoggedZxid === ZXID_NONE) this.state.lastProcessedZxid = ZXID_NONE;
+    this.state.assumeExact();
+    this.#tellMismatches();
+    this.#tellDamage();
+    const then = this.#afterLoad;
+    this.#afterLoad = null;
+    then();
+  }
+
+  #countLoad(): void {
+    const { stats, clock } = this;
+    const snapshotAtMs = Math.max(this.#snapshotLoadedAtMs, this.#loadAtMs);
+    stats.snapshotLoadMs.add(Math.round(snapshotAtMs - this.#loadAtMs));
+    const [txnsMs, count] = [Math.round(clock.nowMs - snapshotAtMs), this.#recovery?.txnCount ?? 0];
+    stats.txnsLoadMs.add(txnsMs);
+    stats.txnsLoaded.add(count);
+    this.#recovery = null;
+    const { hi, lo } = this.state.digest();
+    const end = `highest zxid is 0x${zxidToHex(Math.max(0, this.state.lastProcessedZxid))}`;
+    const tookMs = Math.round(clock.nowMs - this.#loadAtMs);
+    this.log('info', 'FileTxnSnapLog', `${count} txns loaded in ${txnsMs} ms`);
+    this.log(
+      'info',
+      'ZKDatabase',
+      `Snapshot loaded in ${tookMs} ms, ${end}, digest is ${int64Decimal(hi | 0, lo | 0)}`,
+    );
+  }
+
+  #tellDamage(): void {
+    const { damage } = this.disk;
+    if (damage === null) return;
+    const next = 'It does not serve or lead until a leader has replaced its history';
+    this.log('error', 'Storage', `This server's data is damaged. ${damage.reason}. ${next}`);
+  }
+
+  /** Of the history on disk: whoever wrote it, the tree is not what its proposer computed. */
+  #tellMismatches(): void {
+    const { digestMismatchCount: count, digestMismatchZxid } = this.state;
+    if (count === 0 || this.disk.damage !== null) return;
+    const first = `the first of ${count} is 0x${zxidToHex(digestMismatchZxid)}`;
+    this.log('error', 'DataTree', `Digests are not matching after transactions: ${first}`);
+  }
+}

@@ -1,0 +1,430 @@
+/** What a standalone server refuses when memory or disk is scarce, and what it keeps serving. */
+
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import {
+  CreateMode,
+  JuteReader,
+  type JuteWriter,
+  OPEN_ACL_UNSAFE,
+  OpCode,
+  writeAclVector,
+  writeCreateRequest,
+  writeStringVector,
+} from '@zabra/protocol';
+import { Demand, RESERVE_EPHEMERALS_MAX } from '../../ops/demand.ts';
+import type { PeerConfig } from '../api/peer-config.ts';
+import type { BedClient } from '../bed-client.test-kit.ts';
+import { ServerBed } from '../server-bed.test-kit.ts';
+import { FAILURES_MAX } from './failing-writes.ts';
+import { RESERVE_WATCHES_MAX } from './headroom.ts';
+import { capacityOf, MemoryRoom } from './memory-room.ts';
+import { Level } from './resource-room.ts';
+
+const MIB = 2 ** 20;
+const GIB = 2 ** 30;
+const REFUSED = 'OPERATIONTIMEOUT';
+
+type Op = readonly [opcode: number, write: (w: JuteWriter) => void];
+
+const create = (path: string, bytes = 1, flags: number = CreateMode.PERSISTENT): Op => [
+  OpCode.create,
+  (w) => writeCreateRequest(w, { path, data: new Uint8Array(bytes), acl: OPEN_ACL_UNSAFE, flags }),
+];
+const versioned = (opcode: number, path: string, bytes = -1): Op => [
+  opcode,
+  (w) => {
+    w.string(path);
+    if (bytes >= 0) w.bytes(new Uint8Array(bytes));
+    w.int(-1);
+  },
+];
+const set = (path: string, bytes: number): Op => versioned(OpCode.setData, path, bytes);
+const erase = (path: string): Op => versioned(OpCode.delete, path);
+const exists = (path: string, watch: boolean): Op => [
+  OpCode.exists,
+  (w) => {
+    w.string(path);
+    w.bool(watch);
+  },
+];
+const children = (path: string): Op => [OpCode.getChildren, exists(path, false)[1]];
+const multi = (...parts: readonly Op[]): Op => [
+  OpCode.multi,
+  (w) => {
+    for (const [opcode, write] of [...parts, [-1, () => undefined] as Op]) {
+      w.int(opcode);
+      w.bool(opcode === -1);
+      w.int(-1);
+      write(w);
+    }
+  },
+];
+
+class RoomBed extends ServerBed {
+  readonly user = this.client(40_000);
+  #xid = 0;
+
+  constructor(changes: Partial<PeerConfig> = {}) {
+    super(changes);
+    for (const op of [create('/small', 10), create('/large', 10_000)]) this.ask(op);
+  }
+
+  /** Of a multi: the result of its first part. */
+  ask([opcode, write]: Op, client: BedClient = this.user): string {
+    client.request(++this.#xid, opcode, write);
+    this.run();
+    const reply = client.replies().find(({ xid }) => xid === this.#xid) ?? assert.fail('no reply');
+    if (opcode !== OpCode.multi) return reply.err;
+    const r = new JuteReader().reset(reply.body, 0, reply.body.length);
+    const isError = r.int() === OpCode.error;
+    r.bool();
+    return isError ? ({ [-7]: REFUSED }[r.int()] ?? 'FAILED') : reply.err;
+  }
+
+  setFree(freeBytes: number): void {
+    const space = { freeBytes, sizeBytes: 50 * GIB };
+    this.server.room.disk.onSpaces({ log: space, snap: space, isShared: true });
+    this.pass(200);
+  }
+
+  setLimit(limitBytes: number, residentBytes = 0): void {
+    this.server.room.memory.onSample({
+      limitBytes,
+      source: '',
+      residentBytes,
+      allocatedBytes: 0,
+    });
+    this.pass(200);
+  }
+
+  /** Returns how many were accepted. */
+  repeat(opOf: (index: number) => Op, client: BedClient = this.user): number {
+    for (let index = 0; index < 100_000; index++) {
+      if (this.ask(opOf(index), client) === REFUSED) return index;
+    }
+    return assert.fail('nothing was refused');
+  }
+}
+
+/** Each write, and the most free disk space in MiB at which it is refused; 0: never. */
+const WRITES: readonly (readonly [name: string, op: Op, refusedAtMib: number])[] = [
+  ['a create', create('/new'), 250],
+  ['a larger setData', set('/small', 11), 250],
+  ['a large ephemeral', create('/new', 3000, CreateMode.EPHEMERAL), 250],
+  ['a sequential twin', create('/small', 1, CreateMode.PERSISTENT_SEQUENTIAL), 250],
+  ['a multi that adds', multi(erase('/small'), create('/new', 500)), 250],
+  ['a multi that frees twice', multi(set('/large', 0), set('/large', 0), create('/n', 15e3)), 250],
+  ['an enqueue', multi(create('/receipt', 0, CreateMode.EPHEMERAL), create('/item')), 250],
+  ['a large setData of the same size', set('/large', 10_000), 250],
+  ['a small setData of the same size', set('/small', 10), 100],
+  ['a multi that shrinks', multi(erase('/large'), create('/new', 500)), 100],
+  ['a create of what exists', create('/small'), 100],
+  ['a delete of nothing', erase('/none'), 100],
+  ['a small ephemeral', create('/new', 100, CreateMode.EPHEMERAL_SEQUENTIAL), 50],
+  ['an election', multi(create('/new', 50, CreateMode.EPHEMERAL), set('/small', 11)), 50],
+  ['a delete', erase('/small'), 0],
+  ['L2: a multi of deletes', multi(versioned(OpCode.check, '/'), erase('/small')), 0],
+  ['a read', exists('/small', true), 0],
+];
+
+describe('a full disk', () => {
+  for (const [name, op, refusedAtMib] of WRITES) {
+    it(`refuses ${name} ${refusedAtMib === 0 ? 'never' : `at ${refusedAtMib} MiB`}`, () => {
+      for (const freeMib of [300, 250, 100, 50]) {
+        const bed = new RoomBed();
+        bed.setFree(freeMib * MIB);
+        assert.equal(bed.ask(op) === REFUSED, freeMib <= refusedAtMib, `at ${freeMib} MiB`);
+      }
+    });
+  }
+
+  it('L1: logs nothing for a refusal, opens sessions, and takes writes when there is room', () => {
+    const bed = new RoomBed();
+    bed.setFree(100 * MIB);
+    const other = bed.client();
+    const { lastLoggedZxid } = bed.server.disk;
+    for (const op of [create('/a'), multi(create('/a'), create('/b'))]) {
+      assert.equal(bed.ask(op, other), REFUSED);
+    }
+    assert.equal(bed.server.disk.lastLoggedZxid, lastLoggedZxid);
+    assert.equal(bed.server.room.refusedWriteCount, 2);
+    bed.setFree(300 * MIB);
+    assert.equal(bed.ask(create('/a')), REFUSED);
+    bed.setFree(330 * MIB);
+    assert.equal(bed.ask(create('/a')), 'OK');
+    assert.equal(bed.server.room.disk.level, Level.LOW);
+  });
+
+  it('keeps the room for deletes from other writes, and refuses them before the log fails', () => {
+    const { disk } = new RoomBed().server.room;
+    const refusalsAt = (freeMib: number): number => {
+      const space = { freeBytes: freeMib * MIB, sizeBytes: 50 * GIB };
+      disk.onSpaces({ log: space, snap: space, isShared: true });
+      disk.measure(GIB, 500 * MIB);
+      return disk.refusals;
+    };
+    const { GROWING, BULKY, NEUTRAL, RESERVE, DELETION } = Demand;
+    const writes = GROWING | BULKY | NEUTRAL;
+    assert.deepEqual([800, 700, 600, 550, 400, 50, 10].map(refusalsAt), [
+      GROWING,
+      GROWING | BULKY,
+      writes,
+      writes | RESERVE,
+      writes,
+      writes | RESERVE,
+      writes | RESERVE | DELETION,
+    ]);
+  });
+
+  it('stops logging the retries of a delete that fails, and still serves one that succeeds', () => {
+    const bed = new RoomBed();
+    bed.ask(create('/small/child'));
+    bed.setFree(100 * MIB);
+    assert.equal(
+      bed.repeat(() => erase('/small')),
+      FAILURES_MAX + 1,
+    );
+    assert.equal(bed.ask(erase('/large'), bed.client()), 'OK');
+    bed.pass(1000);
+    assert.deepEqual([bed.ask(erase('/small/child')), bed.ask(erase('/small'))], ['OK', 'OK']);
+  });
+
+  it('limits large multis that fail by their bytes, for each connection and for all', () => {
+    const bed = new RoomBed({ maxClientCnxns: 0 });
+    const names = Array.from({ length: 500 }, (_, index) => `/${'n'.repeat(1000)}${index}`);
+    for (const op of [create('/small/child'), ...names.map((name) => create(name))]) bed.ask(op);
+    const failing = multi(erase('/small'), ...names.map(erase));
+    bed.setFree(200 * MIB);
+    assert.deepEqual([bed.ask(failing), bed.ask(failing)], ['FAILED', REFUSED]);
+    let count = 1;
+    while (count < 1000 && bed.ask(failing, bed.client()) !== REFUSED) count++;
+    assert.ok(count > 50 && count < 70, `${count} failures of 500 kB, expected 32 MiB`);
+    assert.equal(bed.ask(erase('/large')), 'OK');
+    bed.setFree(GIB);
+    assert.equal(bed.ask(failing), 'FAILED');
+  });
+
+  it('does not hold a logged refusal against the deletes of a client', () => {
+    const bed = new RoomBed({ autopurgeIntervalMs: 3_600_000 });
+    const name = `/${'n'.repeat(3000)}`;
+    bed.ask(create(name));
+    bed.setFree(200 * MIB);
+    const { lastLoggedZxid } = bed.server.disk;
+    assert.equal(bed.ask(multi(create('/a', 5000), create('/b'))), REFUSED);
+    assert.equal(bed.server.disk.lastLoggedZxid, lastLoggedZxid + 1);
+    assert.equal(bed.ask(multi(erase(name))), 'OK');
+  });
+
+  it('judges a write by those in flight before it', () => {
+    const shrinking = multi(set('/large', 0), create('/other', 1500));
+    const pairs = [
+      [erase('/small'), create('/small', 1000)],
+      [set('/large', 0), shrinking],
+    ];
+    for (const ops of pairs) {
+      const bed = new RoomBed();
+      bed.setFree(250 * MIB);
+      for (const [index, [opcode, write]] of ops.entries())
+        bed.user.request(100 + index, opcode, write);
+      bed.run();
+      assert.equal(bed.server.room.refusedWriteCount, 1);
+    }
+  });
+
+  it('counts what was logged since the system reported the space', () => {
+    const bed = new RoomBed();
+    bed.setFree(258 * MIB);
+    // 2 MiB of headroom, and less than a twentieth of the reserve.
+    assert.ok(bed.repeat(() => set('/large', 10_000)) < 1500);
+  });
+
+  it('begins no snapshot that would take the reserve of the log', () => {
+    const bed = new RoomBed();
+    const { disk } = bed.server.room;
+    bed.setFree(200 * MIB);
+    assert.equal(disk.whyNoSnapshot(50 * MIB, 'regular'), null);
+    assert.match(disk.whyNoSnapshot(100 * MIB, 'regular') ?? '', /needs 228 MiB in dataDir/);
+    assert.equal(disk.whyNoSnapshot(100 * MIB, 'repair'), null);
+    assert.match(disk.whyNoSnapshot(50 * MIB, 'regular', 160 * MIB) ?? '', /needs 210 MiB/);
+    bed.setFree(MIB);
+    assert.equal(disk.whyNoSnapshot(1000, 'purge'), null);
+  });
+
+  it('counts a snapshot from its start, until a report shows all of it', () => {
+    const { room } = new RoomBed().server;
+    const refusesBulkyAt = (freeMib: number): boolean => {
+      const space = { freeBytes: freeMib * MIB, sizeBytes: 50 * GIB };
+      room.disk.onSpaces({ log: space, snap: space, isShared: true });
+      room.measure();
+      return (room.disk.refusals & Demand.BULKY) !== 0;
+    };
+    assert.equal(refusesBulkyAt(1000), false);
+    room.disk.onSnapshot(800 * MIB);
+    assert.equal(refusesBulkyAt(900), true);
+    room.disk.isWritingSnapshot = false;
+    assert.equal(refusesBulkyAt(900), false);
+  });
+});
+
+describe('full memory', () => {
+  const LIMIT = 4 * MIB;
+  const filled = (): RoomBed => {
+    const bed = new RoomBed();
+    bed.setLimit(LIMIT);
+    bed.repeat((index) => create(`/fill${index}`, 10_000));
+    return bed;
+  };
+
+  it('refuses only what grows, and ends by itself after deletes', () => {
+    const bed = filled();
+    assert.ok(Math.abs(bed.server.room.memory.usedBytes - capacityOf(LIMIT)) < 40_000);
+    const accepted = WRITES.filter(([, op]) => filled().ask(op) !== REFUSED).map(([name]) => name);
+    const growing = WRITES.slice(0, 7).map(([name]) => name);
+    assert.deepEqual(accepted, WRITES.map(([name]) => name).slice(growing.length));
+    for (let index = 0; index < 10; index++) assert.equal(bed.ask(erase(`/fill${index}`)), 'OK');
+    bed.pass(200);
+    assert.equal(bed.ask(create('/new')), 'OK');
+  });
+
+  it('keeps the reserve from a session that hoards ephemerals, and bounds it for all', () => {
+    const bed = new RoomBed();
+    bed.setLimit(2 * LIMIT);
+    bed.repeat((index) => create(`/fill${index}`, 100_000));
+    const ephemeral = (bytes: number) => () => create('/e', bytes, CreateMode.EPHEMERAL_SEQUENTIAL);
+    assert.equal(bed.repeat(ephemeral(0)), RESERVE_EPHEMERALS_MAX);
+    const count = bed.repeat(ephemeral(1500), bed.client());
+    assert.ok(count > 0 && count < 400, `${count}`);
+  });
+
+  it('refuses the watches of a hoarder before any write, and leaves others theirs', () => {
+    const bed = new RoomBed();
+    bed.setLimit(LIMIT);
+    const count = bed.repeat((index) => exists(`/${index}`.padEnd(5000, 'w'), true));
+    assert.equal(bed.server.state.database.watches.pathCount, count);
+    assert.equal(bed.ask(exists('/small', false)), 'OK');
+    assert.equal(bed.ask(create('/new')), 'OK');
+    const others = bed.repeat((index) => exists(`/${index}`, true), bed.client());
+    assert.equal(others, RESERVE_WATCHES_MAX);
+  });
+
+  it('closes a connection whose watches cannot be restored', () => {
+    const bed = new RoomBed();
+    bed.setLimit(LIMIT);
+    bed.repeat((index) => exists(`/${index}`.padEnd(5000, 'w'), true));
+    const client = bed.client();
+    const paths = Array.from({ length: 200 }, (_, index) => `/${index}`);
+    client.request(-8, OpCode.setWatches, (w) => {
+      w.zxid(0);
+      for (const list of [[], paths, []]) writeStringVector(w, list);
+    });
+    bed.run();
+    assert.deepEqual([client.replies(), client.connection.destroy], [[], true]);
+  });
+
+  it('keeps room for the longest child list, and refuses it while the process is too large', () => {
+    const bed = new RoomBed();
+    const limitBytes = 48 * MIB;
+    bed.setLimit(limitBytes);
+    const child = (index: number): string => `/small/${index}`.padEnd(20_000, 'n');
+    const count = bed.repeat((index) => create(child(index)));
+    const { room, state } = bed.server;
+    const listBytes = count * 20_000;
+    assert.ok(listBytes > room.memory.bufferBytesMax, `${count}`);
+    assert.ok(state.database.dataBytes + listBytes < capacityOf(limitBytes) + limitBytes / 16);
+    assert.equal(bed.ask(children('/small'), bed.client()), 'OK');
+    assert.equal(state.database.tree.childLists.bytes > listBytes - 20_000, true);
+    bed.ask(erase(child(0)));
+    bed.setLimit(limitBytes, limitBytes - listBytes);
+    assert.equal(bed.ask(children('/small'), bed.client()), REFUSED);
+    bed.setLimit(limitBytes);
+    assert.equal(bed.ask(children('/small'), bed.client()), 'OK');
+  });
+
+  it('bounds the events of one transaction, and closes only a watcher that is flooded', () => {
+    const bed = new RoomBed();
+    const [owner, flooded, modest] = [bed.client(), bed.client(), bed.client()];
+    const pathOf = (index: number): string => `/small/${index}`.padEnd(20_000, 'e');
+    for (let index = 0; index < 700; index++) {
+      bed.ask(create(pathOf(index), 0, CreateMode.EPHEMERAL), owner);
+    }
+    bed.ask(create('/small/last', 0, CreateMode.EPHEMERAL), owner);
+    const recursive: Op = [OpCode.addWatch, (w) => [w.string('/small'), w.int(1)]];
+    assert.equal(bed.ask(recursive, flooded), 'OK');
+    bed.ask(exists('/small/last', true), modest);
+    bed.setLimit(32 * MIB);
+    owner.request(9999, OpCode.closeSession, () => undefined);
+    bed.run();
+    assert.deepEqual([flooded.connection.destroy, modest.connection.destroy], [true, false]);
+    assert.equal(modest.replies().filter(({ xid }) => xid === -1).length, 1);
+  });
+
+  it('counts the events that an ACL hides from a watcher', () => {
+    const bed = new RoomBed();
+    const [owner, flooded] = [bed.client(), bed.client()];
+    const acl = [{ scheme: 'ip', id: '192.0.2.1', perms: 31 }];
+    for (let index = 0; index < 700; index++) {
+      const path = `/small/${index}`.padEnd(20_000, 'e');
+      const hidden: Op = [
+        OpCode.create,
+        (w) => [w.string(path), w.bytes(null), writeAclVector(w, acl), w.int(CreateMode.EPHEMERAL)],
+      ];
+      assert.equal(bed.ask(hidden, owner), 'OK');
+    }
+    bed.ask([OpCode.addWatch, (w) => [w.string('/small'), w.int(1)]], flooded);
+    bed.setLimit(32 * MIB);
+    owner.request(9999, OpCode.closeSession, () => undefined);
+    bed.run();
+    assert.equal(flooded.connection.destroy, true);
+  });
+
+  it('only warns of the budget', () => {
+    const bed = new RoomBed({ memoryBudgetBytes: 10_000 });
+    bed.setLimit(GIB);
+    assert.equal(bed.server.room.memoryLevel, Level.LOW);
+    assert.equal(bed.ask(create('/new', 100_000)), 'OK');
+  });
+
+  it('counts as full while the process is near its limit, until memory is freed', () => {
+    const room = new MemoryRoom(() => undefined);
+    const levelAt = (residentMib: number, allocatedMib: number): number => {
+      const [residentBytes, allocatedBytes] = [residentMib * MIB, allocatedMib * MIB];
+      room.onSample({ limitBytes: 1000 * MIB, source: '', residentBytes, allocatedBytes });
+      room.measure(MIB, 0);
+      return room.level;
+    };
+    const samples = [
+      [900, 800],
+      [930, 800],
+      [930, 790],
+      [930, 700],
+      [931, 800],
+      [940, 800],
+      [870, 800],
+    ] as const;
+    assert.deepEqual(
+      samples.map(([resident, allocated]) => levelAt(resident, allocated)),
+      [0, 2, 2, 0, 0, 2, 0],
+    );
+  });
+
+  it('lets no cycle of deletes and creates grow the process to its limit', () => {
+    const room = new MemoryRoom(() => undefined);
+    let residentBytes = 890 * MIB;
+    const levelAt = (dataMib: number): number => {
+      const allocatedBytes = dataMib * MIB;
+      room.measure(allocatedBytes, 0);
+      room.onSample({ limitBytes: 1000 * MIB, source: '', residentBytes, allocatedBytes });
+      room.measure(allocatedBytes, 0);
+      return room.level;
+    };
+    assert.equal(levelAt(500), 1);
+    // No freed byte is reused.
+    for (let cycle = 0; cycle < 100; cycle++) {
+      for (let dataMib = 450; levelAt(dataMib) < 2; dataMib++) residentBytes += MIB;
+      levelAt(500);
+    }
+    assert.ok(residentBytes <= 940 * MIB, `${residentBytes / MIB}`);
+    assert.equal(levelAt(100), 0);
+  });
+});

@@ -1,0 +1,269 @@
+/**
+ * Headroom: the one place that decides which writes and watches are refused because memory or disk
+ * is scarce (ADR 33). Each member measures its own; the leader decides for the ensemble.
+ *
+ * Growth is tracked as a running cost, an estimate in bytes of what transactions add. Measuring
+ * happens at intervals, and sooner when the cost has risen by a part of the headroom.
+ */
+
+import { ErrorCode, OpCode, TXN_HEADER_BYTES } from '@zabra/protocol';
+import type { DiskReader } from '../../log/disk.ts';
+import { txnType } from '../../log/log-entry.ts';
+import { surveyDirectories } from '../../log/survey.ts';
+import type { Database } from '../../ops/database.ts';
+import { Demand, demandOf, SMALL_BYTES_MAX, ZNODE_BYTES } from '../../ops/demand.ts';
+import type { PendingChanges } from '../../ops/pending-changes.ts';
+import type { OpRequest } from '../../ops/request.ts';
+import type { Proposal } from '../../zab/proposal.ts';
+import type { PeerConfig } from '../api/peer-config.ts';
+import { DiskRoom } from './disk-room.ts';
+import { FailingWrites } from './failing-writes.ts';
+import { MemoryRoom } from './memory-room.ts';
+import { Level, mibText, type RoomLog } from './resource-room.ts';
+
+const MEASURE_MS = 100;
+const MEASURE_COST_MIN = 16 * 1024;
+/** Blocks of slabs are up to a quarter larger than their content. */
+const BLOCK_FACTOR = 1.25;
+/** Memory of a watch beside its path, approximately. */
+const WATCH_BYTES = 48;
+/** A connection with fewer watches, on short paths, may use the reserve. */
+export const RESERVE_WATCHES_MAX = 100;
+const RESERVE_PATH_BYTES_MAX = 1024;
+/** Parts of the capacity: what watches may always have, and what they leave for writes. */
+const WATCH_SHARE = 1 / 8;
+const WATCH_MARGIN = 1 / 20;
+/** Of the disk's reserve: what large writes that fail may use. */
+const FAILED_PART = 1 / 8;
+const PASS_MS = 1000;
+const REFUSAL_LOG_MS = 60_000;
+
+type RoomConfig = Pick<
+  PeerConfig,
+  'memoryBudgetBytes' | 'autopurgeIntervalMs' | 'autopurgeRetainCount'
+>;
+
+export class Headroom {
+  readonly disk: DiskRoom;
+  readonly memory: MemoryRoom;
+  /** The demands that are refused now, by the decision of the leader or a standalone server. */
+  refusals = 0;
+  /** Rises with each measurement. */
+  version = 0;
+  appliedCost = 0;
+  refusedWriteCount = 0;
+  refusedWatchCount = 0;
+  readonly #database: Database;
+  readonly #failingWrites = new FailingWrites();
+  readonly #log: RoomLog;
+  /** `-Xmx` or `zabra.memory`, which only warn; 0 for none. */
+  readonly #budgetBytes: number;
+  #isOverBudget = false;
+  /** Includes what this server has proposed and not applied yet. */
+  #orderedCost = 0;
+  /** Beyond this cost, the writes in flight would use up the headroom. */
+  #costMax = Number.POSITIVE_INFINITY;
+  #measureAtMs = 0;
+  #measureAtCost = 0;
+  /** What new watches may add before the next measurement. */
+  #watchAllowance = Number.POSITIVE_INFINITY;
+  #nowMs = 0;
+  #watchLogAtMs = 0;
+  #listLogAtMs = 0;
+  readonly #hasAutopurge: boolean;
+  #passAtMs = 0;
+
+  constructor(database: Database, config: RoomConfig, reader: DiskReader, log: RoomLog) {
+    this.#database = database;
+    this.#budgetBytes = config.memoryBudgetBytes;
+    this.#hasAutopurge = config.autopurgeIntervalMs > 0;
+    this.#log = log;
+    // The size that a compressed one will have is unknown, but it replaces another of that size.
+    const sizeOf = ({ name }: { name: string }): number =>
+      /\.(gz|snappy)$/.test(name) ? database.snapshotBytes : reader.sizeBytes('snap', name);
+    const snapshotSizes = (): number[] => surveyDirectories(reader).snapshots.map(sizeOf);
+    const purge = { retainCount: config.autopurgeRetainCount, snapshotSizes };
+    this.disk = new DiskRoom(log, this.#hasAutopurge ? purge : null);
+    this.memory = new MemoryRoom(log);
+  }
+
+  /** The demands that this server cannot afford. */
+  get ownRefusals(): number {
+    return this.disk.refusals | this.memory.refusals;
+  }
+
+  /** The cost that this server can still take. */
+  get slackBytes(): number {
+    return Math.max(0, Math.min(this.disk.slackBytes, this.memory.slackBytes));
+  }
+
+  /** False: no write needs to be judged. */
+  get isRefusing(): boolean {
+    return this.refusals !== 0 || this.#orderedCost > this.#costMax;
+  }
+
+  get memoryLevel(): number {
+    return Math.max(this.memory.level, this.#isOverBudget ? Level.LOW : Level.AMPLE);
+  }
+
+  /** Once a turn. */
+  tick(nowMs: number): void {
+    this.#nowMs = nowMs;
+    if (nowMs >= this.#measureAtMs || this.appliedCost >= this.#measureAtCost) this.measure();
+  }
+
+  measure(): void {
+    const { dataBytes, snapshotBytes, watches, tree } = this.#database;
+    this.disk.measure(snapshotBytes, this.#database.deletionBytes);
+    // Only a znode that can be listed can be emptied.
+    const listBytes = this.memory.roomForList(tree.nodes.large.longestListBytes);
+    this.memory.measure(dataBytes + listBytes, watches.bytes);
+    this.#database.replyRoomBytes = this.memory.bufferBytesMax;
+    if (tree.childLists.bytes > this.memory.spareBytes + listBytes) tree.childLists.clear();
+    this.#checkBudget();
+    this.version++;
+    this.#measureAtMs = this.#nowMs + MEASURE_MS;
+    this.#measureAtCost = this.appliedCost + Math.max(MEASURE_COST_MIN, this.slackBytes / 8);
+    this.#watchAllowance = Math.max(MEASURE_COST_MIN, this.memory.headroomBytes / 8);
+  }
+
+  onOrdered(proposal: Proposal): void {
+    this.#orderedCost = Math.max(this.#orderedCost, this.appliedCost) + costOf(proposal);
+  }
+
+  onApplied(proposal: Proposal): void {
+    this.appliedCost += costOf(proposal);
+    this.disk.loggedBytes += proposal.end - proposal.start;
+  }
+
+  /** A role begins, and nothing that this server proposed earlier is in flight. */
+  reset(): void {
+    this.#orderedCost = 0;
+    this.#costMax = Number.POSITIVE_INFINITY;
+  }
+
+  /** `who` names the members that are short, for the log. */
+  decide(refusals: number, costMax: number, who: string): void {
+    const wasRefusing = this.refusals !== 0;
+    this.refusals = refusals;
+    this.#costMax = costMax;
+    if ((refusals & Demand.BULKY) === 0) this.#failingWrites.largeBytes = 0;
+    if (wasRefusing === (refusals !== 0)) return;
+    const refusing = `Refusing writes that grow the data with OPERATIONTIMEOUT: ${who}`;
+    if (wasRefusing) this.#log('info', 'Headroom', 'Accepting all writes again');
+    else this.#log('error', 'Headroom', `${refusing}. Reads, deletes and sessions continue`);
+  }
+
+  /**
+   * For a client's own server. With autopurge, one refused write a second goes to the leader and
+   * is logged: only a new zxid allows the snapshot that lets a purge free the disk.
+   */
+  refusesEarly(request: OpRequest, connection: object): boolean {
+    if (this.#isFutile(request, connection)) {
+      this.refusedWriteCount++;
+      return true;
+    }
+    if (!this.#isRefused(request)) return false;
+    const isPassed = this.#hasAutopurge && this.#nowMs >= this.#passAtMs;
+    if (isPassed) this.#passAtMs = this.#nowMs + PASS_MS;
+    else this.refusedWriteCount++;
+    return !isPassed;
+  }
+
+  /** The outcome of a write that was logged while `isRefusing`. */
+  onOutcome(connection: object, code: number, requestBytes: number): void {
+    // Few refusals are logged, and they must not keep a client from deleting.
+    if (code === ErrorCode.OPERATIONTIMEOUT) return;
+    this.#failingWrites.onOutcome(connection, code === ErrorCode.OK, requestBytes, this.#nowMs);
+  }
+
+  #isFutile({ opcode, start, end }: OpRequest, connection: object): boolean {
+    const isExempt = opcode === OpCode.closeSession || opcode === OpCode.sync;
+    if (isExempt || (this.refusals & Demand.BULKY) === 0) return false;
+    const failing = this.#failingWrites;
+    const bytesMax = this.disk.reserveBytes * FAILED_PART;
+    if (end - start > SMALL_BYTES_MAX)
+      return !failing.admitsLarge(connection, bytesMax, this.#nowMs);
+    return (this.refusals & Demand.NEUTRAL) !== 0 && !failing.admits(connection, this.#nowMs);
+  }
+
+  /** For whoever orders writes, and knows those in flight. Counts the write if it is refused. */
+  refusesWrite(request: OpRequest, pending: PendingChanges): boolean {
+    const isRefused = this.#isRefused(request, pending);
+    if (isRefused) this.refusedWriteCount++;
+    return isRefused;
+  }
+
+  #isRefused(request: OpRequest, pending: PendingChanges | null = null): boolean {
+    const isOverdrawn = this.#orderedCost > this.#costMax;
+    const refusals = isOverdrawn ? this.refusals | Demand.GROWING : this.refusals;
+    return (demandOf(this.#database, request, pending) & refusals) !== 0;
+  }
+
+  /** Counts the refusal otherwise. `pathBytes` may be those of many paths. */
+  admitsWatches(watcherId: number, pathBytes: number, count: number): boolean {
+    if (this.#watchAllowance < 0) this.measure();
+    const { memory } = this;
+    const isAdmitted =
+      memory.headroomBytes > memory.capacityBytes * WATCH_MARGIN ||
+      memory.level === Level.AMPLE ||
+      (memory.hasReserve && this.#isModest(watcherId, pathBytes, count));
+    if (isAdmitted) this.#watchAllowance -= pathBytes + count * WATCH_BYTES;
+    else this.#onWatchRefused();
+    return isAdmitted;
+  }
+
+  /** Logs the refusal otherwise. */
+  admitsList(bytes: number): boolean {
+    if (this.memory.allocate(bytes)) return true;
+    if (this.#nowMs < this.#listLogAtMs) return false;
+    this.#listLogAtMs = this.#nowMs + REFUSAL_LOG_MS;
+    const why = `its ${mibText(bytes)} do not fit into memory now`;
+    const remedy = 'If a retry fails too, raise the limit (see zabra.memoryLimit)';
+    this.#log(
+      'error',
+      'Headroom',
+      `Refusing a child list with OPERATIONTIMEOUT: ${why}. ${remedy}`,
+    );
+    return false;
+  }
+
+  #isModest(watcherId: number, pathBytes: number, count: number): boolean {
+    const { watchBytes, capacityBytes } = this.memory;
+    if (watchBytes < capacityBytes * WATCH_SHARE) return true;
+    const total = this.#database.watches.watchCountOf(watcherId) + count;
+    return total <= RESERVE_WATCHES_MAX && pathBytes <= count * RESERVE_PATH_BYTES_MAX;
+  }
+
+  #onWatchRefused(): void {
+    this.refusedWatchCount++;
+    if (this.#nowMs < this.#watchLogAtMs) return;
+    this.#watchLogAtMs = this.#nowMs + REFUSAL_LOG_MS;
+    const { watchBytes, usedBytes, capacityBytes } = this.memory;
+    const used = `${mibText(usedBytes)} of ${mibText(capacityBytes)} of memory are in use`;
+    const why = `${used}, ${mibText(watchBytes)} by watches (see zabra.memoryLimit)`;
+    this.#log('error', 'Headroom', `Refusing new watches with OPERATIONTIMEOUT: ${why}`);
+  }
+
+  #checkBudget(): void {
+    const budget = this.#budgetBytes;
+    const { usedBytes } = this.memory;
+    const wasOver = this.#isOverBudget;
+    this.#isOverBudget = budget > 0 && usedBytes > (wasOver ? budget - budget / 64 : budget);
+    if (wasOver || !this.#isOverBudget) return;
+    const over = `more than the budget of ${mibText(budget)} (-Xmx, zabra.memory)`;
+    this.#log('warn', 'Headroom', `Data and watches use ${over}. Nothing is refused for that`);
+  }
+}
+
+function costOf({ buffer, start, end }: Proposal): number {
+  const at = start + TXN_HEADER_BYTES;
+  // A multi begins with the number of its parts.
+  const isMulti = txnType(buffer, start) === OpCode.multi;
+  const count = isMulti
+    ? ((buffer[at + 1] as number) << 16) |
+      ((buffer[at + 2] as number) << 8) |
+      (buffer[at + 3] as number)
+    : 1;
+  return (end - start) * BLOCK_FACTOR + count * ZNODE_BYTES;
+}

@@ -1,0 +1,68 @@
+/**
+ * MemorySaver: what a server does to get by on its memory (ADR 33). It scales the buffers to the
+ * limit, and compacts the tree when deletions have left holes.
+ */
+
+import type { Compaction } from '../tree/compaction.ts';
+import { type DataTree, RETAINED_BYTES_MAX_DEFAULT } from '../tree/data-tree.ts';
+import type { ServerContext } from './context/server-context.ts';
+import { Level } from './headroom/resource-room.ts';
+
+/** Of the limit. */
+const COMMITTED_LOG_PART = 1 / 32;
+/** Holes of this part of the capacity are worth a compaction. */
+const HOLES_PART = 1 / 64;
+const COMPACTION_PAUSE_MS = 1000;
+
+export class MemorySaver {
+  readonly #server: ServerContext;
+  #version = -1;
+  #pass: { readonly tree: DataTree; readonly compaction: Compaction } | null = null;
+  #isMoving = false;
+  #nextPassMs = 0;
+  /** The fewest bytes in holes since the last pass, which could not close those. */
+  #leftBytes = 0;
+
+  constructor(server: ServerContext) {
+    this.#server = server;
+  }
+
+  /** Memory is full, and a compaction is freeing some. */
+  get isUrgent(): boolean {
+    return this.#isMoving && this.#server.room.memory.level === Level.FULL;
+  }
+
+  /** Once a turn. */
+  tick(): void {
+    if (this.#pass !== null) this.#compact(this.#pass.tree, this.#pass.compaction);
+    if (this.#version === this.#server.room.version) return;
+    const { room, state, committedLog } = this.#server;
+    this.#version = room.version;
+    const { tree } = state.database;
+    const { level, limitBytes, capacityBytes, spareBytes } = room.memory;
+    if (room.memory.isPressed) tree.childLists.clear();
+    const isScarce = level !== Level.AMPLE;
+    committedLog.limitBytes(limitBytes * COMMITTED_LOG_PART);
+    // A snapshot that would keep more than this alive is given up and begun again.
+    tree.nodes.retention.bytesMax = Math.min(RETAINED_BYTES_MAX_DEFAULT, spareBytes);
+    this.#leftBytes = Math.min(this.#leftBytes, tree.nodes.freeBytes);
+    const hasHoles = tree.nodes.freeBytes > this.#leftBytes + capacityBytes * HOLES_PART;
+    const isDue = level === Level.FULL || this.#server.nowMs() >= this.#nextPassMs;
+    if (isScarce && hasHoles && this.#pass === null && isDue) {
+      this.#pass = { tree, compaction: tree.beginCompaction() };
+    }
+  }
+
+  #compact(tree: DataTree, compaction: Compaction): void {
+    const { state, ready } = this.#server;
+    const isCurrent = tree === state.database.tree;
+    const step = isCurrent ? compaction.step() : 'done';
+    this.#isMoving = step === 'more';
+    if (step !== 'wait') ready.wantsTurn = true;
+    if (step !== 'done') return;
+    this.#pass = null;
+    this.#nextPassMs = this.#server.nowMs() + COMPACTION_PAUSE_MS;
+    // Znodes that were deleted during the pass are worth another one.
+    this.#leftBytes = isCurrent ? Math.min(compaction.keptBytes, tree.nodes.freeBytes) : 0;
+  }
+}

@@ -1,0 +1,413 @@
+/**
+ * EnsembleMember: a server's life in an ensemble: it looks for a leader, leads or follows, and when
+ * a role ends settles its disk and looks again (quorum-protocol.md 4.1 and 8.3, ZooKeeper's
+ * `QuorumPeer`). The order when a role ends is strict: no more packets, no more requests, the log
+ * on disk, memory equal to it, and only then a vote.
+ */
+
+import { epochOf, ServerState, SID_NONE } from '@zabra/protocol';
+import type { EnsembleConfig } from '../../zab/ensemble-config.ts';
+import type { Packet } from '../../zab/packet.ts';
+import type { Proposal } from '../../zab/proposal.ts';
+import type { Vote } from '../../zab/vote.ts';
+import type { Role } from '../api/peer-status.ts';
+import type { Ready } from '../api/ready.ts';
+import type { Clients } from '../clients/clients.ts';
+import type { ServerContext } from '../context/server-context.ts';
+import { Strangers } from '../context/strangers.ts';
+import { Leading } from '../leader/leading.ts';
+import { Learning } from '../learner/learning.ts';
+import { admitObserver } from '../learner/observer-service.ts';
+import { Campaign } from '../member/campaign.ts';
+import { LinkAuthenticator, type LinkAuthenticatorOwner } from '../member/link-authenticator.ts';
+import { MemberContext } from '../member/member-context.ts';
+import { MemberPorts } from '../member/member-ports.ts';
+import type { Membership } from '../member/membership.ts';
+import {
+  type LinksOwner,
+  type MeshLink,
+  PeerLinks,
+  type QuorumLink,
+} from '../member/peer-links.ts';
+import { RolePatience } from '../member/role-patience.ts';
+import { announceLongTurn } from './long-turn.ts';
+
+/** How long clients are kept across a hand-over before somebody has to be elected. */
+const HAND_OVER_MS_MAX = 1000;
+/** How long clients that connect may wait for the next role, after one that served. */
+const CONNECT_WAIT_MS = 500;
+
+export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
+  readonly sid: number;
+  readonly ready: Ready;
+  readonly strangers: Strangers;
+  readonly links: PeerLinks;
+  readonly campaign: Campaign;
+  readonly gate: LinkAuthenticator;
+  readonly ports: MemberPorts;
+  readonly #server: ServerContext;
+  readonly #parts: MemberContext;
+  readonly #patience = new RolePatience();
+  #role: Leading | Learning | null = null;
+  /** Of `settle`, 0 while no role is being left. */
+  #settleToken = 0;
+  #reloadAfterSettling = false;
+  /** What the last role had logged and not applied: the vote that follows covers it (S1). */
+  #unapplied: readonly Proposal[] = [];
+  /** The log is being cut by a role that is over: nothing is settled before that has ended. */
+  #isTruncating = false;
+  /** When to look for a leader again; -1 while that is not awaited. */
+  #lookAtMs = -1;
+  #stopping = false;
+  /** It has given up the lead to end, and does not vote again. */
+  #isGoing = false;
+
+  constructor(server: ServerContext, clients: Clients, ensemble: EnsembleConfig) {
+    this.#server = server;
+    this.sid = server.config.sid;
+    this.ready = server.ready;
+    this.strangers = new Strangers(server);
+    this.links = new PeerLinks(this, server.config);
+    this.#parts = new MemberContext(server, clients, this.links, ensemble);
+    this.campaign = new Campaign(this.#parts);
+    this.ports = new MemberPorts(this.#parts, this.campaign.mesh);
+    this.#parts.reconfiguration.owner = this.ports;
+    this.gate = new LinkAuthenticator(server, this.links, this.campaign.mesh, this);
+    server.state.database.bulk.onLongTurn = () => announceLongTurn(server, this);
+  }
+
+  get membership(): Membership {
+    return this.#parts.membership;
+  }
+
+  get role(): Role {
+    if (this.#role instanceof Leading) return 'leader';
+    if (this.#role === null) return 'looking';
+    return this.#parts.isObserver ? 'observer' : 'follower';
+  }
+
+  get leading(): Leading | null {
+    return this.#role instanceof Leading ? this.#role : null;
+  }
+
+  get learning(): Learning | null {
+    return this.#role instanceof Learning ? this.#role : null;
+  }
+
+  get phase(): string {
+    if (this.#settleToken !== 0 || this.#isTruncating) return 'settling';
+    if (this.#role === null) return 'election';
+    return this.#role instanceof Leading ? this.#role.leader.phase : this.#role.learner.phase;
+  }
+
+  get syncKind(): string {
+    return this.#role instanceof Learning ? this.#role.learner.syncKind : '';
+  }
+
+  get leaderSid(): number {
+    if (this.#role === null) return -1;
+    return this.#role instanceof Leading ? this.sid : this.#role.learner.leaderSid;
+  }
+
+  get serving(): boolean {
+    return this.#role !== null && this.#role.order !== null;
+  }
+
+  /** 0 unless another one leads. */
+  get leaderSilentMs(): number {
+    return this.#role instanceof Learning ? this.#role.learner.watch.silentMs : 0;
+  }
+
+  /** History is loaded: look for a leader. */
+  start(): void {
+    this.#look();
+  }
+
+  /** First of all in a turn, so long after the last one. */
+  onTurn(sinceMs: number): void {
+    this.#server.state.database.bulk.onTurn();
+    if (!(this.#role instanceof Leading)) return;
+    const { syncLimitTicks, tickTimeMs } = this.#server.config;
+    // Whoever followed us has given us up by now: no read may be answered as if nothing was.
+    if (sinceMs > syncLimitTicks * tickTimeMs)
+      this.#leave(`we stood still for ${sinceMs} ms (syncLimit)`);
+  }
+
+  /** From LinkAuthenticatorOwner. */
+  onLearner(link: QuorumLink): void {
+    if (link.kind === 'observerMaster') admitObserver(this.learning?.observers, link);
+    else if (this.#role instanceof Leading) this.#role.leader.onLearnerConnected(link);
+    else this.#parts.door.onLinkOpen(link);
+  }
+
+  /** From LinkAuthenticatorOwner. */
+  onLeaderReached(link: QuorumLink): void {
+    if (this.#role instanceof Learning) this.#role.learner.onDialed(link);
+  }
+
+  onLinkClosed(id: number, reason: string): void {
+    const link = this.links.remove(id);
+    if (link === undefined || this.gate.onLinkClosed(link)) return;
+    if (link.kind === 'election') {
+      this.campaign.mesh.onLinkClosed(link as MeshLink, reason);
+      return;
+    }
+    this.#parts.door.onLinkClosed(link as QuorumLink);
+    if (this.#role instanceof Leading) this.#role.leader.onLearnerClosed(link as QuorumLink);
+    else this.#role?.onLinkClosed(link as QuorumLink, reason);
+  }
+
+  onMeshBytes(link: MeshLink, buffer: Uint8Array, start: number, end: number): void {
+    this.campaign.mesh.onBytes(link, buffer, start, end);
+  }
+
+  /** A peer that cannot be understood costs its connection. */
+  onLinkFault(link: QuorumLink, message: string): void {
+    this.#server.log('warn', 'QuorumPeer', message);
+    link.close(message);
+  }
+
+  onPacket(link: QuorumLink, packet: Packet): void {
+    if (this.#role instanceof Leading) this.#role.leader.onPacket(link, packet);
+    else this.#role?.onPacket(link, packet);
+  }
+
+  onSnapshotBytes(link: QuorumLink, buffer: Uint8Array, start: number, end: number): number {
+    if (!(this.#role instanceof Learning)) return end - start;
+    return this.#role.onSnapshotBytes(link, buffer, start, end);
+  }
+
+  onStored(token: number): void {
+    if (this.#parts.reconfiguration.hold(() => this.onStored(token))) return;
+    if (token === this.#settleToken) this.#onSettled();
+    else if (this.#role instanceof Leading) this.#role.leader.onStored(token);
+    else this.#role?.onStored(token);
+  }
+
+  onSynced(zxid: number): void {
+    if (this.#parts.reconfiguration.hold(() => this.onSynced(zxid))) return;
+    if (this.#role instanceof Leading) this.#role.leader.broadcast?.onSynced(zxid);
+    else this.#role?.learner.onSynced(zxid);
+  }
+
+  onTruncated(done: boolean): void {
+    if (this.#role instanceof Learning) {
+      this.#role.onTruncated(done);
+      return;
+    }
+    // The role ended while the log was being cut: it waits for a reload of whatever is left.
+    this.#isTruncating = false;
+    this.#settle();
+  }
+
+  /** Once the whole quorum port is lost nobody could join us any more (scenario S17). */
+  onQuorumListenFailed(host: string, port: number, reason: string): void {
+    const { door } = this.#parts;
+    door.onListenFailed(host, port, reason);
+    const isLost = door.failure !== null && this.#role instanceof Leading;
+    if (isLost) this.#leave(`the quorum port is not available: ${door.failure}`);
+  }
+
+  /** What was to be stored beside zoo.cfg is. Why the process must end is returned, or null. */
+  onConfigStored(token: number, error: string | null): string | null {
+    return this.#parts.reconfiguration.onStored(token, error);
+  }
+
+  /** Once a turn. */
+  tick(): void {
+    if (this.#lookAtMs >= 0 && this.#server.nowMs() >= this.#lookAtMs) {
+      this.#lookAtMs = -1;
+      this.#look();
+    }
+    this.gate.tick();
+    // While the disk is put in order we may be the leader whom a reconfiguration has named.
+    if (this.phase === 'election') this.#parts.door.tick();
+    this.campaign.tick();
+    const vote = this.campaign.takeDecision();
+    if (vote !== null && !this.#stopping) this.#takeUp(vote);
+    this.#role?.tick();
+    if (this.#role instanceof Leading) this.#makeWay(this.#role);
+    if (this.#parts.clients.kept.keptMs() > HAND_OVER_MS_MAX) this.#giveUpHandOver();
+  }
+
+  /** New servers have elected us, and then one with data came. */
+  #makeWay({ leader }: Leading): void {
+    const stranger = leader.established ? this.campaign.takeStranger() : SID_NONE;
+    if (stranger === SID_NONE) return;
+    this.#leave(`server ${stranger} has data, and nobody has written to ours`);
+  }
+
+  /** Whoever was to lead does not come to. */
+  #giveUpHandOver(): void {
+    const reason = 'nobody leads after the hand-over';
+    if (this.#role !== null && this.#role.order === null) this.#leave(reason);
+    else this.#parts.clients.closeAll(reason);
+  }
+
+  /**
+   * This server is about to end: whoever can take over leads from here; else the reign ends behind
+   * what is proposed. True when that is on its way.
+   */
+  leaveLead(): boolean {
+    if (!(this.#role instanceof Leading)) return false;
+    const { leader } = this.#role;
+    if (leader.handOver(-1) === null) return true;
+    this.#isGoing = leader.drainAway();
+    return this.#isGoing;
+  }
+
+  /** The lead is being handed over, or was and nobody leads yet. */
+  get isLeavingLead(): boolean {
+    if (this.#role instanceof Leading) return this.#role.leader.isHandingOver;
+    return this.#parts.clients.kept.isKeeping;
+  }
+
+  /** Hands the leadership to another member; false when that cannot be. */
+  yieldLead(): boolean {
+    if (this.#role instanceof Leading) return this.#role.leader.handOver(-1) === null;
+    return this.serving;
+  }
+
+  /** Asks for the leadership; false when we cannot have it. */
+  requestLead(): boolean {
+    const role = this.#role;
+    if (role instanceof Leading) return role.leader.established;
+    if (role === null || role.order === null || this.#parts.isObserver) return false;
+    return role.learner.handOver?.requestLeadership() ?? false;
+  }
+
+  /** The process ends: no vote is cast any more. */
+  stop(): void {
+    this.#stopping = true;
+    if (this.#role !== null) this.#leave('this server is stopping');
+    this.campaign.stop();
+    this.#parts.door.close();
+  }
+
+  #look(): void {
+    if (this.#stopping || this.#isGoing) return;
+    this.#parts.reconfiguration.onLooking();
+    this.campaign.look();
+  }
+
+  /** Memory is as the disk: we may vote, unless it is known who leads. */
+  #lookSoon(): void {
+    const appointment = this.#parts.reconfiguration.takeAppointment();
+    if (appointment !== null && !this.#stopping && this.#server.disk.damage === null) {
+      this.#takeUp(this.campaign.appoint(appointment.leaderSid, appointment.zxid));
+      return;
+    }
+    const { delayMs } = this.#patience;
+    if (delayMs === 0) this.#look();
+    else this.#lookAtMs = this.#server.nowMs() + delayMs;
+  }
+
+  #takeUp(vote: Vote): void {
+    this.#patience.onBegun(this.#server.nowMs());
+    const onLeft = (reason: string): void => this.#leave(reason);
+    if (vote.state === ServerState.LEADING) {
+      this.#lead(onLeft);
+      return;
+    }
+    this.#parts.door.close();
+    const what = this.#parts.isObserver ? 'OBSERVING' : 'FOLLOWING';
+    this.#server.log('info', 'QuorumPeer', `${what} ${vote.leader}`);
+    this.#tellElection(what);
+    const role = new Learning(this.#parts, this.campaign, onLeft, vote);
+    this.#role = role;
+    role.learner.start();
+  }
+
+  #lead(onLeft: (reason: string) => void): void {
+    this.#server.log('info', 'QuorumPeer', 'LEADING');
+    this.#tellElection('LEADING');
+    const role = new Leading(this.#parts, this.campaign, onLeft);
+    this.#role = role;
+    const { failure } = this.#parts.door;
+    if (failure !== null) {
+      this.#leave(`the quorum port is not available: ${failure}`);
+      return;
+    }
+    this.#parts.door.open();
+    role.leader.start();
+    this.#parts.door.admit(role.leader);
+  }
+
+  #tellElection(what: string): void {
+    const tookMs = Math.max(0, Math.round(this.#server.stats.electionTimeMs.last));
+    this.#server.log('info', 'QuorumPeer', `${what} - LEADER ELECTION TOOK - ${tookMs} MS`);
+  }
+
+  /** What a role calls when it is over; its links are closed already. */
+  #leave(reason: string): void {
+    const role = this.#role;
+    if (role === null) return;
+    this.#role = null;
+    const now = this.#server.nowMs();
+    this.#unapplied = [...role.unapplied()];
+    const hasServed = role.order !== null;
+    this.campaign.silence(hasServed);
+    this.#patience.onOver(hasServed, now);
+    const isHandedOver = this.#parts.clients.kept.takeEnd();
+    this.#server.log(
+      isHandedOver ? 'info' : 'warn',
+      'QuorumPeer',
+      `Leaving ${role instanceof Leading ? 'LEADING' : 'FOLLOWING'}: ${reason}`,
+    );
+    if (role instanceof Leading) {
+      role.end();
+      role.leader.stop(reason);
+      this.#reloadAfterSettling = false;
+      const { disk } = this.#server;
+      // Any later quorum that includes us begins an epoch that the other member can follow.
+      if (role.outgrownByEpoch > disk.acceptedEpoch) disk.storeAcceptedEpoch(role.outgrownByEpoch);
+    } else {
+      role.learner.stop(reason);
+      role.abandon(reason);
+      this.#reloadAfterSettling = role.isMemoryUnbacked;
+      this.#isTruncating = role.isTruncating;
+    }
+    const { appointment } = this.#parts.reconfiguration;
+    // Whoever asked for a reconfiguration that ends this role is to hear of it.
+    const isGraceful = appointment !== null || this.#isGoing || this.#stopping;
+    if (!isHandedOver) this.#parts.clients.closeAll(reason, isGraceful);
+    if (appointment?.leaderSid === this.sid) this.#parts.door.open();
+    if (hasServed && !this.#stopping) this.#parts.clients.awaitRole(now + CONNECT_WAIT_MS);
+    this.#server.state.discardPending();
+    if (this.#server.isLoading) {
+      this.#reloadAfterSettling = false;
+      this.#server.reload(() => this.#lookSoon());
+    } else if (role.divergence !== null) {
+      this.#reloadAfterSettling = true;
+      this.#settleToken = this.#server.disk.condemn(role.divergence);
+    } else if (!this.#isTruncating) {
+      this.#settle();
+    }
+  }
+
+  #settle(): void {
+    this.#settleToken = this.#server.disk.settle();
+  }
+
+  /** The log is on disk: memory follows it, and then we may vote. */
+  #onSettled(): void {
+    this.#settleToken = 0;
+    const { state, disk, committedLog } = this.#server;
+    if (this.#reloadAfterSettling) {
+      this.#reloadAfterSettling = false;
+      this.#server.reload(() => this.#lookSoon());
+      return;
+    }
+    for (const entry of this.#unapplied) {
+      state.replay(entry.buffer, entry.start, entry.end);
+      committedLog.add(entry);
+    }
+    this.#unapplied = [];
+    // A leader's zxid of a new epoch exists in memory only (T14).
+    state.lastProcessedZxid = disk.lastLoggedZxid;
+    // A history that reaches into an epoch votes with it, as after a restart (`settleEpochs`).
+    const epoch = epochOf(disk.lastLoggedZxid);
+    if (epoch > disk.currentEpoch) this.#settleToken = disk.storeCurrentEpoch(epoch);
+    else this.#lookSoon();
+  }
+}

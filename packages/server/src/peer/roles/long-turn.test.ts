@@ -1,0 +1,52 @@
+/** What a member tells its peers before a long turn, and for how long that holds. */
+
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { JuteReader, PacketType } from '@zabra/protocol';
+import { LONG_TURN_WORK } from '../../ops/bulk-work.ts';
+import { ANNOUNCEMENT_MS } from '../../zab/member-pace.ts';
+import { configOf } from '../bed-config.test-kit.ts';
+import type { BedLink } from '../bed-link.test-kit.ts';
+import { FollowerBed } from '../follower-bed.test-kit.ts';
+
+const FLOOR_OF_ZERO = new Uint8Array(4);
+
+function floors(link: BedLink): number[] {
+  const pings = link.packets().filter(({ type }) => type === PacketType.PING);
+  return pings.map(({ data }) => new JuteReader().reset(data ?? new Uint8Array(0), 0, 4).int());
+}
+
+/** The floors that leave before the work begins. */
+function announced({ bed, link }: FollowerBed): number[] {
+  bed.peer.ready.flushLinks = () => link.takeOutput();
+  bed.peer.state.database.bulk.beforeChanges(LONG_TURN_WORK);
+  return floors(link);
+}
+
+describe('a follower before a long turn', () => {
+  it('announces syncLimit at once, and returns to fast detection afterwards', () => {
+    const follower = new FollowerBed({ failureDetectionMs: 1500 });
+    const { bed, link } = follower;
+    const { syncLimitTicks, tickTimeMs } = configOf({});
+    const ping = (): number[] => {
+      link.say(PacketType.PING, 0, FLOOR_OF_ZERO);
+      bed.run();
+      return floors(link);
+    };
+    assert.deepEqual(ping(), [0]);
+    assert.deepEqual(announced(follower), [syncLimitTicks * tickTimeMs]);
+    // A leader of an earlier release does the same work without a word.
+    bed.pass(ANNOUNCEMENT_MS - 100);
+    assert.deepEqual(ping(), [syncLimitTicks * tickTimeMs]);
+    bed.pass(200);
+    assert.deepEqual(ping(), [0]);
+    bed.pass(1600);
+    assert.equal(link.closed, 'by us');
+  });
+
+  it("sends nothing to Apache's leader", () => {
+    const follower = new FollowerBed({ failureDetectionMs: 1500 });
+    follower.touches();
+    assert.deepEqual(announced(follower), []);
+  });
+});

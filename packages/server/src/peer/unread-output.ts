@@ -1,0 +1,52 @@
+/**
+ * UnreadOutput: bounds the output that waits for all clients together by the memory that is left
+ * (ADR 33). Those that have had much waiting for the longest time are closed first.
+ */
+
+import type { ClientConnection } from './clients/client-connection.ts';
+import type { ServerContext } from './context/server-context.ts';
+import { mibText } from './headroom/resource-room.ts';
+
+/** Less than this is not counted. */
+const LARGE_BYTES = 64 * 1024;
+
+function bytesOf({ bytes, unsentBytes, destroy }: ClientConnection): number {
+  return destroy ? 0 : bytes.position + unsentBytes;
+}
+
+export class UnreadOutput {
+  readonly #server: ServerContext;
+  /** In the order in which their output became large. */
+  readonly #holders = new Set<ClientConnection>();
+
+  constructor(server: ServerContext) {
+    this.#server = server;
+  }
+
+  /** At the end of each turn. */
+  tick(): void {
+    const { ready, room, stats } = this.#server;
+    const holders = this.#holders;
+    for (const output of ready.outputs) {
+      const connection = output as ClientConnection;
+      if (output.lane === 'client' && bytesOf(connection) > LARGE_BYTES) holders.add(connection);
+    }
+    if (holders.size === 0) return;
+    let total = 0;
+    for (const connection of holders) {
+      if (bytesOf(connection) > LARGE_BYTES) total += bytesOf(connection);
+      else holders.delete(connection);
+    }
+    // The last one stays: listing a large directory may be what it takes to free memory.
+    for (const connection of holders) {
+      if (holders.size === 1 || total <= room.memory.bufferBytesMax) return;
+      const why = `${mibText(total)} of output is waiting for clients, more than memory allows`;
+      const message = `Closing ${connection.address}: ${why} (see zabra.memoryLimit)`;
+      this.#server.log('warn', 'Headroom', message);
+      stats.slowReaderCount++;
+      total -= bytesOf(connection);
+      holders.delete(connection);
+      connection.closeNow();
+    }
+  }
+}

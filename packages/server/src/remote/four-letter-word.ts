@@ -1,0 +1,66 @@
+/**
+ * Asks a server a four-letter word: four bytes out, everything until the end of the stream back.
+ * Opens no session, so that looking at a server does not change it.
+ */
+
+import net from 'node:net';
+import { type ConnectionOptions, connect as connectTls, TLSSocket } from 'node:tls';
+import { formatHostPort, zxidFromHex } from '@zabra/protocol';
+
+const ANSWER_BYTES_MAX = 16 * 1024 * 1024;
+
+export function askWord(
+  host: string,
+  port: number,
+  word: string,
+  timeoutMs: number,
+  tls: ConnectionOptions | null = null,
+): Promise<string> {
+  return new Promise((resolve, reject) => {
+    const chunks: Buffer[] = [];
+    let bytes = 0;
+    const socket = tls === null ? net.connect({ host, port }) : connectTls({ host, port, ...tls });
+    if (socket instanceof TLSSocket) {
+      // Node asks for the whole chain, and never returns if trusted CAs have signed each other.
+      Object.assign(socket, { getPeerCertificate: socket.getPeerCertificate.bind(socket, false) });
+    }
+    const fail = (reason: string): void => {
+      socket.destroy();
+      reject(new Error(`${formatHostPort({ host, port })} does not answer ${word}: ${reason}`));
+    };
+    const timer = setTimeout(() => fail(`nothing within ${timeoutMs} ms`), timeoutMs);
+    socket.on(tls === null ? 'connect' : 'secureConnect', () => socket.write(word));
+    socket.on('data', (chunk: Buffer) => {
+      chunks.push(chunk);
+      bytes += chunk.length;
+      if (bytes > ANSWER_BYTES_MAX) fail('its answer does not end');
+    });
+    socket.on('error', (error) => {
+      clearTimeout(timer);
+      fail(error.message);
+    });
+    socket.on('close', () => {
+      clearTimeout(timer);
+      resolve(Buffer.concat(chunks).toString());
+    });
+  });
+}
+
+/** What `srvr` says, as far as a view of a server wants it. */
+export function parseSrvr(text: string) {
+  const field = (name: string) => new RegExp(`^${name}: (.*)$`, 'm').exec(text)?.[1] ?? null;
+  return {
+    version: field('Zookeeper version'),
+    /** `standalone`, `leader`, `follower`, `observer`; null while the server does not serve. */
+    mode: field('Mode'),
+    /** As printed, `0x…`. */
+    zxid: field('Zxid') ?? '',
+    /** Without the connection that asked. */
+    clientCount: Math.max(0, Number(field('Connections') ?? 1) - 1),
+  };
+}
+
+/** `0x…` as `srvr` prints it. */
+export function parseZxid(text: string): number {
+  return zxidFromHex(text.replace(/^0x/, ''));
+}

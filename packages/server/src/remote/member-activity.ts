@@ -1,0 +1,76 @@
+/**
+ * Retrieves the activity report of one member, with paths if its operator has enabled them. A
+ * member without a report gets a sentence that says why, and what to do.
+ */
+
+import type { ConnectionOptions } from 'node:tls';
+import type { ActivityReport } from '../peer/view/activity-report.ts';
+import { askWord, parseSrvr } from './four-letter-word.ts';
+import { addressOf, type MemberPlace } from './members.ts';
+
+export interface MemberActivity {
+  readonly address: string;
+  /** Null while it does not serve. */
+  readonly role: string | null;
+  readonly report: ActivityReport | null;
+  /** Why there is no report; null when there is one. */
+  readonly reason: string | null;
+}
+
+const ASK_MS_MAX = 3000;
+const NOT_ENABLED = 'is not in the whitelist';
+const NOT_SERVING = 'it is not serving clients';
+
+export async function askActivity(
+  place: MemberPlace,
+  tls: ConnectionOptions | null,
+): Promise<MemberActivity> {
+  const ask = (word: string): Promise<string> =>
+    askWord(place.host, place.port, word, ASK_MS_MAX, tls);
+  const address = addressOf(place);
+  let role: string | null = null;
+  try {
+    const answer = await ask('srvr');
+    const { mode, version } = parseSrvr(answer);
+    role = mode;
+    if (version === null) {
+      const isIdle = answer.includes('not currently serving');
+      throw new Error(isIdle ? NOT_SERVING : 'it does not answer srvr; a TLS port needs --secure');
+    }
+    return { address, role, report: await reportOf(version, ask), reason: null };
+  } catch (error) {
+    return { address, role, report: null, reason: (error as Error).message };
+  }
+}
+
+async function reportOf(
+  version: string,
+  ask: (word: string) => Promise<string>,
+): Promise<ActivityReport> {
+  // Apache's server logs a warning for each word that it does not know.
+  if (!version.includes('zabra')) {
+    const [number] = version.split(/[-,]/, 1);
+    throw new Error(`it is Apache ZooKeeper ${number}, which does not report its activity`);
+  }
+  let answer = await ask('topp');
+  if (answer.includes(NOT_ENABLED) && !answer.startsWith('{')) answer = await ask('topc');
+  if (answer.startsWith('{')) return parseReport(answer);
+  if (answer === '') {
+    throw new Error('it runs an older release of Zabra, which does not report its activity');
+  }
+  if (answer.includes(NOT_ENABLED)) {
+    throw new Error('add topc (clients) or topp (also paths) to its 4lw.commands.whitelist');
+  }
+  throw new Error(answer.includes('not currently serving') ? NOT_SERVING : answer.trim());
+}
+
+function parseReport(text: string): ActivityReport {
+  try {
+    const report = JSON.parse(text) as ActivityReport;
+    const tables = [report.hosts, report.clients, report.paths];
+    if (tables.every(Array.isArray) && typeof report.total.requests === 'number') return report;
+  } catch {
+    // The same message as for a report with missing parts.
+  }
+  throw new Error('its report is incomplete or has an unknown format');
+}

@@ -1,0 +1,201 @@
+/**
+ * What one member says of itself, by whatever it answers: `srvr` is answered by every server,
+ * `mntr` and `hash` where they are allowed; in their place the AdminServer of Apache's 3.9, which
+ * is on unless somebody switched it off.
+ */
+
+import type { ConnectionOptions } from 'node:tls';
+import { formatHostPort } from '@zabra/protocol';
+import { askWord, parseSrvr, parseZxid } from './four-letter-word.ts';
+import type { MemberPlace } from './members.ts';
+
+interface Integrity {
+  readonly isDamaged: boolean;
+  readonly isDiverged: boolean;
+  readonly scrubState: number;
+  readonly scrubPassCount: number;
+}
+
+/** The highest usage of each kind of limit, as a part of it. */
+export interface LimitRatios {
+  readonly quota: number;
+  readonly sequence: number;
+  readonly childList: number;
+}
+
+/** States are 0 for ample, 1 for low and 2 for full. */
+interface Room {
+  readonly memory: number;
+  readonly disk: number;
+  readonly isRefusing: boolean;
+  readonly isSnapshotFailing: boolean;
+}
+
+export interface MemberState {
+  readonly place: MemberPlace;
+  readonly version: string | null;
+  /** Null while it does not serve. */
+  readonly role: string | null;
+  readonly zxid: number;
+  readonly clientCount: number | null;
+  readonly watchCount: number | null;
+  readonly dataBytes: number | null;
+  readonly diskFreeBytes: number | null;
+  /** Followers of a leader that are not in the member list, without recorders and observers. */
+  readonly nonVotingCount?: number;
+  /** Of the tree, by zxid in hex digits; empty where it does not say. */
+  readonly digests: ReadonlyMap<string, string>;
+  /** The gauges `zabra_damaged`, `zabra_diverged` and `zabra_scrub_state`; null: not told. */
+  readonly integrity: Integrity | null;
+  /** Null where it does not report them. */
+  readonly limits: LimitRatios | null;
+  /** Null where it does not report it. */
+  readonly room: Room | null;
+  /** Why it does not serve; empty when it does. */
+  readonly reason: string;
+}
+
+export interface AskOptions {
+  readonly tls: ConnectionOptions | null;
+  /** Null: members share the host, so it is not known whose AdminServer answers. */
+  readonly adminPort: number | null;
+}
+
+const ASK_MS_MAX = 3000;
+const NOTHING = {
+  watchCount: null,
+  dataBytes: null,
+  diskFreeBytes: null,
+  digests: new Map<string, string>(),
+  integrity: null,
+  limits: null,
+  room: null,
+};
+
+export async function askMember(place: MemberPlace, options: AskOptions): Promise<MemberState> {
+  const ask = (word: string): Promise<string> => {
+    return askWord(place.host, place.port, word, ASK_MS_MAX, options.tls);
+  };
+  let answer: string;
+  try {
+    answer = await ask('srvr');
+  } catch (error) {
+    const reason = (error as Error).message;
+    return { place, version: null, role: null, zxid: 0, clientCount: null, ...NOTHING, reason };
+  }
+  const { mode: role, version, zxid, clientCount } = parseSrvr(answer);
+  const known = { place, version: version?.replace(/-[0-9a-f]{40}.*$|,.*$/, '') ?? null, role };
+  if (role === null) {
+    // Only the AdminServer answers while a member does not serve.
+    const integrity = integrityOf(await factsOf(place, ask, options.adminPort));
+    const reason = whyNotServing(integrity);
+    return { ...known, zxid: 0, clientCount: null, ...NOTHING, integrity, reason };
+  }
+  const [facts, digests] = await Promise.all([
+    factsOf(place, ask, options.adminPort),
+    digestsOf(place, ask, options.adminPort),
+  ]);
+  const number = (name: string): number | null => {
+    const text = facts.get(name);
+    return text === undefined || text === '-1' ? null : Number(text);
+  };
+  return {
+    ...known,
+    zxid: parseZxid(zxid),
+    clientCount,
+    watchCount: number('watch_count'),
+    dataBytes: number('approximate_data_size'),
+    diskFreeBytes: number('zabra_disk_free_bytes'),
+    nonVotingCount: number('zabra_unjoined_followers') ?? 0,
+    digests,
+    integrity: integrityOf(facts),
+    limits: limitsOf(facts),
+    room: roomOf(facts),
+    reason: '',
+  };
+}
+
+function integrityOf(facts: ReadonlyMap<string, string>): Integrity | null {
+  if (!facts.has('zabra_damaged')) return null;
+  return {
+    isDamaged: Number(facts.get('zabra_damaged')) > 0,
+    isDiverged: Number(facts.get('zabra_diverged')) > 0,
+    scrubState: Number(facts.get('zabra_scrub_state')),
+    scrubPassCount: Number(facts.get('zabra_scrub_passes')),
+  };
+}
+
+function limitsOf(facts: ReadonlyMap<string, string>): LimitRatios | null {
+  if (!facts.has('zabra_sequence_used_ratio')) return null;
+  return {
+    quota: Number(facts.get('zabra_quota_used_ratio')),
+    sequence: Number(facts.get('zabra_sequence_used_ratio')),
+    childList: Number(facts.get('zabra_child_list_used_ratio')),
+  };
+}
+
+function roomOf(facts: ReadonlyMap<string, string>): Room | null {
+  if (!facts.has('zabra_memory_state')) return null;
+  return {
+    memory: Number(facts.get('zabra_memory_state')),
+    disk: Number(facts.get('zabra_disk_state')),
+    isRefusing: Number(facts.get('zabra_refusing_writes')) > 0,
+    isSnapshotFailing: Number(facts.get('zabra_snapshot_failing')) > 0,
+  };
+}
+
+function whyNotServing(integrity: Integrity | null): string {
+  if (integrity === null) return 'it has no leader, or waits for a repair; see its log';
+  if (integrity.isDamaged) return 'its data is damaged, and it waits for a leader to repair it';
+  return integrity.isDiverged ? 'its data may differ from that of the others' : 'it has no leader';
+}
+
+type Ask = (word: string) => Promise<string>;
+
+/** What `mntr` says, without `zk_` before the names. */
+async function factsOf(
+  place: MemberPlace,
+  ask: Ask,
+  adminPort: number | null,
+): Promise<ReadonlyMap<string, string>> {
+  const text = await ask('mntr').catch(() => '');
+  const lines = text.split('\n').filter((line) => line.startsWith('zk_'));
+  if (lines.length > 0) {
+    return new Map(lines.map((line) => line.slice('zk_'.length).split('\t') as [string, string]));
+  }
+  const json = await adminAnswer(place, adminPort, 'monitor');
+  return new Map(Object.entries(json).map(([name, value]) => [name, String(value)]));
+}
+
+async function digestsOf(
+  place: MemberPlace,
+  ask: Ask,
+  adminPort: number | null,
+): Promise<ReadonlyMap<string, string>> {
+  const text = await ask('hash').catch(() => '');
+  const found = [...text.matchAll(/^([0-9a-f]+): (-?\d+)$/gm)];
+  if (found.length > 0) return new Map(found.map(([, zxid = '', digest = '']) => [zxid, digest]));
+  const { digests } = await adminAnswer(place, adminPort, 'hash');
+  if (!Array.isArray(digests)) return new Map();
+  return new Map(
+    digests.map(({ zxid, digest }: { zxid: number; digest: number }) => {
+      return [zxid.toString(16), String(digest)];
+    }),
+  );
+}
+
+/** Empty when there is none. */
+async function adminAnswer(
+  { host }: MemberPlace,
+  port: number | null,
+  command: string,
+): Promise<Readonly<Record<string, unknown>>> {
+  if (port === null) return {};
+  try {
+    const url = `http://${formatHostPort({ host, port })}/commands/${command}`;
+    const answer = await fetch(url, { signal: AbortSignal.timeout(ASK_MS_MAX) });
+    return answer.ok ? ((await answer.json()) as Readonly<Record<string, unknown>>) : {};
+  } catch {
+    return {};
+  }
+}

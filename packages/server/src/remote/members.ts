@@ -1,0 +1,84 @@
+/**
+ * The members of an ensemble, found from any of them: by the configuration that it serves, or,
+ * where nobody serves, those that were named. Each is where clients reach it.
+ */
+
+import process from 'node:process';
+import { isZooKeeperError } from '@zabra/client';
+import { formatHostPort, isEveryHost, parseHostPort } from '@zabra/protocol';
+import type { Member } from '../zab/ensemble-config.ts';
+import { parseEnsembleText } from '../zab/ensemble-text.ts';
+import { askWord, parseSrvr } from './four-letter-word.ts';
+import { openSession, type SessionFlags, warnOnce, withoutChroot, wordTlsOf } from './session.ts';
+
+export interface MemberPlace {
+  /** Null where no configuration says it. */
+  readonly sid: number | null;
+  readonly host: string;
+  readonly port: number;
+}
+
+const PORT_DEFAULT = 2181;
+const CONNECT_MS_MAX = 4000;
+
+/** `servers` is a connect string; its ports count for members whose line has none. */
+export async function findMembers(
+  servers: string,
+  flags: SessionFlags,
+): Promise<readonly MemberPlace[]> {
+  const isSecure = wordTlsOf(flags) !== null;
+  const named = withoutChroot(servers).split(',').map(placeOf);
+  try {
+    const client = await openSession(withoutChroot(servers), flags, CONNECT_MS_MAX);
+    try {
+      if (await isStandalone(client.server, flags)) return named;
+      const { data } = await client.getConfig();
+      const { config } = parseEnsembleText(Buffer.from(data ?? []).toString());
+      const port = named[0]?.port ?? PORT_DEFAULT;
+      const members = (config?.members ?? []).map((one) => placeOfMember(one, isSecure, port));
+      const isClear = new Set(members.map(addressOf)).size === members.length;
+      if (isClear && members.length > 0) return members;
+      if (named.length < members.length) {
+        const reason = `their server lines have no ${isSecure ? 'secure ' : ''}client ports`;
+        process.stderr.write(`Asks ${named.length} of ${members.length} members: ${reason}\n`);
+      }
+      return named;
+    } finally {
+      await client.close();
+    }
+  } catch (error) {
+    // Four-letter words need no login, so nothing else would report this.
+    if (isZooKeeperError(error) && error.code === 'AUTHFAILED') {
+      warnOnce(`${error.message}. Asking only the named servers`);
+    }
+    // Those that were named are asked one by one, and each says what is wrong with it.
+    return named;
+  }
+}
+
+/** A standalone server that was restored from an ensemble still has the member list of that. */
+export async function isStandalone(server: string, flags: SessionFlags): Promise<boolean> {
+  const { host, port } = placeOf(server);
+  const answer = askWord(host, port, 'srvr', CONNECT_MS_MAX, wordTlsOf(flags));
+  return parseSrvr(await answer.catch(() => '')).mode === 'standalone';
+}
+
+/** `port` applies if its line has no client port of that kind. */
+export function placeOfMember(member: Member, isSecure: boolean, port: number): MemberPlace {
+  const at = isSecure ? member.secureClient : member.client;
+  const host = at === null || isEveryHost(at.host) ? hostOf(member) : at.host;
+  return { sid: member.sid, host, port: at?.port ?? port };
+}
+
+function placeOf(text: string): MemberPlace {
+  const place = parseHostPort(text.trim()) ?? { host: text.trim(), port: PORT_DEFAULT };
+  return { sid: null, ...place };
+}
+
+export function addressOf({ host, port }: MemberPlace): string {
+  return formatHostPort({ host, port });
+}
+
+export function hostOf({ addresses }: Member): string {
+  return addresses[0]?.host ?? '?';
+}

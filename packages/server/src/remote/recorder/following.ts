@@ -1,0 +1,76 @@
+/** Starts a recorder for an ensemble, and takes a single copy of its state with one. */
+
+import { randomInt } from 'node:crypto';
+import fs from 'node:fs';
+import path from 'node:path';
+import { counterOf, epochOf } from '@zabra/protocol';
+import { freePorts } from '../../io/net/listening.ts';
+import { hex } from '../../offline/archive/manifest.ts';
+import { loadHistory, type StoredState } from '../../offline/stored-history.ts';
+import type { EnsembleConfig } from '../../zab/ensemble-config.ts';
+import type { Deadline } from '../deadline.ts';
+import { EnsembleView } from '../ensemble-view.ts';
+import type { SessionFlags } from '../session.ts';
+import { Recorder } from './recorder.ts';
+
+export interface FollowFlags extends SessionFlags {
+  readonly config: string;
+  /** Of the recorder, like its ports; by default free ones are chosen. */
+  readonly id?: number | undefined;
+  readonly quorumPort?: number | undefined;
+  readonly electionPort?: number | undefined;
+  readonly timeout: number;
+}
+
+/**
+ * Recorders know nothing of each other, and a leader refuses the second with the same id. The low
+ * byte must differ from every member's, because it is a part of session ids.
+ */
+function randomId({ members }: EnsembleConfig): number {
+  const bytes = Array.from({ length: 254 }, (_, index) => 254 - index);
+  const low = bytes.find((byte) => members.every(({ sid }) => sid % 256 !== byte)) ?? 0;
+  return randomInt(2 ** 12, 2 ** 23) * 256 + low;
+}
+
+/** `wantedZxid`: everything that was committed before the call is at or below it. */
+export async function follow(
+  servers: string,
+  directory: string,
+  flags: FollowFlags,
+  deadline: Deadline,
+  takesSnapshots: boolean,
+): Promise<{ readonly recorder: Recorder; readonly wantedZxid: number }> {
+  const view = await EnsembleView.open({ ...flags, servers, clientPort: 0 }, deadline);
+  try {
+    const members = await view.config();
+    const [one = 0, other = 0] = await freePorts(2);
+    const { config, id = randomId(members), quorumPort = one, electionPort = other } = flags;
+    const dataDir = path.resolve(directory);
+    const options = { dataDir, config, id, quorumPort, electionPort, takesSnapshots };
+    return { recorder: new Recorder(members, options), wantedZxid: view.seenZxid };
+  } finally {
+    await view.close();
+  }
+}
+
+/** Everything that was committed before the call. Works in a temporary directory below `parent`. */
+export async function takeCopy(
+  servers: string,
+  parent: string,
+  flags: FollowFlags,
+  deadline: Deadline,
+): Promise<StoredState> {
+  const work = fs.mkdtempSync(path.join(parent, '.unfinished-zabra-'));
+  try {
+    const { recorder, wantedZxid } = await follow(servers, work, flags, deadline, false);
+    const zxid = await recorder.record(wantedZxid, deadline);
+    const { state } = (await loadHistory(work, null)).store;
+    const epoch = epochOf(zxid);
+    if (state.lastProcessedZxid >= zxid || counterOf(zxid) === 0) {
+      return { state, timeMs: null, epoch, notes: [], damage: [] };
+    }
+    throw new Error(`Cannot back up: the recorder's files end before ${hex(zxid)}`);
+  } finally {
+    fs.rmSync(work, { recursive: true, force: true });
+  }
+}

@@ -1,0 +1,94 @@
+/** LiveRecording: a recorder process and a session with the ensemble, as the archiver sees them. */
+
+import fs from 'node:fs';
+import path from 'node:path';
+import type { ZooKeeperClient } from '@zabra/client';
+import { FileReader } from '../../io/disk/file-reader.ts';
+import { planPurge, RETAIN_COUNT_MIN } from '../../log/retention.ts';
+import { surveyDirectories } from '../../log/survey.ts';
+import { workOf } from '../../offline/archive/archive-layout.ts';
+import type { RecorderStatus, Recording } from '../../offline/archive/archiver.ts';
+import type { Deadline } from '../deadline.ts';
+import { openSession, withoutChroot } from '../session.ts';
+import { type FollowFlags, follow } from './following.ts';
+import type { Recorder } from './recorder.ts';
+
+const SYNC_MS_MAX = 3000;
+
+export class LiveRecording implements Recording {
+  readonly work: FileReader;
+  readonly #servers: string;
+  readonly #directory: string;
+  readonly #flags: FollowFlags;
+  #recorder: Recorder | null = null;
+  #client: ZooKeeperClient | null = null;
+  #syncFailure = '';
+
+  constructor(servers: string, directory: string, flags: FollowFlags) {
+    this.#servers = withoutChroot(servers);
+    this.#directory = directory;
+    this.#flags = flags;
+    this.work = new FileReader({ log: workOf(directory), snap: workOf(directory) });
+  }
+
+  get hasExited(): boolean {
+    return this.#recorder?.hasExited ?? true;
+  }
+
+  /** The likely reason why nothing is recorded. */
+  get trouble(): string {
+    return [this.#syncFailure, this.#recorder?.trouble ?? ''].filter(Boolean).join('; ');
+  }
+
+  async start(deadline: Deadline): Promise<void> {
+    const { recorder } = await follow(this.#servers, this.#directory, this.#flags, deadline, true);
+    this.#recorder = recorder;
+  }
+
+  nowMs(): number {
+    return Date.now();
+  }
+
+  async sync(): Promise<number | null> {
+    try {
+      this.#client ??= await openSession(this.#servers, this.#flags, SYNC_MS_MAX);
+      await this.#client.sync('/', { signal: AbortSignal.timeout(SYNC_MS_MAX) });
+      this.#syncFailure = '';
+      return Number(this.#client.lastZxid);
+    } catch (error) {
+      this.#syncFailure = (error as Error).message;
+      // An ensemble that went back in time would refuse this client for good.
+      this.#client?.abandon();
+      this.#client = null;
+      return null;
+    }
+  }
+
+  async status(): Promise<RecorderStatus | null> {
+    return (await this.#recorder?.status()) ?? null;
+  }
+
+  async takeSnapshot(): Promise<number | null> {
+    return (await this.#recorder?.takeSnapshot(this.#flags.timeout * 1000)) ?? null;
+  }
+
+  /** Frees old files of the working directory, once the archive has passed all its snapshots. */
+  purge(archivedZxid: number): void {
+    const [newest] = surveyDirectories(this.work).snapshots;
+    if (newest === undefined || newest.zxid > archivedZxid) return;
+    const { snapshotNames, segmentNames } = planPurge(this.work, RETAIN_COUNT_MIN, archivedZxid);
+    for (const name of [...snapshotNames, ...segmentNames]) {
+      fs.rmSync(path.join(workOf(this.#directory), name), { force: true });
+    }
+  }
+
+  async stop(): Promise<void> {
+    await this.#recorder?.stop();
+    const client = this.#client;
+    this.#client = null;
+    const timer = setTimeout(() => client?.abandon(), SYNC_MS_MAX);
+    await client?.close().catch(() => {});
+    clearTimeout(timer);
+    this.work.close();
+  }
+}

@@ -1,0 +1,71 @@
+/** The configuration of a recorder: the members' shared settings, and its own above them. */
+
+import fs from 'node:fs';
+import path from 'node:path';
+import { withoutKeys } from '../../config/properties-file.ts';
+import { readBase } from '../../host/config-parts.ts';
+import { makePrivateDirectory, PRIVATE_FILE } from '../../host/new-file.ts';
+import { serverLine, zooCfgText } from '../../host/server-files.ts';
+import { nodeHashes } from '../../io/hashes.ts';
+import { digestIdentity } from '../../ops/digest-provider.ts';
+import type { EnsembleConfig } from '../../zab/ensemble-config.ts';
+import { formatEnsembleText } from '../../zab/ensemble-text.ts';
+
+export interface RecorderOptions {
+  /** Its configuration is written to `conf` in there. */
+  readonly dataDir: string;
+  /** The settings that members share, for TLS or SASL between servers; empty: none. */
+  readonly config: string;
+  /** No member may have it. */
+  readonly id: number;
+  readonly quorumPort: number;
+  readonly electionPort: number;
+  readonly takesSnapshots: boolean;
+}
+
+/** Keys of a shared file that are only for members. */
+const MEMBER_KEYS =
+  /^(?:clientPort|secureClientPort|metricsProvider\.|admin\.|snapshot\.compression)/;
+
+/** Its zoo.cfg, whose path is returned, and its myid. */
+export function writeFiles(
+  members: EnsembleConfig,
+  options: RecorderOptions,
+  login: string,
+): string {
+  const { dataDir, config, id, quorumPort, electionPort, takesSnapshots } = options;
+  const lines = formatEnsembleText(members).split('\n');
+  const listed = lines.filter((line) => !line.startsWith('version='));
+  const shared = config === '' ? 'initLimit=10\nsyncLimit=5\n' : readBase(config);
+  const own = {
+    dataDir,
+    dataLogDir: dataDir,
+    reconfigEnabled: true,
+    standaloneEnabled: false,
+    // It would limit the id to 254, and only matters to a server with clients.
+    extendedTypesEnabled: false,
+    syncEnabled: true,
+    'autopurge.purgeInterval': 0,
+    'zabra.healthAddress': '127.0.0.1',
+    'zabra.healthPort': 0,
+    'zabra.directLog': false,
+    'zabra.autoRepair': false,
+    'zabra.scrubIntervalMs': 0,
+    'admin.enableServer': takesSnapshots,
+    'admin.serverAddress': '127.0.0.1',
+    'admin.serverPort': 0,
+    'admin.snapshot.intervalInMS': 0,
+    'DigestAuthenticationProvider.superDigest': digestIdentity(login, 'SHA1', nodeHashes),
+    'DigestAuthenticationProvider.digestAlg': 'SHA1',
+  };
+  // Nobody connects to a server that is in no list.
+  const place = { host: '127.0.0.1', quorumPort, electionPort, role: 'observer' };
+  const text = zooCfgText(own, [...listed, serverLine(id, place)]);
+  const isReplaced = (key: string): boolean =>
+    key in own || MEMBER_KEYS.test(key) || /^(?:server\.|dynamicConfigFile$)/.test(key);
+  const file = path.join(dataDir, 'conf/zoo.cfg');
+  makePrivateDirectory(path.dirname(file));
+  fs.writeFileSync(file, `${withoutKeys(shared, isReplaced)}\n${text}`, { mode: PRIVATE_FILE });
+  fs.writeFileSync(path.join(dataDir, 'myid'), `${id}\n`);
+  return file;
+}

@@ -1,0 +1,141 @@
+/**
+ * Recorder: a child process that follows an ensemble, Apache's or ours, as an observer that is in
+ * no member list. It writes the files of a server, and exits when its parent does.
+ */
+
+import { type ChildProcess, spawn } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
+import process from 'node:process';
+import { counterOf, epochOf } from '@zabra/protocol';
+import { EXECUTABLE } from '../../host/executable.ts';
+import type { RecorderStatus } from '../../offline/archive/archiver.ts';
+import { hex } from '../../offline/archive/manifest.ts';
+import type { EnsembleConfig } from '../../zab/ensemble-config.ts';
+import type { Deadline } from '../deadline.ts';
+import { parseZxid } from '../four-letter-word.ts';
+import { type RecorderOptions, writeFiles } from './recorder-files.ts';
+
+const TAIL_LINES = 20;
+const STATUS_MS_MAX = 5000;
+const STOP_MS_MAX = 15_000;
+const TIMER_MS_MAX = 2 ** 31 - 1;
+/** Whatever the members accept has to be recorded. */
+const ZNODE_BYTES_MAX = 2 ** 29;
+
+export class Recorder {
+  readonly #child: ChildProcess;
+  readonly #exited: Promise<unknown>;
+  readonly #login = `super:${randomUUID()}`;
+  readonly #log: string[] = [];
+  /** Of its health port and its AdminServer; empty until it has logged them. */
+  #healthUrl = '';
+  #adminAddress = '';
+  #reason = 'it is starting';
+
+  constructor(members: EnsembleConfig, options: RecorderOptions) {
+    const { id } = options;
+    if (members.members.some(({ sid }) => sid === id)) {
+      throw new Error(`Cannot back up as server ${id}: it is a member. Name another --id`);
+    }
+    const zooCfg = writeFiles(members, options, this.#login);
+    // A server stops when the channel to its parent closes.
+    const stdio = ['ignore', 'pipe', 'pipe', 'ipc'] as const;
+    const args = [EXECUTABLE, 'server', `-Djute.maxbuffer=${ZNODE_BYTES_MAX}`, zooCfg];
+    this.#child = spawn(process.execPath, args, { stdio: [...stdio] });
+    this.#exited = new Promise((resolve) => this.#child.once('exit', resolve));
+    for (const stream of [this.#child.stdout, this.#child.stderr]) {
+      stream?.on('data', (chunk: Buffer) => this.#onLog(chunk.toString()));
+    }
+  }
+
+  get hasExited(): boolean {
+    return this.#child.exitCode !== null || this.#child.signalCode !== null;
+  }
+
+  /** Its state and the end of its log. */
+  get trouble(): string {
+    const { exitCode, signalCode } = this.#child;
+    const state = this.hasExited ? `it exited with ${exitCode ?? signalCode}` : this.#reason;
+    return [`the recorder: ${state}`, ...this.#log].join('\n  ');
+  }
+
+  /** Null while it does not answer. */
+  async status(): Promise<RecorderStatus | null> {
+    if (this.#healthUrl === '') return null;
+    try {
+      const signal = AbortSignal.timeout(STATUS_MS_MAX);
+      const answer = await fetch(`${this.#healthUrl}/quorum`, { signal });
+      const { ok, zxid, reason, acceptedEpoch, divergence } = (await answer.json()) as QuorumView;
+      this.#reason = reason ?? `it is at ${zxid}`;
+      return { isServing: ok, zxid: parseZxid(zxid), acceptedEpoch, divergence };
+    } catch (error) {
+      this.#reason = `it does not answer: ${(error as Error).message}`;
+      return null;
+    }
+  }
+
+  /** Follows until it has that zxid, and stops. Returns a zxid that it had reached. */
+  async record(wantedZxid: number, deadline: Deadline): Promise<number> {
+    try {
+      for (;;) {
+        await deadline.pause(`the recorder to reach ${hex(wantedZxid)}: ${this.#reason}`);
+        if (this.hasExited) throw new Error('the recorder exited');
+        const status = await this.status();
+        if (status === null || !hasReached(status, wantedZxid)) continue;
+        await this.stop();
+        deadline.signal.throwIfAborted();
+        return status.zxid;
+      }
+    } catch (error) {
+      const message = ['Cannot back up: '.concat((error as Error).message), ...this.#log];
+      this.#child.kill('SIGKILL');
+      await this.#exited;
+      throw new Error(message.join('\n  '), { cause: error });
+    }
+  }
+
+  /** Writes one among its files, and returns its zxid; null if it cannot now. */
+  async takeSnapshot(timeoutMs: number): Promise<number | null> {
+    try {
+      const url = `http://${this.#adminAddress}/commands/snapshot?streaming=false`;
+      const signal = AbortSignal.timeout(Math.min(timeoutMs, TIMER_MS_MAX));
+      const answer = await fetch(url, {
+        headers: { authorization: `digest ${this.#login}` },
+        signal,
+      });
+      const text = await answer.text();
+      const zxid = answer.headers.get('last_zxid');
+      if (answer.ok && zxid !== null) return parseZxid(zxid);
+      throw new Error(`${answer.status} ${text.replaceAll(/\s+/g, ' ')}`);
+    } catch (error) {
+      this.#log.push(`Cannot take a snapshot: ${(error as Error).message}`);
+      this.#log.splice(0, this.#log.length - TAIL_LINES);
+      return null;
+    }
+  }
+
+  async stop(): Promise<void> {
+    this.#child.kill('SIGTERM');
+    const timer = setTimeout(() => this.#child.kill('SIGKILL'), STOP_MS_MAX);
+    await this.#exited;
+    clearTimeout(timer);
+  }
+
+  #onLog(text: string): void {
+    this.#healthUrl ||= /http:\/\/127\.0\.0\.1:\d+/.exec(text)?.[0] ?? '';
+    this.#adminAddress ||= /Started AdminServer on (\S+)/.exec(text)?.[1] ?? '';
+    this.#log.push(...text.split('\n').filter((line) => line !== ''));
+    this.#log.splice(0, this.#log.length - TAIL_LINES);
+  }
+}
+
+interface QuorumView extends Pick<RecorderStatus, 'acceptedEpoch' | 'divergence'> {
+  readonly ok: boolean;
+  readonly zxid: string;
+  readonly reason: string | null;
+}
+
+function hasReached({ isServing, zxid, acceptedEpoch }: RecorderStatus, wanted: number): boolean {
+  // The start of an epoch is no transaction, and a learner need not show it.
+  return isServing && (counterOf(wanted) === 0 ? acceptedEpoch >= epochOf(wanted) : zxid >= wanted);
+}

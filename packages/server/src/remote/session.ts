@@ -1,0 +1,98 @@
+/**
+ * The one way in which commands reach servers: the options, the session, and TLS for four-letter
+ * words. TLS keys, a SASL login and `jute.maxbuffer` come from CLIENT_JVMFLAGS, as for the shell.
+ */
+
+import fs from 'node:fs';
+import process from 'node:process';
+import type { ConnectionOptions } from 'node:tls';
+import { connect, type Identity, isZooKeeperError, type ZooKeeperClient } from '@zabra/client';
+import { attempt } from '../config/attempt.ts';
+import { KerberosClient } from '../io/kerberos/kerberos-client.ts';
+import { type ClientTls, clientLimits, clientSecurity, clientTls } from './client-configuration.ts';
+
+export interface SessionFlags {
+  readonly auth: readonly string[];
+  readonly secure?: boolean;
+}
+
+const CONNECT_MS_MAX = 10_000;
+
+/** A command may read its settings many times. */
+const warned = new Set<string>();
+
+export async function openSession(
+  servers: string,
+  flags: SessionFlags,
+  connectTimeoutMs = CONNECT_MS_MAX,
+  signal?: AbortSignal,
+): Promise<ZooKeeperClient> {
+  const { options, kerberos } = sessionSettings(flags);
+  try {
+    return await connect(servers, { connectTimeoutMs, signal, renew: true, ...options });
+  } catch (error) {
+    if (kerberos !== null && isZooKeeperError(error))
+      error.message = kerberos.explain(error.message);
+    throw error;
+  }
+}
+
+/** Throws if the flags or CLIENT_JVMFLAGS cannot be used. */
+function sessionSettings({ auth, secure }: SessionFlags) {
+  const { tls, sasl } = clientSecurity('', process.env, warnOnce);
+  const kerberos = sasl !== null && 'krb5' in sasl ? new KerberosClient(sasl) : null;
+  const options = {
+    auth: auth.flatMap(identitiesOf),
+    ...(secure === true || tls !== null ? { tls: tls ?? clientTls(process.env) } : {}),
+    ...(sasl !== null && 'password' in sasl ? { sasl } : {}),
+    saslMechanism: kerberos?.mechanism,
+    ...clientLimits('', process.env, warnOnce),
+  };
+  return { options, kerberos };
+}
+
+/** Writes to standard error, unless this process has written that text before. */
+export function warnOnce(warning: string): void {
+  if (!warned.has(warning)) process.stderr.write(`${warning}\n`);
+  warned.add(warning);
+}
+
+/** Null if sessions use plain connections. Throws like `openSession` for unusable settings. */
+export function wordTlsOf(flags: SessionFlags): ConnectionOptions | null {
+  return wordTls('tls' in sessionSettings(flags).options);
+}
+
+/** For commands about a whole ensemble, which accept the connect string of an application. */
+export function withoutChroot(servers: string): string {
+  return servers.replace(/\/.*$/s, '');
+}
+
+/** A file keeps a password out of the list of processes. */
+function identitiesOf(text: string): readonly Identity[] {
+  if (text.startsWith('@')) {
+    const lines = attempt('Cannot read --auth', () => fs.readFileSync(text.slice(1), 'utf8'));
+    return lines
+      .replace(/^\ufeff/, '')
+      .split(/\r?\n/)
+      .filter((line) => line.trim() !== '')
+      .map(identityOf);
+  }
+  return [identityOf(text)];
+}
+
+function identityOf(text: string): Identity {
+  const colon = text.indexOf(':');
+  if (colon < 1) throw new Error('Cannot use --auth: wanted scheme:who, as digest:USER:PASSWORD');
+  return { scheme: text.slice(0, colon), auth: text.slice(colon + 1) };
+}
+
+/** With the keys that the flags of the client name; null without TLS. */
+export function wordTls(isSecure: boolean): ConnectionOptions | null {
+  return isSecure ? connectionOptions(clientTls(process.env)) : null;
+}
+
+function connectionOptions(tls: ClientTls | null): ConnectionOptions | null {
+  if (tls === null) return null;
+  const { verifyHostname, ...options } = tls;
+  return verifyHostname ? options : { ...options, checkServerIdentity: () => undefined };
+}
