@@ -9,7 +9,7 @@ import { type Acl, ErrorCode, type Id } from '@zabra/protocol';
 import { ANYONE, AUTH_SCHEME, type AuthProviders, WORLD_SCHEME } from './auth.ts';
 
 /** Perms and the lengths of scheme and id. */
-const ENTRY_BYTES_MIN = 12;
+export const ENTRY_BYTES_MIN = 12;
 
 export class AclFixUp {
   /** The expanded list after `run` returned OK; the list given, when nothing had to change. */

@@ -24,8 +24,8 @@ const SESSION_SNAPSHOT_BYTES = 12;
 const DELETE_LOG_BYTES = 64;
 /** On the heap, approximately: the objects of a session and of an ACL entry, and an ACL's text. */
 const SESSION_BYTES = 400;
-const ACL_ENTRY_BYTES = 200;
-const ACL_TEXT_COPIES = 2;
+export const ACL_ENTRY_BYTES = 200;
+export const ACL_TEXT_COPIES = 2;
 
 /** With its ACLs. */
 export function treeBytesOf({ bytes, acls }: DataTree): number {

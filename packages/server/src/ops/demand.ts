@@ -6,6 +6,7 @@
 
 import { CreateMode, isEphemeralMode, isSequentialMode, JuteReader, OpCode } from '@zabra/protocol';
 import { skipAcl } from './acl-memo.ts';
+import { AclWeight } from './acl-weight.ts';
 import type { Database } from './database.ts';
 import type { PendingChanges } from './pending-changes.ts';
 import type { OpRequest } from './request.ts';
@@ -28,6 +29,8 @@ export const Demand = {
 
 /** Of a small request. */
 export const SMALL_BYTES_MAX = 2048;
+/** New ACL entries of a small request. */
+export const SMALL_ACL_ENTRIES_MAX = 16;
 /** A session with so many ephemerals may be what fills the server, so it gets no reserve. */
 export const RESERVE_EPHEMERALS_MAX = 1000;
 /** Memory of a znode beside its path and data, approximately. */
@@ -50,24 +53,33 @@ const CREATE_OPCODES: ReadonlySet<number> = new Set([
   OpCode.createIfNotExists,
 ]);
 
+/** Returns a set of demands. The write is refused if any of them is. */
 export function demandOf(
   database: Database,
   request: OpRequest,
   pending: PendingChanges | null,
 ): number {
   const { opcode, buffer, start, end, sessionHi, sessionLo } = request;
-  const isSmall = end - start <= SMALL_BYTES_MAX;
-  if (opcode === OpCode.setACL) return isSmall ? Demand.RESERVE : Demand.GROWING;
-  const tally = new Tally(database, pending, new JuteReader(end - start).reset(buffer, start, end));
-  if (opcode === OpCode.multi) tally.addMulti();
+  const reader = new JuteReader(end - start).reset(buffer, start, end);
+  const acls = new AclWeight(database, request.identities);
+  const tally = new Tally(database, pending, reader, acls);
+  if (opcode === OpCode.setACL) {
+    reader.range();
+    acls.add(reader);
+  } else if (opcode === OpCode.multi) tally.addMulti();
   else if (!tally.add(opcode, false)) return Demand.ESSENTIAL;
-  if (tally.growthBytes > 0) {
+  const isSmall =
+    end - start + acls.expansionBytes <= SMALL_BYTES_MAX &&
+    acls.newEntryCount <= SMALL_ACL_ENTRIES_MAX;
+  if (opcode === OpCode.setACL) return isSmall ? Demand.RESERVE : Demand.GROWING;
+  if (tally.growthBytes + acls.memoryBytes > 0) {
     const hasReserve = database.tree.ephemeralCount(sessionHi, sessionLo) < RESERVE_EPHEMERALS_MAX;
     const isTransient = tally.createsTransient && !tally.createsLasting;
     return isSmall && isTransient && hasReserve ? Demand.RESERVE : Demand.GROWING;
   }
   if (tally.growthBytes < 0 && tally.isDeletion) return Demand.DELETION;
-  return isSmall ? Demand.NEUTRAL : Demand.BULKY;
+  // That other parts make up for a growing one is an estimate. The reserve bounds its error.
+  return (isSmall ? Demand.NEUTRAL : Demand.BULKY) | (tally.hasGrowingPart ? Demand.RESERVE : 0);
 }
 
 /** The number of operations in a multi; 0 for any other request. */
@@ -77,11 +89,13 @@ export function partCountOf(database: Database, { opcode, buffer, start, end }: 
     database,
     null,
     new JuteReader(end - start).reset(buffer, start, end),
+    null,
   ).addMulti();
 }
 
 class Tally {
   growthBytes = 0;
+  hasGrowingPart = false;
   /** It creates a znode that goes away by itself. */
   createsTransient = false;
   createsLasting = false;
@@ -90,10 +104,17 @@ class Tally {
   readonly #nodes: Database['tree']['nodes'];
   readonly #pending: PendingChanges | null;
   readonly #reader: JuteReader;
+  readonly #acls: AclWeight | null;
   /** Znodes whose present size has been subtracted. */
   readonly #credited = new Set<string>();
 
-  constructor(database: Database, pending: PendingChanges | null, reader: JuteReader) {
+  constructor(
+    database: Database,
+    pending: PendingChanges | null,
+    reader: JuteReader,
+    acls: AclWeight | null,
+  ) {
+    this.#acls = acls;
     this.#pending = pending;
     this.#nodes = database.tree.nodes;
     this.#reader = reader;
@@ -118,6 +139,7 @@ class Tally {
     const path = r.string() ?? '';
     const pathBytes = r.position - start - LENGTHS_BYTES / 2;
     const dataBytes = this.#dataBytesOf(path);
+    const before = this.growthBytes;
     if (isCreate) this.#addCreate(opcode, start, dataBytes !== null && !isPart);
     else if (opcode === OpCode.setData) {
       this.growthBytes += Math.max(r.range(), 0) - this.#credit(path, dataBytes, 0);
@@ -126,6 +148,7 @@ class Tally {
       this.growthBytes -= this.#credit(path, dataBytes, pathBytes + ZNODE_BYTES);
       this.isDeletion &&= dataBytes !== null;
     }
+    this.hasGrowingPart ||= this.growthBytes > before;
     // The version, or the most znodes to remove.
     if (!isCreate) r.int();
     return true;
@@ -136,14 +159,16 @@ class Tally {
     r.range();
     const aclStart = r.position;
     skipAcl(r);
-    // The usual ACLs are shared between znodes.
-    const aclBytes = r.position - aclStart > ZNODE_BYTES ? r.position - aclStart : 0;
     const flags = r.int();
     if (opcode === OpCode.createTTL) r.long();
     this.isDeletion = false;
     // It will fail with NODEEXISTS, which applications rely on when they start.
     if (exists && !isSequentialMode(flags)) return;
-    this.growthBytes += aclStart - start - LENGTHS_BYTES + aclBytes + ZNODE_BYTES;
+    this.growthBytes += aclStart - start - LENGTHS_BYTES + ZNODE_BYTES;
+    const end = r.position;
+    r.position = aclStart;
+    this.#acls?.add(r);
+    r.position = end;
     if (isEphemeralMode(flags) || flags === CreateMode.CONTAINER) this.createsTransient = true;
     else this.createsLasting = true;
   }

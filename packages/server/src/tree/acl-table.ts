@@ -47,6 +47,11 @@ export class AclTable {
     return id === ACL_ID_OPEN ? OPEN_ACL_UNSAFE : this.#acls[id];
   }
 
+  /** Whether a znode has this list, so that another one can share it. */
+  has(acl: readonly Acl[]): boolean {
+    return this.#ids.has(keyOf(acl));
+  }
+
   /** The id of the list, which counts one record more; `release` gives it back. */
   retain(acl: readonly Acl[]): number {
     if (acl !== this.#lastAcl) {

@@ -7,7 +7,7 @@ import { describe, it } from 'node:test';
 import { FINDING_KINDS } from './findings.ts';
 
 const ROOT = path.resolve(import.meta.dirname, '../../../../..');
-const TESTS = path.join(ROOT, 'packages/server/src/bin/doctor');
+const TESTS = path.join(ROOT, 'packages/server/src/cli/doctor');
 
 describe('the table of findings', () => {
   it('has no finding that no test meets', () => {

@@ -81,9 +81,15 @@ export class DiskRoom extends ResourceRoom {
   }
 
   get refusals(): number {
-    if (this.#spaces === null || this.level !== Level.FULL) return 0;
+    return this.level === Level.FULL ? this.refusalsAfter(0) : 0;
+  }
+
+  /** The demands that it cannot afford once the writes in flight have been logged. */
+  refusalsAfter(inFlightBytes: number): number {
+    const isFull = this.level === Level.FULL || inFlightBytes > this.headroomBytes;
+    if (this.#spaces === null || !isFull) return 0;
     const { log } = this.#spaces;
-    const freeBytes = this.#logFreeBytes(this.#spaces);
+    const freeBytes = this.#logFreeBytes(this.#spaces) - inFlightBytes;
     /** `demand`, unless that part of the reserve is left beside `keptBytes`. */
     const below = (part: number, keptBytes: number, demand: number): number =>
       freeBytes - keptBytes < part * reserveOf(log) ? demand : 0;

@@ -6,12 +6,11 @@
  * happens at intervals, and sooner when the cost has risen by a part of the headroom.
  */
 
-import { ErrorCode, OpCode, TXN_HEADER_BYTES } from '@zabra/protocol';
+import { ErrorCode, OpCode } from '@zabra/protocol';
 import type { DiskReader } from '../../log/disk.ts';
-import { txnType } from '../../log/log-entry.ts';
 import { surveyDirectories } from '../../log/survey.ts';
 import type { Database } from '../../ops/database.ts';
-import { Demand, demandOf, SMALL_BYTES_MAX, ZNODE_BYTES } from '../../ops/demand.ts';
+import { Demand, demandOf, SMALL_BYTES_MAX } from '../../ops/demand.ts';
 import type { PendingChanges } from '../../ops/pending-changes.ts';
 import type { OpRequest } from '../../ops/request.ts';
 import type { Proposal } from '../../zab/proposal.ts';
@@ -20,11 +19,10 @@ import { DiskRoom } from './disk-room.ts';
 import { FailingWrites } from './failing-writes.ts';
 import { MemoryRoom } from './memory-room.ts';
 import { Level, mibText, type RoomLog } from './resource-room.ts';
+import { costOf } from './txn-cost.ts';
 
 const MEASURE_MS = 100;
 const MEASURE_COST_MIN = 16 * 1024;
-/** Blocks of slabs are up to a quarter larger than their content. */
-const BLOCK_FACTOR = 1.25;
 /** Memory of a watch beside its path, approximately. */
 const WATCH_BYTES = 48;
 /** A connection with fewer watches, on short paths, may use the reserve. */
@@ -61,6 +59,8 @@ export class Headroom {
   #isOverBudget = false;
   /** Includes what this server has proposed and not applied yet. */
   #orderedCost = 0;
+  /** What those transactions add to the log. */
+  #inFlightBytes = 0;
   /** Beyond this cost, the writes in flight would use up the headroom. */
   #costMax = Number.POSITIVE_INFINITY;
   #measureAtMs = 0;
@@ -129,16 +129,20 @@ export class Headroom {
 
   onOrdered(proposal: Proposal): void {
     this.#orderedCost = Math.max(this.#orderedCost, this.appliedCost) + costOf(proposal);
+    this.#inFlightBytes += proposal.end - proposal.start;
   }
 
   onApplied(proposal: Proposal): void {
     this.appliedCost += costOf(proposal);
-    this.disk.loggedBytes += proposal.end - proposal.start;
+    const bytes = proposal.end - proposal.start;
+    this.disk.loggedBytes += bytes;
+    this.#inFlightBytes = Math.max(0, this.#inFlightBytes - bytes);
   }
 
   /** A role begins, and nothing that this server proposed earlier is in flight. */
   reset(): void {
     this.#orderedCost = 0;
+    this.#inFlightBytes = 0;
     this.#costMax = Number.POSITIVE_INFINITY;
   }
 
@@ -196,7 +200,8 @@ export class Headroom {
 
   #isRefused(request: OpRequest, pending: PendingChanges | null = null): boolean {
     const isOverdrawn = this.#orderedCost > this.#costMax;
-    const refusals = isOverdrawn ? this.refusals | Demand.GROWING : this.refusals;
+    const ofDisk = pending === null ? 0 : this.disk.refusalsAfter(this.#inFlightBytes);
+    const refusals = this.refusals | ofDisk | (isOverdrawn ? Demand.GROWING : 0);
     return (demandOf(this.#database, request, pending) & refusals) !== 0;
   }
 
@@ -254,16 +259,4 @@ export class Headroom {
     const over = `more than the budget of ${mibText(budget)} (-Xmx, zabra.memory)`;
     this.#log('warn', 'Headroom', `Data and watches use ${over}. Nothing is refused for that`);
   }
-}
-
-function costOf({ buffer, start, end }: Proposal): number {
-  const at = start + TXN_HEADER_BYTES;
-  // A multi begins with the number of its parts.
-  const isMulti = txnType(buffer, start) === OpCode.multi;
-  const count = isMulti
-    ? ((buffer[at + 1] as number) << 16) |
-      ((buffer[at + 2] as number) << 8) |
-      (buffer[at + 3] as number)
-    : 1;
-  return (end - start) * BLOCK_FACTOR + count * ZNODE_BYTES;
 }

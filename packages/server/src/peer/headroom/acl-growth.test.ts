@@ -1,0 +1,98 @@
+/** ACLs and writes in flight count toward memory and disk at their real size. */
+
+import assert from 'node:assert/strict';
+import { it } from 'node:test';
+import { type Acl, CreateMode, OpCode, writeAclVector, writeCreateRequest } from '@zabra/protocol';
+import { create, erase, MIB, multi, type Op, REFUSED, RoomBed, set } from './room-bed.test-kit.ts';
+
+const OPEN: Acl = { perms: 31, scheme: 'world', id: 'anyone' };
+const hosts = (count: number, net = 0): Acl[] => [
+  OPEN,
+  ...Array.from({ length: count }, (_, at) => ({
+    perms: 1,
+    scheme: 'ip',
+    id: `10.${net % 256}.${at >> 8}.${at & 255}`,
+  })),
+];
+const auths = (count: number): Acl[] => [
+  OPEN,
+  ...Array.from({ length: count }, (_, at) => ({ perms: at + 1, scheme: 'auth', id: '' })),
+];
+const createWith = (path: string, acl: Acl[], flags: number = CreateMode.PERSISTENT): Op => [
+  OpCode.create,
+  (w) => writeCreateRequest(w, { path, data: null, acl, flags }),
+];
+const setAcl = (path: string, acl: Acl[]): Op => [
+  OpCode.setACL,
+  (w) => {
+    w.string(path);
+    writeAclVector(w, acl);
+    w.int(-1);
+  },
+];
+const replace = (path: string, acl: Acl[]): Op => multi(erase(path), createWith(path, acl));
+
+function fullMemory(identityCount: number): RoomBed {
+  const bed = new RoomBed();
+  bed.user.connection.identities = Array.from({ length: identityCount }, (_, at) => {
+    return { scheme: 'digest', id: `user${at}:${'x'.repeat(28)}` };
+  });
+  assert.equal(bed.ask(createWith('/guarded', hosts(5))), 'OK');
+  bed.setLimit(32 * MIB);
+  bed.repeat((index) => create(`/fill${index}`, 50_000));
+  return bed;
+}
+
+const CASES: readonly (readonly [string, identities: number, Op, expected: string])[] = [
+  ['data replaced by a long ACL', 0, replace('/large', hosts(300)), REFUSED],
+  ['a short new ACL on a small znode', 0, replace('/small', hosts(3)), REFUSED],
+  ['auth entries of many identities', 100, replace('/large', auths(2)), REFUSED],
+  ['a setACL that expands', 100, setAcl('/small', auths(1)), REFUSED],
+  ['a setACL of many short entries', 0, setAcl('/small', hosts(40)), REFUSED],
+  ['an ephemeral that expands', 100, createWith('/e', auths(1), CreateMode.EPHEMERAL), REFUSED],
+  ['data replaced by a short ACL', 1, replace('/large', auths(1)), 'OK'],
+  ['an ACL that another znode has', 0, replace('/small', hosts(5)), 'OK'],
+  ['a short setACL', 2, setAcl('/small', auths(1)), 'OK'],
+  ["a lock with its creator's ACL", 2, createWith('/e', auths(1), CreateMode.EPHEMERAL), 'OK'],
+];
+for (const [name, identityCount, op, expected] of CASES) {
+  it(`full memory ${expected === 'OK' ? 'serves' : 'refuses'} ${name}`, () => {
+    assert.equal(fullMemory(identityCount).ask(op), expected);
+  });
+}
+
+it('without a reserve, a multi may not trade one znode for another, but may shrink', () => {
+  const bed = fullMemory(0);
+  bed.repeat((index) => createWith(`/c${index}`, hosts(15, index), CreateMode.CONTAINER));
+  assert.equal(bed.ask(multi(erase('/large'), create('/new', 500))), REFUSED);
+  assert.equal(bed.ask(multi(set('/large', 5), erase('/small'))), 'OK');
+});
+
+it('the cost of a transaction covers the memory of its ACL entries', () => {
+  const bed = new RoomBed();
+  const { room } = bed.server;
+  const ops = [
+    createWith('/a', hosts(500, 1)),
+    setAcl('/a', hosts(900, 2)),
+    multi(set('/small', 3), createWith('/b', hosts(500, 3)), createWith('/c', hosts(500, 4))),
+  ];
+  for (const op of ops) {
+    const [cost, used] = [room.appliedCost, room.memory.usedBytes];
+    assert.equal(bed.ask(op), 'OK');
+    bed.pass(200);
+    assert.ok(room.appliedCost - cost > 0.8 * (room.memory.usedBytes - used));
+  }
+});
+
+it('a burst of writes in flight stops at its share of the reserve on disk', () => {
+  const bed = new RoomBed();
+  bed.setFree(64 * MIB + 100_000);
+  for (let xid = 100; xid < 400; xid++) {
+    bed.user.request(xid, ...create(`/e${xid}`, 1900, CreateMode.EPHEMERAL));
+  }
+  bed.run();
+  const servedCount = bed.user
+    .replies()
+    .filter(({ xid, err }) => xid >= 100 && err === 'OK').length;
+  assert.ok(servedCount > 30 && servedCount < 60, `${servedCount} were served, expected 50`);
+});
