@@ -91,12 +91,24 @@ says 'a new quorum password is refused' 'would refuse the new login' 'upgrade q 
 for set in serverUsers=zookeeper\;new learnerUser=new serverUsers=new; do
   check "it changes in steps: $set" helm upgrade q $CHART --reuse-values --set "auth.quorum.$set"
 done
-kubectl apply --filename - >/dev/null <<CLAIM
+claim() {
+  kubectl apply --filename - >/dev/null <<CLAIM
 apiVersion: v1
 kind: PersistentVolumeClaim
-metadata: {name: data-old-zookeeper-1}
+metadata: {name: $1}
 spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 8Gi}}}
 CLAIM
+}
+members() { kubectl get configmap s-zookeeper --output 'jsonpath={.data.members}'; }
+helm install s $CHART --set initialMembers=1 >/dev/null
+said 'an empty pod waits for all pods, whatever initialMembers says' 3 members
+claim data-s-zookeeper-2
+for _ in 1 2; do helm upgrade s $CHART --set replicaCount=0 >/dev/null; done
+said 'an empty pod of a stopped ensemble has no members' 0 members
+says 'a stopped ensemble does not start smaller' 'stopped with 3 pods' 'upgrade s' \
+  '--set replicaCount=1'
+says 'it starts with its size' 'pre-upgrade hooks failed' 'upgrade s' '--set replicaCount=3'
+claim data-old-zookeeper-1
 says 'a claim from a larger size stops a takeover' 'could start a second ensemble' 'install old' \
   "-f $CHART/values-bitnami.yaml"
 lab_end

@@ -28,8 +28,6 @@ image:
 
 # The voters follow it. 0 stops the ensemble and keeps its members.
 replicaCount: 3
-# How many of them form the ensemble at the install; the others join. Default: all.
-initialMembers: null
 # The hooks that change the voters. Their timeout should be below that of Helm.
 scaling:
   enabled: true

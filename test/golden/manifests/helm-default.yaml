@@ -1,4 +1,4 @@
-# helm template my deploy/helm/zookeeper --kube-version 1.30.0 # sources 3f27e73f07296c31
+# helm template my deploy/helm/zookeeper --kube-version 1.30.0 # sources 88e69e06e1a547ba
 ---
 # Source: zookeeper/templates/disruption-budget.yaml
 apiVersion: policy/v1
@@ -344,6 +344,7 @@ spec:
         - --secure-port=2281
         - --timeout=4m
         - --shrink-only
+        - --members-file=/etc/zookeeper/config/members
         env:
         - name: ZABRA_FIRST_ORDINAL
           value: "0"

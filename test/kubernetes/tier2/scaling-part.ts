@@ -108,6 +108,9 @@ async function scale(release: Release): Promise<void> {
     await to(step, 5);
   });
   await bed.transcript.step('S04', 'K4: back to 3', async (step) => {
+    const nameless = 'replicaCount=3,clusterDomain=other.local,scaling.timeout=5s';
+    await release.upgrade(step, nameless, { code: 1 });
+    step.same('a hook that finds no pod removes none', pods.now.size, 5);
     await to(step, 3);
     step.same('no server was restarted', pods.get(`${set}-0`).metadata.uid, first);
     await release.helm(step, 'test y');

@@ -43,6 +43,9 @@
 {{- if and $values.persistence.enabled (not (int $values.replicaCount)) (eq (toString ($values.persistentVolumeClaimRetentionPolicy).whenScaled) "Delete") -}}
 {{- fail "replicaCount=0 would delete all data. Set persistentVolumeClaimRetentionPolicy.whenScaled=Retain" -}}
 {{- end -}}
+{{- if and (not $values.persistence.enabled) (or $values.persistence.existingClaim ($values.persistence.dataLogDir).existingClaim) -}}
+{{- fail "An existingClaim is not mounted with persistence.enabled=false. Remove one of them" -}}
+{{- end -}}
 {{- range $key := list "service" "externalAccess" -}}
 {{- $service := get $values $key | default dict -}}
 {{- if and $service.loadBalancerSourceRanges (eq (toString $service.type) "NodePort") -}}
@@ -64,6 +67,13 @@
 {{- $size := int $.Values.replicaCount -}}
 {{- if and (or $isTheirs $isRolling) $size (int .spec.replicas) (ne $size (int .spec.replicas)) -}}
 {{- fail (printf "Keep replicaCount at %d until all pods have been replaced, and scale afterwards" (int .spec.replicas)) -}}
+{{- end -}}
+{{- $stopped := int (get (.metadata.annotations | default dict) "zabra/stopped-replicas") -}}
+{{- range $index := ternary (untilStep $size $stopped 1) list (gt $size 0) -}}
+{{- $claim := printf "data-%s-%d" (include "zookeeper.fullname" $) (add $index (include "zookeeper.firstOrdinal" $)) -}}
+{{- if lookup "v1" "PersistentVolumeClaim" $.Release.Namespace $claim -}}
+{{- fail (printf "The ensemble was stopped with %d pods, and %s belongs to one of its voters. Start it with replicaCount=%d, and scale afterwards" $stopped $claim $stopped) -}}
+{{- end -}}
 {{- end -}}
 {{- range $variable, $value := dict "ZOO_ENABLE_AUTH" "auth.client" "ZOO_ENABLE_QUORUM_AUTH" "auth.quorum" "ZOO_TLS_CLIENT_ENABLE" "tls.client" "ZOO_TLS_QUORUM_ENABLE" "tls.quorum" -}}
 {{- $parts := splitList "." $value -}}
@@ -94,7 +104,7 @@
 {{- define "zookeeper.ignoredValues" -}}
 {{- $known := regexSplit "\\s+" `
   enabled global nameOverride fullnameOverride clusterDomain commonLabels commonAnnotations image
-  replicaCount initialMembers scaling ordinals tickTime initLimit syncLimit maxClientCnxns
+  replicaCount scaling ordinals tickTime initLimit syncLimit maxClientCnxns
   minSessionTimeout maxSessionTimeout snapCount preAllocSize heapSize jvmFlags
   fourlwCommandsWhitelist logLevel autopurge extraConfig auth containerPorts podManagementPolicy
   updateStrategy terminationGracePeriodSeconds resources podLabels podAnnotations nodeSelector

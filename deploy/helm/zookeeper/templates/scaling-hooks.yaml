@@ -15,7 +15,7 @@
 {{- $after = append $after "post-upgrade" }}
 {{- end }}
 {{- $claim := printf "data-%s-%s" $name (include "zookeeper.firstOrdinal" .) }}
-{{- if or (lt (int (.Values.initialMembers | default $size)) $size) (lookup "v1" "PersistentVolumeClaim" .Release.Namespace $claim) }}
+{{- if lookup "v1" "PersistentVolumeClaim" .Release.Namespace $claim }}
 {{- $after = append $after "post-install" }}
 {{- end }}
 {{- $args := concat (include "zookeeper.portArguments" . | fromYamlArray) (list
@@ -24,10 +24,15 @@
   (print "--domain=" (include "zookeeper.domain" .))
   (print "--secure-port=" .Values.containerPorts.tls)
   (print "--timeout=" ((.Values.scaling).timeout | default "4m"))) }}
+{{- /* The live ConfigMap has the size before the change, in rollbacks too. Earlier charts lack it. */}}
+{{- $shrink := list "--shrink-only" "--members-file=/etc/zookeeper/config/members" }}
+{{- if and $live (not (hasKey ($live.metadata.annotations | default dict) "zabra/replicas")) }}
+{{- $shrink = append $shrink (printf "--former-replicas=%d" (int $live.spec.replicas)) }}
+{{- end }}
 {{- /* With one name, the first job ends one that an interrupted upgrade has left running. Tools that
 render without a cluster need two names. */}}
 {{- range list
-  (dict "suffix" (empty $live | ternary "-shrink" "-scale") "events" $before "args" (append $args "--shrink-only"))
+  (dict "suffix" (empty $live | ternary "-shrink" "-scale") "events" $before "args" (concat $args $shrink))
   (dict "suffix" "-scale" "events" $after "args" $args) }}
 {{- $notes := dict "helm.sh/hook" (join "," .events) "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" "helm.sh/hook-output-log-policy" "hook-failed" }}
 ---

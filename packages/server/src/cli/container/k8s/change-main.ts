@@ -1,11 +1,13 @@
 /** `zabra k8s leave`, `join`, `scale` and `backup`: commands on a running ensemble. */
 
 import { lookup } from 'node:dns/promises';
+import fs from 'node:fs';
 import process from 'node:process';
 import { Deadline } from '../../../remote/deadline.ts';
 import { EnsembleView, type ViewOptions } from '../../../remote/ensemble-view.ts';
 import { type SessionFlags, wordTlsOf } from '../../../remote/session.ts';
 import { endWith } from '../../terminal/exit.ts';
+import { readMemberCount } from './member-count.ts';
 import { type ChangeOptions, join, type LeaveOptions, leave } from './membership-change.ts';
 import { type BackupOptions, backUp } from './pod-backup.ts';
 import { ownLine, type PodFlags, planOf } from './pod-config.ts';
@@ -24,7 +26,10 @@ interface ChangeFlags extends SessionFlags {
 export type LeaveFlags = ChangeFlags & Omit<LeaveOptions, keyof ChangeOptions>;
 export type JoinFlags = ChangeFlags & PodFlags & { readonly line?: string };
 export type ScaleFlags = Omit<ChangeFlags, 'server'> &
-  Omit<ScaleOptions, keyof ChangeOptions> & { readonly securePort: number };
+  Omit<ScaleOptions, keyof ChangeOptions> & {
+    readonly securePort: number;
+    readonly membersFile: string;
+  };
 export type BackupFlags = ChangeFlags & Omit<BackupOptions, 'servers'>;
 
 /** A new attempt then reports why the last one failed. */
@@ -55,10 +60,14 @@ export function runScale(flags: ScaleFlags): Promise<void> {
     // Only now: the upgrade that follows may be the one that creates the passwords.
     const open = () => {
       useLogins(process.env);
+      deadline.awaits(`a connection to ${server}`);
       const options = viewOptions({ ...flags, server, clientPort: port });
       return EnsembleView.open(options, deadline, CONNECT_MS_MAX);
     };
-    return scale({ open, resolves }, { ...flags, deadline, say });
+    // The ConfigMap of an earlier chart has no such file.
+    const listed = fs.existsSync(flags.membersFile) ? readMemberCount(flags.membersFile) : 0;
+    const formerReplicas = listed || flags.formerReplicas;
+    return scale({ open, resolves }, { ...flags, formerReplicas, deadline, say });
   });
 }
 

@@ -42,6 +42,8 @@ export async function runK8s(args: readonly string[]): Promise<void> {
     .requiredOption('--set <name>', 'name of the StatefulSet')
     .requiredOption('--domain <name>', 'of its pods: SERVICE.NAMESPACE.svc.cluster.local')
     .option('--shrink-only', 'before the set changes: only remove the votes of pods that will go')
+    .option('--former-replicas <count>', 'Size of the set before the change', count, 0)
+    .option('--members-file <file>', 'Read --former-replicas from this file, if it exists', '')
     .option('--secure-port <port>', 'for clients, with --client-port 0', count, 2281)
     .option('--timeout <duration>', 'how long it may take, such as 120 or 30m', parseSeconds, 120)
     .action(async (flags: ScaleFlags) => (await import('./change-main.ts')).runScale(flags));

@@ -113,6 +113,12 @@ export function ownLine(plan: PodPlan): string {
 }
 
 function firstMembers(plan: PodPlan): string[] {
+  if (plan.memberCount === 0) {
+    throw new ConfigError(
+      'Cannot tell who the members are: this volume has no member list, and the ensemble is ' +
+        'stopped. Start it with "helm upgrade --set replicaCount=N", not with "kubectl scale"',
+    );
+  }
   const set = plan.memberSet === '' ? podIdentity(plan).set : plan.memberSet;
   return Array.from({ length: plan.memberCount }, (_, index) => voterLine(plan, set, index));
 }

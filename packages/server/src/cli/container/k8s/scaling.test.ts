@@ -7,7 +7,7 @@ import type { MemberChange } from '../../../remote/ensemble-view.ts';
 import type { EnsembleConfig } from '../../../zab/ensemble-config.ts';
 import { parseEnsembleText } from '../../../zab/ensemble-text.ts';
 import { leave } from './membership-change.ts';
-import { voterLine } from './pod-config.ts';
+import { podZooCfg, voterLine } from './pod-config.ts';
 import { scale } from './scaling.ts';
 
 const SET = {
@@ -26,6 +26,7 @@ class Model {
   /** The call with this number fails, after it has taken effect. */
   failingCall = -1;
   calls = 0;
+  formerReplicas = 0;
 
   constructor(voterCount: number, podCount: number) {
     this.voters = Array.from({ length: voterCount }, (_, index) => index + 1);
@@ -62,7 +63,14 @@ class Model {
 
 async function run(model: Model, replicas: number, shrinkOnly = false, ms = 30_000): Promise<void> {
   const deadline = new Deadline(ms, () => {});
-  const options = { ...SET, replicas, shrinkOnly, deadline, say: () => {} };
+  const options = {
+    ...SET,
+    replicas,
+    formerReplicas: model.formerReplicas,
+    shrinkOnly,
+    deadline,
+    say: () => {},
+  };
   await scale(model, options).finally(() => deadline.end());
 }
 
@@ -101,6 +109,24 @@ it('without a quorum, blocks only an upgrade that removes running pods', async (
   await assert.rejects(run(model, 3, true, 100), /No server serves/);
   model.resolves = () => Promise.reject(new Error('EAI_AGAIN'));
   await assert.rejects(run(model, 5, true, 100), /EAI_AGAIN/);
+});
+
+it('a smaller size needs a quorum, also if the removed pods have no DNS names', async () => {
+  const pending = Object.assign(new Model(3, 1), { formerReplicas: 3 });
+  await assert.rejects(run(pending, 1, true, 100), /No server serves/);
+  await run(pending, 3, true);
+  const nameless = Object.assign(new Model(3, 3), { formerReplicas: 3 });
+  nameless.resolves = async () => false;
+  await run(nameless, 1, true);
+  assert.deepEqual(nameless.voters, [1]);
+});
+
+it('a pod of a stopped ensemble starts only with a member list', () => {
+  const pod = { name: 'my-0', memberSet: '', memberCount: 0, firstId: 1 };
+  const plan = { ...SET, ...pod, role: 'participant' } as const;
+  assert.throws(() => podZooCfg('', plan, null), /the ensemble is stopped/);
+  const listed = { file: '/list', text: voterLine(SET, 'my', 0) };
+  assert.match(podZooCfg('', plan, listed), /dynamicConfigFile=\/list/);
 });
 
 it('K7: leave names the set and the namespace of the members', async () => {

@@ -14,6 +14,8 @@ export interface ScaleOptions extends Omit<ChangeOptions, 'dryRun'>, SetPlan {
   readonly set: string;
   readonly replicas: number;
   readonly shrinkOnly?: boolean;
+  /** The size of the set before the change; 0 if it is stopped or unknown. */
+  readonly formerReplicas: number;
 }
 
 type View = Pick<EnsembleView, 'config' | 'states' | 'reconfigure' | 'close'>;
@@ -53,8 +55,9 @@ export async function scale(cluster: Cluster, options: ScaleOptions): Promise<vo
 /** Resolves with the outcome, as a sentence. */
 async function attempt(cluster: Cluster, options: ScaleOptions): Promise<string> {
   const { replicas, shrinkOnly = false } = options;
-  if (shrinkOnly) {
-    // This needs no quorum, so it does not block an upgrade that repairs the ensemble.
+  if (shrinkOnly && options.formerReplicas <= replicas) {
+    // This needs no quorum, so it does not block an upgrade that repairs the ensemble. DNS only
+    // finds pods that were added by hand: a pending pod has no name, but may have a vote.
     const hosts = Array.from({ length: SURPLUS_MAX }, (_, n) => hostOfPod(options, replicas + n));
     const found = await Promise.all(hosts.map((host) => cluster.resolves(host)));
     if (!found.includes(true)) return 'No running pod will be removed';

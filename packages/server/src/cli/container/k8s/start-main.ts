@@ -1,12 +1,10 @@
 /** `zabra k8s start`: the server of a pod, with the files that it needs. */
 
-import fs from 'node:fs';
 import process from 'node:process';
-import { attempt } from '../../../config/attempt.ts';
 import { ConfigError } from '../../../config/config-error.ts';
 import { runServer } from '../../../daemon/server-main.ts';
 import { memoryLimitBytes } from '../../../host/memory-limit.ts';
-import { parseCount } from '../../terminal/quantities.ts';
+import { readMemberCount } from './member-count.ts';
 import { type PodFlags, planOf } from './pod-config.ts';
 import { useLogins } from './pod-logins.ts';
 import { type PodStart, preparePod } from './pod-start.ts';
@@ -22,7 +20,7 @@ export async function runStart(flags: StartFlags): Promise<void> {
   let args: string[];
   try {
     useLogins(process.env);
-    const members = flags.membersFile === '' ? flags.members : countIn(flags.membersFile);
+    const members = flags.membersFile === '' ? flags.members : readMemberCount(flags.membersFile);
     args = preparePod({ ...flags, ...machine, plan: planOf({ ...flags, members }) });
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error;
@@ -30,8 +28,4 @@ export async function runStart(flags: StartFlags): Promise<void> {
     process.exit(error.exitCode);
   }
   await runServer(args);
-}
-
-function countIn(file: string): number {
-  return attempt(`Cannot read "${file}"`, () => parseCount(fs.readFileSync(file, 'utf8').trim()));
 }

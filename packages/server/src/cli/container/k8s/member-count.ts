@@ -1,0 +1,9 @@
+/** The file in which the chart stores its `replicaCount` for pods and hooks. */
+
+import fs from 'node:fs';
+import { attempt } from '../../../config/attempt.ts';
+import { parseCount } from '../../terminal/quantities.ts';
+
+export function readMemberCount(file: string): number {
+  return attempt(`Cannot read "${file}"`, () => parseCount(fs.readFileSync(file, 'utf8').trim()));
+}
