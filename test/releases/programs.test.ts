@@ -6,7 +6,8 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
-import { programIn, type Release, RELEASES } from '../process/releases.ts';
+import { createProgram } from '#server/cli/program.js';
+import { programIn, RELEASES, type Release } from '../process/releases.ts';
 import { ROOT, rootOf } from '../process/server-process.ts';
 import { moduleOf, type Version } from './standalone.ts';
 
@@ -100,9 +101,12 @@ async function wordsOf(version: Version, command: readonly string[]): Promise<st
   const args = [programIn(rootOf(version)), ...command, '--help'];
   const { stdout } = await promisify(execFile)(process.execPath, args);
   const [, options = ''] = /^Options:\n((?: .*\n)+)/m.exec(stdout) ?? [];
+  // The main help is grouped, and hides the internal commands.
+  const isMain = version === 'zabra' && command.length === 0;
+  const all = isMain ? ['help', ...createProgram().commands.map((one) => one.name())] : [];
   const [, commands = ''] = /^Commands:\n((?: .*\n)+)/m.exec(stdout) ?? [];
   const flags = (options.match(/^ {2}-[\w-]+(?:, --[\w-]+)?/gm) ?? []).flatMap((line) =>
     line.trim().split(', '),
   );
-  return [...flags, ...(commands.match(/(?<=^ {2})[a-z][\w-]*/gm) ?? [])];
+  return [...flags, ...all, ...(commands.match(/(?<=^ {2})[a-z][\w-]*/gm) ?? [])];
 }

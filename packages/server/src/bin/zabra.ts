@@ -1,4 +1,6 @@
 #!/usr/bin/env node
 /** The entry point of `zabra`. The commands are defined in `cli/program`. */
 
-await import('../cli/program.ts');
+import { runProgram } from '../cli/program.ts';
+
+await runProgram();

@@ -1,9 +1,11 @@
 /**
- * The one program: `zabra <command>`. Each command is loaded when it is asked for, so that a server
- * starts without the simulator and a shell without the server.
+ * The commands of `zabra`. Each is loaded only when it runs, so that a server starts without the
+ * simulator and the shell without the server.
  */
 
-import { Command, Option } from 'commander';
+import process from 'node:process';
+import { Argument, Command } from 'commander';
+import { versionText } from '../host/version.ts';
 import { exitIfWaitingForKdc } from '../io/kerberos/kdc-waits.ts';
 import type { DoctorCommandOptions } from './doctor/doctor-main.ts';
 import type { EnsembleOptions } from './ensemble/ensemble-main.ts';
@@ -11,196 +13,255 @@ import type { HandOverOptions } from './hand-over-main.ts';
 import type { RecoverCommandOptions } from './recover/recover-main.ts';
 import type { SimArguments } from './sim-main.ts';
 import { protectTerminal } from './terminal/escaping.ts';
+import { withExamples } from './terminal/examples.ts';
+import { repeated, SECURE_OPTION } from './terminal/session-options.ts';
 
-/** Of every command, so that no other meaning of its exit codes is taken for this one. */
+/** No command uses this exit code for a result. */
 const EXIT_BAD_ARGUMENTS = 2;
 
-/** They draw on the terminal or log to it, and escape what they print themselves. */
+/** These draw on the terminal or log to it, and escape their output themselves. */
 const OWN_TERMINAL: readonly string[] = ['ensemble', 'server', 'shell'];
 
-if (!OWN_TERMINAL.includes(process.argv[2] ?? '')) {
-  protectTerminal(process.stdout);
-  protectTerminal(process.stderr);
+/** Commands whose options are defined in their own modules. */
+const LAZY = {
+  status: async () => (await import('./status/status-main.ts')).statusCommand(),
+  top: async () => (await import('./top/top-main.ts')).topCommand(),
+  tree: async () => (await import('./tree/tree-main.ts')).treeCommand(),
+  snapshot: async () => (await import('./snapshot/snapshot-main.ts')).snapshotCommand(),
+  check: async () => (await import('./check/check-main.ts')).checkCommand(),
+  k8s: async () => (await import('./container/k8s/k8s-main.ts')).k8sCommand(),
+} as const;
+
+export async function runProgram(): Promise<void> {
+  if (!OWN_TERMINAL.includes(process.argv[2] ?? '')) {
+    protectTerminal(process.stdout);
+    protectTerminal(process.stderr);
+  }
+  // The stub of a lazy command knows none of its options.
+  const [first, name = '', ...rest] = process.argv.slice(2);
+  const isLazyHelp = first === 'help' && Object.hasOwn(LAZY, name);
+  const args = isLazyHelp ? [name, ...rest, '--help'] : process.argv.slice(2);
+  await createProgram().parseAsync(args, { from: 'user' });
+  await exitIfWaitingForKdc();
 }
 
-const program = new Command('zabra')
-  .description('A distributed coordinator that is ZooKeeper to everybody who talks to it')
-  .enablePositionalOptions()
-  .showHelpAfterError()
-  .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : EXIT_BAD_ARGUMENTS));
+/** The program and its public commands at every depth, each under its full name. */
+export async function allCommands(): Promise<ReadonlyMap<string, Command>> {
+  const found = new Map([['zabra', createProgram()]]);
+  for (const [path, parent] of found) {
+    for (const command of parent.createHelp().visibleCommands(parent)) {
+      const name = command.name();
+      const isLazy = path === 'zabra' && Object.hasOwn(LAZY, name);
+      const loaded = isLazy ? await LAZY[name as keyof typeof LAZY]() : command;
+      if (name !== 'help') found.set(`${path} ${name}`, loaded);
+    }
+  }
+  return found;
+}
 
-/** A command that reads its arguments itself, whatever they look like. */
-function reader(name: string, description: string): Command {
+export function createProgram(): Command {
+  const program = new Command('zabra')
+    .description('A ZooKeeper-compatible distributed coordinator')
+    .configureHelp({ subcommandTerm: (command) => command.name() })
+    .enablePositionalOptions()
+    .showHelpAfterError()
+    .helpOption('-h, --help', 'Show this help')
+    .option('-V, --version', 'Print the version')
+    .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : EXIT_BAD_ARGUMENTS));
+  program.on('option:version', () => {
+    printVersion();
+    process.exit(0);
+  });
+  addServers(program.commandsGroup('Run servers:'));
+  addData(program.commandsGroup('Work with data:'));
+  addOperations(program.commandsGroup('Operate an ensemble:'));
+  addRepairs(program.commandsGroup('Diagnose and repair:'));
+  addOthers(program.commandsGroup('Other commands:'));
+  addInternal(program);
+  return withExamples(program, [
+    'zabra ensemble',
+    'zabra status zk1:2181',
+    'zabra tree ls zk1:2181/',
+    'zabra help snapshot',
+  ]);
+}
+
+/** A command that parses its arguments itself. */
+function passThrough(program: Command, name: string, description: string, hidden = false): Command {
   return program
-    .command(name)
+    .command(name, { hidden })
     .description(description)
     .argument('[arguments...]')
     .allowUnknownOption()
     .passThroughOptions();
 }
 
-reader('server', 'one server, from a zoo.cfg or from a port and a data directory')
-  .usage('<zoo.cfg> | <port> <dataDir> [tickTime [maxClientCnxns]]')
-  .action(async (args: string[]) => {
-    // Node opens all modules of an import at once, which a low `ulimit -n` would not allow.
-    await import('../ops/replicated-state.ts');
-    await import('../peer/context/server-context.ts');
-    await import('../peer/peer.ts');
-    await (await import('../daemon/server-main.ts')).runServer(args);
-  });
-
-program
-  .command('ensemble')
-  .description('a local ensemble with a view of it; ends on Ctrl-C, its data stays')
-  .option(
-    '--base-port <port>',
-    'client port of the first server; 100, 200 and 1000 above are taken too',
-    '2181',
-  )
-  .option('--data <directory>', 'where the data is kept', './data')
-  .option('--servers <count>', 'how many servers', '3')
-  .action(async (options: EnsembleOptions) => {
-    await (await import('./ensemble/ensemble-main.ts')).runEnsemble(options);
-  });
-
-reader('shell', 'the shell of ZooKeeper, as bin/zkCli.sh')
-  .helpOption(false)
-  .action(async () => {
-    await (await import('./shell/shell-main.ts')).runShellProcess(process.argv.slice(3));
-  });
-
-program
-  .command('doctor')
-  .description('what of a zoo.cfg and its data will and will not carry over; changes nothing')
-  .usage('[--json] [--stopped] [-Dname=value ...] <zoo.cfg>')
-  .argument('<arguments...>')
-  .option('--json', 'for programs')
-  .option('--stopped', 'the server has been stopped: one that runs all the same is a blocker')
-  .allowUnknownOption()
-  .action(async (args: string[], options: DoctorCommandOptions) => {
-    await (await import('./doctor/doctor-main.ts')).runDoctor(args, options);
-  });
-
-program
-  .command('recover')
-  .description('recover a stopped server when most members are lost or damaged')
-  .usage('[options] [-Dname=value ...] <zoo.cfg>')
-  .argument('[arguments...]')
-  .addOption(
-    new Option('--merge [place]', "merge with another member's data; may be repeated")
-      .argParser(collect)
-      .preset('')
-      .default([]),
-  )
-  .option('--accept-loss', 'with --merge: go on although transactions are or may be lost')
-  .option('--keep <ids>', 'members of the present list that go on; default: this server alone')
-  .option('--add <line>', 'a server line of a member that joins; may be repeated', collect, [])
-  .option('--epoch <number>', 'the new epoch; default: far enough above all that are known')
-  .option('--backup <directory>', 'where the present files are copied to')
-  .option('--kept <directory>', 'only copy histories there that others have replaced')
-  .option('--yes <confirmation>', 'do it; without, it is only shown, or asked for on a terminal')
-  .allowUnknownOption()
-  .action(async (args: string[], options: RecoverCommandOptions) => {
-    await (await import('./recover/recover-main.ts')).runRecover(args, options);
-  });
-
-program
-  .command('sim')
-  .description('whole ensembles under faults in simulated time; a seed repeats its run to the byte')
-  .requiredOption('--seed <number>', 'the first seed')
-  .option('--count <number>', 'how many seeds from there on', '1')
-  .option('--damage', 'also damage files on the disks')
-  .option('--trace', 'print every event')
-  .action(async (options: SimArguments) => (await import('./sim-main.ts')).runSim(options));
-
-program
-  .command('word')
-  .description('sends a four-letter word and prints the answer')
-  .argument('<word>', 'ruok, srvr, mntr, ...')
-  .argument('[host:port]', 'a server', '127.0.0.1:2181')
-  .option('--secure', 'over TLS, with the keys that CLIENT_JVMFLAGS names')
-  .action(async (word: string, address: string, options: { secure?: boolean }) => {
-    await (await import('./word-main.ts')).runWord(word, address, options.secure === true);
-  });
-
-reader('status', 'all members of an ensemble in one table, found from one address')
-  .usage('[--json] [--watch] [host:port | zoo.cfg]')
-  .helpOption(false)
-  .action(async (args: string[]) => (await import('./status/status-main.ts')).runStatus(args));
-
-reader('top', 'the busiest hosts, clients and paths of all members, live')
-  .usage('[--json] [--once] [--sort bytes] [host:port]')
-  .helpOption(false)
-  .action(async (args: string[]) => (await import('./top/top-main.ts')).runTop(args));
-
-reader('tree', 'znodes on servers, in snapshots and in texts: look, search, compare, copy')
-  .usage('ls | get | put | cp | mv | diff | find | grep | top | export | import | watch | watchers')
-  .helpOption(false)
-  .action(async (args: string[]) => (await import('./tree/tree-main.ts')).runTree(args));
-
-reader('snapshot', 'backups: taken from running servers, looked at, restored to any moment')
-  .usage('save | show | verify | restore')
-  .helpOption(false)
-  .action(async (args: string[]) =>
-    (await import('./snapshot/snapshot-main.ts')).runSnapshot(args),
-  );
-
-reader('check', 'whether this machine carries an ensemble')
-  .usage('perf [host:port ...]')
-  .helpOption(false)
-  .action(async (args: string[]) => (await import('./check/check-main.ts')).runCheck(args));
-
-program
-  .command('places')
-  .description('where the files of the server of a zoo.cfg are, for bin/zkServer.sh')
-  .argument('<zoo.cfg>')
-  .action(async (file: string) => (await import('./places-main.ts')).runPlaces(file));
-
-program
-  .command('hand-over')
-  .description('moves the leadership away from a server, or to it, and waits until it has moved')
-  .argument('[host:port]', 'a server that enables the words ydld and rqld', '127.0.0.1:2181')
-  .option('--to', 'this server is to lead')
-  .option('--secure', 'over TLS, with the keys that CLIENT_JVMFLAGS names')
-  .action(async (address: string, options: HandOverOptions) => {
-    await (await import('./hand-over-main.ts')).runHandOver(address, options);
-  });
-
-reader('k8s', 'a server as a pod of a StatefulSet, and members that leave and join with pods')
-  .usage('start | leave | join | backup [options]')
-  .helpOption(false)
-  .action(async (args: string[]) => (await import('./container/k8s/k8s-main.ts')).runK8s(args));
-
-reader('pod-files', 'the configuration of a pod, for bin/start-zookeeper and bin/zkGenConfig.sh')
-  .helpOption(false)
-  .action(async (args: string[]) =>
-    (await import('./container/pod/pod-main.ts')).runPodFiles(args),
-  );
-
-program
-  .command('image-files')
-  .description('the configuration from the variables of an image, for bin/docker-entrypoint.sh')
-  .action(async () => (await import('./container/image/image-main.ts')).runImageFiles());
-
-reader('cleanup', 'removes old snapshots and logs, for bin/zkCleanup.sh')
-  .helpOption(false)
-  .action(async (args: string[]) => (await import('./cleanup-main.ts')).runCleanup(args));
-
-reader('tool', 'looks into log files and snapshots, for the scripts of ZooKeeper')
-  .usage('txn-log | snapshot | snapshot-summary | snapshot-comparer [arguments]')
-  .helpOption(false)
-  .action(async (args: string[]) => (await import('./toolkits/tools-main.ts')).runTool(args));
-
-program
-  .command('version')
-  .description('prints the version')
-  .action(async () => {
-    process.stdout.write(`${(await import('../host/version.ts')).versionText()}\n`);
-  });
-
-await program.parseAsync();
-
-function collect(line: string, lines: readonly string[]): readonly string[] {
-  return [...lines, line];
+function addLazy(program: Command, name: keyof typeof LAZY, summary: string): void {
+  passThrough(program, name, summary)
+    .helpOption(false)
+    .action(async (args: string[]) => {
+      await (await LAZY[name]()).parseAsync(args, { from: 'user' });
+    });
 }
-await exitIfWaitingForKdc();
+
+function addServers(program: Command): void {
+  const server = passThrough(program, 'server', 'Run one server in the foreground')
+    .usage('<zoo.cfg> | <port> <dataDir> [tickTime [maxClientCnxns]]')
+    .action(async (args: string[]) => {
+      // Node opens all modules of an import at once, which a low `ulimit -n` would not allow.
+      await import('../ops/replicated-state.ts');
+      await import('../peer/context/server-context.ts');
+      await import('../peer/peer.ts');
+      await (await import('../daemon/server-main.ts')).runServer(args);
+    });
+  withExamples(server, ['zabra server conf/zoo.cfg', 'zabra server 2181 ./data']);
+  const ensemble = program
+    .command('ensemble')
+    .summary('Run a local ensemble for development')
+    .description('Run a local ensemble and show its state. Ctrl-C stops it and keeps its data.')
+    .option(
+      '--base-port <port>',
+      'Client port of the first server; ports from 100, 200 and 1000 above it are used too',
+      '2181',
+    )
+    .option('--data <directory>', 'Directory for data and logs', './data')
+    .option('--servers <count>', 'Number of servers', '3')
+    .action(async (options: EnsembleOptions) => {
+      await (await import('./ensemble/ensemble-main.ts')).runEnsemble(options);
+    });
+  withExamples(ensemble, ['zabra ensemble --servers 5 --base-port 12181']);
+  addLazy(program, 'k8s', 'Run a server in a Kubernetes pod, or change the members');
+}
+
+function addData(program: Command): void {
+  passThrough(program, 'shell', "Open ZooKeeper's shell, like zkCli.sh")
+    .usage('[-server host:port] [command [arguments]]')
+    .helpOption(false)
+    .action(async () => {
+      // Commander would drop a `--` from the arguments.
+      await (await import('./shell/shell-main.ts')).runShellProcess(process.argv.slice(3));
+    });
+  addLazy(program, 'tree', 'List, search, compare, copy, export and import znodes');
+  addLazy(program, 'snapshot', 'Save, inspect, verify and restore backups');
+}
+
+function addOperations(program: Command): void {
+  addLazy(program, 'status', 'Show the role, lag and health of every member');
+  addLazy(program, 'top', 'Show the busiest hosts, clients and paths');
+  const handOver = program
+    .command('hand-over')
+    .summary('Transfer leadership to another server')
+    .description('Transfer leadership away from a server, or to it, and wait for the result')
+    .argument('[host:port]', 'A server that enables the words ydld and rqld', '127.0.0.1:2181')
+    .option('--to', 'Make this server the leader')
+    .option(...SECURE_OPTION)
+    .action(async (address: string, options: HandOverOptions) => {
+      await (await import('./hand-over-main.ts')).runHandOver(address, options);
+    });
+  withExamples(handOver, ['zabra hand-over zk1:2181', 'zabra hand-over --to zk2:2181']);
+  const word = program
+    .command('word')
+    .description('Send a four-letter word to a server and print the reply')
+    .argument('<word>', 'The word, such as ruok, srvr or mntr')
+    .argument('[host:port]', 'The server', '127.0.0.1:2181')
+    .option(...SECURE_OPTION)
+    .action(async (letters: string, address: string, options: { secure?: boolean }) => {
+      await (await import('./word-main.ts')).runWord(letters, address, options.secure === true);
+    });
+  withExamples(word, ['zabra word srvr zk1:2181']);
+}
+
+function addRepairs(program: Command): void {
+  const doctor = program
+    .command('doctor')
+    .summary('Check a configuration and its data')
+    .description('Check whether Zabra can run a zoo.cfg and its data. Nothing is changed.')
+    .usage('[--json] [--stopped] [-Dname=value ...] <zoo.cfg>')
+    .argument('<arguments...>')
+    .option('--json', 'Print JSON')
+    .option('--stopped', 'Report a blocker if a server is still running on the data')
+    .allowUnknownOption()
+    .action(async (args: string[], options: DoctorCommandOptions) => {
+      await (await import('./doctor/doctor-main.ts')).runDoctor(args, options);
+    });
+  withExamples(doctor, ['zabra doctor /etc/zookeeper/conf/zoo.cfg']);
+  addLazy(program, 'check', 'Measure disk, CPU and network performance');
+  const recover = program
+    .command('recover')
+    .summary('Recover from the permanent loss of a quorum')
+    .description('Recover a stopped server when most members are lost or damaged')
+    .usage('[options] [-Dname=value ...] <zoo.cfg>')
+    .argument('[arguments...]')
+    .addOption(
+      repeated('--merge [location]', "Merge another member's data; may be repeated").preset(''),
+    )
+    .option('--accept-loss', 'With --merge, continue even if transactions may be lost')
+    .option('--keep <ids>', 'IDs of the members that remain (default: only this server)')
+    .addOption(repeated('--add <line>', 'Add a member by its server line; may be repeated'))
+    .option('--epoch <number>', 'The new epoch (default: well above all known epochs)')
+    .option('--backup <directory>', 'Copy the current files here before changing them')
+    .option('--kept <directory>', 'Extract superseded data to this directory, and do nothing else')
+    .option('--yes <confirmation>', 'Apply the plan without a prompt; the plan shows the value')
+    .allowUnknownOption()
+    .action(async (args: string[], options: RecoverCommandOptions) => {
+      await (await import('./recover/recover-main.ts')).runRecover(args, options);
+    });
+  withExamples(recover, ['zabra recover zoo.cfg', 'zabra recover --merge /mnt/zk2/data zoo.cfg']);
+  passThrough(program, 'tool', "Inspect logs and snapshots with ZooKeeper's toolkits")
+    .usage('txn-log | snapshot | snapshot-summary | snapshot-comparer [arguments]')
+    .helpOption(false)
+    .action(async (args: string[]) => (await import('./toolkits/tools-main.ts')).runTool(args));
+  passThrough(program, 'cleanup', 'Delete old snapshots and logs, like zkCleanup.sh')
+    .usage('[--config zoo.cfg] [dataLogDir [snapDir]] -n count')
+    .helpOption(false)
+    .action(async (args: string[]) => (await import('./cleanup-main.ts')).runCleanup(args));
+}
+
+function addOthers(program: Command): void {
+  const sim = program
+    .command('sim')
+    .summary('Simulate ensembles under injected faults')
+    .description('Simulate ensembles under injected faults. The same seed repeats a run exactly.')
+    .requiredOption('--seed <number>', 'First seed')
+    .option('--count <number>', 'Number of consecutive seeds to run', '1')
+    .option('--damage', 'Also damage the simulated files')
+    .option('--trace', 'Print every event')
+    .action(async (options: SimArguments) => (await import('./sim-main.ts')).runSim(options));
+  withExamples(sim, ['zabra sim --seed 1 --count 100']);
+  const completion = program
+    .command('completion')
+    .description('Print a shell completion script')
+    .addArgument(new Argument('<shell>', 'The shell').choices(['bash', 'zsh', 'fish']))
+    .action(async (shell: 'bash' | 'zsh' | 'fish') => {
+      const { completionScript } = await import('./terminal/completion.ts');
+      process.stdout.write(completionScript(shell, await allCommands()));
+    });
+  withExamples(completion, [
+    'source <(zabra completion bash)',
+    'zabra completion fish > ~/.config/fish/completions/zabra.fish',
+  ]);
+  program.command('version').description('Print the version').action(printVersion);
+  program.helpCommand('help [command]', 'Show the help of a command');
+}
+
+/** The scripts in bin/ call these. */
+function addInternal(program: Command): void {
+  program
+    .command('places', { hidden: true })
+    .description("Print the paths of a server's files as shell variables, for zkServer.sh")
+    .argument('<zoo.cfg>')
+    .action(async (file: string) => (await import('./places-main.ts')).runPlaces(file));
+  passThrough(program, 'pod-files', "Write a pod's configuration, for start-zookeeper", true)
+    .helpOption(false)
+    .action(async (args: string[]) => {
+      await (await import('./container/pod/pod-main.ts')).runPodFiles(args);
+    });
+  program
+    .command('image-files', { hidden: true })
+    .description('Write the configuration from environment variables, for docker-entrypoint.sh')
+    .action(async () => (await import('./container/image/image-main.ts')).runImageFiles());
+}
+
+function printVersion(): void {
+  process.stdout.write(`${versionText()}\n`);
+}

@@ -3,6 +3,7 @@
 import process from 'node:process';
 import { Command, InvalidArgumentError } from 'commander';
 import { openSession, type SessionFlags } from '../../remote/session.ts';
+import { withExamples } from '../terminal/examples.ts';
 import { endWith } from '../terminal/exit.ts';
 import { parseSeconds } from '../terminal/quantities.ts';
 import { withSession } from '../terminal/session-options.ts';
@@ -16,16 +17,20 @@ interface PerfFlags extends SessionFlags {
 
 const EXIT_BAD = 1;
 
-export async function runCheck(args: readonly string[]): Promise<void> {
-  const program = new Command('zabra check').showHelpAfterError();
+export function checkCommand(): Command {
+  const program = new Command('zabra check')
+    .description('Check whether this machine is fast enough for a server')
+    .helpOption('-h, --help', 'Show this help')
+    .helpCommand('help [command]', 'Show the help of a command')
+    .showHelpAfterError();
   withSession(program.command('perf [servers...]'))
-    .description('disk, processor, and the way to servers: host:port each, written to a little')
-    .option('--directory <directory>', 'where the log of a server would be', '.')
-    .option('--seconds <count>', 'for each part', seconds, 10)
+    .description('Measure disk, CPU and the latency to each host:port (writes test data)')
+    .option('--directory <directory>', 'Directory on the disk for the transaction log', '.')
+    .option('--seconds <count>', 'Duration of each measurement', seconds, 10)
     .action((servers: string[], flags: PerfFlags) => {
       return endWith(EXIT_BAD, () => checkPerf(servers, flags));
     });
-  await program.parseAsync([...args], { from: 'user' });
+  return withExamples(program, ['zabra check perf --directory /var/lib/zookeeper zk1:2181']);
 }
 
 async function checkPerf(servers: readonly string[], flags: PerfFlags): Promise<void> {
@@ -54,5 +59,5 @@ async function checkPerf(servers: readonly string[], flags: PerfFlags): Promise<
 function seconds(text: string): number {
   const count = parseSeconds(text);
   if (count >= 1 && count <= 999) return count;
-  throw new InvalidArgumentError(`It is "${text}", wanted 1 to 999`);
+  throw new InvalidArgumentError(`It is "${text}", expected 1 to 999`);
 }

@@ -16,9 +16,9 @@ describe('screen', () => {
   it('shows who leads, zxids, clients, processes and what to type next', () => {
     const lines = screen(PLAN, STATES, ['a', 'b', 'c', 'd', 'e']).split('\n');
     for (const line of [
-      '  1        127.0.0.1:2181   follower   0x100000002   4         11',
-      '  2        127.0.0.1:2182   leader     0x100000002   0         12',
-      '  3        127.0.0.1:2183   down',
+      '  1       127.0.0.1:2181  follower  0x100000002  4        11',
+      '  2       127.0.0.1:2182  leader    0x100000002  0        12',
+      '  3       127.0.0.1:2183  down',
       '  write something:  bin/zkCli.sh -server 127.0.0.1:2181 create /hello world',
       '  read it:          bin/zkCli.sh -server 127.0.0.1:2182 get -s /hello',
       '  kill the leader:  kill -9 12',

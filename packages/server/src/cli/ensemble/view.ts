@@ -3,6 +3,7 @@
  * change elsewhere. Pure: states in, text out.
  */
 
+import { columns } from '../terminal/table.ts';
 import { connectString, HOST, type Plan } from './plan.ts';
 
 export interface ServerState {
@@ -31,7 +32,10 @@ export function screen(
     const count = zxid === '' ? '' : String(clientCount);
     rows.push([String(sid), `${HOST}:${clientPort}`, role, zxid, count, String(pid ?? '')]);
   }
-  const table = aligned(rows).map((line) => `  ${line}`);
+  const table = columns(rows)
+    .trimEnd()
+    .split('\n')
+    .map((line) => `  ${line}`);
   const recent = events.slice(-RECENT_EVENTS).map((event) => `  ${event}`);
   return [
     '',
@@ -75,13 +79,3 @@ export function changes(before: readonly ServerState[], after: readonly ServerSt
 }
 
 const RECENT_EVENTS = 4;
-
-function aligned(rows: readonly (readonly string[])[]): string[] {
-  const widths = (rows[0] ?? []).map((_, column) =>
-    Math.max(...rows.map((row) => (row[column] ?? '').length)),
-  );
-  return rows.map((row) => {
-    const cells = row.map((cell, column) => cell.padEnd(widths[column] ?? 0));
-    return cells.join('   ').trimEnd();
-  });
-}

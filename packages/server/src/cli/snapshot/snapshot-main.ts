@@ -5,6 +5,7 @@ import { type HostPort, parseHostPort } from '@zabra/protocol';
 import { Command, InvalidArgumentError } from 'commander';
 import type { Wanted } from '../../offline/backup/snapshot-backup.ts';
 import { parseMoment } from '../../offline/cut.ts';
+import { withExamples } from '../terminal/examples.ts';
 import { endWith } from '../terminal/exit.ts';
 import { parseCount, parseSeconds } from '../terminal/quantities.ts';
 import { withSession } from '../terminal/session-options.ts';
@@ -23,20 +24,28 @@ const say = (line: string): void => void process.stdout.write(`${line}\n`);
 /** For a command whose output is data. */
 const sayAside = (line: string): void => void process.stderr.write(`${line}\n`);
 
-export async function runSnapshot(args: readonly string[]): Promise<void> {
-  // Losing the reader of its messages must not interrupt a restore. A backup to `-` fails itself.
-  process.stdout.on('error', () => {});
+const EXAMPLES = [
+  'zabra snapshot save zk1:2181 backup.snapshot',
+  'zabra snapshot save --schedule 1h zk1:2181 /backups/zk/',
+  'zabra snapshot restore --at 2026-12-24T10:00:05Z /backups/zk zoo.cfg',
+];
+
+export function snapshotCommand(): Command {
   const program = new Command('zabra snapshot')
-    .description('save, inspect, verify and restore backups')
-    .showHelpAfterError();
+    .description('Save, inspect, verify and restore backups')
+    .helpOption('-h, --help', 'Show this help')
+    .helpCommand('help [command]', 'Show the help of a command')
+    .showHelpAfterError()
+    // A closed pipe must not interrupt a restore. A backup to `-` reports the error itself.
+    .hook('preSubcommand', () => void process.stdout.on('error', () => {}));
   withMoment(withSession(program.command('save <from> <to>')))
-    .description('from host:port, a zoo.cfg or a backup, to a file, a directory/ or -')
-    .option('--schedule <duration>', 'keep recording, with a snapshot each 1h, 30m, ...', positive)
-    .option('--keep <count>', 'snapshots of a schedule; 0: all', parseCount, 24)
-    .option('--metrics <host:port>', 'serve /metrics of a schedule there', address)
-    .option('--config <path>', 'settings of the members, for TLS or SASL between servers', '')
-    .option('--id <id>', 'of the recorder; default: a random one', parseCount)
-    .option('--timeout <duration>', 'exit after so long without a result', positive, 600)
+    .description('Back up host:port, a zoo.cfg or a backup to a file, a directory/ or -')
+    .option('--schedule <duration>', 'Record continuously; snapshot at this interval', positive)
+    .option('--keep <count>', 'Number of scheduled snapshots to keep; 0 keeps all', parseCount, 24)
+    .option('--metrics <host:port>', 'With --schedule, serve /metrics at this address', address)
+    .option('--config <path>', "The members' zoo.cfg, for quorum TLS or SASL", '')
+    .option('--id <id>', 'Server ID of the recording observer (default: random)', parseCount)
+    .option('--timeout <duration>', 'Exit after this long without progress', positive, 600)
     .action((from: string, to: string, flags: Typed<SaveFlags>, command: Command) =>
       run(() => {
         const idle = ['keep', 'metrics'].find((key) => command.getOptionValueSource(key) === 'cli');
@@ -48,34 +57,41 @@ export async function runSnapshot(args: readonly string[]): Promise<void> {
     );
   program
     .command('show <backup>')
-    .description('list the snapshots and the ranges that can be restored')
-    .option('--max-age <duration>', 'exit with 1 if a schedule is further behind', parseSeconds)
+    .description('List the snapshots of a backup and the times that it can restore')
+    .option('--max-age <duration>', 'Exit with 1 if a scheduled backup is older', parseSeconds)
     .action((backup: string, { maxAge }: { readonly maxAge?: number }) =>
       run(() => describe(backup, maxAge ?? null, say)),
     );
   withMoment(program.command('verify <backup>'))
-    .description('read every byte; with --at, only what that moment needs')
+    .description('Check a whole backup, or with --at the files needed for that point')
     .action((backup: string, flags: Typed<Wanted>) =>
       run(() => verify(backup, withParsed(flags), say)),
     );
   withCounters(withMoment(withSession(program.command('restore <backup> <to>'))))
     .description(
-      'BACKUP to a zoo.cfg or an empty data directory, or BACKUP:/path over host:port/path',
+      'Restore to a zoo.cfg or an empty directory, or restore BACKUP:/path to host:port/path',
     )
-    .option('--epoch <number>', 'the new epoch; default: above all that are known', parseCount)
-    .option('--keep-sessions', 'only if no client has written since the backup')
-    .option('--yes', 'over running servers: do it, and delete what the backup does not have')
+    .option('--epoch <number>', 'The new epoch (default: above all known epochs)', parseCount)
+    .option('--keep-sessions', 'Keep sessions; safe only if nothing was written after the backup')
+    .option('--yes', 'Confirm a restore to running servers, which deletes znodes not in the backup')
     .action((from: string, to: string, flags: Typed<RestoreFlags>) =>
       run(() => restore(from, to, withParsed(flags), say)),
     );
-  await program.parseAsync([...args], { from: 'user' });
+  return withExamples(program, EXAMPLES);
 }
 
 function withMoment(command: Command): Command {
   return command
-    .option('--at <moment>', '2026-12-24T10:00:05Z, 10:00:05, or a zxid such as 0x1f')
-    .option('--timeline <number>', 'of a schedule, as show lists them', parseCount)
-    .option('--accept-inexact', 'use a snapshot that Apache wrote while its data changed');
+    .option(
+      '--at <point>',
+      'Use the state at a time (2026-12-24T10:00:05Z, 10:00:05) or zxid (0x1f)',
+    )
+    .option(
+      '--timeline <number>',
+      'Use this timeline of a scheduled backup; show lists them',
+      parseCount,
+    )
+    .option('--accept-inexact', 'Allow a fuzzy snapshot, which is not consistent');
 }
 
 function withParsed<Flags extends { readonly at?: string }>(flags: Flags) {

@@ -12,6 +12,7 @@ import { askMember } from '../../remote/member-state.ts';
 import { findMembers } from '../../remote/members.ts';
 import { type SessionFlags, wordTlsOf } from '../../remote/session.ts';
 import { writeUnescaped } from '../terminal/escaping.ts';
+import { withExamples } from '../terminal/examples.ts';
 import { endWith } from '../terminal/exit.ts';
 import { withSession } from '../terminal/session-options.ts';
 import { judge, statusJson, statusTable } from './status-table.ts';
@@ -27,25 +28,26 @@ const EXIT_FAULTS = 1;
 /** Moves to the upper left corner and clears what is below. */
 const CLEAR = '\x1b[H\x1b[J';
 
-export async function runStatus(args: readonly string[]): Promise<void> {
+export function statusCommand(): Command {
   const program = new Command('zabra status')
-    .description('all members of an ensemble in one table; ends with 1 if anything is wrong')
+    .description('Show the role, lag and health of every member; exit with 1 on a problem')
+    .helpOption('-h, --help', 'Show this help')
     .showHelpAfterError()
     .argument(
       '[servers]',
-      'one member or more, host:port; a zoo.cfg shows only the mode of its server',
+      'One or more members, as host:port,host:port; or a zoo.cfg, to show only its server',
       '127.0.0.1:2181',
     )
-    .option('--json', 'for programs')
-    .option('--watch', 'again and again')
-    .option('--admin-port <port>', 'of AdminServers, for what no four-letter word says', '8080')
+    .option('--json', 'Print JSON')
+    .option('--watch', 'Refresh continuously')
+    .option('--admin-port <port>', 'AdminServer port, used if mntr is not enabled', '8080')
     .action(async (place: string, flags: StatusFlags) => {
       const isPath = place.includes('/') && !/^[^/]+:\d+\//.test(place);
       const isFile = isPath || place.endsWith('.cfg') || fs.existsSync(place);
       if (isFile) await (await import('./server-status.ts')).runStatus(place);
       else await endWith(EXIT_FAULTS, () => showMembers(place, flags));
     });
-  await withSession(program).parseAsync([...args], { from: 'user' });
+  return withExamples(withSession(program), ['zabra status zk1:2181', 'zabra status zoo.cfg']);
 }
 
 async function showMembers(servers: string, flags: StatusFlags): Promise<void> {

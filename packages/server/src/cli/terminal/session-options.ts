@@ -1,15 +1,19 @@
-/** The command-line options of a session. `session-flags` uses their values. */
+/** The options of commands that connect to servers. `remote/session` uses their values. */
 
 import { type Command, Option } from 'commander';
 
+export const SECURE_OPTION = [
+  '--secure',
+  'Use TLS, with the stores set in CLIENT_JVMFLAGS',
+] as const;
+
 export function withSession(command: Command): Command {
-  return command
-    .addOption(repeated('--auth <scheme:who>', 'digest:USER:PASSWORD, or @FILE with such lines'))
-    .option('--secure', 'over TLS, with the keys that CLIENT_JVMFLAGS names');
+  const auth = 'Authenticate with digest:USER:PASSWORD, or @FILE with one such line per identity';
+  return command.addOption(repeated('--auth <scheme:id>', auth)).option(...SECURE_OPTION);
 }
 
 /** An option that may be given more than once. */
 export function repeated(flags: string, description: string): Option {
   const collect = (text: string, texts: readonly string[]): readonly string[] => [...texts, text];
-  return new Option(flags, description).argParser(collect).default([], 'nobody');
+  return new Option(flags, description).argParser(collect).default([], 'none');
 }

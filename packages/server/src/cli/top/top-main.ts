@@ -10,6 +10,7 @@ import { askActivity } from '../../remote/member-activity.ts';
 import { findMembers } from '../../remote/members.ts';
 import { type SessionFlags, wordTlsOf } from '../../remote/session.ts';
 import { writeUnescaped } from '../terminal/escaping.ts';
+import { withExamples } from '../terminal/examples.ts';
 import { endWith } from '../terminal/exit.ts';
 import { withSession } from '../terminal/session-options.ts';
 import { topTables } from './top-table.ts';
@@ -31,23 +32,26 @@ const ONLY_NAMED = 'Cannot find the members in the configuration: showing only t
 /** Moves to the upper left corner and clears what is below. */
 const CLEAR = '\x1b[H\x1b[J';
 
-export async function runTop(args: readonly string[]): Promise<void> {
+export function topCommand(): Command {
   const program = new Command('zabra top')
-    .description('the busiest hosts, clients and paths of all members')
+    .description('Show the busiest hosts, clients and paths of all members')
+    .helpOption('-h, --help', 'Show this help')
     .showHelpAfterError()
     .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : EXIT_BAD_ARGUMENTS))
-    .argument('[servers]', 'one member or more, host:port', '127.0.0.1:2181')
-    .option('--json', 'print one line of JSON for each refresh')
-    .option('--watch', 'refresh until interrupted; the default for tables on a terminal')
-    .addOption(new Option('--once', 'print once and exit').conflicts('watch'))
+    .argument('[servers]', 'One or more members, as host:port,host:port', '127.0.0.1:2181')
+    .option('--json', 'Print one line of JSON per refresh')
+    .option('--watch', 'Refresh continuously (default for tables on a terminal)')
+    .addOption(new Option('--once', 'Print once and exit').conflicts('watch'))
     .addOption(
-      new Option('--sort <by>', 'order of rows').choices(['requests', 'bytes']).default('requests'),
+      new Option('--sort <by>', 'Column to sort by')
+        .choices(['requests', 'bytes'])
+        .default('requests'),
     )
-    .option('--limit <rows>', `rows of each table, at most ${ROWS_MAX}`, parseLimit, ROWS_DEFAULT)
+    .option('--limit <rows>', `Rows per table, at most ${ROWS_MAX}`, parseLimit, ROWS_DEFAULT)
     .action((servers: string, flags: TopFlags) =>
       endWith(EXIT_NO_DATA, () => show(servers, flags)),
     );
-  await withSession(program).parseAsync([...args], { from: 'user' });
+  return withExamples(withSession(program), ['zabra top zk1:2181', 'zabra top --once --json']);
 }
 
 async function show(servers: string, flags: TopFlags): Promise<void> {

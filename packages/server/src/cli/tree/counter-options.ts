@@ -6,10 +6,10 @@ import { COUNTER_LIMIT_DEFAULT } from './writing.ts';
 
 export function withCounters(command: Command): Command {
   return command
-    .option('--no-counters', 'do not raise sequence counters to those of the source')
+    .option('--no-counters', "Do not raise the target's sequence counters to the source's values")
     .option(
       '--counter-limit <count>',
-      'raise each by at most that',
+      'Maximum amount by which to raise a sequence counter',
       parseCount,
       COUNTER_LIMIT_DEFAULT,
     );

@@ -8,6 +8,7 @@ import process from 'node:process';
 import { Command } from 'commander';
 import { counted } from '../../host/amount-text.ts';
 import type { SessionFlags } from '../../remote/session.ts';
+import { withExamples } from '../terminal/examples.ts';
 import { endWith } from '../terminal/exit.ts';
 import { Progress } from '../terminal/progress.ts';
 import { parseBytes, parseCount, parseSeconds } from '../terminal/quantities.ts';
@@ -30,49 +31,72 @@ const EXIT_OTHERWISE = 1;
 const EXIT_TROUBLE = 2;
 
 const WRITING: readonly string[] = ['cp', 'import', 'mv', 'put'];
-const ACCEPT_INEXACT = ['--accept-inexact', 'use a snapshot that mixes several moments'] as const;
+const ACCEPT_INEXACT = [
+  '--accept-inexact',
+  'Allow a fuzzy snapshot, which is not consistent',
+] as const;
 
 type Flags<T = unknown> = SessionFlags & T;
 type TwoFlags<T = unknown> = Flags<T> & { readonly toAuth: readonly string[] };
 
 const say = (text: string): void => void process.stdout.write(text);
 
-export async function runTree(args: readonly string[]): Promise<void> {
-  process.stdout.on('error', ({ code, message }: NodeJS.ErrnoException) => {
-    // The reader has had enough, as in `zabra tree ls / | head`. Writes must still be finished.
-    if (code === 'EPIPE' && WRITING.includes(args[0] ?? '')) return;
-    if (code === 'EPIPE') process.exit(args[0] === 'diff' ? EXIT_OTHERWISE : 0);
-    process.stderr.write(`Cannot write the output: ${message}\n`);
-    process.exit(EXIT_FAILED);
-  });
+const LOCATIONS = `Locations:
+  zk1:2181,zk2:2181/path  a path on running servers
+  /path                   a path on 127.0.0.1:2181
+  FILE:/path              a path in a snapshot, data directory, backup or export file`;
+
+export function treeCommand(): Command {
   const program = new Command('zabra tree')
-    .description('znodes on servers, in snapshots and in texts: look, search, compare, copy')
+    .description('List, search, compare and copy znodes on servers, in backups and in exports')
+    .helpOption('-h, --help', 'Show this help')
+    .helpCommand('help [command]', 'Show the help of a command')
     .showHelpAfterError()
-    .addHelpText('after', '\nPlaces: zk1:2181,zk2:2181/path; /path on 127.0.0.1:2181; FILE:/path');
+    .hook('preSubcommand', (_, command) => handleOutputErrors(command.name()));
   addReading(program);
   addSearching(program);
   addWriting(program);
-  await program.parseAsync([...args], { from: 'user' });
+  const examples = [
+    'zabra tree ls -l zk1:2181/app',
+    'zabra tree export zk1:2181/app app.yaml',
+    'zabra tree cp --dry-run old:2181/app new:2181/app',
+  ];
+  return withExamples(program, examples, LOCATIONS);
+}
+
+function handleOutputErrors(command: string): void {
+  process.stdout.on('error', ({ code, message }: NodeJS.ErrnoException) => {
+    // The reader closed the pipe, as in `zabra tree ls / | head`. Writes must still be finished.
+    if (code === 'EPIPE' && WRITING.includes(command)) return;
+    if (code === 'EPIPE') process.exit(command === 'diff' ? EXIT_OTHERWISE : 0);
+    process.stderr.write(`Cannot write the output: ${message}\n`);
+    process.exit(EXIT_FAILED);
+  });
 }
 
 function addReading(program: Command): void {
-  withSession(program.command('ls <place>'))
-    .description('the children of a znode')
-    .option('-l, --long', 'kind, bytes, children, version and time of the last change as well')
-    .option('-R, --recursive', 'all that is below it')
-    .option('--after <name>', 'begin behind that one', '')
-    .option('--limit <count>', 'so many at most', parseCount, Number.POSITIVE_INFINITY)
+  withSession(program.command('ls <location>'))
+    .description('List the children of a znode')
+    .option('-l, --long', 'Also show kind, size, child count, version and modification time')
+    .option('-R, --recursive', 'List all descendants')
+    .option('--after <name>', 'Start after the child with this name', '')
+    .option(
+      '--limit <count>',
+      'Maximum number of znodes to list',
+      parseCount,
+      Number.POSITIVE_INFINITY,
+    )
     .action((place: string, flags: Flags<ListFlags>) => {
       return look(place, flags, (subtree) => list(subtree, flags, say));
     });
-  withSession(program.command('get <place>'))
-    .description('the data of a znode, byte by byte')
-    .option('--text', 'unpacked, and JSON in lines')
+  withSession(program.command('get <location>'))
+    .description('Print the data of a znode unchanged')
+    .option('--text', 'Decompress the data and indent JSON')
     .action((place: string, flags: Flags<{ readonly text?: boolean }>) => {
       return look(place, flags, (subtree) => get(subtree, flags.text === true));
     });
-  withSession(program.command('export <place> [file]'))
-    .description('writes a tree as a text to read and to edit')
+  withSession(program.command('export <location> [file]'))
+    .description('Export a subtree as YAML, to a file or standard output')
     .option(...ACCEPT_INEXACT)
     .action((place: string, file: string | undefined, flags: SourceFlags) => {
       const write = async (subtree: Subtree): Promise<void> => {
@@ -81,46 +105,46 @@ function addReading(program: Command): void {
       const acceptInexact = flags.acceptInexact === true;
       return look(place, flags, write, { readsAcls: true, acceptInexact });
     });
-  withSession(program.command('watch <place>'))
-    .description('tells each change from now on')
+  withSession(program.command('watch <location>'))
+    .description('Print each change in a subtree until interrupted')
     .action((place: string, flags: Flags) => {
       return run(() => using(openTarget(place, flags), (target) => watch(target, say)));
     });
-  withSession(program.command('watchers <place>'))
-    .description('who watches it or what is below, from which address')
+  withSession(program.command('watchers <location>'))
+    .description('List the clients that watch a znode or its descendants')
     .action((place: string, flags: Flags) => run(() => tellWatchers(place, flags, say)));
 }
 
 function addSearching(program: Command): void {
-  withSession(program.command('find <place>'))
-    .description('paths by name, kind, size or age')
-    .option('--name <pattern>', 'with * and ?')
-    .option('--kind <kind>', 'persistent, ephemeral, container or ttl')
-    .option('--larger <size>', 'with more data than that, such as 500 or 64k', parseBytes)
-    .option('--newer <duration>', 'changed within that time, such as 90s or 1h', parseSeconds)
-    .option('-l, --long', 'as ls --long')
+  withSession(program.command('find <location>'))
+    .description('Find znodes by name, kind, size or age')
+    .option('--name <pattern>', 'Match names against a pattern with * and ?')
+    .option('--kind <kind>', 'Match one kind: persistent, ephemeral, container or ttl')
+    .option('--larger <size>', 'Match data larger than this, such as 500 or 64k', parseBytes)
+    .option('--newer <duration>', 'Match changes within this time, such as 90s or 1h', parseSeconds)
+    .option('-l, --long', 'Show details, like ls --long')
     .action((place: string, flags: Flags<FindFlags>) => {
       return look(place, flags, (subtree) => find(subtree, flags, say));
     });
-  withSession(program.command('grep <pattern> <place>'))
-    .description('lines of data that match; packed data is unpacked')
-    .option('-i, --ignore-case', 'in any case')
-    .option('-l, --files', 'paths alone')
+  withSession(program.command('grep <pattern> <location>'))
+    .description('Search the data of znodes, including compressed data')
+    .option('-i, --ignore-case', 'Ignore case')
+    .option('-l, --files', 'Print only the paths of matching znodes')
     .action((pattern: string, place: string, flags: Flags<GrepFlags>) => {
       const search = async (subtree: Subtree): Promise<void> => {
         if (!(await grep(pattern, subtree, flags, say))) process.exitCode = EXIT_OTHERWISE;
       };
       return look(place, flags, search, { exitCode: EXIT_TROUBLE });
     });
-  withSession(program.command('top <place>'))
-    .description('the largest znodes, and those whose children are the most')
-    .option('--limit <count>', 'so many', parseCount, 10)
+  withSession(program.command('top <location>'))
+    .description('List the largest znodes and those with the most children')
+    .option('--limit <count>', 'Number of znodes in each list', parseCount, 10)
     .action((place: string, flags: Flags<{ readonly limit: number }>) => {
       return look(place, flags, (subtree) => top(subtree, flags.limit, new Progress('Read'), say));
     });
   withSession(program.command('diff <from> <to>'))
-    .description('what makes two trees different; ends with 1 if anything does')
-    .addOption(repeated('--to-auth <scheme:who>', 'for the second place alone'))
+    .description('Compare two subtrees; exit with 1 if they differ')
+    .addOption(repeated('--to-auth <scheme:id>', 'Use this instead of --auth for <to>'))
     .action((from: string, to: string, flags: TwoFlags) => {
       const compare = async (one: Subtree, other: Subtree): Promise<void> => {
         const isDifferent = await diff(one, other, new Progress('Compared'), say);
@@ -135,23 +159,23 @@ function addSearching(program: Command): void {
 }
 
 function addWriting(program: Command): void {
-  withSession(program.command('put <place> [file]'))
-    .description('writes the data of a znode, from a file or from a pipe')
+  withSession(program.command('put <location> [file]'))
+    .description('Set the data of a znode from a file or standard input')
     .action((place: string, file: string | undefined, flags: Flags) => {
       return run(() => using(openTarget(place, flags), (target) => put(target, file ?? '-')));
     });
   withCopying(program.command('cp <from> <to>'))
-    .description('makes the second place as the first is, but for ephemerals')
+    .description('Copy a subtree, except its ephemeral znodes')
     .option(...ACCEPT_INEXACT)
     .action((from: string, to: string, flags: TwoFlags<CopyFlags>) => copyTo(from, to, flags));
-  withCopying(program.command('import <file> <place>'))
-    .description('writes an export to servers; - reads standard input')
+  withCopying(program.command('import <file> <location>'))
+    .description('Import an exported YAML file; - reads standard input')
     .option(...ACCEPT_INEXACT)
     .action((file: string, to: string, flags: TwoFlags<CopyFlags>) => {
       return copyTo(placeOfFile(file), to, flags);
     });
   withCopying(program.command('mv <from> <to>'))
-    .description('as cp, and deletes the first')
+    .description('Move a subtree: copy it, then delete the source')
     .action((from: string, to: string, flags: TwoFlags<CopyFlags>) => {
       return run(() =>
         using(openTarget(from, flags), (one) =>
@@ -165,9 +189,9 @@ function addWriting(program: Command): void {
 
 function withCopying(command: Command): Command {
   return withCounters(withSession(command))
-    .addOption(repeated('--to-auth <scheme:who>', 'for the second place alone'))
-    .option('--mirror', 'delete what only the second place has')
-    .option('--dry-run', 'only say what would be done');
+    .addOption(repeated('--to-auth <scheme:id>', 'Use this instead of --auth for <to>'))
+    .option('--mirror', 'Delete znodes that exist only at the target')
+    .option('--dry-run', 'Print the changes without making them');
 }
 
 function copyTo(from: string, to: string, flags: TwoFlags<CopyFlags>): Promise<void> {

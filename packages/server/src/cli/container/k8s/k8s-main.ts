@@ -6,6 +6,7 @@
 
 import process from 'node:process';
 import { Command, Option } from 'commander';
+import { withExamples } from '../../terminal/examples.ts';
 import { parseCount as count, parseSeconds } from '../../terminal/quantities.ts';
 import { withSession } from '../../terminal/session-options.ts';
 import { FIRST_ORDINAL_VARIABLE } from '../pod/pod-identity.ts';
@@ -15,60 +16,65 @@ import type { StartFlags } from './start-main.ts';
 const CONFIG = '/etc/zookeeper/config';
 const PASSWORD_FILE = '/etc/zookeeper/admin/password';
 
-export async function runK8s(args: readonly string[]): Promise<void> {
+const EXAMPLES = ['zabra k8s start --members 3', 'zabra k8s leave --replicas 3 --dry-run'];
+
+export function k8sCommand(): Command {
   const program = new Command('zabra k8s')
-    .description('a server as a pod, and members that come and go with pods')
+    .description('Run a server in a pod of a StatefulSet, or change the members')
+    .helpOption('-h, --help', 'Show this help')
+    .helpCommand('help [command]', 'Show the help of a command')
     .showHelpAfterError();
-  withPod(program.command('start').description('what a pod of a StatefulSet runs'))
-    .option('--config <path>', 'the part of zoo.cfg that all pods share, or its parts', CONFIG)
-    .option('--home <directory>', 'on the volume; conf is made in it', '/var/lib/zookeeper')
-    .option('--members-file <file>', 'holds the value of --members', '')
+  withPod(program.command('start').description('Run the server of this pod'))
+    .option('--config <path>', 'Shared zoo.cfg, or a directory of *.cfg files', CONFIG)
+    .option('--home <directory>', 'Directory on the volume for conf/', '/var/lib/zookeeper')
+    .option('--members-file <file>', 'Read --members from this file', '')
     .action(async (flags: StartFlags) => (await import('./start-main.ts')).runStart(flags));
-  const leaving = program.command('leave').description('removes the members above so many pods');
+  const leaving = program.command('leave').description('Remove members before scaling down');
   withFirstOrdinal(withChange(leaving))
-    .requiredOption('--replicas <count>', 'how many pods there will be', count)
+    .requiredOption('--replicas <count>', 'Number of pods that will remain', count)
     .option(
       '--set <name>',
-      'name of the StatefulSet, for the line of kubectl; default: by host names',
+      'StatefulSet name to print in the kubectl command (default: from host names)',
     )
-    .option('--first-id <id>', 'server id of its ordinal 0', count, 1)
+    .option('--first-id <id>', 'Server ID of ordinal 0', count, 1)
     .action(async (flags: LeaveFlags) => (await import('./change-main.ts')).runLeave(flags));
-  withChange(withPod(program.command('join').description('makes the server of this pod a member')))
-    .option('--line <server line>', 'server.N=… to add, instead of the one of this pod')
+  withChange(withPod(program.command('join').description('Add this pod to the ensemble')))
+    .option('--line <server line>', 'Add this server.N=… line instead of this pod')
     .action(async (flags: JoinFlags) => (await import('./change-main.ts')).runJoin(flags));
-  const scaling = program.command('scale').description('makes the pods of a set its voters');
+  const scaling = program.command('scale').description('Make the voters match the pods');
   withPorts(withFirstOrdinal(withSession(scaling)))
-    .requiredOption('--replicas <count>', 'how many pods the set has, or will have', count)
-    .requiredOption('--set <name>', 'name of the StatefulSet')
-    .requiredOption('--domain <name>', 'of its pods: SERVICE.NAMESPACE.svc.cluster.local')
-    .option('--shrink-only', 'before the set changes: only remove the votes of pods that will go')
+    .requiredOption('--replicas <count>', 'New number of pods', count)
+    .requiredOption('--set <name>', 'Name of the StatefulSet')
+    .requiredOption('--domain <name>', 'Domain of the pods: SERVICE.NAMESPACE.svc.cluster.local')
+    .option('--shrink-only', 'Only remove voters; use it before the StatefulSet changes')
     .option('--former-replicas <count>', 'Size of the set before the change', count, 0)
     .option('--members-file <file>', 'Read --former-replicas from this file, if it exists', '')
-    .option('--secure-port <port>', 'for clients, with --client-port 0', count, 2281)
-    .option('--timeout <duration>', 'how long it may take, such as 120 or 30m', parseSeconds, 120)
+    .option('--secure-port <port>', 'TLS client port, used with --client-port 0', count, 2281)
+    .option('--timeout <duration>', 'Time limit, such as 120 (seconds) or 30m', parseSeconds, 120)
     .action(async (flags: ScaleFlags) => (await import('./change-main.ts')).runScale(flags));
-  withChange(program.command('backup').description('a copy of the whole state, at any time'))
-    .requiredOption('--to <directory>', 'where backups are kept')
-    .option('--keep <count>', 'how many, the newest; 0: all', count, 0)
-    .option('--config <path>', 'what members share, for TLS between servers', '')
-    .option('--id <id>', 'of the recorder; default: a random one', count)
-    .option('--quorum-port <port>', 'of the recorder, at 127.0.0.1; default: a free one', count)
-    .option('--election-port <port>', 'of the recorder; default: a free one', count)
+  withChange(program.command('backup').description('Save a backup of a running ensemble'))
+    .requiredOption('--to <directory>', 'Directory for the backups')
+    .option('--keep <count>', 'Number of backups to keep; 0 keeps all', count, 0)
+    .option('--config <path>', "The members' configuration, for quorum TLS", '')
+    .option('--id <id>', 'Server ID of the recording observer (default: random)', count)
+    .option('--quorum-port <port>', 'Quorum port of that observer (default: a free port)', count)
+    .option('--election-port <port>', 'Its election port (default: a free port)', count)
     .action(async (flags: BackupFlags) => (await import('./change-main.ts')).runBackup(flags));
   program
     .command('status <servers>')
-    .description('zabra status, with the logins of a pod')
+    .description("Run zabra status with this pod's credentials")
     .action(async (servers: string) => {
       (await import('./pod-logins.ts')).useLogins(process.env);
-      await (await import('../../status/status-main.ts')).runStatus([servers]);
+      const { statusCommand } = await import('../../status/status-main.ts');
+      await statusCommand().parseAsync([servers], { from: 'user' });
     });
-  await program.parseAsync([...args], { from: 'user' });
+  return withExamples(program, EXAMPLES);
 }
 
 /** Ids go by ordinals, whichever is the first. */
 function withFirstOrdinal(command: Command): Command {
   return command.addOption(
-    new Option('--first-ordinal <n>', 'of the set of members, as its .spec.ordinals.start says')
+    new Option('--first-ordinal <n>', 'The .spec.ordinals.start of the voting StatefulSet')
       .env(FIRST_ORDINAL_VARIABLE)
       .argParser((text) => (text === '' ? 0 : count(text)))
       .default(0),
@@ -78,37 +84,37 @@ function withFirstOrdinal(command: Command): Command {
 /** Which pod this is, and who the first members are. */
 function withPod(command: Command): Command {
   return withPorts(withFirstOrdinal(command))
-    .option('--members <count>', 'how many members the ensemble begins with', count, 3)
-    .option('--member-set <name>', 'set of these; default: the one of this pod', '')
-    .option('--first-id <id>', 'server id of ordinal 0', count, 1)
+    .option('--members <count>', 'Initial number of voters', count, 3)
+    .option('--member-set <name>', 'StatefulSet of the voters, if this pod is in another one', '')
+    .option('--first-id <id>', 'Server ID of ordinal 0', count, 1)
     .addOption(
-      new Option('--role <role>', 'of this pod')
+      new Option('--role <role>', 'Role of this pod')
         .choices(['participant', 'observer'])
         .default('participant'),
     )
-    .option('--host <name>', 'host name of this pod; default: as `hostname -s` says')
-    .option('--domain <name>', 'what follows it; default: as `hostname -d` says');
+    .option('--host <name>', 'Host name of this pod (default: hostname -s)')
+    .option('--domain <name>', 'Domain of this pod (default: hostname -d)');
 }
 
 /** What all pods of a set share. */
 function withPorts(command: Command): Command {
   return command
-    .option('--client-port <port>', 'for clients, 0: none without TLS', count, 2181)
-    .option('--quorum-port <port>', 'for learners', count, 2888)
-    .option('--election-port <port>', 'for elections', count, 3888)
-    .option('--admin-password-file <file>', 'password of the user super', PASSWORD_FILE);
+    .option('--client-port <port>', 'Plain client port; 0 disables it', count, 2181)
+    .option('--quorum-port <port>', 'Port that followers and observers connect to', count, 2888)
+    .option('--election-port <port>', 'Port for leader elections', count, 3888)
+    .option('--admin-password-file <file>', 'File with the password of super', PASSWORD_FILE);
 }
 
 /** How a running ensemble is looked at and changed. */
 function withChange(command: Command): Command {
   withSession(command)
-    .option('--server <hosts>', 'where to connect, host:port,host:port', '127.0.0.1:2181')
-    .option('--timeout <duration>', 'how long it may take, such as 120 or 30m', parseSeconds, 120)
-    .option('--dry-run', 'only say what would be done');
+    .option('--server <hosts>', 'Servers to connect to, as host:port,host:port', '127.0.0.1:2181')
+    .option('--timeout <duration>', 'Time limit, such as 120 (seconds) or 30m', parseSeconds, 120)
+    .option('--dry-run', 'Print the changes without making them');
   if (!command.options.some(({ long }) => long === '--client-port')) {
     command
-      .option('--client-port <port>', 'of members whose line has none', count, 2181)
-      .option('--admin-password-file <file>', 'password of the user super', PASSWORD_FILE);
+      .option('--client-port <port>', 'Client port of members whose line has none', count, 2181)
+      .option('--admin-password-file <file>', 'File with the password of super', PASSWORD_FILE);
   }
   return command;
 }
