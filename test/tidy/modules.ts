@@ -51,7 +51,7 @@ export const MODULES: ReadonlyMap<string, Module> = new Map([
   pure('server/ops', ['protocol', 'server/tree']),
   pure('server/peer', ['protocol', ...LAYER_2, 'server/ops']),
   withNode('server/config', CORE, ['sax']),
-  withNode('server/io', CONFIG, ['koffi', 'node-forge']),
+  withNode('server/io', CONFIG, ['hysnappy', 'koffi', 'node-forge', 'pako']),
   withNode('server/sim', [...CONFIG, ...CLIENT]),
   withNode('server/admin', [...IO, ...CLIENT], ['prom-client']),
   withNode('server/testing', [...IO, ...CLIENT]),
@@ -105,8 +105,13 @@ export function resolveImport(from: string, specifier: string): string {
   return path.replace(/\.js$/, '.ts');
 }
 
-/** Packages and modules that only tests may import. */
-const FOR_TESTS: ReadonlySet<string> = new Set(['fast-check', 'wabt', 'server/testing']);
+/** Packages and modules that the tests of any module may import. */
+const FOR_TESTS: ReadonlySet<string> = new Set([
+  'fast-check',
+  'wabt',
+  'server/io',
+  'server/testing',
+]);
 
 const ENTRY_POINTS: Readonly<Record<string, string>> = {
   '@zabra/protocol': 'protocol',

@@ -90,7 +90,7 @@ function newestWholeZxid(reader: FileReader): number {
   for (const { name, zxid } of surveyDirectories(reader).snapshots) {
     // A server may be writing it.
     if (!passesQuickTest(reader, name)) continue;
-    const check = new SnapshotFileCheck(name, zxid >= ownSinceZxid - 1);
+    const check = new SnapshotFileCheck(reader, name, zxid >= ownSinceZxid - 1);
     const fault = checkFile(reader, 'snap', name, check);
     if (fault === null) return zxid;
     process.stderr.write(`"${name}" is damaged: ${fault}. An older snapshot is kept for it\n`);

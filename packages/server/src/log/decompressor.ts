@@ -15,3 +15,9 @@ export interface Decompressor {
   readonly ended: boolean;
   readonly error: string | null;
 }
+
+/** The driver supplies these, because they use libraries. */
+export type Decompressors = Readonly<Record<'gz' | 'snappy', () => Decompressor>>;
+
+/** The magic number of snappy-java's stream format. */
+export const SNAPPY_START = [0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0];

@@ -13,6 +13,8 @@
  * hold up no write and wait for none, and one that fails says nothing about what is written.
  */
 
+import type { Decompressors } from './decompressor.ts';
+
 /** Two directories: transaction logs, and everything else (snapshots, epochs, side files). */
 export type DiskDirectory = 'log' | 'snap';
 
@@ -116,6 +118,8 @@ export function mayFail(request: DiskChange): boolean {
 
 /** Bounded synchronous reads. The caller slices its work; no read exceeds 1 MiB. */
 export interface DiskReader {
+  /** Null for a disk that never has compressed snapshots. */
+  readonly decompressors: Decompressors | null;
   /** Names of the files in the directory (no subdirectories), unordered. */
   list(directory: DiskDirectory): string[];
   /** Size in bytes, or -1 when the file does not exist. */

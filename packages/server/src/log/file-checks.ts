@@ -46,9 +46,9 @@ export class SnapshotFileCheck implements FileCheck {
   /** Null for one of Apache's, which may be ahead of its name or lack a digest. */
   readonly #ownZxid: number | null;
 
-  constructor(name: string, isOwn: boolean) {
+  constructor(reader: DiskReader, name: string, isOwn: boolean) {
     this.#ownZxid = isOwn ? zxidOfSnapshotName(name) : null;
-    this.#decompressor = decompressorFor(name);
+    this.#decompressor = decompressorFor(reader, name);
     this.#plain = this.#decompressor === null ? EMPTY_BYTES : new Uint8Array(PLAIN_CHUNK_BYTES);
   }
 

@@ -17,12 +17,14 @@ export function isMediaError(message: string): boolean {
 
 /** Returns invalid bytes for unreadable blocks, so that every parser treats them as damage. */
 export class TolerantReader implements DiskReader {
+  readonly decompressors: DiskReader['decompressors'];
   /** The first error of each file that has an unreadable block, by name. */
   readonly errors = new Map<string, string>();
   readonly #base: DiskReader;
 
   constructor(base: DiskReader) {
     this.#base = base;
+    this.decompressors = base.decompressors;
   }
 
   list(directory: DiskDirectory): string[] {

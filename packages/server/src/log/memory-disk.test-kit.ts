@@ -8,6 +8,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import type { Prng } from '@zabra/protocol';
+import { decompressors } from '../io/disk/decompressors.ts';
 import type {
   CreateFile,
   DiskDirectory,
@@ -79,6 +80,7 @@ interface Channel {
 }
 
 export class MemoryDisk implements DiskReader {
+  readonly decompressors = decompressors;
   readonly #channels: Record<DiskDirectory, Channel> = { log: newChannel(), snap: newChannel() };
   /** Kinds and names of all requests that were carried out, for assertions. */
   readonly done: string[] = [];

@@ -5,6 +5,7 @@
  * do wrong is the affair of `MemoryDisk` and of the simulator.
  */
 
+import { decompressors } from '../io/disk/decompressors.ts';
 import type { DiskDirectory, DiskReader, DiskRequest } from './disk.ts';
 
 interface PlainFile {
@@ -18,6 +19,7 @@ const CAPACITY_MIN = 4096;
 const NO_BYTES = new Uint8Array(0);
 
 export class PlainDisk implements DiskReader {
+  readonly decompressors = decompressors;
   /** Hears of every request that was carried out; null where nobody wants to know. */
   tap: { onStored(request: DiskRequest): void } | null = null;
   /** Requests of that directory wait until it is false again; those of the other go on. */

@@ -140,14 +140,14 @@ export class ScrubPass {
   #openNext(): { readonly target: Target; readonly check: FileCheck } | null {
     const target = this.#targets.pop();
     if (target === undefined) return null;
-    const { watermark, options } = this.#parts;
+    const { watermark, options, port } = this.#parts;
     const { name, zxid, directory, untilZxid } = target;
     const recordBytesMax = Math.max(options.recordBytesMax, OLD_RECORD_BYTES_MAX);
     const isOwn = zxid >= watermark.ownSinceZxid;
     const check =
       directory === 'snap'
         ? // The first snapshot of our own precedes the first log file.
-          new SnapshotFileCheck(name, zxid >= watermark.ownSinceZxid - 1)
+          new SnapshotFileCheck(port.reader, name, zxid >= watermark.ownSinceZxid - 1)
         : new LogFileCheck({ isOwn, untilZxid, recordBytesMax });
     this.#position = 0;
     this.#isFileEnd = false;

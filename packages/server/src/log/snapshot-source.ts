@@ -3,11 +3,10 @@
  * Knows nothing of what they mean. Also the quick test, which looks at a few bytes of the file.
  */
 
-import type { Decompressor } from './decompressor.ts';
+import { assert } from '@zabra/protocol';
+import { type Decompressor, SNAPPY_START } from './decompressor.ts';
 import type { DiskReader } from './disk.ts';
 import { compressionOfName } from './file-names.ts';
-import { GzipDecompressor } from './gzip-decompressor.ts';
-import { SNAPPY_START, SnappyDecompressor } from './snappy-decompressor.ts';
 
 /** Compressed bytes that are read at a time. */
 const COMPRESSED_READ_BYTES = 64 * 1024;
@@ -28,7 +27,7 @@ export class SnapshotSource {
   constructor(reader: DiskReader, name: string) {
     this.#reader = reader;
     this.#name = name;
-    this.#decompressor = decompressorFor(name);
+    this.#decompressor = decompressorFor(reader, name);
     this.#compressed = new Uint8Array(this.#decompressor === null ? 0 : COMPRESSED_READ_BYTES);
   }
 
@@ -62,10 +61,11 @@ export class SnapshotSource {
   }
 }
 
-export function decompressorFor(name: string): Decompressor | null {
+export function decompressorFor({ decompressors }: DiskReader, name: string): Decompressor | null {
   const compression = compressionOfName(name);
   if (compression === 'none') return null;
-  return compression === 'gz' ? new GzipDecompressor() : new SnappyDecompressor();
+  assert(decompressors !== null, `Cannot read "${name}": this disk has no decompressors`);
+  return decompressors[compression]();
 }
 
 /**

@@ -89,6 +89,7 @@ function* entriesOf(reader: DiskReader, name: string): Generator<Cut, void, void
 }
 
 export class CutReader implements DiskReader {
+  readonly decompressors: DiskReader['decompressors'];
   readonly #base: DiskReader;
   readonly #cut: Cut;
   readonly #snapshotZxidMax: number;
@@ -96,6 +97,7 @@ export class CutReader implements DiskReader {
   /** Snapshots above `snapshotZxidMax` are hidden as well. */
   constructor(base: DiskReader, cut: Cut, snapshotZxidMax: number) {
     this.#base = base;
+    this.decompressors = base.decompressors;
     this.#cut = cut;
     this.#snapshotZxidMax = Math.min(cut.zxid, snapshotZxidMax);
   }

@@ -13,6 +13,7 @@ export class ReadProgress {
 
   /** The same files; reads from them are counted. */
   readonly watch = (reader: DiskReader): DiskReader => ({
+    decompressors: reader.decompressors,
     list: (directory) => reader.list(directory),
     sizeBytes: (directory, name) => reader.sizeBytes(directory, name),
     read: (directory, name, ...range) => {

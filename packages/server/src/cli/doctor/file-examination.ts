@@ -110,7 +110,12 @@ export class FileExamination {
 
   /** Apache writes a snapshot under its final name, so one may be incomplete. */
   #snapshotFault(name: string, isOwn: boolean): string | null {
-    const fault = checkFile(this.#reader, 'snap', name, new SnapshotFileCheck(name, isOwn));
+    const fault = checkFile(
+      this.#reader,
+      'snap',
+      name,
+      new SnapshotFileCheck(this.#reader, name, isOwn),
+    );
     if (fault === null || isOwn) return fault;
     const isCut = compressionOfName(name) !== 'none' && fault.includes('cut off');
     return isCut || !passesQuickTest(this.#reader, name) ? null : fault;

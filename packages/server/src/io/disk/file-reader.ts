@@ -9,6 +9,7 @@ import { type FileHandle, open, stat } from 'node:fs/promises';
 import path from 'node:path';
 import { assert } from '@zabra/protocol';
 import type { DiskDirectory, DiskReader, ReadFile } from '../../log/disk.ts';
+import { decompressors } from './decompressors.ts';
 import { isUnsupported, makeStage } from './direct-file.ts';
 
 const { O_DIRECT, O_RDONLY } = fs.constants;
@@ -17,6 +18,7 @@ const { O_DIRECT, O_RDONLY } = fs.constants;
 const READ_BYTES_MAX = 1 << 20;
 
 export class FileReader implements DiskReader {
+  readonly decompressors = decompressors;
   readonly #paths: Readonly<Record<DiskDirectory, string>>;
   #openDirectory: DiskDirectory | null = null;
   #openName = '';

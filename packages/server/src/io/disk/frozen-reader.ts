@@ -23,6 +23,7 @@ const CHUNK_BYTES = 1 << 20;
 const BEFORE_WATERMARK = [LOG_MARK, NEWEST_LOG_MARK, CURRENT_EPOCH_FILE, ACCEPTED_EPOCH_FILE];
 
 export class FrozenReader implements DiskReader {
+  readonly decompressors: DiskReader['decompressors'];
   readonly #base: DiskReader;
   /** Names and sizes at the moment. */
   readonly #sizes: Readonly<Record<DiskDirectory, ReadonlyMap<string, number>>>;
@@ -31,6 +32,7 @@ export class FrozenReader implements DiskReader {
   /** `isGrowing`: names of files in the directory of logs whose end is to be looked for. */
   constructor(base: DiskReader, isGrowing: (name: string) => boolean) {
     this.#base = base;
+    this.decompressors = base.decompressors;
     this.#copies = new Map([
       ...BEFORE_WATERMARK.map((name) => [`snap ${name}`, copyOf(base, 'snap', name)] as const),
       [`log ${WATERMARK_FILE}`, copyOf(base, 'log', WATERMARK_FILE)],

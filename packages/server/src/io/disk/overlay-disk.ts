@@ -29,6 +29,7 @@ interface Overlaid {
 type Overlay = Map<string, Overlaid | null>;
 
 export class OverlayDisk implements DiskReader {
+  readonly decompressors: DiskReader['decompressors'];
   readonly #base: DiskReader;
   readonly #overlays: Readonly<Record<DiskDirectory, Overlay>>;
   #done: { readonly token: number; readonly error: string | null }[] = [];
@@ -38,6 +39,7 @@ export class OverlayDisk implements DiskReader {
   /** `isOneDirectory`: logs and snapshots lie in the same place. */
   constructor(base: DiskReader, isOneDirectory: boolean) {
     this.#base = base;
+    this.decompressors = base.decompressors;
     const log: Overlay = new Map();
     this.#overlays = { log, snap: isOneDirectory ? log : new Map<string, Overlaid | null>() };
   }

@@ -21,7 +21,7 @@ export function copySnapshot(
   const name = snapshotName(zxid);
   const target = path.join(directory, name);
   const file = new HashedFile(target);
-  const check = new SnapshotFileCheck(name, true);
+  const check = new SnapshotFileCheck(work, name, true);
   try {
     const size = work.sizeBytes('snap', name);
     for (let at = 0; at < size; at += CHUNK_BYTES) {

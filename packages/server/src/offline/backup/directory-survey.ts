@@ -73,7 +73,7 @@ function namedByHand(reader: DiskReader, { snapNames, snapshots }: Survey): Name
 }
 
 function checkSnapshot(reader: DiskReader, { name, zxid }: NamedFile): CheckedSnapshot {
-  const check = new SnapshotFileCheck(name, false);
+  const check = new SnapshotFileCheck(reader, name, false);
   const fault = checkFile(reader, 'snap', name, check);
   const { digest } = check;
   const isNamed = fault !== null || digest === null || isUnknown(digest);

@@ -14,7 +14,12 @@ import { SnapshotWriter } from '../../log/snapshot-writer.ts';
 import type { ReplicatedState } from '../../ops/replicated-state.ts';
 
 const SLICE_BYTES = 1 << 20;
-const NOTHING: DiskReader = { list: () => [], sizeBytes: () => -1, read: () => 0 };
+const NOTHING: DiskReader = {
+  decompressors: null,
+  list: () => [],
+  sizeBytes: () => -1,
+  read: () => 0,
+};
 
 /** Writes it, and reads it again: a backup that cannot be read is none. `-` is standard output. */
 export async function writeSnapshot(file: string, state: ReplicatedState): Promise<void> {

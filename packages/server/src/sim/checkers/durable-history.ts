@@ -208,6 +208,7 @@ export class DurableHistory {
 /** Reads what a power cut would leave. */
 export function durableReader(disk: SimDisk): DiskReader {
   return {
+    decompressors: null,
     list: (directory) => [...disk.durableFiles(directory).keys()],
     sizeBytes: (directory, name) =>
       disk.durableFiles(directory).get(name)?.durableContent().length ?? -1,

@@ -110,6 +110,7 @@ export class SimDisk {
     this.#onCompletion = onCompletion;
     this.#isFailed = false;
     return {
+      decompressors: null,
       list: (directory) =>
         [...this.#channel(directory).names.files.keys()].filter(
           (name) => this.#visible(directory, name) !== null,

@@ -6,11 +6,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import zlib from 'node:zlib';
-import { Prng } from '@zabra/protocol';
-import type { Decompressor } from './decompressor.ts';
-import { GzipDecompressor } from './gzip-decompressor.ts';
-import { HuffmanTable } from './huffman-table.ts';
-import { SnappyDecompressor, snappyBlock } from './snappy-decompressor.ts';
+import { crc32, Prng } from '@zabra/protocol';
+import type { Decompressor } from '../../log/decompressor.ts';
+import { decompressors } from './decompressors.ts';
 
 interface Plain {
   readonly bytes: Uint8Array;
@@ -63,7 +61,7 @@ test('GzipDecompressor gives what Node compressed, at every level, however it is
           [4096, 3],
         ] as const) {
           if (read === 3 && plain.length > 100_000) continue;
-          const found = decompress(new GzipDecompressor(), compressed, cut, read);
+          const found = decompress(decompressors.gz(), compressed, cut, read);
           assert.equal(found.error, null, `${name} at level ${level}`);
           assert.equal(found.ended, true);
           assert.ok(Buffer.from(plain).equals(found.bytes), `${name} at level ${level}`);
@@ -80,9 +78,11 @@ test('GzipDecompressor reads a header with every optional part', () => {
   const start = Buffer.from([0x1f, 0x8b, 8, flags, 0, 0, 0, 0, 0, 3]);
   const extra = Buffer.from([3, 0, 1, 2, 3]);
   const text = Buffer.from('name\0comment\0');
-  const whole = Buffer.concat([start, extra, text, Buffer.from([1, 2]), bare.subarray(10)]);
+  const header = Buffer.concat([start, extra, text]);
+  const crc = crc32(header, 0, header.length);
+  const whole = Buffer.concat([header, Uint8Array.of(crc, crc >> 8), bare.subarray(10)]);
   for (const cut of [1, 5, 1000]) {
-    const found = decompress(new GzipDecompressor(), whole, cut, 100);
+    const found = decompress(decompressors.gz(), whole, cut, 100);
     assert.deepEqual([found.error, found.ended], [null, true]);
     assert.equal(Buffer.from(found.bytes).toString(), 'plain bytes');
   }
@@ -92,26 +92,21 @@ test('GzipDecompressor notices every cut, and every flipped bit that changes any
   const plain = Buffer.from('some words, some more words, and some words again '.repeat(9));
   const compressed = zlib.gzipSync(plain);
   for (let position = 0; position < compressed.length; position++) {
-    const cutOff = decompress(new GzipDecompressor(), compressed.subarray(0, position), 64, 1000);
+    const cutOff = decompress(decompressors.gz(), compressed.subarray(0, position), 64, 1000);
     assert.equal(cutOff.ended, false, `cut at ${position}`);
     // Flags, time and the like say nothing of the content.
     if (position > 2 && position < 10) continue;
     const flipped = Uint8Array.from(compressed);
     flipped[position] = (flipped[position] as number) ^ 0x08;
-    const found = decompress(new GzipDecompressor(), flipped, 64, 1000);
+    const found = decompress(decompressors.gz(), flipped, 64, 1000);
     const isSame = found.ended && plain.equals(found.bytes);
     assert.ok(found.error !== null || !found.ended || isSame, `flipped at ${position}`);
   }
 });
 
-test('HuffmanTable refuses lengths that are no code', () => {
-  assert.equal(HuffmanTable.from(Uint8Array.of(1, 1, 1)), null);
-  assert.equal(HuffmanTable.from(Uint8Array.of(2, 2, 2)), null);
-  assert.notEqual(HuffmanTable.from(Uint8Array.of(1, 1)), null);
-  assert.notEqual(HuffmanTable.from(Uint8Array.of(0, 1)), null);
-});
+const SNAPPY_HEADER = [0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0, 0, 0, 0, 1, 0, 0, 0, 1];
 
-test('snappyBlock gives literals and copies of every kind', () => {
+test('SnappyDecompressor reads literals and copies of every kind', () => {
   const long = Array.from({ length: 70 }, (_, index) => index);
   const rows: [string, number[], number[] | null][] = [
     ['a literal', [3, 2 << 2, 1, 2, 3], [1, 2, 3]],
@@ -126,24 +121,36 @@ test('snappyBlock gives literals and copies of every kind', () => {
     ['a length that does not end', [255, 255, 255, 255, 255, 255], null],
   ];
   for (const [name, block, wanted] of rows) {
-    const found = snappyBlock(Uint8Array.from(block), 0, block.length);
-    if (wanted === null) assert.equal(typeof found, 'string', name);
-    else assert.deepEqual(found, Uint8Array.from(wanted), name);
+    const stream = Uint8Array.from([...SNAPPY_HEADER, 0, 0, 0, block.length, ...block]);
+    const found = decompress(decompressors.snappy(), stream, 1000, 1000);
+    assert.deepEqual(found.error === null ? [...found.bytes] : null, wanted, name);
   }
 });
 
 test('SnappyDecompressor reads chunk after chunk, cut anywhere, and knows where it may end', () => {
-  const header = [0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0, 0, 0, 0, 1, 0, 0, 0, 1];
   const chunks = [0, 0, 0, 5, 3, 2 << 2, 1, 2, 3, 0, 0, 0, 3, 1, 0, 7];
-  const stream = Uint8Array.from([...header, ...chunks]);
+  const stream = Uint8Array.from([...SNAPPY_HEADER, ...chunks]);
   for (const cut of [1, 3, 100]) {
-    const found = decompress(new SnappyDecompressor(), stream, cut, 2);
+    const found = decompress(decompressors.snappy(), stream, cut, 2);
     assert.deepEqual([...found.bytes], [1, 2, 3, 7]);
     assert.deepEqual([found.ended, found.error], [true, null]);
   }
-  const cutOff = decompress(new SnappyDecompressor(), stream.subarray(0, -1), 100, 2);
+  const cutOff = decompress(decompressors.snappy(), stream.subarray(0, -1), 100, 2);
   assert.equal(cutOff.ended, false);
   const bad = stream.slice();
   bad[16] = 0x80;
-  assert.notEqual(decompress(new SnappyDecompressor(), bad, 100, 2).error, null);
+  assert.notEqual(decompress(decompressors.snappy(), bad, 100, 2).error, null);
+});
+
+test('SnappyDecompressor survives any block, and gives only as many bytes as it declares', () => {
+  const prng = new Prng(5);
+  for (let round = 0; round < 2000; round++) {
+    const block = Array.from({ length: 2 + prng.below(12) }, () => {
+      return prng.below(prng.below(4) === 0 ? 256 : 16);
+    });
+    block[0] = prng.below(20);
+    const stream = Uint8Array.from([...SNAPPY_HEADER, 0, 0, 0, block.length, ...block]);
+    const { error, bytes } = decompress(decompressors.snappy(), stream, 1000, 1000);
+    assert.equal(bytes.length, error === null ? block[0] : 0, block.join());
+  }
 });

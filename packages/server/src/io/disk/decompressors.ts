@@ -1,0 +1,16 @@
+/** The decompressors for Apache's compressed snapshots. */
+
+import { createRequire } from 'node:module';
+import { snappyUncompressor } from 'hysnappy';
+import type * as Pako from 'pako';
+import type { Decompressors } from '../../log/decompressor.ts';
+import { GzipDecompressor } from './gzip-decompressor.ts';
+import { SnappyDecompressor } from './snappy-decompressor.ts';
+
+/** It is large and rarely needed, so it is loaded on first use. */
+const loadPako = () => createRequire(import.meta.url)('pako') as typeof Pako;
+
+export const decompressors: Decompressors = {
+  gz: () => new GzipDecompressor(loadPako()),
+  snappy: () => new SnappyDecompressor(snappyUncompressor()),
+};
