@@ -1,29 +1,29 @@
-/** What the guard calls a fall, and what it takes for the noise of the machine. */
+/** Which changes the speed guard reports, and which it accepts as noise. */
 
 import assert from 'node:assert/strict';
-import { describe, it } from 'node:test';
-import { faultsOf } from './guard.ts';
+import { it } from 'node:test';
+import { type Ratios, verdictsOf } from './guard.ts';
 
-const KEPT = [2.1, 1.9, 2.0, 2.2, 2.0];
+const ROUNDS = [2.6, 1.4, 2.0, 2.2, 1.9];
+const NAMES = ['reads a', 'reads b', 'writes a', 'writes b'];
 
-describe('faultsOf', () => {
-  const rows: readonly (readonly [string, readonly number[], readonly string[]])[] = [
-    ['the same again', [2.0, 2.1, 1.9, 2.0, 2.2], []],
-    ['a rise', [4.0, 4.1, 3.9, 4.0, 4.2], []],
-    ['lower rounds among others', [1.5, 1.4, 1.95, 1.6, 1.5], []],
-    [
-      'rounds that are all lower',
-      [1.5, 1.4, 1.8, 1.6, 1.5],
-      ['writes: the ratio fell from 2.00 (1.90 to 2.20) to 1.50 (1.40 to 1.80)'],
-    ],
-  ];
-  for (const [name, measured, faults] of rows) {
-    it(`says ${faults.length === 0 ? 'nothing' : 'one line'} of ${name}`, () => {
-      assert.deepEqual(faultsOf({ writes: measured }, { writes: KEPT }), faults);
-    });
-  }
+const scaled = (factors: readonly number[]): Ratios =>
+  Object.fromEntries(NAMES.map((name, at) => [name, ROUNDS.map((x) => x * (factors[at] ?? 1))]));
+const faults = (measured: Ratios, stored = scaled([])): string[] =>
+  verdictsOf(measured, stored).flatMap(({ text, isFault }) => (isFault ? text.split(':', 1) : []));
 
-  it('names what was never kept', () => {
-    assert.deepEqual(faultsOf({ writes: KEPT }, {}), ['writes: no ratio is kept']);
-  });
+const CASES: readonly (readonly [string, factors: number[], expected: string[]])[] = [
+  ['accepts the same ratios', [1, 1, 1, 1], []],
+  ['accepts noise', [0.85, 1.1, 1.1, 0.8], []],
+  ['reports a loss of 20%', [0.8, 0.8, 0.8, 0.8], ['all reads', 'all writes']],
+  ['reports a loss in reads that writes make up for', [0.8, 0.8, 2, 2], ['all reads']],
+  ['reports a large loss in one workload', [1, 1, 0.6, 2], ['writes a']],
+  ['reports a run without results', [Number.NaN, 1, 1, 1], ['reads a', 'all reads']],
+];
+for (const [name, factors, expected] of CASES) {
+  it(`the guard ${name}`, () => assert.deepEqual(faults(scaled(factors)), expected));
+}
+
+it('the guard reports a workload without a stored ratio', () => {
+  assert.deepEqual(faults({ writes: ROUNDS }, {}), ['writes']);
 });

@@ -1,26 +1,42 @@
 /**
- * The guard's judgement: whether our rate fell beside that of others. What is compared is the ratio
- * of each round of this run with those of the run that was kept, since the rates themselves are the
- * machine's. How much rounds differ is the noise: a ratio fell when every round of this run lies
- * below every one that was kept.
+ * The speed guard: whether our throughput, as a ratio to Apache's in the same run, has fallen below
+ * the stored ratio. It compares medians. The median of one workload varies by about 15% between
+ * runs, so smaller losses are detected by the geometric mean of the read or the write workloads.
  */
 
 import { median } from './figures.ts';
 
-/** Those of the rounds of one run, by what was compared. */
+/** The ratio of each round of a run, by workload. A name starts with `reads` or `writes`. */
 export type Ratios = Readonly<Record<string, readonly number[]>>;
 
-/** A line for each ratio that fell, or that has nothing to be compared with. */
-export function faultsOf(measured: Ratios, kept: Ratios): readonly string[] {
-  return Object.entries(measured).flatMap(([name, ratios]) => {
-    const before = kept[name];
-    if (before === undefined) return [`${name}: no ratio is kept`];
-    if (Math.max(...ratios) >= Math.min(...before)) return [];
-    return [`${name}: the ratio fell from ${described(before)} to ${described(ratios)}`];
-  });
+/** The lowest accepted fractions of the stored medians. */
+const WORKLOAD_MIN = 0.7;
+const GROUP_MIN = 0.87;
+
+export interface Verdict {
+  readonly text: string;
+  readonly isFault: boolean;
 }
 
-function described(ratios: readonly number[]): string {
-  const [middle, low, high] = [median(ratios), Math.min(...ratios), Math.max(...ratios)];
-  return `${middle.toFixed(2)} (${low.toFixed(2)} to ${high.toFixed(2)})`;
+/** One verdict for each workload, then one for each group. */
+export function verdictsOf(measured: Ratios, stored: Ratios): readonly Verdict[] {
+  const groups = new Map<string, number[]>();
+  const workloads = Object.entries(measured).map(([name, ratios]) => {
+    const before = stored[name];
+    if (before === undefined) return { text: `${name}: no ratio is stored`, isFault: true };
+    const fraction = median(ratios) / median(before);
+    const [group = ''] = name.split(' ');
+    groups.set(group, [...(groups.get(group) ?? []), fraction]);
+    return verdict(name, fraction, WORKLOAD_MIN);
+  });
+  const means = [...groups].map(([group, fractions]) => {
+    const product = fractions.reduce((all, fraction) => all * fraction, 1);
+    return verdict(`all ${group}`, product ** (1 / fractions.length), GROUP_MIN);
+  });
+  return [...workloads, ...means];
+}
+
+function verdict(name: string, fraction: number, min: number): Verdict {
+  const text = `${name}: ${fraction.toFixed(2)} of the stored median (at least ${min})`;
+  return { text, isFault: !(fraction >= min) };
 }

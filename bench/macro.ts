@@ -19,7 +19,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { ROOT as CHECKOUT } from '../test/process/server-process.ts';
 import { javaVersion, median, numberOf } from './figures.ts';
-import { faultsOf, type Ratios } from './guard.ts';
+import { type Ratios, verdictsOf } from './guard.ts';
 import { LimitProcess } from './limit-process.ts';
 import { type BenchShape, FULL_SHAPES, QUICK_SHAPES } from './shapes.ts';
 import { Side, type Slice } from './side.ts';
@@ -44,7 +44,7 @@ const { values } = parseArgs({
   },
 });
 const isGuard = values.guard || values.keep;
-/** The guard takes the noise from its rounds, which fewer do not show. */
+/** The medians of fewer rounds are too noisy for the guard. */
 const roundCount = numberOf('--rounds', values.rounds ?? '5', isGuard ? 5 : 1);
 const sliceSeconds = numberOf('--seconds', values.seconds ?? (isGuard ? '1.5' : '2'), 0.1);
 const warmUpSeconds = numberOf('--warm-up', values['warm-up'] ?? (isGuard ? '1.5' : '8'), 0);
@@ -181,9 +181,10 @@ async function main(): Promise<void> {
   const ratios = allRatios(comparisons);
   if (values.keep) keep(ratios, machine);
   if (kept === null) return;
-  const faults = faultsOf(ratios, kept);
-  for (const fault of faults) console.error(fault);
-  if (faults.length > 0) process.exitCode = 1;
+  for (const { text: line, isFault } of verdictsOf(ratios, kept)) {
+    console.log(`${isFault ? 'not ok' : 'ok'} ${line}`);
+    if (isFault) process.exitCode = 1;
+  }
 }
 
 await main();

@@ -33,8 +33,9 @@ interface Shape {
   readonly sessions: number;
   /** Watched by each session. */
   readonly paths: number;
-  /** One transaction fires them all: what the targets are about. */
-  readonly isOneChange: boolean;
+  /** The targets: the time to the last event, and the factor on other clients' p99. */
+  readonly firedMsMax: number;
+  readonly slowdownMax: number;
 }
 
 const SHAPES: readonly Shape[] = [
@@ -43,30 +44,31 @@ const SHAPES: readonly Shape[] = [
     about: '1000 sessions watch the same 1000 znodes, one multi deletes them',
     sessions: 1000,
     paths: 1000,
-    isOneChange: true,
+    firedMsMax: 2000,
+    slowdownMax: 2,
   },
   {
     name: 'path',
     about: '1000 sessions watch one znode, which is deleted',
     sessions: 1000,
     paths: 1,
-    isOneChange: true,
+    firedMsMax: 2000,
+    slowdownMax: 2,
   },
   {
     name: 'subtree',
     about: '10 sessions watch the same 100000 znodes, deleted by one multi after the other',
     sessions: 10,
     paths: 100_000,
-    isOneChange: false,
+    // The deletes themselves delay the other clients too.
+    firedMsMax: 2000,
+    slowdownMax: 4,
   },
 ];
 
 const OTHERS = 20;
 const SETTLE_MS = 2000;
 const PREFIX = '/w';
-/** Targets of the project: the time to the last event, and by how much others may slow down. */
-const FIRED_MS_MAX = 2000;
-const SLOWDOWN_MAX = 2;
 
 const { values } = parseArgs({
   options: {
@@ -180,14 +182,15 @@ function judge(shape: Shape, rounds: readonly Round[]): boolean {
   const warm = rounds.slice(1);
   const firedMs = median(warm.map((round) => round.firedMs));
   const slowdown = median(warm.map(({ busy, calm }) => busy.p99Ms / calm.p99Ms));
-  const isGood = firedMs <= FIRED_MS_MAX && slowdown <= SLOWDOWN_MAX;
+  const isGood = firedMs <= shape.firedMsMax && slowdown <= shape.slowdownMax;
   const verdict = isGood ? 'ok' : 'not ok';
   console.log(
-    `  ${shape.isOneChange ? verdict : 'no target'}: fired in ${(firedMs / 1000).toFixed(2)} s ` +
-      `(at most 2), p99 of others times ${slowdown.toFixed(2)} (at most 2), ` +
+    `  ${verdict}: fired in ${(firedMs / 1000).toFixed(2)} s ` +
+      `(at most ${shape.firedMsMax / 1000}), p99 of others times ${slowdown.toFixed(2)} ` +
+      `(at most ${shape.slowdownMax}), ` +
       `medians of ${warm.length} rounds`,
   );
-  return isGood || !shape.isOneChange;
+  return isGood;
 }
 
 async function run(ensemble: TestEnsemble, shape: Shape): Promise<boolean> {

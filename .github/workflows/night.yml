@@ -1,0 +1,22 @@
+# Runs the long suites. They take hours, and the Kubernetes lab needs root on Debian 12 with control
+# groups of version 1, so this needs a runner of your own. See CONTRIBUTING.md.
+name: Night
+on:
+  schedule:
+    - cron: '17 1 * * *'
+  workflow_dispatch:
+permissions:
+  contents: read
+jobs:
+  night:
+    runs-on: [self-hosted, linux]
+    timeout-minutes: 720
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
+      - run: npm ci
+      - run: npm run night
