@@ -158,7 +158,7 @@ async function playRound({ shape, writer, crowd, others, port, pid }: Scene): Pr
     answeredMs,
     firedMs: endMs - changeMs,
     calm: others.between(quietMs, changeMs),
-    busy: others.between(changeMs, Math.max(endMs, changeMs + FIRED_MS_MAX)),
+    busy: others.between(changeMs, Math.max(endMs, changeMs + shape.firedMsMax)),
   };
 }
 

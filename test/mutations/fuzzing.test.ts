@@ -41,7 +41,9 @@ function copyOfBuild(): string {
   mkdirSync(join(root, 'node_modules/@zabra'), { recursive: true });
   symlinkSync('../../packages/protocol', join(root, 'node_modules/@zabra/protocol'));
   symlinkSync('../../packages/client', join(root, 'node_modules/@zabra/client'));
-  symlinkSync(join(ROOT, 'node_modules/prom-client'), join(root, 'node_modules/prom-client'));
+  for (const name of ['hysnappy', 'prom-client']) {
+    symlinkSync(join(ROOT, 'node_modules', name), join(root, 'node_modules', name));
+  }
   cpSync(join(ROOT, 'package.json'), join(root, 'package.json'));
   return root;
 }
