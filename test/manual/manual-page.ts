@@ -1,13 +1,13 @@
 /**
- * ManualPage: the fenced blocks of a page, for a test that runs its commands as they stand there.
- * `sh` is what one types, `console` a session with what it shows, `ini` a file.
+ * Reads the fenced code blocks of a page, for tests that run its commands as written. An `sh` block
+ * holds commands, a `console` block commands with their output, and an `ini` block a file.
  */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from '../process/server-process.ts';
 
-/** Inside of a list, a block is indented. */
+/** A block inside a list is indented. */
 const BLOCK = /^( *)```(\w*)\n([^]*?)\n *```$/gm;
 
 export class ManualPage {
@@ -27,11 +27,11 @@ export class ManualPage {
     this.#commands = new Set(commands.map(({ body }) => body));
   }
 
-  /** The one block that has this text, with other texts in place of some of its own. */
+  /** Returns the only block that contains `part`, with the replacements in `changes` applied. */
   block(part: string, changes: Readonly<Record<string, string>> = {}): string {
     const found = this.#blocks.filter((block) => block.includes(part));
     if (found.length !== 1) {
-      throw new Error(`${this.file} has ${found.length} blocks with "${part}", wanted 1`);
+      throw new Error(`${this.file} has ${found.length} blocks with "${part}", expected 1`);
     }
     let text = found[0] as string;
     this.#taken.add(text);
@@ -42,13 +42,13 @@ export class ManualPage {
     return text;
   }
 
-  /** All its commands, line by line, without comments. */
+  /** All command lines of the page, without comments. */
   get lines(): readonly string[] {
     const lines = [...this.#commands].flatMap((commands) => commands.split('\n'));
     return lines.map((line) => line.replace(/ +#.*/, ''));
   }
 
-  /** Blocks of commands that nobody has asked for. */
+  /** The command blocks that no call of `block` has returned. */
   get notTaken(): readonly string[] {
     return [...this.#commands].filter((commands) => !this.#taken.has(commands));
   }

@@ -1,6 +1,6 @@
 /**
- * The commands of README.md, docs/operating.md and docs/security.md, run as they stand there on
- * machines of their own: three that become an ensemble under systemd.
+ * Runs the commands in README.md and the operations pages as written, on three isolated machines
+ * that form an ensemble under systemd.
  */
 
 import assert from 'node:assert/strict';
@@ -22,7 +22,11 @@ const ELSEWHERE = [
 ];
 
 const readme = new ManualPage('README.md');
+const installing = new ManualPage('docs/installing.md');
 const operating = new ManualPage('docs/operating.md');
+const upgrading = new ManualPage('docs/upgrading.md');
+const membership = new ManualPage('docs/membership.md');
+const recovery = new ManualPage('docs/recovery.md');
 const security = new ManualPage('docs/security.md');
 
 describe('the commands of the manual', { concurrency: 1, timeout: 400_000 }, () => {
@@ -40,32 +44,32 @@ describe('the commands of the manual', { concurrency: 1, timeout: 400_000 }, () 
   const restartAll = (): Promise<string[]> => {
     return onAll(() => `systemctl restart zookeeper\n${IS_READY}`);
   };
-  /** One command of the shell, which may be refused. */
+  /** Runs one shell command and returns its output, even if it fails. */
   const ask = (command: string): Promise<string> => {
     return first.run(`${PROGRAMS}zabra shell -server zk1:2181 ${command} 2>&1 || true`);
   };
 
   it('make packages and install them', async () => {
-    await first.run(operating.block('npm pack --workspaces'), { isOnline: true });
+    await first.run(installing.block('npm pack --workspaces'), { isOnline: true });
     for (const machine of machines.all.slice(1)) {
       cpSync(first.path('/tmp/zabra'), machine.path('/tmp/zabra'), { recursive: true });
     }
-    const install = operating.block('npm install --prefix');
+    const install = installing.block('npm install --prefix');
     for (const machine of machines.all) {
       assert.match(await machine.run(install, { isOnline: true }), /-zabra\.\d+\.\d+\.\d+/);
     }
   });
 
   it('make three machines an ensemble under systemd', async () => {
-    await onAll((index) => operating.block('useradd', { 'echo 1 ': `echo ${index + 1} ` }));
+    await onAll((index) => installing.block('useradd', { 'echo 1 ': `echo ${index + 1} ` }));
     for (const machine of machines.all) {
-      writeFileSync(machine.path(ZOO_CFG), `${operating.block('zabra.healthPort=8080')}\n`);
+      writeFileSync(machine.path(ZOO_CFG), `${installing.block('zabra.healthPort=8080')}\n`);
       const unit = machine.path('/etc/systemd/system/zookeeper.service');
-      writeFileSync(unit, operating.block('[Unit]'));
+      writeFileSync(unit, installing.block('[Unit]'));
     }
-    // The log is followed until somebody ends that.
+    // `journalctl -f` never exits by itself.
     const follow = 'journalctl -u zookeeper -f';
-    const start = operating.block('systemctl enable', {
+    const start = installing.block('systemctl enable', {
       [follow]: `timeout 20 ${follow} | sed /LOOKING/q || true`,
     });
     for (const log of await onAll(() => start)) assert.match(log, /zabra\[\d+\]: .*LOOKING/);
@@ -76,18 +80,18 @@ describe('the commands of the manual', { concurrency: 1, timeout: 400_000 }, () 
 
   it('exchange the version of an ensemble', async () => {
     const [next] =
-      operating.block('zabra doctor /etc/zookeeper').match(/\/opt\/zabra-[\d.]+/) ?? [];
+      upgrading.block('zabra doctor /etc/zookeeper').match(/\/opt\/zabra-[\d.]+/) ?? [];
     await onAll(() => `cp -r /opt/zabra/ ${next}`);
-    for (const said of await onAll(() => operating.block('zabra doctor /etc/zookeeper'))) {
+    for (const said of await onAll(() => upgrading.block('zabra doctor /etc/zookeeper'))) {
       assert.match(said, /^Ready: 0 blockers, 0 warnings/m);
     }
-    const modes = await first.run(operating.block('for server in zk1:2181'));
+    const modes = await first.run(upgrading.block('for server in zk1:2181'));
     const found = [...modes.matchAll(/^Mode: (\w+)$/gm)].map(([, mode]) => mode);
     assert.deepEqual(found.toSorted(), ['follower', 'follower', 'leader']);
     const isLeader = ({ name }: Machine): boolean => found[NAMES.indexOf(name)] === 'leader';
     const followers = machines.all.filter((machine) => !isLeader(machine));
     for (const machine of [...followers, ...machines.all.filter(isLeader)]) {
-      await machine.run(operating.block('systemctl restart'));
+      await machine.run(upgrading.block('systemctl restart'));
     }
     assert.match(await ask('get /hello'), /^world$/m);
   });
@@ -123,7 +127,7 @@ describe('the commands of the manual', { concurrency: 1, timeout: 400_000 }, () 
     await restartAll();
 
     const password = { 'super:PASSWORD': '"super:a long password"' };
-    const session = operating.block('reconfig -add', password);
+    const session = membership.block('reconfig -add', password);
     assert.ok(session.startsWith(security.block('addauth digest')));
     const [command = '', ...lines] = session.split('\n');
     await first.run(command.replace('$ ', ''), { input: `${lines.join('\n')}\n` });
@@ -138,12 +142,12 @@ describe('the commands of the manual', { concurrency: 1, timeout: 400_000 }, () 
     await onAll(() => 'systemctl stop zookeeper');
     // The members have changed since.
     const there = { ' zoo.cfg': ` ${ZOO_CFG}`, '1,2,3': '1,3,4', 'server.4': 'server.5' };
-    const plans = await first.run(operating.block('recover --keep 1,2,3', there));
+    const plans = await first.run(recovery.block('recover --keep 1,2,3', there));
     assert.equal([...plans.matchAll(/--yes \S+$/gm)].length, 3, plans);
   });
 
   it('run servers by the scripts', async () => {
-    const config = operating.block('server.1=127.0.0.1');
+    const config = installing.block('server.1=127.0.0.1');
     for (const number of [1, 2, 3]) {
       const folder = `/tmp/zk${number}`;
       const input = config
@@ -151,7 +155,7 @@ describe('the commands of the manual', { concurrency: 1, timeout: 400_000 }, () 
         .replace('clientPort=2181', `clientPort=${2180 + number}`);
       await first.run(`mkdir ${folder}\ncat >${folder}/zoo.cfg`, { input });
       const own = { 'echo 1': `echo ${number}`, '/tmp/zk1': folder };
-      await first.run(operating.block('ZOO_LOG_DIR=/tmp/zk1', own));
+      await first.run(installing.block('ZOO_LOG_DIR=/tmp/zk1', own));
     }
     const status = 'until bin/zkServer.sh status /tmp/zk2/zoo.cfg; do sleep 0.2; done';
     assert.match(await first.run(status), /^Mode: \w+$/m);
@@ -162,7 +166,7 @@ describe('the commands of the manual', { concurrency: 1, timeout: 400_000 }, () 
     const input = config.replaceAll(/^server.*\n?/gm, '');
     await first.run('cat >conf/zoo.cfg\ncp conf/zoo.cfg my.cfg', { input });
     const foreground = 'bin/zkServer.sh start-foreground';
-    // Until somebody ends it.
+    // A foreground server never exits by itself.
     const ended = { [foreground]: `timeout 3 ${foreground} || true; :` };
     const used = { ...ended, 'bin/zkServer.sh status': `sleep 1; bin/zkServer.sh status` };
     assert.match(await first.run(operating.block('status zoo.cfg', used)), /^Mode: standalone$/m);
@@ -173,7 +177,7 @@ describe('the commands of the manual', { concurrency: 1, timeout: 400_000 }, () 
   });
 
   it('start three servers at once from a checkout, and use them', async () => {
-    // What npm needs was fetched for the packages.
+    // Building the packages has already filled npm's cache.
     const start = `export npm_config_offline=true\n${readme.block('npm start')}`;
     const [create = '', get = ''] = readme.block('create /hello').split(/^\$ /m).slice(1);
     const [toCreate = '', ...created] = create.trimEnd().split('\n');
@@ -188,7 +192,8 @@ describe('the commands of the manual', { concurrency: 1, timeout: 400_000 }, () 
   });
 
   it('are all run', () => {
-    const left = [readme, operating, security].flatMap(({ notTaken }) => notTaken);
+    const pages = [readme, installing, operating, upgrading, membership, recovery, security];
+    const left = pages.flatMap(({ notTaken }) => notTaken);
     assert.deepEqual(left, ELSEWHERE);
   });
 });
