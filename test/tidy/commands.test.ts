@@ -1,7 +1,7 @@
 /**
- * Every command of README.md and docs is run by a test: blocks of `sh` and `console` are commands,
- * all others are files, code or examples of output. Programs and options that stand in a sentence
- * are there.
+ * Checks that a test runs every command in README.md and docs. Blocks of type `sh` and `console`
+ * are commands; all others are files, code or sample output. Also checks that the commands and
+ * options mentioned in prose exist, and that the README's figures match the measurements.
  */
 
 import assert from 'node:assert/strict';
@@ -21,14 +21,23 @@ const PAGES = [
     .filter((name) => name.endsWith('.md') && !name.endsWith('-run.md'))
     .map((name) => `docs/${name}`),
 ];
-/** Each takes all commands of its pages from them. */
+/** Tests that read their commands from the listed pages. */
 const RUN_AS_THEY_STAND: readonly (readonly [test: string, ...pages: string[]])[] = [
-  ['test/manual/manual.test.ts', 'README.md', 'docs/operating.md', 'docs/security.md'],
+  [
+    'test/manual/manual.test.ts',
+    'README.md',
+    'docs/installing.md',
+    'docs/operating.md',
+    'docs/upgrading.md',
+    'docs/membership.md',
+    'docs/recovery.md',
+    'docs/security.md',
+  ],
   ['test/interop/migration.test.ts', 'docs/migration.md'],
   ['test/process/tools-page.test.ts', 'docs/tools.md', 'docs/backups.md'],
   ['test/kubernetes/tier2/page.ts', 'docs/kubernetes-tutorial.md'],
 ];
-/** Tests that give the same commands with names and files of their own. */
+/** Tests that run the same commands with their own names and files. */
 const RUN_ALIKE: Readonly<Record<string, readonly string[]>> = {
   'docs/image.md': ['test/image/lab.sh', 'test/image/release.sh'],
   'docs/kubernetes-migration.md': [
@@ -53,7 +62,7 @@ test('the commands of each page are run by a test', () => {
   for (const page of PAGES.filter((name) => !taken.includes(name) && !name.endsWith('.ja.md'))) {
     const tests = (RUN_ALIKE[page] ?? []).map(read).join('\n');
     for (const command of new ManualPage(page).lines) {
-      // Files and values may be others there.
+      // The tests may use other files and values.
       const words = command
         .split(' ')
         .filter((word) => !/^[^-].*[=.]/.test(word) || /\//.test(word));
@@ -87,7 +96,7 @@ test('what pages say of zabra in a sentence, the program has', async () => {
   await Promise.all(
     [...uses].map(async ([command, options]) => {
       const args = [program, ...command.split(' '), '--help'];
-      // Those that take Apache's arguments show how, and fail.
+      // Commands that take Apache's arguments print their usage and fail.
       const ran = await run(process.execPath, args).catch((reason: unknown) => reason);
       const { stdout, stderr } = ran as Awaited<ReturnType<typeof run>>;
       const said = `${stdout}${stderr}`;
@@ -97,19 +106,46 @@ test('what pages say of zabra in a sentence, the program has', async () => {
   );
 });
 
+/** Returns the second number after the given leading cells of a row in docs/performance.md. */
+function measured(...cells: string[]): number {
+  const start = `| ${cells.join(' | ')} |`;
+  const lines = read('docs/performance.md').split('\n');
+  const row = lines.find((line) => line.startsWith(start)) ?? assert.fail(`No row ${start}`);
+  return Number(row.slice(start.length).split('|')[1]);
+}
+
+/** The range of the published and the stored ratios to Apache, for three servers. */
+function ratioRange(workload: string): string {
+  const { ratios } = JSON.parse(read('bench/ratios.json')) as {
+    readonly ratios: Readonly<Record<string, readonly number[]>>;
+  };
+  const published = measured(workload, '3', 'apache');
+  const stored = ratios[`${workload}, servers: 3, to apache`];
+  if (stored === undefined) return `${published} (one run)`;
+  const all = [published, ...stored];
+  return `${Math.min(...all).toFixed(1)} to ${Math.max(...all).toFixed(1)}`;
+}
+
+function medianPauses(event: string): string[] {
+  return ['zabra', 'apache-3.9.5'].map((system) => `${Math.round(measured(event, system))} ms`);
+}
+
 test('the headline figures are those of docs/performance.md, and the version is ours', () => {
   const readme = read('README.md');
-  const figures = readme.slice(readme.indexOf('## Figures'), readme.indexOf('## Limits'));
-  const rows = figures.split('\n').filter((line) => /^\| (?:reads|writes|pause)/.test(line));
-  const all = read('docs/performance.md')
-    .replaceAll(',', '')
-    .matchAll(/\d+(?:\.\d+)?/g);
-  const measured = new Set([...all].map(([figure]) => Math.round(Number(figure))));
-  const numbers = rows.flatMap((row) => [...row.matchAll(/\d[\d,]*(?= (?:\/s|ms))/g)]);
-  assert.equal(numbers.length, 10);
-  for (const [number] of numbers) {
-    assert.ok(measured.has(Number(number.replaceAll(',', ''))), `${number} is measured nowhere`);
+  const [introduction = ''] = readme.split('\n## ');
+  const throughput = [...readme.matchAll(/^\| (reads|writes) \| (\d+ x \d+) \| (.+) \|$/gm)];
+  assert.equal(throughput.length, 4);
+  for (const [, kind, load, stated] of throughput) {
+    assert.equal(stated, ratioRange(`${kind} ${load}, 1 KiB`));
   }
+  const pauses = [...readme.matchAll(/^\| (SIG\w+ of the leader) \| (.+) \| (.+) \|$/gm)];
+  assert.equal(pauses.length, 2);
+  for (const [, event = '', ...stated] of pauses) assert.deepEqual(stated, medianPauses(event));
+  assert.deepEqual(introduction.match(/\d+ ms|[\d.]+ to [\d.]+/g), [
+    ...medianPauses('SIGKILL of the leader'),
+    ratioRange('reads 12 x 50, 1 KiB'),
+    ratioRange('writes 12 x 50, 1 KiB'),
+  ]);
   const { version, engines } = JSON.parse(read('packages/server/package.json')) as {
     readonly version: string;
     readonly engines: { readonly node: string };
