@@ -40,7 +40,7 @@ export class Database {
   /** Whether memory allows so many more watches, whose paths have so many bytes together. */
   admitsWatches: (watcherId: number, pathBytes: number, count: number) => boolean = () => true;
   /** Whether memory allows an encoded child list of that size. */
-  admitsList: (bytes: number) => boolean = () => true;
+  admitsBuffer: (bytes: number) => boolean = () => true;
   /** A write has reached a limit. `kind` is a constant; `subject` tells warnings of it apart. */
   onLimit: ((kind: string, subject: string, message: string) => void) | null = null;
   /** A hard quota has refused a write. */

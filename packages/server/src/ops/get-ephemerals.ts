@@ -28,7 +28,7 @@ function read(c: ReadContext, w: JuteWriter): number {
     w.string(path);
     count++;
     if (!c.isTooLong(w)) continue;
-    c.database.onLimit?.('list', 'getEphemerals', TOO_LONG);
+    if (!c.isOutOfMemory) c.database.onLimit?.('list', 'getEphemerals', TOO_LONG);
     return ErrorCode.MARSHALLINGERROR;
   }
   w.patchInt(countOffset, count);

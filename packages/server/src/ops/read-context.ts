@@ -16,8 +16,8 @@ import {
 } from '@zabra/protocol';
 import { CACHED_CHILDREN_MIN } from '../tree/child-lists.ts';
 import type { WatchMode } from '../tree/watch-mode.ts';
-import type { OpRequest } from './request.ts';
 import type { Database } from './database.ts';
+import type { OpRequest } from './request.ts';
 import type { Watcher } from './watcher.ts';
 
 /** A shorter list is copied faster than the network takes a separate piece. */
@@ -37,6 +37,9 @@ const NO_REQUEST: OpRequest = {
   identities: [],
 };
 
+/** Buffers up to this size are covered by the bound on all output. */
+const SMALL_BUFFER_BYTES = 2 << 20;
+
 export class ReadContext {
   readonly database: Database;
   readonly reader: JuteReader;
@@ -51,8 +54,8 @@ export class ReadContext {
   ref = 0;
   /** Entries of ACLs that were looked at, and znodes that were visited, for this request. */
   cost = 0;
-  /** The request wanted a watch that memory does not allow, so it fails as a whole. */
-  isWatchRefused = false;
+  /** There is no memory for a watch or for the reply, so the request fails as a whole. */
+  isOutOfMemory = false;
   /** What was judged last for this request; null: nothing. Many znodes have the same ACL. */
   #judgedAclId: number | null = null;
   #judgedPerms = 0;
@@ -60,6 +63,8 @@ export class ReadContext {
   readonly #replyBytesMax: number;
   /** Where the reply begins in its writer. */
   #replyStart = 0;
+  /** The writer's buffer may have this size without asking for memory. */
+  #admittedBytes = 0;
 
   constructor(database: Database) {
     this.database = database;
@@ -67,14 +72,15 @@ export class ReadContext {
     this.#replyBytesMax = database.options.replyBytesMax ?? Number.POSITIVE_INFINITY;
   }
 
-  /** The reply is going to be written from `replyStart` on. */
-  begin(request: OpRequest, watcher: Watcher | null, replyStart: number): void {
+  /** The reply is going to be written to `w`, from its position on. */
+  begin(request: OpRequest, watcher: Watcher | null, w: JuteWriter): void {
     this.reader.reset(request.buffer, request.start, request.end);
     this.request = request;
     this.watcher = watcher;
-    this.#replyStart = replyStart;
+    this.#replyStart = w.position;
+    this.#admittedBytes = Math.max(w.buffer.length, SMALL_BUFFER_BYTES);
     this.cost = 0;
-    this.isWatchRefused = false;
+    this.isOutOfMemory = false;
     this.#judgedAclId = null;
   }
 
@@ -84,7 +90,12 @@ export class ReadContext {
    */
   isTooLong(w: JuteWriter): boolean {
     const bytesMax = Math.min(this.#replyBytesMax, this.database.replyRoomBytes);
-    return w.position - this.#replyStart > bytesMax;
+    // The buffers of earlier replies may not be collected yet.
+    if (w.buffer.length > this.#admittedBytes) {
+      this.#admittedBytes = w.buffer.length;
+      this.isOutOfMemory ||= !this.database.admitsBuffer(w.buffer.length);
+    }
+    return this.isOutOfMemory || w.position - this.#replyStart > bytesMax;
   }
 
   readPath(): void {
@@ -145,7 +156,7 @@ export class ReadContext {
     if (bytes <= database.replyRoomBytes) return ErrorCode.OK;
     if (!SHARING.includes(this.request.opcode)) return ErrorCode.MARSHALLINGERROR;
     if (childLists.find(ref) !== null) return ErrorCode.OK;
-    if (!database.admitsList(bytes)) return ErrorCode.OPERATIONTIMEOUT;
+    if (!database.admitsBuffer(bytes)) return ErrorCode.OPERATIONTIMEOUT;
     this.willVisit(nodes.childCount(ref));
     const list = new JuteWriter(bytes);
     nodes.writeChildren(ref, list);
@@ -180,8 +191,8 @@ export class ReadContext {
     const { buffer } = this.reader;
     const { watcherId } = this.watcher;
     const { watches } = this.database;
-    this.isWatchRefused ||= !this.database.admitsWatches(watcherId, this.pathLength, 1);
-    if (this.isWatchRefused) return;
+    this.isOutOfMemory ||= !this.database.admitsWatches(watcherId, this.pathLength, 1);
+    if (this.isOutOfMemory) return;
     // What is no UTF-8 has more than one spelling: whoever removes the watch says it by the text.
     if (isAscii(buffer, this.pathStart, this.pathEnd)) {
       watches.addBytes(buffer, this.pathStart, this.pathEnd, watcherId, mode);

@@ -23,12 +23,12 @@ import {
 import { ApplyContext } from './apply-context.ts';
 import { ApplyResult } from './apply-result.ts';
 import type { AuthOutcome } from './auth.ts';
+import { Database } from './database.ts';
+import { DigestAgreement } from './digest-agreement.ts';
 import type { PendingChanges } from './pending-changes.ts';
 import { PrepareContext } from './prepare-context.ts';
 import { ReadContext } from './read-context.ts';
 import type { OpRequest } from './request.ts';
-import { Database } from './database.ts';
-import { DigestAgreement } from './digest-agreement.ts';
 import type { Hashes, StateOptions } from './state-options.ts';
 import { OperationTable } from './table.ts';
 import { TreeTrace } from './tree-trace.ts';
@@ -46,6 +46,8 @@ export interface StateDigest {
 }
 
 export class ReplicatedState implements LoadOwner {
+  /** What the last read had written when it failed. That was work too. */
+  discardedBytes = 0;
   readonly database: Database;
   readonly operations: OperationTable;
   /** Of the last transaction applied; a new leader moves it to the start of its epoch. */
@@ -199,9 +201,10 @@ export class ReplicatedState implements LoadOwner {
       'Cannot read before events',
     );
     const start = w.position;
-    this.#reading.begin(request, watcher, start);
+    this.#reading.begin(request, watcher, w);
     const found = op.read(this.#reading, w);
-    const code = this.#reading.isWatchRefused ? ErrorCode.OPERATIONTIMEOUT : found;
+    const code = this.#reading.isOutOfMemory ? ErrorCode.OPERATIONTIMEOUT : found;
+    this.discardedBytes = code === ErrorCode.OK ? 0 : w.position - start;
     if (code !== ErrorCode.OK) w.reset(start);
     return code;
   }

@@ -21,6 +21,11 @@ import type { ReadOperation } from './operation.ts';
 import type { ReadContext } from './read-context.ts';
 import type { Watcher } from './watcher.ts';
 
+/** Temporary memory for one path: its string, and its event in a buffer that doubles. */
+const PATH_BYTES = 160;
+/** Clients send batches of 128 KiB, which usually have fewer paths. */
+const FEW_PATHS_MAX = 10_000;
+
 function read(c: ReadContext, hasPersistent: boolean): number {
   const r = c.reader;
   const relativeZxid = r.zxid();
@@ -37,8 +42,10 @@ function read(c: ReadContext, hasPersistent: boolean): number {
   const lists = [data, exist, child, persistent, recursive];
   const count = lists.reduce((sum, list) => sum + (list?.length ?? 0), 0);
   const bytes = c.request.end - c.request.start;
-  c.isWatchRefused = count > 0 && !c.database.admitsWatches(watcherId, bytes, count);
-  if (c.isWatchRefused) return ErrorCode.OK;
+  c.cost += count;
+  const hasBuffer = count <= FEW_PATHS_MAX || c.database.admitsBuffer(bytes + count * PATH_BYTES);
+  c.isOutOfMemory = count > 0 && !(hasBuffer && c.database.admitsWatches(watcherId, bytes, count));
+  if (c.isOutOfMemory) return ErrorCode.OK;
   // A null list is found out only when its turn comes, as in the reference.
   if (data === null) return ErrorCode.MARSHALLINGERROR;
   for (const path of data) catchUpData(c, watcher, path, relativeZxid);

@@ -67,7 +67,7 @@ export class Replies {
       stats.activity.onReply(connection, request, bytes);
     }
     this.#count(connection, request, receivedMs, stats.readLatencyMs);
-    this.#reading.charge(connection, bytes + state.readCost * ENTRY_WORK);
+    this.#reading.charge(connection, bytes + state.discardedBytes + state.readCost * ENTRY_WORK);
   }
 
   /** Ends the reply begun at `frame`; kept aside when an earlier request is not answered yet. */

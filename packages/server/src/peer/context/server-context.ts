@@ -85,7 +85,7 @@ export class ServerContext {
     const { database } = this.state;
     this.room = new Headroom(database, config, seed.disk, (...event) => this.log(...event));
     database.admitsWatches = (id, bytes, count) => this.room.admitsWatches(id, bytes, count);
-    database.admitsList = (bytes) => this.room.admitsList(bytes);
+    database.admitsBuffer = (bytes) => this.room.admitsBuffer(bytes);
     this.reader = seed.disk;
     this.hashes = seed.hashes;
     this.prng = new Prng(seed.seed);

@@ -219,7 +219,7 @@ export class Headroom {
   }
 
   /** Logs the refusal otherwise. */
-  admitsList(bytes: number): boolean {
+  admitsBuffer(bytes: number): boolean {
     if (this.memory.allocate(bytes)) return true;
     if (this.#nowMs < this.#listLogAtMs) return false;
     this.#listLogAtMs = this.#nowMs + REFUSAL_LOG_MS;
@@ -228,7 +228,7 @@ export class Headroom {
     this.#log(
       'error',
       'Headroom',
-      `Refusing a child list with OPERATIONTIMEOUT: ${why}. ${remedy}`,
+      `Refusing a large read with OPERATIONTIMEOUT: ${why}. ${remedy}`,
     );
     return false;
   }
