@@ -119,7 +119,7 @@ export function createFlags(path: string, mode: CreateMode, plainOp: CreateOp): 
     return { op: OpCode.createContainer, flags: Flags.CONTAINER, ttlMs: -1 };
   }
   if (ttlMs !== undefined) {
-    check('create', path, ephemeral ? 'an ephemeral has no time to live' : '');
+    check('create', path, ephemeral ? 'an ephemeral znode cannot have a TTL' : '');
     const flags = sequential ? Flags.PERSISTENT_SEQUENTIAL_WITH_TTL : Flags.PERSISTENT_WITH_TTL;
     return { op: OpCode.createTTL, flags, ttlMs };
   }

@@ -35,7 +35,7 @@ const stat: Stat = {
 const world = { scheme: 'world', id: 'anyone', perms: 31 };
 
 const MISTAKES: readonly [method: string, args: unknown[], message: string][] = [
-  ['getData', ['/a', { watch: true }], 'read "/a": watch is true, wanted a function or a WatchS'],
+  ['getData', ['/a', { watch: true }], 'read "/a": watch is true, expected a function or a WatchS'],
   [
     'getChildren',
     ['/a', { watch: new EventEmitter() }],
@@ -44,37 +44,37 @@ const MISTAKES: readonly [method: string, args: unknown[], message: string][] = 
   [
     'getData',
     ['/a', { watcher: String }],
-    'read "/a": there is no option "watcher", wanted "watch"',
+    'read "/a": there is no option "watcher", expected "watch"',
   ],
-  ['getData', ['/a', true], 'read "/a": options is true, wanted an object'],
-  ['getData', ['/a', String], 'read "/a": options is a function, wanted an object'],
-  ['getData', [5], 'call getData: path is 5, wanted a string'],
-  ['getData', [['/a']], 'call getData: path is an array, wanted a string'],
-  ['getData', [], 'call getData: path is undefined, wanted a string'],
-  ['create', [undefined], 'call create: path is undefined, wanted a string'],
+  ['getData', ['/a', true], 'read "/a": options is true, expected an object'],
+  ['getData', ['/a', String], 'read "/a": options is a function, expected an object'],
+  ['getData', [5], 'call getData: path is 5, expected a string'],
+  ['getData', [['/a']], 'call getData: path is an array, expected a string'],
+  ['getData', [], 'call getData: path is undefined, expected a string'],
+  ['create', [undefined], 'call create: path is undefined, expected a string'],
   [
     'create',
     ['/a', '', { ephemral: true }],
-    'create "/a": there is no option "ephemral", wanted "eph',
+    'create "/a": there is no option "ephemral", expected "eph',
   ],
   [
     'create',
     ['/a', '', { sequence: true }],
-    'create "/a": there is no option "sequence", wanted "seq',
+    'create "/a": there is no option "sequence", expected "seq',
   ],
-  ['create', ['/a', '', { ttl: 5000 }], 'create "/a": there is no option "ttl", wanted "ttlMs"'],
+  ['create', ['/a', '', { ttl: 5000 }], 'create "/a": there is no option "ttl", expected "ttlMs"'],
   [
     'create',
     ['/a', '', { ttlMs: 1.5 }],
-    'create "/a": ttlMs is 1.5, wanted a whole number from 1 to',
+    'create "/a": ttlMs is 1.5, expected a whole number from 1 to',
   ],
   [
     'create',
     ['/a', '', { ephemeral: 'no' }],
-    'create "/a": ephemeral is "no", wanted true or false',
+    'create "/a": ephemeral is "no", expected true or false',
   ],
-  ['create', ['/a', '', { acl: world }], 'create "/a": acl is an object, wanted an array'],
-  ['create', ['/a', '', { acl: [world, {}] }], 'create "/a": acl[1].scheme is undefined, wanted a'],
+  ['create', ['/a', '', { acl: world }], 'create "/a": acl is an object, expected an array'],
+  ['create', ['/a', '', { acl: [world, {}] }], 'create "/a": acl[1].scheme is undefined, expected a'],
   [
     'create',
     ['/a', '', { acl: [{ ...world, perms: 'rw' }] }],
@@ -83,20 +83,20 @@ const MISTAKES: readonly [method: string, args: unknown[], message: string][] = 
   [
     'create',
     ['/a', 5],
-    'create "/a": the data is of type number, wanted a string, a Uint8Array or n',
+    'create "/a": the data is of type number, expected a string, a Uint8Array or n',
   ],
   [
     'create',
     ['/a', [1, 2]],
-    'create "/a": the data is an array, wanted a string, a Uint8Array or nu',
+    'create "/a": the data is an array, expected a string, a Uint8Array or nu',
   ],
   [
     'setData',
     ['/a', 'x', { version: NaN }],
-    'write "/a": version is NaN, wanted a whole number from -',
+    'write "/a": version is NaN, expected a whole number from -',
   ],
-  ['setData', ['/a', 'x', 3], 'write "/a": options is 3, wanted an object'],
-  ['setACL', ['/a', 'world:anyone'], 'set the ACL of "/a": acl is "world:anyone", wanted an array'],
+  ['setData', ['/a', 'x', 3], 'write "/a": options is 3, expected an object'],
+  ['setACL', ['/a', 'world:anyone'], 'set the ACL of "/a": acl is "world:anyone", expected an array'],
   [
     'sync',
     ['/', { signal: new AbortController() }],
@@ -116,9 +116,9 @@ const MISTAKES: readonly [method: string, args: unknown[], message: string][] = 
   [
     'multi',
     [[{ op: 'check', path: 7 }]],
-    'run the multi: operation 1 of 1: path is 7, wanted a str',
+    'run the multi: operation 1 of 1: path is 7, expected a str',
   ],
-  ['multi', [[null]], 'run the multi: operation 1 of 1: operation is null, wanted an object'],
+  ['multi', [[null]], 'run the multi: operation 1 of 1: operation is null, expected an object'],
   [
     'multiRead',
     [[{ op: 'get', path: '/a' }]],
@@ -127,31 +127,31 @@ const MISTAKES: readonly [method: string, args: unknown[], message: string][] = 
   [
     'addAuth',
     ['digest', 5],
-    'authenticate: auth is of type number, wanted a string or a Uint8Array',
+    'authenticate: auth is of type number, expected a string or a Uint8Array',
   ],
   [
     'addWatchTo',
     ['/a', undefined],
-    'watch "/a": watch is undefined, wanted a function or a WatchS',
+    'watch "/a": watch is undefined, expected a function or a WatchS',
   ],
   [
     'removeWatches',
     ['/a', { type: 'child' }],
-    'remove the watches of "/a": type is "child", wanted',
+    'remove the watches of "/a": type is "child", expected',
   ],
-  ['delete', ['/a', { version: '' }], 'delete "/a": version is "", wanted a whole number'],
-  ['delete', ['/a', { version: 2 ** 32 - 1 }], 'delete "/a": version is 4294967295, wanted'],
+  ['delete', ['/a', { version: '' }], 'delete "/a": version is "", expected a whole number'],
+  ['delete', ['/a', { version: 2 ** 32 - 1 }], 'delete "/a": version is 4294967295, expected'],
   [
     'delete',
     ['/a', { verison: '3' }],
-    'delete "/a": there is no option "verison", wanted "version"',
+    'delete "/a": there is no option "verison", expected "version"',
   ],
-  ['delete', ['/a', 0], 'delete "/a": options is 0, wanted an object'],
-  ['create', ['/a', '', 1], 'create "/a": options is 1, wanted an object'],
-  ['create', ['/a', '', [world]], 'create "/a": options is an array, wanted an object'],
-  ['create', ['/a', '', { ACL: [world] }], 'create "/a": there is no option "ACL", wanted "acl"'],
+  ['delete', ['/a', 0], 'delete "/a": options is 0, expected an object'],
+  ['create', ['/a', '', 1], 'create "/a": options is 1, expected an object'],
+  ['create', ['/a', '', [world]], 'create "/a": options is an array, expected an object'],
+  ['create', ['/a', '', { ACL: [world] }], 'create "/a": there is no option "ACL", expected "acl"'],
   ['create', ['/a', '', { isEphemeral: 1 }], 'create "/a": there is no option "isEphemeral", w'],
-  ['create', ['/a', '', { ephermal: true }], 'create "/a": there is no option "ephermal", wanted'],
+  ['create', ['/a', '', { ephermal: true }], 'create "/a": there is no option "ephermal", expected'],
   ['create', ['/a', '', { mode: 'EPHEMERAL' }], 'create "/a": there is no option "mode", use eph'],
   ['create', ['/a', '', { flags: 1 }], 'create "/a": there is no option "flags", use ephemeral'],
   [
@@ -161,16 +161,16 @@ const MISTAKES: readonly [method: string, args: unknown[], message: string][] = 
   ],
   ['create', ['/a', '', { type: 'ephemeral' }], 'create "/a": there is no option "type", use eph'],
   ['create', ['/a', '', { ephemeral: true, flags: 3 }], 'create "/a": there is no option "flags"'],
-  ['create', ['/a', '', { acls: world }], 'create "/a": there is no option "acls", wanted "acl"'],
-  ['create', ['/a', '', { ACL: 'digest:a:b:r' }], 'create "/a": there is no option "ACL", wanted'],
-  ['create', ['/a', '', { ttl: '60s' }], 'create "/a": there is no option "ttl", wanted "ttlMs"'],
-  ['setData', ['/a', '', { verison: NaN }], 'write "/a": there is no option "verison", wanted'],
+  ['create', ['/a', '', { acls: world }], 'create "/a": there is no option "acls", expected "acl"'],
+  ['create', ['/a', '', { ACL: 'digest:a:b:r' }], 'create "/a": there is no option "ACL", expected'],
+  ['create', ['/a', '', { ttl: '60s' }], 'create "/a": there is no option "ttl", expected "ttlMs"'],
+  ['setData', ['/a', '', { verison: NaN }], 'write "/a": there is no option "verison", expected'],
   ['setData', ['/a', '', Promise.resolve(stat)], 'write "/a": options is a Promise, await it'],
-  ['getData', ['/a', { watcher: true }], 'read "/a": there is no option "watcher", wanted "watch"'],
-  ['create', ['/a', '', { ttlMillis: 5 }], 'create "/a": there is no option "ttlMillis", wanted'],
+  ['getData', ['/a', { watcher: true }], 'read "/a": there is no option "watcher", expected "watch"'],
+  ['create', ['/a', '', { ttlMillis: 5 }], 'create "/a": there is no option "ttlMillis", expected'],
   ['getData', ['/a', new WatchStream()], 'read "/a": options is a WatchStream, use { watch }'],
-  ['reconfig', [], 'reconfigure: options is undefined, wanted an object'],
-  ['reconfig', [{ leaving: [1.5] }], 'reconfigure: leaving[0] is 1.5, wanted the id of a server'],
+  ['reconfig', [], 'reconfigure: options is undefined, expected an object'],
+  ['reconfig', [{ leaving: [1.5] }], 'reconfigure: leaving[0] is 1.5, expected the id of a server'],
 ];
 
 test('what was mistaken is refused by its name, and nobody hears of it', {
@@ -190,22 +190,22 @@ test('what was mistaken is refused by its name, and nobody hears of it', {
 });
 
 const CONNECTS: readonly [args: unknown[], message: string][] = [
-  [[['a:1', 'b:1']], 'Cannot call connect: servers is an array, wanted a string'],
-  [[undefined], 'Cannot call connect: servers is undefined, wanted a string'],
+  [[['a:1', 'b:1']], 'Cannot call connect: servers is an array, expected a string'],
+  [[undefined], 'Cannot call connect: servers is undefined, expected a string'],
   [['a:1', { sessionTimeout: 5 }], 'Cannot connect to "a:1": there is no option "sessionTimeout"'],
-  [['a:1', { ssl: true }], 'Cannot connect to "a:1": there is no option "ssl", wanted "tls"'],
+  [['a:1', { ssl: true }], 'Cannot connect to "a:1": there is no option "ssl", expected "tls"'],
   [['a:1', { ssl: { ca: ['a', 'b'] } }], 'Cannot connect to "a:1": there is no option "ssl"'],
   [['a:1', { SASL: { user: 'a' } }], 'Cannot connect to "a:1": there is no option "SASL"'],
-  [['a:1', { tls: '' }], 'Cannot connect to "a:1": tls is "", wanted true or false'],
-  [['a:1', { tls: 'false' }], 'Cannot connect to "a:1": tls is "false", wanted true or false'],
-  [['a:1', 3000], 'Cannot connect to "a:1": options is 3000, wanted an object'],
+  [['a:1', { tls: '' }], 'Cannot connect to "a:1": tls is "", expected true or false'],
+  [['a:1', { tls: 'false' }], 'Cannot connect to "a:1": tls is "false", expected true or false'],
+  [['a:1', 3000], 'Cannot connect to "a:1": options is 3000, expected an object'],
   [
     ['a:1', { connectTimeoutMs: NaN }],
-    'Cannot connect to "a:1": connectTimeoutMs is NaN, wanted m',
+    'Cannot connect to "a:1": connectTimeoutMs is NaN, expected m',
   ],
   [
     ['a:1', { requestBytesMax: -1 }],
-    'Cannot connect to "a:1": requestBytesMax is -1, wanted a who',
+    'Cannot connect to "a:1": requestBytesMax is -1, expected a who',
   ],
   [
     ['a:1', { sasl: { username: 'a', password: true } }],
@@ -217,7 +217,7 @@ const CONNECTS: readonly [args: unknown[], message: string][] = [
   ],
   [
     ['a:1', { tls: { cet: 'x' } }],
-    'Cannot connect to "a:1": there is no option "tls.cet", wanted "tl',
+    'Cannot connect to "a:1": there is no option "tls.cet", expected "tl',
   ],
 ];
 
@@ -254,11 +254,11 @@ test('clients and streams are made from nothing else', () => {
   const made = (Made: unknown, given: unknown) => () => Reflect.construct(Made as never, [given]);
   assert.throws(made(ZooKeeperClient, 'a:1'), {
     code: 'BADARGUMENTS',
-    message: 'Cannot call new ZooKeeperClient: clients are made by connect and open',
+    message: 'Cannot call new ZooKeeperClient: use connect or open to create a client',
   });
   assert.throws(made(WatchStream, '/a'), {
     code: 'BADARGUMENTS',
-    message: 'Cannot call new WatchStream: onClose is "/a", wanted a function',
+    message: 'Cannot call new WatchStream: onClose is "/a", expected a function',
   });
 });
 

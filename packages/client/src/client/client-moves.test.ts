@@ -39,8 +39,8 @@ test('updateServerList moves the session to another server, calls included', asy
 });
 
 const LISTS: readonly [string, RegExp][] = [
-  ['', /^Cannot take the servers "": it names no server$/],
-  ['a b', /^Cannot take the servers "a b": "a b" is not host:port$/],
+  ['', /^Cannot set the server list to "": it names no server$/],
+  ['a b', /^Cannot set the server list to "a b": "a b" is not host:port$/],
   ['h:1/other', /its chroot is "\/other", that of the client is "\/app"$/],
 ];
 

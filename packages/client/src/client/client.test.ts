@@ -27,7 +27,7 @@ test('data of a type that there is not is refused, and costs others nothing', as
   const kept = client.getData('/a');
   for (const wrong of [undefined, { a: 1 }, 5]) {
     const error = await rejection(client.setData('/a', wrong as unknown as string));
-    assert.match((error as Error).message, /of type \w+, wanted a string, a Uint8Array or null/);
+    assert.match((error as Error).message, /of type \w+, expected a string, a Uint8Array or null/);
   }
   const acl = [{ perms: 31 }] as unknown as Acl[];
   assert.ok(isZooKeeperError(await rejection(client.create('/a', '', { acl }))));
@@ -273,7 +273,7 @@ const REFUSALS: readonly [string, (client: ZooKeeperClient) => Promise<unknown>,
       'create2',
       (c) => c.create2('/a'),
       ErrorCode.NODEEXISTS,
-      'Cannot create "/a": it exists already',
+      'Cannot create "/a": it already exists',
     ],
     ['getData', (c) => c.getData('/a'), ErrorCode.NONODE, 'Cannot read "/a": it does not exist'],
     [
@@ -333,11 +333,11 @@ const UNSENDABLE: readonly [string, (client: ZooKeeperClient) => Promise<unknown
   ['Cannot create "a": path does not start with "/"', (c) => c.create('a')],
   ['Cannot create "/a": the ACL is empty', (c) => c.create('/a', null, { acl: [] })],
   [
-    'Cannot create "/a": ttlMs is 0, wanted a whole number from 1 to 1099511627775',
+    'Cannot create "/a": ttlMs is 0, expected a whole number from 1 to 1099511627775',
     (c) => c.create('/a', null, { ttlMs: 0 }),
   ],
   [
-    'Cannot create "/a": an ephemeral has no time to live',
+    'Cannot create "/a": an ephemeral znode cannot have a TTL',
     (c) => c.create('/a', null, { ttlMs: 1, ephemeral: true }),
   ],
   [

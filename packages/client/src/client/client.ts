@@ -69,7 +69,7 @@ export class ZooKeeperClient implements Returnable {
   /** For `connect` and `open` alone, which make the session. */
   constructor(session: object) {
     const isOurs = isFunction(fieldsOf<ClientSession>(session).attempt);
-    if (!isOurs) throw misuse('new ZooKeeperClient', 'clients are made by connect and open');
+    if (!isOurs) throw misuse('new ZooKeeperClient', 'use connect or open to create a client');
     this.#session = session as ClientSession;
     this.keeper = new KeeperFace(session);
   }

@@ -68,7 +68,7 @@ test('connect that gives up leaves a session that it was to take over as it was'
   assert.equal(second.sessionId, session.id);
   assert.deepEqual(server.asked, [], 'nobody has closed it');
   const wrong = await rejection(connect(server.address, { connectTimeoutMs: -1 }));
-  assert.match((wrong as Error).message, /connectTimeoutMs is -1, wanted more than 0/);
+  assert.match((wrong as Error).message, /connectTimeoutMs is -1, expected more than 0/);
 });
 
 test('connect gives up in time a server that accepts and says nothing', async () => {

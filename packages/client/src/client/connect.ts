@@ -116,7 +116,7 @@ function sessionOptions(text: string, options: ConnectOptions): SessionOptions {
       'BADARGUMENTS',
       'connect',
       text,
-      'sasl and saslMechanism are both set, wanted one',
+      'sasl and saslMechanism are both set, expected one',
     );
   }
   return {
@@ -134,7 +134,7 @@ function sessionOptions(text: string, options: ConnectOptions): SessionOptions {
 }
 
 function saslLogin(text: string, { username, password }: SaslIdentity): SaslLogin {
-  if (username === '') throw refusal('BADARGUMENTS', 'connect', text, 'the SASL user has no name');
+  if (username === '') throw refusal('BADARGUMENTS', 'connect', text, 'the SASL user name is empty');
   return new SaslLogin(username, password, {
     md5: (bytes) => createHash('md5').update(bytes).digest(),
     randomBytes,
@@ -143,7 +143,7 @@ function saslLogin(text: string, { username, password }: SaslIdentity): SaslLogi
 
 function credentials(text: string, session: SessionToResume): SessionOptions['credentials'] {
   if (session.password.length !== PASSWORD_BYTES) {
-    const reason = `the session password has ${session.password.length} bytes, wanted 16`;
+    const reason = `the session password has ${session.password.length} bytes, expected 16`;
     throw refusal('BADARGUMENTS', 'connect', text, reason);
   }
   const { hi, lo } = int64FromBigInt(session.id);

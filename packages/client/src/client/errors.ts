@@ -129,7 +129,7 @@ export function describe(finding: Finding): string {
 }
 
 const VERBS: Readonly<Record<string, string>> = {
-  exists: 'look for',
+  exists: 'check the existence of',
   getData: 'read',
   setData: 'write',
   getACL: 'read the ACL of',
@@ -140,16 +140,16 @@ const VERBS: Readonly<Record<string, string>> = {
   multi: 'run the multi',
   multiRead: 'run the multiRead',
   addWatch: 'watch',
-  checkWatches: 'look for watches of',
+  checkWatches: 'check the watches of',
   removeWatches: 'remove the watches of',
-  whoAmI: 'ask for the identities of this session',
+  whoAmI: 'get the identities of this session',
   addAuth: 'authenticate',
   reconfig: 'reconfigure',
   connect: 'connect to',
-  updateServerList: 'take the servers',
+  updateServerList: 'set the server list to',
   createIfNotExists: 'create',
   removeRecursive: 'remove',
-  checkNotExists: 'rely on the absence of',
+  checkNotExists: 'confirm the absence of',
   getFilteredChildren: 'list children of',
   getChildrenWithData: 'read the children of',
 };
@@ -171,9 +171,9 @@ function reason(finding: Finding): string {
     case ErrorCode.NONODE:
       return op.startsWith('create') ? 'its parent does not exist' : 'it does not exist';
     case ErrorCode.NODEEXISTS:
-      return 'it exists already';
+      return 'it already exists';
     case ErrorCode.NOTEMPTY:
-      if (op === 'removeRecursive') return 'it and what is below it are more than may go at once';
+      if (op === 'removeRecursive') return 'the subtree is too large to delete at once';
       if (childCount === 0) return 'it has children';
       return childCount === 1 ? 'it has 1 child' : `it has ${childCount} children`;
     case ErrorCode.BADVERSION:

@@ -179,7 +179,7 @@ test('transactions and lists of reads take them too, each with its own result', 
   assert.ok(some.op === 'getFilteredChildren' && some.children[0] === 'a');
   assert.ok(whole.op === 'getChildrenWithData' && whole.children[1]?.stat.version === 2);
   assert.ok(missing.op === 'error');
-  assert.equal(missing.error.message, 'Cannot look for "/b": it does not exist');
+  assert.equal(missing.error.message, 'Cannot check the existence of "/b": it does not exist');
   assert.deepEqual(asked, [
     [501, 502, 503],
     [3, 500, 506, 3],
@@ -213,12 +213,12 @@ test('errors say what was attempted and what was found', async () => {
     [
       ErrorCode.NOTEMPTY,
       () => keeper.removeRecursive('/a'),
-      'Cannot remove "/a": it and what is below it are more than may go at once',
+      'Cannot remove "/a": the subtree is too large to delete at once',
     ],
     [
       ErrorCode.NODEEXISTS,
       () => keeper.checkNotExists('/a'),
-      'Cannot rely on the absence of "/a": it exists already',
+      'Cannot confirm the absence of "/a": it already exists',
     ],
     [
       ErrorCode.NOAUTH,

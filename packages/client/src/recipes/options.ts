@@ -22,7 +22,7 @@ const EFFECTIVE: Readonly<Record<string, (value: unknown) => boolean>> = {
 
 const PARTICIPANTS = converting(
   toNumber,
-  rule('a number from 1 up', (value) => typeof value === 'number' && value >= 1),
+  rule('a number of at least 1', (value) => typeof value === 'number' && value >= 1),
 );
 
 export interface CommonOptions {

@@ -46,7 +46,7 @@ export class OwnedZnode {
       const previous = ownersOf(zk).get(path);
       if (previous !== undefined && spec.replaces !== true) {
         const details = { code: 'NODEEXISTS', op: 'create', path } as const;
-        throw makeError(`Cannot create "${path}": this client has it already`, details);
+        throw makeError(`Cannot create "${path}": this client already owns it`, details);
       }
       const created = await createOnce(zk, spec);
       if (previous !== undefined) previous.#lose(REPLACED);

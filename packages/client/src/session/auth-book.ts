@@ -42,7 +42,7 @@ export class AuthBook {
   /** The same claim twice is kept once. */
   add(auth: Auth): void {
     const fault = AUTH(auth, 'auth');
-    assert(fault === '', `Cannot claim an identity: ${fault}`);
+    assert(fault === '', `Cannot add an identity: ${fault}`);
     if (!this.#claims.some((claim) => isSameAuth(claim, auth))) this.#claims.push(auth);
   }
 

@@ -45,8 +45,8 @@ const BAD: readonly [string, RegExp][] = [
   [':1', /is not host:port/],
   ['a b:1', /is not host:port/],
   ['[::1:7', /is not host:port/],
-  ['a:1/app/', /chroot "\/app\/" is no valid path: path ends/],
-  ['a:1/b//c', /is no valid path/],
+  ['a:1/app/', /chroot "\/app\/" is not a valid path: path ends/],
+  ['a:1/b//c', /is not a valid path/],
 ];
 
 for (const [text, reason] of BAD) {

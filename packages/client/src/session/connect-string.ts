@@ -34,7 +34,7 @@ export function parseConnectString(text: string): ConnectTarget | string {
   const list = slash < 0 ? text : text.slice(0, slash);
   const path = slash < 0 ? '/' : text.slice(slash);
   const fault = validatePath(path);
-  if (fault !== null) return `the chroot "${path}" is no valid path: ${fault}`;
+  if (fault !== null) return `the chroot "${path}" is not a valid path: ${fault}`;
   const servers: ServerAddress[] = [];
   for (const item of list.split(',')) {
     const part = item.trim();

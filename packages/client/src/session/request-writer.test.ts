@@ -29,40 +29,40 @@ const deleteAt = (path: unknown): MultiRequest =>
 const REQUESTS: readonly [() => Request, string][] = [
   [
     () => new requests.SetDataRequest('/a', null, NaN),
-    'version is NaN, wanted a whole number from',
+    'version is NaN, expected a whole number from',
   ],
   [
     () => new requests.DeleteRequest('/a', 2 ** 32),
-    'version is 4294967296, wanted a whole number f',
+    'version is 4294967296, expected a whole number f',
   ],
   [
     () => new requests.SetDataRequest('/a', wrong('secret'), 1),
-    'data is of type string, wanted a Ui',
+    'data is of type string, expected a Ui',
   ],
-  [() => new requests.GetDataRequest(wrong(5)), 'path is 5, wanted a string'],
+  [() => new requests.GetDataRequest(wrong(5)), 'path is 5, expected a string'],
   [
     () => new requests.GetDataRequest(wrong({ toString: false })),
-    'path is an object, wanted a string',
+    'path is an object, expected a string',
   ],
   [
     () => new requests.GetDataRequest('/a', wrong(true)),
-    'watcher is true, wanted an object with the',
+    'watcher is true, expected an object with the',
   ],
   [
     () => new requests.CreateRequest(OpCode.createTTL, '/a', null, [], 5, 0.5),
-    'ttlMs is 0.5, wanted',
+    'ttlMs is 0.5, expected',
   ],
   [
     () => new requests.SetACLRequest('/a', wrong<Acl[]>([{}]), 1),
-    'a value is undefined, wanted a wh',
+    'a value is undefined, expected a wh',
   ],
   [
     () => new AddWatchRequest('/a', wrong('x'), { onWatchEvent: () => {} }),
-    'mode is "x", wanted a w',
+    'mode is "x", expected a w',
   ],
-  [() => new CheckWatchesRequest('/a', NaN), 'watcherType is NaN, wanted a whole number from'],
-  [() => new RemoveRecursiveRequest('/a', NaN), 'nodesMax is NaN, wanted a whole number from 0 to'],
-  [() => deleteAt(7), 'a value is 7, wanted a string'],
+  [() => new CheckWatchesRequest('/a', NaN), 'watcherType is NaN, expected a whole number from'],
+  [() => new RemoveRecursiveRequest('/a', NaN), 'nodesMax is NaN, expected a whole number from 0 to'],
+  [() => deleteAt(7), 'a value is 7, expected a string'],
 ];
 
 for (const chroot of ['', '/app']) {
@@ -108,12 +108,12 @@ test('whatever a request is made of, the machine refuses it or sends a whole fra
 });
 
 const BAD_OPTIONS: readonly [object, RegExp][] = [
-  [{ servers: [] }, /: servers is empty, wanted at least one$/],
-  [{ servers: [{ host: 'a', port: 'x' }] }, /: servers\[0\]\.port is "x", wanted a whole number/],
-  [{ renew: true }, /: there is no option "renew", wanted "renews"$/],
-  [{ sessionTimeoutMs: NaN }, /: sessionTimeoutMs is NaN, wanted a whole number from 1/],
-  [{ credentials: undefined }, /: credentials is undefined, wanted an object$/],
-  [{ sasl: { userName: 'bob' } }, /: sasl is an object, wanted a SaslLogin$/],
+  [{ servers: [] }, /: servers is empty, expected at least one$/],
+  [{ servers: [{ host: 'a', port: 'x' }] }, /: servers\[0\]\.port is "x", expected a whole number/],
+  [{ renew: true }, /: there is no option "renew", expected "renews"$/],
+  [{ sessionTimeoutMs: NaN }, /: sessionTimeoutMs is NaN, expected a whole number from 1/],
+  [{ credentials: undefined }, /: credentials is undefined, expected an object$/],
+  [{ sasl: { userName: 'bob' } }, /: sasl is an object, expected a SaslLogin$/],
 ];
 
 test('a session machine accepts fields of the application and numbers as text', () => {
@@ -136,9 +136,9 @@ test('no session machine is made from bad options, and later inputs are judged t
     () => machine.addAuth({ scheme: 'digest', auth: wrong('x') }),
     /auth\.auth is of ty/,
   );
-  assert.throws(() => machine.replaceServers(wrong('a:1')), /servers is "a:1", wanted an array/);
+  assert.throws(() => machine.replaceServers(wrong('a:1')), /servers is "a:1", expected an array/);
   const hashes = wrong<DigestHashes>(null);
   assert.throws(() => new SaslLogin('bob', wrong(true), hashes), /password is of type boolean/);
   const fault = parseConnectString(wrong(['a:1']));
-  assert.match(String(fault), /^the connect string is an array, wanted a string such as/);
+  assert.match(String(fault), /^the connect string is an array, expected a string such as/);
 });

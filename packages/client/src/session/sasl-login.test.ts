@@ -60,10 +60,10 @@ const OPENINGS: readonly [string, string | null, RegExp][] = [
   ['no token', null, /offers no SASL/],
   ['no list', 'nonce', /malformed/],
   ['a nonce twice', `${CHALLENGE},nonce="m"`, /malformed/],
-  ['no nonce', 'realm="r",charset=utf-8,algorithm=md5-sess', /not of DIGEST-MD5/],
-  ['no algorithm', 'realm="r",nonce="n",charset=utf-8', /not of DIGEST-MD5/],
-  ['no charset', 'realm="r",nonce="n",algorithm=md5-sess', /not of DIGEST-MD5 in UTF-8/],
-  ['encryption alone', `${CHALLENGE},qop="auth-conf,auth-int"`, /wants more of SASL than "auth"/],
+  ['no nonce', 'realm="r",charset=utf-8,algorithm=md5-sess', /not DIGEST-MD5/],
+  ['no algorithm', 'realm="r",nonce="n",charset=utf-8', /not DIGEST-MD5/],
+  ['no charset', 'realm="r",nonce="n",algorithm=md5-sess', /not DIGEST-MD5 in UTF-8/],
+  ['encryption alone', `${CHALLENGE},qop="auth-conf,auth-int"`, /does not offer SASL QOP "auth"/],
 ];
 
 for (const [name, challenge, reason] of OPENINGS) {

@@ -38,7 +38,7 @@ export class ServerList {
 
   constructor(servers: readonly ServerAddress[], prng: Prng) {
     const fault = SERVERS(servers, 'servers');
-    assert(fault === '', `Cannot make a server list: ${fault}`);
+    assert(fault === '', `Cannot create a server list: ${fault}`);
     this.#prng = prng;
     this.#servers = this.#shuffled(servers);
   }

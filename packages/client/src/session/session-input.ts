@@ -58,7 +58,7 @@ export class SessionInput {
 
   /** Whatever is needed of buffer[start, end) is copied before it returns. */
   push(buffer: Uint8Array, start: number, end: number): void {
-    assert(isBytes(buffer), 'Cannot read what a server sent: it is no Uint8Array');
+    assert(isBytes(buffer), 'Cannot read data from the server: expected a Uint8Array');
     if (this.#isOpen) this.#frames.push(buffer, start, end);
   }
 

@@ -142,14 +142,14 @@ test('SessionMachine refuses a request that no server would read', () => {
 });
 
 const STRAY_REPLIES: readonly [string, (peer: ScriptedPeer) => void, RegExp][] = [
-  ['a reply to nothing', (peer) => peer.reply(1, 1, 0), /answered xid 1 unasked/],
+  ['a reply to nothing', (peer) => peer.reply(1, 1, 0), /answered unknown xid 1/],
   [
     'a reply out of order',
     (peer) => {
       peer.submit(new SyncRequest('/a'), new SyncRequest('/b'));
       peer.reply(2, 1, 0, (w) => w.string('/b'));
     },
-    /answered xid 2 where 1 was due/,
+    /answered xid 2, expected 1/,
   ],
   [
     'a reply cut short',
@@ -263,7 +263,7 @@ test('SessionMachine ends when the server does not know the session any more', (
   assert.deepEqual(peer.take(), [
     'hang up 2',
     'reply sync /a SESSIONEXPIRED zxid=0',
-    'state EXPIRED: the server does not know it',
+    'state EXPIRED: the server does not know the session',
     'reply sync /b SESSIONEXPIRED zxid=0',
   ]);
   peer.pass(10 * PAUSE_MS);
@@ -282,7 +282,7 @@ test('SessionMachine asks for another session when it is told to, and keeps its 
   assert.deepEqual(peer.take(), [
     'hang up 2',
     'reply sync /a SESSIONEXPIRED zxid=0',
-    'state EXPIRED: the server does not know it',
+    'state EXPIRED: the server does not know the session',
   ]);
   peer.pass(PAUSE_MS);
   peer.establish();

@@ -198,7 +198,7 @@ export class SessionMachine {
   /** Whatever is needed of buffer[start, end) is copied before it returns. */
   onBytes(connection: number, buffer: Uint8Array, start: number, end: number): void {
     if (connection !== this.#connection || !this.#isConnected) return;
-    if (this.#phase === 'preparing') return this.#drop('the server spoke before the handshake');
+    if (this.#phase === 'preparing') return this.#drop('the server sent data before the handshake');
     this.#lastHeardMs = this.#nowMs;
     this.#input.push(buffer, start, end);
   }
@@ -212,7 +212,7 @@ export class SessionMachine {
   /** What the server of that probe has said; false as well when it has not said a thing. */
   onProbe(probe: number, isWritable: boolean): void {
     if (this.#phase !== 'established' || !this.servers.onProbe(probe, isWritable)) return;
-    this.#move('another server takes writes');
+    this.#move('another server accepts writes');
   }
 
   /** Takes a new request; what becomes of it is a happening, in this turn at the earliest. */
@@ -258,7 +258,7 @@ export class SessionMachine {
   abandon(): void {
     // An owner whose own timeout came first needs the reason too.
     if (this.#login?.awaitsStep) this.lastFailure = STEP_TIMEOUT;
-    if (this.#phase !== 'over') this.#finish('CLOSED', ErrorCode.CLOSING, 'left by the client');
+    if (this.#phase !== 'over') this.#finish('CLOSED', ErrorCode.CLOSING, 'abandoned by the client');
   }
 
   get #isConnected(): boolean {
@@ -362,7 +362,7 @@ export class SessionMachine {
   #onConnectResponse(response: ConnectResponse): void {
     if (!this.session.accept(response)) {
       if (this.#closing) return this.#finish('CLOSED', ErrorCode.CLOSING, 'closed by the client');
-      const reason = 'the server does not know it';
+      const reason = 'the server does not know the session';
       if (this.#renews) return this.#renew(reason);
       return this.#finish('EXPIRED', ErrorCode.SESSIONEXPIRED, reason);
     }
@@ -408,9 +408,9 @@ export class SessionMachine {
 
   #onReply(r: JuteReader, xid: number, zxid: number, code: number): void {
     const request = this.#requests.head();
-    if (request === undefined) return this.#drop(`the server answered xid ${xid} unasked`);
+    if (request === undefined) return this.#drop(`the server answered unknown xid ${xid}`);
     if (xid !== request.xid) {
-      return this.#drop(`the server answered xid ${xid} where ${request.xid} was due`);
+      return this.#drop(`the server answered xid ${xid}, expected ${request.xid}`);
     }
     const reply = code === ErrorCode.OK ? request.readBody(r, this.watches.chroot) : null;
     if (r.failed) return this.#drop(`the server sent a malformed reply to xid ${xid}`);

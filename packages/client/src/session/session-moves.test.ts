@@ -149,7 +149,7 @@ test('SessionMachine moves to a server that takes writes, and to that one', () =
     peer.answerProbe(Number(number) - 1, true);
     assert.deepEqual(peer.take(), [], 'an answer that comes too late');
     peer.answerProbe(Number(number), true);
-    assert.deepEqual(peer.take(), ['hang up 1', 'state CONNECTING: another server takes writes']);
+    assert.deepEqual(peer.take(), ['hang up 1', 'state CONNECTING: another server accepts writes']);
     peer.pass(0);
     peer.accept();
     peer.grant(5);

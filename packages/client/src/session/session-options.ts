@@ -66,7 +66,7 @@ const ADDRESSES = listOf(record<ServerAddress>({ host: TEXT, port: whole(1, PORT
 export const SERVERS: Rule = (value, name) => {
   const isEmpty = Array.isArray(value) && value.length === 0;
   return isEmpty
-    ? `${name} is empty, wanted at least one`
+    ? `${name} is empty, expected at least one`
     : ADDRESSES(convert(ADDRESSES, value), name);
 };
 
@@ -89,7 +89,7 @@ const SESSION = record<SessionOptions>({
 /** Throws for options that no session can be made from. */
 export function assertSessionOptions(options: SessionOptions): void {
   const fault = SESSION(convert(SESSION, options), OPTIONS);
-  assert(fault === '', `Cannot make a session: ${fault}`);
+  assert(fault === '', `Cannot create a session: ${fault}`);
   const hasBoth = options.sasl !== null && Boolean(options.hasSaslMechanism);
-  assert(!hasBoth, 'Cannot make a session: sasl and hasSaslMechanism are both set, wanted one');
+  assert(!hasBoth, 'Cannot create a session: sasl and hasSaslMechanism are both set, expected one');
 }

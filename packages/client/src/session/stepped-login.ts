@@ -31,7 +31,7 @@ export class SteppedLogin {
     const { token, isComplete } = fieldsOf<SaslStepResult>(result);
     if (typeof isComplete !== 'boolean' || (token !== null && !isBytes(token))) {
       const wanted = '{ token: Uint8Array or null, isComplete: true or false }';
-      return fault(`the SASL mechanism returned an invalid step, wanted ${wanted}`);
+      return fault(`the SASL mechanism returned an invalid step, expected ${wanted}`);
     }
     this.#isComplete = isComplete;
     if (token === null) {

@@ -8,7 +8,7 @@
 import { toArray, toBytes, toFlag, toInt, toLimit, toNumber, toText } from './conversions.ts';
 import { misspelling } from './misspellings.ts';
 
-/** What is wrong, `version is NaN, wanted a whole number`; empty when nothing is. */
+/** What is wrong, `version is NaN, expected a whole number`; empty when nothing is. */
 export interface Rule {
   (value: unknown, name: string): string;
   readonly convert?: (value: unknown) => unknown;
@@ -66,7 +66,7 @@ export function rule(
   accepts: (value: unknown) => boolean,
   show: (value: unknown) => string = valueText,
 ): Rule {
-  return (value, name) => (accepts(value) ? '' : `${name} is ${show(value)}, wanted ${wanted}`);
+  return (value, name) => (accepts(value) ? '' : `${name} is ${show(value)}, expected ${wanted}`);
 }
 
 /** The same rule with another conversion. */
@@ -146,7 +146,7 @@ export function record<Fields>(rules: FieldRules<Fields>): Rule {
     for (const field of Object.keys(value)) {
       const meant = Object.hasOwn(rules, field) ? null : intendedField(value, field, fields);
       if (meant !== null)
-        return `there is no option "${prefix}${field}", wanted "${prefix}${meant}"`;
+        return `there is no option "${prefix}${field}", expected "${prefix}${meant}"`;
     }
     for (const [field, ofField] of fields) {
       const fault = ofField(value[field], prefix + field);

@@ -14,5 +14,5 @@ export function assert(condition: unknown, message: string): asserts condition {
 
 /** For the last branch of an exhaustive switch: the compiler proves it is never reached. */
 export function unreachable(value: never): never {
-  throw new AssertionError(`Reached a branch that no value should reach, with ${String(value)}`);
+  throw new AssertionError(`Reached unreachable code with the value ${String(value)}`);
 }

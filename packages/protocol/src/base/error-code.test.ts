@@ -29,7 +29,7 @@ test('error messages are sentence case without a full stop', () => {
 test('a code that nobody assigned proves nothing and is shown as a number', () => {
   assert.equal(errorEntry(-9999), undefined);
   assert.equal(errorName(-9999), '-9999');
-  assert.equal(errorMessage(-9999), 'Error -9999, which has no name');
+  assert.equal(errorMessage(-9999), 'Unknown error -9999');
   assert.equal(errorOutcome(-9999), 'unknown');
 });
 

@@ -71,27 +71,27 @@ export const ERROR_TABLE: readonly ErrorEntry[] = [
   entry('OK', 'applied', 'The operation succeeded'),
   entry('SYSTEMERROR', 'unknown', 'A system error'),
   entry('RUNTIMEINCONSISTENCY', 'not-applied', 'Another operation of the same multi failed'),
-  entry('DATAINCONSISTENCY', 'unknown', 'The data was found inconsistent'),
+  entry('DATAINCONSISTENCY', 'unknown', 'The data is inconsistent'),
   entry('CONNECTIONLOSS', 'unknown', 'The connection was lost before the reply arrived'),
   entry('MARSHALLINGERROR', 'not-applied', 'The request could not be decoded'),
   entry('UNIMPLEMENTED', 'not-applied', 'The server does not offer this operation'),
   entry('OPERATIONTIMEOUT', 'unknown', 'The server is short of memory or disk space, or timed out'),
-  entry('BADARGUMENTS', 'not-applied', 'An argument is not acceptable'),
-  entry('INVALIDSTATE', 'not-applied', 'The client is in no state to send requests'),
+  entry('BADARGUMENTS', 'not-applied', 'An argument is invalid'),
+  entry('INVALIDSTATE', 'not-applied', 'The client cannot send requests in its current state'),
   entry('UNKNOWNSESSION', 'not-applied', 'The server does not know the session'),
-  entry('NEWCONFIGNOQUORUM', 'not-applied', 'No quorum of the new configuration is in step'),
-  entry('RECONFIGINPROGRESS', 'not-applied', 'Another reconfiguration is under way'),
+  entry('NEWCONFIGNOQUORUM', 'not-applied', 'No quorum of the new configuration is in sync'),
+  entry('RECONFIGINPROGRESS', 'not-applied', 'Another reconfiguration is in progress'),
   entry('SSLCONNECTIONERROR', 'not-applied', 'The TLS connection could not be set up'),
   entry('APIERROR', 'unknown', 'An API error'),
   entry('NONODE', 'not-applied', 'The znode does not exist'),
   entry('NOAUTH', 'not-applied', 'The session lacks the permission'),
   entry('BADVERSION', 'not-applied', 'The version differs from the expected one'),
   entry('NOCHILDRENFOREPHEMERALS', 'not-applied', 'An ephemeral znode cannot have children'),
-  entry('NODEEXISTS', 'not-applied', 'The znode exists already'),
+  entry('NODEEXISTS', 'not-applied', 'The znode already exists'),
   entry('NOTEMPTY', 'not-applied', 'The znode has children'),
   entry('SESSIONEXPIRED', 'session-over', 'The session has expired'),
-  entry('INVALIDCALLBACK', 'not-applied', 'The callback is not acceptable'),
-  entry('INVALIDACL', 'not-applied', 'The ACL is not acceptable'),
+  entry('INVALIDCALLBACK', 'not-applied', 'The callback is invalid'),
+  entry('INVALIDACL', 'not-applied', 'The ACL is invalid'),
   entry('AUTHFAILED', 'session-over', 'The authentication failed'),
   entry('CLOSING', 'not-applied', 'The client is closing'),
   entry('NOTHING', 'not-applied', 'There is no reply to process'),
@@ -121,7 +121,7 @@ export function errorName(code: number): string {
 }
 
 export function errorMessage(code: number): string {
-  return entryByCode.get(code)?.message ?? `Error ${code}, which has no name`;
+  return entryByCode.get(code)?.message ?? `Unknown error ${code}`;
 }
 
 /** What the caller may conclude; an unknown code proves nothing. */

@@ -26,7 +26,7 @@ test('Prng gives the same sequence for the same seed, and another for another', 
 
 test('Prng refuses a seed that is not a safe integer', () => {
   for (const seed of [0.5, Number.NaN, 2 ** 53]) {
-    assert.throws(() => new Prng(seed), /wanted a safe integer/);
+    assert.throws(() => new Prng(seed), /expected a safe integer/);
   }
 });
 
@@ -45,7 +45,7 @@ test('below stays below its bound and reaches every value', () => {
 
 test('below refuses bounds that it cannot serve', () => {
   for (const bound of [0, -1, 1.5, 2 ** 32 + 1]) {
-    assert.throws(() => new Prng(1).below(bound), /Cannot draw below/);
+    assert.throws(() => new Prng(1).below(bound), /Invalid random bound/);
   }
 });
 

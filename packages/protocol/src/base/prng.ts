@@ -20,7 +20,7 @@ export class Prng {
 
   /** Any safe integer; both halves of it count. */
   constructor(seed: number) {
-    assert(Number.isSafeInteger(seed), `Cannot seed a Prng with ${seed}, wanted a safe integer`);
+    assert(Number.isSafeInteger(seed), `Cannot seed a Prng with ${seed}, expected a safe integer`);
     this.#a = spread(seed | 0);
     this.#b = spread(Math.floor(seed / UINT32_SPAN) | 0);
     this.#c = spread(this.#a ^ this.#b);
@@ -39,7 +39,7 @@ export class Prng {
 
   /** 0 to n - 1, each equally likely; n from 1 to 2^32. */
   below(n: number): number {
-    assert(Number.isInteger(n) && n >= 1 && n <= UINT32_SPAN, `Cannot draw below ${n}`);
+    assert(Number.isInteger(n) && n >= 1 && n <= UINT32_SPAN, `Invalid random bound ${n}`);
     // The last incomplete span of n would favour small results: draw again instead.
     const fairEnd = UINT32_SPAN - (UINT32_SPAN % n);
     let drawn = this.uint32();

@@ -49,5 +49,5 @@ test('RingQueue gives storage back after it was large, and works on', () => {
 });
 
 test('RingQueue refuses a capacity below one', () => {
-  assert.throws(() => new RingQueue(0), /wanted at least 1/);
+  assert.throws(() => new RingQueue(0), /expected at least 1/);
 });

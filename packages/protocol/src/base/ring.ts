@@ -20,7 +20,7 @@ export class RingQueue<T> {
   #length = 0;
 
   constructor(capacity = Number.POSITIVE_INFINITY) {
-    assert(capacity >= 1, `Cannot make a queue of capacity ${capacity}, wanted at least 1`);
+    assert(capacity >= 1, `Cannot create a queue of capacity ${capacity}, expected at least 1`);
     this.capacity = capacity;
   }
 

@@ -85,9 +85,9 @@ export class DigestExchange {
     const nonce = challenge.get('nonce');
     const qops = (challenge.get('qop') ?? QOP).split(',').map((qop) => qop.trim());
     if (nonce === undefined || !isUtf8 || challenge.get('algorithm') !== 'md5-sess') {
-      return fault('the server sent a SASL challenge that is not of DIGEST-MD5 in UTF-8');
+      return fault('the server sent a SASL challenge that is not DIGEST-MD5 in UTF-8');
     }
-    if (!qops.includes(QOP)) return fault(`the server wants more of SASL than "${QOP}"`);
+    if (!qops.includes(QOP)) return fault(`the server does not offer SASL QOP "${QOP}"`);
     const cnonce = base64(this.#hashes.randomBytes(CNONCE_BYTES));
     const userName = this.#userName;
     const digestUri = this.#digestUri;

@@ -207,7 +207,7 @@ class Servers implements TestServers {
       wallMs: () => systemClock.wallMs() + this.#movedMs,
     };
     const file = this.#files[member];
-    if (file === undefined) throw new Error(`Cannot start member ${member}: there is none`);
+    if (file === undefined) throw new Error(`Cannot start member ${member}: no such member`);
     this.#members.set(member, new TestMember(file, { clock, log: this.#log }));
   }
 }
@@ -216,7 +216,7 @@ async function until(isMet: () => boolean | Promise<boolean>): Promise<void> {
   const endMs = performance.now() + READY_MS_MAX;
   while (!(await isMet())) {
     if (performance.now() > endMs) {
-      throw new Error(`The servers do not serve in ${READY_MS_MAX} ms`);
+      throw new Error(`The servers were not ready within ${READY_MS_MAX} ms`);
     }
     await pause(1);
   }
