@@ -1,6 +1,6 @@
 /**
- * The public door of the client: `connect` and what it gives and takes. The pure session machine
- * has a door of its own, `@zabra/client/session`.
+ * Entry point of the client: `connect` and its related types. The pure session state machine has a
+ * separate entry point, `@zabra/client/session`.
  */
 
 export { type Acl, type ClientInfo, Perms } from '@zabra/protocol';

@@ -1,7 +1,7 @@
 /**
- * Frames that real clients and Apache ZooKeeper servers exchanged, byte for byte, as
- * client-protocol.md 20 records them: our writers make exactly these, our readers take them apart.
- * Those of ClickHouse Keeper's operations are what ClickHouse 26.9 has sent.
+ * Tests readers and writers, byte for byte, against frames that real clients and Apache ZooKeeper
+ * servers exchanged (client-protocol.md 20). The frames of ClickHouse Keeper's operations were
+ * recorded from ClickHouse 26.9.
  */
 
 import assert from 'node:assert/strict';

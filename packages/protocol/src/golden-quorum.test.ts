@@ -1,6 +1,6 @@
 /**
- * What Apache ZooKeeper servers said to each other, byte for byte, as quorum-protocol.md 20 records
- * it: election messages, packets of discovery, synchronization and broadcast, and the transactions
+ * Tests against the exact bytes that Apache ZooKeeper servers exchanged (quorum-protocol.md 20):
+ * election messages, packets of discovery, synchronization and broadcast, and the transactions
  * inside them.
  */
 

@@ -1,6 +1,6 @@
 /**
- * The public door of the protocol package: everything of `base` (words without a world) and `wire`
- * (bytes to words and back). It adds nothing of its own.
+ * Entry point of the protocol package. It re-exports `base` (basic types and algorithms without
+ * I/O) and `wire` (encoders and decoders).
  */
 
 export * from './base/adler32.ts';

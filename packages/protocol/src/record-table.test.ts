@@ -1,6 +1,6 @@
 /**
- * The table of records against the code that reads and writes them: bytes that are made by the
- * table's fields alone are read whole by the record's reader and written the same by its writer.
+ * Checks the record table against the codecs. Bytes generated from the table's fields must be fully
+ * consumed by the record's reader and reproduced by its writer.
  */
 
 import assert from 'node:assert/strict';

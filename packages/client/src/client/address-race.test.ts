@@ -1,6 +1,6 @@
 /**
- * Which address of a name wins, in scripted time: the sockets do what each row says, and nobody is
- * given up for being slow.
+ * Tests which address of a host wins, with scripted sockets and time. No attempt is canceled for
+ * being slow.
  */
 
 import assert from 'node:assert/strict';

@@ -1,17 +1,17 @@
 /**
- * AddressRace: which of a name's addresses a connection goes to. They are tried one after the other
- * with a short delay, and none is given up for a later one: the first that accepts wins, however
- * slow it is (RFC 8305, "Happy Eyeballs"). Node's own `autoSelectFamily` gives each a quarter of a
- * second and drops it, so that of slow addresses only the last can be reached.
+ * AddressRace selects which of a host's addresses a connection uses. Attempts start one after
+ * another with a short delay, and earlier attempts keep running: the first to connect wins, however
+ * slow it is (RFC 8305, "Happy Eyeballs"). Node's `autoSelectFamily` cancels each attempt after 250
+ * ms, so if all addresses are slow, it can reach only the last one.
  */
 
 import type { LookupAddress } from 'node:dns';
 import type { Socket } from 'node:net';
 
-/** Before the next address is tried as well, ms (RFC 8305, section 5). */
+/** Delay before the next address is also tried, in ms (RFC 8305, section 5). */
 const ATTEMPT_DELAY_MS = 250;
 
-/** A connection that is there, or why there is none. */
+/** Receives the connected socket, or null and the reason for the failure. */
 export type OnDialed = (socket: Socket | null, reason: string) => void;
 
 export class AddressRace {
@@ -24,8 +24,8 @@ export class AddressRace {
   #timer: NodeJS.Timeout | undefined;
 
   /**
-   * @param withinMs what there is in all: every address gets at least half of it
-   * @param open begins to connect
+   * @param withinMs the total time limit; every address gets at least half of it
+   * @param open starts a connection attempt
    */
   constructor(
     addresses: readonly LookupAddress[],
@@ -40,7 +40,7 @@ export class AddressRace {
     this.#startNext();
   }
 
-  /** Ends it without a word. */
+  /** Cancels all attempts without calling the callback. */
   cancel(): void {
     clearTimeout(this.#timer);
     for (const runner of this.#runners) runner.destroy();
@@ -54,7 +54,7 @@ export class AddressRace {
     const runner = this.#open(next.address);
     this.#runners.add(runner);
     runner.once('connect', () => this.#onArrived(runner));
-    // Stays, so that nothing that a socket says late is left without a listener.
+    // This listener is never removed, so that a late socket error is still handled.
     runner.on('error', (error) => this.#onFailed(runner, error.message));
     if (this.#addresses.length > 0) {
       this.#timer = setTimeout(() => this.#startNext(), this.#delayMs);

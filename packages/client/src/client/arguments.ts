@@ -1,7 +1,7 @@
 /**
- * Judging what a program gives, before anything is sent: paths, options, ACLs, data. The server
- * would refuse some of it later and with less to say, and take the rest for something else. What
- * each function may be given stands in `call-rules.ts`. From client-protocol.md 7.2, 8.1, 18.
+ * Validates paths, options, ACLs and data before anything is sent. The server would reject some
+ * invalid arguments with a less helpful error, and misinterpret the rest. The rules for each
+ * function are in `call-rules.ts`. See client-protocol.md 7.2, 8.1 and 18.
  */
 
 import { type Acl, CreateMode as Flags, OpCode, utf8Encode, validatePath } from '@zabra/protocol';
@@ -17,7 +17,7 @@ export type CreateOp =
   | typeof OpCode.createContainer
   | typeof OpCode.createTTL;
 
-/** How a mode is said to the server. */
+/** The wire representation of a create mode. */
 export interface CreateFlags {
   readonly op: CreateOp;
   readonly flags: number;
@@ -30,9 +30,7 @@ export function check(op: string, path: string | null, fault: string): void {
   if (fault !== '') throw refusal('BADARGUMENTS', op, path, fault);
 }
 
-/**
- * Returns the options, converted. For an operation without a path, or with one that is no znode's.
- */
+/** Returns the converted options, for an operation that has no znode path. */
 export function checkOptions<Options>(
   op: keyof typeof OPTION_RULES,
   path: string | null,
@@ -69,7 +67,7 @@ export function checkPath(op: string, path: string): void {
   check(op, path, validatePath(path) ?? '');
 }
 
-/** The path of a create: that of a sequential znode may end where its number begins. */
+/** Validates the path of a create. A sequential path is checked as if it had its suffix. */
 export function checkNewPath(op: string, path: string, mode: CreateMode): void {
   check(op, path, validatePath(mode.sequential === true ? `${path}1` : path) ?? '');
 }
@@ -79,7 +77,7 @@ export function checkText(op: string, text: unknown, name: string): void {
   if (fault !== '') throw misuse(op, fault);
 }
 
-/** What a connect string says. */
+/** Parses a connect string. */
 export function connectTarget(op: string, servers: string): ConnectTarget {
   checkText(op, servers, 'servers');
   const target = parseConnectString(servers);
@@ -87,7 +85,7 @@ export function connectTarget(op: string, servers: string): ConnectTarget {
   return target;
 }
 
-/** Of an ACL that stands among no options. */
+/** Validates an ACL that is passed as an argument rather than as an option. */
 export function checkGivenAcl(op: string, path: string, given: readonly Acl[]): readonly Acl[] {
   const acl = checked(op, path, ACL, given, 'acl');
   checkAcl(op, path, acl);
@@ -109,7 +107,7 @@ export function listText(list: ReconfigOptions['leaving']): string | null {
   return typeof list === 'string' ? list : list.join(',');
 }
 
-/** `plainOp` serves for the modes that need no operation of their own. */
+/** `plainOp` is the opcode for modes that do not require a specific one. */
 export function createFlags(path: string, mode: CreateMode, plainOp: CreateOp): CreateFlags {
   const { ephemeral = false, sequential = false, container = false, ttlMs } = mode;
   if (container) {

@@ -1,18 +1,18 @@
 /**
- * Asking a server whether it takes writes: a connection of its own, the four-letter word `isro`,
- * and an answer of two letters. From client-protocol.md 16 and 18.
+ * Checks whether a server accepts writes, by sending the four-letter word `isro` on a separate
+ * connection and reading the two-letter response. See client-protocol.md 16 and 18.
  */
 
 import type { Dial } from './dialing.ts';
 
-/** How long the server may take in all, ms. */
+/** Timeout for the whole probe, in ms. */
 const ANSWER_MS_MAX = 1000;
 /** Longest answer of interest, characters. */
 const ANSWER_LENGTH_MAX = 100;
 
 /**
- * Calls `onAnswer` once; a server that does not answer takes no writes. The result ends the asking
- * without a word.
+ * Calls `onAnswer` once. A server that does not respond counts as not writable. Returns a function
+ * that cancels the probe without calling `onAnswer`.
  */
 export function askWritable(
   dial: Dial,

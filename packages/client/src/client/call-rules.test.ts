@@ -1,6 +1,6 @@
 /**
- * What programs without types give the client: a call that would give a wrong result is refused by
- * name, nothing is sent or registered for it, and only the client's own errors are thrown.
+ * Tests calls from untyped programs. A call that would produce a wrong result is rejected with the
+ * name of the bad argument, sends and registers nothing, and throws only the client's own errors.
  * `test/releases` compares the accepted calls with earlier releases.
  */
 
@@ -74,11 +74,15 @@ const MISTAKES: readonly [method: string, args: unknown[], message: string][] = 
     'create "/a": ephemeral is "no", expected true or false',
   ],
   ['create', ['/a', '', { acl: world }], 'create "/a": acl is an object, expected an array'],
-  ['create', ['/a', '', { acl: [world, {}] }], 'create "/a": acl[1].scheme is undefined, expected a'],
+  [
+    'create',
+    ['/a', '', { acl: [world, {}] }],
+    'create "/a": acl[1].scheme is undefined, expected a',
+  ],
   [
     'create',
     ['/a', '', { acl: [{ ...world, perms: 'rw' }] }],
-    'create "/a": acl[0].perms is "rw", w',
+    'create "/a": acl[0].perms is "rw", e',
   ],
   [
     'create',
@@ -96,18 +100,14 @@ const MISTAKES: readonly [method: string, args: unknown[], message: string][] = 
     'write "/a": version is NaN, expected a whole number from -',
   ],
   ['setData', ['/a', 'x', 3], 'write "/a": options is 3, expected an object'],
-  ['setACL', ['/a', 'world:anyone'], 'set the ACL of "/a": acl is "world:anyone", expected an array'],
   [
-    'sync',
-    ['/', { signal: new AbortController() }],
-    'sync "/": signal is an AbortController, want',
+    'setACL',
+    ['/a', 'world:anyone'],
+    'set the ACL of "/a": acl is "world:anyone", expected an array',
   ],
-  ['multi', [{ op: 'check', path: '/a' }], 'run the multi: the list of operations is an object, w'],
-  [
-    'multi',
-    [[{ op: 'remove', path: '/a' }]],
-    'run the multi: operation 1 of 1: op is "remove", wan',
-  ],
+  ['sync', ['/', { signal: new AbortController() }], 'sync "/": signal is an AbortController, e'],
+  ['multi', [{ op: 'check', path: '/a' }], 'run the multi: the list of operations is an object, e'],
+  ['multi', [[{ op: 'remove', path: '/a' }]], 'run the multi: operation 1 of 1: op is "remove", e'],
   [
     'multi',
     [[{ op: 'create', path: '/a', ephemral: true }]],
@@ -122,7 +122,7 @@ const MISTAKES: readonly [method: string, args: unknown[], message: string][] = 
   [
     'multiRead',
     [[{ op: 'get', path: '/a' }]],
-    'run the multiRead: operation 1 of 1: op is "get", wa',
+    'run the multiRead: operation 1 of 1: op is "get", e',
   ],
   [
     'addAuth',
@@ -150,8 +150,12 @@ const MISTAKES: readonly [method: string, args: unknown[], message: string][] = 
   ['create', ['/a', '', 1], 'create "/a": options is 1, expected an object'],
   ['create', ['/a', '', [world]], 'create "/a": options is an array, expected an object'],
   ['create', ['/a', '', { ACL: [world] }], 'create "/a": there is no option "ACL", expected "acl"'],
-  ['create', ['/a', '', { isEphemeral: 1 }], 'create "/a": there is no option "isEphemeral", w'],
-  ['create', ['/a', '', { ephermal: true }], 'create "/a": there is no option "ephermal", expected'],
+  ['create', ['/a', '', { isEphemeral: 1 }], 'create "/a": there is no option "isEphemeral", e'],
+  [
+    'create',
+    ['/a', '', { ephermal: true }],
+    'create "/a": there is no option "ephermal", expected',
+  ],
   ['create', ['/a', '', { mode: 'EPHEMERAL' }], 'create "/a": there is no option "mode", use eph'],
   ['create', ['/a', '', { flags: 1 }], 'create "/a": there is no option "flags", use ephemeral'],
   [
@@ -162,11 +166,19 @@ const MISTAKES: readonly [method: string, args: unknown[], message: string][] = 
   ['create', ['/a', '', { type: 'ephemeral' }], 'create "/a": there is no option "type", use eph'],
   ['create', ['/a', '', { ephemeral: true, flags: 3 }], 'create "/a": there is no option "flags"'],
   ['create', ['/a', '', { acls: world }], 'create "/a": there is no option "acls", expected "acl"'],
-  ['create', ['/a', '', { ACL: 'digest:a:b:r' }], 'create "/a": there is no option "ACL", expected'],
+  [
+    'create',
+    ['/a', '', { ACL: 'digest:a:b:r' }],
+    'create "/a": there is no option "ACL", expected',
+  ],
   ['create', ['/a', '', { ttl: '60s' }], 'create "/a": there is no option "ttl", expected "ttlMs"'],
   ['setData', ['/a', '', { verison: NaN }], 'write "/a": there is no option "verison", expected'],
   ['setData', ['/a', '', Promise.resolve(stat)], 'write "/a": options is a Promise, await it'],
-  ['getData', ['/a', { watcher: true }], 'read "/a": there is no option "watcher", expected "watch"'],
+  [
+    'getData',
+    ['/a', { watcher: true }],
+    'read "/a": there is no option "watcher", expected "watch"',
+  ],
   ['create', ['/a', '', { ttlMillis: 5 }], 'create "/a": there is no option "ttlMillis", expected'],
   ['getData', ['/a', new WatchStream()], 'read "/a": options is a WatchStream, use { watch }'],
   ['reconfig', [], 'reconfigure: options is undefined, expected an object'],

@@ -1,6 +1,6 @@
 /**
- * Call rules: what each function of the client may be given beside its path, in one table. A call
- * is refused only if it would otherwise do something else than the caller asked for.
+ * The validation rules for the arguments and options of each client function, other than the path.
+ * A call is rejected only if it would otherwise do something that the caller did not ask for.
  */
 
 import type { Acl } from '@zabra/protocol';
@@ -46,7 +46,7 @@ export const SIGNAL = rule('an AbortSignal', (value) => {
   return typeof aborted === 'boolean' && isFunction(addEventListener) && isFunction(throwIfAborted);
 });
 
-/** A WatchStream of another copy of this package will do. */
+/** Also accepts a WatchStream from another copy of this package. */
 export const WATCH = rule('a function or a WatchStream', (value) => {
   const { onWatchEvent, onEnd, end } = fieldsOf<WatchStream>(value);
   return isFunction(value) || [onWatchEvent, onEnd, end].every(isFunction);
@@ -136,7 +136,7 @@ const RECONFIG = record<options.ReconfigOptions>({
 const SIGNAL_ONLY = orNone(record(CALL), () => true);
 const VERSIONED = withVersion<options.VersionOptions>({ ...CALL, ...VERSION });
 
-/** What each function takes for options, by its name. */
+/** The option rules, by function name. */
 export const OPTION_RULES = {
   connect: zeroByDefault(CONNECT),
   connected: SIGNAL_ONLY,
@@ -210,7 +210,7 @@ function creating<Fields>(rules: FieldRules<Fields>): Rule {
   return refusingForeignModes(record(rules));
 }
 
-/** The result of a read may stand in place of `{ version }`, as its Stat may. */
+/** Accepts the result of a read, or its Stat, instead of `{ version }`. */
 function withVersion<Fields>(rules: FieldRules<Fields>): Rule {
   const given = record(rules);
   return converting((value) => convert(given, withStat(value)), given);
@@ -224,7 +224,7 @@ function withStat(value: unknown): unknown {
     : value;
 }
 
-/** Entries one by one in an array, or as one string. */
+/** Accepts an array of entries or a single string. */
 function entries(entry: Rule): Rule {
   const text = rule('a string or an array', (value) => typeof value === 'string');
   const list = listOf(entry);
@@ -239,7 +239,7 @@ function orFalsy(given: Rule): Rule {
   return converting((value) => value || undefined, optional(given));
 }
 
-/** A field that other calls have, and whose effect would be missed in this one. */
+/** Rejects a field that other calls support, because ignoring it would surprise the caller. */
 function unsupported(): Rule {
   return (value, name) => (value ? `${name} is not supported here` : '');
 }

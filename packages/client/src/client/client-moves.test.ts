@@ -1,6 +1,6 @@
 /**
- * The client and its servers, over real sockets: which one it is on, other lists of them, moves
- * from a read-only one to one that takes writes, and logins that go wrong.
+ * Tests, over real sockets, the current server, server list updates, moves from a read-only server
+ * to a writable one, and failed logins.
  */
 
 import assert from 'node:assert/strict';

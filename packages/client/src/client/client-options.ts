@@ -1,6 +1,6 @@
 /**
- * What a program may say to the client: how to connect, and what each operation may be given
- * beside its path. Options, their defaults and their bounds are explained in docs/client.md.
+ * The option types for connecting and for each operation. docs/client.md explains their defaults
+ * and limits.
  */
 
 import type { Acl } from '@zabra/protocol';
@@ -10,61 +10,63 @@ import type { WatchStream } from './watch-stream.ts';
 
 export type { SaslStepResult } from '../session/session-ready.ts';
 
-/** `reason` says in words what brought the state about; empty when all is well. */
+/** `reason` describes the cause of the state change. It is empty if nothing went wrong. */
 export type StateListener = (state: SessionState, reason: string) => void;
 
 export interface ConnectOptions {
-  /** Asked for, ms; the server clamps it. Default 30000. */
+  /** Requested session timeout, in ms. The server clamps it. Default 30000. */
   readonly sessionTimeoutMs?: number | undefined;
   /** How long `connect` tries before it gives up, ms. Default: the session timeout. */
   readonly connectTimeoutMs?: number | undefined;
   /** Accept a server in read-only mode. Default false. */
   readonly readOnly?: boolean | undefined;
-  /** Identities to claim on every connection. */
+  /** Identities to authenticate with on every connection. */
   readonly auth?: readonly Identity[] | undefined;
   /**
-   * Who to be by SASL DIGEST-MD5, as an identity of scheme `sasl`. The session is there only once
-   * the server has taken the password and has proved that it knows it too.
+   * Credentials for SASL DIGEST-MD5, which yield an identity with the scheme `sasl`. The client is
+   * connected only after the server has accepted the password and proved that it knows it too.
    */
   readonly sasl?: SaslIdentity | undefined;
   /** Log in with a SASL mechanism that the program supplies, such as GSSAPI. Excludes `sasl`. */
   readonly saslMechanism?: SaslMechanism | undefined;
   /**
-   * Go on with a new session when one has expired. `onState` is told EXPIRED, and CONNECTED once
-   * the new one is there. Watches stay; ephemerals are gone, and calls that waited fail. Default:
-   * the client ends with its session.
+   * Start a new session when the current one expires. `onState` reports EXPIRED, then CONNECTED.
+   * Watches are kept, ephemerals are lost, and pending calls fail. By default, the client stops
+   * when its session expires.
    */
   readonly renew?: boolean | undefined;
-  /** The ACL of every znode that is created without `acl`. Default: everything to everybody. */
+  /**
+   * The ACL of every znode that is created without `acl`. Default: all permissions for everyone.
+   */
   readonly defaultAcl?: readonly Acl[] | undefined;
-  /** A session to take over instead of a new one. */
+  /** An existing session to resume instead of creating a new one. */
   readonly session?: SessionToResume | undefined;
-  /** Longest request, bytes; no more than the servers' `jute.maxbuffer`. Default 1048575. */
+  /** Maximum request size in bytes, at most the servers' `jute.maxbuffer`. Default 1048575. */
   readonly requestBytesMax?: number | undefined;
-  /** Longest reply, bytes. Default 64 MiB. */
+  /** Maximum reply size in bytes. Default 64 MiB. */
   readonly replyBytesMax?: number | undefined;
-  /** Connect over TLS, with the authorities of Node when it is just `true`. Default: plain. */
+  /** Connect over TLS. `true` trusts Node's default CAs. Default: no TLS. */
   readonly tls?: boolean | TlsOptions | undefined;
-  /** Ends the attempt to connect; the client that came of it is not affected. */
+  /** Cancels the connection attempt. It has no effect once `connect` has resolved. */
   readonly signal?: AbortSignal | undefined;
 }
 
 /** Keys and certificates are PEM, as text or bytes. */
 export interface TlsOptions {
-  /** Authorities that may have signed the servers' certificates. Default: those of Node. */
+  /** CA certificates that verify the servers. Default: Node's default CAs. */
   readonly ca?: string | Uint8Array | undefined;
-  /** True believes each certificate of `ca`, also one that another has issued, as Java does. */
+  /** If true, trust every certificate in `ca`, including intermediate ones, as Java does. */
   readonly allowPartialTrustChain?: boolean | undefined;
-  /** Certificate of this client, with its chain: an identity of scheme `x509`. */
+  /** This client's certificate and chain, which yield an identity with the scheme `x509`. */
   readonly cert?: string | Uint8Array | undefined;
   readonly key?: string | Uint8Array | undefined;
-  /** Of an encrypted key. */
+  /** Passphrase of an encrypted key. */
   readonly passphrase?: string | undefined;
-  /** Name that the servers' certificates must bear. Default: the host of the connect string. */
+  /** Name that the servers' certificates must match. Default: the host of the connect string. */
   readonly serverName?: string | undefined;
-  /** False takes a certificate of a trusted authority for whatever name. Default true. */
+  /** If false, accept a certificate from a trusted CA for any host name. Default true. */
   readonly verifyHostname?: boolean | undefined;
-  /** False takes any certificate: encrypted, but with whom? Default true. */
+  /** If false, accept any certificate, so that the server is not authenticated. Default true. */
   readonly verifyServer?: boolean | undefined;
   readonly minVersion?: 'TLSv1.2' | 'TLSv1.3' | undefined;
   readonly maxVersion?: 'TLSv1.2' | 'TLSv1.3' | undefined;
@@ -82,14 +84,14 @@ export interface SaslIdentity {
   readonly password: string;
 }
 
-/** Called for each connection, to make its exchange. */
+/** Called for each connection to create its SASL exchange. */
 export type SaslMechanism = (server: SaslServer) => SaslExchange | PromiseLike<SaslExchange>;
 
 export interface SaslServer {
-  /** As in the connect string. */
+  /** The host as written in the connect string. */
   readonly host: string;
   readonly port: number;
-  /** The IP address that the connection leads to. */
+  /** The IP address of the connected server. */
   readonly address: string;
   /** Aborted when the login is over, whatever its outcome. */
   readonly signal: AbortSignal;
@@ -102,7 +104,7 @@ export interface SaslExchange {
   dispose?(): void | PromiseLike<void>;
 }
 
-/** What `sessionId` and `sessionPassword` of a client have said. */
+/** The `sessionId` and `sessionPassword` of another client. */
 export interface SessionToResume {
   readonly id: bigint;
   readonly password: Uint8Array;
@@ -110,8 +112,8 @@ export interface SessionToResume {
 
 export interface CallOptions {
   /**
-   * Ends the wait: the call rejects with `signal.reason`. A request that a server may have seen is
-   * not undone by it.
+   * Cancels the call, which then rejects with `signal.reason`. A request that was already sent may
+   * still take effect.
    */
   readonly signal?: AbortSignal | undefined;
 }
@@ -120,7 +122,7 @@ export interface CallOptions {
 export type Watch = WatchStream | ((event: WatchEvent) => void);
 
 export interface ReadOptions extends CallOptions {
-  /** Told once of the next change; see the operation for which changes count. */
+  /** Notified once, of the next change. Each operation documents which changes trigger it. */
   readonly watch?: Watch | undefined;
 }
 
@@ -128,11 +130,11 @@ export interface ReadOptions extends CallOptions {
 export interface CreateMode {
   /** Deleted when this session ends. */
   readonly ephemeral?: boolean | undefined;
-  /** A counter of the parent, ten digits, is appended to the name. */
+  /** Append the parent's ten-digit sequence number to the name. */
   readonly sequential?: boolean | undefined;
-  /** Deleted by the server some time after its last child. */
+  /** The server deletes the znode some time after its last child is deleted. */
   readonly container?: boolean | undefined;
-  /** Deleted by the server when it has no children and did not change for so long, ms. */
+  /** The server deletes the znode if it has no children and is unchanged for this many ms. */
   readonly ttlMs?: number | undefined;
 }
 
@@ -142,46 +144,46 @@ export interface CreateOptions extends CallOptions, CreateMode {
 }
 
 export interface VersionOptions extends CallOptions {
-  /** The change is refused unless this is the present version. Default: any. */
+  /** The expected version. The operation fails if the current version differs. Default: any. */
   readonly version?: number | undefined;
 }
 
 export interface AddWatchOptions extends CallOptions {
-  /** Tell of the whole subtree rather than of the znode and its list of children. */
+  /** Watch the whole subtree instead of only the znode and its list of children. */
   readonly recursive?: boolean | undefined;
 }
 
 export interface CheckWatchesOptions extends CallOptions {
-  /** Which kind. Default `any`. */
+  /** The type of watch. Default `any`. */
   readonly type?: 'children' | 'data' | 'persistent' | 'persistent-recursive' | 'any' | undefined;
 }
 
 export interface RemoveWatchesOptions extends CheckWatchesOptions {
-  /** Whose. Default: everybody's. */
+  /** The watcher to remove. Default: all watchers. */
   readonly watch?: Watch | undefined;
-  /** Remove them here even when no server can be asked. */
+  /** Remove the watches from the client even if no server is reachable. */
   readonly local?: boolean | undefined;
 }
 
-/** Entries one by one, or with commas between them. */
+/** An array of entries, or a comma-separated string. */
 export type TextList = string | readonly string[];
 
-/** Steps (`joining`, `leaving`) or a whole new list (`members`). */
+/** An incremental change (`joining`, `leaving`) or a complete new list (`members`). */
 export interface ReconfigOptions extends CallOptions {
-  /** `server.N=host:port:port[:role];[address:]port` each. */
+  /** Servers to add, each as `server.N=host:port:port[:role];[address:]port`. */
   readonly joining?: TextList | undefined;
-  /** Ids of servers. */
+  /** IDs of the servers to remove. */
   readonly leaving?: string | readonly (string | number)[] | undefined;
-  /** As `joining`. */
+  /** The complete new membership, in the same format as `joining`. */
   readonly members?: TextList | undefined;
-  /** Refused unless this is the version of the present configuration. Default: any. */
+  /** The expected configuration version. The call fails if it differs. Default: any. */
   readonly version?: bigint | undefined;
 }
 
-/** String data stands for its UTF-8 bytes; null is no data, which differs from empty data. */
+/** Strings are encoded as UTF-8. Null means no data, which differs from empty data. */
 export type Data = Uint8Array | string | null;
 
-/** Which children: containers and znodes with a time to live count as persistent. */
+/** The kind of children to list. Containers and TTL znodes count as persistent. */
 export type ChildKind = 'all' | 'persistent' | 'ephemeral';
 
 export interface ListOptions extends ReadOptions {
@@ -190,6 +192,6 @@ export interface ListOptions extends ReadOptions {
 }
 
 export interface RemoveRecursiveOptions extends CallOptions {
-  /** Most znodes that may go, the one at the path among them. Default 100. */
+  /** Maximum number of znodes to delete, including the one at the path. Default 100. */
   readonly nodesMax?: number | undefined;
 }

@@ -1,7 +1,7 @@
 /**
- * ClientSession: one session as promises and streams see it. It turns what the machine reports
- * into settled calls, events for watchers, and states; when the session ends it ends every stream
- * and every wait. Which operations exist is not its affair.
+ * ClientSession adapts the session machine to promises and streams. It turns the machine's output
+ * into settled calls, watch events and state changes. When the session ends, it ends every stream
+ * and every pending wait. It does not depend on specific operations.
  */
 
 import { type Acl, ErrorCode, formatHostPort, OPEN_ACL_UNSAFE } from '@zabra/protocol';
@@ -24,13 +24,13 @@ import { errorOf } from './request-errors.ts';
 import { type Waiter, waitFor } from './waits.ts';
 import type { WatchStream } from './watch-stream.ts';
 
-/** Who drives the machine; what it reports goes to whoever made the driver. */
+/** Drives the session machine, and passes its output to the driver's creator. */
 export interface Driver {
   readonly machine: SessionMachine;
   ask(command: (machine: SessionMachine) => void): void;
 }
 
-/** What the client needs of the options of `connect`. */
+/** The options of `connect` that the client needs later. */
 export interface ClientSettings {
   readonly renews: boolean;
   readonly defaultAcl: readonly Acl[];
@@ -39,19 +39,19 @@ export interface ClientSettings {
 export class ClientSession {
   readonly settings: ClientSettings;
   readonly #driver: Driver;
-  /** Requests under way. An abort undoes nothing that a server may have seen. */
+  /** Requests in flight. An abort does not undo a request that was already sent. */
   readonly #calls = new Map<Request, Waiter>();
   readonly #listeners = new Set<StateListener>();
-  /** To be ended with the session. */
+  /** Streams to end when the session ends. */
   readonly #streams = new Set<WatchStream>();
-  /** One watcher per callback, so that a callback given twice hears an event once. */
+  /** One watcher per callback, so that a callback given twice receives each event once. */
   readonly #callbacks = new WeakMap<(event: WatchEvent) => void, CallbackWatcher>();
-  /** Waits for a connected state, for the acceptance of an identity, or for the end. */
+  /** Callers that wait for a connection, for an authentication, or for the session to end. */
   readonly #connecting = new Set<Waiter>();
   readonly #reaching = new Set<Waiter>();
   readonly #authenticating = new Map<Waiter, Auth>();
   readonly #closing = new Set<Waiter>();
-  /** What ended the session; empty while it lives. */
+  /** Why the session ended. Empty until then. */
   #overReason = '';
 
   constructor(
@@ -66,7 +66,7 @@ export class ClientSession {
     return this.#driver.machine;
   }
 
-  /** The `host:port` that the session is on; empty while it is on none. */
+  /** The `host:port` of the connected server. Empty while disconnected. */
   get server(): string {
     const { servers, state } = this.machine;
     return servers.current === null || !isConnected(state) ? '' : formatHostPort(servers.current);
@@ -77,14 +77,14 @@ export class ClientSession {
     return () => this.#listeners.delete(listener);
   }
 
-  /** The reply to a request whose operation has one, null for the others. */
+  /** Resolves with the reply, or with null if the operation's reply has no body. */
   async run<Reply>(request: Request<Reply>, signal: AbortSignal | undefined): Promise<Reply> {
     await this.attempt(request, signal);
     if (request.code !== ErrorCode.OK) throw errorOf(request, this.machine.lastFailure);
     return request.reply as Reply;
   }
 
-  /** The request once it is done, whatever its code. */
+  /** Resolves with the completed request, regardless of its result code. */
   async attempt(request: Request, signal: AbortSignal | undefined): Promise<void> {
     signal?.throwIfAborted();
     const done = waitFor(
@@ -99,7 +99,7 @@ export class ClientSession {
     await done;
   }
 
-  /** Resolves in a connected state; rejects once there can be none any more. */
+  /** Resolves when the client is connected. Rejects if the session has ended. */
   connected(signal: AbortSignal | undefined): Promise<void> {
     const { state } = this.machine;
     if (isConnected(state)) return Promise.resolve();
@@ -107,7 +107,7 @@ export class ClientSession {
     return wait(this.#connecting, signal);
   }
 
-  /** As `connected`, but rejects as soon as every server was tried in vain. */
+  /** Like `connected`, but rejects as soon as every server has been tried without success. */
   async reached(): Promise<void> {
     const { state } = this.machine;
     if (state !== 'CONNECTING') return this.connected(undefined);
@@ -126,12 +126,12 @@ export class ClientSession {
     return accepted;
   }
 
-  /** The list that the client walks from now on. */
+  /** Replaces the server list. */
   replaceServers(servers: SessionOptions['servers']): void {
     this.#driver.ask((machine) => machine.replaceServers(servers));
   }
 
-  /** Resolves when the session is over, on the server too unless none could be reached. */
+  /** Resolves when the session is closed, also on the server if one was reachable. */
   close(): Promise<void> {
     if (isOver(this.machine.state)) return Promise.resolve();
     const closed = wait(this.#closing, undefined);
@@ -139,7 +139,7 @@ export class ClientSession {
     return closed;
   }
 
-  /** Leaves the session to its timeout: its ephemerals live on until then. */
+  /** Disconnects without closing the session. Its ephemerals remain until it times out. */
   abandon(): void {
     this.#driver.ask((machine) => machine.abandon());
   }
@@ -199,7 +199,7 @@ export class ClientSession {
       for (const waiter of this.#connecting) waiter.resolve();
       for (const waiter of this.#reaching) waiter.resolve();
     }
-    // One that is renewed has expired, and is not over.
+    // A session that is being renewed has expired, but the client keeps running.
     if (isOver(this.machine.state)) this.#onOver(reason);
     for (const listener of this.#listeners) guarded(() => listener(state, reason));
   }
@@ -246,7 +246,7 @@ class CallbackWatcher implements Watcher {
   }
 }
 
-/** What foreign code throws must not keep the rest of the turn from being told. */
+/** An exception from user code must not prevent the turn's other notifications. */
 function guarded(call: () => void): void {
   try {
     call();

@@ -1,6 +1,6 @@
 /**
- * The client over real sockets: sessions that come, break, come back and end; calls that are
- * answered, refused, lost or given up; watches as streams and callbacks; the words of errors.
+ * Tests the client over real sockets: the session lifecycle; calls that succeed, fail, are lost or
+ * are aborted; watches as streams and callbacks; and error messages.
  */
 
 import assert from 'node:assert/strict';

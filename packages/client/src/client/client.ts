@@ -1,8 +1,8 @@
 /**
- * ZooKeeperClient: the client as programs use it. Each operation is a promise of its result or of
- * a `ZooKeeperError`; watches are streams or callbacks; the session outlives lost connections by
- * itself. What a session does stands in `session/`, what sockets do in the driver; here is the
- * face. From client-protocol.md 2, 8 to 11, 13 and 18.
+ * ZooKeeperClient is the client's public API. Each operation returns a promise that resolves with
+ * its result or rejects with a `ZooKeeperError`. Watches are streams or callbacks, and the session
+ * survives lost connections automatically. The session logic is in `session/`, and the socket
+ * handling is in the driver. See client-protocol.md 2, 8 to 11, 13 and 18.
  */
 
 import {
@@ -60,13 +60,13 @@ const WATCHER_TYPES = {
   any: WatcherType.ANY,
 } as const;
 
-/** Made by `connect`. Methods reject with `ZooKeeperError` unless they say otherwise. */
+/** Created by `connect`. Methods reject with `ZooKeeperError` unless documented otherwise. */
 export class ZooKeeperClient implements Returnable {
   readonly #session: ClientSession;
-  /** What ClickHouse Keeper has beyond ZooKeeper, on servers that speak it. */
+  /** ClickHouse Keeper's extensions, for servers that support them. */
   readonly keeper: KeeperFace;
 
-  /** For `connect` and `open` alone, which make the session. */
+  /** Internal. Use `connect` or `open` to create a client. */
   constructor(session: object) {
     const isOurs = isFunction(fieldsOf<ClientSession>(session).attempt);
     if (!isOurs) throw misuse('new ZooKeeperClient', 'use connect or open to create a client');
@@ -78,7 +78,7 @@ export class ZooKeeperClient implements Returnable {
     return this.#session.machine.state;
   }
 
-  /** Whether the client goes on with a new session after an expiry: the option `renew`. */
+  /** Whether the client starts a new session after an expiry (the `renew` option). */
   get renews(): boolean {
     return this.#session.settings.renews;
   }
@@ -89,19 +89,19 @@ export class ZooKeeperClient implements Returnable {
     return int64ToBigInt(hi, lo);
   }
 
-  /** Whoever has this and the id can take the session over. */
+  /** Anyone who has this password and the session ID can take over the session. */
   get sessionPassword(): Uint8Array {
     return this.#session.machine.session.password.slice();
   }
 
-  /** What the server granted, or what is asked for until it has, ms. */
+  /** The negotiated session timeout in ms, or the requested one before the first connection. */
   get sessionTimeoutMs(): number {
     return this.#session.machine.session.timeoutMs;
   }
 
   /**
-   * How long from now the session lives at the least, ms; 0 when it may be over. No server ends it
-   * earlier, as long as the one that this client is on hears its leader.
+   * The minimum remaining lifetime of the session, in ms, or 0 if it may have expired. The session
+   * cannot expire earlier as long as the connected server is in contact with its leader.
    */
   get sessionLeftMs(): number {
     const { livesUntilMs, state } = this.#session.machine;
@@ -113,7 +113,7 @@ export class ZooKeeperClient implements Returnable {
     return zxidToBigInt(this.#session.machine.session.lastZxid);
   }
 
-  /** The `host:port` that the session is on; empty while it is on none. */
+  /** The `host:port` of the connected server. Empty while disconnected. */
   get server(): string {
     return this.#session.server;
   }
@@ -123,26 +123,26 @@ export class ZooKeeperClient implements Returnable {
     return this.#session.machine.lastFailure;
   }
 
-  /** Calls `listener` at each change of state; the result takes it off again. */
+  /** Calls `listener` on each state change. Returns a function that removes the listener. */
   onState(listener: options.StateListener): () => void {
     args.check('onState', null, LISTENER(listener, 'listener'));
     return this.#session.onState(listener);
   }
 
-  /** Resolves once a server has granted the session; rejects when there can be none any more. */
+  /** Resolves once a server has granted the session. Rejects if the session has ended. */
   async connected(callOptions: options.CallOptions = {}): Promise<void> {
     const { signal } = args.checkOptions('connected', null, callOptions);
     await this.#session.connected(signal);
   }
 
-  /** As `connected`, but gives up once every server was tried in vain. @throws CONNECTIONLOSS */
+  /** Like `connected`, but fails once every server has been tried. @throws CONNECTIONLOSS */
   reached(): Promise<void> {
     return this.#session.reached();
   }
 
   /**
-   * Claims an identity now and on every later connection. A refusal ends the session, as it does
-   * with ZooKeeper's own client. @throws AUTHFAILED
+   * Authenticates with an identity, now and on every later connection. If the server rejects it,
+   * the session ends, as in the Java client. @throws AUTHFAILED
    */
   async addAuth(
     scheme: string,
@@ -157,8 +157,8 @@ export class ZooKeeperClient implements Returnable {
   }
 
   /**
-   * Takes another list of servers, `host:port,host:port`. This client stays where it is or moves,
-   * by chance, so that of many clients each server gets its share; no call is lost to that.
+   * Replaces the server list, given as `host:port,host:port`. The client moves to another server
+   * with a probability that balances the load across all clients. No call fails because of a move.
    */
   updateServerList(servers: string): void {
     const op = 'updateServerList';
@@ -171,12 +171,12 @@ export class ZooKeeperClient implements Returnable {
     this.#session.replaceServers(target.servers);
   }
 
-  /** Ends the session and deletes its ephemerals; what is under way is answered first. */
+  /** Waits for calls in flight, then closes the session and deletes its ephemerals. */
   close(): Promise<void> {
     return this.#session.close();
   }
 
-  /** Hangs up and leaves the session, with its ephemerals, to its timeout. */
+  /** Disconnects without closing the session. Its ephemerals remain until it times out. */
   abandon(): void {
     this.#session.abandon();
   }
@@ -197,14 +197,14 @@ export class ZooKeeperClient implements Returnable {
     return (await this.#create(path, data, createOptions, OpCode.create)).path;
   }
 
-  /** As `create`, with the Stat of the new znode. */
+  /** Like `create`, but also returns the Stat of the new znode. */
   async create2(
     path: string,
     data: options.Data = null,
     createOptions: options.CreateOptions = {},
   ): Promise<{ path: string; stat: Stat }> {
     const reply = await this.#create(path, data, createOptions, OpCode.create2);
-    // Plain create alone, which this is not, has no Stat in its reply.
+    // Only a plain create has no Stat in its reply.
     return { path: reply.path, stat: publicStat(reply.stat as WireStat) };
   }
 
@@ -218,7 +218,7 @@ export class ZooKeeperClient implements Returnable {
     throw errorOf(request, this.lastFailure, childCount);
   }
 
-  /** Null when there is none; a watch is told of the creation, the deletion or new data. */
+  /** Returns the Stat, or null if missing. A watch fires on creation, deletion or a data change. */
   async exists(path: string, readOptions: options.ReadOptions = {}): Promise<Stat | null> {
     const { signal, watch } = args.checkCall('exists', path, readOptions);
     const watcher = this.#session.watcherOf(watch);
@@ -230,7 +230,7 @@ export class ZooKeeperClient implements Returnable {
   }
 
   /**
-   * A watch is told of new data or of the deletion.
+   * Returns the data and the Stat. A watch fires on a data change or on deletion.
    * @throws NONODE, NOAUTH
    */
   async getData(path: string, readOptions: options.ReadOptions = {}): Promise<DataResult> {
@@ -253,7 +253,10 @@ export class ZooKeeperClient implements Returnable {
     return publicStat(await this.#session.run(request, signal));
   }
 
-  /** A watch is told of children that come or go, or of the deletion. @throws NONODE, NOAUTH */
+  /**
+   * Lists the children. A watch fires when a child is created or deleted, or when the znode is
+   * deleted. @throws NONODE, NOAUTH
+   */
   async getChildren(path: string, readOptions: options.ReadOptions = {}): Promise<ChildrenResult> {
     const { signal, watch } = args.checkCall('getChildren', path, readOptions);
     const watcher = this.#session.watcherOf(watch);
@@ -271,7 +274,7 @@ export class ZooKeeperClient implements Returnable {
   }
 
   /**
-   * `version` is that of the ACL; of a Stat given as options, `aversion` is used.
+   * Sets the ACL. `version` is the ACL version. If the options are a Stat, its `aversion` is used.
    * @throws NONODE, BADVERSION, INVALIDACL, NOAUTH
    */
   async setACL(
@@ -286,8 +289,8 @@ export class ZooKeeperClient implements Returnable {
   }
 
   /**
-   * All of them or none; results stand in the order of the operations. The error of one that
-   * failed carries its place in `opIndex`. For no operations no server is asked.
+   * Applies all operations or none. The results are in the order of the operations. If one fails,
+   * the error has its index in `opIndex`. An empty list sends no request.
    */
   async multi<const Ops extends readonly operations.MultiOp[]>(
     ops: Ops,
@@ -302,8 +305,8 @@ export class ZooKeeperClient implements Returnable {
   }
 
   /**
-   * Several reads in one trip, of one moment; results stand in the order of the reads. A read that
-   * fails does not fail the others: its result is an `error`.
+   * Runs several reads in one round trip, against the same state. The results are in the order of
+   * the reads. A failed read yields an `error` result and does not affect the others.
    */
   async multiRead<const Ops extends readonly operations.ReadOp[]>(
     ops: Ops,
@@ -315,19 +318,19 @@ export class ZooKeeperClient implements Returnable {
     return multiRead.readResults<Ops>(ops, request);
   }
 
-  /** After it, this session sees at least what was committed when the leader got it. */
+  /** Afterwards, this session sees every write committed before the leader received the sync. */
   async sync(path = '/', callOptions: options.CallOptions = {}): Promise<void> {
     const { signal } = args.checkCall('sync', path, callOptions);
     await this.#session.run(new requests.SyncRequest(path), signal);
   }
 
-  /** The identities that the server knows this connection by. */
+  /** Returns the identities that the server has for this connection. */
   async whoAmI(callOptions: options.CallOptions = {}): Promise<readonly ClientInfo[]> {
     const { signal } = args.checkOptions('whoAmI', null, callOptions);
     return await this.#session.run(new requests.WhoAmIRequest(), signal);
   }
 
-  /** This session's ephemerals whose paths start with `prefix`; neither knows the chroot. */
+  /** Lists this session's ephemerals whose paths start with `prefix`. Ignores the chroot. */
   async getEphemerals(
     prefix = '/',
     callOptions: options.CallOptions = {},
@@ -338,7 +341,7 @@ export class ZooKeeperClient implements Returnable {
     return await this.#session.run(request, signal);
   }
 
-  /** How many znodes there are below `path`, at any depth. @throws NONODE, NOAUTH */
+  /** Counts the descendants of `path`, at any depth. @throws NONODE, NOAUTH */
   async getAllChildrenNumber(path: string, callOptions: options.CallOptions = {}): Promise<number> {
     const { signal } = args.checkCall('getAllChildrenNumber', path, callOptions);
     const request = new requests.GetAllChildrenNumberRequest(path);
@@ -367,7 +370,7 @@ export class ZooKeeperClient implements Returnable {
     return { data, stat: publicStat(stat) };
   }
 
-  /** A stream of every change from now on; closing it takes the watch off. */
+  /** Returns a stream of all later changes. Closing the stream removes the watch. */
   async addWatch(path: string, watchOptions: options.AddWatchOptions = {}): Promise<WatchStream> {
     const { recursive = false, signal } = args.checkCall('addWatch', path, watchOptions);
     const type = recursive ? 'persistent-recursive' : 'persistent';
@@ -376,13 +379,13 @@ export class ZooKeeperClient implements Returnable {
       await this.addWatchTo(path, stream, { recursive, signal });
       return stream;
     } catch (error) {
-      // The server may have been asked already, and nobody else can take the watch off.
+      // The request may already have been sent, and the caller has no stream to close.
       void stream.close();
       throw error;
     }
   }
 
-  /** As `addWatch`, for a stream or callback that is there already. */
+  /** Like `addWatch`, but delivers events to an existing stream or callback. */
   async addWatchTo(
     path: string,
     watch: options.Watch,
@@ -412,7 +415,7 @@ export class ZooKeeperClient implements Returnable {
     await this.#session.run(request, signal);
   }
 
-  /** Whether the server holds such a watch of this connection. */
+  /** Returns whether this connection has such a watch on the server. */
   async checkWatches(
     path: string,
     checkOptions: options.CheckWatchesOptions = {},
@@ -453,14 +456,14 @@ export class ZooKeeperClient implements Returnable {
     return { data, stat: publicStat(stat) };
   }
 
-  /** For a message alone: 0 when it cannot be had, and it may have changed since. */
+  /** Only for error messages. The count may be stale, and is 0 if it cannot be read. */
   async #childCount(path: string): Promise<number> {
     const request = new requests.ExistsRequest(path);
     await this.#session.attempt(request, undefined);
     return request.reply?.numChildren ?? 0;
   }
 
-  /** A watch that is gone already, with the session or otherwise, is as good as removed. */
+  /** A watch that no longer exists, for example after the session ended, counts as removed. */
   async #removeStream(
     path: string,
     type: keyof typeof WATCHER_TYPES,

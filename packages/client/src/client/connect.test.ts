@@ -1,4 +1,4 @@
-/** How a client comes to its session, or gives up. */
+/** Tests successful and failed attempts to establish a session. */
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';

@@ -1,6 +1,6 @@
 /**
- * `connect`: from a connect string and options to a client with a session. Judges both, so that
- * what is wrong is said before the first dial.
+ * `connect` and `open` create a client from a connect string and options. They validate both before
+ * the first connection attempt.
  */
 
 import { createHash, randomBytes } from 'node:crypto';
@@ -21,7 +21,7 @@ import { SessionDriver, TIMER_MAX_MS } from './session-driver.ts';
 
 const SESSION_TIMEOUT_DEFAULT_MS = 30000;
 
-/** Servers bound what they are sent, not what they answer: a list of children may be long. */
+/** Servers limit the size of requests but not of replies, and a list of children may be long. */
 const REPLY_BYTES_MAX_DEFAULT = 64 * 1024 * 1024;
 
 /**
@@ -49,8 +49,8 @@ export async function connect(
     await client.connected({ signal: AbortSignal.any(signals) });
     return client;
   } catch (error) {
-    // One that was granted at the last moment is closed rather than left to its timeout, but one
-    // that was to be taken over is not ours to end.
+    // Close a session that was granted at the last moment instead of letting it time out. Never
+    // close a resumed session, which this client did not create.
     if (isConnected(client.state) && options.session === undefined) await client.close();
     else client.abandon();
     if (!timeout.aborted || options.signal?.aborted === true) throw error;
@@ -67,14 +67,14 @@ function checkConnect(servers: string, options: ConnectOptions): ConnectOptions 
 }
 
 /**
- * A client that begins to connect and can be used at once: what it is asked meanwhile waits for a
- * session. `connectTimeoutMs` and `signal` mean nothing to it.
+ * Returns a client immediately and connects in the background. Calls wait for the session.
+ * `connectTimeoutMs` and `signal` are ignored.
  */
 export function open(servers: string, options: ConnectOptions = {}): ZooKeeperClient {
   return begin(servers, checkConnect(servers, options), Infinity);
 }
 
-/** `connectTimeoutMs` is shared out among the servers, so that each of them gets its time. */
+/** `connectTimeoutMs` is divided among the servers, so that each one is tried. */
 function begin(
   servers: string,
   options: ConnectOptions,
@@ -90,13 +90,13 @@ function begin(
   );
   const client = new ZooKeeperClient(session);
   for (const { scheme, auth } of options.auth ?? []) {
-    // A refusal ends the session, and every call then says so.
+    // A rejection ends the session, and every call then reports it.
     client.addAuth(scheme, auth).catch(() => {});
   }
   return client;
 }
 
-/** Keys that cannot be used are told of before the first dial. */
+/** Reports unusable keys before the first connection attempt. */
 function dialOf(servers: string, { tls = false }: ConnectOptions): Dial {
   if (tls === false) return dialPlain;
   try {
@@ -134,7 +134,8 @@ function sessionOptions(text: string, options: ConnectOptions): SessionOptions {
 }
 
 function saslLogin(text: string, { username, password }: SaslIdentity): SaslLogin {
-  if (username === '') throw refusal('BADARGUMENTS', 'connect', text, 'the SASL user name is empty');
+  if (username === '')
+    throw refusal('BADARGUMENTS', 'connect', text, 'the SASL user name is empty');
   return new SaslLogin(username, password, {
     md5: (bytes) => createHash('md5').update(bytes).digest(),
     randomBytes,

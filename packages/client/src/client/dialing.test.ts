@@ -1,6 +1,6 @@
 /**
- * Connections to names: of several addresses any may be tried first, and each has its time, also
- * where a server is slow to accept.
+ * Tests connections to a host with several addresses: any address may be tried first, and each gets
+ * enough time even if the server is slow to accept.
  */
 
 import assert from 'node:assert/strict';

@@ -1,7 +1,7 @@
 /**
- * How a connection to a server is opened: plain, or over TLS. A name may have several addresses, of
- * one server or of many, and any may be tried first. Who the server must be is the host of the
- * connect string, whichever server of the list it is; names are never looked up in reverse.
+ * Opens a plain or TLS connection to a server. A host name may resolve to several addresses, of one
+ * server or of many, and any of them may be tried first. The server's certificate is checked
+ * against the host in the connect string. Reverse DNS lookups are never used.
  */
 
 import { ADDRCONFIG, type LookupAddress, lookup } from 'node:dns';
@@ -12,13 +12,14 @@ import { AddressRace, type OnDialed } from './address-race.ts';
 import type { TlsOptions } from './client-options.ts';
 
 /**
- * Begins to connect and tells once what has come of it: a socket that takes bytes, behind the
- * handshake of TLS, or none. The result ends the attempt without a word, but not that socket.
- * @param withinMs how long the attempt may last, by which it is paced
+ * Starts connecting and calls the callback once, with a writable socket (after the TLS handshake,
+ * if any) or with null. Returns a function that cancels the attempt without calling the callback;
+ * it does not close a socket that was already delivered.
+ * @param withinMs the time limit of the attempt, used to pace it
  */
 export type Dial = (host: string, port: number, withinMs: number, onDialed: OnDialed) => () => void;
 
-/** Node's own way of asking: without IPv6 on this machine its addresses are left out. */
+/** The same lookup as Node's: IPv6 addresses are omitted if this machine has no IPv6. */
 const LOOKUP = { all: true, hints: process.platform === 'win32' ? 0 : ADDRCONFIG } as const;
 
 export const dialPlain: Dial = (host, port, withinMs, onDialed) => {
@@ -41,7 +42,7 @@ export function dialTls(options: TlsOptions): Dial {
   const { serverName, verifyServer = true, verifyHostname = true } = options;
   const secureContext = contextOf(options);
   return (host, port, withinMs, onDialed) => {
-    // What a socket says later is the affair of who has it.
+    // After the socket is delivered, its new owner handles its events.
     let tell = onDialed;
     const settle: OnDialed = (socket, reason) => {
       const told = tell;
@@ -73,8 +74,9 @@ export function dialTls(options: TlsOptions): Dial {
 }
 
 /**
- * As in Java's client: a name may have an address for each server, and its resolver may always say
- * the same one first. The families of addresses take turns, since all of one may be out of reach.
+ * Shuffles the addresses, as the Java client does: a name may have one address per server, and the
+ * resolver may always return the same one first. Address families alternate, because one family may
+ * be entirely unreachable.
  */
 function inAnyOrder(found: readonly LookupAddress[]): LookupAddress[] {
   const drawn = found.map((address) => ({ address, at: Math.random() }));

@@ -9,5 +9,5 @@ declare global {
   }
 }
 
-/** What `await using` gives back at the end of its block. */
+/** An object that `await using` disposes of at the end of its block. */
 export type Returnable = AsyncDisposable;

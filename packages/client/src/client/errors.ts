@@ -1,8 +1,8 @@
 /**
- * The client's errors: one class whose `code` is a closed list and whose `outcome` says what a
- * caller may conclude, which is what decides about a retry. Two subclasses exist where recovery
- * differs. The brand is a registered symbol, so that two installed copies of this package know
- * each other's errors. Messages say what was attempted, on what, and what was found.
+ * The client's errors. `code` is one of a fixed list, and `outcome` states whether the operation
+ * may have been applied, which determines whether a retry is safe. Two subclasses cover errors that
+ * need different recovery. The brand is a registered symbol, so that two installed copies of this
+ * package recognize each other's errors. Messages state the operation, the path and the cause.
  */
 
 import {
@@ -43,16 +43,16 @@ export class ZooKeeperError extends Error {
   readonly code: ZooKeeperErrorCode;
   /** The operation attempted: `create`, `getData`, `connect` ... */
   readonly op: string;
-  /** As the caller named it; null for operations without a path. */
+  /** The path as the caller gave it, or null for operations without a path. */
   readonly path: string | null;
-  /** Of the reply; null when none came. */
+  /** The zxid of the reply, or null if there was no reply. */
   readonly zxid: bigint | null;
   /**
    * `not-applied`: nothing changed. `unknown`: it may or may not have happened. `session-over`: as
    * unknown, and the session with its ephemerals is gone.
    */
   readonly outcome: ErrorOutcome;
-  /** Which operation of a multi it was, from 0; -1 outside a multi. */
+  /** Zero-based index of the failed operation in a multi, or -1 outside a multi. */
   readonly opIndex: number;
 
   constructor(message: string, details: ErrorDetails) {
@@ -66,12 +66,12 @@ export class ZooKeeperError extends Error {
   }
 }
 
-/** The connection broke, or none could be had; the session goes on and may be retried on. */
+/** The connection broke or could not be established. The session may still be used. */
 export class ConnectionLossError extends ZooKeeperError {
   override readonly name = 'ConnectionLossError';
 }
 
-/** The session with its ephemerals and watches is gone: only a new client helps. */
+/** The session, its ephemerals and its watches are gone. Create a new client. */
 export class SessionExpiredError extends ZooKeeperError {
   override readonly name = 'SessionExpiredError';
 }
@@ -86,7 +86,7 @@ export function makeError(message: string, details: ErrorDetails): ZooKeeperErro
   return new ZooKeeperError(message, details);
 }
 
-/** A refusal that needs no server. */
+/** Creates the error for a call that the client rejects without contacting a server. */
 export function refusal(
   code: 'BADARGUMENTS' | 'INVALIDACL',
   op: string,
@@ -96,30 +96,30 @@ export function refusal(
   return new ZooKeeperError(attempt(op, path) + why, { code, op, path, outcome: 'not-applied' });
 }
 
-/** An argument that says on what an operation was to run is none that can be named. */
+/** Creates the error for an invalid argument when there is no valid path to report. */
 export function misuse(op: string, why: string): ZooKeeperError {
   const details = { code: 'BADARGUMENTS', op, outcome: 'not-applied' } as const;
   return new ZooKeeperError(`Cannot call ${op}: ${why}`, details);
 }
 
-/** The name of a number from a server; numbers that the protocol does not assign have none. */
+/** Converts a numeric code from a server to its name. Unassigned numbers become SYSTEMERROR. */
 export function codeName(code: number): ZooKeeperErrorCode {
   const name = errorEntry(code)?.name;
   return name === undefined || name === 'OK' ? 'SYSTEMERROR' : name;
 }
 
-/** What an attempt at `op` ran into, in words. */
+/** The details of a failed operation, from which the error message is built. */
 export interface Finding {
   readonly code: number;
   readonly op: string;
   readonly path: string | null;
-  /** What this side found wrong with it; empty for nothing. */
+  /** The problem that the client itself detected, or empty. */
   readonly fault: string;
   /** Whether a server may have seen the request. */
   readonly wasSent: boolean;
-  /** The version that was asked for; null where there is none. */
+  /** The expected version, or null if the operation has none. */
   readonly version: number | null;
-  /** Children that were found in the way; 0 when unknown. */
+  /** The number of children that prevented a delete, or 0 if unknown. */
   readonly childCount: number;
 }
 
@@ -154,7 +154,7 @@ const VERBS: Readonly<Record<string, string>> = {
   getChildrenWithData: 'read the children of',
 };
 
-/** What the version is that an operation expects, where it is not that of the data. */
+/** How messages name the expected version, for operations where it is not the data version. */
 const VERSION_NAMES: Readonly<Record<string, string>> = {
   setACL: 'its ACL version',
   reconfig: 'the version of the configuration',

@@ -6,7 +6,7 @@
 
 import { convert, converting, isObject, type Rule } from '../session/value-rules.ts';
 
-/** By the number of each mode: its name, and our options for it. */
+/** The name and the equivalent options of each mode, indexed by its number. */
 const MODES: readonly (readonly [name: string, options: readonly string[]])[] = [
   ['persistent', []],
   ['ephemeral', ['ephemeral']],
@@ -20,7 +20,7 @@ const MODES: readonly (readonly [name: string, options: readonly string[]])[] = 
 const NUMBERED_COUNT = 7;
 const FIELDS = ['mode', 'createMode', 'create_mode', 'flags', 'flag', 'type'];
 
-/** The same rule for the options of a create, which also refuses a foreign mode. */
+/** Extends a rule for create options so that it also rejects another client's mode field. */
 export function refusingForeignModes(given: Rule): Rule {
   return converting(
     (value) => convert(given, value),

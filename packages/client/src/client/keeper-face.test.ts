@@ -1,6 +1,6 @@
 /**
- * ClickHouse Keeper's operations as a program calls them: what is sent for each, what comes of the
- * answers, and the words of the errors.
+ * Tests ClickHouse Keeper's operations through the public API: requests, results and error
+ * messages.
  */
 
 import assert from 'node:assert/strict';

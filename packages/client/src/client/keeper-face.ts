@@ -1,8 +1,8 @@
 /**
- * KeeperFace: the operations that ClickHouse Keeper added to ZooKeeper's, as `client.keeper`. Only
- * a server whose `zabra.keeperExtensions` is on answers them, and Keeper itself; any other closes
- * the connection with UNIMPLEMENTED. `features` tells without that risk. Transactions and lists of
- * reads have Keeper's operations among theirs (`multi.ts`, `multi-read.ts`).
+ * KeeperFace implements `client.keeper`, the operations that ClickHouse Keeper adds to ZooKeeper.
+ * Only Keeper and servers with `zabra.keeperExtensions` support them. Other servers reply with
+ * UNIMPLEMENTED and close the connection, so use `features` to check first. Keeper's operations
+ * inside a multi or multiRead are in `multi.ts` and `multi-read.ts`.
  */
 
 import {
@@ -36,12 +36,12 @@ export class KeeperFace {
   }
 
   /**
-   * What the server that this client is connected to has of Keeper; nothing for a server without
-   * the extensions. It may change with the connection, and with the leader of the ensemble.
+   * Returns the Keeper features of the connected server, or an empty set if it has no extensions.
+   * The result may change after a reconnection or a leader change.
    */
   async features(callOptions: CallOptions = {}): Promise<ReadonlySet<KeeperFeatureName>> {
     const { signal } = args.checkOptions('features', null, callOptions);
-    // The same under every chroot, as the configuration is.
+    // Like the configuration, this path ignores the chroot.
     const request = new GetDataRequest(KEEPER_FEATURE_FLAGS_PATH, null, true);
     await this.#session.attempt(request, signal);
     if (request.code === ErrorCode.NONODE) return new Set();
@@ -50,8 +50,8 @@ export class KeeperFace {
   }
 
   /**
-   * Creates the znode unless there is one, and returns its path. Which of the two it was is not
-   * told. @throws NONODE (no parent), NOCHILDRENFOREPHEMERALS, NOAUTH, INVALIDACL
+   * Creates the znode if it does not exist, and returns its path. The result does not show whether
+   * it already existed. @throws NONODE (no parent), NOCHILDRENFOREPHEMERALS, NOAUTH, INVALIDACL
    */
   async createIfNotExists(
     path: string,
@@ -69,8 +69,8 @@ export class KeeperFace {
   }
 
   /**
-   * Deletes the znode and everything below it, all or nothing; a znode that is not there is as good
-   * as deleted. @throws NOTEMPTY (more than `nodesMax`, or than one transaction holds), NOAUTH
+   * Atomically deletes the znode and its descendants. Succeeds if the znode does not exist. @throws
+   * NOTEMPTY (more znodes than `nodesMax`, or than fit in one transaction), NOAUTH
    */
   async removeRecursive(path: string, removeOptions: RemoveRecursiveOptions = {}): Promise<void> {
     const { nodesMax = NODES_MAX_DEFAULT, signal } = args.checkCall(
@@ -81,7 +81,7 @@ export class KeeperFace {
     await this.#session.run(new requests.RemoveRecursiveRequest(path, nodesMax), signal);
   }
 
-  /** That there is no znode, or none of that version. @throws NODEEXISTS, NOAUTH */
+  /** Checks that the znode does not exist, or not with that version. @throws NODEEXISTS, NOAUTH */
   async checkNotExists(
     path: string,
     checkOptions: CallOptions & { readonly version?: number | undefined } = {},
@@ -91,7 +91,7 @@ export class KeeperFace {
   }
 
   /**
-   * The children of one kind. A watch is told of children of whatever kind that come or go.
+   * Lists the children of one kind. A watch fires when a child of any kind is created or deleted.
    * @throws NONODE, NOAUTH (also for a child that may not be read)
    */
   async getFilteredChildren(
@@ -106,7 +106,7 @@ export class KeeperFace {
     return { children, stat: publicStat(stat) };
   }
 
-  /** As `getFilteredChildren`, with the data and the Stat of each. */
+  /** Like `getFilteredChildren`, but also returns the data and the Stat of each child. */
   async getChildrenWithData(
     path: string,
     listOptions: ListOptions = {},

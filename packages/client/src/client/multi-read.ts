@@ -1,6 +1,7 @@
 /**
- * Lists of reads as a program writes them: plain objects in, results out, in the same order. Each
- * read stands for itself, so one that fails is a result too. From client-protocol.md 9.
+ * Converts multiRead operations from plain objects to wire records, and converts the results back
+ * in the same order. Reads are independent, so a failed read is also a result. See
+ * client-protocol.md 9.
  */
 
 import {
@@ -87,7 +88,7 @@ function fromWire(
   return { op: 'error', error: makeError(describe(finding), details) };
 }
 
-/** A Stat and data for every name, which the session has checked. */
+/** The session has checked that every name has a Stat and data. */
 export function withData({ children, stat, stats, data }: ListWithDataResponse): {
   readonly children: readonly Child[];
   readonly stat: Stat;

@@ -1,6 +1,6 @@
 /**
- * Transactions and lists of reads: each result has the type of its operation, by its place, and an
- * answer that does not fit is none.
+ * Tests multi and multiRead: each result has the type of the operation at its index, and a
+ * mismatched reply is rejected.
  */
 
 import assert from 'node:assert/strict';

@@ -1,6 +1,6 @@
 /**
- * Transactions as a program writes them: a list of plain objects in, a list of results out, in the
- * same order and each of the type that its operation calls for. From client-protocol.md 9.
+ * Converts multi operations from plain objects to wire records, and converts the results back in
+ * the same order, each typed by its operation. See client-protocol.md 9.
  */
 
 import {
@@ -16,14 +16,14 @@ import { mapOps } from './op-list.ts';
 import type { Create2Op, CreateOp, MultiOp, MultiResult, MultiResults } from './operations.ts';
 import { publicStat } from './public-records.ts';
 
-/** As ClickHouse asks by default. */
+/** ClickHouse's default. */
 export const NODES_MAX_DEFAULT = 100;
 
 export function toWireOps(ops: readonly MultiOp[], defaultAcl: readonly Acl[]): WireOp[] {
   return mapOps('multi', ops, MULTI_OP, (op) => toWireOp(op, defaultAcl));
 }
 
-/** Of a transaction that went through. */
+/** Converts the results of a successful transaction. */
 export function multiResults<Ops extends readonly MultiOp[]>(
   ops: Ops,
   results: readonly WireResult[],
@@ -44,7 +44,7 @@ function fromWire({ op, path }: MultiOp, result: WireResult): MultiResult {
     case OpCode.setData:
       return { op: 'setData', stat: publicStat(result.stat) };
     default:
-      // The others answer with nothing but that they went through.
+      // The other operations return no data.
       return { op } as MultiResult;
   }
 }

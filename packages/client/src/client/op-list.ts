@@ -1,6 +1,6 @@
 /**
- * Lists of operations as a program writes them, plain objects, judged and translated one by one.
- * What is wrong with one of them is told with its place, as when a server refuses it.
+ * Validates and converts a list of operations one by one. An error includes the position of the
+ * invalid operation, as it does when a server rejects one.
  */
 
 import { convert, fieldsOf, listOf, OPERATION, type Rule } from '../session/value-rules.ts';

@@ -1,7 +1,6 @@
 /**
- * What stands in the lists of `multi` and `multiRead`, as plain objects, and what comes of each.
- * What ClickHouse Keeper added a server takes where its `zabra.keeperExtensions` is on; any other
- * refuses the whole.
+ * The operation and result types of `multi` and `multiRead`. ClickHouse Keeper's operations require
+ * `zabra.keeperExtensions`; without it, the server rejects the whole request.
  */
 
 import type { Acl } from '@zabra/protocol';
@@ -19,7 +18,7 @@ export interface CreateOp extends NewZnode {
   readonly op: 'create';
 }
 
-/** As create, and the result has the Stat. */
+/** Like create, but the result includes the Stat. */
 export interface Create2Op extends NewZnode {
   readonly op: 'create2';
 }
@@ -37,21 +36,21 @@ export interface SetDataOp {
   readonly version?: number | undefined;
 }
 
-/** The transaction goes through only while the znode exists and has that version. */
+/** The transaction succeeds only if the znode exists and has this version. */
 export interface CheckOp {
   readonly op: 'check';
   readonly path: string;
   readonly version?: number | undefined;
 }
 
-/** The transaction goes through only while there is no znode, or none of that version. */
+/** The transaction succeeds only if the znode does not exist, or not with this version. */
 export interface CheckNotExistsOp {
   readonly op: 'checkNotExists';
   readonly path: string;
   readonly version?: number | undefined;
 }
 
-/** As create, and content with a znode that is there already. */
+/** Like create, but also succeeds if the znode already exists. */
 export interface CreateIfNotExistsOp {
   readonly op: 'createIfNotExists';
   readonly path: string;
@@ -60,11 +59,11 @@ export interface CreateIfNotExistsOp {
   readonly ephemeral?: boolean | undefined;
 }
 
-/** Deletes the znode and all below it, if there is one. */
+/** Deletes the znode and its descendants, if it exists. */
 export interface RemoveRecursiveOp {
   readonly op: 'removeRecursive';
   readonly path: string;
-  /** Most znodes that may go. Default 100. */
+  /** Maximum number of znodes to delete. Default 100. */
   readonly nodesMax?: number | undefined;
 }
 
@@ -80,7 +79,7 @@ export type MultiOp = CreateOp | Create2Op | DeleteOp | SetDataOp | CheckOp | Ke
 export interface CreateResult {
   readonly op: 'create';
   readonly path: string;
-  /** Known for containers and znodes with a time to live alone. */
+  /** Available only for containers and TTL znodes. */
   readonly stat: Stat | null;
 }
 
@@ -103,7 +102,7 @@ export type MultiResult =
   | { readonly op: 'check' }
   | KeeperWriteResult;
 
-/** Those of the results that an operation of that kind can have. */
+/** The result types that an operation of this kind can have. */
 export type ResultOf<Op extends AnyOp, Result extends AnyOp> = Extract<
   Result,
   { readonly op: Op['op'] }
@@ -113,7 +112,7 @@ interface AnyOp {
   readonly op: string;
 }
 
-/** The names that an operation of that kind may have; a Stat may stand for its version. */
+/** The field names allowed in an operation of this kind. A Stat may supply its version. */
 type NamesOf<Op extends AnyOp, Known extends AnyOp> =
   | (Known extends AnyOp ? ([Op['op'] & Known['op']] extends [never] ? never : keyof Known) : never)
   | keyof Stat;
@@ -121,9 +120,9 @@ type NamesOf<Op extends AnyOp, Known extends AnyOp> =
 type Misspelt<Op extends AnyOp, Known extends AnyOp> = Exclude<keyof Op, NamesOf<Op, Known>>;
 
 /**
- * Lets no name pass that an operation does not have. The compiler looks for misspelt ones by itself
- * only where a type is not inferred. `multi` itself allows fields of the application; a program
- * that wants this check declares its operations as `Ops & Spelt<Ops, MultiOp>`.
+ * Rejects fields that an operation does not have. The compiler detects misspelled fields only where
+ * a type is not inferred, and `multi` itself allows application fields. To enable this check,
+ * declare the operations as `Ops & Spelt<Ops, MultiOp>`.
  */
 export type Spelt<Ops extends readonly AnyOp[], Known extends AnyOp> = [
   { [Index in keyof Ops]: Misspelt<Ops[Index], Known> }[number],
@@ -131,7 +130,7 @@ export type Spelt<Ops extends readonly AnyOp[], Known extends AnyOp> = [
   ? unknown
   : { readonly [Index in keyof Ops]: { readonly [Name in Misspelt<Ops[Index], Known>]: never } };
 
-/** The result of each operation, by its place. */
+/** The result of each operation, by index. */
 export type MultiResults<Ops extends readonly MultiOp[]> = {
   readonly [Index in keyof Ops]: ResultOf<Ops[Index], MultiResult>;
 };
@@ -187,7 +186,7 @@ export interface GetChildrenResult {
   readonly children: readonly string[];
 }
 
-/** Of a read that failed, with NONODE or NOAUTH. */
+/** The result of a read that failed with NONODE or NOAUTH. */
 export interface ReadFailure {
   readonly op: 'error';
   readonly error: ZooKeeperError;
@@ -195,7 +194,7 @@ export interface ReadFailure {
 
 export type ReadResult = GetDataResult | GetChildrenResult | KeeperReadResult;
 
-/** The result of each read, by its place. */
+/** The result of each read, by index. */
 export type ReadResults<Ops extends readonly ReadOp[]> = {
   readonly [Index in keyof Ops]: ResultOf<Ops[Index], ReadResult> | ReadFailure;
 };

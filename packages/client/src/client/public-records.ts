@@ -1,6 +1,6 @@
 /**
- * Records as users of the client see them: names for numbers, bigint for what has 64 bits. The
- * wire's own records stay inside. From client-protocol.md 3 and 11.2.
+ * The records of the public API, which use names instead of numeric codes and bigint for 64-bit
+ * values. The wire records are not exposed. See client-protocol.md 3 and 11.2.
  */
 
 import { EventType, int64ToBigInt, type Stat as WireStat, zxidHi, zxidLo } from '@zabra/protocol';
@@ -18,7 +18,7 @@ export interface Stat {
   readonly aversion: number;
   /** Session id of the owner; 0n when not ephemeral. */
   readonly ephemeralOwner: bigint;
-  /** Bytes. */
+  /** Length of the data, in bytes. */
   readonly dataLength: number;
   readonly numChildren: number;
 }
@@ -35,7 +35,7 @@ export type WatchEventType =
 export interface WatchEvent {
   readonly type: WatchEventType;
   readonly path: string;
-  /** Of the transaction that caused it; -1n when the server did not say. */
+  /** The zxid of the transaction that caused the event, or -1n if the server did not send one. */
   readonly zxid: bigint;
 }
 
@@ -70,7 +70,7 @@ export function publicStat(stat: WireStat): Stat {
 }
 
 export function publicEvent(event: WireWatchEvent): WatchEvent {
-  // The machine tells of the types above alone.
+  // The session machine emits only the types above.
   const type = EVENT_TYPES.get(event.type) as WatchEventType;
   return { type, path: event.path, zxid: zxidToBigInt(event.zxid) };
 }

@@ -1,4 +1,4 @@
-/** From failed requests to the errors of their callers, in the words of what was called. */
+/** Converts failed requests to errors that are phrased in terms of the public API. */
 
 import { ErrorCode, OpCode, opName } from '@zabra/protocol';
 import { MultiRequest } from '../session/multi-request.ts';
@@ -19,7 +19,7 @@ import {
 } from './errors.ts';
 import { zxidToBigInt } from './public-records.ts';
 
-/** What a failed request is to its caller. `failure` is why the last connection ended. */
+/** Creates the error for a failed request. `failure` is why the last connection ended. */
 export function errorOf(request: Request, failure: string, childCount = 0): ZooKeeperError {
   const { code, wasSent } = request;
   if (request instanceof MultiRequest && request.failedIndex >= 0) return multiError(request);
@@ -34,7 +34,7 @@ export function errorOf(request: Request, failure: string, childCount = 0): ZooK
   return makeError(text, { ...details, ...lossDetails(code, wasSent, failure) });
 }
 
-/** The wire has several numbers for what callers know by one name. */
+/** Several opcodes map to the same public operation name. */
 function publicOpName(op: number): string {
   switch (op) {
     case OpCode.create2:
@@ -52,7 +52,7 @@ function publicOpName(op: number): string {
   }
 }
 
-/** The error of the operation at fault, told as part of its transaction. */
+/** Creates the error of a multi from its failed operation. */
 function multiError(request: MultiRequest): ZooKeeperError {
   const { code, failedIndex, ops } = request;
   const failed = ops[failedIndex];
@@ -62,7 +62,7 @@ function multiError(request: MultiRequest): ZooKeeperError {
     failed !== undefined && 'version' in failed.request ? failed.request.version : null;
   const finding = { code, op, path, fault: '', wasSent: true, version, childCount: 0 };
   const place = `operation ${failedIndex + 1} of ${ops.length}`;
-  // A full server refuses the whole transaction, and marks its first operation.
+  // A server that is out of space rejects the whole transaction and marks its first operation.
   const message =
     code === ErrorCode.OPERATIONTIMEOUT
       ? describe({ ...finding, op: 'multi', path: null })

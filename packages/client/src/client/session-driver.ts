@@ -1,7 +1,6 @@
 /**
- * SessionDriver: where a session machine and the world meet: one socket, one timer, one immediate.
- * All that a program asks for in one turn of the event loop leaves in one write. It knows nothing
- * of what the bytes mean.
+ * SessionDriver connects a session machine to one socket, one timer and one immediate. All requests
+ * from one turn of the event loop are sent in one write. It does not interpret the bytes.
  */
 
 import { randomInt } from 'node:crypto';
@@ -19,7 +18,7 @@ import { SaslRunner } from './sasl-runner.ts';
 
 export type { Dial } from './dialing.ts';
 
-/** Most a seed may be: `randomInt` draws below 2^48. */
+/** Maximum seed. `randomInt` requires a range below 2^48. */
 const SEED_MAX = 2 ** 47;
 
 /** Longest delay of a Node timer, ms. */
@@ -31,14 +30,14 @@ export class SessionDriver {
   readonly #onHappening: (happening: Happening) => void;
   readonly #sasl: SaslRunner | null;
   #socket: Socket | null = null;
-  /** Ends the dial or the probe that is under way. */
+  /** Cancels the connection attempt or probe in progress. */
   #cancelDial: () => void = () => {};
   #cancelProbe: () => void = () => {};
   #timer: NodeJS.Timeout | null = null;
   /** When the timer fires; Infinity for no timer. */
   #timerMs = Number.POSITIVE_INFINITY;
   #immediate: NodeJS.Immediate | null = null;
-  /** The timer has fired, and deadlines are judged in the next immediate. */
+  /** The timer has fired, and deadlines are checked in the next immediate. */
   #isDue = true;
 
   constructor(
@@ -54,14 +53,14 @@ export class SessionDriver {
     this.#drainSoon();
   }
 
-  /** What a program wants: it leaves with all else that is asked for in this turn. */
+  /** Runs a command. Its output is sent together with all other output of this turn. */
   ask(command: (machine: SessionMachine) => void): void {
     this.#enter();
     command(this.machine);
     this.#drainSoon();
   }
 
-  /** Nobody is given up here: after a stall a socket may hold what the clock would miss. */
+  /** No timeout fires here: after a stall, the socket may hold input that would prevent it. */
   #enter(): void {
     this.machine.onClock(performance.now(), true);
   }
@@ -70,7 +69,7 @@ export class SessionDriver {
     if (this.#immediate !== null) return;
     this.#immediate = setImmediate(() => {
       this.#immediate = null;
-      // What a timer has asked for comes behind all that the sockets had.
+      // Timeouts are processed only after all pending socket input.
       this.machine.onClock(performance.now(), !this.#isDue);
       this.#isDue = false;
       this.#drain();
@@ -123,7 +122,7 @@ export class SessionDriver {
     machine.onConnected(connection);
   }
 
-  /** An answer that comes too late is known by its number. */
+  /** A late response is recognized by its probe number. */
   #ask({ probe, host, port }: SessionProbe): void {
     this.#cancelProbe = askWritable(this.#open, host, port, (isWritable) => {
       this.#enter();
@@ -148,7 +147,7 @@ export class SessionDriver {
     this.#socket = null;
   }
 
-  /** Deadlines mostly move away, so a timer that fires too early is cheaper than a new one. */
+  /** Deadlines usually move later, so letting a timer fire early is cheaper than resetting it. */
   #armTimer(): void {
     const { deadlineMs } = this.machine;
     if (this.#timer !== null && deadlineMs >= this.#timerMs && deadlineMs !== Infinity) return;

@@ -1,7 +1,7 @@
 /**
- * Waits: promises that somebody settles later, or an abort signal earlier. A program may give one
- * signal to any number of calls at once, so each signal has one listener of this client, whatever
- * hangs on it. Node warns of a leak from the eleventh on.
+ * Promises that are settled later, or earlier by an abort signal. A program may pass one signal to
+ * any number of concurrent calls, and Node warns about a leak above ten listeners, so the client
+ * adds only one listener per signal.
  */
 
 export interface Waiter {
@@ -39,7 +39,7 @@ export function waitFor(
   });
 }
 
-/** Calls `callback` when the signal is aborted; the result takes it off again. */
+/** Calls `callback` when the signal is aborted. Returns a function that unregisters it. */
 function onAborted(signal: AbortSignal, callback: () => void): () => void {
   const { callbacks, listener } = listening.get(signal) ?? listenTo(signal);
   callbacks.add(callback);

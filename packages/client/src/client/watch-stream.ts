@@ -1,7 +1,7 @@
 /**
- * WatchStream: watch events as an async iterable. Events wait in it until they are asked for; it
- * ends when it is closed or when the session ends, and not with a lost connection. One stream may
- * serve any number of one-shot watches.
+ * WatchStream delivers watch events as an async iterable, and buffers them until they are read. It
+ * ends when it is closed or when the session ends, but not when a connection is lost. One stream
+ * can serve any number of one-shot watches.
  */
 
 import { RingQueue } from '@zabra/protocol';
@@ -30,9 +30,9 @@ export class WatchStream
   /** Invariant: empty unless `#events` is empty. */
   readonly #waiting = new RingQueue<(result: IteratorResult<WatchEvent, undefined>) => void>();
   #isEnded = false;
-  /** Takes the watch off the server; null when there is nothing to take off. */
+  /** Removes the watch from the server. Null if there is nothing to remove. */
   #onClose: (() => Promise<void>) | null;
-  /** Sessions that would end this stream, to be told that it has ended. */
+  /** Notifies the sessions that track this stream when it ends. */
   readonly #endListeners = new Set<() => void>();
 
   constructor(onClose: (() => Promise<void>) | null = null) {
@@ -45,7 +45,7 @@ export class WatchStream
     return this.#isEnded;
   }
 
-  /** Called by the client, once a session. */
+  /** Called by the client, once per session. */
   onEnd(listener: () => void): void {
     this.#endListeners.add(listener);
   }
@@ -58,7 +58,7 @@ export class WatchStream
     else resolve({ done: false, value: publicEvent(event) });
   }
 
-  /** Lets the events that wait be read and then ends; called by the client. */
+  /** Ends the stream after the buffered events have been read. Called by the client. */
   end(): void {
     this.#isEnded = true;
     this.#onClose = null;
@@ -71,7 +71,9 @@ export class WatchStream
     }
   }
 
-  /** Ends at once, drops what was not read, and takes the watch off if this stream set it. */
+  /**
+   * Ends the stream immediately, drops unread events, and removes the watch if the stream set it.
+   */
   async close(): Promise<void> {
     const onClose = this.#onClose;
     this.end();

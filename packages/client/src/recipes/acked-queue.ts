@@ -39,7 +39,7 @@ export interface EnqueueOptions extends AclOptions {
 /** An item that no other consumer gets until it is released or lost. */
 export interface Claim extends Hold {
   readonly data: Uint8Array | null;
-  /** Removes the item for good. @throws HoldLostError if it may be delivered again */
+  /** Removes the item permanently. @throws HoldLostError if it may be delivered again */
   ack(): Promise<void>;
 }
 

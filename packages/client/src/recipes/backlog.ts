@@ -12,7 +12,7 @@ import { fresh, nullIfMissing } from './steady.ts';
 import type { Watches } from './watches.ts';
 
 const ITEM = /^(qn-|entry-.{3,}?-)-?\d{10}$/;
-/** About so many names of a list cost as much as one more request. */
+/** Listing about this many names costs as much as one extra request. */
 const NAMES_PER_REQUEST = 100;
 const PROBES_MAX = 64;
 const BACKLOGS_MAX = 100;
@@ -34,12 +34,12 @@ export class Backlog {
   readonly #path: string;
   /** The first item is at the end. */
   #names: string[] = [];
-  /** Of the names: one for each priority. */
+  /** The name prefixes, one for each priority. */
   #prefixes: string[] = [];
   #foreign: readonly string[] = [];
   #parent: Stat | null = null;
 
-  /** The client keeps those of the queues that it used last. */
+  /** Each client caches the backlogs of its most recently used queues. */
   static of(zk: ZooKeeperClient, path: string): Backlog {
     const backlogs = backlogsOf(zk);
     const backlog = backlogs.get(path) ?? new Backlog(zk, path);
@@ -89,7 +89,7 @@ export class Backlog {
     const requests = added * this.#prefixes.length + removed;
     if (added < 0 || requests > parent.numChildren / NAMES_PER_REQUEST) return false;
     const found = await Promise.all(Array.from({ length: added }, (_, n) => this.#find(from + n)));
-    // An aborted call may still be running beside this one.
+    // An aborted call may still be running concurrently with this one.
     if (this.#parent !== known || found.includes(undefined)) return false;
     for (const name of found) this.#insert(name as string);
     this.#parent = parent;

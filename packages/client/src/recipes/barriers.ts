@@ -1,4 +1,4 @@
-/** A barrier: clients wait while its znode exists. Curator and kazoo have the same. */
+/** A barrier: clients wait while its znode exists. Curator and kazoo use the same layout. */
 
 import type { ZooKeeperClient } from '../client/client.ts';
 import type { CallOptions } from '../client/client-options.ts';
@@ -8,7 +8,7 @@ import { fresh, nullIfMissing, steady } from './steady.ts';
 import { until } from './waiting.ts';
 import { lookUntil, type Watches } from './watches.ts';
 
-/** Holds up every `passBarrier` until it is lifted. It outlives the session. */
+/** Blocks every `passBarrier` until the barrier is lifted. The barrier outlives the session. */
 export async function setBarrier(
   zk: ZooKeeperClient,
   path: string,

@@ -16,10 +16,10 @@ import { Watches } from './watches.ts';
 
 /** What happened to one znode since the last update. */
 export interface TreeChange {
-  /** `deleted` also stands for a znode that can no longer be read. */
+  /** `deleted` also covers a znode that can no longer be read. */
   readonly type: 'created' | 'changed' | 'deleted';
   readonly path: string;
-  /** The new data; of a deleted znode, its last data. */
+  /** The new data, or the last data of a deleted znode. */
   readonly data: Uint8Array;
 }
 
@@ -29,7 +29,7 @@ export type Depth = 'znode' | 'children' | 'all children' | 'tree';
 export interface CacheView {
   readonly data: ReadonlyMap<string, Uint8Array>;
   readonly ephemerals: ReadonlySet<string>;
-  /** Since the previous view; in the first one, every znode. */
+  /** The changes since the previous view. The first view lists every znode. */
   readonly changes: readonly TreeChange[];
 }
 
@@ -38,12 +38,12 @@ type Reads = Map<string, boolean>;
 
 const NOTHING = new Uint8Array(0);
 const READS_IN_FLIGHT = 500;
-/** Beyond the size of the cache, so many marked paths cost more than reading everything again. */
+/** If the marked paths exceed the cache size by this many, rereading everything is cheaper. */
 const MARKS_MAX = 10_000;
 
 /**
- * Yields the cache at once and after each change. It changes only while the next view is awaited.
- * Ends quietly when the client is closed.
+ * Yields the cache immediately and after each change. It changes only while the next view is
+ * awaited. Finishes without an error when the client is closed.
  */
 export async function* watchCache(
   zk: ZooKeeperClient,
@@ -101,7 +101,8 @@ class ZnodeCache {
       this.#lifetime.signal.addEventListener('abort', () => resolve(), { once: true });
     });
     this.#offState = zk.onState((state) => {
-      // Servers catch up one-time watches, but by zxid, and a session ends with a restore.
+      // Servers replay missed one-shot watches by zxid, which is unreliable after a restore. A
+      // restore also expires the session.
       const missesEvents = state === 'EXPIRED' || (this.#isRecursive && isConnected(state));
       if (!missesEvents) return;
       this.#isStale = true;

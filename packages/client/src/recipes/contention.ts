@@ -6,11 +6,11 @@
 import type { ZooKeeperClient } from '../client/client.ts';
 import { pause } from './waiting.ts';
 
-/** The longest pause is the time of one attempt times this, to the power of the lost races. */
+/** The maximum pause is the duration of one attempt times GROWTH ** (number of lost races). */
 const GROWTH = 4;
 /**
- * Nor is it longer than so many of the slowest attempt. A crowd makes attempts slow; among a few
- * clients, a long pause would only starve one that had bad luck.
+ * The pause is also capped at this multiple of the slowest attempt. Heavy contention makes attempts
+ * slow, whereas with few clients a long pause would only starve an unlucky one.
  */
 const SLOWEST_FACTOR = 50;
 const PAUSE_MS_MAX = 5000;
@@ -32,7 +32,7 @@ export class Contention {
     this.#startMs = performance.now();
   }
 
-  /** The next race is a new one. */
+  /** Resets the backoff for the next race. */
   reset(): void {
     this.#losses = 0;
     this.#slowestMs = 0;

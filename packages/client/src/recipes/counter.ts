@@ -23,7 +23,7 @@ export interface CounterOptions extends AclOptions {
 type FormName = NonNullable<CounterOptions['form']>;
 
 interface Form {
-  /** What `fits`, in words. */
+  /** Describes the values that `fits` accepts, for error messages. */
   readonly range: string;
   fits(value: number): boolean;
   /** NaN for data of another form. */

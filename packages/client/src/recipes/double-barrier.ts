@@ -20,9 +20,9 @@ const WORKER = /^[\da-f]{8}(?:-?[\da-f]{4}){3}-?[\da-f]{12}$/;
 
 interface Round {
   readonly znode: OwnedZnode;
-  /** Of `ready`; undefined if it was deleted before it could be read. */
+  /** The creation zxid of `ready`, or undefined if it was deleted before it could be read. */
   readonly zxid: bigint | undefined;
-  /** Of the parent. */
+  /** The parent's version. */
   readonly version: number;
 }
 
@@ -47,7 +47,7 @@ export async function together<T>(
     if (signal?.aborted !== true) {
       return await untilWithGrace(zk, signal, barrier.leave(round, signal));
     }
-    // A timeout that ran out during the work was meant for the entry.
+    // A timeout that expired during the work was meant for entering the barrier, not for leaving.
     const hasLeft = barrier.leave(round, undefined).then(() => true);
     if ((await whileSessionLasts(zk, hasLeft)) === undefined) throw signal.reason;
   };

@@ -63,7 +63,7 @@ export async function candidates(
 }
 
 /**
- * Yields the id of the leader, at once and after each change, and null while there is none.
+ * Yields the id of the leader, immediately and after each change, and null while there is none.
  * @example for await (const id of watchLeader(zk, '/election')) route(id);
  */
 export async function* watchLeader(

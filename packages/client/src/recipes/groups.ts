@@ -52,7 +52,7 @@ export async function join(
 }
 
 /**
- * Yields all members with their data, sorted by name, at once and after each change.
+ * Yields all members with their data, sorted by name, immediately and after each change.
  * @example for await (const workers of members(zk, '/workers')) balance([...workers.keys()]);
  */
 export async function* members(

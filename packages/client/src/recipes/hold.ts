@@ -8,7 +8,7 @@ import type { Returnable } from '../client/disposable.ts';
 import type { OwnedZnode } from './owned-znode.ts';
 import { abortable, ignore, untilWithGrace } from './waiting.ts';
 
-/** The reason of a signal that is aborted because what was held is lost. */
+/** The abort reason of a signal whose lock, lease, claim or membership was lost. */
 export class HoldLostError extends Error {
   override readonly name = 'HoldLostError';
 }
@@ -17,19 +17,22 @@ export class HoldLostError extends Error {
 export interface Hold extends Returnable {
   /** Aborted, with a `HoldLostError`, when it is lost. */
   readonly signal: AbortSignal;
-  /** Its znode: a multi that checks it changes nothing once the hold is lost. */
+  /** The path of its znode. A multi that checks this path fails once the hold is lost. */
   readonly path: string;
-  /** Higher than that of every earlier holder: the protected resource refuses lower ones. */
+  /** A fencing token, higher than that of every earlier holder. Resources can reject lower ones. */
   readonly token: bigint;
-  /** Gives it back, and resolves once others can have it. May be called more than once. */
+  /** Releases the hold, and resolves once others can acquire it. May be called more than once. */
   release(): Promise<void>;
 }
 
-/** Clocks and timers are not exact: a session counts as over a tenth of its timeout earlier. */
+/** Clocks and timers are inexact, so a session counts as expired a tenth of its timeout early. */
 const MARGIN = 0.1;
 const SILENT = 'no server has answered for so long that the session may be over';
 
-/** Calls `listener`, perhaps at once, when the session may be over. The result cancels it. */
+/**
+ * Calls `listener`, possibly immediately, when the session may have expired. Returns a function
+ * that cancels the call.
+ */
 export function onSilence(zk: ZooKeeperClient, listener: (why: string) => void): () => void {
   let timer: NodeJS.Timeout | undefined;
   const check = (): void => {
@@ -60,7 +63,7 @@ export function holdOf(zk: ZooKeeperClient, znode: OwnedZnode, what: string): Ho
   return { signal: controller.signal, path, token, release, [Symbol.asyncDispose]: release };
 }
 
-/** Repeats `attempt` until it gives null, or a hold that is not lost. Undefined: try again. */
+/** Retries `attempt` until it returns null or a hold that is not lost. Undefined means retry. */
 export function acquireHold<Result extends Hold | null>(
   zk: ZooKeeperClient,
   signal: AbortSignal | undefined,

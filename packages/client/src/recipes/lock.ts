@@ -13,10 +13,10 @@ import { type AclOptions, childPath, parentOf } from './paths.ts';
 import { hasCode, nullIfMissing } from './steady.ts';
 import { lookUntil, type Watches } from './watches.ts';
 
-/** Whose programs take part: Curator's, for Java, or kazoo's, for Python. */
+/** The znode naming convention: that of Curator (Java) or of kazoo (Python). */
 export type Znodes = 'curator' | 'kazoo';
 
-/** What a contender's znode has. */
+/** Options for a contender's znode. */
 export interface PlaceOptions extends Pick<AclOptions, 'acl'> {
   /** The data of its znode. */
   readonly data?: Data | undefined;
@@ -28,7 +28,7 @@ export interface LockOptions extends AclOptions, PlaceOptions {
   readonly znodes?: Znodes | undefined;
 }
 
-/** What runs under a lock. `signal` tells of its loss, and `token` is its fencing token. */
+/** The function to run under a lock. `signal` reports its loss; `token` is the fencing token. */
 export type LockWork<T> = (signal: AbortSignal, token: bigint) => T | Promise<T>;
 
 const NAMES = {
@@ -51,7 +51,7 @@ export async function withLock<T>(
   return await whileHeld(zk, await acquireLock(zk, path, options), options.signal, work);
 }
 
-/** As `withLock`, together with other readers. */
+/** Like `withLock`, but shares the lock with other readers. */
 export async function withReadLock<T>(
   zk: ZooKeeperClient,
   path: string,
@@ -62,7 +62,7 @@ export async function withReadLock<T>(
   return await whileHeld(zk, hold, options.signal, work);
 }
 
-/** As `withLock`, with the znode name of a read-write lock's writer. */
+/** Like `withLock`, but acquires the write side of a read-write lock. */
 export async function withWriteLock<T>(
   zk: ZooKeeperClient,
   path: string,
@@ -85,7 +85,7 @@ export async function acquireLock(
   return await acquire(zk, path, namingOf('mutex', options), options);
 }
 
-/** As `acquireLock`, but null if somebody else has the lock or is waiting for it. */
+/** Like `acquireLock`, but returns null if another client holds or is waiting for the lock. */
 export async function tryLock(
   zk: ZooKeeperClient,
   path: string,

@@ -12,7 +12,9 @@ import type { ZnodeSpec } from './znode-creation.ts';
 export interface Membership extends Returnable {
   /** Aborted, with a `HoldLostError`, when the member is gone and will not return by itself. */
   readonly signal: AbortSignal;
-  /** Resolves once nobody finds the member any more. May be called more than once. */
+  /**
+   * Removes the member, and resolves once it is no longer visible. May be called more than once.
+   */
   release(): Promise<void>;
 }
 
@@ -38,7 +40,7 @@ class Member {
     this.#zk = zk;
     this.#spec = { ...spec, signal: this.#released.signal };
     this.#znode = znode;
-    // A client that is cut off never hears that its session has expired.
+    // A partitioned client is never notified that its session has expired.
     if (!zk.renews) this.#stopTimer = onSilence(zk, (why) => this.#lose(why));
     this.#follow();
   }
@@ -68,7 +70,7 @@ class Member {
     const { loss, sessionId } = this.#znode;
     if (loss === REPLACED || !zk.renews) return this.#lose(loss);
     if (loss === DELETED) {
-      // The deletions of an expiry arrive before the news of it.
+      // When a session expires, the deletion events arrive before the expiry is reported.
       await insist(zk, () => zk.sync());
       if (zk.sessionId === sessionId) return this.#lose(loss);
     }

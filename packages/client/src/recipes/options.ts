@@ -11,7 +11,10 @@ import { toNumber } from '../session/conversions.ts';
 import { misspelling } from '../session/misspellings.ts';
 import { converting, oneOf, optional, rule } from '../session/value-rules.ts';
 
-/** By option: the values that would have had an effect. Others belong to the application. */
+/**
+ * For each option, tests whether a value would have had an effect. Other values belong to the
+ * application.
+ */
 const EFFECTIVE: Readonly<Record<string, (value: unknown) => boolean>> = {
   znodes: (value) => typeof value === 'string' && /^(?:kazoo$|kazoo-|curator-)/.test(value),
   form: (value) => value === 'int' || value === 'text',
@@ -48,7 +51,7 @@ export function checkOptions(recipe: string, options: CommonOptions): CommonOpti
   };
 }
 
-/** The first word is the default. @throws BADARGUMENTS */
+/** The first choice is the default. @throws BADARGUMENTS */
 export function checkChoice<const Word extends string>(
   recipe: string,
   name: string,

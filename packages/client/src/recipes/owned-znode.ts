@@ -1,6 +1,6 @@
 /**
- * OwnedZnode: an ephemeral znode that is created exactly once, reports its loss, and is deleted for
- * certain, but only by its owner. Every ephemeral of a recipe is one. See ADR 37.
+ * OwnedZnode is an ephemeral znode that is created exactly once, reports its loss, and is reliably
+ * deleted, but only by its owner. Recipes use it for all of their ephemerals. See ADR 37.
  */
 
 import type { ZooKeeperClient } from '../client/client.ts';
@@ -20,14 +20,14 @@ const ownersOf = perClient<OwnedZnode>();
 export const DELETED = 'its znode was deleted';
 export const REPLACED = 'a later call of this client has replaced it';
 
-/** Asked anew for each attempt. */
+/** Called again for each attempt. */
 type Ops = () => Promise<readonly MultiOp[]>;
 const noOps: Ops = () => Promise.resolve([]);
 
 export class OwnedZnode {
   readonly path: string;
   readonly name: string;
-  /** Of its creation. */
+  /** The zxid of the znode's creation. */
   readonly zxid: bigint;
   readonly sessionId: bigint;
   readonly #zk: ZooKeeperClient;
@@ -74,7 +74,7 @@ export class OwnedZnode {
     else this.#lose('the session is over');
   }
 
-  /** Why the znode is no longer this owner's; null while it is. */
+  /** Why the znode was lost, or null while it is still owned. */
   get loss(): string | null {
     return this.#loss;
   }
@@ -141,7 +141,7 @@ export class OwnedZnode {
       const found = await this.#watches.getData(this.path);
       if (found?.stat.czxid !== this.zxid) this.#lose(DELETED);
     };
-    // What ends the client is reported by its state. An unreadable znode cannot be watched.
+    // Fatal errors are reported through the client's state. An unreadable znode cannot be watched.
     await insist(this.#zk, look).catch(ignore);
   }
 

@@ -8,7 +8,7 @@ import { hasCode, steady } from './steady.ts';
 import { until } from './waiting.ts';
 
 export interface AclOptions extends CallOptions {
-  /** Of the znodes that the call creates, missing parents included. Default: `defaultAcl`. */
+  /** The ACL of the znodes that the call creates, including parents. Default: `defaultAcl`. */
   readonly acl?: readonly Acl[] | undefined;
 }
 

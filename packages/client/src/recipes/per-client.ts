@@ -1,4 +1,4 @@
-/** State that the recipes of one client share, and turns by which they keep out of each other. */
+/** State that the recipes of one client share, and serialization of their calls. */
 
 import type { ZooKeeperClient } from '../client/client.ts';
 import { type Waiter, waitFor } from '../client/waits.ts';

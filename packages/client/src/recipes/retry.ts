@@ -1,17 +1,17 @@
-/** Repeats what a server refused for want of time, room or connection, with growing pauses. */
+/** Retries a call after a timeout, overload or connection failure, with exponential backoff. */
 
 import { setTimeout as pause } from 'node:timers/promises';
 import type { CallOptions } from '../client/client-options.ts';
 import { isZooKeeperError } from '../client/errors.ts';
 
 export interface RetryOptions extends CallOptions {
-  /** In all. Default 10. */
+  /** Total number of attempts. Default 10. */
   readonly attempts?: number | undefined;
-  /** Before the second attempt, ms; doubled for each later one. Default 50. */
+  /** Pause before the second attempt, in ms. It doubles for each later attempt. Default 50. */
   readonly pauseMs?: number | undefined;
   /** Longest pause, ms. Default 5000. */
   readonly pauseMsMax?: number | undefined;
-  /** Also where the last attempt may have done its work. Default false. */
+  /** Also retry if the failed attempt may have been applied. Default false. */
   readonly idempotent?: boolean | undefined;
 }
 
@@ -31,7 +31,7 @@ export async function retry<T>(
       const mayRepeat = isPassing && (idempotent || error.outcome === 'not-applied');
       if (!mayRepeat || attempt >= attempts) throw error;
       const mostMs = Math.min(pauseMsMax, pauseMs * 2 ** (attempt - 1));
-      // Of many that failed at once not all come back at once.
+      // Jitter keeps clients that failed together from retrying together.
       await pause(mostMs * (0.5 + Math.random() / 2), undefined, { signal });
     }
   }

@@ -93,7 +93,7 @@ async function leaseOfCurator(
   return (await keepIf(lease, wait)) ? lease : null;
 }
 
-/** A lease is created only when there is room for it. Null if the lock is lost before that. */
+/** Creates a lease only when one is available. Returns null if the lock is lost before then. */
 async function leaseOfKazoo(semaphore: Semaphore, lock: OwnedZnode): Promise<OwnedZnode | null> {
   const { zk, path, leases, options } = semaphore;
   const look = async (watches: Watches): Promise<boolean | undefined> => {

@@ -49,8 +49,8 @@ export async function register(
 }
 
 /**
- * Yields all instances of the service, at once and after each change. A child whose data is not a
- * JSON object is left out.
+ * Yields all instances of the service, immediately and after each change. A child whose data is not
+ * a JSON object is left out.
  */
 export async function* discover(
   zk: ZooKeeperClient,

@@ -1,4 +1,4 @@
-/** Which failures a recipe rides out, and how long it pauses before it repeats a request. */
+/** Decides which failures a recipe retries, and how long it pauses before each retry. */
 
 import type { ZooKeeperClient } from '../client/client.ts';
 import { isZooKeeperError, type ZooKeeperErrorCode } from '../client/errors.ts';
@@ -12,7 +12,7 @@ const LOSSES_MAX = 10;
 
 /** SESSIONEXPIRED is temporary for a client that renews its session. */
 const TEMPORARY = ['CONNECTIONLOSS', 'SESSIONEXPIRED', 'SESSIONMOVED', 'THROTTLEDOP'] as const;
-/** These may last for hours, so only a cleanup waits for their end. */
+/** These may last for hours, so only cleanup steps retry them. */
 const LASTING = ['NOTREADONLY', 'OPERATIONTIMEOUT', 'REQUESTTIMEOUT'] as const;
 
 export function hasCode(error: unknown, ...codes: readonly ZooKeeperErrorCode[]): boolean {
@@ -71,7 +71,7 @@ export class Retries {
   }
 }
 
-/** Runs `work`, which may be repeated, until no temporary failure stops it. */
+/** Runs `work`, which must be safe to repeat, and retries it after temporary failures. */
 export async function steady<T>(
   zk: ZooKeeperClient,
   work: () => Promise<T>,
@@ -87,7 +87,7 @@ export async function steady<T>(
   }
 }
 
-/** As `steady`, for a cleanup: only a definite refusal or the end of the client stops it. */
+/** Like `steady`, for cleanup. It stops only on a permanent error or when the client ends. */
 export async function insist<T>(zk: ZooKeeperClient, work: () => Promise<T>): Promise<T> {
   for (const retries = new Retries(zk); ; ) {
     try {
@@ -98,7 +98,7 @@ export async function insist<T>(zk: ZooKeeperClient, work: () => Promise<T>): Pr
   }
 }
 
-/** Runs `read` behind a sync, so that it sees every write that was committed before. */
+/** Runs `read` after a sync, so that it sees every previously committed write. */
 export async function fresh<T>(zk: ZooKeeperClient, read: () => Promise<T>): Promise<T> {
   const [, found] = await Promise.all([zk.sync(), read()]);
   return found;

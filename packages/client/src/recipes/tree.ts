@@ -11,7 +11,7 @@ export type Tree = ReadonlyMap<string, Uint8Array>;
 export interface TreeUpdate {
   /** The same map each time. It changes only while the loop waits for the next update. */
   readonly tree: Tree;
-  /** Since the previous update. The first update has every znode as `created`. */
+  /** The changes since the previous update. The first update lists every znode as `created`. */
   readonly changes: readonly TreeChange[];
 }
 
@@ -25,7 +25,7 @@ export function watchTree(
   options: CallOptions & { readonly changes: true },
 ): AsyncGenerator<TreeUpdate, void, void>;
 /**
- * Yields a new copy of the znode and its descendants, at once and after each change.
+ * Yields a new copy of the znode and its descendants, immediately and after each change.
  * @example for await (const tree of watchTree(zk, '/config')) apply(tree.get('/config/limits'));
  */
 export function watchTree(

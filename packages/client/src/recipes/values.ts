@@ -16,8 +16,8 @@ export function textOf(data: Uint8Array | null): string {
 }
 
 /**
- * Yields what `parse` makes of the data, at once and after each change, and null while the znode is
- * missing. An error of `parse` ends the loop.
+ * Yields the result of `parse` for the data, immediately and after each change, and null while the
+ * znode is missing. An error from `parse` ends the loop.
  * @example for await (const limits of watchValue(zk, '/limits', JSON.parse)) apply(limits);
  */
 export async function* watchValue<T>(
@@ -98,8 +98,8 @@ export async function setJson(
 }
 
 /**
- * Replaces the value by what `change` makes of it, and returns that. `change` is called again if
- * another client wrote in between. It gets undefined if the znode is missing or empty.
+ * Replaces the value with the result of `change`, and returns the new value. `change` is called
+ * again if another client wrote in between. It gets undefined if the znode is missing or empty.
  * @throws CONNECTIONLOSS with `outcome: 'unknown'`: it may have been changed
  * @example await updateJson(zk, '/limits', (old = {}) => ({ ...old, jobs: 4 }));
  */

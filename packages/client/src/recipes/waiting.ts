@@ -1,4 +1,4 @@
-/** The ways in which recipes wait. None leaves a timer or a listener behind. */
+/** Wait helpers for recipes. None of them leaks a timer or a listener. */
 
 import type { ZooKeeperClient } from '../client/client.ts';
 import { type Waiter, waitFor } from '../client/waits.ts';
@@ -12,7 +12,7 @@ type Signal = AbortSignal | undefined;
 
 export const ignore = (): void => {};
 
-/** Waits until `begin` calls its argument. What `begin` returns undoes what it set up. */
+/** Waits until `begin` calls its argument. `begin` returns a cleanup function. */
 async function waitUntil(signal: Signal, begin: (done: () => void) => () => void): Promise<void> {
   let undo = ignore;
   const start = (waiter: Waiter): void => {
@@ -58,7 +58,7 @@ export async function abortable<T>(
   return await untilWithGrace(zk, signal, work(), undo);
 }
 
-/** As `abortable`, for work that has begun. */
+/** Like `abortable`, for work that has already started. */
 export async function untilWithGrace<T>(
   zk: ZooKeeperClient,
   signal: Signal,
@@ -106,7 +106,7 @@ export async function whileSessionLasts<T>(
   }
 }
 
-/** Tells a loop to look again. A call of `wake` before `wait` is not lost. */
+/** Wakes a loop so that it checks again. A call to `wake` before `wait` is not lost. */
 export class Wakeup {
   #isDue = false;
   #onWake = ignore;

@@ -100,7 +100,7 @@ export class Watches {
 
 export interface LookOptions {
   readonly signal?: AbortSignal | undefined;
-  /** Its loss is a reason to look again. */
+  /** The loss of this znode also triggers another check. */
   readonly znode?: { onLoss(listener: () => void): () => void };
   readonly onEvent?: (event: WatchEvent) => void;
 }

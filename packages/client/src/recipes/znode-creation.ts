@@ -25,7 +25,7 @@ export interface ZnodeSpec extends EnsurePathOptions {
 export interface Created {
   readonly path: string;
   readonly zxid: bigint;
-  /** Of its owner; 0n if the znode is gone already. */
+  /** The owner's session ID, or 0n if the znode is already gone. */
   readonly sessionId: bigint;
 }
 

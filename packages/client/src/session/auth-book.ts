@@ -1,8 +1,8 @@
 /**
- * AuthBook: the identities that the client has claimed, and the one that it logs in as by SASL.
- * They belong to a connection on the server, so they are claimed again on each new one, before
- * anything else: the login first, then the others, whose replies come in the order of the claims.
- * From client-protocol.md 13.5, 13.6 and 18.
+ * AuthBook stores the client's identities and its SASL login. Servers keep identities per
+ * connection, so the client sends them again first on each new connection: the SASL login, then the
+ * other identities, whose replies arrive in the order sent. See client-protocol.md 13.5, 13.6 and
+ * 18.
  */
 
 import { assert, bytesEqual, RingQueue } from '@zabra/protocol';
@@ -17,7 +17,7 @@ const AUTH = record<Auth>({ scheme: TEXT, auth: orNull(SECRET_BYTES) });
 export class AuthBook {
   readonly #login: SaslLogin | null;
   readonly #claims: Auth[] = [];
-  /** Claims on this connection that the server has not answered. */
+  /** Auth requests on this connection that the server has not answered. */
   readonly #unanswered = new RingQueue<Auth>();
 
   constructor(login: SaslLogin | null) {
@@ -29,17 +29,20 @@ export class AuthBook {
     return this.#login === null ? null : new SaslRequest(this.#login.begin());
   }
 
-  /** What follows an answer to the login; null at its end, which is bad if the request says so. */
+  /**
+   * Returns the next login request, or null when the login is over. The request's `fault` shows
+   * whether it failed.
+   */
   continueLogin(request: Request, code: number): Request | null {
     return request instanceof SaslRequest ? request.next(code) : null;
   }
 
-  /** In the order added; to be claimed on a new connection. */
+  /** The identities to send on a new connection, in the order added. */
   get claims(): readonly Auth[] {
     return this.#claims;
   }
 
-  /** The same claim twice is kept once. */
+  /** Duplicate identities are stored once. */
   add(auth: Auth): void {
     const fault = AUTH(auth, 'auth');
     assert(fault === '', `Cannot add an identity: ${fault}`);
@@ -50,7 +53,7 @@ export class AuthBook {
     this.#unanswered.push(auth);
   }
 
-  /** The claim that a reply is about; undefined when none was open. */
+  /** Returns the identity that a reply refers to, or undefined if none was pending. */
   onReply(): Auth | undefined {
     return this.#unanswered.shift();
   }

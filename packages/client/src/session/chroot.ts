@@ -1,7 +1,7 @@
 /**
- * Chroot: the prefix that a client puts before the paths it sends and takes off the paths it gets,
- * so that a program sees its part of the tree as the whole. Purely a matter of the client: servers
- * know nothing of it. From client-protocol.md 18.
+ * Chroot is the prefix that the client adds to outgoing paths and strips from incoming ones, so
+ * that a program sees its subtree as the whole tree. Servers are not aware of it. See
+ * client-protocol.md 18.
  */
 
 import { isSequentialMode, ROOT_PATH } from '@zabra/protocol';
@@ -16,7 +16,7 @@ export class Chroot {
     this.prefix = prefix === ROOT_PATH ? '' : prefix;
   }
 
-  /** Throws for what is no text, which would become the name of another znode. */
+  /** Throws if the path is not a string, because coercion would name a different znode. */
   toServer(path: string): string {
     if (typeof path !== 'string') throw new Misfit(path, TEXT);
     if (this.prefix === '') return path;
@@ -28,7 +28,7 @@ export class Chroot {
     return path === ROOT_PATH ? ROOT_PATH : this.toServer(path);
   }
 
-  /** A sequential child of the root has nothing but its number for a name. */
+  /** The name of a sequential child of the root may consist of only its number. */
   toServerCreated(path: string, flags: number): string {
     return path === ROOT_PATH && isSequentialMode(flags)
       ? this.prefix + ROOT_PATH

@@ -1,7 +1,7 @@
 /**
- * The connect string: `host:port,host:port/chroot`. The port may be left out (2181), an IPv6
- * address with a port stands in brackets, a chroot of `/` means none. Names are not resolved here:
- * whoever dials does that, at each dial. From client-protocol.md 18.
+ * Parses the connect string, `host:port,host:port/chroot`. The port defaults to 2181, an IPv6
+ * address with a port is enclosed in brackets, and a chroot of `/` means none. Names are resolved
+ * not here but on each connection attempt. See client-protocol.md 18.
  */
 
 import { type HostPort, validatePath } from '@zabra/protocol';
@@ -25,7 +25,7 @@ export interface ConnectTarget {
 }
 
 /**
- * The reason, as a sentence without an end, when the string says no such thing.
+ * If the string is invalid, returns the reason, without final punctuation.
  * @example parseConnectString('zk1,zk2:2182/app') // two servers and chroot '/app'
  */
 export function parseConnectString(text: string): ConnectTarget | string {

@@ -46,7 +46,7 @@ export function toBytes(value: unknown): unknown {
   return Array.isArray(value) && value.every(isByte) ? Uint8Array.from(value) : value;
 }
 
-/** Of a Set or another iterable object. */
+/** Converts a Set or another iterable object to an array. */
 export function toArray(value: unknown): unknown {
   const isIterable = typeof value === 'object' && value !== null && Symbol.iterator in value;
   return isIterable && !Array.isArray(value) ? Array.from(value as Iterable<unknown>) : value;

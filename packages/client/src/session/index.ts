@@ -1,6 +1,6 @@
 /**
- * The door to the pure session machine, for owners other than the client of this package: a
- * simulator, a load generator, a client on another transport.
+ * Entry point of the pure session machine, for drivers other than this package's client, such as a
+ * simulator, a load generator or a client on another transport.
  */
 
 export * from './chroot.ts';

@@ -1,7 +1,7 @@
 /**
- * The requests that ClickHouse Keeper added to the protocol, one class per operation that stands
- * alone. A server answers them only where its `zabra.keeperExtensions` is on; any other ends the
- * connection with UNIMPLEMENTED.
+ * ClickHouse Keeper's requests, with one class per operation that can be sent outside a multi. They
+ * require `zabra.keeperExtensions`; other servers reply with UNIMPLEMENTED and close the
+ * connection.
  */
 
 import {
@@ -28,7 +28,7 @@ import { whole } from './value-rules.ts';
 import { WatchKind } from './watch-registry.ts';
 import type { Watcher } from './watcher.ts';
 
-/** Most znodes that a removal may name. */
+/** The valid range for the maximum number of znodes in a removal. */
 export const NODES_MAX = whole(0, 2 ** 32 - 1);
 
 /** Answers with the path, whether or not the znode was there. */
@@ -56,7 +56,7 @@ export class CreateIfNotExistsRequest extends Request<string> {
 }
 
 export class CheckNotExistsRequest extends Request<null> {
-  /** The only one that may not be there, -1 for any. */
+  /** The version that must not exist, or -1 for any. */
   readonly version: number;
 
   constructor(path: string, version: number) {
@@ -88,7 +88,7 @@ export class RemoveRecursiveRequest extends Request<null> {
   }
 }
 
-/** A list of children, whose watch is that of getChildren. */
+/** Lists children. Its watch behaves like that of getChildren. */
 abstract class ListRequest<Reply> extends Request<Reply> {
   readonly listType: ListType;
 
@@ -117,7 +117,7 @@ export class FilteredListRequest extends ListRequest<ChildrenReply> {
   }
 }
 
-/** The Stats and the data of all that it names. */
+/** Also returns the Stat and the data of each listed child. */
 export class ListWithDataRequest extends ListRequest<ListWithDataResponse> {
   constructor(path: string, listType: ListType, watcher: Watcher | null = null) {
     super(OpCode.filteredListWithStatsAndData, path, listType, watcher);

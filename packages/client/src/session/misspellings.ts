@@ -1,6 +1,7 @@
 /**
- * Tells a misspelt option from a field of the application. Programs pass their own objects as
- * options, so the test is narrow: `ephemral` is a misspelling, `containerId` and `batch` are not.
+ * Distinguishes a misspelled option from a field of the application. Programs pass their own
+ * objects as options, so the test is narrow: `ephemral` is a misspelling, `containerId` and `batch`
+ * are not.
  */
 
 /** Names that other ZooKeeper clients and Node use, in the form that `fold` gives them. */
@@ -24,7 +25,7 @@ const TTL_WITH_UNIT = /^ttl(?:in)?(?:ms|milli|sec|min|hour|day|s$)/;
 /** From this length on a name may be mistyped in its first letter, or in two letters. */
 const FIRST_LETTER_LENGTH_MIN = 6;
 const TWO_EDITS_LENGTH_MIN = 9;
-/** A long name that starts correctly may be further off, as `ephermal` is. */
+/** A long name that starts correctly may be more misspelled, as `ephermal` is. */
 const SAME_START_LENGTH = 4;
 
 /**

@@ -1,8 +1,7 @@
 /**
- * The requests of many operations: MultiRequest, several writes as one transaction, and
- * MultiReadRequest, several reads in one trip. The header of either says OK whatever happened: the
- * result of the operation that failed decides the code of a transaction, and each read stands for
- * itself. From client-protocol.md 9.
+ * MultiRequest runs several writes as one transaction, and MultiReadRequest runs several reads in
+ * one round trip. The reply header of both is OK regardless of the results. The failed operation
+ * determines the code of a transaction, and each read has its own result. See client-protocol.md 9.
  */
 
 import {
@@ -19,7 +18,7 @@ import type { Chroot } from './chroot.ts';
 import { Request } from './request.ts';
 
 abstract class ManyOpsRequest extends Request<readonly MultiResult[]> {
-  /** Paths as the client names them. */
+  /** Paths are relative to the chroot. */
   readonly ops: readonly MultiOp[];
 
   constructor(op: OpCode, ops: readonly MultiOp[]) {
@@ -63,7 +62,7 @@ export class MultiRequest extends ManyOpsRequest {
     return failed?.type === OpCode.error ? failed.err : ErrorCode.OK;
   }
 
-  /** Index of the operation that failed the transaction; -1 when it went through. */
+  /** Index of the operation that failed the transaction, or -1 if it succeeded. */
   get failedIndex(): number {
     if (this.reply === null) return -1;
     return this.reply.findIndex(
@@ -75,15 +74,15 @@ export class MultiRequest extends ManyOpsRequest {
   }
 }
 
-/** Whether there is a result for each operation, and of a kind that it can have. */
+/** Whether each operation has a result of a matching type. */
 function answers(results: readonly MultiResult[], ops: readonly MultiOp[]): boolean {
   if (results.length !== ops.length) return false;
   return results.every(({ type }, index) => {
     const asked = ops[index]?.type;
-    // Containers and znodes with a time to live have no result of their own.
+    // Containers and TTL znodes have no result type of their own.
     const isOther = asked === OpCode.createContainer || asked === OpCode.createTTL;
     if (isOther) return type === OpCode.create || type === OpCode.create2 || type === OpCode.error;
-    // A filtered list has the number of the list that its reply is.
+    // The result of a filtered list has the opcode of the list operation whose reply it reuses.
     if (asked === OpCode.filteredList && type === OpCode.getChildren2) return true;
     return type === asked || type === OpCode.error;
   });

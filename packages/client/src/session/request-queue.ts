@@ -19,14 +19,14 @@ export class RequestQueue {
     this.#queued.push(request);
   }
 
-  /** All that wait for a session, but those that were withdrawn. */
+  /** Removes and returns the requests that wait for a session, except withdrawn ones. */
   takeQueued(): Request[] {
     const taken = [...this.#queued].filter((request) => request.phase === 'queued');
     this.#queued.clear();
     return taken;
   }
 
-  /** All that wait for a reply. */
+  /** Removes and returns the requests that wait for a reply. */
   takeSent(): Request[] {
     const taken = [...this.#sent];
     this.#sent.clear();
@@ -45,19 +45,19 @@ export class RequestQueue {
     this.#sent.push(request);
   }
 
-  /** All that have no result yet, sent or not. */
+  /** Yields all requests that have no result yet, whether sent or not. */
   *pending(): Generator<Request> {
     for (const queue of [this.#sent, this.#queued]) {
       for (const request of queue) if (request.phase !== 'done') yield request;
     }
   }
 
-  /** Whether any waits for a reply. */
+  /** Whether any request is waiting for a reply. */
   get hasSent(): boolean {
     return this.#sent.length > 0;
   }
 
-  /** The one that the next ordinary reply answers. */
+  /** The request that the next ordinary reply answers. */
   head(): Request | undefined {
     return this.#sent.peek();
   }

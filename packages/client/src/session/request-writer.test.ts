@@ -1,6 +1,6 @@
 /**
- * What the session machine does with values of a wrong type: a request is refused by the name of
- * its field and leaves no byte on the connection, and there is no session from bad options.
+ * Tests values of the wrong type: a request is rejected with the name of the bad field and writes
+ * no bytes, and invalid options cannot create a session.
  */
 
 import assert from 'node:assert/strict';
@@ -61,7 +61,10 @@ const REQUESTS: readonly [() => Request, string][] = [
     'mode is "x", expected a w',
   ],
   [() => new CheckWatchesRequest('/a', NaN), 'watcherType is NaN, expected a whole number from'],
-  [() => new RemoveRecursiveRequest('/a', NaN), 'nodesMax is NaN, expected a whole number from 0 to'],
+  [
+    () => new RemoveRecursiveRequest('/a', NaN),
+    'nodesMax is NaN, expected a whole number from 0 to',
+  ],
   [() => deleteAt(7), 'a value is 7, expected a string'],
 ];
 

@@ -1,7 +1,6 @@
 /**
- * RequestWriter: the last guard before the wire. Jute makes a number of whatever it is given, so
- * that a version of NaN would go out as version 0; here a value that does not fit is refused, and
- * the request that it belongs to with it.
+ * RequestWriter is the last validation before the wire. Jute coerces any value to a number, so a
+ * version of NaN would be sent as 0. This writer rejects such a value, and with it the request.
  */
 
 import { JuteWriter } from '@zabra/protocol';
@@ -10,7 +9,7 @@ import { convert, FLAG, INT, isBytes, type Rule, rule, SECRET_BYTES, TEXT } from
 
 const LONG = rule('a whole number', Number.isSafeInteger);
 
-/** A value that does not fit where it was to be written. */
+/** Thrown for a value that is invalid for its field. */
 export class Misfit extends Error {
   override readonly name = 'Misfit';
   readonly value: unknown;
@@ -22,7 +21,7 @@ export class Misfit extends Error {
     this.#rule = broken;
   }
 
-  /** What is wrong, for a value that has a name. */
+  /** Describes the problem, using the given field name. */
   faultOf(name: string): string {
     return this.#rule(this.value, name);
   }

@@ -1,8 +1,8 @@
 /**
- * Request: one operation on its way through the session, from submission to its result. It knows
- * how to write its body and read that of its reply; numbers, order and connections are the affair
- * of the machine, which fills in the fields below. One class per shape of operation stands in
- * `requests.ts` and `multi-request.ts`; a request is used once (ZooKeeper's `ClientCnxn.Packet`).
+ * Request represents one operation from submission to result. It writes its own body and reads the
+ * body of its reply. The session machine handles xids, ordering and connections, and fills in the
+ * fields below. The subclasses are in `requests.ts` and `multi-request.ts`. A request is used only
+ * once (ZooKeeper's `ClientCnxn.Packet`).
  */
 
 import { ErrorCode, type JuteReader, type JuteWriter, type OpCode } from '@zabra/protocol';
@@ -25,26 +25,28 @@ const WATCHER = orNull(
 
 export abstract class Request<Reply = unknown> {
   readonly op: OpCode;
-  /** As the client names it; empty for operations without a path. */
+  /** The path relative to the chroot. Empty for operations without a path. */
   readonly path: string;
-  /** With the chroot; set at submission. */
+  /** The path including the chroot. Set at submission. */
   serverPath: string;
   phase: RequestPhase = 'new';
   /** 1 to 2^31 - 1 once sent, or a special one. */
   xid = 0;
   /** One of `ErrorCode`, valid once done. */
   code: number = ErrorCode.OK;
-  /** Of the reply's header; 0 when no reply came. */
+  /** The zxid in the reply header, or 0 if there was no reply. */
   zxid = 0;
   /** Null unless the reply's header said OK and the operation's reply has a body. */
   reply: Reply | null = null;
-  /** Whether bytes of it may have reached a server: decides what a lost connection means. */
+  /**
+   * Whether any of its bytes may have reached a server. Determines the outcome after a disconnect.
+   */
   wasSent = false;
-  /** What this side found wrong with it, in words; empty for nothing. */
+  /** The problem that the client itself detected, or empty. */
   fault = '';
-  /** Made by the machine for itself; nobody hears of its result. */
+  /** Whether the machine created the request itself. Such results are not reported. */
   readonly isInternal: boolean;
-  /** Registered when a reply that arms the watch arrives; null once it has left. */
+  /** Registered when a reply that arms the watch arrives. Null once the watcher was removed. */
   watcher: Watcher | null;
 
   constructor(op: OpCode, path: string, watcher: Watcher | null = null, isInternal = false) {
@@ -55,14 +57,14 @@ export abstract class Request<Reply = unknown> {
     this.watcher = watcher;
   }
 
-  /** Finds its path on the server; false, and `fault` says why, when it has none. */
+  /** Computes the server path. Returns false and sets `fault` if that fails. */
   locate(chroot: Chroot): boolean {
     this.fault = TEXT(this.path, 'path') || WATCHER(this.watcher, 'watcher');
     if (this.fault === '') this.serverPath = this.resolvePath(chroot);
     return this.fault === '';
   }
 
-  /** Takes it back while no connection has seen it; false when it is too late for that. */
+  /** Withdraws the request if it has not been sent. Returns false if it is too late. */
   withdraw(): boolean {
     if (this.phase !== 'queued') return false;
     this.phase = 'done';
@@ -77,14 +79,14 @@ export abstract class Request<Reply = unknown> {
   abstract writeBody(w: JuteWriter, chroot: Chroot): void;
 
   /**
-   * Called for code OK alone; the reader's `failed` says whether the body was whole. Null for a
-   * reply that has none.
+   * Called only for code OK. The reader's `failed` shows whether the body was complete. Returns
+   * null for a reply without a body.
    */
   readBody(_r?: JuteReader, _chroot?: Chroot): Reply | null {
     return null;
   }
 
-  /** The code of a request whose header said OK; the body of a multi may say otherwise. */
+  /** The result code when the reply header is OK. The body of a multi may report an error. */
   resultCode(): number {
     return ErrorCode.OK;
   }

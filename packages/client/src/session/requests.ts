@@ -1,7 +1,7 @@
 /**
- * One class per operation, but for those about watches and those of many operations, which have
- * files of their own. Each is its record of client-protocol.md 3 with the answer it expects; which
- * fields are sensible is judged by whoever makes the request and in the end by the server.
+ * One request class per operation. Watch requests and multi requests are in separate files. Each
+ * class writes its record from client-protocol.md 3 and reads the reply. The caller and ultimately
+ * the server validate the fields.
  */
 
 import {
@@ -35,7 +35,7 @@ export class CreateRequest extends Request<CreateReply> {
   readonly acl: readonly Acl[];
   /** One of `CreateMode`. */
   readonly flags: number;
-  /** Written for createTTL alone. */
+  /** Written only for createTTL. */
   readonly ttlMs: number;
 
   constructor(
@@ -90,14 +90,14 @@ export class DeleteRequest extends Request<null> {
   }
 }
 
-/** A request of a path alone. */
+/** A request that has only a path. */
 abstract class PathRequest<Reply> extends Request<Reply> {
   writeBody(w: JuteWriter): void {
     w.string(this.serverPath);
   }
 }
 
-/** A request of a path and a watch flag. */
+/** A request that has a path and a watch flag. */
 abstract class WatchableRequest<Reply> extends Request<Reply> {
   writeBody(w: JuteWriter): void {
     w.string(this.serverPath);
@@ -212,7 +212,7 @@ export interface ChildrenReply {
   readonly stat: Stat;
 }
 
-/** getChildren2: the children and the Stat of one moment. */
+/** getChildren2: returns the children and the Stat atomically. */
 export class GetChildrenRequest extends WatchableRequest<ChildrenReply> {
   constructor(path: string, watcher: Watcher | null = null) {
     super(OpCode.getChildren2, path, watcher);
@@ -237,9 +237,9 @@ export class SyncRequest extends PathRequest<string> {
   }
 }
 
-/** Answers with paths as the server names them: this operation knows no chroot, as in Java. */
+/** Returns server paths. As in Java, this operation ignores the chroot. */
 export class GetEphemeralsRequest extends PathRequest<readonly string[]> {
-  /** `path` is a prefix of text, not a parent. */
+  /** `path` is a string prefix, not a parent znode. */
   constructor(path: string) {
     super(OpCode.getEphemerals, path);
   }
@@ -275,13 +275,13 @@ export class WhoAmIRequest extends Request<readonly ClientInfo[]> {
   }
 }
 
-/** Answers with the configuration that was committed; every chroot has the same. */
+/** Returns the committed configuration, which is the same under every chroot. */
 export class ReconfigRequest extends Request<DataReply> {
   /** Null for no change of that kind; `members` that are not null replace everything. */
   readonly joining: string | null;
   readonly leaving: string | null;
   readonly members: string | null;
-  /** Of the configuration that is expected; -1 for any. */
+  /** The expected configuration version, or -1 for any. */
   readonly version: number;
 
   constructor(

@@ -1,6 +1,6 @@
 /**
- * SaslLogin: the token that answers a challenge, hash by hash, and the servers that are not
- * believed. That Apache's and our server take the tokens is shown where they run.
+ * Tests SaslLogin: each hash of the response to a challenge, and the rejection of untrusted
+ * servers. Tests with running servers check that Apache ZooKeeper and Zabra accept the tokens.
  */
 
 import assert from 'node:assert/strict';

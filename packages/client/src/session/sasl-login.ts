@@ -1,6 +1,6 @@
 /**
- * SaslLogin: who a client claims to be by SASL DIGEST-MD5, with the digest-uri of every ZooKeeper
- * server (client-protocol.md 13.6). The exchange is the protocol's.
+ * SaslLogin holds a client's SASL DIGEST-MD5 credentials, with the digest-uri that all ZooKeeper
+ * servers use (client-protocol.md 13.6). The protocol package implements the exchange.
  */
 
 import { assert, type DigestHashes, DigestLogin } from '@zabra/protocol';

@@ -1,7 +1,7 @@
 /**
- * SaslRequest: one token of the client's SASL exchange on its way to the server. The machine sends
- * it before anything else on a new connection, and nobody but the machine hears of its reply. From
- * client-protocol.md 13.6 (ZooKeeper's `ZooKeeperSaslClient`).
+ * SaslRequest carries one token of the client's SASL exchange. The machine sends it first on a new
+ * connection and handles the reply internally. See client-protocol.md 13.6 (ZooKeeper's
+ * `ZooKeeperSaslClient`).
  */
 
 import {
@@ -48,8 +48,8 @@ export class SaslRequest extends SaslTokenRequest {
   }
 
   /**
-   * The request that the answer to this one calls for, given the code of the reply. Null at the end
-   * of the exchange: `fault` tells whether it came to a good one.
+   * Returns the next request, given the reply's code. Returns null at the end of the exchange, and
+   * `fault` then shows whether it failed.
    */
   next(code: number): SaslRequest | null {
     if (code !== ErrorCode.OK) {

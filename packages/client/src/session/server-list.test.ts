@@ -1,6 +1,6 @@
 /**
- * ServerList when it is replaced: many clients, each with luck of its own, share the servers of the
- * new list evenly, and no more of them move than must.
+ * Tests replacing a ServerList: many clients with independent random seeds spread evenly over the
+ * new list, and no more of them move than necessary.
  */
 
 import assert from 'node:assert/strict';

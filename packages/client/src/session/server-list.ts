@@ -1,14 +1,15 @@
 /**
- * ServerList: which server to dial next and how long to wait before it. The list is shuffled once
- * and walked round and round. Within a pass there is no pause; a pass in which no server took the
- * session is followed by a pause that doubles up to a second, drawn at random from its upper half,
- * so that many clients of one failed ensemble do not come back as one wave. After the loss of an
- * established connection the first pause is short. ZooKeeper's Java client waits up to a second
- * before every attempt instead (client-protocol.md 18): longer than an election takes here.
+ * ServerList decides which server to connect to next, and how long to wait first. The list is
+ * shuffled once and then used round-robin, with no pause within a pass. A failed pass is followed
+ * by a backoff that doubles up to one second. The pause is drawn at random from the upper half of
+ * the backoff, so that clients of a failed ensemble do not all reconnect at once. After an
+ * established connection is lost, the first pause is short. The Java client instead waits up to a
+ * second before every attempt (client-protocol.md 18), which is longer than an election takes in
+ * Zabra.
  *
- * A list that replaces another moves just as many of all clients that each server has its share
- * again (Shraer and others, "Dynamic Reconfiguration of Primary/Backup Clusters", section 4;
- * ZooKeeper's `StaticHostProvider`).
+ * When the list is replaced, only as many clients move as are needed to balance the load (Shraer et
+ * al., "Dynamic Reconfiguration of Primary/Backup Clusters", section 4; ZooKeeper's
+ * `StaticHostProvider`).
  */
 
 import { assert, isSamePlace, type Prng } from '@zabra/protocol';
@@ -28,10 +29,10 @@ export class ServerList {
   readonly #prng: Prng;
   readonly #search = new WritableSearch();
   #servers: ServerAddress[];
-  /** Of the server dialled last; -1 before the first dial of this list. */
+  /** Index of the last server tried, or -1 before the first attempt with this list. */
   #index = -1;
   #current: ServerAddress | null = null;
-  /** To be dialled next, out of turn; null for none. */
+  /** A server to try next regardless of the order, or null. */
   #preferred: ServerAddress | null = null;
   /** Attempts that failed since the last established session. */
   #failures = 0;
@@ -47,7 +48,7 @@ export class ServerList {
     return this.#servers.length;
   }
 
-  /** The server dialled last, also when the list is another one by now; null before the first. */
+  /** The last server tried, even if the list has changed since. Null before the first attempt. */
   get current(): ServerAddress | null {
     return this.#current;
   }
@@ -60,19 +61,19 @@ export class ServerList {
     return this.#current;
   }
 
-  /** A server in read-only mode will do until another one takes writes. */
+  /** A read-only server is used only until another server accepts writes. */
   onEstablished(isReadOnly: boolean, nowMs: number): void {
     this.#failures = 0;
     if (isReadOnly && this.#servers.length > 1) this.#search.start(nowMs);
     else this.#search.stop();
   }
 
-  /** When a server is to be asked whether it takes writes, ms; Infinity for never. */
+  /** The time of the next probe for a writable server, in ms, or Infinity for never. */
   get probeMs(): number {
     return this.#search.deadlineMs;
   }
 
-  /** The server to ask now; null for none. */
+  /** Returns the server to probe now, or null. */
   probe(nowMs: number): SessionProbe | null {
     const others = [
       ...this.#servers.slice(this.#index + 1),
@@ -81,7 +82,7 @@ export class ServerList {
     return this.#search.ask(others, nowMs);
   }
 
-  /** Whether to move to the server that was asked, which `next` then names. */
+  /** Returns whether to move to the probed server, which `next` then returns. */
   onProbe(probe: number, isWritable: boolean): boolean {
     if (isWritable) this.#preferred = this.#search.found(probe);
     return this.#preferred !== null;
@@ -105,12 +106,12 @@ export class ServerList {
     return halfMs + this.#prng.below(longestMs - halfMs + 1);
   }
 
-  /** Whether every server was tried in vain since the last establishment or the last such time. */
+  /** Whether a full pass has failed since the last established session or failed pass. */
   get passOver(): boolean {
     return this.#failures > 0 && this.#failures % this.#servers.length === 0;
   }
 
-  /** Takes another list; true when the client has to leave its server, which `next` replaces. */
+  /** Replaces the list. Returns true if the client must move to the server that `next` returns. */
   replace(servers: readonly ServerAddress[]): boolean {
     const fault = SERVERS(servers, 'servers');
     assert(fault === '', `Cannot replace a server list: ${fault}`);
@@ -131,13 +132,13 @@ export class ServerList {
   }
 
   /**
-   * The order for a client whose server has left a list that did not grow: it goes to an old server
-   * just so often that old and new ones end up with the same share of all clients.
+   * Orders the servers for a client whose server was removed from a list that did not grow. An old
+   * server is chosen with the probability that gives old and new servers an equal load.
    */
   #mixed(old: ServerAddress[], added: ServerAddress[], lengthBefore: number): ServerAddress[] {
     const length = old.length + added.length;
     const numerator = old.length * (lengthBefore - length);
-    // Not below 1, which a list that names a server twice might make it.
+    // At least 1. A list with a duplicate server could otherwise make it smaller.
     const denominator = Math.max(1, length * (lengthBefore - old.length));
     const mixed: ServerAddress[] = [];
     const [olds, news] = [old.values(), added.values()];

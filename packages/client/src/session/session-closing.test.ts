@@ -1,6 +1,6 @@
 /**
- * The end of a session by its client: behind everything that is under way, on the server if one can
- * be reached, and in any case.
+ * Tests closing a session: it waits for requests in flight, closes the session on a server if one
+ * is reachable, and always completes.
  */
 
 import assert from 'node:assert/strict';

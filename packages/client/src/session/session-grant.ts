@@ -1,7 +1,7 @@
 /**
- * SessionGrant: what makes a session the same one across connections: its id and password, the
- * timeout that was granted, and the newest zxid it has seen. It writes them into connect requests
- * and judges the answers; connections are no affair of its own. From client-protocol.md 2 and 18.
+ * SessionGrant holds the session state that persists across connections: the ID, the password, the
+ * negotiated timeout and the newest zxid seen. It builds connect requests and validates the
+ * responses, but does not manage connections. See client-protocol.md 2 and 18.
  */
 
 import { type ConnectRequest, type ConnectResponse, PASSWORD_BYTES } from '@zabra/protocol';
@@ -18,15 +18,15 @@ export class SessionGrant {
   hi: number;
   lo: number;
   password: Uint8Array;
-  /** Granted by the server once it has, before that as asked for, ms. */
+  /** The negotiated timeout in ms, or the requested one before the first session. */
   timeoutMs: number;
   /** The newest zxid among ordinary replies; 0 before the first. */
   lastZxid = 0;
   readonly #askedTimeoutMs: number;
-  /** How long the first session may take in all, ms; Infinity once there is one. */
+  /** Time limit for establishing the first session, in ms. Infinity once a session exists. */
   #firstSessionMs: number;
   readonly #acceptsReadOnly: boolean;
-  /** An id from a read-only server is no session of the ensemble and is not offered to others. */
+  /** False for an ID from a read-only server. Such an ID is not sent to other servers. */
   #isOfEnsemble: boolean;
 
   constructor(options: SessionOptions) {
@@ -42,12 +42,12 @@ export class SessionGrant {
     this.#isOfEnsemble = credentials !== null;
   }
 
-  /** Whether any server has granted a session, or one was handed in. */
+  /** Whether a server has granted a session, or an existing one was passed in. */
   get exists(): boolean {
     return this.hi !== 0 || this.lo !== 0;
   }
 
-  /** Enough to take the session over. */
+  /** The credentials needed to resume the session. */
   get credentials(): SessionCredentials {
     return { sessionHi: this.hi, sessionLo: this.lo, password: this.password.slice() };
   }
@@ -62,7 +62,7 @@ export class SessionGrant {
     return readTimeoutMs(this.timeoutMs);
   }
 
-  /** Silence of ours after which a ping is due, ms. */
+  /** Idle time after which the client sends a ping, in ms. */
   get pingAfterMs(): number {
     return pingAfterMs(this.timeoutMs);
   }
@@ -79,7 +79,7 @@ export class SessionGrant {
     };
   }
 
-  /** The next one is another session, which has seen what this one has. */
+  /** Prepares for a new session, keeping the last zxid seen. */
   renew(): void {
     this.hi = 0;
     this.lo = 0;
@@ -88,7 +88,7 @@ export class SessionGrant {
     this.#isOfEnsemble = false;
   }
 
-  /** Takes what a server grants; false when it does not know the session. */
+  /** Applies a connect response. Returns false if the server does not know the session. */
   accept(response: ConnectResponse): boolean {
     const { timeoutMs, sessionHi, sessionLo, password } = response;
     const isRefusal = timeoutMs <= 0 || (sessionHi === 0 && sessionLo === 0);

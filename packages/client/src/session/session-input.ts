@@ -1,7 +1,7 @@
 /**
- * SessionInput: bytes from a server to the answers that they are: the connect response first, then
- * replies, events, and answers to authentications. It knows which kind of frame is which and what
- * is malformed; what follows from an answer is the machine's affair. From client-protocol.md 2, 18.
+ * SessionInput decodes the bytes from a server: first the connect response, then replies, events
+ * and authentication replies. It classifies frames and detects malformed ones; the machine decides
+ * how to react. See client-protocol.md 2 and 18.
  */
 
 import {
@@ -17,15 +17,15 @@ import {
 import { isBytes } from './value-rules.ts';
 
 export interface SessionAnswers {
-  /** Of each frame that answers one of ours, before whatever else it is. */
+  /** Called first for every frame that answers a frame from the client. */
   onAnswered(): void;
   onConnectResponse(response: ConnectResponse): void;
-  /** The body of an event lies before the reader. */
+  /** The reader is positioned at the body of the event. */
   onEvent(r: JuteReader, zxid: number): void;
   onAuthReply(code: number): void;
-  /** The body, if there is one, lies before the reader. */
+  /** The reader is positioned at the body of the reply, if it has one. */
   onReply(r: JuteReader, xid: number, zxid: number, code: number): void;
-  /** The connection cannot be read on; `reason` says in words why. */
+  /** The connection is unusable, for the given reason. */
   onFault(reason: string): void;
 }
 
@@ -44,19 +44,19 @@ export class SessionInput {
     this.#frames = this.#makeFrames();
   }
 
-  /** A new connection: nothing of the one before is left. */
+  /** Resets all state for a new connection. */
   open(): void {
     this.#frames = this.#makeFrames();
     this.#isOpen = true;
     this.#hasConnectResponse = false;
   }
 
-  /** What the connection has sent beyond this point is not looked at. */
+  /** Ignores all further input from the connection. */
   close(): void {
     this.#isOpen = false;
   }
 
-  /** Whatever is needed of buffer[start, end) is copied before it returns. */
+  /** Copies any bytes that it still needs from buffer[start, end) before it returns. */
   push(buffer: Uint8Array, start: number, end: number): void {
     assert(isBytes(buffer), 'Cannot read data from the server: expected a Uint8Array');
     if (this.#isOpen) this.#frames.push(buffer, start, end);
@@ -110,8 +110,8 @@ export class SessionInput {
 }
 
 /**
- * A frame where a connect response was wanted. A read-only server of Apache's that may not create
- * sessions answers with the header of a reply.
+ * Describes a frame that arrived instead of a connect response. A read-only Apache server that may
+ * not create sessions responds with a reply header.
  */
 function refusalOf(r: JuteReader): string {
   r.int();

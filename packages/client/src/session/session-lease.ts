@@ -1,7 +1,7 @@
 /**
- * SessionLease: until when the session lives at the least, by this clock. A server counts the
- * timeout from when it has heard of the client last, and that was no earlier than the client sent
- * what it has answered since. Answers come in the order of what was sent.
+ * SessionLease computes the earliest time at which the session can expire, by the local clock. A
+ * server measures the timeout from its last contact with the client, which is no earlier than the
+ * send time of the newest answered frame. Replies arrive in the order of the requests.
  */
 
 export class SessionLease {
@@ -9,11 +9,11 @@ export class SessionLease {
   #heardMs = Number.NEGATIVE_INFINITY;
   #sentCount = 0;
   #answeredCount = 0;
-  /** The frame whose answer is waited for, by its number; 0 for none. */
+  /** The number of the frame whose reply is awaited, or 0 for none. */
   #awaited = 0;
   #awaitedMs = 0;
 
-  /** A new connection: what was sent before is not answered any more. */
+  /** Starts a new connection. Frames sent earlier will not be answered. */
   open(): void {
     this.#sentCount = 0;
     this.#answeredCount = 0;
@@ -34,7 +34,7 @@ export class SessionLease {
     this.#awaited = 0;
   }
 
-  /** Long ago before the first answer. */
+  /** Returns a time in the distant past until the first reply arrives. */
   untilMs(timeoutMs: number): number {
     return this.#heardMs + timeoutMs;
   }

@@ -1,6 +1,4 @@
-/**
- * A session that logs in by SASL: before anything else, on every connection, and never without.
- */
+/** Tests that a SASL login comes first on every connection and is never skipped. */
 
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';

@@ -1,12 +1,13 @@
 /**
- * SessionMachine: the client's end of a ZooKeeper session, whole and pure. It finds a server, makes
- * or resumes the session, keeps it alive, matches replies to requests and events to watchers, and
- * brings identities and watches back after a reconnection. Inputs are method calls, outputs the
- * lanes of `ready`; time comes with `onClock`, randomness with a Prng, bytes with `onBytes`. It
- * owns no socket, timer or promise, so the simulator drives the same object as `client/`.
+ * SessionMachine is the client side of a ZooKeeper session, as a pure state machine. It finds a
+ * server, creates or resumes the session, keeps it alive, matches replies to requests and events to
+ * watchers, and restores identities and watches after a reconnection. Inputs are method calls, and
+ * outputs are the fields of `ready`. Time comes from `onClock`, randomness from a Prng, and bytes
+ * from `onBytes`. It has no sockets, timers or promises, so the simulator drives the same class as
+ * `client/`.
  *
- * A turn: `onClock`, then whatever happened, then commands, then the owner drains `ready`.
- * `deadlineMs` says when the next turn must come at the latest. From client-protocol.md 2 and 18
+ * In each turn, the owner calls `onClock`, reports events, issues commands, and then drains
+ * `ready`. `deadlineMs` is the latest time for the next turn. See client-protocol.md 2 and 18
  * (ZooKeeper's `ClientCnxn`).
  */
 
@@ -66,21 +67,21 @@ export class SessionMachine {
   #login: SteppedLogin | null = null;
   #wasEverEstablished = false;
   #phase: Phase = 'waiting';
-  /** The present attempt or connection; a new number for each, so that late news is known. */
+  /** Number of the current attempt or connection. Each has a new one, to detect stale events. */
   #connection = 0;
   #nowMs: number;
   /** End of the pause, start of the dial, of the handshake or of the login, by phase. */
   #phaseMs: number;
   #lastHeardMs: number;
   #isReadOnly = false;
-  /** Why it moves to another server as soon as nothing is under way; empty when it stays. */
+  /** The reason to move to another server once no request is in flight. Empty if there is none. */
   #movingFor = '';
   #closing = false;
   #isLastClose = false;
-  /** What requests get once the session is over; OK until then. */
+  /** The code that requests fail with after the session has ended. OK until then. */
   #overCode: number = ErrorCode.OK;
 
-  /** Throws for options that no session can be made from. */
+  /** Throws if the options are invalid. */
   constructor(options: SessionOptions, prng: Prng, nowMs: number) {
     this.session = new SessionGrant(options);
     this.#renews = options.renews ?? false;
@@ -110,7 +111,7 @@ export class SessionMachine {
     this.#dial();
   }
 
-  /** When `onClock` has something to do at the latest; Infinity when never. */
+  /** The latest time for the next `onClock` call, or Infinity if nothing is scheduled. */
   get deadlineMs(): number {
     const { session, servers } = this;
     switch (this.#phase) {
@@ -132,12 +133,12 @@ export class SessionMachine {
     }
   }
 
-  /** The session lives until then at the least, by this clock, unless it is closed. */
+  /** The earliest time at which the session can expire, by the local clock. */
   get livesUntilMs(): number {
     return this.#lease.untilMs(this.session.timeoutMs);
   }
 
-  /** Whether requests go out at once. */
+  /** Whether requests are sent immediately. */
   get isEstablished(): boolean {
     return this.#phase === 'established' && this.#movingFor === '';
   }
@@ -147,7 +148,7 @@ export class SessionMachine {
     return this.#login !== null;
   }
 
-  /** Monotonic, ms; the first call of every turn. Nobody is given up before his input is heard. */
+  /** The first call of every turn, with monotonic time in ms. Pending input defers timeouts. */
   onClock(nowMs: number, hasInput = false): void {
     this.#nowMs = nowMs;
     if (hasInput || nowMs < this.deadlineMs) return;
@@ -167,7 +168,7 @@ export class SessionMachine {
     }
   }
 
-  /** The dial of that number has succeeded. */
+  /** Reports that the given connection attempt has succeeded. */
   onConnected(connection: number): void {
     if (connection !== this.#connection || this.#phase !== 'dialing') return;
     if (!this.#hasSaslMechanism) return this.#handshake();
@@ -195,7 +196,7 @@ export class SessionMachine {
     else this.#act({ kind: 'fault', reason });
   }
 
-  /** Whatever is needed of buffer[start, end) is copied before it returns. */
+  /** Copies any bytes that it still needs from buffer[start, end) before it returns. */
   onBytes(connection: number, buffer: Uint8Array, start: number, end: number): void {
     if (connection !== this.#connection || !this.#isConnected) return;
     if (this.#phase === 'preparing') return this.#drop('the server sent data before the handshake');
@@ -203,19 +204,19 @@ export class SessionMachine {
     this.#input.push(buffer, start, end);
   }
 
-  /** The dial of that number failed or its connection is gone. */
+  /** Reports that the given connection attempt failed, or that its connection closed. */
   onDisconnected(connection: number, reason: string): void {
     if (connection !== this.#connection) return;
     if (this.#phase === 'dialing' || this.#isConnected) this.#lose(reason);
   }
 
-  /** What the server of that probe has said; false as well when it has not said a thing. */
+  /** Reports the result of a probe. A server that did not respond counts as not writable. */
   onProbe(probe: number, isWritable: boolean): void {
     if (this.#phase !== 'established' || !this.servers.onProbe(probe, isWritable)) return;
     this.#move('another server accepts writes');
   }
 
-  /** Takes a new request; what becomes of it is a happening, in this turn at the earliest. */
+  /** Submits a request. Its result appears in `ready.happenings`, in this turn or a later one. */
   submit(request: Request): void {
     const { chroot } = this.watches;
     if (!request.locate(chroot)) return this.#complete(request, ErrorCode.BADARGUMENTS);
@@ -227,20 +228,20 @@ export class SessionMachine {
     else this.#requests.queue(request);
   }
 
-  /** Claims an identity on this connection and on every later one. */
+  /** Authenticates with an identity on this connection and on every later one. */
   addAuth(auth: Auth): void {
     if (this.#phase === 'over') return;
     this.#auths.add(auth);
     if (this.#phase === 'established') this.#sendAuth(auth);
   }
 
-  /** Takes another list of servers; the client moves if that is its part of sharing them out. */
+  /** Replaces the server list. The client moves if load balancing requires it. */
   replaceServers(servers: readonly ServerAddress[]): void {
     if (this.#phase === 'over' || this.#closing) return;
     if (this.servers.replace(servers)) this.#move('the list of servers has changed');
   }
 
-  /** Ends the session, on the server too if one can be reached; the state CLOSED tells when. */
+  /** Closes the session, also on a server if one is reachable. The state then becomes CLOSED. */
   close(): void {
     if (this.#phase === 'over' || this.#closing) return;
     if (!this.session.exists) {
@@ -254,11 +255,12 @@ export class SessionMachine {
     this.#closing = true;
   }
 
-  /** Ends here and now, and leaves the session to its timeout. */
+  /** Stops immediately and lets the session time out. */
   abandon(): void {
     // An owner whose own timeout came first needs the reason too.
     if (this.#login?.awaitsStep) this.lastFailure = STEP_TIMEOUT;
-    if (this.#phase !== 'over') this.#finish('CLOSED', ErrorCode.CLOSING, 'abandoned by the client');
+    if (this.#phase !== 'over')
+      this.#finish('CLOSED', ErrorCode.CLOSING, 'abandoned by the client');
   }
 
   get #isConnected(): boolean {
@@ -297,7 +299,7 @@ export class SessionMachine {
     this.ready.probe = this.servers.probe(this.#nowMs) ?? this.ready.probe;
   }
 
-  /** Gives the connection up from this side. */
+  /** Closes the connection from the client side. */
   #drop(reason: string): void {
     this.#hangUp();
     this.#lose(reason);
@@ -305,7 +307,7 @@ export class SessionMachine {
 
   #hangUp(): void {
     if (this.#phase === 'waiting' || this.#phase === 'over') return;
-    // A dial that its owner has not seen yet needs no hanging up.
+    // An attempt that the owner has not started yet does not need to be closed.
     if (this.ready.dial?.connection === this.#connection) this.ready.dial = null;
     else this.ready.hangUp = this.#connection;
   }
@@ -315,7 +317,7 @@ export class SessionMachine {
     const wasEstablished = this.#phase === 'established';
     this.#onGone(reason);
     if (this.#closing && wasEstablished) {
-      // Whether the session is closed nobody knows: that is asked for once more, of any server.
+      // It is unknown whether the session was closed, so the close is retried once on any server.
       if (this.#isLastClose) {
         return this.#finish('CLOSED', ErrorCode.CLOSING, `closed by the client, but ${reason}`);
       }
@@ -328,7 +330,7 @@ export class SessionMachine {
     else if (this.servers.passOver) this.#onPassOver(reason);
   }
 
-  /** The phase is `waiting`, and its pause over at once. */
+  /** The phase is `waiting`, and the pause ends immediately. */
   #onGone(reason: string): void {
     this.lastFailure = reason;
     this.ready.bytes.reset();
@@ -339,14 +341,14 @@ export class SessionMachine {
     this.#fail(this.#requests.takeSent(), ErrorCode.CONNECTIONLOSS);
   }
 
-  /** No server took the session: whoever waits for one is told, rather than waiting for ever. */
+  /** Every server has failed. Waiting requests fail instead of waiting indefinitely. */
   #onPassOver(reason: string): void {
     this.#fail(this.#requests.takeQueued(), ErrorCode.CONNECTIONLOSS);
     this.ready.happenings.push({ kind: 'unreachable', reason });
     if (this.#closing) this.#finish('CLOSED', ErrorCode.CLOSING, `closed, but ${reason}`);
   }
 
-  /** To the next server, but not before what is under way has been answered. */
+  /** Moves to the next server once all requests in flight have been answered. */
   #move(reason: string): void {
     if (this.#phase === 'waiting') return;
     const wasEstablished = this.#phase === 'established';
@@ -374,8 +376,8 @@ export class SessionMachine {
   }
 
   /**
-   * What waits was asked of the session that is gone. Identities and watches go on in the next one:
-   * servers tell watches what has happened since the newest zxid that this client has seen.
+   * Queued requests belong to the expired session. Identities and watches carry over to the new
+   * one, and the server fires watches for changes since the last zxid that the client has seen.
    */
   #renew(reason: string): void {
     this.#fail(this.#requests.takeQueued(), ErrorCode.SESSIONEXPIRED);
@@ -385,7 +387,7 @@ export class SessionMachine {
     this.#onGone('the session has expired');
   }
 
-  /** Identities first, then watches, then what waited: each builds on the one before. */
+  /** Sends identities, then watches, then queued requests, because each depends on the previous. */
   #onEstablished(): void {
     this.#enter('established');
     this.#wasEverEstablished = true;
@@ -415,7 +417,7 @@ export class SessionMachine {
     const reply = code === ErrorCode.OK ? request.readBody(r, this.watches.chroot) : null;
     if (r.failed) return this.#drop(`the server sent a malformed reply to xid ${xid}`);
     this.#requests.shiftSent();
-    // What happened while we were away is seen once all watches are set again.
+    // Changes made during the disconnect count as seen only once all watches are restored.
     if (this.#requests.head()?.isInternal !== true) this.session.onReply(zxid);
     request.zxid = zxid;
     request.reply = reply;

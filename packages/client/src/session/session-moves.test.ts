@@ -1,6 +1,6 @@
 /**
- * A session that moves to another server of its own accord: because the list of servers is another
- * one, or because its server is in read-only mode and another one is not. No call is lost to that.
+ * Tests voluntary moves to another server, after the server list changes or from a read-only server
+ * to a writable one. No call is lost in a move.
  */
 
 import assert from 'node:assert/strict';

@@ -1,6 +1,4 @@
-/**
- * What a session machine is made from, and what of a session can be carried to another machine.
- */
+/** The options of a session machine, and the credentials that transfer a session to another one. */
 
 import { assert } from '@zabra/protocol';
 import type { ServerAddress } from './connect-string.ts';
@@ -25,7 +23,7 @@ import {
   whole,
 } from './value-rules.ts';
 
-/** Enough to take a session over: whoever holds the password is its client. */
+/** The credentials needed to resume a session. Anyone who has the password can use the session. */
 export interface SessionCredentials {
   readonly sessionHi: number;
   readonly sessionLo: number;
@@ -36,20 +34,20 @@ export interface SessionOptions {
   readonly servers: readonly ServerAddress[];
   /** Empty for none. */
   readonly chroot: string;
-  /** Asked for, ms; the server answers with what it grants. */
+  /** Requested session timeout, in ms. The server responds with the negotiated value. */
   readonly sessionTimeoutMs: number;
   /**
-   * How long the first session may take in all, ms, of which each server gets its part. Default:
-   * no bound but the session timeout.
+   * Time limit for establishing the first session, in ms, divided among the servers. By default,
+   * only the session timeout applies.
    */
   readonly connectTimeoutMs?: number;
-  /** Whether a server in read-only mode will do. */
+  /** Whether to accept a server in read-only mode. */
   readonly readOnly: boolean;
-  /** Whether it asks for another session where one has expired. Default: that is the end. */
+  /** Whether to start a new session after an expiry. By default, the machine stops. */
   readonly renews?: boolean;
   /** A session to resume; null for a new one. */
   readonly credentials: SessionCredentials | null;
-  /** Who to be by SASL on every connection; null for nobody. */
+  /** The SASL login for every connection, or null for none. */
   readonly sasl: SaslLogin | null;
   /** The owner runs a SASL mechanism, through `ready.saslStep`. Excludes `sasl`. */
   readonly hasSaslMechanism?: boolean;
@@ -86,7 +84,7 @@ const SESSION = record<SessionOptions>({
   replyBytesMax: optional(BYTES_MAX),
 });
 
-/** Throws for options that no session can be made from. */
+/** Throws if the options are invalid. */
 export function assertSessionOptions(options: SessionOptions): void {
   const fault = SESSION(convert(SESSION, options), OPTIONS);
   assert(fault === '', `Cannot create a session: ${fault}`);

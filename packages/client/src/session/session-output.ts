@@ -1,7 +1,7 @@
 /**
- * SessionOutput: frames from the session to its server, appended to one writer that the owner
- * empties once a turn. It knows how each frame looks and when the last one was written; what is
- * written when is the machine's affair.
+ * SessionOutput encodes the session's outgoing frames into one writer, which the owner empties once
+ * per turn. It also records when the last frame was written. The machine decides what to send and
+ * when.
  */
 
 import {
@@ -20,7 +20,7 @@ import type { Auth } from './session-ready.ts';
 const LENGTH_BYTES = 4;
 
 export class SessionOutput {
-  /** Of the last frame. */
+  /** When the last frame was written. */
   lastSentMs = 0;
   readonly #lease: SessionLease;
   readonly #bytes: JuteWriter;
@@ -40,7 +40,7 @@ export class SessionOutput {
     this.#end(start, nowMs);
   }
 
-  /** False, and nothing is written, when the frame would be too long; `fault` then says so. */
+  /** Returns false, writes nothing and sets `fault` if the frame would be too long. */
   request(request: Request, xid: number, nowMs: number): boolean {
     const start = this.#bytes.reserve(LENGTH_BYTES);
     this.#bytes.int(xid);
@@ -48,7 +48,7 @@ export class SessionOutput {
     try {
       request.writeBody(this.#bytes, this.#chroot);
     } catch (error) {
-      // Half a frame would cost all others their connection.
+      // A partial frame would break the connection for all other requests.
       request.fault = faultOf(request, error);
       this.#bytes.reset(start);
       return false;
@@ -89,7 +89,7 @@ export class SessionOutput {
   }
 }
 
-/** What is wrong with a request that cannot be written, by the name of its field if it has one. */
+/** Describes why a request cannot be written, naming the field if possible. */
 function faultOf(request: Request, error: unknown): string {
   if (!(error instanceof Misfit)) {
     return `the request cannot be written: ${(error as Error).message}`;

@@ -1,8 +1,7 @@
 /**
- * What the session machine wants done and has to tell: lanes that its owner drains after each turn
- * of inputs and then clears. First `hangUp`, then `dial`, then `bytes` to the connection that is
- * open, then `happenings`, in their order: an event stands before the reply whose data it
- * announces, and a reply before whatever came behind it.
+ * The outputs of the session machine, which its owner drains and clears after each turn. The order
+ * is `hangUp`, `dial`, `bytes` (to the open connection), and then `happenings`. The happenings are
+ * in arrival order, so an event precedes any reply that reflects its change.
  */
 
 import type { JuteWriter } from '@zabra/protocol';
@@ -30,11 +29,11 @@ export type Happening =
   /** The request is done: see its code, zxid and reply. */
   | { readonly kind: 'reply'; readonly request: Request }
   | { readonly kind: 'event'; readonly event: WatchEvent; readonly watchers: readonly Watcher[] }
-  /** Every server was tried in vain; what waited for one has failed, and the tries go on. */
+  /** Every server has been tried. Waiting requests have failed, and the attempts continue. */
   | { readonly kind: 'unreachable'; readonly reason: string }
-  /** An authentication was accepted; refusal is the state AUTH_FAILED. */
+  /** An authentication was accepted. A rejection is reported as the state AUTH_FAILED. */
   | { readonly kind: 'authenticated'; readonly auth: Auth }
-  /** `reason` says in words what brought the state about. */
+  /** `reason` describes the cause of the state change. */
   | { readonly kind: 'state'; readonly state: SessionState; readonly reason: string };
 
 export interface Auth {
@@ -43,15 +42,15 @@ export interface Auth {
 }
 
 export interface SessionDial {
-  /** Under which the owner reports what becomes of it; 1 and up. */
+  /** The number under which the owner reports this connection's events. Starts at 1. */
   readonly connection: number;
   readonly host: string;
   readonly port: number;
 }
 
-/** A server to ask whether it takes writes (four-letter word `isro`). */
+/** A server to probe, with the four-letter word `isro`, for whether it accepts writes. */
 export interface SessionProbe {
-  /** Under which the owner reports the answer; 1 and up. */
+  /** The number under which the owner reports the result. Starts at 1. */
   readonly probe: number;
   readonly host: string;
   readonly port: number;
@@ -68,22 +67,24 @@ export interface SaslStep {
 }
 
 export interface SaslStepResult {
-  /** For the server; may be empty. Null if the exchange is complete and has nothing to send. */
+  /**
+   * The token to send, possibly empty. Null if the exchange is complete and has nothing to send.
+   */
   readonly token: Uint8Array | null;
   /** The mechanism needs no further challenge. */
   readonly isComplete: boolean;
 }
 
 export class SessionReady {
-  /** A connection to open; the one before is gone or stands in `hangUp`. */
+  /** A connection to open. The previous one is already closed or is in `hangUp`. */
   dial: SessionDial | null = null;
   /** The connection to close at once; 0 for none. */
   hangUp = 0;
-  /** A server to ask on a connection of its own. */
+  /** A server to probe on a separate connection. */
   probe: SessionProbe | null = null;
   /** To be answered by `onSaslStep` or `onSaslFailure`. */
   saslStep: SaslStep | null = null;
-  /** Closes `hangUp` after what was written to it has left. */
+  /** Bytes to write to the open connection, after `hangUp` and `dial` have been handled. */
   readonly bytes: JuteWriter = new RequestWriter();
   readonly happenings: Happening[] = [];
 

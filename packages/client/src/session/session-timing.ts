@@ -1,11 +1,11 @@
 /**
- * The times of a session, all derived from its timeout T: what the client asked for until a server
- * has granted one. From client-protocol.md 18 (ZooKeeper's `ClientCnxn`).
+ * The timeouts of a session, all derived from the session timeout T. Until a server grants a
+ * session, T is the requested value. See client-protocol.md 18 (ZooKeeper's `ClientCnxn`).
  */
 
-/** Longest silence of ours before a ping, ms, however long the session timeout. */
+/** Maximum idle time before a ping, in ms, regardless of the session timeout. */
 const PING_MAX_MS = 10000;
-/** Guard by which a ping goes out ahead of T/3, ms. */
+/** Safety margin by which a ping is sent before T/3, in ms. */
 const PING_GUARD_MS = 1000;
 
 /** How long one server may take to accept the connection, and again to grant the session, ms. */
@@ -18,7 +18,7 @@ export function readTimeoutMs(sessionTimeoutMs: number): number {
   return Math.max(1, Math.floor((sessionTimeoutMs * 2) / 3));
 }
 
-/** Silence of ours after which a ping is due, ms. */
+/** Idle time after which the client sends a ping, in ms. */
 export function pingAfterMs(sessionTimeoutMs: number): number {
   const thirdMs = Math.floor(readTimeoutMs(sessionTimeoutMs) / 2);
   if (thirdMs <= PING_GUARD_MS) return Math.max(1, thirdMs);

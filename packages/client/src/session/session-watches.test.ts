@@ -1,6 +1,6 @@
 /**
- * Watches and identities of a session: armed when the reply comes, told once, asked for again on a
- * new connection; identities claimed first and in order.
+ * Tests that watches are armed by the reply, fire once and are restored on a new connection, and
+ * that identities are sent first and in order.
  */
 
 import assert from 'node:assert/strict';

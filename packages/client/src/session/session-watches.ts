@@ -1,7 +1,7 @@
 /**
- * SessionWatches: what the session machine does about watches. It turns notifications into events
- * for watchers, arms watches when the reply that proves them arrives, takes them away, and asks a
- * new connection for all of them. From client-protocol.md 11 and 18.
+ * SessionWatches manages the session machine's watches. It turns notifications into events for
+ * watchers, arms a watch when its reply arrives, removes watches, and restores all of them on a new
+ * connection. See client-protocol.md 11 and 18.
  */
 
 import {
@@ -31,7 +31,7 @@ export class SessionWatches {
     this.#ready = ready;
   }
 
-  /** False for a malformed one. An event that concerns nobody any more is dropped. */
+  /** Returns false for a malformed notification. An event without watchers is dropped. */
   onNotification(r: JuteReader, zxid: number): boolean {
     const { type, path } = readWatcherEvent(r);
     if (r.failed) return false;
@@ -41,7 +41,7 @@ export class SessionWatches {
     return true;
   }
 
-  /** Before any later frame is looked at, so that no event can slip in between. */
+  /** Runs before any later frame is processed, so that no event is missed. */
   onReply(request: Request, code: number): void {
     if (request.watcher !== null) {
       const kind = request.watchKind(code);
@@ -59,8 +59,8 @@ export class SessionWatches {
   }
 
   /**
-   * The code of a removal that needs no server; null for all that the server must be asked. What is
-   * under way may set the same watch for somebody else: the server has only one for both.
+   * Returns the code of a removal that can complete locally, or null if it needs the server. A
+   * request in flight may set the same watch for another watcher, and the server keeps only one.
    */
   removeLocally(request: Request, underWay: RequestQueue): number | null {
     if (!(request instanceof RemoveWatchesRequest)) return null;
@@ -70,7 +70,7 @@ export class SessionWatches {
     const isThere = own.length > 0 || this.registry.has(watcherType, serverPath, removed);
     if (!isThere) return ErrorCode.NOWATCHER;
     if (removed === null) return null;
-    // The answer arms nothing for who has left.
+    // The reply must not arm a watch for a removed watcher.
     for (const other of own) other.watcher = null;
     const isShared =
       this.registry.hasOthers(watcherType, serverPath, removed) || coming.length > own.length;
@@ -79,7 +79,7 @@ export class SessionWatches {
     return ErrorCode.OK;
   }
 
-  /** Catching up with what happened after `lastZxid`, which the client has seen. */
+  /** Builds the requests that restore the watches and catch up on changes after `lastZxid`. */
   resubscriptions(lastZxid: number): SetWatchesRequest[] {
     return this.registry.batches().map((lists) => new SetWatchesRequest(lastZxid, lists));
   }
@@ -106,7 +106,7 @@ export class SessionWatches {
   }
 }
 
-/** Whether a request sets a watch, whosoever, that the removal would take. */
+/** Whether a request sets a watch, for any watcher, that the removal would delete. */
 function sets(other: Request, { serverPath, watcherType }: RemoveWatchesRequest): boolean {
   if (other.watcher === null || other.serverPath !== serverPath) return false;
   const kinds: readonly number[] = kindsOf(watcherType);

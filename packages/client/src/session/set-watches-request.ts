@@ -1,6 +1,6 @@
 /**
- * SetWatchesRequest: what a client asks of a new connection so that no watch is lost with the old
- * one. The machine sends it by itself and nobody hears of its reply. From client-protocol.md 11.5.
+ * SetWatchesRequest restores the client's watches on a new connection. The machine sends it
+ * automatically and handles the reply internally. See client-protocol.md 11.5.
  */
 
 import { type JuteWriter, OpCode, writeSetWatches, writeSetWatches2 } from '@zabra/protocol';
@@ -8,14 +8,14 @@ import { Request } from './request.ts';
 import type { WatchLists } from './watch-registry.ts';
 
 export class SetWatchesRequest extends Request<null> {
-  /** What the client has seen: later changes are caught up with. */
+  /** The last zxid that the client has seen. The server fires watches for later changes. */
   readonly relativeZxid: number;
   readonly lists: WatchLists;
 
   constructor(relativeZxid: number, lists: WatchLists) {
     const [, , , persistent, recursive] = lists;
     const isPlain = persistent.length === 0 && recursive.length === 0;
-    // Servers before 3.6 know the plain form alone.
+    // Servers before 3.6 support only setWatches.
     super(isPlain ? OpCode.setWatches : OpCode.setWatches2, '', null, true);
     this.relativeZxid = relativeZxid;
     this.lists = lists;

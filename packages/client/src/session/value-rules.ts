@@ -1,14 +1,13 @@
 /**
- * Value rules: what a value must be, for programs whose types nobody has checked. A rule is given
- * a value and the name that the program knows it by, and answers with what is wrong; rules for
- * lists and for objects are made of others. A rule may also convert loosely typed input:
- * `convert` runs first, and the rule validates its result.
+ * Validation rules for values from untyped callers. A rule takes a value and its name, and returns
+ * a description of the problem. Rules for lists and objects are composed from other rules. A rule
+ * may also convert loosely typed input: `convert` runs first, and the rule validates its result.
  */
 
 import { toArray, toBytes, toFlag, toInt, toLimit, toNumber, toText } from './conversions.ts';
 import { misspelling } from './misspellings.ts';
 
-/** What is wrong, `version is NaN, expected a whole number`; empty when nothing is. */
+/** Returns the problem, such as `version is NaN, expected a whole number`, or an empty string. */
 export interface Rule {
   (value: unknown, name: string): string;
   readonly convert?: (value: unknown) => unknown;
@@ -17,12 +16,12 @@ export interface Rule {
 /** A rule for each field, so that none is forgotten. */
 export type FieldRules<Fields> = { readonly [Name in keyof Fields]-?: Rule };
 
-/** Names of objects whose fields go by their own names alone. */
+/** Names of objects whose fields appear in messages without a prefix. */
 export const OPTIONS = 'options';
 export const OPERATION = 'operation';
 
 export const INT_MAX = 2 ** 31 - 1;
-/** Longest text that a message repeats, characters. */
+/** Maximum number of characters that a message quotes. */
 const SHOWN_MAX = 80;
 
 export const TEXT = rule('a string', isText);
@@ -30,13 +29,13 @@ export const FLAG = converting(
   toFlag,
   rule('true or false', (value) => typeof value === 'boolean'),
 );
-/** Versions are such: they turn negative behind the largest. */
+/** A signed 32-bit integer. Versions wrap to negative values after the maximum. */
 export const INT = converting(toInt, whole(-INT_MAX - 1, INT_MAX));
 export const MORE_THAN_0 = converting(
   toNumber,
   rule('more than 0', (value) => typeof value === 'number' && value > 0),
 );
-/** A longest length, bytes. */
+/** A size limit, in bytes. */
 export const BYTES_MAX = converting(
   toLimit,
   rule('a whole number above 0', (value) => {
@@ -47,7 +46,7 @@ export const BYTES_MAX = converting(
 const ARRAY = rule('an array', Array.isArray);
 const OBJECT = rule('an object', isObject);
 
-/** Values that no message may repeat: passwords, keys, data. */
+/** Rules for values that must not appear in messages: passwords, keys and data. */
 export const SECRET_TEXT = converting(toText, rule('a string', isText, typeText));
 export const SECRET_BYTES = converting(toBytes, rule('a Uint8Array', isBytes, typeText));
 export const SECRET = converting(
@@ -60,7 +59,7 @@ export const DATA = rule(
   typeText,
 );
 
-/** `wanted` says in words what `accepts` takes. */
+/** `wanted` describes the values that `accepts` allows. */
 export function rule(
   wanted: string,
   accepts: (value: unknown) => boolean,
@@ -156,7 +155,7 @@ export function record<Fields>(rules: FieldRules<Fields>): Rule {
   });
 }
 
-/** The absent field that `unknown` misspells, unless it only says what the default is. */
+/** Returns the absent field that `unknown` misspells, unless its value equals the default. */
 function intendedField(
   values: Readonly<Record<string, unknown>>,
   unknown: string,
@@ -177,7 +176,7 @@ function intendedField(
   return null;
 }
 
-/** An object whose field `op` says which of the rules it is to keep. */
+/** A rule for an object whose `op` field selects which of the rules applies. */
 export function operation(rules: Readonly<Record<string, Rule>>): Rule {
   const named = oneOf(Object.keys(rules));
   const unknown: Rule = (value, name) =>
@@ -192,7 +191,7 @@ export function operation(rules: Readonly<Record<string, Rule>>): Rule {
   );
 }
 
-/** The fields of what may be no object at all. */
+/** Returns the fields of a value that may not be an object. */
 export function fieldsOf<Fields>(value: unknown): { readonly [Name in keyof Fields]?: unknown } {
   return value ?? {};
 }
@@ -213,7 +212,7 @@ function isText(value: unknown): boolean {
   return typeof value === 'string';
 }
 
-/** Of another realm too, which `instanceof` would not know. */
+/** Also recognizes arrays from another realm, unlike `instanceof`. */
 export function isBytes(value: unknown): boolean {
   if (value instanceof Uint8Array) return true;
   return (
@@ -221,7 +220,7 @@ export function isBytes(value: unknown): boolean {
   );
 }
 
-/** A value as a message shows it. */
+/** Formats a value for a message. */
 function valueText(value: unknown): string {
   switch (typeof value) {
     case 'string':

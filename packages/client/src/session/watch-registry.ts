@@ -1,7 +1,7 @@
 /**
  * WatchRegistry: the client's side of watches, five tables keyed by the path on the server. The
- * server keeps watches per connection and one per path; this remembers which watchers hang on
- * each, hands out those that an event concerns, and lists everything for a new connection. From
+ * server keeps watches per connection and one per path; the registry records the watchers of each
+ * watch, finds those that an event affects, and lists all watches for a new connection. From
  * client-protocol.md 18 (ZooKeeper's `ZKWatchManager`).
  */
 
@@ -39,7 +39,7 @@ export class WatchRegistry {
     else watchers.add(watcher);
   }
 
-  /** Who hears of an event; one-shot watches that it used up are gone afterwards. */
+  /** Returns the watchers of an event, and removes the one-shot watches that it triggers. */
   take(eventType: number, path: string): readonly Watcher[] {
     const found = new Set<Watcher>();
     const isChild = eventType === EventType.NODE_CHILDREN_CHANGED;
@@ -86,7 +86,7 @@ export class WatchRegistry {
     return removed;
   }
 
-  /** Everything, in lists that each fit a setWatches request. */
+  /** Returns all watches, in batches that each fit in one setWatches request. */
   batches(): WatchLists[] {
     const batches: WatchLists[] = [];
     let lists: WatchLists = [[], [], [], [], []];
@@ -135,7 +135,7 @@ export class WatchRegistry {
   }
 }
 
-/** The tables that a `WatcherType` speaks of. */
+/** Returns the tables that a `WatcherType` covers. */
 export function kindsOf(watcherType: number): readonly WatchKind[] {
   switch (watcherType) {
     case WatcherType.CHILDREN:

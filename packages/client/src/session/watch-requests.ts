@@ -1,7 +1,4 @@
-/**
- * The requests that are about watches alone: to add, to look for and to remove them. From
- * client-protocol.md 3, 11.6 and 18.
- */
+/** The requests that add, check and remove watches. See client-protocol.md 3, 11.6 and 18. */
 
 import { AddWatchMode, ErrorCode, type JuteReader, type JuteWriter, OpCode } from '@zabra/protocol';
 import { Request, WATCH_KIND_NONE } from './request.ts';
@@ -22,7 +19,7 @@ export class AddWatchRequest extends Request<null> {
     w.int(this.mode);
   }
 
-  /** Four bytes that say nothing. */
+  /** The body is four bytes that carry no information. */
   override readBody(r: JuteReader): null {
     r.int();
     return null;
@@ -35,15 +32,15 @@ export class AddWatchRequest extends Request<null> {
 }
 
 /**
- * Takes watches away. The server keeps one per path and kind, so it is asked only when no other
- * watcher of this session needs it.
+ * Removes watches. The server keeps one per path and kind, so the request is sent only if no other
+ * watcher of this session needs the watch.
  */
 export class RemoveWatchesRequest extends Request<null> {
   /** One of `WatcherType`. */
   readonly watcherType: number;
-  /** Whose; null for everybody's. */
+  /** The watcher to remove, or null for all watchers. */
   readonly removed: Watcher | null;
-  /** Remove on this side even when the server could not be asked. */
+  /** Remove the watch from the client even if no server is reachable. */
   readonly local: boolean;
 
   constructor(path: string, watcherType: number, removed: Watcher | null, local: boolean) {

@@ -1,18 +1,20 @@
 /**
- * What a watch tells and whom. The session machine only compares watchers and lists them beside an
- * event; whoever drains the machine makes the call, so that no foreign code runs inside it.
+ * Watch events and watchers. The session machine only compares watchers and lists them with an
+ * event. Its owner calls them, so that no user code runs inside the machine.
  */
 
 export interface WatchEvent {
   /** One of `EventType`. */
   readonly type: number;
-  /** As the client names it, without the chroot. */
+  /** The path relative to the chroot. */
   readonly path: string;
-  /** Of the transaction that caused it; -1 when the server did not say (ZXID_NONE). */
+  /**
+   * The zxid of the transaction that caused the event, or ZXID_NONE (-1) if the server sent none.
+   */
   readonly zxid: number;
 }
 
-/** Held by reference: the same object registered twice for a path hears an event once. */
+/** Compared by identity: an object registered twice for a path receives each event once. */
 export interface Watcher {
   onWatchEvent(event: WatchEvent): void;
 }

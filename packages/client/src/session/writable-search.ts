@@ -1,22 +1,22 @@
 /**
- * WritableSearch: while a session is on a server in read-only mode, it asks the other servers, one
- * after the other, whether they take writes, and ever more rarely. It knows when to ask and whom;
- * the asking and what follows from an answer are affairs of others. From client-protocol.md 18.
+ * WritableSearch schedules probes for a writable server while the session is on a read-only one. It
+ * selects the other servers in turn, at growing intervals. Its caller sends the probes and acts on
+ * the results. See client-protocol.md 18.
  */
 
 import type { ServerAddress } from './connect-string.ts';
 import type { SessionProbe } from './session-ready.ts';
 
-/** Before the first question, ms; doubled with each. */
+/** Pause before the first probe, in ms. It doubles after each probe. */
 const PAUSE_MIN_MS = 100;
-/** Longest pause between two questions, ms. */
+/** Maximum pause between two probes, in ms. */
 const PAUSE_MAX_MS = 60000;
 
 export class WritableSearch {
-  /** When the next question is due; Infinity when there is nothing to ask for. */
+  /** When the next probe is due, or Infinity if no search is active. */
   deadlineMs = Number.POSITIVE_INFINITY;
   #pauseMs: number = PAUSE_MIN_MS;
-  /** The last question; its number counts through all searches, so that late answers are known. */
+  /** The last probe. Its number increases across searches, so that stale results are detected. */
   #asked: SessionProbe = { probe: 0, host: '', port: 0 };
 
   start(nowMs: number): void {
@@ -28,7 +28,7 @@ export class WritableSearch {
     this.deadlineMs = Number.POSITIVE_INFINITY;
   }
 
-  /** The question that is due, to one of the servers in turn; null when none is. */
+  /** Returns the probe that is due, for the next server in turn, or null if none is due. */
   ask(servers: readonly ServerAddress[], nowMs: number): SessionProbe | null {
     if (nowMs < this.deadlineMs) return null;
     this.#pauseMs = Math.min(this.#pauseMs * 2, PAUSE_MAX_MS);
@@ -40,7 +40,7 @@ export class WritableSearch {
     return this.#asked;
   }
 
-  /** The server that was asked by the last question; null when that is another one. */
+  /** Returns the probed server, or null if `probe` is not the latest probe. */
   found(probe: number): ServerAddress | null {
     return probe === this.#asked.probe ? this.#asked : null;
   }

@@ -1,7 +1,7 @@
 /**
- * The Adler-32 of `adler32.wat` as a WebAssembly module, for runtimes that have one with vectors:
- * three times as fast as plain JavaScript for a transaction of a kilobyte. This floor has no types
- * of the runtime's, so it brings the few that it needs.
+ * Loads the Adler-32 implementation in `adler32.wat` as a WebAssembly module, on runtimes that
+ * support SIMD. It is three times as fast as plain JavaScript for a one-kilobyte transaction. This
+ * layer has no runtime type definitions, so the file declares the few that it needs.
  */
 
 const MODULE_BASE64 =
@@ -13,11 +13,11 @@ const MODULE_BASE64 =
   'BxAAakHx/wNwIQIMAQsLAkADQCAAIAFPDQEgAiAALQAAaiECIAMgAmohAyAAQQFqIQAMAAsLIANB8f8DcEEQdCAC' +
   'QfH/A3ByCw==';
 
-/** Bytes that fit into the module's memory: what is longer comes in parts. */
+/** Capacity of the module's memory, in bytes. Longer input is processed in parts. */
 export const SIMD_BYTES_MAX = 1 << 16;
 
 export interface SimdAdler32 {
-  /** Where the bytes go before the call. */
+  /** The caller copies the input here before calling `sum`. */
   readonly memory: Uint8Array;
   /** The sums `a` and `b` continued over memory[start, end), as an int32. */
   readonly sum: (start: number, end: number, a: number, b: number) => number;
@@ -41,7 +41,7 @@ export function simdModuleBytes(decode: (text: string) => string): Uint8Array {
   return Uint8Array.from(text, (character) => character.charCodeAt(0));
 }
 
-/** Null where the runtime cannot. */
+/** Returns null if the runtime cannot run the module. */
 export function findSimdAdler32(): SimdAdler32 | null {
   // oxlint-disable-next-line no-restricted-globals -- only to look for a faster equal
   const { WebAssembly: runtime, atob: decode } = globalThis as Runtime;

@@ -1,7 +1,7 @@
 /**
- * Adler-32 against known values, against its definition in RFC 1950, and cut into parts. The long
- * run of 0xff is the input for which the sums come closest to their limit. Each of it for both ways
- * to compute it; and the module that is embedded is the one that the text beside it describes.
+ * Tests both Adler-32 implementations against known values, against the definition in RFC 1950, and
+ * with split input. A long run of 0xff brings the sums closest to their limit. Also checks that the
+ * embedded module matches `adler32.wat`.
  */
 
 import assert from 'node:assert/strict';

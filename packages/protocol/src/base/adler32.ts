@@ -10,7 +10,7 @@ const MODULUS = 65521;
 /** n with n * 65520 + 255 * n * (n + 1) / 2 + 65520 < 2^31, rounded down to a multiple of 8. */
 const BLOCK_BYTES = 3848;
 
-/** Below this copying and calling cost more than the vectors save, bytes. */
+/** Below this many bytes, the copy and the call cost more than SIMD saves. */
 const SIMD_BYTES_MIN = 192;
 
 const simd = findSimdAdler32();
@@ -29,7 +29,7 @@ export function adler32(bytes: Uint8Array, start: number, end: number, seed = 1)
   return sum >>> 0;
 }
 
-/** The same in plain JavaScript, for short ranges and for runtimes without vectors. */
+/** Plain JavaScript implementation, for short ranges and for runtimes without SIMD. */
 export function adler32Portable(bytes: Uint8Array, start: number, end: number, seed = 1): number {
   let a = seed & 0xffff;
   let b = seed >>> 16;

@@ -1,7 +1,7 @@
 /**
- * Assertions that stay on in production. A broken invariant is our own bug: the process that
- * notices it must end rather than write what it no longer understands. Refusals that the protocol
- * foresees are integer codes and never come through here. Knows nothing of the rest.
+ * Assertions that stay enabled in production. A broken invariant is a bug in Zabra, and the process
+ * must exit before it writes corrupt state. Errors that the protocol defines are integer codes and
+ * never use assertions. This file has no dependencies.
  */
 
 export class AssertionError extends Error {

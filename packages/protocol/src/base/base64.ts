@@ -1,6 +1,6 @@
 /**
- * Base64 in the standard alphabet with padding, as identities of scheme `digest` and nonces carry
- * it. Here because the lower floors have no `Buffer`.
+ * Base64 with the standard alphabet and padding, as used in `digest` identities and nonces. It is
+ * implemented here because the lower layers cannot use `Buffer`.
  */
 
 const ALPHABET = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/';

@@ -1,14 +1,16 @@
 /**
- * Copying, comparing and hex of byte ranges. Every range is (buffer, start, end) with absolute
- * offsets, so that the hot path makes no views. Knows nothing of what the bytes mean.
+ * Copies, compares and hex-encodes byte ranges. Every range is (buffer, start, end) with absolute
+ * offsets, so that the hot path creates no views.
  */
 
-/** Below this a loop beats the set-up of `subarray` and `set`, bytes. */
+/** Below this many bytes, a loop is faster than `subarray` and `set`. */
 const LOOP_BYTES_MAX = 32;
 
 export const EMPTY_BYTES = new Uint8Array(0);
 
-/** A copy with memory of its own, always a plain Uint8Array, even out of a Node Buffer. */
+/**
+ * Returns a copy that shares no memory. It is a plain Uint8Array even if the source is a Buffer.
+ */
 export function copyBytes(source: Uint8Array, start: number, end: number): Uint8Array {
   if (end === start) return EMPTY_BYTES;
   const copy = new Uint8Array(end - start);
@@ -16,7 +18,7 @@ export function copyBytes(source: Uint8Array, start: number, end: number): Uint8
   return copy;
 }
 
-/** Writes source[start, end) at `position` of the target, which must have the room. */
+/** Writes source[start, end) at `position` in the target, which must be large enough. */
 export function copyInto(
   target: Uint8Array,
   position: number,

@@ -1,6 +1,4 @@
-/**
- * CRC-32 against the check value of the catalogues and against the runtime's own implementation.
- */
+/** Tests CRC-32 against the standard check value and against the runtime's implementation. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -1,7 +1,7 @@
 /**
- * CRC-32 (IEEE 802.3, reflected, as in gzip), for the digests of the tree and for our own side
- * files. Slicing by eight: eight tables of 256 words let eight bytes be folded per step. Where the
- * runtime has a native one, long ranges go to it.
+ * CRC-32 (IEEE 802.3, reflected, as in gzip), for tree digests and Zabra's own auxiliary files. It
+ * uses slicing-by-8: eight tables of 256 words process eight bytes per step. Long ranges use the
+ * runtime's native implementation if there is one.
  */
 
 const POLYNOMIAL = 0xedb88320;
@@ -9,15 +9,15 @@ const TABLE_WORDS = 256;
 
 const tables = makeTables();
 
-/** Node's own, which takes whole arrays. */
+/** Node's implementation, which takes whole arrays. */
 type NativeCrc32 = (bytes: Uint8Array, seed: number) => number;
 
-/** Below this the view and the call cost more than the native code saves, bytes. */
+/** Below this many bytes, the view and the call cost more than the native code saves. */
 const NATIVE_BYTES_MIN = 128;
 
 const native: NativeCrc32 | null = findNative();
 
-/** Continues from `seed`, the result over the bytes before, or 0; the result is a uint32. */
+/** `seed` is the CRC of the preceding bytes, or 0. The result is a uint32. */
 export function crc32(bytes: Uint8Array, start: number, end: number, seed = 0): number {
   if (native !== null && end - start >= NATIVE_BYTES_MIN) {
     return native(bytes.subarray(start, end), seed);
@@ -25,7 +25,7 @@ export function crc32(bytes: Uint8Array, start: number, end: number, seed = 0): 
   return crc32Portable(bytes, start, end, seed);
 }
 
-/** The whole algorithm in plain JavaScript, for short ranges and for runtimes without a native. */
+/** Plain JavaScript implementation, for short ranges and for runtimes without a native one. */
 export function crc32Portable(bytes: Uint8Array, start: number, end: number, seed = 0): number {
   const t = tables;
   let crc = ~seed;
@@ -48,7 +48,7 @@ export function crc32Portable(bytes: Uint8Array, start: number, end: number, see
   return ~crc >>> 0;
 }
 
-/** Table k at k * 256: the effect of a byte that k more bytes follow. */
+/** Table k starts at k * 256 and gives the effect of a byte that is followed by k more bytes. */
 function makeTables(): Int32Array {
   const made = new Int32Array(8 * TABLE_WORDS);
   for (let byte = 0; byte < TABLE_WORDS; byte++) {
@@ -64,8 +64,8 @@ function makeTables(): Int32Array {
 }
 
 /**
- * Node's zlib has the same function, five times as fast. It is looked for where the runtime shows
- * its built-in modules, because this floor may not import any; both must agree on a probe.
+ * Node's zlib has the same function and is five times as fast. This layer may not import built-in
+ * modules, so it looks zlib up at run time. Both implementations must agree on a test input.
  */
 function findNative(): NativeCrc32 | null {
   // oxlint-disable-next-line no-restricted-globals -- only to look for a faster equal of the above

@@ -1,6 +1,4 @@
-/**
- * The table of result codes is whole: each code has one row, and each row one meaning.
- */
+/** Checks that the table of result codes has exactly one row per code and one meaning per row. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -1,7 +1,7 @@
 /**
- * ZooKeeper's result codes: one table with number, name, what a caller may conclude, and a
- * sentence. Inside the server a refusal is one of these integers, never an exception. No code is
- * invented here: Java clients fail hard on numbers they do not know. From client-protocol.md 5.
+ * ZooKeeper's result codes: a table of number, name, outcome and message. Inside the server, a
+ * rejected request yields one of these integers, never an exception. Zabra adds no codes, because
+ * Java clients fail on numbers that they do not know. See client-protocol.md 5.
  */
 
 export const ErrorCode = {
@@ -124,7 +124,7 @@ export function errorMessage(code: number): string {
   return entryByCode.get(code)?.message ?? `Unknown error ${code}`;
 }
 
-/** What the caller may conclude; an unknown code proves nothing. */
+/** The outcome that a code implies. An unassigned code implies nothing. */
 export function errorOutcome(code: number): Outcome {
   return entryByCode.get(code)?.outcome ?? 'unknown';
 }

@@ -1,4 +1,4 @@
-/** One host in all of its spellings: people's, Java's, and those of RFC 5952. */
+/** Tests the spellings of a host: as users write it, as Java prints it, and as in RFC 5952. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';

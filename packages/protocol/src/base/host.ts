@@ -1,11 +1,11 @@
 /**
- * Hosts, as people write them and as they are compared. The same host has many spellings: `Zk1` and
- * `zk1.`, `::1`, `[::1]` and `0:0:0:0:0:0:0:1`, `10.0.0.1` and `::ffff:10.0.0.1`. Whoever asks
- * whether two hosts are one compares what `canonicalHost` makes of them, never their text. It does
- * not resolve names: whether `localhost` is `127.0.0.1` nobody here can know.
+ * Parses, normalizes and compares hosts. The same host has many spellings: `Zk1` and `zk1.`; `::1`,
+ * `[::1]` and `0:0:0:0:0:0:0:1`; `10.0.0.1` and `::ffff:10.0.0.1`. Always compare the results of
+ * `canonicalHost`, never the raw text. Names are not resolved, so `localhost` differs from
+ * `127.0.0.1`.
  *
- * Java prints IPv6 addresses in a form of its own, which stands in ZooKeeper's configurations, logs
- * and ACLs: `javaHost`.
+ * `javaHost` produces Java's own format for IPv6 addresses, which appears in ZooKeeper's
+ * configurations, logs and ACLs.
  */
 
 export interface HostPort {
@@ -14,14 +14,14 @@ export interface HostPort {
   readonly port: number;
 }
 
-/** Every interface, in both families, however it is spelled: `0.0.0.0`, `::`, `*` or nothing. */
+/** Canonical form of the wildcard address, which may be written `0.0.0.0`, `::`, `*` or empty. */
 const EVERY_HOST = '::';
 const EVERY_HOST_SPELLED: ReadonlySet<string> = new Set(['', '*', '0.0.0.0', EVERY_HOST]);
 const GROUP_COUNT = 8;
 
 /**
- * The one spelling of a host: names in lower case and without the dot of the root, IPv6 addresses
- * as RFC 5952 has them, with their zone, IPv4 addresses without the prefix of mapped ones.
+ * Returns the canonical spelling of a host: names in lower case without a trailing dot, IPv6
+ * addresses as in RFC 5952 with their zone, and IPv4-mapped addresses as plain IPv4.
  * @example canonicalHost('[2001:DB8:0:0::1]') // '2001:db8::1'
  */
 export function canonicalHost(text: string): string {
@@ -37,7 +37,7 @@ export function isSameHost(a: string, b: string): boolean {
   return a === b || canonicalHost(a) === canonicalHost(b);
 }
 
-/** For sets and maps of places: two are one exactly when their keys are. */
+/** Key for sets and maps of host and port. Two addresses are equal exactly when their keys are. */
 export function placeKey({ host, port }: HostPort): string {
   return `${canonicalHost(host)} ${port}`;
 }
@@ -46,24 +46,24 @@ export function isSamePlace(a: HostPort, b: HostPort): boolean {
   return a.port === b.port && isSameHost(a.host, b.host);
 }
 
-/** The hosts of places, each once. */
+/** Returns the hosts of the given addresses, without duplicates. */
 export function distinctHosts(places: readonly { readonly host: string }[]): readonly string[] {
   return [...new Map(places.map(({ host }) => [canonicalHost(host), host])).values()];
 }
 
-/** Of whoever listens everywhere: it says nothing of where that is. */
+/** Whether the host is a wildcard address, which does not identify a machine. */
 export function isEveryHost(host: string): boolean {
   return canonicalHost(host) === EVERY_HOST;
 }
 
-/** Whether that is an IPv6 address, with or without a zone. */
+/** Whether the text is an IPv6 address, with or without a zone. */
 export function isIpv6(text: string): boolean {
   return parseIpv6(text).groups !== null;
 }
 
 /**
- * As Java prints a host: an IPv6 address has eight groups, without zeros in front and without `::`;
- * a mapped IPv4 address is one of IPv4. Anything else stays as it is.
+ * Formats a host as Java does: an IPv6 address has eight groups, without leading zeros or `::`, and
+ * an IPv4-mapped address becomes plain IPv4. Other hosts are unchanged.
  * @example javaHost('::1') // '0:0:0:0:0:0:0:1'
  */
 export function javaHost(host: string): string {
@@ -72,7 +72,7 @@ export function javaHost(host: string): string {
   return mappedIpv4(groups) ?? groups.map((group) => group.toString(16)).join(':') + zone;
 }
 
-/** Configurations may put an IPv6 address in brackets, which no system call understands. */
+/** Removes the brackets around an IPv6 address. Configurations allow them; system calls do not. */
 export function unbracketed(host: string): string {
   return host.startsWith('[') && host.endsWith(']') ? host.slice(1, -1) : host;
 }
@@ -90,7 +90,7 @@ export function parseHostPort(text: string): HostPort | null {
   return port > 65535 ? null : { host: match[1] ?? match[2] ?? '', port };
 }
 
-/** The eight groups, or null for what is no IPv6 address; the zone has its `%`. */
+/** Returns the eight groups and the zone, including its `%`, or null if the text is not IPv6. */
 function parseIpv6(text: string): { readonly groups: number[] | null; readonly zone: string } {
   if (!text.includes(':')) return { groups: null, zone: '' };
   const zoneAt = text.indexOf('%');
@@ -106,7 +106,7 @@ function parseIpv6(text: string): { readonly groups: number[] | null; readonly z
   return { groups: isWhole ? [...head, ...zeros, ...tail] : null, zone };
 }
 
-/** The groups of one side of `::`, a dotted IPv4 tail as two of them; null when malformed. */
+/** Parses one side of `::`. A dotted IPv4 tail becomes two groups. Returns null if malformed. */
 function groupsOf(text: string): number[] | null {
   if (text === '') return [];
   const groups: number[] = [];
@@ -127,14 +127,14 @@ function dottedGroups(text: string): [number, number] | null {
   return Math.max(a, b, c, d) > 255 ? null : [a * 256 + b, c * 256 + d];
 }
 
-/** Null for an address that is none of IPv4's within IPv6 (`::ffff:a.b.c.d`). */
+/** Returns null unless the address is IPv4-mapped (`::ffff:a.b.c.d`). */
 function mappedIpv4(groups: readonly number[]): string | null {
   const [high = 0, low = 0] = groups.slice(6);
   if (groups[5] !== 0xffff || groups.slice(0, 5).some((group) => group !== 0)) return null;
   return [high >> 8, high & 255, low >> 8, low & 255].join('.');
 }
 
-/** RFC 5952, 4.2: `::` for the longest run of zeros, the first of equals, and never for one. */
+/** RFC 5952, 4.2: `::` replaces the first longest run of zero groups, but never a single group. */
 function shortIpv6(groups: readonly number[]): string {
   const run = { start: 0, length: 1 };
   for (let start = 0; start < GROUP_COUNT; start++) {

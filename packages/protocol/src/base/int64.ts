@@ -1,7 +1,7 @@
 /**
  * Signed 64-bit values as two int32 halves (hi, lo): session ids, ephemeral owners, digests. They
- * are compared, printed and passed on, never added, so two small integers beat a BigInt, which
- * appears here only for the public edge of the client and for tests.
+ * are compared, printed and passed on, but never added, so two small integers are cheaper than a
+ * BigInt. BigInt is used only for the client's public API and for tests.
  */
 
 export interface Int64 {
@@ -42,7 +42,7 @@ export function int64FromBigInt(value: bigint): Int64 {
   };
 }
 
-/** Decimal of the signed value, for people and for text formats. */
+/** Formats the signed value in decimal. */
 export function int64Decimal(hi: number, lo: number): string {
   return int64ToBigInt(hi, lo).toString();
 }

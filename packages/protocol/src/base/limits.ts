@@ -1,12 +1,12 @@
 /**
- * Every bound of the system that is not configuration, and the defaults of those that are: one
- * constant each, with its unit and the reason for its value. A bound that two rooms share must
- * stand here, so that both sides of a wire agree on it.
+ * Fixed limits, and the defaults of configurable ones. Each constant states its unit and the reason
+ * for its value. A limit that two modules share must be defined here, so that both ends of a
+ * connection agree on it.
  */
 
 /**
- * Default of `jute.maxbuffer`, bytes: the largest frame a server accepts from a client. Equality
- * is accepted. One byte under 1 MiB, as in every ZooKeeper since 3.4.
+ * Default of `jute.maxbuffer`: the largest frame that a server accepts from a client, in bytes,
+ * inclusive. It is one byte under 1 MiB, as in every ZooKeeper release since 3.4.
  */
 export const JUTE_MAXBUFFER_DEFAULT = 0xfffff;
 
@@ -20,30 +20,30 @@ export const JUTE_MAXBUFFER_EXTRA_MIN = 1024;
 export const JUTE_MAXBUFFER_EXTRA_DEFAULT = JUTE_MAXBUFFER_DEFAULT;
 
 /**
- * Longest buffer or string that a jute decoder accepts by default, bytes. Java learners close the
- * connection, and Java servers refuse the log, above it.
+ * Default maximum length of a buffer or string in a jute decoder, in bytes. Above it, Java learners
+ * close the connection and Java servers reject the log.
  */
 export const JUTE_BYTES_MAX_DEFAULT = JUTE_MAXBUFFER_DEFAULT + JUTE_MAXBUFFER_EXTRA_DEFAULT;
 
-/** Longest election notification, bytes without the length; Java closes the connection above. */
+/** Maximum election notification, in bytes without the length prefix. Java disconnects above it. */
 export const NOTIFICATION_BYTES_MAX = 524288;
 
 /** Longest address text in the INIT message of an election connection, bytes. */
 export const INIT_ADDRESS_BYTES_MAX = 2048;
 
 /**
- * Most identities that one REQUEST packet may carry. Java has no such bound; a client has one per
- * auth scheme and credential, so more than this is a desynchronised stream.
+ * Maximum number of identities in one REQUEST packet. Java has no such limit. A client has one
+ * identity per scheme and credential, so a higher count indicates a desynchronized stream.
  */
 export const AUTH_IDS_MAX = 65536;
 
-/** Longest authinfo of one packet, bytes; bounds what a learner connection can make us keep. */
+/** Maximum authinfo of one packet, in bytes. It limits the memory that a learner can consume. */
 export const AUTH_BYTES_MAX = 16 * 1024 * 1024;
 
 /**
- * Most identities of one client connection, and the characters of their names together. Java has no
- * such bounds; but each `auth` is compared with all that came before, and a learner sends all of
- * them with each write that it forwards.
+ * Maximum number of identities per client connection, and maximum total length of their names. Java
+ * has no such limits. They exist because each `auth` is compared with all earlier ones, and a
+ * learner sends all identities with each write that it forwards.
  */
 export const CONNECTION_IDENTITIES_MAX = 128;
 export const CONNECTION_IDENTITY_CHARACTERS_MAX = 16 * 1024;
@@ -66,7 +66,7 @@ export const REPLY_HEADER_BYTES = 16;
 /** Encoded length of a TxnHeader, bytes. */
 export const TXN_HEADER_BYTES = 32;
 
-/** Encoded length of the digest behind a transaction, bytes. */
+/** Encoded length of the digest after a transaction, bytes. */
 export const TXN_DIGEST_BYTES = 12;
 
 /** Encoded length of a quorum packet with null data and null authinfo, bytes. */

@@ -1,4 +1,4 @@
-/** Misspelt options of the client, and what was meant by them. */
+/** Tests the suggestions for misspelled client options. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

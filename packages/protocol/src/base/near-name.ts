@@ -1,10 +1,10 @@
 /**
- * What was probably meant by a name that nobody knows: the known name that differs in the fewest
- * letters. For messages alone, never to guess on somebody's behalf.
+ * Finds the known name that is closest to an unknown one by edit distance. Use it only for
+ * suggestions in messages, never to correct input silently.
  */
 
 /**
- * Null when no name is near.
+ * Returns null if no name is close enough.
  * @example nearName('ephemral', ['sequential', 'ephemeral']) // 'ephemeral'
  */
 export function nearName(unknown: string, names: readonly string[]): string | null {
@@ -15,7 +15,7 @@ export function nearName(unknown: string, names: readonly string[]): string | nu
     const known = name.toLowerCase();
     const isPart = wanted.length > 2 && (known.includes(wanted) || wanted.includes(known));
     const edits = isPart ? 1 : editDistance(wanted, known);
-    // Half of the letters may differ: `sequence` stands for `sequential`.
+    // Up to half of the letters may differ, so `sequence` matches `sequential`.
     if (edits < fewest && edits * 2 <= Math.max(wanted.length, known.length)) {
       nearest = name;
       fewest = edits;
@@ -24,7 +24,7 @@ export function nearName(unknown: string, names: readonly string[]): string | nu
   return nearest;
 }
 
-/** Letters to insert, delete or replace to make one text of the other (Levenshtein's distance). */
+/** Levenshtein distance: the number of insertions, deletions and substitutions. */
 function editDistance(from: string, to: string): number {
   let row = Array.from({ length: to.length + 1 }, (_, index) => index);
   for (let at = 1; at <= from.length; at++) {

@@ -1,7 +1,7 @@
 /**
- * Znode paths: the full validation rule, parent and base name, sequential suffix. Which operation
- * applies which part of the rule is the affair of the operations. From client-protocol.md 7.2 and
- * 7.6 (ZooKeeper's `PathUtils` and the `%010d` suffix).
+ * Znode paths: the full validation rule, parent and base name, sequential suffix. Each operation
+ * decides which parts of the rule it applies. From client-protocol.md 7.2 and 7.6 (ZooKeeper's
+ * `PathUtils` and the `%010d` suffix).
  */
 
 export const ROOT_PATH = '/';
@@ -52,8 +52,8 @@ export function hasNul(path: string): boolean {
 }
 
 /**
- * What stands before the last slash, `/` when that is nothing; the empty string for a text without
- * a slash, which names no parent at all.
+ * Returns the part before the last slash, or `/` if that is empty. Returns the empty string if the
+ * text contains no slash.
  */
 export function parentPath(path: string): string {
   const slash = path.lastIndexOf('/');
@@ -61,12 +61,12 @@ export function parentPath(path: string): string {
   return slash === 0 ? ROOT_PATH : '';
 }
 
-/** What stands behind the last slash. */
+/** Returns the part after the last slash. */
 export function baseName(path: string): string {
   return path.slice(path.lastIndexOf('/') + 1);
 }
 
-/** The final name of a sequential node: ten characters at least, a sign included in the width. */
+/** Appends the sequence number, padded to at least ten characters including any sign. */
 export function sequentialName(path: string, counter: number): string {
   if (counter >= 0) return path + String(counter).padStart(10, '0');
   return `${path}-${String(-counter).padStart(9, '0')}`;

@@ -1,6 +1,6 @@
 /**
- * The generator is the same on every machine: its first outputs are written down here. The rest
- * is what its callers rely on: bounds, fairness within reason, independence of forks.
+ * Pins the generator's first outputs, so that they are the same on every machine. Also tests
+ * bounds, approximate uniformity and the independence of forks.
  */
 
 import assert from 'node:assert/strict';

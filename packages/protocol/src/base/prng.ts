@@ -18,7 +18,7 @@ export class Prng {
   #c: number;
   #counter = 1;
 
-  /** Any safe integer; both halves of it count. */
+  /** The seed may be any safe integer. Both 32-bit halves affect the sequence. */
   constructor(seed: number) {
     assert(Number.isSafeInteger(seed), `Cannot seed a Prng with ${seed}, expected a safe integer`);
     this.#a = spread(seed | 0);
@@ -47,7 +47,7 @@ export class Prng {
     return drawn % n;
   }
 
-  /** True in `numerator` of `denominator` draws. */
+  /** Returns true with probability `numerator / denominator`. */
   chance(numerator: number, denominator: number): boolean {
     return this.below(denominator) < numerator;
   }

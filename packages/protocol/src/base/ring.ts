@@ -9,11 +9,11 @@ import { assert } from './assert.ts';
 
 const SLOTS_MIN = 16;
 
-/** A queue that is emptied while larger than this gives its storage back. */
+/** A queue with more slots than this releases its storage when it becomes empty. */
 const SLOTS_KEPT_MAX = 1024;
 
 export class RingQueue<T> {
-  /** Most items the queue will hold; Infinity when it grows without bound. */
+  /** Maximum number of items, or Infinity for an unbounded queue. */
   readonly capacity: number;
   #slots: (T | undefined)[] = emptySlots(SLOTS_MIN);
   #head = 0;
@@ -28,7 +28,7 @@ export class RingQueue<T> {
     return this.#length;
   }
 
-  /** False, and nothing changes, when the queue is full. */
+  /** Returns false, and leaves the queue unchanged, if it is full. */
   push(item: T): boolean {
     if (this.#length >= this.capacity) return false;
     if (this.#length === this.#slots.length) this.#grow();

@@ -1,8 +1,8 @@
 /**
- * The password of a session, derived from its id and stored nowhere, so that every server of an
- * ensemble, Java's included, computes the same one. Knows sixteen bytes of ZooKeeper's convention:
- * the outputs of `java.util.Random` seeded with the id. From client-protocol.md 2.2. Only 48 bits
- * of the id count, and nothing about it is secret: it guards against mistakes, not against attack.
+ * Derives a session's password from its ID. The password is not stored: every server of an
+ * ensemble, including Java servers, computes the same one. As in ZooKeeper, it consists of 16 bytes
+ * from `java.util.Random` seeded with the ID (client-protocol.md 2.2). Only 48 bits of the ID
+ * matter and nothing about it is secret, so it guards against mistakes, not against attacks.
  */
 
 import { PASSWORD_BYTES } from './limits.ts';

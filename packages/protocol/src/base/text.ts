@@ -1,10 +1,10 @@
 /**
- * UTF-8 in and out of byte ranges. Reading replaces every ill-formed sequence by U+FFFD, one for
- * each maximal part of a sequence, as Java and the WHATWG do, and one for an encoded surrogate, as
- * Java does alone; writing replaces a lone surrogate the
- * same way and emits standard UTF-8 where Java would emit surrogate pairs (client-protocol.md 1).
- * Node's native slices are used where the runtime has them, found through a minimal type of our
- * own, because this floor may not depend on Node; the code below them is complete without.
+ * Encodes and decodes UTF-8 in byte ranges. Decoding emits one U+FFFD for each maximal ill-formed
+ * subsequence, as Java and WHATWG do, and one for an encoded surrogate, as only Java does. Encoding
+ * replaces a lone surrogate with U+FFFD, and emits standard UTF-8 where Java would emit surrogate
+ * pairs (client-protocol.md 1). Node's native functions are used if available. They are declared
+ * with a minimal local type, because this layer may not depend on Node; the portable code works
+ * without them.
  */
 
 interface NativeText {
@@ -15,11 +15,11 @@ interface NativeText {
 
 const native: NativeText | null = findNative();
 
-/** Up to this length strings are built from character codes, bytes: no native call is cheaper. */
+/** Up to this many bytes, building a string from character codes is cheaper than a native call. */
 const CODES_BYTES_MAX = 4;
-/** Up to this length a scan for plain ASCII pays off before the native decoder, bytes. */
+/** Up to this many bytes, scanning for plain ASCII is cheaper than the native decoder. */
 const SCAN_BYTES_MAX = 24;
-/** Up to this length strings are written by a loop, UTF-16 units. */
+/** Strings of up to this many UTF-16 units are encoded by a loop. */
 const LOOP_UNITS_MAX = 24;
 
 const REPLACEMENT = 0xfffd;
@@ -38,7 +38,7 @@ export function utf8Decode(bytes: Uint8Array, start: number, end: number): strin
   return text;
 }
 
-/** What is ill-formed is left to the portable decoder, which counts replacements as Java does. */
+/** Leaves ill-formed input to the portable decoder, which inserts replacements as Java does. */
 function decodeNative(
   { utf8Slice }: NativeText,
   bytes: Uint8Array,
@@ -76,7 +76,7 @@ export function utf8Write(target: Uint8Array, position: number, text: string): n
   return length;
 }
 
-/** The text's bytes in an array of their own: for cold paths, where no buffer is at hand. */
+/** Encodes the text into a new array. For cold paths that have no buffer to write into. */
 export function utf8Encode(text: string): Uint8Array {
   const bytes = new Uint8Array(utf8Length(text));
   utf8Write(bytes, 0, text);
@@ -173,7 +173,7 @@ function isLowSurrogate(unit: number): boolean {
   return unit >= 0xdc00 && unit < 0xe000;
 }
 
-/** Node's natives, if they are there and take a plain Uint8Array. */
+/** Returns Node's native functions if they exist and accept a plain Uint8Array. */
 function findNative(): NativeText | null {
   // oxlint-disable-next-line no-restricted-globals -- only to look for faster equals of the above
   const scope = globalThis as { Buffer?: { prototype?: Partial<NativeText> } };

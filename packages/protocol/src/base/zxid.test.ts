@@ -1,6 +1,6 @@
 /**
- * zxids: order and arithmetic of the double equal those of the signed long it stands for, and the
- * values without a number of their own become the named ones.
+ * Tests that a zxid as a double has the same order and arithmetic as the signed long that it
+ * represents, and that special wire values map to the named constants.
  */
 
 import assert from 'node:assert/strict';

@@ -1,9 +1,9 @@
 /**
- * A zxid as one double: `epoch * 2^32 + counter`, exact while the epoch stays below 2^21, so that
- * plain `<` compares and `+ 1` advances. Two values of the wire have no such number and get names:
- * all ones ("no zxid", -1) and the smallest signed long (placeholder of voters without a vote).
- * Any other value outside 0..2^53-1 saturates; a caller that must refuse those compares the two
- * halves itself. From quorum-protocol.md 1.2; the layout is that of ZooKeeper's `ZxidUtils`.
+ * Represents a zxid as one double, `epoch * 2^32 + counter`, so that `<` compares and `+ 1`
+ * advances. It is exact while the epoch is below 2^21. Two wire values do not fit and have named
+ * constants: all ones ("no zxid", -1) and the smallest signed long (the placeholder of voters
+ * without a vote). Any other value outside 0..2^53-1 saturates; a caller that must reject such
+ * values checks the two halves itself. See quorum-protocol.md 1.2 and ZooKeeper's `ZxidUtils`.
  */
 
 /** Largest epoch that a zxid can carry exactly. */
@@ -12,7 +12,7 @@ export const EPOCH_MAX = 2 ** 21 - 1;
 export const COUNTER_MAX = 0xffffffff;
 /** "No zxid": ffffffffffffffff on the wire. */
 export const ZXID_NONE = -1;
-/** Stands for the smallest signed long, 8000000000000000 on the wire; below every other zxid. */
+/** Represents the smallest signed long, 8000000000000000 on the wire; below every other zxid. */
 export const ZXID_MIN = -2;
 /** Largest exact zxid; bigger wire values saturate here. */
 export const ZXID_MAX = Number.MAX_SAFE_INTEGER;
@@ -45,7 +45,7 @@ export function zxidLo(zxid: number): number {
   return zxid === ZXID_MIN ? 0 : zxid | 0;
 }
 
-/** From the two int32 halves of the wire form; saturates as the head of this file says. */
+/** Combines the two int32 halves of the wire form. Saturates as the file header describes. */
 export function zxidFrom(hi: number, lo: number): number {
   if (hi >= 0) return hi < EPOCH_BITS_END ? hi * COUNTER_SPAN + (lo >>> 0) : ZXID_MAX;
   return hi === -1 && lo === -1 ? ZXID_NONE : ZXID_MIN;

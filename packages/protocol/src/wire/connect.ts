@@ -31,7 +31,7 @@ const connectRequest = record({
 export type ConnectRequest = ValueOf<typeof connectRequest>;
 export const { read: readConnectRequest, write: writeConnectRequest } = connectRequest;
 
-/** A refusal carries timeoutMs 0, session 0 and a password of zeros. */
+/** A rejection has timeoutMs 0, session 0 and an all-zero password. */
 const connectResponse = record({ protocolVersion: int, timeoutMs: int, ...session });
 export type ConnectResponse = ValueOf<typeof connectResponse>;
 export const { read: readConnectResponse, write: writeConnectResponse } = connectResponse;

@@ -1,16 +1,16 @@
 /**
- * The list of directives that a DIGEST-MD5 token is (RFC 2831, section 7.1), read as Java reads it:
+ * Parses the directive list of a DIGEST-MD5 token (RFC 2831, section 7.1) as Java does:
  *
  *   directives = [ directive ] *( "," [ directive ] )
  *   directive  = LWS name LWS "=" LWS ( token | '"' *( character | "\" character ) '"' ) LWS
  *
- * Names are told apart without regard to case. A name that stands twice spoils the whole list, and
- * so does a quoted value that does not end, or that something but a comma follows.
+ * Names are case-insensitive. The whole list is invalid if a name occurs twice, or if a quoted
+ * value is unterminated or is followed by anything other than a comma.
  */
 
 import { utf8Decode } from '../base/text.ts';
 
-/** Longest list that is read, bytes: RFC 2831 allows no longer response. */
+/** Maximum length of a list, in bytes. RFC 2831 does not allow a longer response. */
 const DIRECTIVES_BYTES_MAX = 4096;
 
 const BLANKS = ' \t\r\n';
@@ -21,7 +21,7 @@ export interface Directives {
   readonly isUtf8: boolean;
 }
 
-/** Null when the bytes are no such list. */
+/** Returns null if the bytes are not a valid directive list. */
 export function parseDirectives(bytes: Uint8Array): Directives | null {
   if (bytes.length > DIRECTIVES_BYTES_MAX) return null;
   const plain = parse(latin1(bytes));
@@ -57,7 +57,7 @@ function parse(text: string): Map<string, string> | null {
 
 interface Value {
   readonly text: string;
-  /** Where the comma behind it stands, or where the text ends. */
+  /** Position of the following comma, or the end of the text. */
   readonly end: number;
 }
 

@@ -1,7 +1,6 @@
 /**
- * DigestLogin: who somebody claims to be by SASL DIGEST-MD5 (RFC 2831), and the side of the
- * exchange that proves it, one for each connection. The other side proves in turn that it knows the
- * password.
+ * The client side of SASL DIGEST-MD5 (RFC 2831). DigestLogin holds the credentials and creates one
+ * exchange per connection. The server must also prove that it knows the password.
  *
  *   login   nothing
  *   server  realm="...",nonce="...",charset=utf-8,algorithm=md5-sess
@@ -9,7 +8,7 @@
  *           digest-uri="...",response=...,qop=auth
  *   server  rspauth=...
  *
- * The password is in a private field, so that nothing that shows an object can show it.
+ * The password is in a private field, so that inspecting the object does not reveal it.
  */
 
 import { base64 } from '../base/base64.ts';
@@ -21,10 +20,10 @@ const CNONCE_BYTES = 30;
 const NONCE_COUNT = '00000001';
 const QOP = 'auth';
 
-/** What this floor is handed of cryptography. */
+/** Cryptographic functions, which are injected into this layer. */
 export interface DigestHashes {
   readonly md5: Md5;
-  /** Bytes that nobody can foresee. */
+  /** Returns cryptographically secure random bytes. */
   randomBytes(length: number): Uint8Array;
 }
 
@@ -48,19 +47,19 @@ export class DigestLogin {
   }
 }
 
-/** What to do with a token: send an answer, do nothing more, or give up for the reason given. */
+/** The result of processing a token: send a response, finish, or fail with a reason. */
 export type DigestStep =
   | { readonly kind: 'answer'; readonly token: Uint8Array }
   | { readonly kind: 'done' }
   | { readonly kind: 'fault'; readonly reason: string };
 
-/** The first token of the login says nothing; `onToken` is for those of the server. */
+/** The client's first token is empty. `onToken` processes the server's tokens. */
 export class DigestExchange {
   readonly #userName: string;
   readonly #password: string;
   readonly #digestUri: string;
   readonly #hashes: DigestHashes;
-  /** What the server has to answer to prove itself; empty until we have answered its challenge. */
+  /** The proof expected from the server. Empty until the client has answered the challenge. */
   #proof = '';
 
   constructor(userName: string, password: string, digestUri: string, hashes: DigestHashes) {

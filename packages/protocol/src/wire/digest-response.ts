@@ -1,6 +1,6 @@
 /**
- * The hashes of DIGEST-MD5 (RFC 2831, section 2.1.2.1): what a client proves its password with, and
- * what the server answers. Which values are acceptable is the affair of either side's exchange.
+ * Computes the DIGEST-MD5 hashes (RFC 2831, section 2.1.2.1): the client's proof of the password
+ * and the server's response. Each side's exchange validates the input values.
  *
  *   A1       = H( user ":" realm ":" password ) ":" nonce ":" cnonce [ ":" authzid ]
  *   A2       = method ":" digest-uri
@@ -10,7 +10,7 @@
 import { bytesToHex } from '../base/bytes.ts';
 import { utf8Encode } from '../base/text.ts';
 
-/** The 16 bytes of MD5, handed in because this floor has no cryptography. */
+/** Returns a 16-byte MD5 hash. It is injected because this layer has no cryptography. */
 export type Md5 = (bytes: Uint8Array) => Uint8Array;
 
 export interface DigestValues {
@@ -45,12 +45,12 @@ export class DigestResponse {
     this.#secret = this.#hex(joined(parts));
   }
 
-  /** What proves that the client knows the password. */
+  /** The client's proof that it knows the password. */
   get ofClient(): string {
     return this.#response('AUTHENTICATE');
   }
 
-  /** What proves that the server does. */
+  /** The server's proof that it knows the password. */
   get ofServer(): string {
     return this.#response('');
   }
@@ -67,7 +67,7 @@ export class DigestResponse {
   }
 }
 
-/** User, realm and password are hashed as ISO 8859-1, each where that can hold it. */
+/** User, realm and password are each hashed as ISO 8859-1 if that charset can represent them. */
 function ownCharset(text: string): Uint8Array {
   return encoded(text, !isLatin1(text));
 }
@@ -82,7 +82,7 @@ function encoded(text: string, isUtf8: boolean): Uint8Array {
   return Uint8Array.from({ length: text.length }, (_, index) => text.charCodeAt(index));
 }
 
-/** With colons between them. */
+/** Joins the parts with colons. */
 function joined(parts: readonly Uint8Array[]): Uint8Array {
   const colons = Math.max(0, parts.length - 1);
   const bytes = new Uint8Array(parts.reduce((sum, { length }) => sum + length, colons));

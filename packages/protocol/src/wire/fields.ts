@@ -1,4 +1,4 @@
-/** Fields that records of several kinds have, beside the primitives of `record.ts`. */
+/** Field codecs that several records share, in addition to the primitives in `record.ts`. */
 
 import { STAT_BYTES } from '../base/limits.ts';
 import { type Acl, readAclVector, writeAclVector } from './acl.ts';

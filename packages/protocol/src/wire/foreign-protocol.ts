@@ -1,27 +1,27 @@
 /**
- * Protocols that are spoken to a port of ZooKeeper by mistake, told by the first four bytes: a TLS
- * record that opens a handshake (16, then a version of 3.x; RFC 8446, 5.1), or the method of an
- * HTTP request. Nothing that ZooKeeper's clients or servers begin with looks like either: those are
- * short lengths, four-letter words, ids and types.
+ * Detects, from the first four bytes, other protocols that are sent to a ZooKeeper port by mistake:
+ * a TLS handshake record (0x16, then version 3.x; RFC 8446, 5.1) or an HTTP method. ZooKeeper
+ * connections cannot be confused with either, because they start with a small length, a four-letter
+ * word, an ID or a packet type.
  */
 
 export type ForeignProtocol = 'TLS' | 'HTTP';
 
 const HEAD_BYTES = 4;
 const TLS_HANDSHAKE = 0x1603;
-/** Beginnings of methods; `PRI` is HTTP/2 without an upgrade. */
+/** Prefixes of HTTP methods. `PRI` starts HTTP/2 without an upgrade. */
 const HTTP_METHODS: ReadonlySet<string> = new Set(
   'GET |HEAD|POST|PUT |DELE|OPTI|PATC|CONN|TRAC|PRI '.split('|'),
 );
 
-/** `head` is the first four bytes as one integer, as frames begin with their length. */
+/** `head` is the first four bytes as an integer, as read for a frame length. */
 export function foreignProtocol(head: number): ForeignProtocol | null {
   if (head >>> 16 === TLS_HANDSHAKE) return 'TLS';
   const text = String.fromCharCode(head >>> 24, (head >> 16) & 255, (head >> 8) & 255, head & 255);
   return HTTP_METHODS.has(text) ? 'HTTP' : null;
 }
 
-/** Of what a connection has said first; null as well when that is too short to tell. */
+/** Examines the first bytes of a connection. Also returns null if there are too few to decide. */
 export function foreignProtocolIn(
   buffer: Uint8Array,
   start: number,

@@ -1,14 +1,14 @@
 /**
- * FrameReader: length-prefixed frames (int32 length, payload) out of the chunks of a connection.
- * A frame that lies within one chunk is handed on where it is; only a split one is gathered in a
- * buffer that grows with the bytes that arrive. Buffers given to the sink are never written again
- * by the reader. While paused it keeps what comes; whoever pauses should stop the socket too.
+ * FrameReader splits the chunks of a connection into length-prefixed frames (int32 length,
+ * payload). A frame within one chunk is delivered without copying. A split frame is collected in a
+ * buffer that grows as bytes arrive. The reader never overwrites a buffer that it has passed to the
+ * sink. While paused it buffers all input, so the caller should pause the socket too.
  *
  * Invariant: between calls, held bytes start at a frame's length field; when not paused they are a
  * proper prefix of one frame, so the chunk that completes it is copied only up to that frame's end.
  *
- * The length of an oversized or negative frame is passed on: before the first frame it may be a
- * four-letter word, none of which is a legal length (client-protocol.md 1).
+ * An oversized or negative length is passed to the sink, because before the first frame it may be a
+ * four-letter word. No four-letter word is a legal length (client-protocol.md 1).
  */
 
 import { StreamReader } from './stream-reader.ts';
@@ -24,8 +24,8 @@ export interface FrameSink {
    */
   onFrame(buffer: Uint8Array, start: number, end: number): boolean;
   /**
-   * The stream cannot be read on; the reader drops everything from here on. `tail` is what came
-   * together with the length, a view.
+   * The stream is corrupt, and the reader drops all further input. `tail` is a view of the bytes
+   * that arrived together with the length.
    */
   onFrameError(reason: FrameFault, length: number, tail: Uint8Array): void;
 }
@@ -41,7 +41,7 @@ export class FrameReader extends StreamReader {
     this.#sink = sink;
   }
 
-  /** The length that the first frame held has announced; 0 before its length is complete. */
+  /** The declared length of the first buffered frame, or 0 until its length field is complete. */
   get heldFrameBytes(): number {
     const { held } = this;
     return held.length < LENGTH_BYTES ? 0 : readLength(held.buffer, held.start);
@@ -77,7 +77,7 @@ export class FrameReader extends StreamReader {
     return position;
   }
 
-  /** What follows the length begins at `start`. */
+  /** The payload begins at `start`. */
   #accept(length: number, buffer: Uint8Array, start: number, end: number): boolean {
     if (length >= 0 && length <= this.frameBytesMax) return true;
     const tail = buffer.subarray(start, end);

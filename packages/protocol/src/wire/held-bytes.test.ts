@@ -1,4 +1,4 @@
-/** What HeldBytes holds, and how much room it takes for it. */
+/** Tests the contents and the memory use of HeldBytes. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -1,9 +1,8 @@
 /**
- * HeldBytes: the bytes of a stream that a reader could not hand on yet, because a frame is not
- * complete or its sink has paused. Append-only: bytes once handed out are never overwritten,
- * since a full buffer is replaced by a new one, so that a sink may keep a frame as long as it
- * likes. Capacity follows the bytes that came, never a length that a peer announced, and not beyond
- * the end of the frame that they belong to, where that is known.
+ * HeldBytes buffers stream input that a reader cannot deliver yet, because a frame is incomplete or
+ * the sink is paused. It is append-only: a full buffer is replaced rather than overwritten, so a
+ * sink may keep a frame indefinitely. Capacity grows with the bytes received, never with a length
+ * that the peer declared, and does not exceed the end of the current frame if that is known.
  *
  * Invariant: the held bytes are buffer[start, end); nothing is held iff start == end, and then
  * `buffer` is the shared empty one.
@@ -11,7 +10,7 @@
 
 import { copyInto, EMPTY_BYTES } from '../base/bytes.ts';
 
-/** Smallest buffer, bytes: most frames that are split are small. */
+/** Minimum buffer size, in bytes. Most split frames are small. */
 const CAPACITY_MIN = 512;
 
 export class HeldBytes {
@@ -23,7 +22,7 @@ export class HeldBytes {
     return this.end - this.start;
   }
 
-  /** `bytesMax`: what the held bytes can come to before some of them are consumed, if known. */
+  /** `bytesMax` is the most that will be held before some bytes are consumed, if that is known. */
   append(
     source: Uint8Array,
     start: number,
@@ -37,7 +36,7 @@ export class HeldBytes {
     this.end += count;
   }
 
-  /** Forgets everything before the absolute offset `position`. */
+  /** Discards everything before the absolute offset `position`. */
   consumeTo(position: number): void {
     this.start = position;
     if (position === this.end) this.clear();

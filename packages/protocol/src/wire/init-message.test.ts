@@ -1,4 +1,4 @@
-/** INIT, whole and in parts, and what peers of other versions say in its place. */
+/** Tests complete and partial INIT messages, and the forms that other versions send. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -1,8 +1,8 @@
 /**
- * INIT: the first bytes of the dialler on an election connection, not framed:
- * `long version, long sid, int length, bytes address`. Version 1 has one `host:port`, version 2
- * several joined by `|`; a first long of 0 or more is the sid of a peer older than 3.5 and nothing
- * follows. Receivers drop wildcard hosts from the list. From quorum-protocol.md 2.2.
+ * INIT: the unframed first message from the peer that opens an election connection: `long version,
+ * long sid, int length, bytes address`. Version 1 has one `host:port`, version 2 several joined by
+ * `|`; a first long of 0 or more is the sid of a peer older than 3.5 and nothing follows. Receivers
+ * drop wildcard hosts from the list. From quorum-protocol.md 2.2.
  */
 
 import { formatHostPort, type HostPort, isEveryHost, parseHostPort } from '../base/host.ts';
@@ -16,7 +16,7 @@ export interface InitMessage {
   /** 0 for a peer older than 3.5, which sends its sid alone. */
   readonly version: 0 | 1 | 2;
   readonly sid: number;
-  /** Where the dialler listens for elections; may be empty. */
+  /** The sender's election addresses. May be empty. */
   readonly addresses: readonly HostPort[];
 }
 
@@ -29,8 +29,8 @@ const LONG_BYTES = 8;
 const HEAD_BYTES = 20;
 
 /**
- * Reads one INIT from the bytes that have come so far; the cursor moves past it only when it is
- * whole. What follows belongs to the next layer.
+ * Reads one INIT from the bytes received so far. The cursor advances only if the message is
+ * complete. Any following bytes belong to the next layer.
  */
 export function readInit(r: JuteReader): InitMessage | 'incomplete' | 'malformed' {
   const start = r.position;
@@ -74,7 +74,7 @@ function rewind(r: JuteReader, start: number): 'incomplete' {
   return 'incomplete';
 }
 
-/** 0 for a version that nobody speaks. */
+/** Returns 0 for an unknown version. */
 function initVersion(hi: number, lo: number): 0 | 1 | 2 {
   if (hi !== VERSION_HI) return 0;
   if (lo === VERSION_1_LO) return 1;

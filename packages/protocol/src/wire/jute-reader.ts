@@ -1,9 +1,10 @@
 /**
  * JuteReader: a cursor over (buffer, position, end) that decodes jute, ZooKeeper's big-endian
- * encoding. It never throws and makes no views of fields: whoever decodes reads all fields of a
- * record and then asks `failed` once. A read beyond the end, or a length that is below -1 or above
+ * encoding. It never throws and creates no views of fields: the caller reads all fields of a record
+ * and then checks `failed` once. A read beyond the end, or a length that is below -1 or above
  * `bytesMax`, sets `failed` and moves the cursor to the end, so that all further reads give 0,
- * null, false or an empty range. Bytes behind a record are nobody's error (client-protocol.md 1).
+ * null, false or an empty range. Trailing bytes after a record are not an error (client-protocol.md
+ * 1).
  *
  * Invariant: position <= end <= buffer.length, both absolute offsets into `buffer`.
  */
@@ -30,7 +31,7 @@ export class JuteReader {
   /** Absolute offsets of the payload of the last `range()`. */
   rangeStart = 0;
   rangeEnd = 0;
-  /** The buffer before the present one: two sources in turn need no new views. */
+  /** The previous buffer, kept so that alternating between two sources needs no new views. */
   #otherBuffer: Uint8Array = EMPTY_BYTES;
   #otherView: DataView = EMPTY_VIEW;
 
@@ -67,7 +68,7 @@ export class JuteReader {
     this.lo = this.view.getInt32(position + 4);
   }
 
-  /** A long as a zxid; see `zxidFrom` for what lies outside. */
+  /** Reads a long as a zxid. See `zxidFrom` for out-of-range values. */
   zxid(): number {
     const position = this.position;
     if (position + 8 > this.end) return this.#fail();
@@ -123,9 +124,9 @@ export class JuteReader {
   }
 
   /**
-   * Reads the count of a vector: -1 for null, 0 for other negative counts, as in Java. A count
-   * whose elements, `elementBytesMin` each, cannot be there fails at once, so that no count makes
-   * its reader allocate or loop beyond the bytes that came.
+   * Reads the count of a vector: -1 for null, and 0 for other negative counts, as in Java. Fails
+   * immediately if the remaining bytes cannot hold that many elements of `elementBytesMin` each, so
+   * that a bad count cannot cause an oversized allocation or loop.
    */
   count(elementBytesMin: number): number {
     const count = this.int();

@@ -23,7 +23,7 @@ export class JuteWriter {
     this.view = new DataView(this.buffer.buffer);
   }
 
-  /** Makes room for `bytes` more. */
+  /** Ensures capacity for `bytes` more bytes. */
   ensure(bytes: number): void {
     if (this.position + bytes > this.buffer.length) this.#grow(this.position + bytes);
   }
@@ -73,13 +73,13 @@ export class JuteWriter {
     else this.range(bytes, 0, bytes.length);
   }
 
-  /** The length of the range, then its bytes. */
+  /** Writes the length of the range, then its bytes. */
   range(buffer: Uint8Array, start: number, end: number): void {
     this.int(end - start);
     this.raw(buffer, start, end);
   }
 
-  /** The bytes of the range alone. */
+  /** Writes the bytes of the range without a length. */
   raw(buffer: Uint8Array, start: number, end: number): void {
     const position = this.#advance(end - start);
     copyInto(this.buffer, position, buffer, start, end);

@@ -1,15 +1,15 @@
 /**
  * The records that ClickHouse Keeper added to the client protocol, and the bits by which a server
- * says which of its extensions it has (ClickHouse's `ZooKeeperCommon` and `KeeperFeatureFlags`).
+ * advertises its extensions (ClickHouse's `ZooKeeperCommon` and `KeeperFeatureFlags`).
  * checkNotExists and createIfNotExists have the records of check and create.
  *
  *   filteredList                  request  path, watch, byte list type
  *                                 reply    names, Stat
- *   removeRecursive               request  path, int most znodes
+ *   removeRecursive               request  path, int max znodes
  *   filteredListWithStatsAndData  request  path, watch, byte list type, with stat, with data
  *                                 reply    names, Stat, vector of Stat, vector of data
  *
- * The two vectors stand in the order of the names, or are empty when nobody asked for them.
+ * The two vectors are in the same order as the names, or empty if they were not requested.
  */
 
 import { stat } from './fields.ts';
@@ -48,7 +48,7 @@ export const { read: readListWithDataRequest, write: writeListWithDataRequest } 
 
 const listWithDataResponse = record({
   children: texts,
-  /** Of the parent. */
+  /** The parent's Stat. */
   stat,
   stats: vector(stat),
   data: vector(data),
@@ -64,7 +64,7 @@ const unsigned: Codec<number> = {
 };
 const removeRecursiveRequest = record({
   path: textOrNull,
-  /** Most znodes that may go, the one at the path among them; 0 to 2^32 - 1. */
+  /** Maximum number of znodes to delete, including the one at the path; 0 to 2^32 - 1. */
   nodesMax: unsigned,
 });
 export type RemoveRecursiveRequest = ValueOf<typeof removeRecursiveRequest>;
@@ -77,7 +77,7 @@ export const KEEPER_API_VERSION_PATH = '/keeper/api_version';
 export const KEEPER_FEATURE_FLAGS_PATH = '/keeper/feature_flags';
 export const KEEPER_AVAILABILITY_ZONE_PATH = '/keeper/availability_zone';
 
-/** Numbers of bits, in the order in which Keeper gave them out. */
+/** Bit numbers, in the order in which Keeper assigned them. */
 export const KeeperFeature = {
   FILTERED_LIST: 0,
   MULTI_READ: 1,
@@ -108,7 +108,7 @@ export function encodeKeeperFeatures(features: Iterable<KeeperFeatureName>): Uin
   return bytes;
 }
 
-/** The features that we have a name for, in the order of their numbers. */
+/** Returns the known features, ordered by bit number. */
 export function decodeKeeperFeatures(bytes: Uint8Array): KeeperFeatureName[] {
   const names = Object.keys(KeeperFeature) as KeeperFeatureName[];
   return names.filter((name) => {

@@ -1,9 +1,9 @@
 /**
- * multi (14) and multiRead (22): a list of operations, each behind a MultiHeader, closed by a
- * header with `done`. The reader refuses whatever makes the whole request undecodable in the
- * reference (an operation that may not stand there, reads among writes, a missing end); flags and
- * ACLs are for the operations to judge. From client-protocol.md 9. What ClickHouse Keeper allows
- * there beyond Apache stands at the end of each list.
+ * multi (14) and multiRead (22): a list of operations, each preceded by a MultiHeader, terminated
+ * by a header with `done`. The reader rejects anything that makes the whole request undecodable in
+ * Apache ZooKeeper: a disallowed operation, reads mixed with writes, or a missing terminator. The
+ * operations themselves validate flags and ACLs. See client-protocol.md 9. ClickHouse Keeper's
+ * additional operations are at the end of each list.
  */
 
 import type { JuteReader } from './jute-reader.ts';
@@ -30,7 +30,7 @@ const path = body(responses.readPathResponse, responses.writePathResponse);
 const stat = body(responses.readStatResponse, responses.writeStatResponse);
 const listWithData = body(keeper.readListWithDataResponse, keeper.writeListWithDataResponse);
 
-/** What follows the header of each operation that may stand in a multi. */
+/** The body of each operation that is allowed in a multi. */
 const WRITES = {
   [OpCode.create]: create,
   [OpCode.create2]: create,
@@ -47,7 +47,7 @@ const WRITES = {
   ),
 };
 
-/** The same of a multiRead. */
+/** The body of each operation that is allowed in a multiRead. */
 const READS = {
   [OpCode.getData]: pathWatch,
   [OpCode.getChildren]: pathWatch,
@@ -118,8 +118,9 @@ export function writeMultiRequest(w: JuteWriter, ops: readonly MultiOp[]): void 
 }
 
 /**
- * Null when malformed. Results that failed have type `OpCode.error`, with err 0 for "did not";
- * ClickHouse Keeper's may keep the type of their operation, and have no body then.
+ * Returns null if malformed. Failed results have the type `OpCode.error`, with err 0 for an
+ * operation that was not applied. In ClickHouse Keeper, a failed result may keep its operation's
+ * type, and then has no body.
  */
 export function readMultiResponse(r: JuteReader): MultiResult[] | null {
   const bodies: Bodies = RESULTS;
@@ -135,14 +136,14 @@ export function writeMultiResponse(w: JuteWriter, results: readonly MultiResult[
   writeMultiEnd(w);
 }
 
-/** One result with its header; for a server that writes them as it goes. */
+/** Writes one result with its header, for a server that writes results incrementally. */
 export function writeMultiResult(w: JuteWriter, result: MultiResult): void {
   const { type } = result;
   writeMultiHeader(w, { type, done: false, err: type === OpCode.error ? result.err : 0 });
   RESULTS[type].write(w, result as never);
 }
 
-/** Null unless all of it can be decoded, to the header with `done`. */
+/** Returns null unless the whole list can be decoded, up to the header with `done`. */
 function readList<T>(r: JuteReader, readOne: (header: MultiHeader) => T | null): T[] | null {
   const found: T[] = [];
   while (r.remaining() >= multiHeader.bytesMin) {

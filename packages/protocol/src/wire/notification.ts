@@ -1,13 +1,13 @@
 /**
  * The notification of an election, which carries a vote: the payload of one frame of the election
- * mesh. A malformed one reads as null and is to be ignored; it does not cost the connection. From
+ * mesh. A malformed one reads as null and is to be ignored; the connection stays open. From
  * quorum-protocol.md 3.1.
  *
  *   notification = int state, long leader, long zxid, long electionEpoch, long peerEpoch,
  *                  int version, int length, bytes config
  *
- * Older forms stop after electionEpoch (28 bytes), after version (40 bytes, which then says
- * nothing), or have a version below 2 and no config.
+ * Older forms stop after electionEpoch (28 bytes), after version (40 bytes, where the version is
+ * meaningless), or have a version below 2 and no config.
  */
 
 import { utf8Decode } from '../base/text.ts';
@@ -25,7 +25,7 @@ export const ServerState = {
 
 export type ServerState = (typeof ServerState)[keyof typeof ServerState];
 
-/** The format that carries a configuration; we send no other. */
+/** The format that includes a configuration. Zabra sends only this format. */
 export const NOTIFICATION_VERSION = 2;
 
 export interface Notification {
@@ -35,9 +35,9 @@ export interface Notification {
   /** ZXID_MIN in the vote of an observer, ZXID_NONE from an unexpectedly empty member. */
   readonly zxid: number;
   readonly electionEpoch: number;
-  /** -1 and ZXID_MIN as in zxid. */
+  /** -1 and ZXID_MIN have the same meaning as in `zxid`. */
   readonly peerEpoch: number;
-  /** Format of the message, 0 for the forms that do not say. */
+  /** Message format, or 0 for the forms that do not state one. */
   readonly version: number;
   /** Text of the sender's committed configuration; null before format 2. */
   readonly config: string | null;
@@ -46,7 +46,7 @@ export interface Notification {
 const BYTES_WITHOUT_PEER_EPOCH = 28;
 const BYTES_WITHOUT_CONFIG = 40;
 
-/** Null for a message that is to be ignored. The reader stands on the payload of one frame. */
+/** Returns null if the message must be ignored. The reader must cover the payload of one frame. */
 export function readNotification(r: JuteReader): Notification | null {
   const byteCount = r.remaining();
   const state = r.int();
@@ -82,7 +82,7 @@ function isServerState(state: number): state is ServerState {
   return state >= ServerState.LOOKING && state <= ServerState.OBSERVING;
 }
 
-/** A long that we can represent; any other makes the message malformed. */
+/** Reads a long. A value that cannot be represented makes the message malformed. */
 function readNamedLong(r: JuteReader): number {
   const value = r.zxid();
   if (value !== ZXID_MAX && value !== ZXID_MIN) return value;

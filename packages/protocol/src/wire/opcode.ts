@@ -1,6 +1,6 @@
 /**
  * The numbers of the client protocol: operations, special xids, create modes, permissions, event
- * types and states, watcher types. One home, so that every switch names what it means. From
+ * types and states, watcher types. They are defined once, so that every switch can use names. From
  * client-protocol.md 3 and 4; those of ClickHouse Keeper from its `ZooKeeperConstants`.
  */
 
@@ -35,7 +35,7 @@ export const OpCode = {
   setWatches2: 105,
   addWatch: 106,
   whoAmI: 107,
-  // Of ClickHouse Keeper; Apache's servers know none of them.
+  // ClickHouse Keeper extensions, which Apache servers do not support.
   filteredList: 500,
   checkNotExists: 501,
   createIfNotExists: 502,
@@ -62,12 +62,12 @@ export function isOpCode(op: number): boolean {
   return nameByOp.has(op);
 }
 
-/** One of ClickHouse Keeper's own, which a server speaks only when it is told to. */
+/** Whether this is a ClickHouse Keeper extension, which a server supports only if enabled. */
 export function isKeeperOp(op: number): boolean {
   return op >= OpCode.filteredList;
 }
 
-/** Xids with a meaning of their own; ordinary requests count from 1 (or 0). */
+/** Reserved xids. Ordinary requests count from 1 (or 0). */
 export const Xid = {
   NOTIFICATION: -1,
   PING: -2,
@@ -165,7 +165,7 @@ export const AddWatchMode = {
 
 export type AddWatchMode = (typeof AddWatchMode)[keyof typeof AddWatchMode];
 
-/** Which children a filtered list names. */
+/** Which children a filtered list returns. */
 export const ListType = {
   ALL: 0,
   PERSISTENT_ONLY: 1,

@@ -1,14 +1,13 @@
 /**
- * The operations as a table: for every number of `OpCode` the record of the request, the record of
- * the reply, and the release of Apache ZooKeeper that brought it (client-protocol.md 4, upstream
- * `ZooDefs.OpCode`). What a server asks of the requester, and how it refuses, is for the server to
- * say; docs/protocol.md joins the two.
+ * The table of operations: for each `OpCode`, the request record, the reply record, and the Apache
+ * ZooKeeper release that introduced it (client-protocol.md 4, upstream `ZooDefs.OpCode`). The
+ * server defines the required permissions and the errors. docs/protocol.md combines both.
  */
 
 import { OpCode, type OpName } from './opcode.ts';
 import type { RecordName } from './record-table.ts';
 
-/** `multi`: a list of operations, each behind a MultiHeader; `none`: nothing behind the header. */
+/** `multi` is a list of operations, each after a MultiHeader. `none` is an empty body. */
 export type BodyName = RecordName | 'multi' | 'none';
 
 export interface OperationEntry {
@@ -16,7 +15,9 @@ export interface OperationEntry {
   readonly request: BodyName;
   /** What follows the ReplyHeader of a success. */
   readonly reply: BodyName;
-  /** First release of Apache ZooKeeper whose servers know the number, or whose else it is. */
+  /**
+   * The first Apache ZooKeeper release that supports the opcode, or the product that defines it.
+   */
   readonly since: string;
 }
 

@@ -1,4 +1,4 @@
-/** QuorumAuthPacket: the bytes that Apache's servers exchanged, and bytes that are none. */
+/** Tests QuorumAuthPacket against bytes recorded from Apache servers and against invalid input. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -1,8 +1,9 @@
 /**
  * QuorumAuthPacket: one step of the SASL exchange between two servers: `long magic, int status,
- * buffer token`, without a frame. On the quorum port it comes first of all, on the election port
- * behind INIT. Its first byte tells it from what else may stand there: INIT begins with ff, quorum
- * packets and election frames with 00. From quorum-protocol.md 16 (ZooKeeper's `QuorumAuth`).
+ * buffer token`, without a frame. It is the first message on the quorum port, and follows INIT on
+ * the election port. Its first byte distinguishes it from other messages: INIT begins with ff,
+ * quorum packets and election frames with 00. From quorum-protocol.md 16 (ZooKeeper's
+ * `QuorumAuth`).
  */
 
 import { EMPTY_BYTES } from '../base/bytes.ts';
@@ -12,23 +13,23 @@ import type { JuteWriter } from './jute-writer.ts';
 export const QuorumAuthStatus = { IN_PROGRESS: 0, SUCCESS: 1, ERROR: -1 } as const;
 
 export interface QuorumAuthPacket {
-  /** One of `QuorumAuthStatus`, or what the other side made up. */
+  /** One of `QuorumAuthStatus`, or any other value that the peer sent. */
   readonly status: number;
-  /** Empty for null. */
+  /** A null token is read as empty. */
   readonly token: Uint8Array;
 }
 
-/** Upstream calls it negative; on the wire it is not. */
+/** Upstream describes the magic number as negative, but it is positive on the wire. */
 const MAGIC_HI = 0x5f243501;
 const MAGIC_LO = 0x3501edcc;
 export const QUORUM_AUTH_FIRST_BYTE = 0x5f;
 
 /** Magic, status and length. */
 const HEAD_BYTES = 16;
-/** Longest token, bytes. Tickets of Active Directory list groups, and reach 48,000. */
+/** Maximum token size, in bytes. Active Directory tickets list groups and can reach 48,000. */
 const TOKEN_BYTES_MAX = 65_536;
 
-/** Reads one packet from what has come so far; the cursor moves past it only when it is whole. */
+/** Reads one packet from the bytes received so far. The cursor advances only if it is complete. */
 export function readQuorumAuthPacket(r: JuteReader): QuorumAuthPacket | 'incomplete' | 'malformed' {
   const start = r.position;
   if (r.remaining() < HEAD_BYTES) return 'incomplete';

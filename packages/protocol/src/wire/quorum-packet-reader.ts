@@ -1,13 +1,14 @@
 /**
- * QuorumPacketReader: quorum packets out of the chunks of a learner connection. The stream has no
- * framing, so one wrong length loses it for good: any error ends the reader. A packet within one
- * chunk is handed on where it is, a split one is gathered first; buffers given to the sink are
- * never written again. Behind a SNAP packet comes a raw body of unknown length: the sink enters
- * raw mode from `onPacket` and says itself where the body ends. From quorum-protocol.md 5.
+ * QuorumPacketReader splits the chunks of a learner connection into quorum packets. The stream has
+ * no framing, so one wrong length desynchronizes it permanently, and any error stops the reader. A
+ * packet within one chunk is delivered without copying; a split packet is collected first. Buffers
+ * passed to the sink are never overwritten. A SNAP packet is followed by a raw body of unknown
+ * length: the sink enters raw mode from `onPacket` and determines where the body ends. See
+ * quorum-protocol.md 5.
  *
  * Invariant: between calls, when not paused, held bytes are a proper prefix of one packet, shorter
- * than `#bytesNeeded`, which never exceeds the packet's length. What was scanned of a packet is
- * not scanned again, so bytes that come one by one cost no more than in one chunk.
+ * than `#bytesNeeded`, which never exceeds the packet's length. What was scanned of a packet is not
+ * scanned again, so bytes that come one by one cost no more than in one chunk.
  */
 
 import { assert } from '../base/assert.ts';
@@ -37,7 +38,7 @@ export interface QuorumPacketSink {
    * as `leaveRaw` does, which is needed when the body ends with the last byte given.
    */
   onRaw(buffer: Uint8Array, start: number, end: number): number;
-  /** The stream cannot be read on; the reader drops everything from here on. */
+  /** The stream is corrupt, and the reader drops all further input. */
   onPacketError(reason: PacketFault, found: number): void;
 }
 
@@ -46,7 +47,7 @@ const HEAD_BYTES = 16;
 const COUNT_BYTES = 4;
 const LENGTH_BYTES = 4;
 
-/** Results of an attempt to parse that found no whole packet. */
+/** Results of a parse that did not find a complete packet. */
 const INCOMPLETE = -1;
 const FAULTY = -2;
 
@@ -56,12 +57,12 @@ export class QuorumPacketReader extends StreamReader {
   #reader: JuteReader;
   #bytesNeeded: number = HEAD_BYTES;
   #raw = false;
-  /** Of the packet begun: bytes known to be well-formed, 0 before its head is; relative. */
+  /** Bytes of the current packet that are known to be well-formed; 0 until its header is. */
   #scannedBytes = 0;
   #authStartBytes = 0;
   #stringsLeft = 0;
   #dataLength = -1;
-  /** Of the packet parsed last. */
+  /** Fields of the last parsed packet. */
   #type = 0;
   #zxid = 0;
   #dataStart = -1;
@@ -141,13 +142,13 @@ export class QuorumPacketReader extends StreamReader {
     return packetEnd;
   }
 
-  /** All up to the count of identities; 0, INCOMPLETE or FAULTY. */
+  /** Parses up to the identity count. Returns 0, INCOMPLETE or FAULTY. */
   #parseHead(start: number): number {
     const r = this.#reader;
     if (r.remaining() < HEAD_BYTES) return this.#needs(HEAD_BYTES);
     this.#type = r.int();
     this.#zxid = r.zxid();
-    // Saturation hides what was found: of the two extremes only the named one may stand.
+    // Saturation hides the actual value. Of the extreme values, only the named one is valid.
     if (this.#zxid === ZXID_MAX || this.#zxid === ZXID_MIN) {
       const hi = r.view.getInt32(start + 4);
       if (hi !== -0x80000000 || r.view.getInt32(start + 8) !== 0) return this.#fault('zxid', hi);

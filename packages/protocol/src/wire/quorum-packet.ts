@@ -1,7 +1,7 @@
 /**
  * Quorum packets between a leader and its learners: `int type; long zxid; buffer data; vector<Id>
  * authinfo`, 20 bytes when both are null, and the small records that some of them carry as data.
- * The stream has no framing; `quorum-packet-reader.ts` takes it apart. From quorum-protocol.md 5.
+ * The stream has no framing; `quorum-packet-reader.ts` parses it. From quorum-protocol.md 5.
  */
 
 import { QUORUM_PACKET_BYTES_MIN } from '../base/limits.ts';
@@ -54,7 +54,7 @@ export interface QuorumPacket {
 /** The protocol of 3.4 and later, in LearnerInfo and LEADERINFO; older learners are refused. */
 export const LEARNER_PROTOCOL_VERSION = 0x10000;
 
-/** What a LearnerInfo too short to say otherwise means. */
+/** The version to assume if a LearnerInfo is too short to contain one. */
 const LEARNER_PROTOCOL_VERSION_OLDEST = 1;
 const CONFIG_VERSION_NONE = -1;
 
@@ -63,7 +63,7 @@ export interface LearnerInfo {
   /** SID_NONE when the learner has none. */
   readonly sid: number;
   readonly protocolVersion: number;
-  /** Version of the learner's committed configuration; -1 when it does not say. */
+  /** Version of the learner's committed configuration; -1 if the learner sent none. */
   readonly configVersion: number;
 }
 
@@ -99,7 +99,7 @@ export function writeQuorumPacketRange(
 
 /**
  * Reads the data of FOLLOWERINFO or OBSERVERINFO, of which older learners send only the first
- * fields, or nothing. Bytes behind the record are left to the caller.
+ * fields, or nothing. Bytes after the record are left to the caller.
  */
 export function readLearnerInfo(r: JuteReader): LearnerInfo {
   const sid = r.remaining() >= 8 ? readSid(r) : SID_NONE;
@@ -114,7 +114,7 @@ export function writeLearnerInfo(w: JuteWriter, info: LearnerInfo): void {
   w.zxid(info.configVersion);
 }
 
-/** Data of LEADERINFO: the leader's protocol version; bytes behind it are left to the caller. */
+/** Data of LEADERINFO: the leader's protocol version; bytes after it are left to the caller. */
 export const { read: readLeaderInfoData, write: writeLeaderInfoData } = int;
 
 /** Data of ACKEPOCH: currentEpoch, or -1 when the epoch had been accepted before. */

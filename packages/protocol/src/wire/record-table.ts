@@ -1,8 +1,8 @@
 /**
- * The records of the client protocol as a table: names and fields in the order of the wire, by
- * ZooKeeper's names and jute's types (client-protocol.md 1 and 3, upstream `zookeeper.jute`). The
- * readers and writers of this room name fields as programs do; their test holds them to this
- * table, the interop tests hold it to Apache's classes, and docs/protocol.md is written from it.
+ * The table of client protocol records: names and fields in wire order, with ZooKeeper's names and
+ * jute's types (client-protocol.md 1 and 3, upstream `zookeeper.jute`). The readers and writers in
+ * this module use their own field names. A unit test checks them against this table, the interop
+ * tests check the table against Apache's classes, and docs/protocol.md is generated from it.
  *
  *   boolean   1 byte             buffer, ustring   int length, bytes; length -1 is null
  *   byte      1 byte             vector<T>         int count, elements; count -1 is null
@@ -29,7 +29,7 @@ export const RECORD_TABLE = {
     'long czxid, long mzxid, long ctime, long mtime, int version, int cversion, int aversion, ' +
     'long ephemeralOwner, int dataLength, int numChildren, long pzxid',
 
-  // Its last field is left out by clients before 3.4 and by some of today; then so is the answer's.
+  // Clients before 3.4, and some current ones, omit the last field. The response then does too.
   ConnectRequest:
     'int protocolVersion, long lastZxidSeen, int timeOut, long sessionId, buffer passwd, ' +
     'boolean readOnly',
@@ -88,7 +88,7 @@ export const RECORD_TABLE = {
   WhoAmIResponse: 'vector<ClientInfo> clientInfo',
   ErrorResponse: 'int err',
 
-  // Of ClickHouse Keeper.
+  // ClickHouse Keeper extensions.
   FilteredListRequest: FILTERED_LIST,
   ListWithDataRequest: `${FILTERED_LIST}, boolean withStat, boolean withData`,
   ListWithDataResponse:

@@ -1,8 +1,7 @@
 /**
- * The checks that every record of the protocol passes, and the values they are drawn from: what is
- * written is read back equal, whatever stands around it in the buffer; a record cut short never
- * throws and never reads as whole; and no bytes at all make a reader throw or leave its range. For
- * tests only. Knows nothing of any single record.
+ * Common property checks and value generators for all protocol records. A record must round-trip
+ * regardless of the surrounding bytes. A truncated record must neither throw nor be read as
+ * complete. No input may make a reader throw or leave its range. For tests only.
  */
 
 import assert from 'node:assert/strict';

@@ -1,7 +1,7 @@
 /**
- * Records as lists of fields: the type of a record, its reader and its writer come from one list.
- * A field costs a call. What a server reads and writes for every request it takes field by field,
- * with the reader and the writer themselves.
+ * Defines records as lists of fields, from which the type, the reader and the writer are derived.
+ * Each field costs a function call, so the server's hot paths use JuteReader and JuteWriter
+ * directly instead.
  */
 
 import type { JuteReader } from './jute-reader.ts';
@@ -68,7 +68,7 @@ export function vector<T>(element: Codec<T>): Codec<readonly T[]> {
   return { bytesMin, read: (r) => read(r) ?? [], write };
 }
 
-/** What a reader and a writer both have a method for. */
+/** A codec for a type that JuteReader and JuteWriter both have a method for. */
 function primitive<Name extends 'bool' | 'byte' | 'int' | 'number' | 'zxid' | 'bytes' | 'string'>(
   name: Name,
   bytesMin: number,

@@ -1,5 +1,5 @@
 /**
- * Headers, identities, handshake, Stat and the other small records. Their bytes stand in
+ * Headers, identities, handshake, Stat and the other small records. Their exact bytes are tested in
  * `golden-client.test.ts`.
  */
 

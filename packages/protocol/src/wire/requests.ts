@@ -1,14 +1,14 @@
 /**
  * Bodies of client requests, as they follow a RequestHeader. Where several requests have the same
- * fields there is one record and each request's name is an alias of it. A null path, buffer or
- * ACL list stays null: which of them is an error is for the operation to say. From
- * client-protocol.md 3. The bodies of multi are in `multi.ts`.
+ * fields there is one record and each request's name is an alias of it. A null path, buffer or ACL
+ * list stays null: the operation decides whether that is an error. From client-protocol.md 3. The
+ * bodies of multi are in `multi.ts`.
  */
 
 import { aclsOrNull } from './fields.ts';
 import { bool, data, int, long, record, textOrNull, texts, type ValueOf, zxid } from './record.ts';
 
-/** Of getEphemerals it is a prefix. */
+/** For getEphemerals, the path is a prefix. */
 const pathRequest = record({ path: textOrNull });
 export type PathRequest = ValueOf<typeof pathRequest>;
 export const { read: readPathRequest, write: writePathRequest } = pathRequest;
@@ -118,7 +118,7 @@ export const { read: readSetWatches2, write: writeSetWatches2 } = setWatches2;
 const reconfigRequest = record({
   joiningServers: textOrNull,
   leavingServers: textOrNull,
-  /** Not null, even if empty, asks for a full replacement. */
+  /** Any non-null value, even an empty one, requests a full replacement. */
   newMembers: textOrNull,
   /** Expected version of the current configuration, or -1. */
   curConfigId: long,

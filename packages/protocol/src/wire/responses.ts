@@ -1,7 +1,8 @@
 /**
  * Bodies of successful replies, as they follow a ReplyHeader. Operations that are not here have
  * none (client-protocol.md 4). Our servers never write null strings or vectors here, since several
- * clients cannot decode them; a null that another server sent reads as empty. Null data is real.
+ * clients cannot decode them; a null that another server sent reads as empty. Null znode data is
+ * preserved.
  */
 
 import { acls, stat } from './fields.ts';
@@ -17,7 +18,7 @@ export const { read: readCreateResponse, write: writeCreateResponse } = pathResp
 export type SyncResponse = PathResponse;
 export const { read: readSyncResponse, write: writeSyncResponse } = pathResponse;
 
-/** Of create2, createContainer and createTTL. */
+/** The reply to create2, createContainer and createTTL. */
 const create2Response = record({ path: text, stat });
 export type Create2Response = ValueOf<typeof create2Response>;
 export const { read: readCreate2Response, write: writeCreate2Response } = create2Response;

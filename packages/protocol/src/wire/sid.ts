@@ -1,6 +1,6 @@
 /**
- * Server ids on the wire: longs, in practice 1 to 255, as plain numbers here. Two values stand for
- * the absence of one and get names. From quorum-protocol.md 1.2 and 2.2.
+ * Server IDs. They are longs on the wire, in practice 1 to 255, and plain numbers here. Two named
+ * values represent a missing ID. See quorum-protocol.md 1.2 and 2.2.
  */
 
 import { zxidFrom, ZXID_MIN } from '../base/zxid.ts';

@@ -44,7 +44,7 @@ export function makeStatPersisted(): StatPersisted {
   };
 }
 
-/** Spelled out rather than spread over the other: a spread costs microseconds and the shape. */
+/** Lists every field, because a spread costs microseconds and changes the object's shape. */
 export function makeStat(): Stat {
   return {
     czxid: 0,

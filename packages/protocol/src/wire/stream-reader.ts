@@ -1,7 +1,7 @@
 /**
- * StreamReader: what the readers of frames and of quorum packets have in common. It keeps what
- * cannot be handed on yet, because it is not whole or because the reader is paused, and hands it on
- * later. Where something begins and ends is the affair of the reader.
+ * StreamReader is the base class of the frame and quorum packet readers. It buffers input that is
+ * incomplete or arrives while the reader is paused, and delivers it later. Subclasses determine the
+ * message boundaries.
  */
 
 import { assert } from '../base/assert.ts';
@@ -37,16 +37,16 @@ export abstract class StreamReader {
     this.#paused = true;
   }
 
-  /** Delivers what was kept; returns after the sink has paused again or all is delivered. */
+  /** Delivers buffered input until the sink pauses again or nothing is left. */
   resume(): void {
     this.#paused = false;
     if (!this.#delivering && !this.#failed) this.deliverHeld();
   }
 
-  /** Takes from the chunk what the held bytes lack; returns where the rest of it begins. */
+  /** Completes the buffered message from the chunk. Returns the offset of the chunk's remainder. */
   protected abstract completeHeld(buffer: Uint8Array, start: number, end: number): number;
 
-  /** Hands on all that is whole, until paused; returns where the first byte not delivered is. */
+  /** Delivers complete messages until paused. Returns the offset of the first undelivered byte. */
   protected abstract deliver(buffer: Uint8Array, start: number, end: number): number;
 
   protected deliverHeld(): void {
@@ -56,7 +56,7 @@ export abstract class StreamReader {
     if (this.#failed) held.clear();
   }
 
-  /** The stream cannot be read on: everything from here on is dropped. */
+  /** Marks the stream as corrupt. All further input is dropped. */
   protected fail(): void {
     this.#failed = true;
     this.held.clear();

@@ -1,6 +1,6 @@
 /**
  * Transactions as the log stores them and as PROPOSAL and INFORM carry them: TxnHeader (32 bytes),
- * a body by the header's type, then an optional TxnDigest (12 bytes). Bytes behind these are
+ * a body by the header's type, then an optional TxnDigest (12 bytes). Bytes after these are
  * ignored. Two bodies have older, shorter forms, which the readers below accept: a create without
  * parentCversion and a closeSession without paths. From storage-and-config.md 3.4 to 3.6.
  *
@@ -39,7 +39,7 @@ import {
 /** The version of TxnDigest that servers since 3.6 write. */
 export const DIGEST_VERSION = 2;
 
-/** Stands for the missing field of the oldest create. */
+/** Represents the missing field in the oldest form of a create. */
 export const PARENT_CVERSION_NONE = -1;
 
 const txnHeader = record({
@@ -71,12 +71,12 @@ const parentCversion: Codec<number> = {
   read: (r) => (r.remaining() < 4 && !r.failed ? PARENT_CVERSION_NONE : r.int()),
 };
 const createTxn = record({
-  /** With the sequence suffix already. */
+  /** Includes the sequence suffix. */
   path: text,
   data,
   acl: aclsOrNull,
   ephemeral: bool,
-  /** The parent's stored cversion after this create; -1 in the oldest form: one more than it is. */
+  /** The parent's stored cversion after this create. In the oldest form it is -1: increment it. */
   parentCversion,
 });
 export type CreateTxn = ValueOf<typeof createTxn>;
@@ -110,7 +110,7 @@ export type CreateSessionTxn = ValueOf<typeof createSessionTxn>;
 export const { read: readCreateSessionTxn, write: writeCreateSessionTxn } = createSessionTxn;
 
 export interface CloseSessionTxn {
-  /** The session's ephemerals; null in the form without a body: whatever it owns at apply. */
+  /** The session's ephemerals. Null in the form without a body: all that it owns when applied. */
   readonly paths: readonly string[] | null;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Servers for tests, inside of the process that tests: a whole server or ensemble on free ports of
- * this machine, with files of its own, that is gone with the test.
+ * Runs a complete server or ensemble inside a test process. The servers use free local ports and
+ * temporary files, which are removed when they stop.
  */
 
 import fs from 'node:fs';
@@ -15,54 +15,53 @@ import { freePorts } from '../io/net/listening.ts';
 import { TestMember } from './test-member.ts';
 
 export interface TestServerOptions {
-  /** Members of the ensemble. Default 1: a server alone. */
+  /** Number of ensemble members. Default 1, a standalone server. */
   readonly count?: number | undefined;
-  /** Lines of zoo.cfg, for each of them. */
+  /** Lines to add to each member's zoo.cfg. */
   readonly config?: readonly string[] | undefined;
-  /** A file `snapshot.‹zxid›` that they begin with. */
+  /** A `snapshot.‹zxid›` file that the servers start from. */
   readonly snapshot?: string | undefined;
-  /** Told what the servers log. Default: nobody. */
+  /** Receives each log line of the servers. By default, the lines are discarded. */
   readonly log?: ((line: string) => void) | undefined;
 }
 
 export interface TestServers extends AsyncDisposable {
-  /** For `connect`; any client of ZooKeeper's takes it. */
+  /** Connect string for `connect` or any other ZooKeeper client. */
   readonly connectString: string;
-  /** Of the members, the one that leads; -1 while none does. */
+  /** The member that is the leader, or -1 if there is none. */
   readonly leader: number;
-  /** Resolves when all that run serve. */
+  /** Resolves when all running members are serving. */
   ready(): Promise<void>;
-  /** Ends one as if its process had been killed. */
+  /** Stops a member as if its process had been killed. */
   kill(member: number): Promise<void>;
   /**
-   * Starts it again with its files. Resolves when the members that run and are not cut off serve.
-   * If they are no quorum, or this member is cut off, resolves when it accepts connections.
+   * Restarts a member with its existing files. Resolves when all running members that are not
+   * partitioned are serving. If they do not form a quorum, or this member is partitioned, resolves
+   * when it accepts connections.
    */
   start(member: number): Promise<void>;
-  /** The others do not reach it any more, and it not them; clients do. */
+  /** Partitions a member from the others in both directions. Clients can still reach it. */
   cut(member: number): void;
   mend(member: number): void;
-  /** For the servers, and for nobody else, so much time goes by at once. */
+  /** Advances the servers' clocks by `ms`. Other clocks are not affected. */
   advance(ms: number): Promise<void>;
-  /** Ends the session of that client, as servers do when they have not heard of it. */
+  /** Expires the client's session, as if it had timed out. */
   expire(client: Pick<ZooKeeperClient, 'sessionId' | 'sessionPassword'>): Promise<void>;
-  /** All of them, and their files. */
+  /** Stops all members and deletes their files. */
   stop(): Promise<void>;
 }
 
 const TICK_MS = 500;
-/** Members hear of each other in between. */
+/** Time advances in steps, so that members can exchange messages in between. */
 const STEP_MS = 100;
 const TURNS_A_STEP = 4;
 const READY_MS_MAX = 30_000;
 const PORTS_EACH = 3;
 
 /**
- * Resolves when it serves.
- * @example
- * await using servers = await startServers({ count: 3 });
- * const zk = await connect(servers.connectString);
- * await servers.kill(servers.leader);
+ * Starts the servers, and resolves when they are serving.
+ * @example await using servers = await startServers({ count: 3 }); const zk = await
+ * connect(servers.connectString); await servers.kill(servers.leader);
  */
 export async function startServers(options: TestServerOptions = {}): Promise<TestServers> {
   const { count = 1, config = [], snapshot, log } = options;

@@ -1,6 +1,6 @@
 /**
- * TestMember: a server inside of a process that tests something: machine, loop and disk as in a
- * process of its own, with a clock that can be moved and links to others that can be cut.
+ * TestMember runs a server inside a test process. It has the same state machine, loop and disk as a
+ * real server, but its clock can be advanced and its links to other members can be cut.
  */
 
 import { randomInt } from 'node:crypto';
@@ -33,7 +33,7 @@ export class TestMember {
   readonly #isOver: Promise<void>;
   #isCut = false;
 
-  /** Begins to serve, by a zoo.cfg. */
+  /** Starts the server from a zoo.cfg file. */
   constructor(configFile: string, { clock, log }: MemberWorld) {
     const settings: ServerSettings = loadSettings([configFile], {}, VERSION);
     const { peer: config, edge } = settings;
@@ -78,12 +78,12 @@ export class TestMember {
     return serving && (role === 'leader' || role === 'standalone');
   }
 
-  /** It looks at the clock, whatever else there is to do. */
+  /** Makes the server check its clock, even if it is idle. */
   wake(): void {
     this.#loop.onDrained();
   }
 
-  /** Of the network between members; clients reach it all the time. */
+  /** Cuts or restores the links to other members. Clients can always reach the server. */
   cut(isCut: boolean): void {
     this.#isCut = isCut;
     if (isCut) for (const socket of this.#links) socket.destroy();
@@ -96,7 +96,7 @@ export class TestMember {
     await this.#disk.close();
   }
 
-  /** As if its process had been killed. */
+  /** Stops the server as if its process had been killed. */
   async kill(): Promise<void> {
     this.#loop.kill();
     await this.#disk.close();

@@ -1,4 +1,4 @@
-/** Servers for tests: soon there, and all that they promise. */
+/** Tests the startup time and the API of the test servers. */
 
 import assert from 'node:assert/strict';
 import { fileURLToPath } from 'node:url';
