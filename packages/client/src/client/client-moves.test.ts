@@ -1,6 +1,6 @@
 /**
- * The client and its servers, over real sockets: which one it is on, other lists of them, moves
- * from a read-only one to one that takes writes, and logins that go wrong.
+ * Tests, over real sockets, the current server, server list updates, moves from a read-only server
+ * to a writable one, and failed logins.
  */
 
 import assert from 'node:assert/strict';
@@ -39,8 +39,8 @@ test('updateServerList moves the session to another server, calls included', asy
 });
 
 const LISTS: readonly [string, RegExp][] = [
-  ['', /^Cannot take the servers "": it names no server$/],
-  ['a b', /^Cannot take the servers "a b": "a b" is not host:port$/],
+  ['', /^Cannot set the server list to "": it names no server$/],
+  ['a b', /^Cannot set the server list to "a b": "a b" is not host:port$/],
   ['h:1/other', /its chroot is "\/other", that of the client is "\/app"$/],
 ];
 

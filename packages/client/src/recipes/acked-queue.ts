@@ -39,7 +39,7 @@ export interface EnqueueOptions extends AclOptions {
 /** An item that no other consumer gets until it is released or lost. */
 export interface Claim extends Hold {
   readonly data: Uint8Array | null;
-  /** Removes the item for good. @throws HoldLostError if it may be delivered again */
+  /** Removes the item permanently. @throws HoldLostError if it may be delivered again */
   ack(): Promise<void>;
 }
 
@@ -146,7 +146,7 @@ function claimFirst(zk: ZooKeeperClient, path: string, options: AclOptions): Pro
 async function prepare(zk: ZooKeeperClient, path: string, options: AclOptions): Promise<void> {
   const list = await steady(zk, () => zk.getChildren(path).catch(nullIfMissing), options.signal);
   if (list?.children.some(isItem) === true) {
-    throw refusal('BADARGUMENTS', 'claim from', path, 'it has items of put. Use take');
+    throw refusal('BADARGUMENTS', 'claim from', path, 'its items were added by put. Use take');
   }
   for (const name of [ENTRIES, TAKEN]) await ensureParent(zk, childPath(path, name), options);
 }

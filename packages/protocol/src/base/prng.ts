@@ -18,9 +18,9 @@ export class Prng {
   #c: number;
   #counter = 1;
 
-  /** Any safe integer; both halves of it count. */
+  /** The seed may be any safe integer. Both 32-bit halves affect the sequence. */
   constructor(seed: number) {
-    assert(Number.isSafeInteger(seed), `Cannot seed a Prng with ${seed}, wanted a safe integer`);
+    assert(Number.isSafeInteger(seed), `Cannot seed a Prng with ${seed}, expected a safe integer`);
     this.#a = spread(seed | 0);
     this.#b = spread(Math.floor(seed / UINT32_SPAN) | 0);
     this.#c = spread(this.#a ^ this.#b);
@@ -39,7 +39,7 @@ export class Prng {
 
   /** 0 to n - 1, each equally likely; n from 1 to 2^32. */
   below(n: number): number {
-    assert(Number.isInteger(n) && n >= 1 && n <= UINT32_SPAN, `Cannot draw below ${n}`);
+    assert(Number.isInteger(n) && n >= 1 && n <= UINT32_SPAN, `Invalid random bound ${n}`);
     // The last incomplete span of n would favour small results: draw again instead.
     const fairEnd = UINT32_SPAN - (UINT32_SPAN % n);
     let drawn = this.uint32();
@@ -47,7 +47,7 @@ export class Prng {
     return drawn % n;
   }
 
-  /** True in `numerator` of `denominator` draws. */
+  /** Returns true with probability `numerator / denominator`. */
   chance(numerator: number, denominator: number): boolean {
     return this.below(denominator) < numerator;
   }
