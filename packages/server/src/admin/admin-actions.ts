@@ -1,7 +1,7 @@
 /**
- * The AdminServer's commands that need a proof of who asks (operations.md 2.5 and 2.6): `snapshot`
- * writes one and sends it, `restore` takes one in place of the data, `shed_connections` moves
- * clients to other servers.
+ * The AdminServer commands that need authentication (operations.md 2.5 and 2.6). `snapshot` writes
+ * and sends a snapshot, `restore` replaces the data with one, and `shed_connections` moves clients
+ * to other servers.
  */
 
 import { isUtf8 } from 'node:buffer';
@@ -24,7 +24,7 @@ import type { Json } from '../peer/view/json-text.ts';
 import { AdminIdentity } from './admin-identity.ts';
 import { allowUpload } from './bounded-server.ts';
 
-/** What leaves: an answer in JSON, or the file of a snapshot. */
+/** A response: JSON or a snapshot file. */
 export interface ActionAnswer {
   readonly status: number;
   readonly json: Json;
@@ -40,11 +40,11 @@ export interface ActionOptions extends AdminSettings {
   readonly inform: (message: string) => void;
 }
 
-/** What is restored, as long as it is read. */
+/** The temporary file that holds an uploaded snapshot while it is read. */
 const RESTORED_FILE = 'zabra.restored';
 /** Read in one turn. */
 const SLICE_BYTES = 512 * 1024;
-/** Its text is a number. */
+/** The body contains only a number. */
 const BODY_BYTES_MAX = 4096;
 const NOT_SERVING = 'This ZooKeeper instance is not currently serving requests';
 
@@ -74,7 +74,7 @@ export class AdminActions {
     const action = ACTIONS.get(name);
     if (action === undefined) return null;
     if (action.isPost !== (request.method === 'POST')) {
-      const error = `It is asked by ${action.isPost ? 'POST' : 'GET'}`;
+      const error = `This command requires ${action.isPost ? 'POST' : 'GET'}`;
       return { status: 405, json: { command: action.name, error } };
     }
     const refusal = await this.#refusal(name, request);
@@ -137,7 +137,7 @@ export class AdminActions {
     return { status: 200, json, headers };
   }
 
-  /** The body is a snapshot as a file has it, without compression. */
+  /** The body is an uncompressed snapshot file. */
   async #restore(request: http.IncomingMessage): Promise<ActionAnswer> {
     const { directory, takesRestores, restoreIntervalMs } = this.#options;
     const json = { command: 'restore', error: null };
@@ -151,7 +151,7 @@ export class AdminActions {
     this.#nextRestoreMs = nowMs + restoreIntervalMs;
     const load = this.#door.beginRestore();
     if (load === null) {
-      const error = 'A member takes its data from its ensemble: restore the files of all members';
+      const error = 'Cannot restore one member of an ensemble: restore the files of all members';
       return { status: 500, json: { command: 'restore', error } };
     }
     const file = path.join(directory, RESTORED_FILE);
@@ -210,7 +210,7 @@ const ACTIONS = new Map<string, typeof SNAPSHOT | typeof RESTORE | typeof SHED>(
 
 export const ACTION_NAMES: readonly string[] = [SNAPSHOT.name, RESTORE.name, SHED.name];
 
-/** The zxid of the snapshot, which is in the load then. Others are served in between. */
+/** Reads the snapshot into `load` and returns its zxid, yielding to other work between slices. */
 async function readInto(load: StateLoad, directory: string): Promise<number> {
   const reader = new FileReader({ snap: directory, log: directory });
   const snapshot = new SnapshotReader(new SnapshotSource(reader, RESTORED_FILE), load);
@@ -222,7 +222,7 @@ async function readInto(load: StateLoad, directory: string): Promise<number> {
   const { error, tail } = snapshot;
   if (error !== null) throw new Error(`Cannot restore the snapshot: ${error}`);
   const zxid = tail?.lastProcessedZxid ?? tail?.digest?.zxid;
-  if (zxid === undefined) throw new Error('Cannot restore the snapshot: it does not say its zxid');
+  if (zxid === undefined) throw new Error('Cannot restore the snapshot: it has no zxid');
   return zxid;
 }
 
@@ -244,7 +244,7 @@ async function bodyOf(request: http.IncomingMessage): Promise<string> {
   let text = '';
   for await (const chunk of request.setEncoding('utf8')) {
     text += chunk as string;
-    if (text.length > BODY_BYTES_MAX) throw new Error('The body of the request is too long');
+    if (text.length > BODY_BYTES_MAX) throw new Error('The request body is too large');
   }
   return text;
 }

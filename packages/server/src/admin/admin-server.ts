@@ -1,7 +1,7 @@
 /**
- * AdminServer: ZooKeeper's commands over HTTP (operations.md 2), on a port of their own. What a
- * command says is `peer/view/admin-commands`'s. Long answers are made while they leave, a part in
- * each turn, so that a list of a million watches holds up nobody.
+ * AdminServer: serves ZooKeeper's commands over HTTP on a separate port (operations.md 2).
+ * `peer/view/admin-commands` produces the responses. Long ones are streamed over several turns, so
+ * that listing a million watches does not block the server.
  */
 
 import type http from 'node:http';
@@ -18,7 +18,7 @@ import { ACTION_NAMES, type ActionOptions, AdminActions, sendFile } from './admi
 import { boundedServer } from './bounded-server.ts';
 
 export interface AdminOptions extends ActionOptions {
-  /** Takes TLS, or both; null is plain HTTP. */
+  /** Accepts TLS, or both TLS and plaintext; null for plain HTTP. */
   readonly preface: Preface | null;
   readonly gate: SocketGate;
 }
@@ -38,7 +38,7 @@ export class AdminServer {
   readonly #world: AdminWorld;
   readonly #options: AdminOptions;
   readonly #http: http.Server;
-  /** Takes the connections; what speaks HTTP behind the preface is handed to `#http`. */
+  /** Accepts connections, and passes them to `#http` after the preface. */
   readonly #listener: net.Server;
 
   constructor(door: AdminDoor, world: AdminWorld, options: AdminOptions) {
@@ -62,7 +62,7 @@ export class AdminServer {
     });
   }
 
-  /** Resolves to the port; rejects when it cannot be had. */
+  /** Resolves to the port; rejects if it cannot be bound. */
   async start(): Promise<number> {
     const { host, port } = this.#options;
     const bound = await listenAt(this.#listener, { host, port });
@@ -101,7 +101,7 @@ export class AdminServer {
     if (asked.pathname === url || asked.pathname === `${url}/`) {
       response.end(listText());
     } else if (!asked.pathname.startsWith(`${url}/`)) {
-      await respond(response, 404, { error: `Nothing is here; commands are under ${url}` });
+      await respond(response, 404, { error: `Not found; commands are under ${url}` });
     } else {
       await this.#command(decodeURIComponent(asked.pathname.slice(url.length + 1)), {
         request,
@@ -123,7 +123,7 @@ export class AdminServer {
         await sendFile(file, response);
       }
     } else if (request.method === 'POST') {
-      await respond(response, 405, { command: name, error: 'It is asked by GET' });
+      await respond(response, 405, { command: name, error: 'This command requires GET' });
     } else {
       const answer = this.#door.answer(name, parameters, this.#world);
       await respond(response, 200, answer ?? { command: name, error: `Unknown command: ${name}` });
@@ -154,7 +154,7 @@ function refusalOf(method: string): { status: number; headers: http.OutgoingHttp
   return { status: method === 'TRACE' ? 403 : 405, headers: { 'Content-Length': 0 } };
 }
 
-/** Of a parameter that is repeated the first value counts. */
+/** Uses the first value of a repeated parameter. */
 function firstValues({ searchParams }: URL): ReadonlyMap<string, string> {
   return new Map([...searchParams].toReversed());
 }
@@ -166,7 +166,7 @@ function listText(): string {
     .join('');
 }
 
-/** Resolves when the response takes more, or has closed. */
+/** Resolves when the response can accept more data or has closed. */
 function drained(response: http.ServerResponse): Promise<void> {
   return new Promise((resolve) => {
     const done = (): void => {

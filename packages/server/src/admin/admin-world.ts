@@ -1,6 +1,6 @@
 /**
- * What the AdminServer tells that a server's machine does not know: its process and its files; and
- * the TLS before it.
+ * Supplies the AdminServer with process and file information that the state machine does not have,
+ * and sets up its TLS.
  */
 
 import fs from 'node:fs';
@@ -14,7 +14,7 @@ import { snapshotName } from '../log/file-names.ts';
 import type { TlsStats } from '../peer/context/server-stats.ts';
 import type { AdminWorld } from '../peer/view/admin-commands.ts';
 
-/** Handshakes under way at once. */
+/** Maximum concurrent handshakes. */
 const HANDSHAKES_MAX = 64;
 const SILENCE_MS_MAX = 10_000;
 const SECOND_MS = 1000;

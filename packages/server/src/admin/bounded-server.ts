@@ -1,13 +1,13 @@
 /**
- * An HTTP server for probes, scrapers and operators, whom a connection that says nothing, or does
- * not take its answer, cannot keep out.
+ * An HTTP server for probes, scrapers and operators. Connections that send nothing or do not read
+ * their response cannot lock them out.
  */
 
 import http from 'node:http';
 import type { Socket } from 'node:net';
 import { AssertionError } from '@zabra/protocol';
 
-/** Those who ask are few; more connections than this are somebody else's mistake. */
+/** Legitimate callers are few, so more connections than this indicate a fault elsewhere. */
 const CONNECTIONS_MAX = 256;
 
 export interface BoundedOptions {
@@ -41,7 +41,7 @@ export function boundedServer(
       onError(`Cannot answer an HTTP request: ${String(error)}`);
       if (response.headersSent) response.destroy();
       else {
-        const text = 'The request failed; the log of the server has the cause\n';
+        const text = 'The request failed; see the server log for the cause\n';
         response.writeHead(500, { 'Content-Type': 'text/plain', 'Content-Length': text.length });
         response.end(text);
       }
@@ -97,13 +97,12 @@ function boundRequests(server: http.Server, requestMsMax: number): void {
 }
 
 /**
- * Whoever connects and says nothing cannot keep a probe out. A request must be there within
- * seconds, and when all places are taken, the connection that has waited longest without a request
- * makes room for the new one.
+ * Keeps silent connections from locking out a probe. A request must arrive within seconds, and at
+ * the connection limit, the connection that has been idle longest is closed for the new one.
  */
 function boundConnections(server: http.Server, stillMsMax: number): void {
   const open = new Set<Socket>();
-  /** Those without a request; who has waited longest comes first. */
+  /** Connections without a request, longest idle first. */
   const waiting = new Set<Socket>();
   server.setTimeout(stillMsMax);
   server.on('connection', (socket: Socket) => {

@@ -1,4 +1,4 @@
-/** The health port asks and answers over HTTP: each check in each state, metrics, bad requests. */
+/** The health port over HTTP: each check in each state, metrics, and bad requests. */
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
@@ -132,7 +132,10 @@ describe('HealthServer', () => {
     assert.equal(serving['reason'], null);
     assert.match(String((await read(LOADING))['reason']), /loaded/);
     assert.match(String((await read(LOOKING))['reason']), /No leader/);
-    assert.match(String((await read(SILENT))['reason']), /heard of the leader for two ticks/);
+    assert.match(
+      String((await read(SILENT))['reason']),
+      /No contact with the leader for two ticks/,
+    );
     assert.match(String((await read(SYNCING))['reason']), /follower, synchronization/);
   });
 

@@ -1,8 +1,8 @@
 /**
- * HealthServer: `/live /started /ready /quorum /metrics` over plain HTTP on a port of their
- * own. Every answer comes from memory, so a slow disk cannot make a probe time out, and a
- * probe leaves nothing in the log. `/live` never looks at the quorum: restarting a server does not
- * bring back the others. `/ready` and `/quorum` are for the time when it matters who leads.
+ * HealthServer: serves `/live /started /ready /quorum /metrics` over plain HTTP on a separate port.
+ * Every response comes from memory, so a slow disk cannot make a probe time out. Probes are not
+ * logged. `/live` ignores the quorum, because restarting one server does not bring back the others;
+ * `/ready` and `/quorum` depend on the leader.
  */
 
 import type http from 'node:http';
@@ -18,7 +18,7 @@ interface HealthOptions {
   /** 0 is any free one. */
   readonly port: number;
   readonly memoryBytes: number;
-  /** Of `/metrics`; those of ZooKeeper 3.9 if it is not said. */
+  /** The naming scheme of `/metrics`; ZooKeeper 3.9's by default. */
   readonly names?: MetricNames;
   readonly gate: SocketGate;
   readonly onError?: (message: string) => void;
@@ -26,7 +26,7 @@ interface HealthOptions {
 
 /** From the connection to the last byte of its request. */
 const REQUEST_MS_MAX = 3000;
-/** How long a connection may make no progress, as one that does not take its answer. */
+/** How long a connection may make no progress, for example by not reading its response. */
 const STILL_MS_MAX = 10_000;
 
 type Check = (status: PeerStatus) => boolean;
@@ -41,7 +41,7 @@ const CHECKS: ReadonlyMap<string, Check> = new Map<string, Check>([
 export class HealthServer {
   readonly #source: HealthSource;
   readonly #options: HealthOptions;
-  /** Loaded behind the start: its library takes longer than the rest of a server's. */
+  /** Loaded after startup, because its library takes longer to load than the rest of the server. */
   #metrics: Promise<MetricsText> | null = null;
   readonly #server: http.Server;
 
@@ -54,7 +54,7 @@ export class HealthServer {
     this.#server.prependListener('connection', (socket) => options.gate.admits(socket, 'member'));
   }
 
-  /** Resolves to the port; rejects when it cannot be had. */
+  /** Resolves to the port; rejects if it cannot be bound. */
   async start(): Promise<number> {
     const { host, port } = this.#options;
     const at = await listenAt(this.#server, { host, port });
@@ -77,7 +77,7 @@ export class HealthServer {
     const [path = ''] = (request.url ?? '').split('?', 1);
     if (request.method !== 'GET' && request.method !== 'HEAD') {
       response.setHeader('Allow', 'GET, HEAD');
-      send(response, 405, 'text/plain', 'Only GET and HEAD\n');
+      send(response, 405, 'text/plain', 'Only GET and HEAD are allowed\n');
       return;
     }
     if (path === '/metrics') {
@@ -89,7 +89,7 @@ export class HealthServer {
     const check = CHECKS.get(path);
     if (check === undefined) {
       const known = [...CHECKS.keys(), '/metrics'].join(' ');
-      send(response, 404, 'text/plain', `Nothing is here; there are ${known}\n`);
+      send(response, 404, 'text/plain', `Not found; the endpoints are ${known}\n`);
       return;
     }
     const status = this.#source.status();
@@ -98,7 +98,7 @@ export class HealthServer {
   }
 }
 
-/** What a person wants to see who asks why; `/quorum` says all of it, the others are short. */
+/** The response body, for people. `/quorum` gives full details; the others are short. */
 function body(path: string, passes: boolean, status: PeerStatus): string {
   const { sid, role, phase, serving, leaderSid } = status;
   const brief = { ok: passes, sid, role, phase, serving, leader: leaderSid };
@@ -120,11 +120,11 @@ function body(path: string, passes: boolean, status: PeerStatus): string {
 function reasonOf(status: PeerStatus): string {
   const { recovered, role, phase, serving, unreachable, damage, divergence } = status;
   if (!recovered) return 'The history on disk is being loaded';
-  if (damage !== null) return `The data is damaged and waits for a repair. ${damage}`;
+  if (damage !== null) return `The data is damaged and is waiting for repair. ${damage}`;
   if (divergence !== null && !serving) return `The data may have diverged. ${divergence}`;
   if (role === 'looking') return ['No leader is known', ...unreachable.map(asReason)].join('. ');
-  if (serving) return `Nothing was heard of the leader for two ticks: ${role}, ${phase}`;
-  return `Not in step with the leader yet: ${role}, ${phase}`;
+  if (serving) return `No contact with the leader for two ticks: ${role}, ${phase}`;
+  return `Not in sync with the leader yet: ${role}, ${phase}`;
 }
 
 function asReason(unreachable: string): string {

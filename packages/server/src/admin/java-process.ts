@@ -1,6 +1,6 @@
 /**
- * What dashboards for ZooKeeper draw of a Java process, answered for this one. Its heap is what it
- * holds in the engine and in buffers, where the tree is; Java's pools are the engine's spaces.
+ * The JVM metrics that ZooKeeper dashboards use, mapped to this process. The heap is V8's heap plus
+ * the buffers that hold the tree, and Java's memory pools are V8's heap spaces.
  */
 
 import fs from 'node:fs';
@@ -11,10 +11,10 @@ import type { Registry } from 'prom-client';
 import type { Family, Sample } from './metric-families.ts';
 
 const TASKS = '/proc/self/task';
-const NO_THREADS = 'Always 0: threads that wait for each other do not exist';
+const NO_THREADS = 'Always 0: threads cannot deadlock';
 const NO_CLASSES = 'Always 0: there are no classes';
 
-/** `budgetBytes`: of memory, 0 for none. */
+/** `budgetBytes`: the memory budget, 0 for none. */
 export async function javaFamilies(budgetBytes: number, own: Registry): Promise<Family[]> {
   const { rss, heapUsed, heapTotal, external } = process.memoryUsage();
   const heap = heapUsed + external;
@@ -30,13 +30,13 @@ export async function javaFamilies(budgetBytes: number, own: Registry): Promise<
   pools.push({ labels: { pool: 'buffers' }, value: external });
   return [
     gauge('jvm_memory_bytes_used', 'Bytes in use', byArea(heap, rest)),
-    gauge('jvm_memory_bytes_committed', 'Bytes held', byArea(heapTotal + external, rest)),
+    gauge('jvm_memory_bytes_committed', 'Bytes committed', byArea(heapTotal + external, rest)),
     gauge(
       'jvm_memory_bytes_max',
       'The configured budget, or the memory of the machine; -1 is unknown',
       byArea(budgetBytes > 0 ? budgetBytes : os.totalmem(), -1),
     ),
-    gauge('jvm_memory_pool_bytes_used', 'Bytes in use, by the space of the engine', pools),
+    gauge('jvm_memory_pool_bytes_used', 'Bytes in use, by V8 heap space', pools),
     gauge('jvm_threads_current', 'Threads of the process', [{ labels: {}, value: threads }]),
     gauge('jvm_threads_state', 'Threads of the process', [
       { labels: { state: 'RUNNABLE' }, value: threads },
@@ -45,7 +45,7 @@ export async function javaFamilies(budgetBytes: number, own: Registry): Promise<
     gauge('jvm_classes_loaded', NO_CLASSES, [{ labels: {}, value: 0 }]),
     {
       name: 'jvm_gc_collection_seconds',
-      help: 'Collections of garbage, s',
+      help: 'Garbage collection time, s',
       kind: 'summary',
       samples: await collections(own),
     },

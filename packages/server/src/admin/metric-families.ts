@@ -1,7 +1,7 @@
 /**
- * Families of metrics as Prometheus knows them: one name, with a sample for each set of labels. Of
- * the server's own rows each makes one, and those of a set share theirs. Their names are those of
- * ZooKeeper 3.9, or those to which 3.10 has changed them (operations.md 3.5).
+ * Prometheus metric families: one name with a sample per label set. Each of the server's metrics is
+ * one family, and the rows of a metric set share one. Names follow ZooKeeper 3.9 or 3.10
+ * (operations.md 3.5).
  */
 
 import type { SummaryView } from '../peer/view/metric-spec.ts';
@@ -12,7 +12,7 @@ export type MetricNames = '3.9' | '3.10';
 export interface Sample {
   readonly labels: Readonly<Record<string, string>>;
   readonly value: number;
-  /** Behind the name of the family. */
+  /** Appended to the family's name. */
   readonly suffix?: string;
 }
 
@@ -23,13 +23,13 @@ export interface Family {
   readonly samples: readonly Sample[];
 }
 
-/** Of the recent values of one row. */
+/** Returns a quantile of one row's recent values. */
 type ReadQuantile = (id: string, summary: SummaryView, part: number) => number;
 
-/** Of summaries with percentiles; all others have the median. */
+/** The quantiles of detailed summaries; the others have only the median. */
 const QUANTILES = { '3.9': [0.5, 0.9, 0.99], '3.10': [0.5, 0.95, 0.99] } as const;
 
-/** Of Java's process. */
+/** JVM metrics that 3.10 renames. */
 const RENAMED: readonly (readonly [RegExp, string])[] = [
   [/^jvm_memory_bytes_(\w+)$/, 'jvm_memory_$1_bytes'],
   [/^jvm_memory_pool_bytes_(\w+)$/, 'jvm_memory_pool_$1_bytes'],

@@ -1,8 +1,7 @@
 /**
- * `/metrics`: the server's own rows under ZooKeeper's names, what dashboards ask of a Java process,
- * and what prom-client knows of any Node process, in Prometheus' text form. Rows come and go with
- * the role, so the server's registry is made anew for each scrape; nothing is counted twice or kept
- * here.
+ * `/metrics` in Prometheus' text format: the server's metrics under ZooKeeper's names, the JVM
+ * metrics that dashboards use, and prom-client's Node metrics. The set of metrics depends on the
+ * role, so the server's registry is rebuilt for each scrape from the server's own counters.
  */
 
 import { collectDefaultMetrics, Gauge, type Metric, Registry } from 'prom-client';
@@ -52,12 +51,12 @@ export class MetricsText {
   }
 }
 
-/** How long values count at the least, and half of how long at the most. */
+/** Quantiles cover between one and two of these periods. */
 const RECENT_MS = 5 * 60_000;
 
 /**
- * Quantiles of the last five to ten minutes, as Prometheus' readers expect them: of what was added
- * since the numbers of values were kept aside, at a scrape.
+ * Quantiles of the last five to ten minutes, as Prometheus users expect. They are computed against
+ * bucket counts saved at an earlier scrape.
  */
 class RecentQuantiles {
   #keptMs = Number.NEGATIVE_INFINITY;
@@ -79,7 +78,7 @@ class RecentQuantiles {
 
 const NO_SIZES = new Uint32Array(0);
 
-/** prom-client asks a metric for its samples by `get`; what is behind it is our own affair. */
+/** prom-client reads a metric's samples through `get`, so the implementation can be our own. */
 function asMetric(family: Family, names: MetricNames): Metric {
   const { help, kind, samples } = family;
   const name = nameIn(names, family);

@@ -1,7 +1,7 @@
 /**
- * AdminDoor: what the AdminServer may ask of a server (operations.md 2): answers, and for whoever
- * has all permissions on the root a snapshot, or that clients move to other servers. Calls come
- * between the turns; callbacks are made within one, and may only remember what they are told.
+ * AdminDoor: the AdminServer's interface to a server (operations.md 2). It answers commands and,
+ * for callers with all permissions on the root, takes snapshots and sheds connections. Calls arrive
+ * between turns. Callbacks run within a turn and may only record their arguments.
  */
 
 import { type Id, Perms, utf8Encode } from '@zabra/protocol';
@@ -14,10 +14,10 @@ import { type AdminWorld, answerCommand, type Parameters } from './view/admin-co
 import { type Json, Monitored } from './view/json-text.ts';
 import type { PeerView } from './view/peer-view.ts';
 
-/** Who asks: by what it says, and by what is known of its connection. */
+/** The caller: the credentials that it presents, and what is known about its connection. */
 export interface Asker {
   readonly host: string;
-  /** By its certificate. */
+  /** Identities proven by its certificate. */
   readonly proven: readonly Id[];
   readonly scheme: string;
   readonly data: string | null;
@@ -34,7 +34,7 @@ export function controlsRoot(database: Database, identities: readonly Id[]): boo
   return PERMISSIONS.every((permission) => database.permits(acl, permission, identities));
 }
 
-/** Who ends one role and begins the next. */
+/** Replaces the state by stopping the current role and starting a new one. */
 interface Restorer {
   readonly isAlone: boolean;
   restore(load: StateLoad, zxid: number, then: () => void): void;
@@ -84,22 +84,22 @@ export class AdminDoor {
     return controlsRoot(this.#server.state.database, []);
   }
 
-  /** `whenOver` gets the zxid of a snapshot of the present state, -1 where nobody serves now. */
+  /** Passes `whenOver` the zxid of a snapshot of the current state, or -1 if not serving. */
   takeSnapshot(whenOver: (zxid: number) => void): void {
     this.#snapshots.wish(whenOver);
   }
 
-  /** Where a restored state is built, beside the present one; null on a member of an ensemble. */
+  /** Starts building a restored state next to the current one; null on an ensemble member. */
   beginRestore(): StateLoad | null {
     return this.#restorer.isAlone ? this.#server.state.beginLoad() : null;
   }
 
-  /** That state takes the place of ours; `then` hears when it is on stable storage. */
+  /** Replaces the current state with `load`, and calls `then` once it is on stable storage. */
   restore(load: StateLoad, zxid: number, then: () => void): void {
     this.#restorer.restore(load, zxid, then);
   }
 
-  /** Closes about so many of the connections, by chance; their sessions go on elsewhere. */
+  /** Closes roughly this percentage of connections at random; their sessions remain valid. */
   shed(percentage: number): number {
     let count = 0;
     for (const connection of this.#view.lists.connections()) {

@@ -1,7 +1,7 @@
 /**
- * BedClient: one client of a `ServerBed` or `MemberBed`, played by hand: it sends what it is told,
- * keeps what it gets as frames, and may stop to read. Whatever it is refused by must be a code that
- * docs/protocol.md has for such a request.
+ * BedClient: a scripted client of a `ServerBed` or `MemberBed`. It sends what the test specifies,
+ * records received frames, and can stop reading. Every error code that it receives must be one that
+ * docs/protocol.md lists for the request.
  */
 
 import assert from 'node:assert/strict';

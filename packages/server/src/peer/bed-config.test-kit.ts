@@ -1,4 +1,4 @@
-/** What the beds run: the configuration of a plain server, and hashes. */
+/** The default server configuration and hash functions of the test fixtures. */
 
 import { createHash } from 'node:crypto';
 import type { Hashes } from '../ops/state-options.ts';

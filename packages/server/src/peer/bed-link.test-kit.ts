@@ -1,6 +1,6 @@
 /**
- * BedLink: the other end of a quorum connection of a `MemberBed`, played by hand: packets that the
- * server sends are kept, packets that the test sends reach it while it reads.
+ * BedLink: the scripted remote end of a `MemberBed`'s quorum connection. It records the server's
+ * packets, and delivers the test's packets while the server is reading.
  */
 
 import {

@@ -1,7 +1,4 @@
-/**
- * Booth: another member at its election port, to which the server under test dials. What it says is
- * the test's affair.
- */
+/** Booth: a scripted election port of another member, which the server under test dials. */
 
 import assert from 'node:assert/strict';
 import {

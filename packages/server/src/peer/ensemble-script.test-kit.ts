@@ -1,6 +1,6 @@
 /**
- * What the other two servers of a `MemberBed` say, step by step: a leader with a history to be
- * learnt, or a learner that the member leads.
+ * Scripts for the other two servers of a `MemberBed`: a leader that syncs the member, or a learner
+ * that follows it.
  */
 
 import assert from 'node:assert/strict';

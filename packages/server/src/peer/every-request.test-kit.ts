@@ -1,6 +1,5 @@
 /**
- * One good request and one that is refused for every operation that clients have, for what holds of
- * all of them. It has no tests itself.
+ * One valid and one refused request for every client operation, for tests that cover all of them.
  */
 
 import {

@@ -1,6 +1,4 @@
-/**
- * FollowerBed: server 3 as a follower that serves, and what its leader hears and says.
- */
+/** FollowerBed: server 3 as a serving follower, with a scripted leader. */
 
 import assert from 'node:assert/strict';
 import {

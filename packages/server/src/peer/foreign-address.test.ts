@@ -1,4 +1,4 @@
-/** Whoever cannot listen at its own address is told of `myid`, and nobody else is. */
+/** The hint about `myid` appears only when a server cannot listen on its own address. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
@@ -15,7 +15,7 @@ describe('a member that cannot listen', () => {
     bed.peer.onListenFailed('quorum', 'h3', 2888, REASON);
     bed.peer.onListenFailed('election', 'h3', 3888, REASON);
     bed.run();
-    const says = /myid is 3, so this server takes the line "server\.3", and "h3" is no address of/;
+    const says = /myid is 3, so this server uses the line "server\.3", and "h3" is not an address/;
     assert.equal(bed.says().filter((line) => says.test(line)).length, 2);
   });
 

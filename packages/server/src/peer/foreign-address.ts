@@ -1,7 +1,7 @@
 /**
- * ForeignAddress: what an operator is told whose server cannot listen where its own line in the
- * server list says. The line is chosen by `myid`: a server with the id of another one tries to
- * listen at that one's address, which its machine does not have.
+ * ForeignAddress: a hint for a server that cannot listen on the address in its server line. `myid`
+ * selects the line, so a server with another server's ID tries to bind an address that its machine
+ * does not have.
  */
 
 import { isSameHost } from '@zabra/protocol';
@@ -11,7 +11,7 @@ import type { PeerConfig } from './api/peer-config.ts';
 /** The system's words for an address that no interface of the machine has. */
 const NOT_HERE = /EADDRNOTAVAIL/;
 
-/** A sentence to go behind the reason, with a blank before it; empty where there is none. */
+/** A sentence to append to the reason, including its separator; empty if it does not apply. */
 export function foreignAddressHint(
   host: string,
   reason: string,
@@ -21,7 +21,7 @@ export function foreignAddressHint(
   if (own === null || !NOT_HERE.test(reason)) return '';
   const hosts = [...own.addresses, ...(own.client === null ? [] : [own.client])];
   if (!hosts.some((place) => isSameHost(place.host, host))) return '';
-  const line = `. myid is ${sid}, so this server takes the line "server.${sid}"`;
-  const remedy = 'Each server needs a myid of its own, and its name must lead to itself';
-  return `${line}, and "${host}" is no address of this machine. ${remedy}`;
+  const line = `. myid is ${sid}, so this server uses the line "server.${sid}"`;
+  const remedy = 'Each server needs a unique myid and a host name that resolves to its own machine';
+  return `${line}, and "${host}" is not an address of this machine. ${remedy}`;
 }

@@ -1,17 +1,17 @@
 /**
- * GracefulShutdown: the planned end of a server. The leadership goes first, to a follower that is
- * up to date; then nothing more is read from clients, and what they have asked for is answered;
- * then the roles end, and the disk is settled by whoever asked for the end. Each step has a limit:
- * whoever stops a server waits for it.
+ * GracefulShutdown: stops a server in steps. First the leadership is transferred to an up-to-date
+ * follower. Then reading from clients stops and their pending requests are answered. Finally the
+ * caller ends the roles and flushes the disk. Each step has a timeout, because an operator is
+ * waiting.
  */
 
 import type { Clients } from './clients/clients.ts';
 import type { ServerContext } from './context/server-context.ts';
 import type { EnsembleMember } from './roles/ensemble-member.ts';
 
-/** How long the hand-over may take, until we follow the new leader. */
+/** How long the leadership transfer may take, until this server follows the new leader. */
 const HAND_OVER_MS_MAX = 2500;
-/** How long clients may wait for what they have asked. */
+/** How long to wait for pending client requests to complete. */
 const ANSWER_MS_MAX = 1000;
 
 export class GracefulShutdown {
@@ -64,7 +64,7 @@ export class GracefulShutdown {
     this.#server.ready.wantsTurn = true;
   }
 
-  /** Nothing that a client has asked for is under way. */
+  /** No client request is in progress. */
   #isAnswered(): boolean {
     if (this.#clients.order === null) return true;
     for (const { queue } of this.#clients.connections()) if (queue.length > 0) return false;

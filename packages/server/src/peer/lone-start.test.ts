@@ -1,4 +1,4 @@
-/** Whether a server may stand alone, by who wrote its history. */
+/** Whether a server may start standalone, depending on who wrote its history. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
@@ -26,7 +26,7 @@ const ROWS: readonly Row[] = [
     name: 'that of three members',
     voters: [1, 2, 3],
     shown: '',
-    says: /^Cannot stand alone with the history of servers 1, 2 and 3: .*set zabra\.alone=true$/,
+    says: /^Cannot run standalone with the history of servers 1, 2 and 3: .*Set zabra\.alone=true/,
     isRefused: true,
   },
   {
@@ -34,13 +34,13 @@ const ROWS: readonly Row[] = [
     voters: [1, 2, 3],
     shown: '',
     mayGoOn: true,
-    says: /^Standing alone with the history of servers 1, 2 and 3: none of the others/,
+    says: /^Running standalone with the history of servers 1, 2 and 3: do not restart/,
   },
   {
     name: 'one that Apache wrote, and that names others',
     voters: null,
     shown: LIST,
-    says: /^Standing alone with the history of servers 1, 2 and 3: none of the others/,
+    says: /^Running standalone with the history of servers 1, 2 and 3: do not restart/,
   },
 ];
 

@@ -1,9 +1,9 @@
 /**
- * A server that is configured to stand alone, over the history of an ensemble. Either it has left
- * the ensemble for good, or its configuration has lost the list: then the others work on, and two
- * servers write where there should be one history. Where it is known that members wrote it, the
- * start is refused unless it is wanted; histories from before that was written down, and those of
- * Apache's servers, may have been a server's alone for long, so they cost a warning.
+ * Checks a server that is configured as standalone but has the history of an ensemble. Either it
+ * has left the ensemble permanently, or its configuration has lost the server list, in which case
+ * it would fork the history while the others continue. If the history is known to be an ensemble's,
+ * the start is refused unless the operator allows it. Histories without that record (older ones and
+ * Apache's) may have been standalone for a long time, so they only cause a warning.
  */
 
 import { zxidToHex } from '@zabra/protocol';
@@ -17,8 +17,8 @@ export interface LoneStart {
 }
 
 /**
- * `voters`: who wrote the history, null when that is not known; `mayGoOn`: the operator says that
- * this server goes on alone, or it has no id of a member. Null when there is nothing to say.
+ * `voters`: the servers that wrote the history, or null if unknown. `mayGoOn`: the operator allows
+ * a standalone start, or the server has no member ID. Returns null if there is nothing to report.
  */
 export function judgeLoneStart(
   voters: readonly number[] | null,
@@ -30,13 +30,13 @@ export function judgeLoneStart(
   const whose = `the history of servers ${members.slice(0, -1).join(', ')} and ${members.at(-1)}`;
   if (mayGoOn || voters === null) {
     const sentence =
-      `Standing alone with ${whose}: none of the others may start with its data again. If this ` +
-      'is a mistake, stop this server and give zoo.cfg its server lines';
+      `Running standalone with ${whose}: do not restart the others with their data. If this ` +
+      'is a mistake, stop this server and restore the server lines in zoo.cfg';
     return { isRefused: false, sentence };
   }
   const sentence =
-    `Cannot stand alone with ${whose}: beside them it would make a second one. Give zoo.cfg its ` +
-    'server lines back. Only if this server is to go on without the others, set zabra.alone=true';
+    `Cannot run standalone with ${whose}: this would fork the history. Restore the server lines ` +
+    'in zoo.cfg. Set zabra.alone=true only if this server must continue without the others';
   return { isRefused: true, sentence };
 }
 
@@ -45,7 +45,7 @@ export function standaloneGapText({ afterZxid, beforeZxid }: SuspectedGap): stri
   const [after, before] = [zxidToHex(afterZxid), zxidToHex(beforeZxid)];
   return (
     `Transactions between 0x${after} and 0x${before} seem to be missing: no digest matches after ` +
-    'them. Restore the log file or a copy of the data, or set digest.enabled=false to go on with ' +
-    'what is there'
+    'them. Restore the log file or a copy of the data, or set digest.enabled=false to continue ' +
+    'with the existing data'
   );
 }

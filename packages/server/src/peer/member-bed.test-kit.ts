@@ -1,8 +1,7 @@
 /**
- * MemberBed: server 3 of an ensemble of three (or one that stands alone, when the test says so), as
- * a whole and alone with a script: servers 1 and 2 vote as the test says, and whoever leads or
- * learns at the other end of a quorum connection is played by hand. The bed is the driver, with a
- * disk in memory.
+ * MemberBed: runs server 3 of a three-member ensemble, or optionally a standalone server. The test
+ * scripts the votes of servers 1 and 2 and the remote end of each quorum connection. The fixture
+ * acts as the driver, with an in-memory disk.
  */
 
 import assert from 'node:assert/strict';

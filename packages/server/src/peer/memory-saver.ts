@@ -1,6 +1,6 @@
 /**
- * MemorySaver: what a server does to get by on its memory (ADR 33). It scales the buffers to the
- * limit, and compacts the tree when deletions have left holes.
+ * MemorySaver: keeps a server within its memory limit (ADR 33). It scales the buffers to the limit,
+ * and compacts the tree when deletions have left holes.
  */
 
 import type { Compaction } from '../tree/compaction.ts';
@@ -8,9 +8,9 @@ import { type DataTree, RETAINED_BYTES_MAX_DEFAULT } from '../tree/data-tree.ts'
 import type { ServerContext } from './context/server-context.ts';
 import { Level } from './headroom/resource-room.ts';
 
-/** Of the limit. */
+/** A fraction of the memory limit. */
 const COMMITTED_LOG_PART = 1 / 32;
-/** Holes of this part of the capacity are worth a compaction. */
+/** Compaction is worthwhile when holes reach this fraction of the capacity. */
 const HOLES_PART = 1 / 64;
 const COMPACTION_PAUSE_MS = 1000;
 
@@ -43,7 +43,7 @@ export class MemorySaver {
     if (room.memory.isPressed) tree.childLists.clear();
     const isScarce = level !== Level.AMPLE;
     committedLog.limitBytes(limitBytes * COMMITTED_LOG_PART);
-    // A snapshot that would keep more than this alive is given up and begun again.
+    // A snapshot that would retain more than this is aborted and restarted.
     tree.nodes.retention.bytesMax = Math.min(RETAINED_BYTES_MAX_DEFAULT, spareBytes);
     this.#leftBytes = Math.min(this.#leftBytes, tree.nodes.freeBytes);
     const hasHoles = tree.nodes.freeBytes > this.#leftBytes + capacityBytes * HOLES_PART;

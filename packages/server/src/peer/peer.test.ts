@@ -1,6 +1,6 @@
 /**
- * A whole server from its start to its end: ports, the first history, a graceful stop, and what
- * ends it otherwise (operations.md 7).
+ * The life cycle of a server: ports, the first history, graceful shutdown and fatal errors
+ * (operations.md 7).
  */
 
 import assert from 'node:assert/strict';

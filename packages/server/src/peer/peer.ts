@@ -1,13 +1,12 @@
 /**
- * Peer: a whole server as one machine. Its inputs are method calls, its outputs the lanes of
- * `ready`; it owns no socket, no file, no clock and no thread, so that `io/loop.ts` and `sim/`
- * drive the very same code.
+ * Peer: a whole server as one state machine. Its inputs are method calls and its outputs are the
+ * queues in `ready`. It owns no socket, file, clock or thread, so `io/loop.ts` and `sim/` can drive
+ * the same code.
  *
- * A turn: `onClock`, then whatever happened (`onDisk`, `onClientBytes`, ...), then `flushLog` and
- * `endTurn`, after which the driver drains `ready`. Here the rooms below meet: `log` keeps what
- * must last, `ops` is the replicated state, `zab` agrees on the order of changes, and the client
- * port talks to clients. The peer's own part is recovery, the choice between standing alone and
- * membership, and the end.
+ * A turn consists of `onClock`, the inputs (`onDisk`, `onClientBytes`, ...), `flushLog` and
+ * `endTurn`, after which the driver drains `ready`. This class connects the lower modules: `log`
+ * for persistence, `ops` for the replicated state, `zab` for ordering, and the client port. It
+ * handles recovery, the choice between standalone and ensemble mode, and shutdown.
  */
 
 import { formatHostPort, type Id } from '@zabra/protocol';
@@ -46,7 +45,7 @@ export class Peer {
   readonly admin: AdminDoor;
   readonly #server: ServerContext;
   readonly #clients: Clients;
-  /** Null on a server that stands alone. */
+  /** Null on a standalone server. */
   readonly #member: EnsembleMember | null;
   /** Null on a member of an ensemble, and until the history is loaded. */
   #solo: SoloServer | null = null;
@@ -109,7 +108,7 @@ export class Peer {
     this.#checkDisk();
   }
 
-  /** What a configuration left beside zoo.cfg is on stable storage, or cannot be stored. */
+  /** A `StoreConfig` request is on stable storage, or failed. */
   onConfigStored(token: number, error: string | null): void {
     const failure = this.#member?.onConfigStored(token, error) ?? null;
     if (failure !== null) this.#end(EXIT_WRITE, failure);
@@ -134,7 +133,7 @@ export class Peer {
     const hint = foreignAddressHint(host, reason, this.#server.config);
     const message = `Cannot listen for ${kind} connections on ${where}: ${reason}${hint}`;
     if (kind === 'observerMaster') {
-      this.#server.log('error', 'ObserverMaster', `${message}. Observers go to other members`);
+      this.#server.log('error', 'ObserverMaster', `${message}. Observers will use other members`);
     } else if (kind === 'quorum') {
       this.#member?.onQuorumListenFailed(host, port, message);
     } else if (kind === 'election' && this.#electionBindRetriesLeft > 0) {
@@ -145,7 +144,7 @@ export class Peer {
       this.#server.log(
         'error',
         'Peer',
-        `${message}. Other members reach us at our other addresses`,
+        `${message}. Members can use this server's other addresses`,
       );
     } else if (kind !== 'client' || !this.#clients.listener.onListenFailed(message)) {
       this.#end(kind === 'election' ? EXIT_ELECTION_PORT : EXIT_UNEXPECTED, message);
@@ -153,8 +152,8 @@ export class Peer {
   }
 
   /**
-   * A client connected; the driver keeps the output. Over TLS, `proven` is what the client's
-   * certificate proves, an empty list without one; null is a connection without TLS.
+   * A client connected; the driver keeps the returned output. `proven` lists the identities in the
+   * client's TLS certificate. It is empty without a certificate, and null without TLS.
    */
   onClientOpen(
     remoteHost: string,
@@ -175,7 +174,7 @@ export class Peer {
 
   /** Another server connected to our election or quorum port. */
   onLinkOpen(kind: LinkKind, remoteHost: string, remotePort: number): Output {
-    if (this.#member === null) throw new Error('A server that stands alone listens to no server');
+    if (this.#member === null) throw new Error('A standalone server accepts no peer connections');
     const remote = formatHostPort({ host: remoteHost, port: remotePort });
     return this.#member.gate.onLinkOpen(kind, remote);
   }
@@ -203,7 +202,7 @@ export class Peer {
     return this.#server.stats;
   }
 
-  /** Of the whole process, for whoever asks for metrics; -1 is unknown. */
+  /** Updates the process's open file counts for the metrics; -1 is unknown. */
   onOpenFiles(count: number, countMax: number): void {
     this.#server.stats.openFileCount = count;
     this.#server.stats.openFileCountMax = countMax;
@@ -217,7 +216,7 @@ export class Peer {
     this.#server.room.memory.onSample(sample);
   }
 
-  /** What was logged goes to `ready.disk` unless a write is under way; see `machine.ts`. */
+  /** Moves pending log entries to `ready.disk` unless a write is in flight; see `machine.ts`. */
   flushLog(): void {
     if (!this.#server.isLoading) this.#server.disk.flush();
   }
@@ -225,7 +224,7 @@ export class Peer {
   /** Last call of every turn: timers, slices of long work, and what was logged goes to the disk. */
   endTurn(): void {
     const server = this.#server;
-    // Nothing refuses the transactions of a replay, so it waits for a compaction.
+    // Replayed transactions cannot be refused, so the replay waits for a compaction instead.
     if (!this.#saver.isUrgent) server.loadStep(RECOVERY_SLICE_BYTES);
     if (server.isLoading) server.room.measure();
     if (this.#electionBindAtMs >= 0 && server.nowMs() >= this.#electionBindAtMs) {
@@ -249,8 +248,8 @@ export class Peer {
   }
 
   /**
-   * Graceful end: another server leads, clients get their answers and are closed, what was logged
-   * reaches the disk, then `ready.exit`.
+   * Shuts down gracefully: transfers leadership, answers and closes clients, syncs the log, and
+   * then sets `ready.exit`.
    */
   stop(): void {
     if (this.#farewell.hasBegun) return;
@@ -275,7 +274,7 @@ export class Peer {
     return this.#view.guard.run('metrics', () => this.#view.metrics());
   }
 
-  /** From Restorer: its history is its own affair. */
+  /** From Restorer: true on a standalone server, whose history is not shared. */
   get isAlone(): boolean {
     return this.#solo !== null;
   }
@@ -283,7 +282,7 @@ export class Peer {
   /** Every session ends, and no client is ahead of the new zxid. The old files are kept aside. */
   restore(load: StateLoad, restoredZxid: number, whenOver: () => void): void {
     const { state, disk, committedLog, config } = this.#server;
-    this.#solo?.stop('another state is restored');
+    this.#solo?.stop('a snapshot is being restored');
     this.#solo = null;
     const zxid = Math.max(restoredZxid, disk.lastLoggedZxid) + 1;
     load.install(zxid);
@@ -294,7 +293,7 @@ export class Peer {
     this.#restored = { token, whenOver };
   }
 
-  /** A sync of the log took longer than an operator wants. */
+  /** A log sync exceeded the configured warning threshold. */
   onSlowSync(): void {
     this.#server.stats.slowSyncCount++;
   }
@@ -349,12 +348,12 @@ export class Peer {
     whenOver();
   }
 
-  /** The log's progress goes to whoever counts acknowledgements. */
+  /** Reports the log's progress to the role. */
   #onSynced(): void {
     if (this.#server.isLoading) return;
     const synced = this.#server.disk.syncedZxid;
     const isProgress = synced > this.#syncedZxid;
-    // After a TRUNC or SNAP the log may stand lower than before.
+    // After a TRUNC or SNAP, the synced zxid may be lower than before.
     this.#syncedZxid = synced;
     if (!isProgress) return;
     this.#member?.onSynced(synced);

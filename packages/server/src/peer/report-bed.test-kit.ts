@@ -1,4 +1,4 @@
-/** ReportBed: a ServerBed that keeps its log, and is asked for reports as an operator asks. */
+/** ReportBed: a ServerBed that records its log lines and requests reports as an operator would. */
 
 import type { JuteWriter } from '@zabra/protocol';
 import { OpCode, utf8Encode } from '@zabra/protocol';

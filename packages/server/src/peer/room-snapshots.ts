@@ -1,6 +1,6 @@
 /**
- * RoomSnapshots: when a server with autopurge and little disk space writes extra snapshots. A purge
- * can remove old files only after a series of as many newer snapshots as it retains (ADR 33).
+ * RoomSnapshots: schedules extra snapshots when autopurge is on and disk space is low. A purge can
+ * remove old files only after as many newer snapshots as it retains have been written (ADR 33).
  */
 
 import { surveyDirectories } from '../log/survey.ts';
@@ -59,7 +59,7 @@ export class RoomSnapshots {
     return isDue;
   }
 
-  /** With what it frees at its end, it must leave room to delete the tree. */
+  /** Counting the space that it finally frees, a series must leave enough to delete the tree. */
   #seriesFits(): boolean {
     const { reader, room, state } = this.#server;
     const { snapshots, segments } = surveyDirectories(reader);

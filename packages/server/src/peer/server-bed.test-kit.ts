@@ -1,7 +1,7 @@
 /**
- * ServerBed: a client port over a server that stands alone, on a disk in memory, driven turn by
- * turn; and clients of it, played by hand. The bed is the driver: it hands over bytes while a
- * connection is read, takes output as fast as a client takes it, and reports closed connections.
+ * ServerBed: the client port of a standalone server with an in-memory disk and scripted clients,
+ * run turn by turn. The fixture acts as the driver: it delivers input unless a connection is
+ * paused, takes output as fast as the client reads, and reports closed connections.
  */
 
 import assert from 'node:assert/strict';

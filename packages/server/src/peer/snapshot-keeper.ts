@@ -1,6 +1,6 @@
 /**
- * SnapshotKeeper: when a server writes a snapshot and when old ones go: when the log says that one
- * is due, and when somebody asks for one.
+ * SnapshotKeeper: schedules snapshots and purges old ones. A snapshot is written when the log
+ * reports that one is due, or on request.
  */
 
 import type { ServerContext } from './context/server-context.ts';
@@ -9,7 +9,7 @@ import { RoomSnapshots } from './room-snapshots.ts';
 
 /** Bytes of a snapshot written in one turn. */
 const SLICE_BYTES = 128 * 1024;
-/** The pause after a snapshot that could not be written doubles from the first to the last. */
+/** The retry delay after a failed snapshot doubles from the minimum to the maximum. */
 const RETRY_MS_MIN = 1000;
 const RETRY_MS_MAX = 60_000;
 
@@ -17,7 +17,7 @@ const RETRY_MS_MAX = 60_000;
 type OnSnapshot = (zxid: number) => void;
 
 interface Wish {
-  /** What the snapshot must hold at the least. */
+  /** The minimum zxid that the snapshot must include. */
   readonly zxid: number;
   readonly whenOver: OnSnapshot;
 }
@@ -29,7 +29,7 @@ export class SnapshotKeeper {
   #retryAtMs = 0;
   #retryMs = RETRY_MS_MIN;
   #failedCount = 0;
-  /** A snapshot for room is wanted, which must hold all of the closed log file; -1 for none. */
+  /** The zxid that a snapshot to free space must reach to cover the closed log file; -1: none. */
   #roomZxid = -1;
   readonly #forRoom: RoomSnapshots;
   /** The newest snapshot at the last purge. */
@@ -41,14 +41,14 @@ export class SnapshotKeeper {
     this.#forRoom = new RoomSnapshots(server);
   }
 
-  /** One that is there and holds all of the present state does. */
+  /** Requests a snapshot. An existing one that covers the current state is sufficient. */
   wish(whenOver: OnSnapshot): void {
     const { lastProcessedZxid: zxid } = this.#server.state;
     this.#wishes = [...this.#wishes, { zxid, whenOver }];
     this.#server.ready.wantsTurn = true;
   }
 
-  /** Once a turn: goes on with a snapshot, begins one, scrubs, purges. */
+  /** Called every turn. Continues or starts a snapshot, scrubs and purges. */
   tick(isServing: boolean): void {
     const { disk, config, ready } = this.#server;
     if (this.#server.isLoading) return;
@@ -88,7 +88,7 @@ export class SnapshotKeeper {
     const server = this.#server;
     if (server.nowMs() < this.#retryAtMs && this.#wishes.length === 0) return false;
     const { snapshotBytes, deletionBytes } = server.state.database;
-    // Deleting is the remedy for a full disk. A snapshot for room has been judged by what it frees.
+    // Deletes must stay possible on a full disk. A snapshot to free space was already checked.
     const [purpose, logBytes] = this.#isWantedForRoom
       ? (['purge', 0] as const)
       : (['regular', deletionBytes] as const);

@@ -1,6 +1,6 @@
 /**
- * UnreadOutput: bounds the output that waits for all clients together by the memory that is left
- * (ADR 33). Those that have had much waiting for the longest time are closed first.
+ * UnreadOutput: bounds the total unsent output of all clients by the available memory (ADR 33). The
+ * clients that have had a large backlog the longest are closed first.
  */
 
 import type { ClientConnection } from './clients/client-connection.ts';

@@ -1,8 +1,7 @@
 /**
- * Changes of the ensemble that clients ask for in a run: members come, go, change their role or
- * move their ports, one by one or all at once, the leader not spared. Each is drawn over the
- * configuration that was committed last; whether it is possible just then is for the servers to
- * say.
+ * The reconfigurations that clients request during a run. Members, including the leader, join,
+ * leave, change role or move ports, incrementally or by a full list. Each change is generated from
+ * the last committed configuration; the servers decide whether it is currently possible.
  */
 
 import { ReconfigRequest } from '@zabra/client/session';
@@ -33,7 +32,7 @@ export class Changes {
   readonly #latest: () => Configuration;
   #dueAtUs: number;
 
-  /** `everyUs` is the mean time between two of them. */
+  /** `everyUs` is the mean time between changes. */
   constructor(prng: Prng, everyUs: number, serverCount: number, latest: () => Configuration) {
     this.#prng = prng;
     this.#everyUs = everyUs;
@@ -42,14 +41,14 @@ export class Changes {
     this.#dueAtUs = prng.below(2 * everyUs);
   }
 
-  /** The next change, or null while it is not its time. */
+  /** The next change, or null if none is due. */
   takeDue(nowUs: number): ReconfigRequest | null {
     if (nowUs < this.#dueAtUs) return null;
     this.#dueAtUs = nowUs + 1 + this.#prng.below(2 * this.#everyUs);
     return this.#prng.pick(CHANGES)(this, this.#latest());
   }
 
-  /** Any server, a member or not; a member comes back changed. */
+  /** Adds a random server, or changes its line if it is already a member. */
   join(role: string): ReconfigRequest {
     return new ReconfigRequest(this.#line(this.#server(), role), null, null, -1);
   }
@@ -63,7 +62,7 @@ export class Changes {
     return new ReconfigRequest(joining, String(this.#member(latest)), null, -1);
   }
 
-  /** Some of all servers, with at least one voter; now and then in groups. */
+  /** A random subset of the servers with at least one voter, sometimes in groups. */
   replaceAll(latest: Configuration): ReconfigRequest {
     const sids = Array.from({ length: this.#serverCount }, (_, index) => index + 1);
     this.#prng.shuffle(sids);
@@ -100,11 +99,11 @@ export class Changes {
   }
 
   #version({ zxid }: Configuration): number {
-    // The first configuration gets a version from its first leader, which nobody here knows.
+    // The first configuration gets its version from the first leader, so it is unknown here.
     return zxid > 0 && this.#prng.chance(1, 3) ? zxid : -1;
   }
 
-  /** Mostly where it is; ports move now and then. */
+  /** Usually keeps the server's ports, and occasionally moves them. */
   #line(sid: number, role: string): string {
     const host = hostOf(sid);
     const quorumPort = this.#port(QUORUM_PORTS);

@@ -1,6 +1,6 @@
 /**
- * DamageDrill: three members with a history of four epochs, each in a log file of its own, and
- * snapshots after the first two. Tests damage its files and see what the members make of it.
+ * DamageDrill: three members with a history of four epochs, one log file per epoch, and snapshots
+ * after the first two. Tests damage the files and check how the members react.
  */
 
 import assert from 'node:assert/strict';

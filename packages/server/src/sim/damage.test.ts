@@ -1,6 +1,6 @@
 /**
- * Damaged disks in simulated ensembles (ADR 31). `test/damage` has each kind of file and damage;
- * here are the cases with more to them, and the seeds that once failed.
+ * Damaged disks in simulated ensembles (ADR 31). `test/damage` covers each kind of file and damage;
+ * this file has the more complex cases and regression seeds.
  */
 
 import assert from 'node:assert/strict';

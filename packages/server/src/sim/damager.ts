@@ -1,6 +1,6 @@
 /**
- * Damager: damages files of running and stopped members, within what the ensemble promises to bear.
- * A majority stays intact, and each fault leaves a trace (docs/formats.md, "Limits").
+ * Damager: damages files of running and stopped members, within the faults that the ensemble must
+ * tolerate. A majority stays intact, and each fault is detectable (docs/formats.md, "Limits").
  */
 
 import { counterOf, type Prng } from '@zabra/protocol';
@@ -17,7 +17,7 @@ import { type DiskFile, SECTOR_BYTES } from './world/disk-file.ts';
 
 /** A pass that ends after this many others has begun after the damage. */
 const PASSES_TO_HEAL = 2;
-/** Of a watermark's slot, and more than any other side file has. */
+/** The size of a watermark slot, which exceeds that of any other side file. */
 const RECORD_BYTES = 160;
 const SLOT_BYTES = 4096;
 

@@ -1,5 +1,5 @@
 /**
- * Members whose trees differ (ADR 32): who is found wrong, and who is left alone.
+ * Members whose trees differ (ADR 32): which are found to have diverged, and which keep their data.
  */
 
 import assert from 'node:assert/strict';

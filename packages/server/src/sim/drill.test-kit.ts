@@ -1,6 +1,6 @@
 /**
- * Drill: a simulated ensemble under direction, in which nothing fails but what the test breaks, and
- * every checker of the simulation watches. Scripts and scenarios are written on top of it.
+ * Drill: a simulated ensemble controlled by a test. Only the faults that the test injects occur,
+ * and all checkers are active. Scripts and scenarios are built on it.
  */
 
 import {

@@ -1,7 +1,7 @@
 /**
- * A whole ensemble in one thread: servers that are the real `Peer`, on a simulated network and
- * simulated disks, with every checker around them. The checkers learn what they know from outside:
- * bytes on the wires, bytes on the disks, what clients see, and each server's own `status()`.
+ * A whole ensemble in one thread: real `Peer` servers on a simulated network and simulated disks,
+ * with all checkers attached. The checkers observe only from outside: bytes on the network and the
+ * disks, what clients see, and each server's `status()`.
  */
 
 import { assert, type Prng } from '@zabra/protocol';
@@ -23,7 +23,7 @@ import { ensembleOf, joinerConfig, sidOf } from './world/member-config.ts';
 import type { Plan } from './world/plan.ts';
 import type { Endpoint, SimNet } from './world/sim-net.ts';
 
-/** Told of what the run may want to react to. */
+/** Receives the events that the run may react to. */
 export interface EnsembleListener {
   onSubmitted(server: SimServer<Peer>, request: DiskRequest): void;
   onEnded(server: SimServer<Peer>): void;
@@ -34,7 +34,7 @@ export class SimEnsemble {
   readonly servers: readonly SimServer<Peer>[];
   readonly checkers: Checkers;
   listener: EnsembleListener | null = null;
-  /** Of every process that there was. */
+  /** Every peer that has run so far. */
   readonly #peers: Peer[] = [];
   readonly #undeclared: readonly number[];
   readonly #trace: Trace;
@@ -58,9 +58,8 @@ export class SimEnsemble {
   }
 
   /**
-   * The power of a server goes, and its volume with it. Not while another one has yet to be brought
-   * what it lost so, nor where too few would be left that have anything: too many losses lose what
-   * was committed.
+   * Cuts a server's power and erases its volume. Skipped while another server is recovering from
+   * such a loss, or if too few servers with data would remain, since committed data could be lost.
    */
   loseVolume(server: SimServer<Peer>): void {
     const { durability } = this.checkers;
@@ -71,14 +70,14 @@ export class SimEnsemble {
     durability.onVolumeLost(server.sid, server.disk);
   }
 
-  /** The sum of a counter over every process that there was. */
+  /** The sum of a counter over all past and present processes. */
   total(metric: string): number {
     const rows = this.#peers.flatMap((peer) => peer.metrics());
     const counts = rows.filter(({ name }) => name === metric);
     return counts.reduce((sum, { value }) => sum + value, 0);
   }
 
-  /** An operator writes down for a server that is down whom the ensemble consists of now. */
+  /** Writes the current member list to a stopped server's configuration, as an operator would. */
   tell({ sid, configs }: SimServer<Peer>): void {
     const present = this.#present();
     configs.committed = memberOf(present, sid) === null ? joinerConfig(sid, present) : present;

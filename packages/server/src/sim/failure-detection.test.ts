@@ -1,6 +1,6 @@
 /**
- * Fast failure detection, on real members over simulated networks and disks: who is cut off is
- * noticed in the time that was set, and nobody who is only slow is taken for dead.
+ * Fast failure detection with real members on simulated networks and disks: a partitioned member is
+ * detected within the configured time, and a slow one is not considered dead.
  */
 
 import assert from 'node:assert/strict';

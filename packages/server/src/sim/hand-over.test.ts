@@ -1,7 +1,7 @@
 /**
- * The leadership moves again and again while clients work, and nobody notices: in a world without
- * faults no request fails, no connection is closed, no session ends, and writes stand still for a
- * moment only. So it is when epochs run out of zxids.
+ * Repeated leadership transfers are invisible to clients. Without faults, no request fails, no
+ * connection closes, no session ends, and writes pause only briefly. The same holds when an epoch
+ * runs out of zxids.
  */
 
 import assert from 'node:assert/strict';

@@ -7,7 +7,7 @@ import { DamageDrill } from './damage-drill.test-kit.ts';
 import { createRequest } from './drill.test-kit.ts';
 
 const MIB = 2 ** 20;
-const RELEASING = 'Releasing our tree';
+const RELEASING = 'Releasing the current tree';
 
 class RoomDrill extends DamageDrill {
   #count = 0;
@@ -133,7 +133,7 @@ describe('a member whose memory does not hold two trees', () => {
       drill.settle();
       assert.ok(drill.hasSaid(sid, 'Getting a snapshot'));
       assert.equal(drill.hasSaid(sid, RELEASING), isReleased);
-      assert.ok(!drill.hasSaid(sid, 'is not ours'));
+      assert.ok(!drill.hasSaid(sid, 'differs from ours'));
       drill.expectEverything();
     });
   }

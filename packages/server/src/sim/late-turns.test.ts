@@ -1,6 +1,6 @@
 /**
- * A machine that has many other things to do lets a server run in slices, and late. That is not
- * held against its sessions: nobody could hear their clients meanwhile.
+ * An overloaded machine schedules a server late and in short slices. Sessions must not expire
+ * because of it, since the server could not receive from their clients meanwhile.
  */
 
 import assert from 'node:assert/strict';

@@ -1,6 +1,6 @@
 /**
- * Which servers cannot find the ensemble any more, whatever they do: no server that is reached at
- * an address they know has found it either. So it may be when members moved while a server was
+ * Identifies servers that cannot rejoin the ensemble on their own, because no address that they
+ * know leads to a server that has found it. This can happen when members move while a server is
  * down.
  */
 
@@ -17,7 +17,7 @@ export function lostServers(servers: readonly SimServer<Peer>[]): SimServer<Peer
     for (const server of running) {
       if (found.has(server)) continue;
       const finds = [...found].some((other) => {
-        // Who serves dials nobody.
+        // A serving server does not dial others.
         return knows(server, other) || (!isServing(other) && knows(other, server));
       });
       if (!finds) continue;
@@ -32,11 +32,11 @@ function isServing({ machine }: SimServer<Peer>): boolean {
   return machine?.status().serving === true;
 }
 
-/** True when the one would dial the other where that one listens. */
+/** True if `server` would dial `other` at the address where it listens. */
 function knows(server: SimServer<Peer>, other: SimServer<Peer>): boolean {
   const { committed, proposed } = server.configs;
   const port = electionPortOf(other.configs.committed, other.sid);
-  // Where a server listens that is no member, nobody can know.
+  // The address of a non-member cannot be known.
   if (port < 0) return false;
   return [committed, proposed].some((config) => electionPortOf(config, other.sid) === port);
 }

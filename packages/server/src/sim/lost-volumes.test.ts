@@ -1,6 +1,6 @@
 /**
- * Servers that come back with an empty volume, one after the other: where such a one has no say
- * (ADR 11), nothing that was committed is lost with it, and no epoch has two leaders.
+ * Servers restart with an empty volume, one after another. If such a server cannot vote (ADR 11),
+ * no committed data is lost and no epoch has two leaders.
  */
 
 import assert from 'node:assert/strict';

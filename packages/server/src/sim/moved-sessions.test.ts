@@ -1,7 +1,7 @@
 /**
- * A client leaves a server that does not notice, the leadership moves, and what the client had sent
- * there arrives at last: it must not take effect behind what the client has done since elsewhere.
- * The checker of the order of a session's writes is the judge.
+ * A client leaves a server unnoticed, the leadership moves, and the client's delayed requests then
+ * reach the old server. They must not take effect after the client's later requests. The checker of
+ * per-session write order verifies this.
  */
 
 import assert from 'node:assert/strict';

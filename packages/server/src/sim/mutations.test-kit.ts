@@ -1,7 +1,7 @@
 /**
- * Rules of safety and how to break them: each mutation is one place in the compiled code and what
- * stands there instead, so that production code has no switch for it. A mutation says what the
- * simulation must object to; one that is never found means that a checker sleeps.
+ * Safety rules and mutations that break them. Each mutation replaces one fragment of the compiled
+ * code, so that production code needs no test switch, and names the property that the simulation
+ * must report. An undetected mutation means that a checker is ineffective.
  */
 
 export interface Mutation {
@@ -25,7 +25,7 @@ export interface Mutation {
 export const SEEDS_QUICK = 400;
 const SEEDS_NIGHT = 3000;
 
-const SPEAK = /^Nothing is said before it is on disk|^An established leader/;
+const SPEAK = /^No packet is sent before|^An established leader/;
 
 export const MUTATIONS: readonly Mutation[] = [
   {
@@ -95,7 +95,7 @@ export const MUTATIONS: readonly Mutation[] = [
     file: 'zab/leader/learner-handler.js',
     find: 'return this.zabraVersion >= since;',
     replace: 'return true;',
-    property: /^Who declares nothing/,
+    property: /^Undeclared members/,
     seeds: SEEDS_QUICK,
     firstSeed: 5,
   },
@@ -105,7 +105,7 @@ export const MUTATIONS: readonly Mutation[] = [
     find: `if (before === after)
             return true;`,
     replace: 'if (before <= after) return true;',
-    property: /^A server finds the digests|^An epoch has one past/,
+    property: /^A server finds the digests|^An epoch has one history/,
     seeds: SEEDS_QUICK,
     firstSeed: 13,
   },
@@ -149,7 +149,7 @@ export const MUTATIONS: readonly Mutation[] = [
     file: 'peer/clients/local-sessions.js',
     find: '!this.#server.state.wantsEphemeral(request)',
     replace: 'false',
-    property: /^A session becomes known to all for an ephemeral|^A write returns what it did/,
+    property: /^A local session becomes global|^A write returns what it did/,
     seeds: SEEDS_QUICK,
   },
   {
@@ -166,7 +166,7 @@ export const MUTATIONS: readonly Mutation[] = [
     file: 'log/continuity.js',
     find: 'const isLinked = link === ZXID_NONE ||',
     replace: 'const isLinked = true ||',
-    property: /^A server finds the digests|^An epoch has one past|^Servers at one zxid/,
+    property: /^A server finds the digests|^An epoch has one history|^Servers at one zxid/,
     seeds: SEEDS_QUICK,
     firstSeed: 133,
     hasDamage: true,

@@ -1,8 +1,8 @@
 /**
- * The nemesis: does to servers and connections what a plan allows, at times and on victims that it
- * draws. Whatever it breaks mends after a while by itself: a crashed server is started again, a
- * partition ends. Knows nothing of what the servers are doing, but for a weakness for the moments
- * in which their disks change names and lengths of files.
+ * The nemesis: injects the faults that a plan allows into random servers and connections at random
+ * times. Every fault heals after a while: a crashed server restarts, a partition ends. It ignores
+ * what the servers are doing, except that it targets the moments when their disks change file names
+ * and lengths.
  */
 
 import type { Prng } from '@zabra/protocol';
@@ -21,7 +21,7 @@ const BROKEN_US_MAX = 3_000_000;
 const CLOG_US_MAX = 300_000;
 const PAUSE_US_MAX = 2_000_000;
 const JUMP_MS_MAX = 10_000;
-/** A crash that was called up by the disk comes within this. */
+/** A crash triggered by a disk request occurs within this time. */
 const DISK_CRASH_US_MAX = 5000;
 
 type Fault = keyof FaultWeights;
@@ -71,12 +71,12 @@ export class Nemesis<M extends Machine> {
     this.#handOverLater();
   }
 
-  /** Does nothing more, and starts nothing that is down. */
+  /** Stops injecting faults and restarting servers. */
   stop(): void {
     this.#isActive = false;
   }
 
-  /** A server process has ended by itself, or was ended: it comes back. */
+  /** A server process has exited or was killed; schedules its restart. */
   onEnded(server: SimServer<M>): void {
     if (!this.#isActive || this.#returning.has(server)) return;
     this.#returning.add(server);
@@ -149,7 +149,7 @@ export class Nemesis<M extends Machine> {
     }
   }
 
-  /** Now and then somebody wants one server to lead, or whoever leads not to. */
+  /** Occasionally asks a server to request or yield leadership. */
   #handOverLater(): void {
     const { handOverEveryUs } = this.#plan;
     if (handOverEveryUs === 0) return;
@@ -233,7 +233,7 @@ export class Nemesis<M extends Machine> {
     connection.darken();
   }
 
-  /** What a client has sent waits until it has gone to another server, and then arrives. */
+  /** Holds back a client's bytes until it has moved to another server, then delivers them. */
   #strandOne(): void {
     const isOfClient = ({ dialler }: Connection): boolean => Number.isNaN(sidOf(dialler.host));
     const connections = [...this.#net.connections].filter(isOfClient);

@@ -1,6 +1,6 @@
 /**
- * Observers that followers serve, in a simulated ensemble: none goes to the leader, and they find
- * another master when theirs is gone. Every checker watches.
+ * Observer masters in a simulated ensemble, with all checkers active: no observer connects to the
+ * leader, and observers find another master when theirs fails.
  */
 
 import assert from 'node:assert/strict';

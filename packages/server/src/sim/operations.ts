@@ -1,6 +1,6 @@
 /**
- * What clients ask for: one operation at a time, drawn over a small shared tree, so that clients
- * meet each other often. Failures that the specification foresees are as welcome as successes.
+ * Generates random client operations on a small shared tree, so that clients often conflict.
+ * Failures that the specification allows are as useful as successes.
  */
 
 import {
@@ -82,7 +82,7 @@ export class Operations {
     return this.sync();
   }
 
-  /** What an answer teaches for later operations. */
+  /** Records what a reply reveals, for use in later operations. */
   onReply(request: Request): void {
     if (request instanceof CreateRequest && request.reply !== null) {
       const { path } = request.reply;

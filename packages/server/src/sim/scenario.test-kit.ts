@@ -1,29 +1,29 @@
 /**
- * Scenarios: scripts over a simulated ensemble, for what has to happen in one order. A script is
- * blocks of a line with a verb, a line `----`, and what was seen; `runScenario` carries out the
- * verbs and gives the same text with what it has seen itself. Nothing fails here but what the
- * script breaks, and every checker of the simulation watches.
+ * Scenarios: scripts that run events in a fixed order on a simulated ensemble. Each block has a
+ * command, a line `----`, and the expected output. `runScenario` runs the commands and returns the
+ * same text with the actual output. Only the faults in the script occur, and all checkers are
+ * active.
  *
- *   ensemble N SID...      N voters start, of which these declare nothing, as Apache's servers do;
- *                          waits for a leader that serves
- *   servers N              N voters that do not run yet, and no checker: they may begin histories
- *   alone SID              starts it with a zoo.cfg that names nobody; the next start has the list
- *   settle                 waits until all that run serve one state
- *   wait MS                lets simulated milliseconds pass
- *   create PATH DATA SID   one write through that server; gives up after the session's timeout
+ *   ensemble N SID...      starts N voters, the listed ones undeclared like Apache servers;
+ *                          waits for a serving leader
+ *   servers N              creates N stopped voters without checkers; histories may differ
+ *   alone SID              starts it without server lines; the next start has them again
+ *   settle                 waits until all running servers serve the same state
+ *   wait MS                advances simulated time
+ *   create PATH DATA SID   writes through that server; gives up after the session timeout
  *   set PATH DATA SID
- *   get PATH SID           one read from that server
- *   kill SID | power SID   ends the process, or cuts the power of its host
+ *   get PATH SID           reads from that server
+ *   kill SID | power SID   kills the process, or cuts the power of its host
  *   restart SID...
- *   wipe SID               its host loses power, and its volume
- *   as-backup SID          ends the process; what it leaves is what a backup has, Apache's files
- *   isolate SID | heal     keeps a server apart from the others; ends all of that
- *   slow-disk SID MS       its syncs take that long from now on
- *   state                  what every server says of itself
- *   said SID TEXT          whether its log has a line with that text
- *   kept SID               files of a history that another one has replaced
+ *   wipe SID               cuts the power and erases the volume
+ *   as-backup SID          stops the process and keeps only Apache's files, as a backup does
+ *   isolate SID | heal     partitions a server from the others; ends all partitions
+ *   slow-disk SID MS       sets the duration of its syncs
+ *   state                  prints the status of every server
+ *   said SID TEXT          prints whether its log contains that text
+ *   kept SID               lists the files of a replaced history
  *
- * After etcd raft's data-driven tests.
+ * Modeled on etcd raft's data-driven tests.
  */
 
 import { GetDataRequest, type Request } from '@zabra/client/session';

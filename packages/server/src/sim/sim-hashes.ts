@@ -1,6 +1,6 @@
 /**
- * What the floors below are handed of cryptography: the hash functions are Node's, which are the
- * same everywhere; nonces come from the seed, so that a run can be repeated.
+ * The cryptography injected into the lower layers. The hash functions are Node's, which are
+ * deterministic. Nonces come from the seed, so that a run is reproducible.
  */
 
 // oxlint-disable-next-line no-restricted-imports -- a digest is the same on every machine

@@ -1,8 +1,7 @@
 /**
- * The servers of a simulated ensemble: the real `Peer`, configured as a member, on a host of its
- * own with a disk and clocks that a plan has drawn. Where the ensemble changes there are spare
- * servers, and whoever finds itself outside of the configuration at a start is given one in which
- * it may join, as an operator would.
+ * The servers of a simulated ensemble: real `Peer` members, each on its own host with a disk and
+ * clocks chosen by the plan. Plans with reconfiguration have spare servers. A server that starts
+ * outside the configuration is given one that lets it join, as an operator would do.
  */
 
 import type { Prng } from '@zabra/protocol';

@@ -1,8 +1,8 @@
 /**
- * One simulated server host: a disk that stays, and one process life after another on it, each
- * with a fresh machine. Crashes come in two kinds: the process alone is killed, and what the
- * operating system was told stays; or the host loses its power, and with it unsynced bytes and
- * every word to its peers. The host's clocks run a little off; its wall clock may jump.
+ * A simulated server host: a persistent disk and a sequence of processes, each with a new machine.
+ * There are two kinds of crash. Killing the process keeps what it passed to the operating system. A
+ * power failure loses unsynced bytes and sends peers no notification. The host's clocks drift, and
+ * its wall clock may jump.
  */
 
 import { assert, type Prng } from '@zabra/protocol';
@@ -29,7 +29,7 @@ type MakeMachine<M extends Machine> = (
 ) => M;
 
 export interface ServerOptions {
-  /** Where others find it; also the key of partitions. */
+  /** Its network address, which also identifies it in partitions. */
   readonly host: string;
   readonly disk: DiskOptions;
   readonly pace: PaceOptions;
@@ -99,7 +99,7 @@ export class SimServer<M extends Machine> {
   }
 
   start(): void {
-    assert(this.#life === null, `Server ${this.sid} was started while it ran`);
+    assert(this.#life === null, `Server ${this.sid} is already running`);
     this.lifeCount++;
     this.#net.setUp(this.host, true);
     const reader = this.disk.open((request, error) => this.#life?.onStored(request, error));
@@ -130,7 +130,7 @@ export class SimServer<M extends Machine> {
     this.#end(null);
   }
 
-  /** Also of a host whose process is gone already: what it left unsynced goes now. */
+  /** Also works after the process has ended, and discards what it left unsynced. */
   cutPower(): void {
     this.#net.setUp(this.host, false);
     this.#life?.end(true);
@@ -148,7 +148,7 @@ export class SimServer<M extends Machine> {
     this.#wallOffsetMs += byMs;
   }
 
-  /** From now on its disk and its pace are others; its clocks go on as they are. */
+  /** Changes the disk and CPU parameters; the clocks are not affected. */
   setHealth(disk: DiskOptions, pace: PaceOptions): void {
     this.#options = { ...this.#options, disk, pace };
     this.disk.setOptions(disk);

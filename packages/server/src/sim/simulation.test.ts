@@ -1,4 +1,6 @@
-/** Whole runs: seeds pass, the same seed is the same run, and a run can be told from another. */
+/**
+ * Whole runs: seeds pass, the same seed gives the same run, and different runs are distinguishable.
+ */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';

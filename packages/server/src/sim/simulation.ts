@@ -1,9 +1,9 @@
 /**
- * One run of the simulation, from a seed to a verdict. Act one is about safety: clients work while
- * the nemesis strikes, and the checkers watch. Act two is about liveness: everything heals, a
- * quorum is brought back, and the ensemble has to come together again: every running server at one
- * zxid with one digest, every request answered, sessions of dead clients over and their ephemerals
- * gone.
+ * One run of the simulation, from a seed to a verdict. Act one tests safety: clients work while the
+ * nemesis injects faults and the checkers observe. Act two tests liveness: all faults heal, a
+ * quorum is restarted, and the ensemble must converge. Every running server must then have the same
+ * zxid and digest, every request must be answered, and the sessions and ephemerals of dead clients
+ * must be gone.
  */
 
 import { Prng, zxidToHex } from '@zabra/protocol';
@@ -41,7 +41,7 @@ export interface RunResult {
   readonly plan: Plan;
 }
 
-const CONVERGENCE = 'A healed ensemble comes together';
+const CONVERGENCE = 'A healed ensemble converges';
 const ANSWERS = 'A healed ensemble answers every request';
 const REPAIR = 'Damaged files are repaired';
 const EXPIRY = 'Sessions of dead clients end, and sessions of live ones do not';
@@ -51,11 +51,11 @@ const CONVERGE_US_MAX = 150_000_000;
 /** A server that was asked to end before the healing is started again after this. */
 const SUPERVISED_US = 100_000;
 const POLL_US = 50_000;
-/** Within this every server that can find the others has found them. */
+/** Every server that can find the others does so within this time. */
 const LOST_US = 20_000_000;
 /**
- * Where followers serve observers an epoch outlasts a join, as each real one does by hours: such an
- * observer begins anew in each. At more zxids than this in a second it never arrives (seed 701942).
+ * With observer masters, an epoch must outlast an observer's join, as real epochs do by hours,
+ * because the observer starts over in each epoch. With shorter epochs it never joins (seed 701942).
  */
 const EPOCH_SECONDS_MIN = 5;
 /** How long clients work on a healed ensemble. */
@@ -162,7 +162,7 @@ class Simulation {
       diverged.kill();
       diverged.start();
     }
-    // One that was about to end when all was healed has found no way back since.
+    // A server that was shutting down when the faults healed may not have rejoined since.
     this.#comeTogether(() => this.#isAgreed());
     if (this.#plan.faults.damage > 0) this.#restartAll();
   }
@@ -195,10 +195,9 @@ class Simulation {
   }
 
   /**
-   * Clients that only ping keep their sessions. A local session ends with its connection if the
-   * client then comes to another server. That may be when a reign ends because the dead sessions of
-   * the run, ended all at once, used up its zxids, or when its server comes to lead where leaders
-   * serve no clients.
+   * Checks that clients that only ping keep their sessions. A local session does end if its client
+   * reconnects to another server. That can happen when expiring the run's dead sessions exhausts
+   * the epoch's zxids, or when its server becomes a leader that serves no clients.
    */
   #idle(): void {
     const { checkers } = this.#ensemble;
@@ -233,14 +232,14 @@ class Simulation {
     net.heal();
     for (const server of servers) server.setHealth(HEALTHY_DISK, HEALTHY_PACE);
     const { emptyNeedsAllVoters, voterCount, changes } = this.#plan;
-    // Who votes in the end is not known where the ensemble changes: everybody comes back.
+    // With reconfiguration the final voters are not known, so all servers restart.
     const isEverybody = changes.everyUs > 0 || this.#plan.faults.damage > 0;
     const voters = isEverybody ? [...servers] : servers.slice(0, voterCount);
     const isAllWanted = emptyNeedsAllVoters || isEverybody;
     this.#prng.shuffle(voters);
     const { configurations } = this.#ensemble.checkers;
     const isUp = (sid: number): boolean => servers[sid - 1]?.isRunning ?? false;
-    // With weights one may be a quorum, and where leaders serve no clients none would be served.
+    // With weights, one server can be a quorum, but it serves no clients if leaderServes is off.
     const upMin = this.#plan.leaderServes ? 1 : Math.min(2, voters.length);
     const isEnough = (): boolean =>
       configurations.isLatestQuorum(isUp) && voters.filter((v) => v.isRunning).length >= upMin;
@@ -251,9 +250,9 @@ class Simulation {
   }
 
   /**
-   * Members may have moved while a server was down, so that none is where it looks for them: then
-   * its operator has to tell it. Whoever can find its way is left to do so. But a quorum always
-   * can: an ensemble that needs its operator to have a leader at all has failed.
+   * If members moved while a server was down, it may know no valid address, and the simulated
+   * operator updates its configuration. Servers that can rejoin on their own get no help. A quorum
+   * must always manage that: an ensemble that needs an operator to elect a leader has failed.
    */
   #comeTogether(isSo: () => boolean): void {
     if (this.#plan.changes.everyUs > 0) this.#help(isSo);
@@ -291,7 +290,7 @@ class Simulation {
     return running.length > 0 && running.every(({ machine }) => machine?.status().serving);
   }
 
-  /** Every session that the servers know belongs to a client that lives. */
+  /** Every session that the servers know belongs to a live client. */
   #onlyLiveSessions(): boolean {
     const live = new Set(this.#workload.sessionKeys());
     const { sessions } = this.#ensemble.checkers.ledger.model;
@@ -327,7 +326,7 @@ class Simulation {
     });
     const { underWayCount } = this.#workload;
     const sessions = [...this.#ensemble.checkers.ledger.model.sessions.keys()];
-    const rest = `${underWayCount} requests under way, sessions [${sessions}]`;
+    const rest = `${underWayCount} requests in flight, sessions [${sessions}]`;
     return `not within ${us / 1_000_000} s: ${lines.join('; ')}; ${rest}`;
   }
 

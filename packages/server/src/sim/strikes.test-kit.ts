@@ -1,9 +1,9 @@
 /**
- * A scenario struck at every point: what happens is played once undisturbed, to count the packets
- * and disk requests of the server that matters, and then once for each of them and each kind of
- * strike. Whatever was struck, the ensemble comes together, takes writes, and is the same after its
- * power was cut, which shows that memory and disk said the same. The checkers of the simulation
- * watch all of it.
+ * Runs a scenario with a fault injected at different points. A first run without faults counts the
+ * packets and disk requests of the target server. The scenario is then repeated for each kind of
+ * fault at up to 8 of those points, or up to 1000 with ZABRA_NIGHT=1. Each time, the ensemble must
+ * converge, accept writes, and have the same state after a power failure, which shows that memory
+ * matched the disk. All checkers are active.
  */
 
 import assert from 'node:assert/strict';

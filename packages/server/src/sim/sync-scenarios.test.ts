@@ -1,6 +1,6 @@
 /**
- * The scenarios of quorum-protocol.md 22 in which a member is brought in step or changes its role:
- * whole ensembles of real members play them, and are struck at each packet and disk request.
+ * The scenarios of quorum-protocol.md 22 in which a member synchronizes or changes role. They run
+ * on whole ensembles of real members, with faults injected at packets and disk requests.
  */
 
 import assert from 'node:assert/strict';

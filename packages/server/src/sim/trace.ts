@@ -1,7 +1,7 @@
 /**
- * What happened, as a running hash and, when somebody listens, as lines. The hash covers every
- * event whether or not lines are wanted, so that two runs of one seed can be compared without
- * keeping either; it mixes integers and the characters of words and is not meant to resist anybody.
+ * Records events as a running hash and, optionally, as lines. The hash always covers every event,
+ * so that two runs of a seed can be compared without storing either. It is not a cryptographic
+ * hash.
  */
 
 export interface TraceListener {
@@ -44,7 +44,7 @@ export class Trace {
     }
   }
 
-  /** Words that are for people; they are hashed as well, for a difference shows soonest here. */
+  /** Human-readable text. It is hashed too, because differences show up here first. */
   line(where: string, what: string): void {
     this.#mix(this.#clock.nowUs | 0);
     this.#text(where);
@@ -52,7 +52,7 @@ export class Trace {
     if (this.#listener !== null) this.#listener.onLine(this.#clock.nowUs, where, what);
   }
 
-  /** Sixteen hex digits of all so far. */
+  /** The hash so far, as sixteen hex digits. */
   hash(): string {
     const a = finish(this.#a ^ this.#b);
     const b = finish(this.#b + this.#a);

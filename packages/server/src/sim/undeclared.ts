@@ -1,16 +1,16 @@
 /**
- * Members that declare nothing, as Apache's servers do: real members, between whom and all others
- * no declaration passes (`zab/declaration`). So each end takes the other for an Apache server.
+ * Simulates Apache servers with real members whose declarations (`zab/declaration`) are hidden in
+ * both directions, so that each end treats the other as an Apache server.
  */
 
 import { bytesEqual, JuteWriter } from '@zabra/protocol';
 import { declare } from '../zab/declaration.ts';
 
-/** How every declaration begins; without it the rest is bytes that nobody knows. */
+/** The prefix of every declaration; without it, the rest is not recognized. */
 const MAGIC_BYTES = 4;
 const MAGIC = declaration().subarray(0, MAGIC_BYTES);
 
-/** In bytes that are about to leave. */
+/** Hides the declarations in bytes that are about to be sent. */
 export function hideDeclarations(bytes: Uint8Array): void {
   const [first = 0] = MAGIC;
   for (let at = bytes.indexOf(first); at >= 0; at = bytes.indexOf(first, at + 1)) {

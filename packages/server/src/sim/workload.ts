@@ -1,8 +1,7 @@
 /**
- * The clients of a run: a number of them at all times, each asking for operations at its own pace
- * with several under way, ending its session now and then by closing it or by a crash, and coming
- * back as a new process with a new session when the old one is over. Tells the checkers all that
- * the clients see.
+ * The clients of a run. Each issues operations at its own pace, with several in flight.
+ * Occasionally a client closes its session or crashes, and is replaced by a new process with a new
+ * session. Everything that clients observe is reported to the checkers.
  */
 
 import { isConnected, isOver, type Request } from '@zabra/client/session';
@@ -82,7 +81,7 @@ export class Workload {
     return this.clients.map(({ machine }) => sessionKey(machine.session.hi, machine.session.lo));
   }
 
-  /** Nothing is under way, and every client has a session and a connection. */
+  /** No request is in flight, and every client has a session and a connection. */
   get isAnswered(): boolean {
     const { clients } = this;
     const isComplete = clients.length === this.#seats.length;

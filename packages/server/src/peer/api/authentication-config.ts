@@ -1,7 +1,6 @@
 /**
- * What the configuration says about who clients are: which schemes exist beyond those that always
- * do, who may log in by SASL, and whether a connection must authenticate before it is served
- * (client-protocol.md 13.3 and 13.6).
+ * Client authentication settings: the optional schemes, the SASL users, and whether a connection
+ * must authenticate before it is served (client-protocol.md 13.3 and 13.6).
  */
 
 import { NO_SCHEMES } from '../../ops/auth.ts';
@@ -13,15 +12,15 @@ export interface AuthenticationConfig {
   readonly schemes: SchemeOptions;
   /** Null when no SASL mechanism is configured. */
   readonly saslUsers: SaslUsers | null;
-  /** SASL is GSSAPI, in place of DIGEST-MD5; null when it is not. */
+  /** Set when SASL uses GSSAPI instead of DIGEST-MD5. */
   readonly kerberos: SaslNames | null;
   /** A connection outlives a failed exchange, unless `sasl` is required. */
   readonly allowSaslFailedClients: boolean;
-  /** A connection is served once it holds an identity of one of them; empty requires nothing. */
+  /** A connection needs an identity in one of these schemes; empty requires none. */
   readonly requiredSchemes: readonly string[];
 }
 
-/** As without a word about it in `zoo.cfg`. */
+/** The defaults. */
 export const NO_AUTHENTICATION: AuthenticationConfig = {
   schemes: NO_SCHEMES,
   saslUsers: null,

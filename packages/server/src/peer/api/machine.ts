@@ -1,7 +1,7 @@
 /**
- * What `io/loop` and the simulation drive: the inputs of a server as one machine. `Peer` is one;
- * tests bring smaller ones. Every method runs to completion and touches nothing but `ready`. The
- * order within a turn is that of `ready.ts`: `onClock`, then the inputs, then `flushLog`, then
+ * The server as a state machine, driven by `io/loop` or the simulation. `Peer` implements it, and
+ * tests use smaller implementations. Every method runs to completion and has no output other than
+ * `ready`. The order within a turn (see `ready.ts`) is `onClock`, the inputs, `flushLog`,
  * `endTurn`.
  */
 
@@ -15,13 +15,13 @@ export interface Machine {
   onClock(nowMs: number, wallMs: number): void;
   /** The request of that token is on stable storage, or failed for the reason given. */
   onDisk(token: number, error: string | null): void;
-  /** What a configuration left is on stable storage, or failed for the reason given. */
+  /** A `StoreConfig` request is on stable storage, or failed with `error`. */
   onConfigStored(token: number, error: string | null): void;
-  /** What a step of `ready.sasl` came to. */
+  /** Delivers the result of a step in `ready.sasl`. */
   onSaslAnswer(answer: SaslAnswer): void;
   onListening(kind: ListenKind, host: string, port: number): void;
   onListenFailed(kind: ListenKind, host: string, port: number, reason: string): void;
-  /** `proven`: what TLS has proved of the client, perhaps nothing; null without TLS. */
+  /** `proven`: the client's TLS identities, possibly none; null without TLS. */
   onClientOpen(remoteHost: string, remotePort: number, proven: readonly Id[] | null): Output;
   /** The bytes are consumed or copied before it returns. */
   onClientBytes(id: number, buffer: Uint8Array, start: number, end: number): void;
@@ -33,12 +33,12 @@ export interface Machine {
   /** Exactly once for each link and each dial, failed ones included, whoever closed it. */
   onLinkClosed(id: number, reason: string): void;
   /**
-   * What was logged so far goes to `ready.disk`, unless a write is under way. The driver calls it
-   * after `onDisk` and before `endTurn`, and drains that lane at once: the disk is at work while
-   * the machine applies what came before.
+   * Moves pending log entries to `ready.disk`, unless a write is in flight. The driver calls it
+   * after `onDisk` and before `endTurn` and submits the request immediately, so that the disk works
+   * while the machine applies earlier transactions.
    */
   flushLog(): void;
   endTurn(): void;
-  /** Begins a graceful end; `ready.exit` follows. */
+  /** Starts a graceful shutdown; `ready.exit` follows. */
   stop(): void;
 }

@@ -1,6 +1,4 @@
-/**
- * What the rooms below want to know of the configuration, each in its own words.
- */
+/** Derives the options of the lower modules from `PeerConfig`. */
 
 import { JUTE_MAXBUFFER_DEFAULT, Prng } from '@zabra/protocol';
 import type { StorageListener, StorageOptions } from '../../log/storage-types.ts';
@@ -10,7 +8,7 @@ import { MemberPace } from '../../zab/member-pace.ts';
 import { QUEUE_BYTES_MAX_DEFAULT, type ZabLimits } from '../../zab/zab-host.ts';
 import type { PeerConfig } from './peer-config.ts';
 
-/** Longest data of a quorum packet: a request of the largest size and what is added to it. */
+/** Maximum data size of a quorum packet: the largest request plus its overhead. */
 export function packetBytesMax(config: PeerConfig): number {
   return config.juteMaxBufferBytes + config.juteExtraBytes;
 }
@@ -24,7 +22,7 @@ export function outputBytesMax({ clientOutputBytesMax, juteMaxBufferBytes }: Pee
   return isRaised ? juteMaxBufferBytes + EARLIER_OUTPUT_BYTES : clientOutputBytesMax;
 }
 
-/** `seed` is the server's own, which no client knows; its draws for other ends stay as they are. */
+/** `seed` is the server's own, unknown to clients. Its other random draws are not affected. */
 export function stateOptions(config: PeerConfig, seed: number): StateOptions {
   return {
     digestEnabled: config.digestEnabled,
@@ -70,7 +68,7 @@ export function storageOptions(config: PeerConfig, listener: StorageListener): S
     recordBytesMax: packetBytesMax(config),
     snapshotSizeFactor: config.snapshotSizeFactor,
     snapshotTrustEmpty: config.snapshotTrustEmpty,
-    // Who stands alone has nobody to get a history from.
+    // A standalone server has no leader to get a history from.
     dbAutocreate: config.dbAutocreate || config.ensemble === null,
     initializeMarker: config.initializeMarker,
     serializeLastProcessedZxid: config.serializeLastProcessedZxid,

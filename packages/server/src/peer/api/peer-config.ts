@@ -1,6 +1,6 @@
 /**
- * The one frozen value that configures a server, checked once by `config/` before the machine is
- * built. Times are milliseconds, sizes bytes. Names follow zoo.cfg where a key exists.
+ * The frozen configuration of a server, validated by `config/` before the machine is built. Times
+ * are in milliseconds and sizes in bytes. Names follow zoo.cfg where a key exists.
  */
 
 import type { KeeperOptions } from '../../ops/keeper-nodes.ts';
@@ -18,40 +18,40 @@ export interface PeerConfig {
   /** A configuration that was proposed and may have been acknowledged before this start. */
   readonly proposedEnsemble: EnsembleConfig | null;
   readonly clientAddress: ClientAddress;
-  /** Where clients come in over TLS; null when there is no such port. */
+  /** The TLS client port; null if there is none. */
   readonly secureClientAddress: ClientAddress | null;
   readonly tickTimeMs: number;
   readonly initLimitTicks: number;
   readonly syncLimitTicks: number;
   readonly minSessionTimeoutMs: number;
   readonly maxSessionTimeoutMs: number;
-  /** New sessions live on the server that they came to, until they want an ephemeral. */
+  /** New sessions are local to their server until they create an ephemeral. */
   readonly localSessionsEnabled: boolean;
-  /** A local session that wants an ephemeral becomes global; false: it gets none. */
+  /** A local session that creates an ephemeral becomes global; if false, the create fails. */
   readonly localSessionsUpgradingEnabled: boolean;
-  /** How long without a leader a member waits before it serves read-only clients; -1: for ever. */
+  /** How long a leaderless member waits before it serves read-only clients; -1 is never. */
   readonly readOnlyAfterMs: number;
   /** Connections per remote address and listener; 0 is unlimited. */
   readonly maxClientCnxns: number;
   /** Connections per listener; 0 is unlimited. */
   readonly maxCnxns: number;
-  /** Requests in process above which who has one outstanding is not read any more. */
+  /** Above this many outstanding requests, connections that await a reply are not read. */
   readonly globalOutstandingLimit: number;
   readonly juteMaxBufferBytes: number;
-  /** What transactions and packets may be longer than a request. */
+  /** How much larger than a request a transaction or packet may be. */
   readonly juteExtraBytes: number;
   readonly throttle: ThrottleConfig;
   readonly reaper: ReaperConfig;
   /** Output held for one client before its connection is closed (slow reader). */
   readonly clientOutputBytesMax: number;
   readonly fourLetterWords: ReadonlySet<string>;
-  /** Wall-clock ms as Java prints a date, in the zone of the server. */
+  /** Formats wall-clock ms as a Java date, in the server's time zone. */
   readonly dateText: (wallMs: number) => string;
   /** Client connections and four-letter words are logged as ZooKeeper 3.4 does. */
   readonly connectionLog: boolean;
-  /** Who changed what is logged. */
+  /** Enables the audit log. */
   readonly auditEnabled: boolean;
-  /** Whom the process belongs to. */
+  /** The user that owns the process. */
   readonly userName: string;
   readonly digestEnabled: boolean;
   readonly extendedTypesEnabled: boolean;
@@ -61,7 +61,7 @@ export interface PeerConfig {
   readonly reconfigEnabled: boolean;
   /** A server line may name several addresses. */
   readonly multiAddressEnabled: boolean;
-  /** An ensemble of one voter is no ensemble: no change may lead to it. */
+  /** If true, a reconfiguration may not leave only one voter. */
   readonly standaloneEnabled: boolean;
   readonly skipAcl: boolean;
   /** `super:base64(hash(...))` or empty. */
@@ -78,8 +78,8 @@ export interface PeerConfig {
   readonly preAllocBytes: number;
   readonly commitLogCount: number;
   /**
-   * A DIFF may begin in our log files if those behind its beginning have at most this part of the
-   * size of a snapshot; 0: whatever their size; negative: never.
+   * A DIFF may be read from the log files if the files needed are at most this fraction of the
+   * snapshot size. 0 is any size; negative is never.
    */
   readonly snapshotSizeFactor: number;
   readonly forceSync: boolean;
@@ -91,7 +91,7 @@ export interface PeerConfig {
   readonly dbAutocreate: boolean;
   readonly leaderServes: boolean;
   readonly electionConnectTimeoutMs: number;
-  /** Members of our own kind notice each other's silence within this; 0: in syncLimit. */
+  /** Zabra members detect a silent Zabra peer within this time; 0 falls back to syncLimit. */
   readonly failureDetectionMs: number;
   /** Transactions of one epoch at most. */
   readonly zxidsPerEpoch: number;
@@ -101,29 +101,29 @@ export interface PeerConfig {
   /** Bytes of committed transactions that a follower keeps for observers that come back. */
   readonly observerMasterBytesMax: number;
   /**
-   * An ensemble without history elects only when every voter was heard, or a marker stands; false:
-   * a majority is enough, as in Apache (empty volumes).
+   * If true, an ensemble without a history elects a leader only when all voters are present or an
+   * `initialize` marker exists. If false, a majority is enough, as in Apache.
    */
   readonly emptyNeedsAllVoters: boolean;
   /** No plain client port opens, whatever the member list says. */
   readonly isSecureOnly: boolean;
-  /** Older configurations of other members are not adopted: this one has seen them replaced. */
+  /** Configurations older than this are known to be superseded and are not adopted. */
   readonly configVersionMin: number;
   /** A member with a damaged history waits for a leader to replace it; false: it exits. */
   readonly autoRepair: boolean;
   /** Pause between two passes of the scrub; 0: there is no scrub. */
   readonly scrubIntervalMs: number;
-  /** `-Xmx` or `zabra.memory`: more data than this is warned of; 0 for none. */
+  /** `-Xmx` or `zabra.memory`: a warning is logged when the data exceeds it; 0 for none. */
   readonly memoryBudgetBytes: number;
   readonly scrubBytesPerSecond: number;
-  /** A server that stands alone may do so with the history of an ensemble. */
+  /** A standalone server may start with the history of an ensemble. */
   readonly mayGoOnAlone: boolean;
-  /** An `initialize` marker stood in the log directory at start. */
+  /** The log directory contained an `initialize` marker at startup. */
   readonly initializeMarker: boolean;
   /** Shown by `conf`/`dirs`/`envi`; never opened by the machine. */
   readonly dataDir: string;
   readonly dataLogDir: string;
   readonly versionText: string;
-  /** What the process runs in by now, name and value; the log and `envi` show it. */
+  /** The current process environment as name-value pairs, for the log and `envi`. */
   readonly environment: () => readonly (readonly [name: string, value: string])[];
 }

@@ -1,6 +1,6 @@
 /**
- * PeerStatus: what a server says of itself to the health port, to tests and to the simulator's
- * checkers. A value, made anew at each question.
+ * PeerStatus: the state that a server reports to the health port, tests and the simulator's
+ * checkers. Each query creates a new value.
  */
 
 export type Role = 'standalone' | 'looking' | 'leader' | 'follower' | 'observer';
@@ -12,19 +12,19 @@ export interface PeerStatus {
   readonly phase: string;
   /** True while clients are served. */
   readonly serving: boolean;
-  /** Serving, and of late in touch with the leader, if another one leads: within two ticks. */
+  /** Serving and, on a learner, in contact with the leader within the last two ticks. */
   readonly inStep: boolean;
-  /** True while clients are kept across a hand-over, although nobody orders their requests. */
+  /** True while clients stay connected, but paused, during a leadership transfer. */
   readonly keepsClients: boolean;
   /** True while there is no leader and read-only clients are served all the same. */
   readonly readOnly: boolean;
   /** True once the history on disk was loaded for the first time. */
   readonly recovered: boolean;
-  /** Of the committed configuration; 0 on a server that stands alone. */
+  /** Version of the committed configuration; 0 on a standalone server. */
   readonly configVersion: number;
   /** -1 while nobody leads. */
   readonly leaderSid: number;
-  /** Members that the last dial did not reach, each with where and why. */
+  /** Members that the last dial did not reach, each with its address and the reason. */
   readonly unreachable: readonly string[];
   readonly currentEpoch: number;
   readonly acceptedEpoch: number;

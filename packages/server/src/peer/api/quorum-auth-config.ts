@@ -1,24 +1,24 @@
 /**
- * What the configuration says about SASL between servers (quorum-protocol.md 16). There is one kind
- * of user: whoever knows a password is a server of this ensemble, whatever its sid.
+ * Settings for SASL between servers (quorum-protocol.md 16). All users are equivalent: a peer that
+ * knows a password is accepted as a member of this ensemble, regardless of its sid.
  */
 
 import type { SaslUsers } from '../../ops/sasl-users.ts';
 import type { MemberPrincipals } from './member-principals.ts';
 
 export interface QuorumAuthConfig {
-  /** Where members prove themselves by tickets: whom those are for, with `_HOST` for its host. */
+  /** With Kerberos, the service principal of the dialed member; `_HOST` is its host. */
   readonly servicePrincipal: string | null;
-  /** Who is admitted by Kerberos; nobody if absent. */
+  /** The admitted Kerberos principals; none if absent. */
   readonly principals?: MemberPrincipals;
-  /** Who is let in by DIGEST-MD5, from the JAAS section `QuorumServer`. */
+  /** The admitted DIGEST-MD5 users, from the JAAS section `QuorumServer`. */
   readonly users: SaslUsers;
-  /** As whom we come, from the section `QuorumLearner`. */
+  /** The user that this server logs in as, from the JAAS section `QuorumLearner`. */
   readonly userName: string;
-  /** Of that user alone. */
+  /** Contains only that user. */
   readonly ownPassword: SaslUsers;
-  /** `quorum.auth.learnerRequireSasl`: we authenticate where we connect, and else do not stay. */
+  /** `quorum.auth.learnerRequireSasl`: outgoing connections authenticate or are closed. */
   readonly learnerRequiresSasl: boolean;
-  /** `quorum.auth.serverRequireSasl`: who connects and does not authenticate is cut. */
+  /** `quorum.auth.serverRequireSasl`: incoming connections authenticate or are closed. */
   readonly serverRequiresSasl: boolean;
 }

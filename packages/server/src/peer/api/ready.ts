@@ -1,12 +1,12 @@
 /**
- * What the machine wants done: lanes that the driver (`io/loop`, `sim/ensemble`) drains once per
- * turn, after `Peer.endTurn`. The machine touches the world in no other way. The lanes are reused;
- * a driver takes what is in them and calls `clear`.
+ * The machine's only outputs: queues (lanes) that the driver (`io/loop`, `sim/ensemble`) drains
+ * once per turn, after `Peer.endTurn`. The lanes are reused, so the driver takes their contents and
+ * calls `clear`.
  *
- * Taught in order: the driver calls `onClock`, then the inputs of the turn, then `flushLog`, then
- * `endTurn`; then it submits `disk` (as after `flushLog`), `configs` and `sasl`, opens `dials` and
- * `listens`, writes each of `outputs` in one write, prints `events`, and looks at `wantsTurn` (call
- * `endTurn` again soon) and `exit` (end the process).
+ * In each turn the driver calls `onClock`, the input methods, `flushLog` and `endTurn`. It then
+ * submits `disk` (as it does after `flushLog`), `configs` and `sasl`, opens `dials` and `listens`,
+ * sends each of `outputs` in one write and prints `events`. Finally it checks `wantsTurn` (call
+ * `endTurn` again soon) and `exit` (exit the process).
  */
 
 import type { JuteWriter } from '@zabra/protocol';
@@ -15,7 +15,7 @@ import type { EnsembleConfig } from '../../zab/ensemble-config.ts';
 
 /** Which of a server's ports a connection or listener belongs to. */
 export type LinkKind = 'election' | 'quorum' | 'observerMaster';
-/** `secureClient` speaks TLS from the first byte on; to the machine it is a client like others. */
+/** `secureClient` uses TLS from the first byte; the machine treats it like any other client. */
 export type ListenKind = LinkKind | 'client' | 'secureClient';
 
 export function isLinkKind(kind: ListenKind): kind is LinkKind {
@@ -35,9 +35,9 @@ export interface Output {
   readonly bytes: JuteWriter;
   /** In the order of their offsets; only with `Ready.takesShared`. The driver sets it to null. */
   shared?: SharedBytes[] | null;
-  /** Close the connection once everything written so far has left. */
+  /** Close the connection once everything written so far has been sent. */
   closeAfterFlush: boolean;
-  /** An answer is being written that ends the connection, though the other side says no more. */
+  /** A final response is being written, even though the other side sends nothing more. */
   isAnswering: boolean;
   /** Close at once and drop what was not written yet. */
   destroy: boolean;
@@ -50,7 +50,7 @@ export interface Output {
 }
 
 export interface Dial {
-  /** The link's output, under whose `id` the driver reports what becomes of the dial. */
+  /** The link's output. The driver reports the result of the dial under its `id`. */
   readonly output: Output;
   readonly kind: LinkKind;
   readonly host: string;
@@ -65,24 +65,24 @@ export interface Listen {
 }
 
 /**
- * A step in the life of a configuration, for the files beside zoo.cfg; done in order, and complete
- * when it is on stable storage.
+ * A request to record a configuration's state in the files next to zoo.cfg. Requests run in order
+ * and complete when they are on stable storage.
  */
 export interface StoreConfig {
-  /** The driver reports what became of it under this number. */
+  /** The driver reports the result under this token. */
   readonly token: number;
   /** `withdrawn`: it was proposed and will never be committed. */
   readonly kind: 'proposed' | 'committed' | 'withdrawn';
   readonly config: EnsembleConfig;
-  /** No proposed configuration is left then. */
+  /** No proposed configuration remains after this request. */
   readonly isSettled: boolean;
 }
 
-/** A token of a SASL exchange that the world has to answer; one at a time for each. */
+/** A SASL token for the driver to process; at most one is pending per exchange. */
 export interface SaslStep {
   readonly lane: Output['lane'];
   readonly connectionId: number;
-  /** Whom we dialed, and are to convince; null where somebody came. */
+  /** The peer to authenticate to on an outgoing connection; null on an incoming one. */
   readonly target: string | null;
   readonly token: Uint8Array;
 }
@@ -90,11 +90,11 @@ export interface SaslStep {
 export interface SaslAnswer {
   readonly lane: Output['lane'];
   readonly connectionId: number;
-  /** For the other side; null when there is nothing more to say. */
+  /** The token for the other side; null if there is nothing more to send. */
   readonly token: Uint8Array | null;
-  /** Who it is, once that is proved; of one that we dialed, its name. */
+  /** The authenticated user; on an outgoing connection, the peer's name. */
   readonly userName: string | null;
-  /** Why it is nobody. */
+  /** Why authentication failed. */
   readonly failure: string | null;
 }
 
@@ -105,7 +105,7 @@ export interface LogEvent {
   readonly level: LogLevel;
   /** Thread-like name in log4j lines, e.g. `QuorumPeer[myid=1]`. */
   readonly thread: string;
-  /** Class-like name of the room that speaks, e.g. `Leader`. */
+  /** Class-like name of the module that logs, e.g. `Leader`. */
   readonly source: string;
   readonly message: string;
 }
@@ -128,8 +128,8 @@ export class Ready {
   /** Set by a driver that writes `Output.shared`. */
   takesShared = false;
   /**
-   * Set by a driver in whose world computing takes time. Called before long work, it writes the
-   * outputs of links at once instead of after the turn, and does not call the machine.
+   * Set by drivers that run in real time. Called before long work, it sends the outputs of peer
+   * links immediately instead of after the turn. It does not call the machine.
    */
   flushLinks: () => void = () => undefined;
 

@@ -1,10 +1,10 @@
-/** How containers and TTL znodes that have had their time are looked for. */
+/** Settings of the sweep that deletes unused containers and expired TTL znodes. */
 export interface ReaperConfig {
   /** From the beginning of one sweep to that of the next; at least 1. */
   readonly checkIntervalMs: number;
   /** At least 1. */
   readonly deletionsPerMinuteMax: number;
-  /** A container that never had a child goes when it is older; 0 lets it stay. */
+  /** A container that never had a child is deleted at this age; 0 keeps it. */
   readonly neverUsedMsMax: number;
 }
 

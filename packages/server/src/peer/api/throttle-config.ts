@@ -1,6 +1,4 @@
-/**
- * What the configuration says about how much clients may ask of a server (client-protocol.md 17).
- */
+/** Settings for throttling connections and requests (client-protocol.md 17). */
 
 export interface ConnectionThrottleConfig {
   /** Size of the bucket; 0 is no throttle. */
@@ -8,34 +6,34 @@ export interface ConnectionThrottleConfig {
   /** `fillTokens` come back every `fillMs`, which is at least 1. */
   readonly fillMs: number;
   readonly fillTokens: number;
-  /** Between two changes of the drop probability; -1 drops nobody by chance. */
+  /** Minimum time between changes of the drop probability; -1 disables random drops. */
   readonly freezeMs: number;
   /** Probabilities that are added and subtracted. */
   readonly dropIncrease: number;
   readonly dropDecrease: number;
-  /** Part of the bucket that may be missing while the drop probability falls. */
+  /** The drop probability decreases while at most this fraction of the bucket is missing. */
   readonly decreaseRatio: number;
-  /** Sessions take their weight in tokens, and the bucket is as many times larger. */
+  /** Each session costs its weight in tokens, and the bucket is scaled accordingly. */
   readonly isWeighted: boolean;
   readonly newWeight: number;
-  /** Of a session that this server alone is to know. */
+  /** The weight of a local session. */
   readonly localWeight: number;
   readonly renewWeight: number;
 }
 
 export interface ThrottleConfig {
-  /** A longer request is a large one; -1 knows none. */
+  /** Requests above this size count as large; -1 disables the check. */
   readonly largeRequestBytes: number;
-  /** Of all large requests in process together. */
+  /** Limit on the total size of large requests in progress. */
   readonly largeRequestBytesMax: number;
-  /** Requests in process above which others wait; 0 is no limit. */
+  /** Above this many requests in progress, further ones wait; 0 is no limit. */
   readonly requestsMax: number;
   /** A stale request that waits is dropped and its connection closed. */
   readonly dropsStale: boolean;
   readonly isStaleWhenClosed: boolean;
-  /** Stale is what waited longer than the session's timeout. */
+  /** A request that waited longer than its session's timeout counts as stale. */
   readonly isStaleWhenLate: boolean;
-  /** What waited longer is refused with THROTTLEDOP; 0 refuses nothing. */
+  /** A request that waited longer is refused with THROTTLEDOP; 0 disables this. */
   readonly waitMsMax: number;
   readonly connections: ConnectionThrottleConfig;
 }

@@ -1,6 +1,6 @@
 /**
- * How much the server takes on at once: requests that are held until fewer are in process, large
- * requests, and the memory of one connection's input (client-protocol.md 17).
+ * Admission control: throttled requests, large requests, and the input memory of one connection
+ * (client-protocol.md 17).
  */
 
 import assert from 'node:assert/strict';

@@ -1,11 +1,11 @@
 /**
- * Admission: how much the server takes on at once. It decides which connection is read on, which
- * request waits until fewer are in process, and which is too much (client-protocol.md 17; upstream
- * `RequestThrottler` and the checks around it). Requests come and leave through here, so that
- * everything that counts them is counted in one place.
+ * Admission: limits the work that the server accepts at once. It decides which connections are
+ * read, which requests are held until fewer are in progress, and which are rejected
+ * (client-protocol.md 17; upstream `RequestThrottler` and related checks). Every request enters and
+ * leaves through this class, so all request counters are maintained here.
  *
- * Memory of one connection's input: requests in its queue up to `#queuedBytesMax` and one more
- * frame, or a frame that is still coming in. Together at most twice `jute.maxbuffer`.
+ * The input memory of one connection is its queued requests, up to `#queuedBytesMax`, plus one more
+ * complete or partial frame: at most twice `jute.maxbuffer` in total.
  */
 
 import { OpCode, RingQueue } from '@zabra/protocol';
@@ -16,11 +16,11 @@ import type { ClientConnection, PendingRequest } from './client-connection.ts';
 import { LARGE_FRAME_BYTES, LargeInput } from './large-input.ts';
 import { PIPELINE_LENGTH, PIPELINE_MS, WriteWindow } from './write-window.ts';
 
-/** What a connection that has just been paused may still hand over: one read of its socket. */
+/** A connection that was just paused may still deliver one socket read. */
 const READ_BYTES_MAX = 64 * 1024;
 /**
- * Bytes of writes in process, on all servers together: each is on its way to every learner at once,
- * and must not fill the queue of one that keeps up. So many large writes at once would end a reign.
+ * Limit on the bytes of writes in flight across all servers. Each write is sent to every learner at
+ * once and must not overflow the queue of a healthy one, which would end the leader's term.
  */
 const ORDERED_BYTES_MAX = (QUEUE_BYTES_MAX_DEFAULT / 4) * 3;
 const FEW_WRITES_BYTES = 4096;
@@ -28,21 +28,21 @@ const FEW_WRITES_BYTES = 4096;
 export class Admission {
   readonly #server: ServerContext;
   readonly #config: ThrottleConfig;
-  /** A request is large above it. */
+  /** Requests above this size count as large. */
   readonly #smallBytesMax: number;
   readonly #queuedBytesMax: number;
   readonly #memberCount: number;
-  /** Requests that wait until fewer are in process, in the order in which they came. */
+  /** Requests held until fewer are in progress, in arrival order. */
   readonly #held = new RingQueue<PendingRequest>();
   /** Connections that are not read for now. */
   readonly #waiting: ClientConnection[] = [];
-  /** Of all requests in the queues. */
+  /** Total size of all queued requests. */
   #queuedBytes = 0;
-  /** Of large requests in the queues. */
+  /** Total size of queued large requests. */
   #largeBytes = 0;
-  /** Of writes and syncs that are ordered and not applied yet. */
+  /** Total size of writes and syncs that are submitted but not yet applied. */
   #orderedBytes = 0;
-  /** Requests in the queues that need only their turn: reads, and replies that are known. */
+  /** Queued requests that only wait for earlier ones: reads and precomputed replies. */
   #restingCount = 0;
   /** Connections whose queue is not empty. */
   #busyCount = 0;
@@ -63,7 +63,7 @@ export class Admission {
     this.#memberCount = ensemble?.members.length ?? 1;
   }
 
-  /** Our share; one write may always go on. The leader has a copy of each for every learner. */
+  /** This server's share; one write is always allowed. The leader copies each per learner. */
   get #orderedBytesMax(): number {
     const { bufferBytesMax } = this.#server.room.memory;
     return Math.min(ORDERED_BYTES_MAX, bufferBytesMax / 2) / this.#memberCount;
@@ -87,13 +87,13 @@ export class Admission {
     return this.#orderedBytes > 0 && this.#orderedBytes + frameBytes > this.#orderedBytesMax;
   }
 
-  /** False for a large request, or as much of it as has come, that exceeds the budget of all. */
+  /** False if a large request, or the part received so far, exceeds the shared budget. */
   takes(frameBytes: number): boolean {
     if (frameBytes <= this.#smallBytesMax) return true;
     return this.#largeBytes + frameBytes <= this.#config.largeRequestBytesMax;
   }
 
-  /** Into the queue of its connection; a held one also into that of all. */
+  /** Adds the request to its connection's queue and, if it is held, to the global queue. */
   enqueue(pending: PendingRequest): void {
     const { connection, frameBytes } = pending;
     if (connection.queue.length === 0) this.#busyCount++;
@@ -142,7 +142,7 @@ export class Admission {
         pending.kind = 'dropped';
         stats.staleRequestsDropped++;
       } else if (pending.isResting || pending.kind === 'asked') {
-        // A write stays in process until it is applied.
+        // A write counts as outstanding until it is applied.
         stats.outstandingRequests--;
         if (pending.isResting) this.#restingCount--;
       }
@@ -152,7 +152,7 @@ export class Admission {
     connection.queuedBytes = 0;
   }
 
-  /** The role is over, and nothing that was asked of it is answered. */
+  /** The role has ended; its pending requests are dropped without a reply. */
   forgetAll(): void {
     this.#held.clear();
     this.#waiting.length = 0;
@@ -166,9 +166,7 @@ export class Admission {
     this.#server.stats.outstandingRequests = 0;
   }
 
-  /**
-   * The next held request that may go on; null when there is none. It is in process from now on.
-   */
+  /** Returns the next held request that may proceed and counts it as in progress, or null. */
   release(): PendingRequest | null {
     const { stats } = this.#server;
     const now = this.#server.nowMs();
@@ -180,7 +178,7 @@ export class Admission {
       if (this.#isStale(pending, now)) {
         if (this.#config.dropsStale) {
           stats.staleRequestsDropped++;
-          // Whatever came behind it must not be answered either.
+          // Later requests of the connection must not be answered either.
           pending.kind = 'dropped';
           pending.connection.closeNow();
           continue;
@@ -199,7 +197,7 @@ export class Admission {
     this.#orderedBytes += pending.orderedBytes;
   }
 
-  /** A request that was ordered, or was to be, is in process no more. */
+  /** A write or sync is no longer in progress, whether or not it was submitted. */
   onEnded({ kind, orderedBytes }: PendingRequest): void {
     this.#server.stats.outstandingRequests--;
     if (kind === 'order') this.#orderedBytes -= orderedBytes;
@@ -221,7 +219,7 @@ export class Admission {
     return opcode !== OpCode.createSession && opcode !== OpCode.closeSession;
   }
 
-  /** A request that was released, or ordered, needs only its turn. */
+  /** Marks a released or ordered request as waiting only for earlier replies. */
   rest(pending: PendingRequest, kind: 'read' | 'canned'): void {
     if (pending.kind === 'order') this.#orderedBytes -= pending.orderedBytes;
     pending.kind = kind;
@@ -229,9 +227,9 @@ export class Admission {
   }
 
   /**
-   * Too much is in process for the connection to be read on. What is held counts like what is in
-   * process, each for itself, as in the reference; and nobody may fill our memory alone. A
-   * connection with less than half of an equal part is not kept out by those that fill the limit.
+   * Whether reading from the connection must pause. Held requests and requests in progress are
+   * checked separately, as in ZooKeeper, and no single connection may fill the memory. A connection
+   * that uses less than half of an equal share is not blocked by those that exhaust the limit.
    */
   mustWait({ queue, queuedBytes }: ClientConnection): boolean {
     const { globalOutstandingLimit: most } = this.#server.config;
@@ -244,7 +242,7 @@ export class Admission {
     return queue.length > most || queuedBytes > this.#queuedBytesMax;
   }
 
-  /** A part of a frame has come. The connection waits if there is no room for all of it. */
+  /** Part of a frame has arrived. The connection is paused if the whole frame does not fit. */
   onPartialFrame(connection: ClientConnection): void {
     if (!connection.throttled && !this.#hasInputRoom(connection)) this.putOff(connection);
   }
@@ -254,7 +252,7 @@ export class Admission {
     return this.#input.admits(connection, bytesMax, this.#server.nowMs());
   }
 
-  /** The connection waits: `resume` names it again. */
+  /** Pauses the connection until `resume` visits it. */
   putOff(connection: ClientConnection): void {
     connection.throttled = true;
     connection.pauseReading = true;
@@ -262,7 +260,7 @@ export class Admission {
     this.#server.ready.touch(connection);
   }
 
-  /** Names the connections that need not wait any more. */
+  /** Visits the connections that may be read again. */
   resume(visit: (connection: ClientConnection) => void): void {
     const waiting = this.#waiting;
     if (waiting.length === 0) return;
@@ -283,8 +281,8 @@ export class Admission {
   }
 
   /**
-   * Writes and syncs. What rests may stand behind a held request, or behind output that its client
-   * does not take: it must not keep others from going on.
+   * Counts only writes and syncs. Other queued requests may be stuck after a held request or unread
+   * output, and must not block other connections.
    */
   get #inProcess(): number {
     return this.#server.stats.outstandingRequests - this.#restingCount;

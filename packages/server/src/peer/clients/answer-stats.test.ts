@@ -1,4 +1,4 @@
-/** What `cons` tells of answers: the operations of the wire by the names that ZooKeeper has. */
+/** The reply statistics of `cons`, with ZooKeeper's names for operations. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

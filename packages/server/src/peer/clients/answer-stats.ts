@@ -1,21 +1,21 @@
 /**
- * AnswerStats: what the word `cons` tells of the answers on one connection, plain numbers that the
- * hot path writes (operations.md 1.4; ZooKeeper's `ServerCnxn.updateStatsForResponse`). `crst`
- * resets them.
+ * AnswerStats: the per-connection reply statistics that `cons` reports and `crst` resets. They are
+ * plain numbers because the hot path updates them (operations.md 1.4; ZooKeeper's
+ * `ServerCnxn.updateStatsForResponse`).
  */
 
 import { OpCode } from '@zabra/protocol';
 
-/** Before the first answer, and behind a reset. */
+/** The value before the first reply and after a reset. */
 const NOTHING_YET = -1;
 const RESET = -2;
 
 export class AnswerStats {
   /** Opcode of the last answer. */
   #lastOp: number = NOTHING_YET;
-  /** Of the client's last request of its own; -1 after a reset. */
+  /** The client's last non-negative xid; -1 after a reset. */
   lastCxid = 0;
-  /** Of the last answer; -1 after a reset. */
+  /** The zxid of the last reply; -1 after a reset. */
   lastZxid = 0;
   /** On the monotonic clock. */
   lastMs = 0;
@@ -30,7 +30,7 @@ export class AnswerStats {
     return LAST_OPS.get(this.#lastOp) ?? 'NA';
   }
 
-  /** Begins at 0, so it is the least of what was only after a reset, as in ZooKeeper. */
+  /** Starts at 0, so it is a true minimum only after a reset, as in ZooKeeper. */
   get minLatencyMs(): number {
     return this.#minLatencyMs === Number.POSITIVE_INFINITY ? 0 : this.#minLatencyMs;
   }
@@ -41,7 +41,7 @@ export class AnswerStats {
 
   onAnswered(opcode: number, cxid: number, zxid: number, nowMs: number, elapsedMs: number): void {
     this.#lastOp = opcode;
-    // Pings and the like have numbers below 0, and nobody looks for them.
+    // Pings and similar requests have negative xids, which are not recorded.
     if (cxid >= 0) this.lastCxid = cxid;
     this.lastZxid = zxid;
     this.lastMs = nowMs;
@@ -85,7 +85,7 @@ const LAST_OPS: ReadonlyMap<number, string> = new Map([
   [OpCode.exists, 'EXIS'],
   [OpCode.getData, 'GETD'],
   [OpCode.setWatches, 'SETW'],
-  // Not a slip of ours.
+  // This spelling is intentional.
   [OpCode.setWatches2, 'STW2'],
   [OpCode.addWatch, 'ADDW'],
   [OpCode.getACL, 'GETA'],

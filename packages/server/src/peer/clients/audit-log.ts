@@ -1,8 +1,8 @@
 /**
- * AuditLog: who changed what, a line for each change that a client of this server asked for
- * (operations.md 6.3; ZooKeeper's `AuditHelper`). Keys, their order and the tabs between them are
- * ZooKeeper's, since its readers parse them. Values are escaped and bounded, so that a client
- * cannot forge a field or a line.
+ * AuditLog: logs one line for each change requested by a client of this server (operations.md 6.3;
+ * ZooKeeper's `AuditHelper`). Keys, their order and the tab separators match ZooKeeper's, because
+ * tools parse them. Values are escaped and truncated, so that a client cannot forge a field or a
+ * line.
  */
 
 import {
@@ -26,7 +26,7 @@ import type { PendingRequest } from './client-connection.ts';
 
 export const AUDIT_SOURCE = 'Slf4jAuditLogger';
 
-/** By the flags of a create. */
+/** Indexed by the flags of a create. */
 const ZNODE_TYPES = [
   'persistent',
   'ephemeral',
@@ -55,7 +55,7 @@ interface Change {
 /** `invoked`: this server does not learn the result. */
 type Outcome = 'success' | 'failure' | 'invoked';
 
-/** Of a server that starts or stops. */
+/** Logs the start or stop of the server. */
 export function auditServer(
   user: string,
   operation: 'serverStart' | 'serverStop',
@@ -65,7 +65,7 @@ export function auditServer(
 }
 
 export class AuditLog {
-  /** Requests are to be kept: a failed one is told of by its own words. */
+  /** If true, request bodies must be kept, because a failure is logged from its request. */
   readonly isOn: boolean;
   readonly #server: ServerContext;
   readonly #reader: JuteReader;
@@ -77,13 +77,13 @@ export class AuditLog {
     this.#reader = new JuteReader(server.config.juteMaxBufferBytes);
     if (this.isOn) {
       server.state.database.onEphemeralGone = (hi, lo, path) => {
-        // What a restart reads again was told of when it happened.
+        // Transactions replayed at startup were logged when they were first applied.
         if (!server.isLoading) this.#onEphemeralGone(`0x${int64Hex(hi, lo)}`, path);
       };
     }
   }
 
-  /** A write goes to whoever orders it. */
+  /** A write was submitted for ordering. */
   onSubmitted(pending: PendingRequest): void {
     if (pending.opcode !== OpCode.createSession) this.#inFlight.add(pending);
   }

@@ -1,7 +1,7 @@
 /**
- * Authentication: who a client connection is: by what its transport proved before the first byte,
- * by `auth` (client-protocol.md 13.5), by the SASL exchange, and whether that suffices for it to be
- * served (13.6). It decides; how and when the answer leaves is the affair of `requests.ts`.
+ * Authentication: establishes a client connection's identities from TLS, `auth` requests
+ * (client-protocol.md 13.5) and SASL, and decides whether they are sufficient (13.6). `requests.ts`
+ * sends the replies.
  */
 
 import {
@@ -24,17 +24,17 @@ import { SCHEME_LENGTH_MAX } from '../context/text-limits.ts';
 import type { ClientConnection } from './client-connection.ts';
 
 export interface SaslAnswer {
-  /** Other than OK: the connection closes behind the reply. */
+  /** If not OK, the connection closes after the reply. */
   readonly code: PeerCode;
   readonly token: Uint8Array | null;
 }
 
 const ELSEWHERE_LOG_INTERVAL_MS = 1000;
-/** Of the name of an ensemble, in the log. */
+/** Maximum length of an ensemble name in the log. */
 const NAME_BYTES_MAX = 64;
 const NO_BYTES = new Uint8Array(0);
 
-/** What a client is told that asks for SASL where there is none, or that fails and may go on. */
+/** The reply when SASL is not configured, or when it fails and the client may continue. */
 const NOTHING: SaslAnswer = { code: ErrorCode.OK, token: null };
 
 /** The size of an ACL entry without its id. */
@@ -45,7 +45,7 @@ const CREATE_BYTES_MIN = 48;
 export class Authentication {
   readonly #server: ServerContext;
   readonly #config: AuthenticationConfig;
-  /** When a client was told of last that looked for another ensemble. */
+  /** When a client that expected another ensemble was last logged. */
   #lastElsewhereMs: number = -ELSEWHERE_LOG_INTERVAL_MS;
 
   constructor(server: ServerContext) {
@@ -53,21 +53,21 @@ export class Authentication {
     this.#config = server.config.authentication;
   }
 
-  /** A connection came with what TLS has proved of it, null for one without TLS. */
+  /** A connection opened with the given TLS identities, or null without TLS. */
   onOpen(connection: ClientConnection, proven: readonly Id[] | null): void {
     if (proven === null) return;
     this.#server.stats.tlsConnectionCount++;
     for (const identity of proven) this.#earn(connection, identity);
   }
 
-  /** False when it must authenticate before anything but that is done for it. */
+  /** False if the connection must authenticate before any other request. */
   admits(connection: ClientConnection): boolean {
     const { requiredSchemes } = this.#config;
     if (requiredSchemes.length === 0) return true;
     return connection.identities.some(({ scheme }) => requiredSchemes.includes(scheme));
   }
 
-  /** An `auth` request: OK, or the connection closes, with CONNECTIONLOSS without a reply. */
+  /** Handles `auth`. Any code but OK closes the connection; CONNECTIONLOSS sends no reply. */
   onAuth(
     connection: ClientConnection,
     scheme: string | null,
@@ -75,7 +75,7 @@ export class Authentication {
   ): AuthOutcome['code'] {
     const { code, add } = this.#server.state.authenticate(scheme, data, connection.identities);
     if (isTooMuch(connection.identities, add)) {
-      this.#onFailed(connection, `one identity too many of scheme ${scheme}`);
+      this.#onFailed(connection, `scheme ${scheme} (too many identities)`);
       return ErrorCode.AUTHFAILED;
     }
     this.#add(connection, add);
@@ -86,12 +86,12 @@ export class Authentication {
     return code;
   }
 
-  /** SASL is an affair of the world. */
+  /** Whether the driver processes SASL tokens. */
   get asksForSasl(): boolean {
     return this.#config.kerberos !== null;
   }
 
-  /** What the world made of a token. */
+  /** Handles the driver's result for a token. */
   onSaslAnswer(connection: ClientConnection, answer: WorldAnswer): SaslAnswer {
     const { token, userName, failure } = answer;
     if (failure !== null) return this.#onSaslFailed(connection, `SASL GSSAPI (${failure})`);
@@ -163,7 +163,7 @@ export class Authentication {
     else stats.ensembleAuthFailCount++;
   }
 
-  /** It looks for another ensemble, and may do so often: one line a second is enough. */
+  /** Logs a client that expects another ensemble, at most once per second. */
   #onElsewhere(connection: ClientConnection, data: Uint8Array | null): void {
     const server = this.#server;
     if (server.nowMs() - this.#lastElsewhereMs < ELSEWHERE_LOG_INTERVAL_MS) return;
@@ -173,7 +173,7 @@ export class Authentication {
     server.log(
       'warn',
       'EnsembleAuthenticationProvider',
-      `Closing ${connection.address}: it looks for the ensemble "${shown}", which is not ours`,
+      `Closing ${connection.address}: it expects a different ensemble, "${shown}"`,
     );
   }
 

@@ -1,6 +1,4 @@
-/**
- * BoundSessions: the sessions that have a connection here.
- */
+/** BoundSessions: the sessions that are connected to this server. */
 
 import { LongMap } from '../../tree/long-map.ts';
 import { type ClientConnection, ClientSession } from './client-connection.ts';

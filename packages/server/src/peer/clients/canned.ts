@@ -1,4 +1,4 @@
-/** Replies that need no work and only wait for their turn. */
+/** Precomputed replies, which only wait until the earlier replies have been sent. */
 
 import { ErrorCode } from '@zabra/protocol';
 import { partCountOf } from '../../ops/demand.ts';
@@ -8,7 +8,7 @@ import type { ServerContext } from '../context/server-context.ts';
 import { type ClientConnection, PendingRequest } from './client-connection.ts';
 
 export const NO_BODY = new Uint8Array(0);
-/** Of auth and sasl replies, which have no transaction. */
+/** The zxid of auth and sasl replies, which have no transaction. */
 export const ZXID_OF_AUTH = 0;
 
 export class CannedReplies {

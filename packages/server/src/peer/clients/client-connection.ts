@@ -1,9 +1,8 @@
 /**
- * ClientConnection: one accepted client connection, from its first bytes to its end, with its
- * session and the requests that it has not answered yet, in the order in which the replies must
- * leave (client-protocol.md 6). It is the driver's `Output`, the state's `Watcher` and the sink of
- * its own frame reader; what a frame means is decided by its owner. Whatever is written to `bytes`
- * leaves in one write at the end of the turn.
+ * ClientConnection: an accepted client connection, with its session and its unanswered requests in
+ * reply order (client-protocol.md 6). It is the driver's `Output`, the state's `Watcher` and the
+ * sink of its own frame reader; its owner interprets the frames. Everything written to `bytes` is
+ * sent in one write at the end of the turn.
  */
 
 import type { FrameFault, FrameSink, Id } from '@zabra/protocol';
@@ -36,9 +35,8 @@ const REPLY_HEAD_BYTES = 20;
 export type ConnectionState = 'new' | 'connecting' | 'open' | 'closing';
 
 /**
- * A session as this server sees it, whichever role it plays. It outlives roles and connections, so
- * it holds nothing that belongs to a reign; what the leader's session tracker knows of it stays in
- * the tracker.
+ * This server's view of a session. It outlives roles and connections, so it holds no state tied to
+ * a leader's term; that state is in the leader's session tracker.
  */
 export class ClientSession {
   readonly hi: number;
@@ -49,9 +47,9 @@ export class ClientSession {
   connection: ClientConnection | null = null;
   /** Already in the touch table of this learner since the last PING. */
   touched = false;
-  /** Another server has it now, although it has a connection here: the leader said so. */
+  /** The leader reported that the session moved, although it still has a connection here. */
   hasMoved = false;
-  /** Its client was kept across a hand-over, and it is not known whether another server has it. */
+  /** Kept during a leadership transfer; not yet known whether it moved to another server. */
   isDoubtful = false;
 
   constructor(hi: number, lo: number, timeoutMs: number) {
@@ -66,18 +64,18 @@ export class ClientSession {
   }
 }
 
-/** A connection with less output is not what fills the memory. */
+/** A connection with less output than this is not blamed for memory pressure. */
 const FLOODED_BYTES_MIN = 4096;
 
 /** What a connection needs of the server. */
 export interface ConnectionOwner {
   readonly ready: Ready;
   readonly stats: ServerStats;
-  /** Whoever owes events to a connection writes them before anything else is written. */
+  /** Pending watch events must be written to a connection before anything else. */
   readonly state: Pick<ReplicatedState, 'owesEvents' | 'catchUp'>;
-  /** Of an open connection. */
+  /** Handles the frames of an open connection. */
   readonly requests: {
-    /** False pauses the reader behind this frame. */
+    /** Returning false pauses the reader after this frame. */
     onFrame(connection: ClientConnection, buffer: Uint8Array, start: number, end: number): boolean;
   };
   /** The first frame. */
@@ -103,7 +101,7 @@ export class ClientConnection implements Output, Watcher, FrameSink, Shareholder
   unsentBytes = 0;
   readonly remoteHost: string;
   readonly remotePort: number;
-  /** It came to the port for TLS. */
+  /** Accepted on the TLS port. */
   isSecure = false;
   readonly reader: FrameReader;
   readonly queue = new RingQueue<PendingRequest>();
@@ -133,7 +131,7 @@ export class ClientConnection implements Output, Watcher, FrameSink, Shareholder
   workMark = 0;
   excessWork = 0;
   awaitsShare = false;
-  /** Of the reply that is being written. */
+  /** Shared bytes in the reply that is being written. */
   #sharedBytes = 0;
   readonly #owner: ConnectionOwner;
 
@@ -209,8 +207,8 @@ export class ClientConnection implements Output, Watcher, FrameSink, Shareholder
   }
 
   /**
-   * Leaves room for length and header; returns the offset that `endReply` wants. Events that are
-   * still to be told come before.
+   * Reserves space for the length and header, and returns the offset for `endReply`. Pending watch
+   * events are written first.
    */
   beginReply(xid: number): number {
     const { state } = this.#owner;
@@ -258,7 +256,7 @@ export class ClientConnection implements Output, Watcher, FrameSink, Shareholder
     this.#owner.ready.touch(this);
   }
 
-  /** A reply that was kept aside: its header says the last zxid applied now, not then. */
+  /** Writes a buffered reply, updating its header to the last zxid applied now. */
   writeAgain(frame: Uint8Array, zxid: number): void {
     const { state } = this.#owner;
     if (state.owesEvents) state.catchUp(this);
@@ -276,7 +274,7 @@ export class ClientConnection implements Output, Watcher, FrameSink, Shareholder
     this.endReply(this.beginReply(xid), zxid, err);
   }
 
-  /** Stops reading; what was written still leaves. */
+  /** Stops reading; output already written is still sent. */
   closeGracefully(): void {
     this.state = 'closing';
     this.reader.pause();
@@ -284,7 +282,7 @@ export class ClientConnection implements Output, Watcher, FrameSink, Shareholder
     this.#owner.ready.touch(this);
   }
 
-  /** Ends at once, without a word: session expiry, moved sessions, garbage. */
+  /** Closes immediately without a reply: for expired or moved sessions and malformed input. */
   closeNow(): void {
     this.state = 'closing';
     this.reader.pause();
@@ -294,16 +292,16 @@ export class ClientConnection implements Output, Watcher, FrameSink, Shareholder
 }
 
 /**
- * `order`: a write or sync, finished when the ensemble has ordered it. `read`: runs when everything
- * before it is answered. `canned`: its reply is already known. `held`: it waits until fewer
- * requests are in process, and becomes one of the others. `dropped`: it was held, and nobody wants
- * it now. `asked`: the world is to say what its SASL token is worth.
+ * `order`: a write or sync, complete when the ensemble has ordered it. `read`: runs when all
+ * earlier requests are answered. `canned`: its reply is already known. `held`: throttled; later
+ * becomes one of the other kinds. `dropped`: was held and then discarded. `asked`: the driver is
+ * validating its SASL token.
  */
 export type PendingKind = 'order' | 'read' | 'canned' | 'held' | 'dropped' | 'asked';
 
 /** A request's header, which is not in its body. */
 const HEADER_BYTES = 8;
-/** What a request in a queue takes beside its bytes, about. */
+/** Approximate memory overhead of a queued request. */
 const OVERHEAD_BYTES = 256;
 
 /** Stands for the last zxid applied at the moment of the reply. */
@@ -320,29 +318,29 @@ export class PendingRequest implements OpRequest {
   readonly sessionLo: number;
   readonly cxid: number;
   readonly opcode: number;
-  /** A copy of the body where it is needed later: of reads, and of multis for their reply. */
+  /** A copy of the body if it is needed later: for reads, and for the reply to a multi. */
   readonly buffer: Uint8Array;
   readonly start: number = 0;
   readonly end: number;
   readonly identities: readonly Id[];
   readonly receivedMs: number;
-  /** Of the frame it came in. */
+  /** Size of the request's frame. */
   readonly frameBytes: number;
-  /** What it counts as while it is ordered. */
+  /** The size that is counted while the write is in flight. */
   readonly orderedBytes: number;
   /** The whole reply of a request that was finished before an earlier one; null otherwise. */
   reply: Uint8Array | null = null;
-  /** Of a canned reply; of a write, what to say when it is refused, OK to say why it was. */
+  /** The code of a canned reply. For a write, overrides the code of a refusal unless OK. */
   err: PeerCode = 0;
   /** Zxid of a canned reply's header; ZXID_CURRENT for the last one applied when it leaves. */
   replyZxid: number = ZXID_CURRENT;
-  /** Of the canned reply to a SASL token. */
+  /** The token in a canned SASL reply. */
   saslToken: Uint8Array | null = null;
-  /** Of a canned reply to a multi: so many results carry `err` in place of the header. */
+  /** In a canned reply to a multi, the number of results that carry `err` instead of the header. */
   partCount = 0;
-  /** The connection closes behind the reply; always the last one in its queue. */
+  /** The connection closes after this reply, which is always the last in its queue. */
   closes = false;
-  /** A write of a session that this server alone knew when the write came. */
+  /** The session was local when the write arrived. */
   isOfLocalSession = false;
 
   constructor(
@@ -366,12 +364,12 @@ export class PendingRequest implements OpRequest {
     this.orderedBytes = this.frameBytes * connection.aclFactor;
   }
 
-  /** Memory that it stands for while it waits for its reply. */
+  /** The memory that it uses while queued. */
   get bytes(): number {
     return OVERHEAD_BYTES + this.frameBytes;
   }
 
-  /** It needs only its turn. */
+  /** It only waits for the earlier replies. */
   get isResting(): boolean {
     return this.kind === 'read' || this.kind === 'canned';
   }

@@ -1,7 +1,7 @@
 /**
- * ClientConnections: the client connections that are open, as many as each of the two listeners may
- * have. Closes those of which nothing is heard: a client that never shook hands, and one that is
- * gone without a word, whose session is somebody else's affair.
+ * ClientConnections: the open client connections, within the limits of each of the two listeners.
+ * It closes connections that never complete a handshake and those that go silent. Session expiry is
+ * handled elsewhere.
  */
 
 import type { ServerContext } from '../context/server-context.ts';
@@ -12,14 +12,14 @@ import { ConnectionLog } from './connection-log.ts';
 /** A connection that never shook hands is closed after this long (`nio.sessionlessCnxnTimeout`). */
 export const SESSIONLESS_TIMEOUT_MS = 10_000;
 const SWEEP_INTERVAL_MS = 1000;
-/** One that has said nothing for so long makes room for a new one. */
+/** A connection that has sent nothing for this long may be evicted for a new one. */
 const SILENT_MS_MIN = 2000;
 
 export class ClientConnections {
   readonly log: ConnectionLog;
   readonly #server: ServerContext;
   readonly #byId = new Map<number, ClientConnection>();
-  /** Those that may not have said anything yet, the oldest first. */
+  /** Connections that may not have sent anything yet, oldest first. */
   readonly #silent = new Set<ClientConnection>();
   readonly #plainLimits: ConnectionLimits;
   readonly #secureLimits: ConnectionLimits;
@@ -45,7 +45,7 @@ export class ClientConnections {
     return this.#byId.values();
   }
 
-  /** Closes one that is too many, which counts until it is gone. */
+  /** A connection over the limit is closed, and counts until the close completes. */
   add(connection: ClientConnection): void {
     this.#byId.set(connection.id, connection);
     this.log.onOpen(connection);
@@ -66,7 +66,7 @@ export class ClientConnections {
     this.#limitsOf(connection).onClosed(connection.remoteHost);
   }
 
-  /** A client that breaks the protocol costs its connection, a count, and mostly a line. */
+  /** Handles a protocol violation: closes the connection, counts it and logs any message. */
   fault(connection: ClientConnection, message: string | null): void {
     const { stats } = this.#server;
     stats.malformedRequestCount++;
@@ -87,7 +87,7 @@ export class ClientConnections {
     if (closed > 0) this.#log('info', `Closed ${closed} client connections: ${reason}`);
   }
 
-  /** Once a turn: now and then looks for silent ones, and names who is not read. */
+  /** Called every turn. Periodically closes silent connections and visits throttled ones. */
   tick(onThrottled: (connection: ClientConnection) => void): void {
     const now = this.#server.nowMs();
     if (now < this.#nextSweepMs) return;
@@ -95,7 +95,7 @@ export class ClientConnections {
     for (const connection of this.#byId.values()) {
       if (connection.destroy || connection.closeAfterFlush) continue;
       const { session, address } = connection;
-      // Whom we do not read because too much is in process cannot be heard.
+      // A throttled connection is not read, so its silence means nothing.
       if (connection.throttled || connection.awaitsShare) {
         connection.heardMs = now;
         onThrottled(connection);
@@ -109,13 +109,13 @@ export class ClientConnections {
         this.#log('info', `Closing ${address}: no session within 10 s`);
         connection.closeNow();
       } else if (idleMs > session.timeoutMs + SESSIONLESS_TIMEOUT_MS) {
-        this.#log('info', `Closing ${address}: silent for ${idleMs} ms`);
+        this.#log('info', `Closing ${address}: idle for ${idleMs} ms`);
         connection.closeNow();
       }
     }
   }
 
-  /** The oldest that counts for the same limit and has said nothing for a while. */
+  /** The oldest silent connection that counts against the same limit. */
   #findSilent(newcomer: ClientConnection, { isOfHost }: TooMany): ClientConnection | null {
     const { isSecure, remoteHost, openedMs } = newcomer;
     for (const connection of this.#silent) {

@@ -1,8 +1,8 @@
 /**
- * ClientListener: where clients come in. The plain port may move while the server runs, when a
- * reconfiguration gives our line another client address (ZooKeeper's
- * `ServerCnxnFactory.reconfigure`). Connections stay. A new port that cannot be opened is tried
- * again: the server is of use without it, and whoever moved it may make room.
+ * ClientListener: the client ports. The plaintext port moves at run time when a reconfiguration
+ * changes this server's client address (ZooKeeper's `ServerCnxnFactory.reconfigure`); existing
+ * connections stay open. If the new port cannot be opened, it is retried, because the server is
+ * still useful without it and the operator may free the port.
  */
 
 import { formatHostPort, isSamePlace } from '@zabra/protocol';
@@ -38,7 +38,7 @@ export class ClientListener {
   move(to: ClientAddress): void {
     if (isSamePlace(to, this.#address)) return;
     this.#server.log('info', 'NIOServerCnxnFactory', `binding to port /${formatHostPort(to)}`);
-    // The old one first: the new one may be the same port of another address.
+    // Close the old listener first: the new one may use the same port on another address.
     this.#listen(false);
     this.#address = to;
     this.#hasMoved = true;
@@ -46,15 +46,15 @@ export class ClientListener {
     this.#listen(true);
   }
 
-  /** The port for TLS stands: its keys are read at the start. */
+  /** The TLS port does not move, because its keys are read at startup. */
   tellOfSecure(wanted: ClientAddress): void {
     const { secureClientAddress: present } = this.#server.config;
     if (present !== null && isSamePlace(wanted, present)) return;
-    const message = `Port ${formatHostPort(wanted)} for clients by TLS is opened at the next start`;
+    const message = `The TLS client port ${formatHostPort(wanted)} opens at the next restart`;
     this.#server.log('warn', 'NIOServerCnxnFactory', message);
   }
 
-  /** False when the server cannot do without: it never had the port. */
+  /** Returns false if the failure is fatal, which it is when the port was never open. */
   onListenFailed(message: string): boolean {
     if (!this.#hasMoved) return false;
     this.#server.log('error', 'NIOServerCnxnFactory', message);

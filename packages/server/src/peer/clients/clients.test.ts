@@ -1,6 +1,6 @@
 /**
- * Connections as a whole: how many there may be, how fast they are read, what becomes of a client
- * that does not read, and what is left when a role or their time is over (client-protocol.md 17).
+ * Client connections: limits, read pacing, slow readers, timeouts, and cleanup when a role ends
+ * (client-protocol.md 17).
  */
 
 import assert from 'node:assert/strict';

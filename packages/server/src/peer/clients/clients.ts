@@ -1,8 +1,7 @@
 /**
- * Clients: everything that happens on the client port: connections come and go, speak a four-letter
- * word or shake hands, and send requests whose replies leave in the order of arrival
- * (client-protocol.md 2, 6 and 12). Here the parts of that are put together; it knows no quorum and
- * no disk.
+ * Clients: assembles the parts that serve the client port. A connection sends a four-letter word,
+ * or a handshake followed by requests that are answered in arrival order (client-protocol.md 2, 6
+ * and 12). This file does not depend on the quorum or the disk.
  */
 
 import type { ConnectRequest, FrameFault, Id } from '@zabra/protocol';
@@ -22,7 +21,7 @@ import { Requests } from './requests.ts';
 import { type WordAnswer, WordWriter } from './word-writer.ts';
 import type { OrderClient, WriteSequencer } from './write-sequencer.ts';
 
-/** Answer to a four-letter word with what came behind it; null for a word that does not exist. */
+/** Answers a four-letter word, given the bytes after it; null for an unknown word. */
 export type AnswerWord = (word: string, tail: Uint8Array) => WordAnswer | null;
 
 export class Clients implements ConnectionOwner {
@@ -31,7 +30,7 @@ export class Clients implements ConnectionOwner {
   readonly state: ServerContext['state'];
   readonly listener: ClientListener;
   readonly sessions: BoundSessions;
-  /** Those that this server alone knows. */
+  /** The local sessions. */
   readonly locals: LocalSessions;
   readonly requests: Requests;
   readonly kept: KeptClients;
@@ -81,7 +80,7 @@ export class Clients implements ConnectionOwner {
     return this.requests.order;
   }
 
-  /** What the role tells of its results. */
+  /** Receives the role's results. */
   get orderClient(): OrderClient {
     return this.requests;
   }
@@ -90,7 +89,7 @@ export class Clients implements ConnectionOwner {
     return this.#connections.count;
   }
 
-  /** 0 to 1: how often a session that connects is refused by chance. */
+  /** The probability, from 0 to 1, that a connecting session is refused. */
   get dropProbability(): number {
     return this.#handshake.dropProbability;
   }
@@ -103,7 +102,7 @@ export class Clients implements ConnectionOwner {
     return this.#connections.get(id);
   }
 
-  /** `proven`: what TLS has proved of the client, null without TLS. */
+  /** `proven`: the client's TLS identities; null without TLS. */
   onOpen(
     remoteHost: string,
     remotePort: number,
@@ -136,7 +135,7 @@ export class Clients implements ConnectionOwner {
     if (connection.state === 'open') reading.onInput(connection, end - start);
     reader.push(buffer, start, end);
     if (reading.isWaiting(connection)) {
-      // Its requests wait for their turn, but whoever says something is there.
+      // Its requests are deferred, but any input shows that the client is alive.
       this.#keepAlive(connection);
       reading.onChokedInput(connection);
     }
@@ -171,7 +170,7 @@ export class Clients implements ConnectionOwner {
     this.#connections.fault(connection, `Closing ${connection.address}: ${what}`);
   }
 
-  /** From ConnectionOwner: a length that is none; before the handshake it may be a word. */
+  /** From ConnectionOwner: an invalid length. Before the handshake it may be a four-letter word. */
   onFrameError(
     connection: ClientConnection,
     reason: FrameFault,
@@ -185,7 +184,7 @@ export class Clients implements ConnectionOwner {
         (length >>> 8) & 0xff,
         length & 0xff,
       );
-      // A word counts as a packet, and shows itself where it lists connections.
+      // A four-letter word counts as a packet, which is visible when it lists connections.
       connection.packetsReceived++;
       this.stats.packetsReceived++;
       const answer = this.#answer(word, tail);
@@ -211,12 +210,12 @@ export class Clients implements ConnectionOwner {
     );
   }
 
-  /** A role that served is over, and the next one may be there before `untilMs`. */
+  /** A serving role has ended; new clients wait for the next one until `untilMs`. */
   awaitRole(untilMs: number): void {
     this.#handshake.awaitRole(untilMs);
   }
 
-  /** The role is over: nobody is served until the next one. What was answered may still leave. */
+  /** Closes all connections when a role ends. Replies already written may still be sent. */
   closeAll(reason: string, isGraceful = false): void {
     this.requests.order = null;
     this.kept.dissolve();
@@ -228,7 +227,7 @@ export class Clients implements ConnectionOwner {
   endTurn(): void {
     const reading = this.#reading;
     this.#connections.tick((connection) => {
-      // Of whom we do not read we cannot know; but who does not take its answers may be gone.
+      // Assume that a throttled client is alive, unless it is not reading its replies.
       if (!reading.isUnread(connection)) this.#keepAlive(connection);
     });
     this.#words.tick();

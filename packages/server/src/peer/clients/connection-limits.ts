@@ -1,10 +1,10 @@
 /**
- * ConnectionLimits: how many connections one listener may have, in all (`maxCnxns`) and from one
- * address (`maxClientCnxns`). A refused connection counts until it is gone.
+ * ConnectionLimits: limits the connections of one listener, in total (`maxCnxns`) and per address
+ * (`maxClientCnxns`). A refused connection counts until it is closed.
  */
 
 export interface TooMany {
-  /** The limit of its address is reached, whether or not that of all is. */
+  /** The per-address limit is reached, whether or not the total limit is. */
   readonly isOfHost: boolean;
   readonly reason: string;
 }
@@ -21,7 +21,7 @@ export class ConnectionLimits {
     this.#perHostMax = perHostMax;
   }
 
-  /** Null, or why there is one too many. */
+  /** Returns the limit that the new connection exceeds, or null. */
   onOpen(host: string): TooMany | null {
     const fromHost = this.#perHost.get(host) ?? 0;
     const all = this.#count;

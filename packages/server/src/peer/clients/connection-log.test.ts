@@ -1,4 +1,4 @@
-/** Connections and four-letter words in the log, as ZooKeeper 3.4 tells of them, or not at all. */
+/** Optional logging of connections and four-letter words in ZooKeeper 3.4's format. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';

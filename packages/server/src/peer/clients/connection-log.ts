@@ -1,8 +1,7 @@
 /**
- * ConnectionLog: client connections and four-letter words as lines of the log, in the words,
- * threads and classes of ZooKeeper 3.4, which readers of the Kubernetes tutorial look for.
- * Elsewhere a probe every few seconds must leave no line, so it is off unless configured; words are
- * at DEBUG then.
+ * ConnectionLog: logs client connections and four-letter words with the wording, thread and class
+ * names of ZooKeeper 3.4, which the Kubernetes tutorial shows. It is off by default so that
+ * frequent probes do not fill the log; four-letter words are then logged at DEBUG.
  */
 
 import type { ServerContext } from '../context/server-context.ts';

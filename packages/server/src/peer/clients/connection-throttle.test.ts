@@ -1,4 +1,4 @@
-/** The bucket of tokens, the chance of a refusal, and what a client of a throttled server sees. */
+/** The token bucket, the drop probability, and what a client of a throttled server sees. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';

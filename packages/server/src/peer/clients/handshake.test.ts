@@ -1,6 +1,6 @@
 /**
- * From ConnectRequest to ConnectResponse: what is answered, what is closed without a word, and in
- * which order things are looked at (client-protocol.md 2 and its traps 1 to 13).
+ * The handshake: which requests get a response, which are closed without one, and the order of the
+ * checks (client-protocol.md 2 and its traps 1 to 13).
  */
 
 import assert from 'node:assert/strict';

@@ -1,7 +1,7 @@
 /**
- * Handshake: from ConnectRequest to ConnectResponse (client-protocol.md 2). A new session is a
- * transaction; an old one is asked of whoever tracks sessions. Nothing of the connection is read
- * until the answer is there.
+ * Handshake: turns a ConnectRequest into a ConnectResponse (client-protocol.md 2). A new session is
+ * created by a transaction; an existing one is validated by the server that tracks sessions. The
+ * connection is not read until the result is known.
  */
 
 import type { ConnectRequest } from '@zabra/protocol';
@@ -50,15 +50,15 @@ export class Handshake implements SessionOpener {
   readonly #reading: Reading;
   readonly #requests: Requests;
   readonly #kept: KeptClients;
-  /** Made at the first session: the wall clock is not known before. */
+  /** Created for the first session, because the wall clock is not known at construction. */
   #ids: SessionIds | null = null;
   readonly #request = new CurrentRequest();
   readonly #timeoutBody = new Uint8Array(TIMEOUT_BYTES);
-  /** Null when sessions connect as fast as they like. */
+  /** Null if connections are not throttled. */
   readonly #throttle: ConnectionThrottle | null;
   readonly #waiting = new WaitingClients();
   readonly #stranded = new StrandedSessions();
-  /** Clients that come before, and find nobody who serves them, wait until then. */
+  /** Until this time, clients that connect while no role is serving wait for one. */
   #waitUntilMs = 0;
 
   constructor(parts: HandshakeParts) {
@@ -121,12 +121,12 @@ export class Handshake implements SessionOpener {
     else this.#renew(connection, sessionHi, sessionLo, request.password, timeoutMs);
   }
 
-  /** A role that served is over, and the next one may be there before `untilMs`. */
+  /** A serving role has ended; new clients wait for the next one until `untilMs`. */
   awaitRole(untilMs: number): void {
     this.#waitUntilMs = untilMs;
   }
 
-  /** Once a turn: those that waited for a role go on, or have waited for long enough. */
+  /** Called every turn. Resumes waiting clients once a role serves or their wait times out. */
   tick(): void {
     const { isHeld, isFinal } = this.#kept;
     if (this.#waiting.count === 0 || (isHeld && !isFinal)) return;
@@ -162,9 +162,10 @@ export class Handshake implements SessionOpener {
   }
 
   /**
-   * Whether the client has seen what we have not. Who was brought in step in an epoch has all that
-   * is before it: its start, which a leader shows before the first transaction, is no more; and
-   * what is not there of an earlier epoch was never committed, but shown by a read-only server.
+   * Whether the client has seen a transaction that this server lacks. A server that synced in an
+   * epoch has all committed history before it. The epoch's start zxid, which a leader reports
+   * before its first transaction, adds nothing. A missing zxid of an earlier epoch was never
+   * committed and can only have come from a read-only server.
    */
   #isAhead(zxid: number, isReadOnly: boolean): boolean {
     const { state, disk } = this.#server;
@@ -173,7 +174,7 @@ export class Handshake implements SessionOpener {
     return counterOf(zxid) !== 0 || epochOf(zxid) > disk.currentEpoch;
   }
 
-  /** Not "expired" while there may be a server that has seen as much as the client has. */
+  /** Refuses a client that is ahead. It is not told "expired" while another server may serve it. */
   #turnAway(
     connection: ClientConnection,
     { lastZxidSeen: zxid, sessionHi, sessionLo }: ConnectRequest,
@@ -185,7 +186,7 @@ export class Handshake implements SessionOpener {
       isNobodyElse && this.#stranded.isOver(sessionHi, sessionLo, zxid, timeoutMs, now);
     const last = this.#server.state.lastProcessedZxid;
     const remedy = isOver
-      ? 'nobody has seen as much: it expires'
+      ? 'no server has that zxid, so the session expires'
       : 'client must try another server';
     this.#log(
       'info',
@@ -207,7 +208,7 @@ export class Handshake implements SessionOpener {
     return true;
   }
 
-  /** False, and the connection closes, when too many sessions connect. */
+  /** Applies the connection throttle; returns false and closes the connection if refused. */
   #isInTime(connection: ClientConnection, isNew: boolean): boolean {
     const throttle = this.#throttle;
     if (throttle === null) return true;
@@ -215,7 +216,7 @@ export class Handshake implements SessionOpener {
     const kind = this.#locals.isEnabled ? 'local' : 'new';
     if (!throttle.admits(isNew ? kind : 'renew', this.#server.nowMs())) {
       stats.connectionRejectedCount++;
-      const reason = 'too many sessions connect at once (connection_throttle_tokens)';
+      const reason = 'too many sessions are connecting at once (connection_throttle_tokens)';
       this.#log('warn', `Closing ${connection.address}: ${reason}`);
       connection.closeNow();
       return false;
@@ -234,7 +235,7 @@ export class Handshake implements SessionOpener {
       return;
     }
     if (this.#requests.order?.isReadOnly === true) {
-      // Apache answers with the header of a refusal, which no client takes for a ConnectResponse.
+      // Apache replies with an error header, which no client accepts as a ConnectResponse.
       const why = 'in read-only mode new sessions are local, and localSessionsEnabled is false';
       this.#log('info', `Closing ${connection.address}: ${why}`);
       connection.closeNow();
@@ -256,14 +257,14 @@ export class Handshake implements SessionOpener {
     const { state, stats } = this.#server;
     const { order } = this.#requests;
     if (order?.isReadOnly === true && state.database.sessions.has(hi, lo)) {
-      // Whether it lives is for a leader to say.
+      // Only a leader can tell whether the session is alive.
       const { address } = connection;
       this.#log('info', `Refusing global session reconnection in RO mode ${address}`);
       connection.closeNow();
       return;
     }
     stats.connectionRevalidateCount++;
-    // Before the password is looked at, as in the reference: the holder may only seem to be there.
+    // Done before the password check, as in ZooKeeper: the old connection may be dead.
     const present = this.#sessions.find(hi, lo)?.connection ?? null;
     if (present !== null) {
       this.#sessions.release(present.session as NonNullable<typeof present.session>, present);

@@ -1,6 +1,6 @@
 /**
- * How much a connection may say it is: identities are compared with each `auth` and sent along with
- * each forwarded write, so there is an end to them.
+ * Limits on a connection's identities, which are compared on each `auth` and sent with each
+ * forwarded write.
  */
 
 import assert from 'node:assert/strict';

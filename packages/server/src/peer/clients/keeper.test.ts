@@ -1,6 +1,6 @@
 /**
- * ClickHouse Keeper's extensions from the client port on: which server takes which request, what
- * reaches a leader of which kind, and that without them a server is Apache's to the byte.
+ * ClickHouse Keeper's extensions at the client port: which servers accept each request, what is
+ * forwarded to each kind of leader, and that replies match Apache's exactly when they are disabled.
  */
 
 import assert from 'node:assert/strict';

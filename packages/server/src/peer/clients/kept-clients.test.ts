@@ -1,6 +1,6 @@
 /**
- * Clients that are kept across a planned hand-over, seen from one follower: what the new leader has
- * ordered for others before this follower came is no reason to let them go.
+ * A follower keeps its clients during a leadership transfer, even if the new leader ordered other
+ * clients' writes before the follower joined.
  */
 
 import assert from 'node:assert/strict';

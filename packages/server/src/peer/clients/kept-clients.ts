@@ -1,11 +1,11 @@
 /**
- * KeptClients: clients between two reigns of which the first hands over to the second. Their
- * connections stay open (quorum-protocol.md 19 has them closed): nothing more is read from them,
- * what was asked and not ordered waits, and the next role takes it over. A connection whose session
- * has moved on, or may have, does not stay: nobody would know any more that it has.
+ * KeptClients: keeps client connections open during a leadership transfer (ZooKeeper closes them;
+ * quorum-protocol.md 19). Reading pauses, and requests that were not yet ordered wait for the next
+ * role. A connection whose session has or may have moved is closed, because the new leader would
+ * not know about the move.
  *
- *   reading -> held, by `begin`: the reign may still go on -> reading again, by `goOn`
- *   held -> kept, by `keep`: the role is over -> reading again, by `serve`, or closed
+ *   reading -> held (`begin`; the role may still continue) -> reading (`goOn`)
+ *   held -> kept (`keep`; the role has ended) -> reading (`serve`), or closed
  */
 
 import type { ServerContext } from '../context/server-context.ts';
@@ -21,14 +21,14 @@ export class KeptClients {
   readonly #locals: LocalSessions;
   readonly #reading: Reading;
   readonly #requests: Requests;
-  /** What the last role has left to the next one; null while clients are not kept. */
+  /** The requests that the previous role left to the next; null unless clients are kept. */
   #kept: Unanswered | null = null;
-  /** This server ends: clients are not read any more, whatever becomes of its roles. */
+  /** The server is shutting down, so clients are never read again. */
   #isFinal = false;
-  /** The end of the role that was handed over is still to come. */
+  /** The role that kept the clients has not ended yet. */
   #isEndDue = false;
   #keptSinceMs = 0;
-  /** Of the last reign that was handed over; -1 for none. */
+  /** The epoch in which the last transfer began; -1 for none. */
   keptEpoch = -1;
 
   constructor(
@@ -50,17 +50,17 @@ export class KeptClients {
     return this.#reading.isHeld;
   }
 
-  /** A role was handed over, and the next one does not serve yet. */
+  /** A leadership transfer has ended the role, and the next role is not serving yet. */
   get isKeeping(): boolean {
     return this.#kept !== null;
   }
 
-  /** How long that has been so, ms; 0 while it is not. */
+  /** How long clients have been kept, ms; 0 if they are not. */
   keptMs(): number {
     return this.#kept === null ? 0 : this.#server.nowMs() - this.#keptSinceMs;
   }
 
-  /** This server ends: nobody is served any more. */
+  /** The server is shutting down. */
   get isFinal(): boolean {
     return this.#isFinal;
   }
@@ -70,18 +70,18 @@ export class KeptClients {
     this.#reading.isHeld = true;
   }
 
-  /** As `begin`, for good. */
+  /** Like `begin`, but permanent. */
   end(): void {
     this.#isFinal = true;
     this.#reading.isHeld = true;
   }
 
-  /** The role goes on. */
+  /** Resumes reading, because the role continues. */
   goOn(): void {
     if (!this.#isFinal) this.#reading.release();
   }
 
-  /** The role is over by a hand-over, and connections stay. */
+  /** A leadership transfer has ended the role; connections stay open. */
   keep(unanswered: Unanswered, epoch: number): void {
     this.#reading.isHeld = true;
     this.#kept = unanswered;
@@ -94,7 +94,7 @@ export class KeptClients {
     }
   }
 
-  /** At the end of a role: true when its clients stay, once. */
+  /** Called when a role ends. Returns true, once, if its clients are kept. */
   takeEnd(): boolean {
     const isDue = this.#isEndDue;
     this.#isEndDue = false;
@@ -108,7 +108,7 @@ export class KeptClients {
     this.#kept = null;
     if (kept === null) return;
     this.#server.stats.clientPauseMs.add(this.#server.nowMs() - this.#keptSinceMs);
-    // What the last leader was told of a session the new one does not know.
+    // The new leader does not know what the previous one was told about each session.
     for (const { session } of this.#connections.values()) {
       if (session !== null) session.touched = false;
     }

@@ -1,6 +1,6 @@
 /**
- * LargeInput: bounds the memory of large requests, from their first bytes to their reply, for all
- * connections together (ADR 33). A connection is read on only once its whole frame has a grant.
+ * LargeInput: bounds the total memory of large requests, from their first bytes until their reply
+ * (ADR 33). A connection is read further only after memory for its whole frame has been granted.
  */
 
 import type { ClientConnection } from './client-connection.ts';
@@ -13,12 +13,12 @@ const GRANT_MS = 1000;
 interface Grant {
   readonly bytes: number;
   readonly untilMs: number;
-  /** Of the connection, which tells one frame from the next. */
+  /** The connection's packet count, which identifies the frame. */
   readonly packetsReceived: number;
 }
 
 export class LargeInput {
-  /** Of large requests that are complete and not answered. */
+  /** Total size of large requests that are complete but unanswered. */
   queuedBytes = 0;
   readonly #grants = new Map<ClientConnection, Grant>();
   /** In the order of their arrival. */

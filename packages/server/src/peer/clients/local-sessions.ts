@@ -1,14 +1,14 @@
 /**
- * LocalSessions: sessions that this server alone knows (`localSessionsEnabled`): made and ended
- * without a transaction, expired here, gone for a client that comes to another server. One that
- * asks for an ephemeral becomes a session of the whole ensemble under the same id first, or is
- * refused it, as `localSessionsUpgradingEnabled` says. From quorum-protocol.md 11.4 (ZooKeeper's
+ * LocalSessions: sessions known only to this server (`localSessionsEnabled`). They are created,
+ * closed and expired without a transaction, and cannot move to another server. One that creates an
+ * ephemeral is first upgraded to a global session with the same ID, or the create is refused,
+ * depending on `localSessionsUpgradingEnabled`. See quorum-protocol.md 11.4 (ZooKeeper's
  * `LocalSessionTracker`, `UpgradeableSessionTracker` and `checkUpgradeSession`).
  *
- * In ZooKeeper they end with the role of their server. Here they outlive roles and elections: a
- * client that comes back to its server finds its session, if not its watches and connection.
+ * In ZooKeeper they end with their server's role. Here they survive role changes and elections: a
+ * client that reconnects to the same server keeps its session, though not its watches.
  *
- * Invariant: a session is never local here and in the replicated table at once.
+ * Invariant: a session is never both local and in the replicated session table.
  */
 
 import { ErrorCode, type Id, int64Hex, OpCode } from '@zabra/protocol';
@@ -31,13 +31,13 @@ export class LocalSessions {
 
   constructor(server: ServerContext) {
     const { localSessionsEnabled, ensemble, tickTimeMs } = server.config;
-    // A server that stands alone knows all sessions anyway.
+    // A standalone server has no use for local sessions.
     this.isEnabled = localSessionsEnabled && ensemble !== null;
     this.#server = server;
     this.#tracker = new SessionTracker(tickTimeMs, server.pace, server.nowMs());
   }
 
-  /** Null where there are none. */
+  /** Null if local sessions are disabled. */
   get tracker(): SessionTracker | null {
     return this.isEnabled ? this.#tracker : null;
   }
@@ -54,17 +54,17 @@ export class LocalSessions {
     this.#tracker.track(hi, lo, timeoutMs, this.#server.nowMs());
   }
 
-  /** Something was heard of the session; false when it is none of these. */
+  /** Records activity of the session; false if it is not a local session. */
   touch(hi: number, lo: number, timeoutMs: number): boolean {
     return this.isEnabled && this.#tracker.touch(hi, lo, timeoutMs, this.#server.nowMs());
   }
 
-  /** Its client came back; false when it is none of these. */
+  /** Renews the session when its client reconnects; false if it is not a local session. */
   renew(hi: number, lo: number, timeoutMs: number): boolean {
     return this.isEnabled && this.#tracker.renew(hi, lo, timeoutMs, this.#server.nowMs());
   }
 
-  /** Ends the session; false when it is none of these. */
+  /** Closes the session; false if it is not a local session. */
   close(hi: number, lo: number): boolean {
     if (!this.has(hi, lo)) return false;
     this.#tracker.remove(hi, lo);
@@ -72,8 +72,8 @@ export class LocalSessions {
   }
 
   /**
-   * Before a write goes to whoever orders it: a session that asks for an ephemeral is made global
-   * ahead of it. Returns OK, or EPHEMERALONLOCALSESSION when the write will be refused for that.
+   * Called before a write is submitted. Upgrades a local session that creates an ephemeral. Returns
+   * OK, or EPHEMERALONLOCALSESSION if the write will be refused.
    */
   beforeWrite(request: OpRequest, order: WriteSequencer): GeneralCode {
     const { sessionHi: hi, sessionLo: lo } = request;
@@ -86,7 +86,7 @@ export class LocalSessions {
     return ErrorCode.OK;
   }
 
-  /** Asks for a session of the whole ensemble under the id of one that was ours alone. */
+  /** Requests a global session with the ID of a local one. */
   upgrade(hi: number, lo: number, timeoutMs: number, order: WriteSequencer): void {
     const body = this.#timeoutBody;
     new DataView(body.buffer).setInt32(0, timeoutMs);
@@ -102,7 +102,7 @@ export class LocalSessions {
     );
   }
 
-  /** Once a turn: ends the sessions whose time is over, and names them. */
+  /** Called every turn. Removes and visits the sessions that have timed out. */
   expire(visit: (hi: number, lo: number) => void): void {
     const now = this.#server.nowMs();
     if (!this.isEnabled) return;

@@ -1,6 +1,6 @@
 /**
- * How many bytes of writes a server has ordered at once: what is more is held. Of the section "How
- * much clients may ask for" in docs/configuration.md.
+ * The limit on the bytes of writes in flight, above which writes are held. See the limits on client
+ * requests in docs/configuration.md.
  */
 
 import assert from 'node:assert/strict';

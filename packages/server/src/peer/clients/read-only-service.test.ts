@@ -1,6 +1,6 @@
 /**
- * A member that has no leader and serves reads all the same: when it begins and ends, whom it
- * takes, and what it refuses (client-protocol.md 16).
+ * Read-only mode: when it starts and stops, which clients it accepts, and which requests it refuses
+ * (client-protocol.md 16).
  */
 
 import assert from 'node:assert/strict';

@@ -1,10 +1,11 @@
 /**
- * ReadOnlyService: a member that has looked for a leader in vain for a while serves clients that
- * are content with reads, from the state that it has (`readonlymode.enabled`, client-protocol.md
- * 16; ZooKeeper's `ReadOnlyZooKeeperServer` and the grace period before it). It lasts as long as
- * the search and changes nothing: no zxid, no log, no session table (scenario S16).
+ * ReadOnlyService: after a grace period without a leader, a member serves read-only clients from
+ * its current state (`readonlymode.enabled`, client-protocol.md 16; ZooKeeper's
+ * `ReadOnlyZooKeeperServer`). The mode lasts until the election ends and changes neither the zxid,
+ * the log nor the session table (scenario S16).
  *
- * What it shows may be undone: like the vote, it is of all that stands in the log.
+ * Reads may return data that is later rolled back: like the vote, the state includes everything in
+ * the log, committed or not.
  */
 
 import type { ServerContext } from '../context/server-context.ts';
@@ -12,14 +13,14 @@ import type { ClientConnection, PendingRequest } from './client-connection.ts';
 import type { Clients } from './clients.ts';
 import type { WriteSequencer } from './write-sequencer.ts';
 
-/** How long clients that come just then may wait for the role that follows. */
+/** How long clients that connect as the mode ends may wait for the next role. */
 const ROLE_WAIT_MS = 500;
 
 export class ReadOnlyService {
   readonly #server: ServerContext;
   readonly #clients: Clients;
   #isServing = false;
-  /** -1 while nobody is looked for, or nobody would be served. */
+  /** When the mode starts; -1 outside an election or if the mode is disabled. */
   #openAtMs = -1;
 
   constructor(server: ServerContext, clients: Clients) {
@@ -36,7 +37,7 @@ export class ReadOnlyService {
   /** Once a turn. */
   tick(): void {
     if (this.#openAtMs < 0 || this.#server.nowMs() < this.#openAtMs) return;
-    // Clients of a role that was handed over still wait for the next one.
+    // Clients kept from a leadership transfer are still waiting for the next role.
     if (this.#clients.kept.isHeld) return;
     this.#openAtMs = -1;
     this.#isServing = true;
@@ -44,12 +45,12 @@ export class ReadOnlyService {
     this.#server.log('info', 'ReadOnlyZooKeeperServer', 'Read-only server started');
   }
 
-  /** The search is over: whoever was served comes back to the role that follows. */
+  /** The election has ended; read-only clients are closed and reconnect to the next role. */
   end(): void {
     this.#openAtMs = -1;
     if (!this.#isServing) return;
     this.#isServing = false;
-    this.#clients.closeAll('read-only mode is over');
+    this.#clients.closeAll('read-only mode has ended');
     this.#clients.awaitRole(this.#server.nowMs() + ROLE_WAIT_MS);
   }
 }
@@ -72,7 +73,7 @@ class ReadOnlySequencer implements WriteSequencer {
   }
 
   upgrade(): void {
-    // No write is let through that might ask for it.
+    // No write that could need an upgrade gets this far.
   }
 
   sync(pending: PendingRequest): void {
@@ -80,9 +81,9 @@ class ReadOnlySequencer implements WriteSequencer {
   }
 
   /**
-   * A session that is neither local nor in our table, which may be behind. With local sessions it
-   * was one, of another server or of an earlier process; without them it is taken at its word, as
-   * in the reference: it can do no harm here.
+   * Handles a session that is neither local nor in the possibly stale session table. With local
+   * sessions enabled, it is taken to be a local session of another server or an earlier process.
+   * Otherwise it is accepted, as in ZooKeeper, since it cannot change anything here.
    */
   revalidate(connection: ClientConnection, hi: number, lo: number, timeoutMs: number): void {
     const { orderClient, locals } = this.#clients;

@@ -1,16 +1,15 @@
 /**
- * Reading: which client connections are read, and when one that was not is read on. A connection
- * is not read while
+ * Reading: decides when client connections are paused and resumed. A connection is not read while
  *
- *   - the network does not take its output; requests are not answered either then (`isChoked`)
- *   - more watch events wait for it than the turn has room for: a request must not be answered
- *     before them, so it waits, unread. Without this a herd that speaks all at once, by pings say,
- *     would be told of everything in one long turn
+ *   - its output is backed up; its requests are not answered then either (`isChoked`)
+ *   - it has more pending watch events than fit in this turn. Replies must follow those events, so
+ *     without the pause, many watchers that ping at once would force all their events into one
+ *     long turn
  *   - it has used up its share of the turn (`fair-shares`)
- *   - its server hands over (`isHeld`)
- *   - too much is in process, which `admission` knows
+ *   - a leadership transfer is in progress (`isHeld`)
+ *   - too many requests are in progress (`admission`)
  *
- * Whoever reads too slowly for our memory is closed.
+ * A client whose unread output exceeds the memory limit is closed.
  */
 
 import { OpCode } from '@zabra/protocol';
@@ -34,14 +33,14 @@ export class Reading {
   readonly #server: ServerContext;
   readonly #outputBytesMax: number;
   readonly #shares = new FairShares<ClientConnection>();
-  /** It is gone, and its last requests cannot wait. */
+  /** The closed connection whose last requests are being processed; they cannot be deferred. */
   #leaving: ClientConnection | null = null;
-  /** So much output is nobody's concern. */
+  /** Output below this size needs no checks. */
   readonly #quietBytes: number;
-  /** Read on at the end of the turn. */
+  /** Connections to resume at the end of the turn. */
   readonly #due: ClientConnection[] = [];
   readonly #choked = new Set<ClientConnection>();
-  /** With events to be told first, in the order in which they came. */
+  /** Connections that must first be sent watch events, in arrival order. */
   readonly #untold = new Set<ClientConnection>();
   /** Not read since `isHeld`. */
   readonly #held = new Set<ClientConnection>();
@@ -52,12 +51,12 @@ export class Reading {
     this.#quietBytes = Math.min(OUTPUT_HIGH_BYTES, this.#outputBytesMax);
   }
 
-  /** Reads on at the end of the turn, outside of whatever runs now. */
+  /** Resumes the connection at the end of the turn, outside the current call stack. */
   later(connection: ClientConnection): void {
     this.#due.push(connection);
   }
 
-  /** Something has come from a session: false, and its reader is paused, when that must wait. */
+  /** Called on input. Returns false and pauses the reader if the input must wait. */
   mayRead(connection: ClientConnection): boolean {
     const { state, ready } = this.#server;
     if (!this.isHeld && (!state.owesEvents || state.catchesUp(connection))) return true;
@@ -74,8 +73,8 @@ export class Reading {
   }
 
   /**
-   * Too much of its output waits for the network: no request is answered or taken until less does.
-   * Whoever pipelines large reads is slowed down by this, not closed.
+   * Whether the connection's output is backed up. No request is read or answered until it drains,
+   * so a client that pipelines large reads is slowed down instead of closed.
    */
   isChoked(connection: ClientConnection): boolean {
     if (connection.bytes.position + connection.unsentBytes <= OUTPUT_HIGH_BYTES) return false;
@@ -83,7 +82,7 @@ export class Reading {
     if (!this.#choked.has(connection)) {
       this.#choked.add(connection);
       connection.reader.pause();
-      // The network may take it all at once, and would not say so then.
+      // The socket may accept all of it at once, in which case no drain event follows.
       this.#server.ready.wantsTurn = true;
     }
     return true;
@@ -116,14 +115,14 @@ export class Reading {
     return true;
   }
 
-  /** So many bytes have come from a session. A ping with nothing before it never waits. */
+  /** Accounts for input from a session. A ping with nothing queued before it never waits. */
   onInput(connection: ClientConnection, bytes: number): void {
     // Whatever has paused its reader also decides when it resumes.
     if (!this.mayRead(connection) || connection.reader.paused) return;
     if (bytes > PING_BYTES || connection.reader.bytesHeld > 0) this.defers(connection);
   }
 
-  /** It was choked or deferred in this turn or before, and is not read on yet. */
+  /** It is choked or deferred and has not been resumed yet. */
   isWaiting(connection: ClientConnection): boolean {
     return connection.awaitsShare || this.#choked.has(connection);
   }
@@ -133,14 +132,14 @@ export class Reading {
     return this.#choked.has(connection);
   }
 
-  /** Choked, and more comes: its input is bounded too. */
+  /** Bounds the input that a choked connection may accumulate. */
   onChokedInput(connection: ClientConnection): void {
     if (connection.reader.bytesHeld <= CHOKED_INPUT_BYTES) return;
     connection.pauseReading = true;
     this.#server.ready.touch(connection);
   }
 
-  /** Closes who reads too slowly, and holds back who reads slowly. */
+  /** Pauses a slow reader, and closes it if its output exceeds the limit. */
   boundOutput(connection: ClientConnection, roomBytes = Number.POSITIVE_INFINITY): void {
     const waitingBytes = connection.bytes.position + connection.unsentBytes;
     if (waitingBytes <= this.#quietBytes) return;
@@ -161,7 +160,7 @@ export class Reading {
     if (connection.state === 'open') this.isChoked(connection);
   }
 
-  /** The connection is gone. Whatever had come still counts, a closeSession above all. */
+  /** Processes the remaining input of a closed connection, in particular a closeSession. */
   hearLast(connection: ClientConnection, answer: (connection: ClientConnection) => void): void {
     const isDeferred = connection.awaitsShare && connection.state === 'open';
     if (!(this.#untold.delete(connection) || isDeferred) || this.isHeld) return;
@@ -190,7 +189,7 @@ export class Reading {
     this.#held.clear();
   }
 
-  /** Answers those whose output the network has taken, which are read on then. */
+  /** Answers and resumes the connections whose output has drained. */
   unchoke(answer: (connection: ClientConnection) => void): void {
     for (const connection of this.#choked) {
       if (connection.bytes.position + connection.unsentBytes > OUTPUT_HIGH_BYTES) continue;
@@ -200,7 +199,7 @@ export class Reading {
     }
   }
 
-  /** Tells as many as this turn has room for, at least the one that has waited longest. */
+  /** Sends pending events to as many connections as fit in this turn, at least the oldest. */
   tellEvents(): void {
     const { state, ready } = this.#server;
     if (this.#untold.size === 0) return;
@@ -216,8 +215,8 @@ export class Reading {
   }
 
   /**
-   * Reads on with those that are due, then with those whose share has come. `isWriting`: the next
-   * step of a write will bring a turn, and needs a CPU more than the connections that wait.
+   * Resumes the connections that are due, then those that have a new share. `isWriting`: a write in
+   * flight will trigger another turn, and needs the CPU more than the waiting connections do.
    */
   readOn(answer: (connection: ClientConnection) => void, isWriting: boolean): void {
     const { ready } = this.#server;

@@ -1,7 +1,7 @@
 /**
- * Replies: how the answers of a connection leave: in the order of its requests, whatever the order
- * in which they become known (client-protocol.md 6). What is finished early is kept aside; what
- * waits behind the reply that leaves now follows it.
+ * Replies: sends a connection's replies in request order, regardless of the order in which they
+ * complete (client-protocol.md 6). A reply that completes early is buffered until those before it
+ * have been sent.
  */
 
 import { copyBytes, ErrorCode, JuteWriter, OpCode } from '@zabra/protocol';
@@ -28,7 +28,7 @@ export class Replies {
   readonly #server: ServerContext;
   readonly #admission: Admission;
   readonly #reading: Reading;
-  /** Where a body goes whose frame may be preceded by events. */
+  /** Buffers a reply body when watch events may have to precede its frame. */
   readonly #aside = new JuteWriter(256);
 
   constructor(server: ServerContext, admission: Admission, reading: Reading) {
@@ -47,7 +47,7 @@ export class Replies {
     const { opcode } = request;
     let bytes = 0;
     if (opcode === OpCode.setWatches || opcode === OpCode.setWatches2) {
-      // The events that it makes up must precede its reply, so the frame is begun behind them.
+      // The events that it generates must precede its reply, so the frame starts after them.
       state.catchUp(connection);
       state.database.bulk.beforeVisits((request.end - request.start) / PATH_BYTES_MIN);
       this.#aside.reset();
@@ -70,7 +70,7 @@ export class Replies {
     this.#reading.charge(connection, bytes + state.readCost * ENTRY_WORK);
   }
 
-  /** Ends the reply begun at `frame`; kept aside when an earlier request is not answered yet. */
+  /** Completes the reply begun at `frame`, and buffers it if an earlier request is unanswered. */
   finish(pending: PendingRequest, frame: number, code: number): void {
     const { connection } = pending;
     const { state, stats } = this.#server;
@@ -86,7 +86,7 @@ export class Replies {
     else if (connection.queue.length > 0) this.drain(connection);
   }
 
-  /** Answers what waited behind the request just answered. */
+  /** Answers the requests queued after the one just answered. */
   drain(connection: ClientConnection): void {
     const { stats, state } = this.#server;
     while (!connection.destroy) {
@@ -94,8 +94,8 @@ export class Replies {
       if (next === undefined || next.isAwaiting) return;
       if (this.#reading.isChoked(connection) || this.#defers(next)) {
         if (!hasAwaiting(connection)) return;
-        // A write of this client is on its way: what was asked before must not see it, so it is
-        // read now, at the cost of memory, and whoever asks for too much of that is closed.
+        // A write of this client is in flight, and earlier reads must not see it. They run now at
+        // the cost of memory, and the connection is closed if they need too much.
         this.#reading.boundOutput(connection, this.#server.room.memory.bufferBytesMax);
         if (connection.destroy) return;
       }
@@ -123,7 +123,7 @@ export class Replies {
     return !hasAwaiting(connection) && reading.defers(connection);
   }
 
-  /** A reply that needs no work but its turn. */
+  /** Sends a precomputed reply in request order. */
   answerInTurn(canned: PendingRequest): void {
     const { connection, closes } = canned;
     if (closes) connection.state = 'closing';

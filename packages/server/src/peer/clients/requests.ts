@@ -1,8 +1,8 @@
 /**
- * Requests: what becomes of a frame of an open connection. One queue per connection keeps the order
- * of the replies (client-protocol.md 6): a read with nothing before it runs at once from the
- * socket's own buffer; behind an unanswered request it waits with a copy of its body. Writes go to
- * the sequencer of the present role and are finished when their transaction is applied.
+ * Requests: handles the frames of an open connection. One queue per connection keeps replies in
+ * order (client-protocol.md 6). If the queue is empty, a read runs immediately from the socket's
+ * buffer; otherwise it is queued with a copy of its body. Writes go to the current role's sequencer
+ * and complete when their transaction is applied.
  */
 
 import {
@@ -33,7 +33,7 @@ import type { Reading } from './reading.ts';
 import { Replies } from './replies.ts';
 import type { OrderClient, Unanswered, WriteSequencer } from './write-sequencer.ts';
 
-/** Who waits for a session to be made, or to be found alive. */
+/** Receives the results of session creation and revalidation. */
 export interface SessionOpener {
   onCreated(connection: ClientConnection, result: ApplyResult): void;
   onRevalidated: OrderClient['onRevalidated'];
@@ -115,7 +115,7 @@ export class Requests implements OrderClient {
     if (opcode === OpCode.auth) return this.#onAuth(connection, request);
     if (opcode === OpCode.sasl) return this.#onSasl(connection, request);
     if (!this.#authentication.admits(connection)) return this.#onStranger(connection, request);
-    // Its session is about to end or has moved, and the end of the connection is the answer to all.
+    // If the session is closing or has moved, closing the connection is the only response.
     const isLocal = this.#locals.touch(hi, lo, session.timeoutMs);
     if (!isLocal && !order.touch(session, opcode)) return connection.state === 'open';
     if (opcode === OpCode.ping) {
@@ -136,7 +136,7 @@ export class Requests implements OrderClient {
     return this.#readsOn(connection);
   }
 
-  /** False, and the connection closes, when so many bytes of one request are too much now. */
+  /** Returns false and closes the connection if a request of this size cannot be admitted now. */
   admits(connection: ClientConnection, requestBytes: number): boolean {
     if (this.admission.takes(requestBytes)) return true;
     this.#server.stats.largeRequestsRejected++;
@@ -152,14 +152,14 @@ export class Requests implements OrderClient {
     this.#enqueueWrite(connection, request, request.end);
   }
 
-  /** A new role takes over what the last one has left. Writes first: syncs see more, never less. */
+  /** Resubmits the previous role's requests. Writes go first, so syncs see more, never less. */
   orderAgain({ upgrades, writes, syncs, revalidations }: Unanswered, order: WriteSequencer): void {
-    // Of a client that is gone as well: it may come back, or has asked for the end of its session.
+    // Even if the client has disconnected: it may reconnect, or have requested closeSession.
     for (const { hi, lo, timeoutMs } of upgrades) {
       this.#locals.upgrade(hi, lo, timeoutMs, order);
     }
     for (const pending of [...writes, ...syncs]) {
-      // Of a client that is gone only the end of its session is worth something.
+      // For a disconnected client, only closeSession is resubmitted.
       const isWanted = pending.connection.awaitsReply || pending.opcode === OpCode.closeSession;
       this.#audit.onWithdrawn(pending);
       if (isWanted) this.#order(pending, pending);
@@ -174,7 +174,7 @@ export class Requests implements OrderClient {
     this.admission.dropQueue(connection);
   }
 
-  /** The role is over: what it was asked is answered by nobody, and every connection closes. */
+  /** The role has ended: drops its pending requests. Every connection closes. */
   forgetAll(): void {
     this.admission.forgetAll();
     this.#audit.onRoleEnded();
@@ -203,7 +203,7 @@ export class Requests implements OrderClient {
     const frame = connection.beginReply(pending.cxid);
     const { state, room } = this.#server;
     if (room.isRefusing) room.onOutcome(connection, result.code, pending.frameBytes);
-    // Whoever ordered it does not know a session that is local here, and says so in other words.
+    // The leader does not know local sessions, so it refuses with a different code.
     const isLocalRefusal = pending.err !== ErrorCode.OK && result.type === OpCode.error;
     const code = isLocalRefusal
       ? pending.err
@@ -238,11 +238,11 @@ export class Requests implements OrderClient {
 
   onSessionClosed(hi: number, lo: number): void {
     const connection = this.#sessions.find(hi, lo)?.connection ?? null;
-    // Who asked for it has its reply already, written or about to be, and closes behind it.
+    // A client that requested the close has its reply written or queued, and closes after it.
     if (connection !== null && !connection.isSayingGoodbye) connection.closeNow();
   }
 
-  /** Requests that waited until fewer were in process, and connections that were not read. */
+  /** Resumes held requests and paused connections. */
   resume(): void {
     const admission = this.admission;
     for (let next = admission.release(); next !== null; next = admission.release()) {
@@ -251,7 +251,7 @@ export class Requests implements OrderClient {
     admission.resume((connection) => this.#reading.later(connection));
   }
 
-  /** The network has taken what was written: what waited for that is answered. */
+  /** The output has drained; answers the requests that waited for it. */
   goOn(connection: ClientConnection): void {
     this.#replies.drain(connection);
   }
@@ -260,8 +260,8 @@ export class Requests implements OrderClient {
     const { state, stats, room } = this.#server;
     const { opcode, start, end } = request;
     if (!state.isOrderable(opcode)) {
-      const why = 'the leader is of another kind and does not know it';
-      const message = `Refusing a ${opName(opcode)} of ${connection.address}: ${why}`;
+      const why = 'the leader does not support this operation';
+      const message = `Refusing a ${opName(opcode)} from ${connection.address}: ${why}`;
       this.#log('PrepRequestProcessor', message);
       return this.#answer(this.#canned.of(connection, request, ErrorCode.UNIMPLEMENTED));
     }
@@ -269,22 +269,22 @@ export class Requests implements OrderClient {
     if (form === MultiForm.FREE_FAULT) {
       stats.malformedRequestCount++;
       const why = `its ${end - start} bytes cannot be decoded`;
-      const message = `Refusing a ${opName(opcode)} of ${connection.address}: ${why}`;
+      const message = `Refusing a ${opName(opcode)} from ${connection.address}: ${why}`;
       this.#log('PrepRequestProcessor', message);
       return this.#answer(this.#canned.of(connection, request, ErrorCode.MARSHALLINGERROR));
     }
     if (room.isRefusing && room.refusesEarly(request, connection)) {
       return this.#answer(this.#canned.refusal(connection, request));
     }
-    // A fault to us is to be one to whoever orders it, who may know more operations than we speak.
+    // The leader must also find it malformed, even if it supports more operations than we do.
     if (form === MultiForm.LOGGED_FAULT) request.end = start;
-    // Behind the path there may be bytes that are no part of the record.
+    // Trailing bytes after the path are not part of the record.
     const bodyEnd = opcode === OpCode.sync ? this.#reader.rangeEnd : request.end;
     const pending = this.#enqueueWrite(connection, request, bodyEnd);
     return !pending.closes && this.#readsOn(connection);
   }
 
-  /** Whether its body can be decoded: what is at fault must get no zxid, but for some multis. */
+  /** Whether the body can be decoded. Malformed requests get no zxid, except for some multis. */
   #formOf({ opcode, buffer, start, end }: OpRequest): MultiForm {
     const { operations } = this.#server.state;
     const r = this.#reader.reset(buffer, start, end);
@@ -295,7 +295,7 @@ export class Requests implements OrderClient {
     return isSound === true ? MultiForm.SOUND : MultiForm.FREE_FAULT;
   }
 
-  /** False when the connection has to wait until less is in process. */
+  /** False if the connection must wait until fewer requests are in progress. */
   #readsOn(connection: ClientConnection): boolean {
     const mustWait = this.admission.mustWait(connection);
     if (mustWait) this.admission.putOff(connection);
@@ -337,7 +337,7 @@ export class Requests implements OrderClient {
     } else {
       if (this.#locals.isEnabled) {
         pending.err = this.#locals.beforeWrite(request, order);
-        // It stays so when another role orders it again: the session may have ended behind it.
+        // The flag survives resubmission to another role, when the session may already have ended.
         pending.isOfLocalSession ||= this.#locals.has(pending.sessionHi, pending.sessionLo);
       }
       if (this.#audit.isOn) this.#audit.onSubmitted(pending);
@@ -345,7 +345,7 @@ export class Requests implements OrderClient {
     }
   }
 
-  /** No order is needed for it any more: it is answered when its turn comes. */
+  /** The request no longer needs ordering and is answered after the earlier ones. */
   #settle(pending: PendingRequest, kind: 'read' | 'canned'): void {
     const { connection } = pending;
     if (connection.queue.length === 0) {
@@ -416,7 +416,7 @@ export class Requests implements OrderClient {
         target: null,
         token: token.slice(),
       });
-      // What comes behind it is judged by who the client is then.
+      // Later requests must be checked against the resulting identities.
       return false;
     }
     const answer = this.#authentication.onSasl(connection, token);
@@ -430,7 +430,7 @@ export class Requests implements OrderClient {
     return this.#answer(canned);
   }
 
-  /** The world has answered a SASL token of that connection, if it is still there. */
+  /** Delivers the driver's result for a SASL token, if the connection still exists. */
   onSaslAnswer(connection: ClientConnection | undefined, answer: WorldAnswer): void {
     const pending = connection?.queue.peek(connection.queue.length - 1);
     if (connection === undefined || pending?.kind !== 'asked') return;

@@ -1,7 +1,7 @@
 /**
- * SessionIds: ids for new sessions: the server's id in the high byte, 40 bits of a millisecond
- * clock, then a counter of 16 bits that carries (client-protocol.md 2.1). The clock is the wall
- * clock, so that ids do not repeat after a reboot.
+ * SessionIds: generates session IDs from the server ID in the high byte, 40 bits of a millisecond
+ * clock, and a 16-bit counter that carries into the clock bits (client-protocol.md 2.1). It uses
+ * the wall clock so that IDs do not repeat after a reboot.
  */
 
 const CLOCK_SPAN = 2 ** 40;

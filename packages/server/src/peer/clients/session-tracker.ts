@@ -1,13 +1,14 @@
 /**
- * SessionTracker: which sessions live, who owns them, and when they expire. The leader (or a
- * standalone server) has one for the sessions of all; it is made with the role and dropped with it.
- * Local sessions have one on each server. Deadlines are kept in buckets of one tick, so that a
- * touch is one assignment: a session whose bucket comes up but whose deadline has moved goes to its
- * later bucket then (quorum-protocol.md 11.1, client-protocol.md 12, ZooKeeper's
- * `SessionTrackerImpl` and `ExpiryQueue`).
+ * SessionTracker: tracks live sessions, their owners and their deadlines. The leader (or a
+ * standalone server) has one for global sessions, which lasts as long as the role. Each server has
+ * one for its local sessions. Deadlines are grouped into buckets of one tick. A touch only assigns
+ * the deadline; the session moves to a later bucket when its current one comes due
+ * (quorum-protocol.md 11.1, client-protocol.md 12, ZooKeeper's `SessionTrackerImpl` and
+ * `ExpiryQueue`).
  *
- * Invariant: a session dies between `timeout` and `timeout + tick` after its last touch. Time in
- * which its client could not be heard does not count, up to three timeouts more.
+ * Invariant: a session expires between `timeout` and `timeout + tick` after its last touch. Time
+ * during which the servers could not receive from its client is excluded, up to three more
+ * timeouts.
  */
 
 import { ErrorCode } from '@zabra/protocol';
@@ -15,29 +16,29 @@ import { LongMap } from '../../tree/long-map.ts';
 import type { Hearing } from '../../zab/hearing.ts';
 import type { MemberPace } from '../../zab/member-pace.ts';
 
-/** Whoever delivers requests of a session: a learner's connection, or this server; by identity. */
+/** The source of a session's requests: a learner's connection or this server; by identity. */
 export type SessionOwner = object;
 
 /** A machine that is always busy must not keep the sessions of dead clients for ever. */
 const LOST_TIMEOUTS_MAX = 3;
 
-/** What becomes of a request, as far as its session is concerned. */
+/** The result of checking a request's session. */
 export type SessionCode = (typeof ErrorCode)['OK' | 'SESSIONEXPIRED' | 'SESSIONMOVED'];
 
 class TrackedSession {
   readonly hi: number;
   readonly lo: number;
   readonly timeoutMs: number;
-  /** What its client was told when it came back; no limit while it has not, in this reign. */
+  /** The timeout negotiated at its last reconnection in this term; unlimited without one. */
   grantedMs: number = Number.POSITIVE_INFINITY;
   deadlineMs = 0;
   /** The bucket it lies in, a multiple of the tick. */
   bucketMs = 0;
   /** Null until somebody claims it. */
   owner: SessionOwner | null = null;
-  /** Of the learner that told of the last touch; null when we heard it ourselves. */
+  /** Belongs to the learner that reported the last touch; null for a local touch. */
   hearing: Hearing | null = null;
-  /** What we and that learner had lost by then, ms. */
+  /** The stall time of this server and that learner at the last touch, ms. */
   lostMs = 0;
   /** A closeSession was prepared: the session takes no more requests. */
   closing = false;
@@ -76,7 +77,7 @@ export class SessionTracker {
     this.#enterBucket(session, session.deadlineMs);
   }
 
-  /** `hearing` is of the learner that tells of it. False for a session unknown or closing. */
+  /** `hearing` belongs to the reporting learner. False for an unknown or closing session. */
   touch(
     hi: number,
     lo: number,
@@ -86,7 +87,7 @@ export class SessionTracker {
   ): boolean {
     const session = this.#find(hi, lo);
     if (session === undefined || session.closing) return false;
-    // Late news of an old connection neither shorten nor lengthen what a new one was given.
+    // A late touch from an old connection must not change the timeout granted to a new one.
     const deadlineMs = nowMs + Math.min(timeoutMs, session.grantedMs);
     if (deadlineMs <= session.deadlineMs) return true;
     session.deadlineMs = deadlineMs;
@@ -95,7 +96,7 @@ export class SessionTracker {
     return true;
   }
 
-  /** The client came back, and its new timeout counts at once; false as `touch`. */
+  /** The client reconnected; its new timeout applies immediately. Returns as `touch` does. */
   renew(
     hi: number,
     lo: number,
@@ -119,12 +120,12 @@ export class SessionTracker {
     return session !== undefined && !session.closing;
   }
 
-  /** Null for one that nobody has claimed in this reign. */
+  /** Null if no server has claimed the session in this term. */
   ownerOf(hi: number, lo: number): SessionOwner | null {
     return this.#find(hi, lo)?.owner ?? null;
   }
 
-  /** As its client was told last; -1 for a session that is unknown. */
+  /** The last negotiated timeout; -1 for an unknown session. */
   timeoutMs(hi: number, lo: number): number {
     const session = this.#find(hi, lo);
     if (session === undefined) return -1;
@@ -158,7 +159,7 @@ export class SessionTracker {
     this.#leaveBucket(session);
   }
 
-  /** Names the sessions whose time is over, each once; they are closing from then on. */
+  /** Visits each expired session once and marks it as closing. */
   expire(nowMs: number, visit: (hi: number, lo: number, timeoutMs: number) => void): void {
     while (this.#nextBucketMs <= nowMs) {
       const bucket = this.#buckets.get(this.#nextBucketMs);
@@ -178,8 +179,8 @@ export class SessionTracker {
   }
 
   /**
-   * When each session that lives will be looked at, ms, a multiple of the tick. Goes on while
-   * sessions come and go.
+   * Yields when each live session is next checked, in ms, as a multiple of the tick. Sessions may
+   * be added and removed during the iteration.
    */
   *expiries(): Generator<readonly [hi: number, lo: number, atMs: number]> {
     for (const { hi, lo, deadlineMs } of this.#sessions.values()) {
@@ -191,13 +192,13 @@ export class SessionTracker {
     return this.#sessions.get(hi, lo);
   }
 
-  /** All time in which clients could not be heard, here or there, whatever they said. */
+  /** The total time during which this server or the learner could not receive from clients. */
   #lostMs(hearing: Hearing | null, nowMs: number): number {
     const { lostMs } = this.#pace;
     return hearing === null ? lostMs : lostMs + hearing.lostMs(nowMs - lostMs);
   }
 
-  /** Its deadline, and what was lost since the last touch. */
+  /** The deadline, extended by the stall time since the last touch. */
   #dueMs(session: TrackedSession, nowMs: number): number {
     const { deadlineMs, grantedMs, timeoutMs, hearing, lostMs } = session;
     const lostSinceMs = this.#lostMs(hearing, nowMs) - lostMs;

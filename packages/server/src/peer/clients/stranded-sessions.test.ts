@@ -1,4 +1,4 @@
-/** Clients that have seen more than a server alone: it says that their sessions are over. */
+/** A standalone server expires the sessions of clients that are ahead of it. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';

@@ -1,17 +1,17 @@
 /**
- * StrandedSessions: clients that have seen more than a server that stands alone, since its data was
- * lost. Elsewhere such a client is closed without an answer and tries a server that has as much;
- * here there is none, and it would try for ever. It is told that its session has expired
+ * StrandedSessions: handles clients that are ahead of a standalone server because its data was
+ * lost. In an ensemble such a client is closed without a reply and tries another server. Here there
+ * is no other server, so it would retry forever. It is told that its session has expired
  *
- *   at once, when what it has seen is of epoch 0: no ensemble has that
- *   after its timeout, when it has found nobody all the while: no ensemble has its session then
+ *   - immediately, if its last zxid is in epoch 0, which no ensemble uses
+ *   - otherwise after retrying for its whole timeout, when any ensemble would have expired it too
  *
- * The second is for a server that stands alone by mistake, beside the ensemble of its clients.
+ * The delay protects clients of an ensemble from a member that runs standalone by mistake.
  */
 
 import { epochOf } from '@zabra/protocol';
 
-/** As many as may wait; a client that is forgotten waits a little longer. */
+/** Maximum number of tracked clients; an evicted one only waits a little longer. */
 const COUNT_MAX = 10_000;
 
 interface Search {
@@ -23,12 +23,12 @@ export class StrandedSessions {
   /** By session, in the order of the last attempts. */
   readonly #searches = new Map<string, Search>();
 
-  /** A client has come that has seen `zxid`. True: its session is over. */
+  /** Records an attempt by a client that has seen `zxid`. True if its session must expire. */
   isOver(hi: number, lo: number, zxid: number, timeoutMs: number, nowMs: number): boolean {
     if (epochOf(zxid) === 0) return true;
     const key = `${hi},${lo}`;
     const known = this.#searches.get(key);
-    // Somebody may have served it in between.
+    // After a long pause, another server may have served it in between.
     const isGoingOn = known !== undefined && nowMs - known.lastMs <= timeoutMs;
     const sinceMs = isGoingOn ? known.sinceMs : nowMs;
     this.#searches.delete(key);

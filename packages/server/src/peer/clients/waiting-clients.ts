@@ -1,8 +1,7 @@
 /**
- * WaitingClients: connections whose ConnectRequest came while this server had just lost its role.
- * The next one is there in a moment, mostly, so a client is better served by a moment's wait than
- * by a closed connection and its own pause before the next try. Apache closes at once; so do we
- * when the wait is over.
+ * WaitingClients: connections whose ConnectRequest arrived just after this server lost its role.
+ * The next role usually starts quickly, so a short wait is better for the client than a disconnect
+ * and its own backoff. Apache closes them immediately; Zabra does so when the wait times out.
  */
 
 import { copyBytes, type ConnectRequest } from '@zabra/protocol';
@@ -27,7 +26,7 @@ export class WaitingClients {
     this.#waiting.push({ connection, request: { ...request, password: copied } });
   }
 
-  /** Hands over those that are still there, in the order in which they came. */
+  /** Visits the connections that are still open, in arrival order. */
   release(visit: (connection: ClientConnection, request: ConnectRequest) => void): void {
     const waiting = this.#waiting;
     this.#waiting = [];

@@ -1,6 +1,6 @@
 /**
- * A change that many clients watch: no turn writes to all of them, and yet each hears of it before
- * it can see it in any reply (client-protocol.md 6, traps 45 and 46).
+ * A change with many watchers: notifications are spread over turns, yet each client gets its event
+ * before any reply that shows the change (client-protocol.md 6, traps 45 and 46).
  */
 
 import assert from 'node:assert/strict';

@@ -1,7 +1,7 @@
 /**
- * WordWriter: how the answers to four-letter words leave. A text is written at once, pieces turn by
- * turn, no more than the network takes, so that a list of a million watches neither holds up the
- * server nor waits in its memory. The connection ends behind its answer.
+ * WordWriter: sends the responses to four-letter words. A string is written at once. A streamed
+ * response is written over several turns, no faster than the network accepts it, so that listing a
+ * million watches neither blocks the server nor fills its memory. The connection then closes.
  */
 
 import { utf8Encode } from '@zabra/protocol';
@@ -10,9 +10,9 @@ import type { ClientConnection } from './client-connection.ts';
 
 export type WordAnswer = string | Iterator<string, void, void>;
 
-/** Of all answers together in one turn; a piece is some microseconds of work. */
+/** Shared by all responses in one turn; a piece takes a few microseconds. */
 const PIECES_PER_TURN = 2000;
-/** Written together, characters. */
+/** Characters per write. */
 const CHUNK_LENGTH = 16_384;
 /** Output of one connection above which its answer waits for the network, bytes. */
 const OUTPUT_HIGH_BYTES = 1 << 18;
@@ -59,7 +59,7 @@ export class WordWriter {
       if (connection.bytes.position + connection.unsentBytes > OUTPUT_HIGH_BYTES) {
         write(connection, text);
         this.#ready.touch(connection);
-        // What was written before this turn brings a turn when it has left.
+        // Output from earlier turns triggers a turn by itself when it has drained.
         if (connection.bytes.position > 0) this.#ready.wantsTurn = true;
         return;
       }

@@ -1,7 +1,7 @@
 /**
- * WriteSequencer: what the client port asks of the present role. A standalone server and a leader
- * order writes themselves; a learner forwards them. The role answers through `OrderClient`, in the
- * order in which transactions are applied.
+ * WriteSequencer: the interface from the client port to the current role. A standalone server and a
+ * leader order writes themselves; a learner forwards them. The role reports results through
+ * `OrderClient`, in the order in which transactions are applied.
  */
 
 import type { ApplyResult } from '../../ops/apply-result.ts';
@@ -9,7 +9,7 @@ import type { OpRequest } from '../../ops/request.ts';
 import type { ClientConnection, ClientSession, PendingRequest } from './client-connection.ts';
 import type { SessionTracker } from './session-tracker.ts';
 
-/** A client that came back and waits for the word whether its session lives. */
+/** A reconnected client that is waiting for its session to be validated. */
 export interface Revalidation {
   readonly connection: ClientConnection;
   readonly hi: number;
@@ -22,12 +22,12 @@ export interface SessionId {
   readonly lo: number;
 }
 
-/** A session that was local and is to be known to all. */
+/** A local session that is becoming global. */
 export interface Upgrade extends SessionId {
   readonly timeoutMs: number;
 }
 
-/** What was asked of a role and never ordered: the next one orders it. */
+/** Requests that a role accepted but never ordered; the next role resubmits them. */
 export interface Unanswered {
   /** In the order in which they were asked; their bodies are kept. */
   readonly writes: readonly PendingRequest[];
@@ -45,13 +45,13 @@ export const NOTHING_UNANSWERED: Unanswered = {
 };
 
 export interface WriteSequencer {
-  /** What is submitted may have to be submitted again, to another role: its body is kept. */
+  /** Whether request bodies must be kept for resubmission to another role. */
   readonly keepsBodies: boolean;
-  /** Of the sessions of all; null for whoever does not expire them. */
+  /** The tracker of global sessions; null on a server that does not expire them. */
   readonly sessionTracker: SessionTracker | null;
-  /** True while nobody leads, and reads are all that there is. */
+  /** True in read-only mode. */
   readonly isReadOnly: boolean;
-  /** No other server can have seen more. */
+  /** True if there is no other server that could be ahead of this one. */
   readonly isAlone: boolean;
   /** A write of a client, or createSession. The request's bytes are read before it returns. */
   submit(pending: PendingRequest, request: OpRequest): void;
@@ -59,16 +59,16 @@ export interface WriteSequencer {
   upgrade(request: OpRequest, timeoutMs: number): void;
   /** Finished once everything committed before is applied here. */
   sync(pending: PendingRequest, request: OpRequest): void;
-  /** A client came back with a session whose password is right: does it live? */
+  /** Checks whether the session of a reconnected client is alive; its password is verified. */
   revalidate(connection: ClientConnection, hi: number, lo: number, timeoutMs: number): void;
-  /** The session's client was kept across a hand-over to this role. */
+  /** Adopts a session whose client was kept during a leadership transfer. */
   keep(session: ClientSession): void;
-  /** A request of the session has come; false when there is to be no answer. */
+  /** Records a request of the session; false if the request must not be answered. */
   touch(session: ClientSession, opcode: number): boolean;
 }
 
 export interface OrderClient {
-  /** A transaction that a request of ours became was applied. */
+  /** The transaction of a local client's request was applied. */
   onApplied(pending: PendingRequest, result: ApplyResult): void;
   onSynced(pending: PendingRequest): void;
   onRevalidated(
@@ -78,7 +78,7 @@ export interface OrderClient {
     timeoutMs: number,
     valid: boolean,
   ): void;
-  /** The session is another server's now, whatever connection it has here. */
+  /** The session has moved to another server, even if it still has a connection here. */
   onSessionMoved(hi: number, lo: number): void;
   /** closeSession was applied, whoever asked for it. */
   onSessionClosed(hi: number, lo: number): void;

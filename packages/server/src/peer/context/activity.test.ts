@@ -1,4 +1,6 @@
-/** The words `topc` and `topp`: what they count, whom they tell, and what they never show. */
+/**
+ * The four-letter words `topc` and `topp`: what they count, who may use them, and what they hide.
+ */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';

@@ -1,15 +1,15 @@
 /**
- * NamespaceBytes: bytes of requests by namespace, which is what ZooKeeper's metrics call the first
- * part of a path. Requests often stay in one: its name is compared where it lies, and only another
- * one is made a text. Only requests that succeeded are counted, as in ZooKeeper, so every name is
- * that of a znode that existed.
+ * NamespaceBytes: request bytes by namespace, ZooKeeper's term for the first component of a path.
+ * Consecutive requests often share a namespace, so it is compared in the buffer and decoded only
+ * when it changes. As in ZooKeeper, only successful requests count, so every name belongs to a
+ * znode that existed.
  */
 
 import { copyBytes, OpCode, printable, TXN_HEADER_BYTES, utf8Decode } from '@zabra/protocol';
 import { Summary } from './summary.ts';
 import { bytesBeyond, NAMESPACE_LENGTH_MAX } from './text-limits.ts';
 
-/** More are not told apart: each costs some KiB. */
+/** Further namespaces are not tracked separately, because each costs a few KiB. */
 export const NAMESPACES_MAX = 1000;
 const NAME_BYTES_MAX = bytesBeyond(NAMESPACE_LENGTH_MAX);
 const SLASH = 0x2f;
@@ -48,7 +48,7 @@ export class NamespaceBytes {
     this.#summary?.add(length + bytes);
   }
 
-  /** Of a transaction, if it is one of a single znode's contents. */
+  /** Counts a transaction if it affects the contents of a single znode. */
   addTxn(type: number, buffer: Uint8Array, start: number, end: number): void {
     const body = start + TXN_HEADER_BYTES;
     if (WITHOUT_DATA.has(type)) this.add(buffer, body, end, 0);
@@ -73,7 +73,9 @@ export class NamespaceBytes {
     this.#name = name;
   }
 
-  /** Null while there is no room. Deleted namespaces make room, at one lookup per miss overall. */
+  /**
+   * Null if the table is full. Deleted namespaces are evicted, at one amortized lookup per miss.
+   */
   #admit(name: string): Summary | null {
     const { summaries } = this;
     this.#missCount++;

@@ -1,4 +1,4 @@
-/** OperationCounts: how many requests of each operation clients have made, for a hot path. */
+/** OperationCounts: counts client requests by operation, cheaply enough for the hot path. */
 
 import { OpCode } from '@zabra/protocol';
 

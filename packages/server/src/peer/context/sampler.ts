@@ -17,7 +17,7 @@ export class Sampler {
   readonly #prng: Prng;
   /** Units up to and including the next point; at least 1 between calls. */
   #gap = 1;
-  /** Of the block that has this point: its size, and its units after the point. */
+  /** The size of the block that contains this point, and its units after the point. */
   #blockUnits = 1;
   #restUnits = 0;
   #nextBlockUnits = 1;

@@ -1,7 +1,7 @@
 /**
- * ServerContext: what every part of a server works on: its configuration and clock, the outputs of
- * the turn, the replicated state, the disk, and the counters. It can read the whole history from
- * disk again; who wants that, and when, is not its affair.
+ * ServerContext: the state shared by all parts of a server: configuration, clock, the turn's
+ * outputs, the replicated state, the disk and the counters. It can reload the whole history from
+ * disk; its callers decide when.
  */
 
 import {
@@ -55,25 +55,25 @@ export class ServerContext {
   readonly pace: ReturnType<typeof memberPace>;
   readonly hashes: Hashes;
   readonly prng: Prng;
-  /** The same throughout a turn, ms: monotonic, and of the wall. */
+  /** Monotonic and wall-clock time in ms; constant during a turn. */
   readonly clock: { nowMs: number; wallMs: number };
   readonly #thread: string;
-  /** Called when the load under way is complete; null while none is. */
+  /** Called when the current load completes; null if none is in progress. */
   #afterLoad: (() => void) | null = null;
-  /** Of the synced log write under way, 0 while there is none. */
+  /** Token of the synced log write in flight; 0 if there is none. */
   #logWriteToken = 0;
   #logWriteAtMs = 0;
   #logDoneMs = -1;
-  /** The load under way, when it began, and when its snapshot was there; -1: not yet. */
+  /** The load in progress, its start time, and when its snapshot was loaded (-1 before). */
   #recovery: StateRecovery | null = null;
   #loadAtMs = 0;
   #snapshotLoadedAtMs = -1;
   #logQueueMs = 0;
   /** Last transaction that a write to the log was counted for. */
   #countedZxid = 0;
-  /** Time in the last transaction that was proposed to us and is not on disk, ms; 0: none. */
+  /** Timestamp of the last proposal received that is not yet on disk, ms; 0 for none. */
   proposedMs = 0;
-  /** Of the snapshot begun last, ZXID_NONE once it is there. */
+  /** Zxid of the snapshot being written; ZXID_NONE once it is complete. */
   #snapshotZxid: number = ZXID_NONE;
   #snapshotAtMs = 0;
 
@@ -128,7 +128,7 @@ export class ServerContext {
     return this.clock.wallMs;
   }
 
-  /** That of the history on disk, or of one that begins now. */
+  /** The ID of the history on disk, or a new ID if a history starts now. */
   historyId(): number {
     return this.disk.origin.id || newHistoryId(this.clock.wallMs, this.config.sid);
   }
@@ -142,7 +142,7 @@ export class ServerContext {
     this.ready.log(level, this.#thread, source, line);
   }
 
-  /** Applies what is committed. The result is good until the next call. */
+  /** Applies a committed transaction. The result is valid until the next call. */
   apply(proposal: Proposal): ReturnType<ReplicatedState['apply']> {
     const { buffer, start, end } = proposal;
     this.room.onApplied(proposal);
@@ -158,7 +158,7 @@ export class ServerContext {
     return Math.max(0, this.clock.wallMs - txnTimeMs(buffer, start));
   }
 
-  /** Reads the whole state from disk, in slices, then calls back; one caller, the last. */
+  /** Reloads the state from disk in slices, then calls `then`. Only the last callback is kept. */
   reload(then: () => void): void {
     const isUnderWay = this.#afterLoad !== null;
     this.#afterLoad = then;
@@ -191,7 +191,7 @@ export class ServerContext {
     disk.startSnapshot(state.openStream(), lastProcessedZxid, digest);
   }
 
-  /** Goes on with what runs beside the log; true when more is wanted soon. */
+  /** Advances background disk work; true if it needs another turn soon. */
   stepWork(bytesMax: number): boolean {
     this.state.database.tree.nodes.retention.reclaim();
     const isMoreWanted = this.disk.stepWork(bytesMax);
@@ -230,7 +230,7 @@ export class ServerContext {
     this.ready.disk.push(request);
   }
 
-  /** Whatever was logged during the write before it has waited for that one, at most. */
+  /** Entries logged during the previous write waited for at most that write's duration. */
   #countLogWrite(): void {
     const { stats, clock, disk } = this;
     const { lastLoggedZxid } = disk;
@@ -243,7 +243,7 @@ export class ServerContext {
     stats.logQueueMs.add(this.#logQueueMs);
   }
 
-  /** One slice of a load, if one is under way. */
+  /** Loads one slice, if a load is in progress. */
   loadStep(bytesMax: number): void {
     if (this.#afterLoad === null) return;
     const step = this.disk.step(bytesMax);
@@ -252,7 +252,7 @@ export class ServerContext {
     if (isSnapshotNew) this.#snapshotLoadedAtMs = this.clock.nowMs;
     if (step !== 'done') return;
     this.#countLoad();
-    // Without history, and without leave to begin one, a server is at no zxid: not even at 0.
+    // A server that has no history and may not create one has no zxid, not even 0.
     if (this.disk.lastLoggedZxid === ZXID_NONE) this.state.lastProcessedZxid = ZXID_NONE;
     this.state.assumeExact();
     this.#tellMismatches();
@@ -288,7 +288,7 @@ export class ServerContext {
     this.log('error', 'Storage', `This server's data is damaged. ${damage.reason}. ${next}`);
   }
 
-  /** Of the history on disk: whoever wrote it, the tree is not what its proposer computed. */
+  /** Logs digest mismatches found during the load: the tree differs from the proposer's. */
   #tellMismatches(): void {
     const { digestMismatchCount: count, digestMismatchZxid } = this.state;
     if (count === 0 || this.disk.damage !== null) return;

@@ -1,7 +1,7 @@
 /**
- * ServerStats: what a server counts about itself, plain numbers that the hot path adds to. The
- * four-letter words, `/metrics` and the console read them; `srst` resets most. Names are those of
- * ZooKeeper's metrics (operations.md 3.4).
+ * ServerStats: the server's counters, as plain numbers that the hot path updates. The four-letter
+ * words, `/metrics` and the console read them; `srst` resets most. Names follow ZooKeeper's metrics
+ * (operations.md 3.4).
  */
 
 import { EventType, OpCode } from '@zabra/protocol';
@@ -11,11 +11,11 @@ import { NamespaceBytes } from './namespace-bytes.ts';
 import { OperationCounts } from './operation-counts.ts';
 import { Summary } from './summary.ts';
 
-/** Of clients over TLS. */
+/** TLS handshakes of clients. */
 export interface HandshakeCounts {
   outstanding: number;
   failed: number;
-  /** For want of room. */
+  /** Refused because too many were in progress. */
   refused: number;
 }
 
@@ -43,23 +43,23 @@ export class ServerStats {
   slowSyncCount = 0;
   readonly snapshotTimeMs = new Summary();
   readonly dbInitTimeMs = new Summary();
-  /** How long clients were kept across a hand-over, ms. */
+  /** How long clients were paused during a leadership transfer, ms. */
   readonly clientPauseMs = new Summary();
-  /** From receipt until the leader, or a server alone, has ordered a write. */
+  /** Time from receipt until the leader or standalone server has ordered a write. */
   readonly orderWaitMs = new Summary();
-  /** Transactions of one write to the log; how long the oldest waited for it; wait and write. */
+  /** Per log write: its transaction count, the longest wait for it, and wait plus write time. */
   readonly logBatchSize = new Summary();
   readonly logQueueMs = new Summary();
   readonly logTotalMs = new Summary();
-  /** From the time in a transaction until it is applied here, proposed to us, confirmed by us. */
+  /** Time from a transaction's timestamp until it is applied, received or acknowledged here. */
   readonly propagationMs = new Summary();
   readonly proposalMs = new Summary();
   readonly ackMs = new Summary();
   /** From the beginning of a learner's role until it serves. */
   readonly syncTimeMs = new Summary();
-  /** How much later than it wanted this process had a turn. */
+  /** Event loop delay: how late a turn started. */
   readonly pauseMs = new Summary();
-  /** Requests that a connection has waiting, at each that joins them. */
+  /** A connection's queue length, sampled whenever a request is queued. */
   readonly queueLength = new Summary();
   readonly proposalBytes = new Summary();
   readonly operations = new OperationCounts();
@@ -84,12 +84,12 @@ export class ServerStats {
   connectionRejectedCount = 0;
   connectionDropCount = 0;
   connectionRevalidateCount = 0;
-  /** Sessions that learners asked us about, because their clients had come to them. */
+  /** Session revalidations requested by learners. */
   revalidateCount = 0;
   sessionlessConnectionsExpired = 0;
   staleSessionsExpired = 0;
   authFailedCount = 0;
-  /** Clients that named an ensemble: ours, another, or nobody asks. */
+  /** Results of `ensemble` authentication: match, mismatch or skipped. */
   ensembleAuthSuccessCount = 0;
   ensembleAuthFailCount = 0;
   ensembleAuthSkipCount = 0;
@@ -100,38 +100,38 @@ export class ServerStats {
   snapCount = 0;
   /** DIFFs that began in log files. */
   logDiffCount = 0;
-  /** Reigns that ended by a hand-over, ours or that of our leader. */
+  /** Terms that ended with a leadership transfer, by this server or its leader. */
   handOverCount = 0;
   learnerProposalReceivedCount = 0;
   learnerCommitReceivedCount = 0;
-  /** Frames that cost their connection, or were answered with MARSHALLINGERROR. */
+  /** Frames that closed their connection or were answered with MARSHALLINGERROR. */
   malformedRequestCount = 0;
   unknownOpcodeCount = 0;
   slowReaderCount = 0;
   tlsConnectionCount = 0;
   readonly handshakes: HandshakeCounts = { outstanding: 0, failed: 0, refused: 0 };
   readonly expiries: TlsStats['expiries'] = new Map();
-  /** Servers that were refused at the quorum and election ports for want of SASL. */
+  /** Servers that failed SASL authentication at the quorum or election port. */
   quorumAuthFailureCount = 0;
   /** Deletions that this server has ordered by itself. */
   containersDeletedCount = 0;
   ttlNodesDeletedCount = 0;
-  /** Of the process, as the system said last; -1 is unknown. */
+  /** The process's open files, as last reported by the system; -1 is unknown. */
   openFileCount = -1;
   openFileCountMax = -1;
 
-  /** Of answers and events to clients, bytes; -1 before the first. */
+  /** Size of replies and events sent to clients, bytes; -1 before the first. */
   lastResponseBytes = -1;
   minResponseBytes = -1;
   maxResponseBytes = -1;
   watchBytes = 0;
-  /** Sessions asked for without a certificate, on this machine and from others. */
+  /** Session requests without a certificate, from this machine and from others. */
   plainLocalCount = 0;
   plainRemoteCount = 0;
-  /** Learners that are being brought in step, at each one more. */
+  /** The number of learners syncing, sampled whenever a sync starts. */
   readonly inflightDiffs = new Summary();
   readonly inflightSnaps = new Summary();
-  /** Connections of clients that came while nobody served here. */
+  /** Client connections closed because the server was not serving. */
   closedNotServingCount = 0;
   /** How many watches an event fired, by its type. */
   readonly firedWatches = {
@@ -140,12 +140,12 @@ export class ServerStats {
     [EventType.NODE_DATA_CHANGED]: new Summary(),
     [EventType.NODE_CHILDREN_CHANGED]: new Summary(),
   };
-  /** Of each load of the history: its snapshot, the transactions behind it, and how many. */
+  /** Per load of the history: snapshot time, log replay time and transactions replayed. */
   readonly snapshotLoadMs = new Summary();
   readonly txnsLoadMs = new Summary();
   readonly txnsLoaded = new Summary();
 
-  /** Of the AdminServer's commands. */
+  /** Counters of the AdminServer's commands. */
   snapshotErrorCount = 0;
   snapshotLimitedCount = 0;
   restoreErrorCount = 0;
@@ -192,7 +192,7 @@ export class ServerStats {
     if (this.minResponseBytes < 0 || bytes < this.minResponseBytes) this.minResponseBytes = bytes;
   }
 
-  /** A learner is about to be brought up to date. Apache's count of DIFFs is of all but SNAP. */
+  /** A learner is about to be synced. As in Apache, everything but SNAP counts as a DIFF. */
   onSynchronise(kind: 'DIFF' | 'TRUNC' | 'SNAP', isFromLog: boolean, inflightCount = 1): void {
     (kind === 'SNAP' ? this.inflightSnaps : this.inflightDiffs).add(inflightCount);
     if (kind === 'SNAP') this.snapCount++;

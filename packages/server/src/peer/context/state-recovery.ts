@@ -1,7 +1,7 @@
 /**
- * StateRecovery: what the log's recovery finds becomes the replicated state again: the body of a
- * snapshot, then the transactions behind it (storage-and-config.md 8 and 9). It also refills the
- * committed log, from which DIFFs are served.
+ * StateRecovery: rebuilds the replicated state from what log recovery reads: a snapshot, then the
+ * transactions after it (storage-and-config.md 8 and 9). It also refills the committed log, from
+ * which DIFFs are served.
  */
 
 import { opName } from '@zabra/protocol';
@@ -15,7 +15,7 @@ export class StateRecovery implements RecoverySink {
   readonly #committed: CommittedLog;
   #load: StateLoad | null = null;
   txnError: string | null = null;
-  /** A snapshot was loaded, and so many transactions behind it. */
+  /** Whether a snapshot was loaded, and how many transactions after it. */
   hasSnapshot = false;
   txnCount = 0;
 
@@ -54,7 +54,7 @@ export class StateRecovery implements RecoverySink {
   applyTxn(buffer: Uint8Array, start: number, end: number): void {
     const result = this.#state.replay(buffer, start, end);
     if (result.isMalformed) {
-      this.txnError = `its body is not that of a ${opName(result.type)}`;
+      this.txnError = `its body is not a valid ${opName(result.type)}`;
       return;
     }
     this.txnCount++;

@@ -1,4 +1,4 @@
-/** Who speaks the wrong protocol is named, with the port that it wants, and not at every try. */
+/** A host that uses the wrong protocol is logged, with the right port, at a limited rate. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
@@ -33,7 +33,7 @@ describe('Strangers', () => {
 
 describe('a server that is spoken to by the wrong protocol', () => {
   const rows = [
-    ['TLS', CLIENT_HELLO, /speaks TLS at the clientPort\. Clients with TLS have secureClientPort/],
+    ['TLS', CLIENT_HELLO, /speaks TLS at the clientPort\. TLS clients must use secureClientPort/],
     ['HTTP', REQUEST, /speaks HTTP at the clientPort\. Probes .* zabra\.healthPort/],
   ] as const;
   for (const [protocol, bytes, says] of rows) {

@@ -1,17 +1,16 @@
 /**
- * Strangers: who speaks to a port by a protocol that it is not for, and what the operator hears of
- * it. Whoever is wrong here comes back, a health checker every few seconds, so each host is told of
- * once in a while.
+ * Strangers: warns about hosts that use the wrong protocol for a port. They tend to retry, a health
+ * checker every few seconds, so warnings are rate-limited per host.
  */
 
 import type { ForeignProtocol } from '@zabra/protocol';
 import type { ListenKind, LogLevel } from '../api/ready.ts';
 
-/** What was spoken: `plain` is anything but TLS where only that is understood. */
+/** The protocol received; `plain` is anything other than TLS on a TLS-only port. */
 export type Spoken = ForeignProtocol | 'plain';
 
 const TELL_INTERVAL_MS = 600_000;
-/** Hosts that are remembered as told. */
+/** Maximum number of hosts remembered for rate limiting. */
 const TOLD_MAX = 256;
 
 export interface StrangersHost {
@@ -21,14 +20,14 @@ export interface StrangersHost {
 
 export class Strangers {
   readonly #host: StrangersHost;
-  /** When a host was told of last, by host, port and protocol. */
+  /** The time of the last warning, by host, port and protocol. */
   readonly #told = new Map<string, number>();
 
   constructor(host: StrangersHost) {
     this.#host = host;
   }
 
-  /** Its connection is closed by whoever heard it. */
+  /** The caller closes the connection. */
   onHeard(kind: ListenKind, host: string, spoken: Spoken): void {
     const nowMs = this.#host.nowMs();
     const what = `${kind} ${spoken} ${host}`;
@@ -39,14 +38,14 @@ export class Strangers {
     const said = spoken === 'plain' ? 'does not speak TLS' : `speaks ${spoken}`;
     const port = kind === 'client' || kind === 'secureClient' ? `${kind}Port` : `${kind} port`;
     const where = `${host}: it ${said} at the ${port}`;
-    this.#host.log('warn', 'Peer', `Closing connections of ${where}. ${remedyOf(kind, spoken)}`);
+    this.#host.log('warn', 'Peer', `Closing connections from ${where}. ${remedyOf(kind, spoken)}`);
   }
 }
 
 function remedyOf(kind: ListenKind, spoken: Spoken): string {
-  if (spoken === 'HTTP') return 'Probes and metrics have a port of their own, zabra.healthPort';
-  if (kind === 'secureClient') return 'Clients without TLS have clientPort';
+  if (spoken === 'HTTP') return 'Probes and metrics must use zabra.healthPort';
+  if (kind === 'secureClient') return 'Clients without TLS must use clientPort';
   if (kind !== 'client')
-    return 'Set sslQuorum alike on all servers, or portUnification for a change';
-  return 'Clients with TLS have secureClientPort, or this one with client.portUnification=true';
+    return 'Use the same sslQuorum on all servers, or set portUnification while changing it';
+  return 'TLS clients must use secureClientPort, unless client.portUnification=true';
 }

@@ -1,4 +1,4 @@
-/** What a summary says of a series, beside a sorted list of it. */
+/** Compares a summary with a sorted list of the same values. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -1,12 +1,11 @@
 /**
- * Summary: average, least, most, count, sum and quantiles of a series of values, for a hot path
- * that only adds. Values are whole and not negative: times, sizes, counts. They are counted by
- * size: below 64 exactly, above in steps of a thirty-second part, so that a quantile is right to 3
- * %.
+ * Summary: average, minimum, maximum, count, sum and quantiles of non-negative integers (times,
+ * sizes, counts), with a cheap `add` for the hot path. Values go into a histogram that is exact
+ * below 64 and has 32 buckets per power of two above, so quantiles are accurate to 3%.
  */
 
 const EXACT = 64;
-/** Parts of each power of two, and its binary logarithm. */
+/** Buckets per power of two, and the binary logarithm of that number. */
 const PARTS = 32;
 const PARTS_LOG = 5;
 const EXACT_LOG = 6;
@@ -22,7 +21,7 @@ export class Summary {
   max = 0;
   /** -1 while nothing was added. */
   last = -1;
-  /** How many values of each size; made by the first. */
+  /** The count in each bucket; allocated on the first `add`. */
   #sizes: Uint32Array | null = null;
 
   add(value: number): void {
@@ -41,22 +40,22 @@ export class Summary {
     return this.count === 0 ? 0 : this.sum / this.count;
   }
 
-  /** Such a part of the values is at most this; 0 while nothing was added. */
+  /** The value at quantile `part`; 0 if nothing was added. */
   quantile(part: number): number {
     const found = quantileOf(this.#sizes ?? NO_SIZES, part);
     return found === null ? 0 : Math.min(this.max, Math.max(this.min, found));
   }
 
-  /** How many values of each size there are by now; for `quantileSince`. */
+  /** The current bucket counts, for `quantileSince`. */
   sizes(): Uint32Array {
     return this.#sizes?.slice() ?? NO_SIZES;
   }
 
-  /** Of the values that were added behind those; null when there are none. */
+  /** The quantile of the values added since `before` was taken; null if there are none. */
   quantileSince(before: Uint32Array, part: number): number | null {
     const sizes = this.#sizes ?? NO_SIZES;
     const added = sizes.map((count, step) => count - (before[step] ?? 0));
-    // Behind a reset there are fewer.
+    // A reset makes counts decrease.
     const isReset = sizes.some((count, step) => count < (before[step] ?? 0));
     return quantileOf(isReset ? sizes : added, part);
   }
@@ -88,7 +87,7 @@ function stepOf(value: number): number {
   return EXACT + (log - EXACT_LOG) * PARTS + ((whole >> (log - PARTS_LOG)) & (PARTS - 1));
 }
 
-/** The largest value of that step. */
+/** The largest value in that bucket. */
 function valueOf(step: number): number {
   if (step < EXACT) return step;
   const log = EXACT_LOG + Math.floor((step - EXACT) / PARTS);

@@ -1,12 +1,12 @@
 /**
- * ClosedSessions: global sessions whose end is a transaction of this reign. Where local sessions
- * are allowed, a leader takes a request of a session that it does not know for one that its server
- * alone knows. A request that comes late, behind the end of its session elsewhere, must not be
- * taken for that: it would take effect after all that the session did later (Java's
- * `LeaderSessionTracker` does so). The oldest are forgotten; no link is that far behind.
+ * ClosedSessions: the global sessions closed in this term. With local sessions enabled, a leader
+ * assumes that an unknown session is local to the forwarding server. A delayed request of a closed
+ * session must not be treated that way, or it would take effect after the session's later requests
+ * (as it does with Java's `LeaderSessionTracker`). The oldest entries are evicted; no link lags
+ * that much.
  */
 
-/** Minutes of an ensemble that ends a thousand sessions a second; some 10 MB at most. */
+/** Covers over a minute at a thousand closed sessions per second; about 10 MB at most. */
 const COUNT_MAX = 100_000;
 
 export class ClosedSessions {

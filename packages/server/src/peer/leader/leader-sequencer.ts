@@ -1,11 +1,11 @@
 /**
- * LeaderSequencer: the order of writes where it is made: on a leader, or on a server that stands
- * alone. Each request is judged against the state that all earlier ones leave behind, gets the next
- * zxid, goes into the log and to whoever agrees on it; when it is committed it is applied and the
- * connection that waits gets its reply. One turn covers position, log and queues (B1 of
- * quorum-protocol.md 9), so none of this can interleave. Sessions live and expire here.
+ * LeaderSequencer: orders writes on a leader or a standalone server. Each request is validated
+ * against the state after all earlier ones, gets the next zxid, and is logged and proposed. Once
+ * committed, it is applied and answered. Assigning the zxid, logging and queuing happen in one turn
+ * (B1 of quorum-protocol.md 9), so they cannot interleave. This class also tracks and expires
+ * sessions.
  *
- * Invariant: `#origins` has one place per proposal of this reign that is not committed, in order.
+ * Invariant: `#origins` has one entry per uncommitted proposal of this term, in order.
  */
 
 import {
@@ -32,20 +32,20 @@ import type { ServerContext } from '../context/server-context.ts';
 import { ClosedSessions } from './closed-sessions.ts';
 import { NodeReaper } from './node-reaper.ts';
 
-/** Whoever makes a proposal final: a leader with its quorum, or the disk alone. */
+/** Commits proposals: a leader with its quorum, or a standalone server's disk. */
 export interface Proposer {
   /** There is no other server. */
   readonly isAlone: boolean;
-  /** The next proposal has the zxid behind it. */
+  /** The next proposal gets the zxid after this one. */
   readonly lastProposed: number;
   propose(proposal: Proposal): void;
   /** Calls back once everything proposed so far is committed. */
   sync(answer: () => void): void;
-  /** Another server has a session now that was `owner`'s, a learner's. */
+  /** A session has moved from `owner`, a learner, to another server. */
   onSessionMoved(owner: SessionOwner, hi: number, lo: number): void;
 }
 
-/** What most transactions have beyond the body of their request, bytes. */
+/** How many bytes a typical transaction adds to its request body. */
 const TXN_MORE_BYTES = 128;
 const NO_BODY = new Uint8Array(0);
 const NO_IDENTITIES: readonly Id[] = [];
@@ -76,7 +76,7 @@ export class LeaderSequencer implements WriteSequencer, CommitSink {
     const { localSessionsEnabled, ensemble } = server.config;
     this.#closed = localSessionsEnabled && ensemble !== null ? new ClosedSessions() : null;
     server.room.reset();
-    // A new reign gives every session its whole time again.
+    // A new term restarts the timeout of every session.
     server.state.database.sessions.forEach((hi, lo, timeoutMs) => {
       this.#tracker.track(hi, lo, timeoutMs, server.nowMs());
     });
@@ -94,7 +94,7 @@ export class LeaderSequencer implements WriteSequencer, CommitSink {
     return this.#tracker.count;
   }
 
-  /** The reign has ended, perhaps in the middle of a call of ours: nothing is ordered any more. */
+  /** Stops ordering because the term has ended, possibly during one of this class's own calls. */
   end(): void {
     this.#isOver = true;
   }
@@ -107,7 +107,7 @@ export class LeaderSequencer implements WriteSequencer, CommitSink {
     this.#order(request, null, this);
   }
 
-  /** A request that a learner forwarded; it comes back to it as a transaction. */
+  /** Orders a request that a learner forwarded; the learner receives it as a transaction. */
   onForwarded(owner: SessionOwner, request: OpRequest): void {
     this.#order(request, null, owner);
   }
@@ -121,7 +121,7 @@ export class LeaderSequencer implements WriteSequencer, CommitSink {
     this.#client.onRevalidated(connection, hi, lo, timeoutMs, valid);
   }
 
-  /** The session lives and belongs to `owner` from now on, if it lives. */
+  /** Assigns the session to `owner` if it is alive. */
   claim(
     owner: SessionOwner,
     hi: number,
@@ -137,13 +137,13 @@ export class LeaderSequencer implements WriteSequencer, CommitSink {
     return true;
   }
 
-  /** Nobody else can have asked for it yet. It has the timeout that its client was told. */
+  /** No other server can have claimed it yet. It keeps its negotiated timeout. */
   keep({ hi, lo, timeoutMs }: ClientSession): void {
     this.#tracker.check(hi, lo, this);
     this.#tracker.touch(hi, lo, timeoutMs, this.#server.nowMs());
   }
 
-  /** A learner has kept that client: it is its own from here on, unless another has claimed it. */
+  /** A learner kept this session's client and becomes its owner, unless another claimed it. */
   isKeptBy(owner: SessionOwner, hi: number, lo: number): boolean {
     return this.#tracker.check(hi, lo, owner) !== ErrorCode.SESSIONMOVED;
   }
@@ -157,12 +157,12 @@ export class LeaderSequencer implements WriteSequencer, CommitSink {
     return false;
   }
 
-  /** A learner has heard of the session. */
+  /** A learner reported activity of the session. */
   onTouched(hi: number, lo: number, timeoutMs: number, hearing: Hearing): void {
     this.#tracker.touch(hi, lo, timeoutMs, this.#server.nowMs(), hearing);
   }
 
-  /** A hand-over is on its way: nothing may be ordered, until it is over or comes to nothing. */
+  /** Suspends ordering until a leadership transfer completes or is aborted. */
   pause(isPaused: boolean): void {
     this.#isPaused = isPaused;
   }
@@ -175,8 +175,8 @@ export class LeaderSequencer implements WriteSequencer, CommitSink {
   }
 
   /**
-   * Sessions whose time is over are closed by transactions of our own. What learners have heard of
-   * their sessions comes with their answers to the next PING.
+   * Proposes closeSession for expired sessions. Learners report session activity in their replies
+   * to the next PING.
    */
   #expireSessions(): void {
     const { stats } = this.#server;
@@ -199,14 +199,14 @@ export class LeaderSequencer implements WriteSequencer, CommitSink {
     this.#order(request, null, this);
   }
 
-  /** Ephemerals whose session nobody knows go as if it had expired: by transactions. */
+  /** Deletes ephemerals of unknown sessions by transactions, as if the sessions had expired. */
   closeDeadOwners(): void {
     const owners: [hi: number, lo: number][] = [];
     this.#server.state.forEachDeadOwner((hi, lo) => owners.push([hi, lo]));
     for (const [hi, lo] of owners) this.#closeSession(hi, lo);
   }
 
-  /** The next proposal of this reign is committed. */
+  /** The next proposal of this term is committed. */
   onCommitted(proposal: Proposal): void {
     const client = this.#client;
     const result = this.#server.apply(proposal);
@@ -221,7 +221,7 @@ export class LeaderSequencer implements WriteSequencer, CommitSink {
 
   #order(request: OpRequest, pending: PendingRequest | null, owner: SessionOwner): void {
     if (this.#isOver) return;
-    assert(!this.#isPaused, 'Cannot order a request during a hand-over');
+    assert(!this.#isPaused, 'Cannot order a request during a leadership transfer');
     const { state, stats, room } = this.#server;
     const code = this.#checkSession(request, owner);
     const isLocal =
@@ -246,8 +246,8 @@ export class LeaderSequencer implements WriteSequencer, CommitSink {
   }
 
   /**
-   * A session that no transaction has made may live on the server that forwards its request, which
-   * alone can know. One with our own id in it is known to us, or over.
+   * An unknown session may be local to the forwarding server, which is the only one that can tell.
+   * If its ID contains our sid, it is either known here or closed.
    */
   #isOfLocalSession(
     { sessionHi, sessionLo }: OpRequest,

@@ -1,6 +1,6 @@
 /**
- * What a leader does beyond the protocol of agreement: its own disk, and the sessions of its
- * learners (quorum-protocol.md 11).
+ * A leader's duties outside Zab: monitoring its disk and tracking its learners' sessions
+ * (quorum-protocol.md 11).
  */
 
 import assert from 'node:assert/strict';

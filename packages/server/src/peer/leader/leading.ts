@@ -1,6 +1,6 @@
 /**
- * Leading: the surroundings of one reign: it gives the leader its disk, its state and its learners'
- * links, and turns requests of learners into proposals by the order of writes that the reign has.
+ * Leading: the host of the leader role for one term. It gives the Zab leader access to the disk,
+ * the state and the learners' links, and passes forwarded requests to the term's sequencer.
  */
 
 import { assert, ErrorCode, makeZxid } from '@zabra/protocol';
@@ -26,14 +26,14 @@ import { RoleHost } from '../member/role-host.ts';
 import { LeaderSequencer } from './leader-sequencer.ts';
 
 export class Leading extends RoleHost implements LeaderHost {
-  /** 0 while nobody can give it one. */
+  /** 0 while the history cannot be assigned an ID. */
   readonly historyId: number;
   readonly leader: Leader;
   /** Null until a quorum follows. */
   order: LeaderSequencer | null = null;
   /** The highest epoch that a member which cannot follow us has promised; 0: there is none. */
   outgrownByEpoch = 0;
-  /** Where our log stood on disk when it last came forward, and when that was. */
+  /** The last synced zxid, and when it last advanced. */
   #syncedZxid: number;
   #syncedAtMs: number;
   readonly #room = new QuorumRoom(this.server.room, this);
@@ -101,7 +101,7 @@ export class Leading extends RoleHost implements LeaderHost {
     this.parts.reconfiguration.show();
     state.onLeader(true);
     const { broadcast } = this.leader;
-    assert(broadcast !== null, 'A leader that is established proposes');
+    assert(broadcast !== null, 'An established leader must be able to propose');
     this.order = new LeaderSequencer(this.server, clients.orderClient, broadcast);
     this.commits = this.order;
     state.database.reconfigJudge = (request, zxid) => {
@@ -111,7 +111,7 @@ export class Leading extends RoleHost implements LeaderHost {
       return verdict;
     };
     if (config.leaderServes) this.serveClients(this.order, epoch);
-    else this.closeKept('a leader serves no clients here');
+    else this.closeKept('leaderServes is off');
     this.log(
       'info',
       'Leader',
@@ -131,9 +131,9 @@ export class Leading extends RoleHost implements LeaderHost {
     this.order?.end();
   }
 
-  /** While nobody is served: of an earlier reign, and it may be what a client waits for. */
+  /** Before serving starts, a commit belongs to an earlier term; a client may be waiting for it. */
   override onCommitted(proposal: Proposal): void {
-    this.closeKept('transactions of the last reign were not committed yet');
+    this.closeKept('transactions of the previous leader were not committed yet');
     super.onCommitted(proposal);
   }
 
@@ -147,8 +147,8 @@ export class Leading extends RoleHost implements LeaderHost {
   }
 
   /**
-   * Answered behind the commits of all that the session has asked for elsewhere: a learner knows
-   * its requests by session and xid, and a client may begin its xids anew when it moves.
+   * Answers only after the session's requests through other servers are committed. A learner
+   * matches requests by session and xid, and a client may restart its xids when it moves.
    */
   onRevalidate(
     learner: LearnerOwner,
@@ -189,7 +189,7 @@ export class Leading extends RoleHost implements LeaderHost {
   }
 
   onLearnerGone(_learner: LearnerOwner): void {
-    // Its sessions keep their clocks: they move to another member or expire.
+    // Its sessions keep their deadlines: they move to another member or expire.
   }
 
   get #context(): ReconfigContext {
@@ -205,7 +205,7 @@ export class Leading extends RoleHost implements LeaderHost {
     };
   }
 
-  /** The reign is over: whatever still comes in this turn is ordered by nobody. */
+  /** The term has ended; requests that still arrive in this turn are not ordered. */
   end(): void {
     this.server.state.database.reconfigJudge = null;
     this.order?.end();
@@ -221,8 +221,8 @@ export class Leading extends RoleHost implements LeaderHost {
   }
 
   /**
-   * Followers make a quorum without us, so commits would go on while our own disk stands still, and
-   * our memory would run ahead of it without bound: whoever has a disk that works is to lead.
+   * Steps down if the disk stalls. Followers can form a quorum without the leader, so commits would
+   * continue and memory would run ahead of the disk without bound.
    */
   #watchDisk(): void {
     const { disk } = this.server;
@@ -235,6 +235,6 @@ export class Leading extends RoleHost implements LeaderHost {
     }
     const stuckMs = now - this.#syncedAtMs;
     if (stuckMs > syncLimitTicks * tickTimeMs)
-      this.leave(`our disk is stuck for ${stuckMs} ms (syncLimit)`);
+      this.leave(`the disk has been stalled for ${stuckMs} ms (syncLimit)`);
   }
 }

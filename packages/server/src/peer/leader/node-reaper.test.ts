@@ -1,6 +1,6 @@
 /**
- * The sweep over containers and TTL znodes (client-protocol.md 15), on a server that stands alone:
- * what goes and when, at which pace, and that it ends with its reign.
+ * The sweep of containers and TTL znodes (client-protocol.md 15) on a standalone server: what is
+ * deleted, when and how fast, and that the sweep stops with the role.
  */
 
 import assert from 'node:assert/strict';

@@ -1,11 +1,10 @@
 /**
- * NodeReaper: containers that have lost their last child and TTL znodes that nobody wrote for their
- * time go by themselves (client-protocol.md 15; ZooKeeper's `ContainerManager`). It belongs to the
- * order of writes and ends with it, so that only a leader or a server that stands alone sweeps. It
- * judges and asks; each deletion is an ordinary transaction of session 0, one per znode.
+ * NodeReaper: deletes containers that have lost their last child, and expired TTL znodes
+ * (client-protocol.md 15; ZooKeeper's `ContainerManager`). The sequencer owns it, so only a leader
+ * or a standalone server sweeps. Each deletion is an ordinary transaction of session 0.
  *
- * A sweep looks at the znodes that were there when it began, a slice of them in each turn, and
- * keeps to a number of deletions a minute, however many are due.
+ * A sweep examines the znodes that existed when it began, one slice per turn, and limits the number
+ * of deletions per minute.
  */
 
 import { type Id, JuteWriter, OpCode } from '@zabra/protocol';
@@ -16,7 +15,7 @@ import type { ServerContext } from '../context/server-context.ts';
 
 /** Znodes looked at in one turn: less than a millisecond. */
 const LOOKS_PER_TURN = 10_000;
-/** Deletions in one turn, however far behind the pace. */
+/** Maximum deletions in one turn, even when catching up. */
 const DELETIONS_PER_TURN = 200;
 /** A sweep that was held up catches up with no more than this, ms. */
 const CATCH_UP_MS = 100;
@@ -36,7 +35,7 @@ export class NodeReaper {
   #nextSweepMs: number;
   /** When the pace allows the next deletion. */
   #nextDeletionMs = 0;
-  /** Znodes of the sweep under way, containers first; empty between sweeps, zeros are nothing. */
+  /** The znodes of the current sweep, containers first; empty between sweeps. Zeros are skipped. */
   #containers: Uint32Array = NO_REFS;
   #ttls: Uint32Array = NO_REFS;
   /** How many of both have been looked at. */
@@ -44,7 +43,7 @@ export class NodeReaper {
   #containersDeleted = 0;
   #ttlsDeleted = 0;
 
-  /** `order` makes a transaction of the request, or does nothing when the reign is over. */
+  /** `order` turns the request into a transaction, or does nothing after the term has ended. */
   constructor(server: ServerContext, order: (request: OpRequest) => void) {
     this.#server = server;
     this.#config = server.config.reaper;
@@ -97,7 +96,7 @@ export class NodeReaper {
     this.#server.log('info', 'ContainerManager', message);
   }
 
-  /** True when the znode at `#position` is to go, and is on its way. */
+  /** True if the deletion of the znode at `#position` was submitted. */
   #look(): boolean {
     const { stats } = this.#server;
     const { tree } = this.#server.state.database;
@@ -120,7 +119,7 @@ export class NodeReaper {
     return true;
   }
 
-  /** The ref may name another znode by now, or none: the tree's own set knows. */
+  /** The ref may have been freed or reused, so check the tree's own set. */
   #isUnused(tree: DataTree, ref: number): boolean {
     const { nodes } = tree;
     if (!tree.containers.has(ref) || nodes.childCount(ref) > 0) return false;
@@ -142,7 +141,7 @@ export class NodeReaper {
     return this.#server.wallMs() - tree.nodes.mtimeMs(ref);
   }
 
-  /** False when a write that is on its way touches the znode: the next sweep judges it anew. */
+  /** False if a write in flight affects the znode; the next sweep checks it again. */
   #delete(path: string): boolean {
     if (this.#server.state.isChanging(path)) return false;
     const body = this.#body;

@@ -1,6 +1,6 @@
 /**
- * SoloServer: the role of a server that stands alone. Its disk is its quorum: what is on stable
- * storage is committed. There are no epochs: zxids go on from the last one in the log.
+ * SoloServer: the role of a standalone server. A transaction is committed once it is on stable
+ * storage. There are no epochs: zxids continue from the last one in the log.
  */
 
 import { assert } from '@zabra/protocol';
@@ -48,7 +48,7 @@ export class SoloServer implements Proposer {
   }
 
   onSessionMoved(): void {
-    assert(false, 'A server that stands alone has no learners');
+    assert(false, 'A standalone server has no learners');
   }
 
   /** The log is on stable storage up to `zxid`. */

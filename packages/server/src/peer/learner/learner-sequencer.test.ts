@@ -1,6 +1,6 @@
 /**
- * The order of writes on a learner: which transaction answers which request, and what the leader is
- * told of sessions (quorum-protocol.md 10: C4 and C6, 11.2 and 11.3).
+ * A learner's sequencer: matching transactions to requests, and reporting sessions to the leader
+ * (quorum-protocol.md 10: C4 and C6, 11.2 and 11.3).
  */
 
 import assert from 'node:assert/strict';

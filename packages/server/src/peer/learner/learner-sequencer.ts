@@ -1,8 +1,8 @@
 /**
- * LearnerSequencer: the order of writes on a follower or observer: they are forwarded and come back
- * as transactions. The leader answers the requests of one learner in the order in which they left
- * (C6 of quorum-protocol.md 10), so one queue finds the request of a transaction again; syncs have
- * a queue of their own, for the same reason (T20); revalidations are found by session.
+ * LearnerSequencer: forwards the writes of a follower or observer, which return as transactions.
+ * The leader answers a learner's requests in the order they were sent (C6 of quorum-protocol.md
+ * 10), so a queue is enough to match transactions to requests. Syncs have their own queue for the
+ * same reason (T20). Revalidations are matched by session.
  */
 
 import { JuteWriter, OpCode, RingQueue } from '@zabra/protocol';
@@ -36,7 +36,7 @@ interface ObserverRevalidation extends SessionId {
 
 export class LearnerSequencer implements WriteSequencer, CommitSink {
   readonly keepsBodies: boolean;
-  /** The leader is told whose clients were kept. */
+  /** Whether the leader is told which sessions were kept during a leadership transfer. */
   readonly claimsKept: boolean;
   readonly isReadOnly = false;
   readonly isAlone = false;
@@ -47,21 +47,21 @@ export class LearnerSequencer implements WriteSequencer, CommitSink {
   readonly #client: OrderClient;
   readonly #learner: Learner;
   readonly #forwarded = new RingQueue<PendingRequest>();
-  /** Of our clients, and of our observers'. */
+  /** Pending syncs of this server's clients and of its observers' clients. */
   readonly #syncs = new RingQueue<PendingRequest | (() => void)>();
   readonly #revalidations: (Revalidation | ObserverRevalidation)[] = [];
   /**
-   * Of whose clients we have said that they were kept, by session. A revalidation of the same one
-   * comes later, and so does its answer.
+   * Kept sessions that were reported to the leader and await its answer. A revalidation of the same
+   * session is sent later, so it is also answered later.
    */
   readonly #kept = new Map<string, (isItsOwn: boolean) => void>();
   /** Sessions that were local, and are not known to be global yet. */
   readonly #upgrades: Upgrade[] = [];
-  /** Sessions heard of since the last PING: id and timeout each, as the reply carries them. */
+  /** Sessions active since the last PING, as ID and timeout, in the format of the reply. */
   readonly #touches = new JuteWriter(256);
   #touched: ClientSession[] = [];
 
-  /** `leaderVersion` is 0 for an Apache member, which never hands over. */
+  /** `leaderVersion` is 0 for an Apache leader, which never transfers leadership. */
   constructor(server: ServerContext, client: OrderClient, learner: Learner, leaderVersion: number) {
     this.keepsBodies = leaderVersion > 0;
     this.claimsKept = leaderVersion >= Since.KEPT_SESSIONS;
@@ -76,7 +76,7 @@ export class LearnerSequencer implements WriteSequencer, CommitSink {
     this.#learner.forward(request);
   }
 
-  /** Goes ahead of the request that wants it, on the same connection. */
+  /** Sent before the request that needs the upgrade, on the same connection. */
   upgrade(request: OpRequest, timeoutMs: number): void {
     const { sessionHi: hi, sessionLo: lo } = request;
     if (this.keepsBodies) this.#upgrades.push({ hi, lo, timeoutMs });
@@ -95,8 +95,8 @@ export class LearnerSequencer implements WriteSequencer, CommitSink {
   }
 
   /**
-   * An older leader learns whose it is from the first request. Any leader knows of the timeout that
-   * the session began with, and learns from a touch which one its client was told.
+   * An older leader learns the owner from the first request. Every leader knows the session's
+   * initial timeout, and learns the negotiated one from a touch.
    */
   keep(session: ClientSession): void {
     this.touch(session);
@@ -108,7 +108,7 @@ export class LearnerSequencer implements WriteSequencer, CommitSink {
     });
   }
 
-  /** Somebody's client was kept; `answer` is called with false when another server has it now. */
+  /** Reports a kept session; `answer` gets false if another server owns it now. */
   keepFor(hi: number, lo: number, answer: (isItsOwn: boolean) => void): void {
     this.#kept.set(keyOf(hi, lo), answer);
     this.#learner.handOver?.sayKept(hi, lo);
@@ -125,13 +125,13 @@ export class LearnerSequencer implements WriteSequencer, CommitSink {
     this.#syncs.push(answer);
   }
 
-  /** An observer has heard of a session. */
+  /** An observer reported activity of a session. */
   touchFor(hi: number, lo: number, timeoutMs: number): void {
     this.#addTouch(hi, lo, timeoutMs);
   }
 
   /**
-   * The leader has handed over behind its last commit: what has not come back by now was never
+   * The leader transferred leadership after its last commit, so any request still pending was never
    * ordered.
    */
   takeUnanswered(): Unanswered {
@@ -145,7 +145,7 @@ export class LearnerSequencer implements WriteSequencer, CommitSink {
     };
   }
 
-  /** Whether the session is about to be closed is what the leader knows. */
+  /** Only the leader knows whether the session is closing. */
   touch(session: ClientSession): boolean {
     if (session.touched) return true;
     session.touched = true;
@@ -154,7 +154,7 @@ export class LearnerSequencer implements WriteSequencer, CommitSink {
     return true;
   }
 
-  /** The table since the last PING; the next begins empty (T21). */
+  /** Returns the touches since the last PING and clears the table (T21). */
   takeTouches(): Uint8Array {
     for (const session of this.#touched) session.touched = false;
     this.#touched = [];
@@ -177,7 +177,7 @@ export class LearnerSequencer implements WriteSequencer, CommitSink {
       kept(valid);
       return;
     }
-    // By id, for one answer that never came must not stand before all that come after it.
+    // Match by ID, so that one missing answer does not block all later ones.
     const at = this.#revalidations.findIndex((asked) => asked.hi === hi && asked.lo === lo);
     if (at < 0) return;
     const [asked] = this.#revalidations.splice(at, 1);
@@ -194,7 +194,7 @@ export class LearnerSequencer implements WriteSequencer, CommitSink {
   onCommitted(proposal: Proposal): void {
     const client = this.#client;
     const result = this.#server.apply(proposal);
-    // Every learner reports a new session once, so that the leader's clock of it starts (T22).
+    // Every learner reports a new session once, to start its timer on the leader (T22).
     if (result.type === OpCode.createSession) {
       this.#addTouch(result.sessionHi, result.sessionLo, result.timeoutMs);
       this.#onCreated(result.sessionHi, result.sessionLo);
@@ -222,8 +222,8 @@ export class LearnerSequencer implements WriteSequencer, CommitSink {
 }
 
 /**
- * The leader closes sessions on its own, and a session that was local is made without a request
- * that waits for it; both with cxid 0: that answers no other request.
+ * Session expiry and upgrades produce transactions with cxid 0 and no waiting request. They must
+ * not be matched to another request.
  */
 function isAnswer(request: PendingRequest, result: ApplyResult): boolean {
   if (request.sessionLo !== result.sessionLo || request.sessionHi !== result.sessionHi)

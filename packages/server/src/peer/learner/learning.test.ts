@@ -1,6 +1,6 @@
 /**
- * Clients of a follower: what leaves for the leader, what its answers do, and what a role that ends
- * leaves to them (quorum-protocol.md 9 to 11).
+ * A follower's clients: what is forwarded, how the leader's answers are handled, and what happens
+ * when the role ends (quorum-protocol.md 9 to 11).
  */
 
 import assert from 'node:assert/strict';

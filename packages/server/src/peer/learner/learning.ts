@@ -1,6 +1,6 @@
 /**
- * Learning: the surroundings of a follower or observer: it applies what the leader commits, takes
- * over the leader's history by TRUNC or SNAP, and forwards the writes of our clients.
+ * Learning: the host of the follower or observer role. It applies the leader's commits, adopts the
+ * leader's history by TRUNC or SNAP, and forwards client writes.
  */
 
 import {
@@ -32,20 +32,20 @@ import { ObserverService } from './observer-service.ts';
 import { SnapshotIntake } from './snapshot-intake.ts';
 import { StateCheck } from './state-check.ts';
 
-/** Of a state that may be ahead of its zxid. */
+/** The digest of a state that may be ahead of its zxid. */
 const UNKNOWN_DIGEST = { hi: 0, lo: 0 };
 
-/** How long a follower that we would observe may take to answer: others are there as well. */
+/** Dial timeout for an observer master; short, because other masters are available. */
 const MASTER_DIAL_TICKS = 2;
 
-/** What became of a TRUNC, told to the learner in a turn of its own. */
+/** The result of a TRUNC, reported to the learner in a separate turn. */
 type TruncationEnd = 'none' | 'impossible' | 'done';
 
 export class Learning extends RoleHost implements LearnerHost {
   readonly learner: Learner;
   readonly stateCheck: StateCheck;
   readonly isObserver: boolean;
-  /** Whom we are attached to: the leader, or for an observer perhaps one of its followers. */
+  /** The server that this learner is connected to: the leader or an observer master. */
   readonly masterSid: number;
   readonly dialLimitTicks: number;
   readonly #master: LearnerMaster;
@@ -56,21 +56,21 @@ export class Learning extends RoleHost implements LearnerHost {
   /** Null until UPTODATE, and where no observers are served. */
   observers: ObserverService | null = null;
   /**
-   * Memory is not what the disk says: a TRUNC was cut but not reloaded, or a received snapshot is
-   * not durable yet. A role that ends like this is followed by recovery (scenario S3).
+   * Memory differs from disk: the log was truncated but not reloaded, or a received snapshot is not
+   * durable yet. If the role ends in this state, recovery follows (scenario S3).
    */
   isMemoryUnbacked = false;
-  /** The log is being cut: nothing may be settled before storage says that it is. */
+  /** The log is being truncated; settling must wait until storage reports completion. */
   isTruncating = false;
   readonly #beganMs = this.server.nowMs();
   #intake: SnapshotIntake | null = null;
   #installToken = 0;
   /** Null until UPTODATE, and where the leader does not want it. */
   #roomReport: RoomReport | null = null;
-  /** What we have is not the leader's history, as far as it told. */
+  /** According to the leader, the local history is not the same as its own. */
   #isHistoryStrange = false;
   #truncationEnd: TruncationEnd = 'none';
-  /** Tells the leader that we are ready to follow it in the lead; null when it does not wait. */
+  /** Tells the leader that this server is ready to take over; null unless it is waiting. */
   #sayReady: (() => void) | null = null;
 
   constructor(
@@ -91,7 +91,7 @@ export class Learning extends RoleHost implements LearnerHost {
     this.learner = new Learner(this, leaderSid, master.addresses);
   }
 
-  /** 0 for an Apache member, which orders Apache's writes alone. */
+  /** 0 for an Apache leader, which supports only Apache's write operations. */
   get leaderVersion(): number {
     return this.#leaderVersion;
   }
@@ -110,12 +110,12 @@ export class Learning extends RoleHost implements LearnerHost {
   }
 
   /**
-   * Every second dial goes where the votes of our master come from: its name may not lead there
-   * yet, as that of a pod before it is ready, while it is elected all the same.
+   * Every second dial uses the address that the master's votes came from. A master can be elected
+   * before its name resolves to it, as happens with a pod that is not ready yet.
    */
   dial(address: HostPort): PacketLink {
     this.#dialCount += 1;
-    // Several addresses are dialled at once, and stand in for each other.
+    // Multiple addresses are dialed in parallel and already serve as fallbacks.
     const isSpare = this.#dialCount % 2 === 0 && this.#master.addresses.length === 1;
     const votesFrom = isSpare ? this.campaign.mesh.hostOf(this.masterSid) : null;
     const place = { host: votesFrom ?? address.host, port: address.port };
@@ -160,7 +160,7 @@ export class Learning extends RoleHost implements LearnerHost {
   }
 
   truncate(zxid: number): void {
-    this.closeKept('our history is truncated');
+    this.closeKept('the local history is being truncated');
     this.log(
       'info',
       'Learner',
@@ -174,7 +174,7 @@ export class Learning extends RoleHost implements LearnerHost {
     this.isTruncating = true;
   }
 
-  /** From storage: the cut is durable, or turned out to be impossible. */
+  /** From storage: the truncation is durable, or turned out to be impossible. */
   onTruncated(done: boolean): void {
     this.isTruncating = false;
     if (!done) {
@@ -185,7 +185,7 @@ export class Learning extends RoleHost implements LearnerHost {
     this.server.reload(() => {
       this.isMemoryUnbacked = false;
       if (this.server.disk.damage === null) this.#truncationEnd = 'done';
-      else this.leave('our history is damaged');
+      else this.leave('the local history is damaged');
     });
   }
 
@@ -214,11 +214,11 @@ export class Learning extends RoleHost implements LearnerHost {
     return taken;
   }
 
-  /** Our tree goes first if both do not fit. Should the snapshot fail, we read our files again. */
+  /** Frees the current tree if both do not fit. If the snapshot fails, it is reloaded from disk. */
   #makeRoomFor(intake: SnapshotIntake): void {
     const { state, room } = this.server;
     if (state.released !== null || intake.bytes < room.memory.headroomBytes) return;
-    this.log('info', 'Learner', 'Releasing our tree from memory to make room for the snapshot');
+    this.log('info', 'Learner', 'Releasing the current tree to free memory for the snapshot');
     this.isMemoryUnbacked = true;
     state.release();
   }
@@ -280,9 +280,9 @@ export class Learning extends RoleHost implements LearnerHost {
     this.log(
       'error',
       'Learner',
-      `The leader's history, at zxid 0x${zxidToHex(zxid)}, is not ours, which ends at ` +
-        `0x${zxidToHex(lastLoggedZxid)} and holds what clients have written. It takes its place; ` +
-        `our files stay as "${name}". To look into them: zabra recover --kept DIRECTORY zoo.cfg`,
+      `The leader's history, at zxid 0x${zxidToHex(zxid)}, differs from ours, which ends at ` +
+        `0x${zxidToHex(lastLoggedZxid)} and contains client writes. Replacing the local history; ` +
+        `its files are kept as "${name}". To inspect them: zabra recover --kept DIRECTORY zoo.cfg`,
     );
   }
 
@@ -308,11 +308,11 @@ export class Learning extends RoleHost implements LearnerHost {
     );
     this.commits = this.order;
     this.#beginRoomReports();
-    // The leader knows only the master, and would tell nobody that a session has left us.
+    // The leader sees only the observer master, and would not report a session that left us.
     if (this.#isBehindMaster && !this.order.claimsKept) {
-      this.closeKept('our master does not know them');
+      this.closeKept('the observer master cannot take over their sessions');
     }
-    // First, for they must not get back what a client of our own brings.
+    // Start this first, so that observers are not sent back the results of our clients' requests.
     this.#serveObservers(this.order, epoch);
     this.serveClients(this.order, epoch);
     this.#master.onServing();
@@ -360,7 +360,7 @@ export class Learning extends RoleHost implements LearnerHost {
     const { orderClient, sessions } = this.parts.clients;
     this.observers?.sessions.onMoved(hi, lo);
     orderClient.onSessionMoved(hi, lo);
-    // What its old client still sends would cost us the connection to the master.
+    // Further requests from its old connection would make the master disconnect us.
     if (this.#isBehindMaster) sessions.find(hi, lo)?.connection?.closeNow();
   }
 
@@ -399,7 +399,7 @@ export class Learning extends RoleHost implements LearnerHost {
     if (doubt !== null) this.leave(doubt);
   }
 
-  /** The role is over: whom we served goes elsewhere, a snapshot that was coming is nothing. */
+  /** The role has ended: disconnects observers and discards a partly received snapshot. */
   abandon(reason: string): void {
     this.observers?.stop(reason);
     this.observers = null;

@@ -1,7 +1,7 @@
 /**
- * ObserverService: the surroundings of an observer master: the port that observers come in by, and
- * what they ask of the leader, which goes out on our own connection to it and comes back to them.
- * It begins when its follower is up to date and ends with the follower's role.
+ * ObserverService: the host of an observer master. It owns the port that observers connect to, and
+ * relays their requests and the answers over the follower's connection to the leader. It starts
+ * when the follower is up to date and stops with the follower's role.
  */
 
 import { distinctHosts, OpCode } from '@zabra/protocol';
@@ -123,8 +123,8 @@ export class ObserverService implements ObserverMasterHost {
     const observer = learner as LearnerHandler;
     if (opcode === OpCode.createSession) this.sessions.claim(observer, sessionHi, sessionLo);
     else if (!this.sessions.mayAsk(observer, sessionHi, sessionLo)) {
-      // It must be answered or not be there at all: the observer knows its answers by their order.
-      this.master.drop(observer, 'it sends a request of a session that has moved away from it');
+      // Observers match answers by order, so a request cannot be skipped: drop the observer.
+      this.master.drop(observer, 'it sent a request for a session that has moved away');
       return;
     }
     this.#role.learner.forward(request);
@@ -144,7 +144,7 @@ export class ObserverService implements ObserverMasterHost {
   ): void {
     this.#role.server.stats.revalidateCount++;
     this.sessions.claim(learner as LearnerHandler, sessionHi, sessionLo);
-    // Whatever its client still sends us would reach the leader as ours, which it is not any more.
+    // The leader would attribute further requests from the old connection to the new owner.
     const { clients } = this.#role.parts;
     clients.sessions.find(sessionHi, sessionLo)?.connection?.closeNow();
     this.#order.revalidateFor(sessionHi, sessionLo, timeoutMs, answer);
@@ -178,8 +178,8 @@ export class ObserverService implements ObserverMasterHost {
   }
 }
 
-/** Somebody came in by the observer-master port, which may be about to close. */
+/** Accepts a connection on the observer master port, which may be about to close. */
 export function admitObserver(service: ObserverService | null | undefined, link: QuorumLink): void {
   if (service) service.master.onLearnerConnected(link);
-  else link.close('this server serves no observers');
+  else link.close('this server does not serve observers');
 }

@@ -1,4 +1,4 @@
-/** Whose client each session is among the observers of one follower, and who is told of a move. */
+/** Session ownership among the observers of one follower, and who is notified of a move. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';

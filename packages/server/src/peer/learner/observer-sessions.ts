@@ -1,46 +1,46 @@
 /**
- * ObserverSessions: to which connection the sessions belong whose requests a follower forwards for
- * its observers. The leader sees one owner of them all, this follower, and could not tell a request
- * that an observer sends late, after its client has moved to another observer or to the follower
- * itself. So the follower tells: it keeps the moved session's promise that nothing of the old
- * connection follows the move (quorum-protocol.md 11.3), which Apache's observer masters do not.
- * And it tells an observer which of its sessions has moved on, as a leader does: none may be kept
- * by two across a hand-over.
+ * ObserverSessions: tracks which observer owns each session that a follower forwards for. The
+ * leader sees the follower as the owner of all of them, so it cannot detect a delayed request from
+ * an observer after the client has moved to another observer or to the follower itself. The
+ * follower therefore enforces that no request from the old connection follows a move
+ * (quorum-protocol.md 11.3); Apache's observer masters do not. Like a leader, it also notifies an
+ * observer when a session moves away, so that two servers never keep the same session during a
+ * leadership transfer.
  */
 
 import type { LearnerHandler } from '../../zab/leader/learner-handler.ts';
 
 export class ObserverSessions {
-  /** By session; null when a client of our own has come with it. */
+  /** The owner by session; null if the client is connected to this follower. */
   readonly #owners = new Map<string, LearnerHandler | null>();
 
   get count(): number {
     return this.#owners.size;
   }
 
-  /** It is that observer's from here on. */
+  /** Assigns the session to that observer. */
   claim(observer: LearnerHandler, hi: number, lo: number): void {
     this.#move(hi, lo, observer);
   }
 
-  /** It comes to us, from wherever: an observer may still have to say that it had it. */
+  /** The session moves to this follower; an observer may still claim it late. */
   take(hi: number, lo: number): void {
     this.#move(hi, lo, null);
   }
 
-  /** The observer has kept its client across a hand-over; false when another has claimed it. */
+  /** The observer kept the client during a leadership transfer; false if another claimed it. */
   keep(observer: LearnerHandler, hi: number, lo: number): boolean {
     if (!this.mayAsk(observer, hi, lo)) return false;
     this.#owners.set(keyOf(hi, lo), observer);
     return true;
   }
 
-  /** It has left us for another server, says the leader. */
+  /** The leader reported that the session moved to another server. */
   onMoved(hi: number, lo: number): void {
     this.#owners.get(keyOf(hi, lo))?.onSessionMoved(hi, lo);
   }
 
-  /** False when another has claimed it since; one that nobody has claimed here is local to it. */
+  /** False if another server has claimed the session; an unclaimed one is local to the observer. */
   mayAsk(observer: LearnerHandler, hi: number, lo: number): boolean {
     const owner = this.#owners.get(keyOf(hi, lo));
     return owner === undefined || owner === observer;
@@ -58,7 +58,7 @@ export class ObserverSessions {
     if (this.#owners.size > 0) this.#owners.delete(keyOf(hi, lo));
   }
 
-  /** The connection to that observer is over: nothing comes late on it. */
+  /** The observer's connection has closed, so no delayed request can arrive on it. */
   forget(observer: LearnerHandler): void {
     for (const [key, owner] of this.#owners) {
       if (owner === observer) this.#owners.delete(key);

@@ -1,4 +1,4 @@
-/** The body of a SNAP, cut anywhere, and what becomes of one that is not whole. */
+/** Receiving a SNAP body that is split at any position or incomplete. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';

@@ -1,7 +1,7 @@
 /**
- * SnapshotIntake: the body of a SNAP as it arrives (quorum-protocol.md 5.4): the state's own stream
- * and then the signature, cut anywhere. The state is built aside and replaces ours only when all of
- * it is there; a connection that dies half-way leaves nothing behind.
+ * SnapshotIntake: receives the body of a SNAP (quorum-protocol.md 5.4): the serialized state and
+ * then the signature, in chunks of any size. The new state is built separately and replaces the
+ * current one only when complete, so a connection that fails midway changes nothing.
  */
 
 import { ZXID_MAX } from '@zabra/protocol';
@@ -63,14 +63,14 @@ export class SnapshotIntake {
     return this.#load.hasChangeBetween(afterZxid, beforeZxid);
   }
 
-  /** Nothing of it is needed any more. */
+  /** Discards what was received. */
   abandon(): void {
     this.#load.abandon();
   }
 
   /**
-   * The state becomes ours. That of an Apache leader, which goes on working while it sends, may be
-   * ahead of its zxid by all that comes up to UPTODATE.
+   * Installs the received state. An Apache leader keeps applying transactions while it sends, so
+   * its snapshot may be ahead of its zxid by any transactions up to UPTODATE.
    */
   install(isExact: boolean): void {
     this.#load.install(this.zxid, isExact ? this.zxid : ZXID_MAX);

@@ -1,6 +1,7 @@
 /**
- * StateCheck: a learner's side of comparing its tree with the leader's (ADR 32): what it answers to
- * DIGEST, when it needs a snapshot to be sure, and whether a received one may replace its state.
+ * StateCheck: the learner's side of comparing its tree with the leader's (ADR 32). It answers
+ * DIGEST, requests a snapshot when in doubt, and decides whether a received one may replace the
+ * local state.
  */
 
 import { epochOf, int64Hex, zxidToHex } from '@zabra/protocol';
@@ -12,7 +13,7 @@ import type { ServerContext } from '../context/server-context.ts';
 import type { SnapshotIntake } from './snapshot-intake.ts';
 
 export class StateCheck implements LearnerStateCheck {
-  /** The leader compares digests, so a mismatch is put to it. */
+  /** The leader supports digest comparison, so mismatches are reported to it. */
   isDisputable = false;
   readonly #server: ServerContext;
   readonly #isBehindMaster: boolean;
@@ -46,7 +47,11 @@ export class StateCheck implements LearnerStateCheck {
     const [own, other] = [int64Hex(witness.hi, witness.lo), int64Hex(theirs.hi, theirs.lo)];
     const found = `its digest is 0x${own}, the leader's 0x${other}`;
     const message = `The data of this server differs at zxid 0x${zxidToHex(theirs.zxid)}: ${found}`;
-    this.#server.log('error', 'Learner', `${message}. Not serving until it is known who is wrong`);
+    this.#server.log(
+      'error',
+      'Learner',
+      `${message}. Not serving until the diverged member is identified`,
+    );
     return Opinion.DIFFERS;
   }
 
@@ -54,7 +59,7 @@ export class StateCheck implements LearnerStateCheck {
     const { gap, isMismatching, isDisputed } = this.#server.state.agreement;
     // Our master serves, so it agrees with the leader: they are two against one.
     if (this.#isBehindMaster && this.isDisputable && (isMismatching || isDisputed)) {
-      return "our data differs from the leader's";
+      return "the local data differs from the leader's";
     }
     if (gap === null) return null;
     this.#isProbing = true;
@@ -87,10 +92,10 @@ export class StateCheck implements LearnerStateCheck {
     if (intake.hasChangeBetween(gap.afterZxid, gap.beforeZxid)) return null;
     agreement.gap = null;
     agreement.clearedGapZxid = gap.beforeZxid;
-    return 'its snapshot has no transaction that we lack, so our data stays';
+    return 'its snapshot has no transaction that is missing here, so the local data is kept';
   }
 
-  /** Of a history that the snapshot continues: they stay if either side is in doubt. */
+  /** What to do with the old files of a continued history: keep them if either side is in doubt. */
   get oldFiles(): OldFiles {
     const { state, disk } = this.#server;
     const { isInDoubt, isMismatching, standing } = state.agreement;
@@ -100,7 +105,7 @@ export class StateCheck implements LearnerStateCheck {
     return isOwnBad || isLeaderWorse ? 'set-aside' : 'removed';
   }
 
-  /** Clients are served from here on; a mismatch that is known by now is no news. */
+  /** Serving starts; mismatches that are already known are not reported again. */
   onServing(): void {
     const { agreement } = this.#server.state;
     agreement.isDisputed = false;
@@ -118,7 +123,7 @@ export class StateCheck implements LearnerStateCheck {
     if (!agreement.isMismatching || !this.isDisputable) return null;
     agreement.isDisputed = true;
     agreement.onOutdated();
-    return 'our data does not match its digests';
+    return 'the local data does not match its digests';
   }
 
   #report(): void {
@@ -128,7 +133,7 @@ export class StateCheck implements LearnerStateCheck {
     const since = `Digests are not matching since zxid 0x${zxidToHex(mismatchingSinceZxid)}`;
     const next = this.isDisputable
       ? 'Comparing with the other members'
-      : 'This leader cannot tell who is wrong. Compare the members with "zabra status"';
+      : 'This leader cannot identify the diverged member. Compare the members with "zabra status"';
     this.#server.log('error', 'DataTree', `${since}. ${next}`);
   }
 }

@@ -1,8 +1,8 @@
 /**
- * AuthExchange: one side of the SASL exchange on a fresh connection between servers
- * (quorum-protocol.md 16; ZooKeeper's `SaslQuorumAuthServer` and `SaslQuorumAuthLearner`): packets
- * in and out, and what it came to. Whose connection it is, and how long it may take, is the affair
- * of the gate.
+ * AuthExchange: one side of the SASL exchange on a new connection between servers
+ * (quorum-protocol.md 16; ZooKeeper's `SaslQuorumAuthServer` and `SaslQuorumAuthLearner`). It
+ * handles the packets and returns a verdict. `link-authenticator.ts` owns the connection and the
+ * timeout.
  */
 
 import {
@@ -14,32 +14,32 @@ import {
 } from '@zabra/protocol';
 import type { DigestMd5 } from '../../ops/digest-md5.ts';
 
-/** `more`: bytes are missing; `passed`: what follows is not ours; else why it may not go on. */
+/** `more`: more bytes are needed; `passed`: the exchange is complete; otherwise a refusal. */
 export type Verdict = 'more' | 'passed' | { readonly refusal: string };
 
 export type SayAuth = (status: number, token: Uint8Array) => void;
 
 export interface AuthExchange {
-  /** Takes whole packets from the cursor on. Not called again once it came to something. */
+  /** Consumes complete packets from the cursor. Not called again after a final verdict. */
   step(r: JuteReader): Verdict;
 }
 
 const NO_TOKEN = new Uint8Array(0);
 
-/** On a connection that came in: it is to prove itself. */
+/** The exchange on an incoming connection, where the peer must authenticate. */
 export class AcceptedExchange implements AuthExchange {
   readonly #digest: DigestMd5;
   readonly #isRequired: boolean;
   readonly #say: SayAuth;
 
-  /** `isRequired`: nobody is let in who does not even try. */
+  /** `isRequired`: refuse peers that do not attempt SASL. */
   constructor(digest: DigestMd5, isRequired: boolean, say: SayAuth) {
     this.#digest = digest;
     this.#isRequired = isRequired;
     this.#say = say;
   }
 
-  /** Empty for whoever did not have to say. */
+  /** Empty if the peer did not have to authenticate. */
   get userName(): string {
     return this.#digest.userName;
   }
@@ -50,9 +50,9 @@ export class AcceptedExchange implements AuthExchange {
       const packet = readQuorumAuthPacket(r);
       if (packet === 'incomplete') return 'more';
       if (packet === 'malformed') return this.#refuse('it sent a malformed SASL packet');
-      if (packet.status === QuorumAuthStatus.ERROR) return { refusal: 'it gave SASL up' };
+      if (packet.status === QuorumAuthStatus.ERROR) return { refusal: 'it aborted SASL' };
       const answer = this.#digest.answer(packet.token);
-      if (answer === null) return this.#refuse('its user or its password is wrong');
+      if (answer === null) return this.#refuse('its user name or password is wrong');
       const { isDone } = this.#digest;
       this.#say(isDone ? QuorumAuthStatus.SUCCESS : QuorumAuthStatus.IN_PROGRESS, answer);
       if (isDone) return 'passed';
@@ -60,7 +60,7 @@ export class AcceptedExchange implements AuthExchange {
     return 'more';
   }
 
-  /** Bytes of the protocol itself. */
+  /** The peer sent ordinary protocol bytes instead of SASL. */
   #onOther(): Verdict {
     return this.#isRequired ? { refusal: 'it does not authenticate' } : 'passed';
   }
@@ -71,12 +71,12 @@ export class AcceptedExchange implements AuthExchange {
   }
 }
 
-/** On a connection that we dialed: we prove ourselves, and so does the other side in turn. */
+/** The exchange on an outgoing connection, where both sides authenticate in turn. */
 export class DialedExchange implements AuthExchange {
   readonly #digest: DigestExchange;
   readonly #say: SayAuth;
 
-  /** Says the first word at once. */
+  /** Sends the first packet immediately. */
   constructor(digest: DigestExchange, say: SayAuth) {
     this.#digest = digest;
     this.#say = say;
@@ -91,11 +91,11 @@ export class DialedExchange implements AuthExchange {
       const { status, token } = packet;
       const isLast = status === QuorumAuthStatus.SUCCESS;
       if (!isLast && status !== QuorumAuthStatus.IN_PROGRESS) {
-        return { refusal: 'it does not accept our user or our password' };
+        return { refusal: "it rejected this server's user name or password" };
       }
       const step = this.#digest.onToken(token);
       if (step.kind === 'fault') return { refusal: step.reason };
-      if (isLast !== (step.kind === 'done')) return { refusal: 'it ended SASL out of turn' };
+      if (isLast !== (step.kind === 'done')) return { refusal: 'it ended SASL at the wrong step' };
       if (step.kind === 'done') return 'passed';
       this.#say(QuorumAuthStatus.IN_PROGRESS, step.token);
     }

@@ -1,6 +1,6 @@
 /**
- * Elections as a whole member sees them, in which a voter takes part whose history is gone (ADR
- * 11), or a server of another ensemble.
+ * Elections that involve a voter that has lost its history (ADR 11) or a server of another
+ * ensemble.
  */
 
 import assert from 'node:assert/strict';

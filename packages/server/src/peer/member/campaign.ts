@@ -1,7 +1,7 @@
 /**
- * Campaign: a member's side of elections: the mesh of election connections and fast leader
- * election over it. It casts the vote that disk and memory justify, and tells who won. Until then,
- * read-only clients may be served.
+ * Campaign: a member's part in elections. It runs fast leader election over the mesh of election
+ * connections, casts a vote that matches disk and memory, and reports the winner. Read-only clients
+ * may be served in the meantime.
  */
 
 import {
@@ -34,17 +34,17 @@ import { PendingConfig } from './pending-config.ts';
 
 /** Names that do not resolve and members that are missing are tried again at least this often. */
 const POLL_MAX_MS = 2000;
-/** How long an election waits for our quorum port: a name may have to be looked up for it. */
+/** How long an election waits for the quorum port to open, which may need a DNS lookup. */
 const DOOR_MS_MAX = 200;
 
 export class Campaign implements ElectionHost, MeshHost {
   readonly sid: number;
   readonly pollMaxMs: number = POLL_MAX_MS;
   readonly mesh: ElectionMesh;
-  /** Of members, which are few. */
+  /** The epochs claimed by members, which are few. */
   readonly claimedEpochs = new ClaimedEpochs();
   readonly histories = new OtherHistories();
-  /** Nobody has written to our history, and another member's is to take its place. */
+  /** The local history has no client writes and is to be replaced by another member's. */
   isYielding = false;
   readonly #parts: MemberContext;
   readonly #readOnly: ReadOnlyService;
@@ -52,20 +52,20 @@ export class Campaign implements ElectionHost, MeshHost {
   readonly #pending: PendingConfig;
   readonly #heldVotes: HeldVotes;
   readonly #candidacy: Candidacy;
-  /** Somebody told of data, or we lead since: see `takeStranger`. */
+  /** A member reported data, or this server has since become leader; see `takeStranger`. */
   #hasStrangerToJudge = false;
-  /** Decided and not yet taken up: a role never begins inside of an election's call. */
+  /** A decision not yet acted on. A role never starts inside a call from the election. */
   #decided: Vote | null = null;
   #lookingSinceMs = 0;
-  /** The election begins when our quorum port is open, or is known not to be. */
+  /** The election starts once the quorum port has opened or failed to open. */
   #isAwaitingDoor = false;
-  /** When this round began, learners could come in and our data let us lead. */
+  /** When this round began, the quorum port was open and the local data allowed leading. */
   #mayLead = true;
 
   constructor(parts: MemberContext) {
     const { config, prng } = parts.server;
     const self = parts.membership.own;
-    assert(self !== null, `Cannot take part as server ${config.sid}: the ensemble has it not`);
+    assert(self !== null, `Cannot run as server ${config.sid}: it is not in the ensemble`);
     this.#parts = parts;
     this.#readOnly = new ReadOnlyService(parts.server, parts.clients);
     this.sid = config.sid;
@@ -128,15 +128,16 @@ export class Campaign implements ElectionHost, MeshHost {
     return { id: disk.origin.id, since };
   }
 
-  /** A promise alone is no history: whoever made it may have been given none yet. */
+  /** An accepted epoch alone is not a history: the member may not have been synced yet. */
   get #isEmpty(): boolean {
     const { disk } = this.#parts.server;
     return disk.lastLoggedZxid <= 0 && disk.currentEpoch === 0 && disk.damage === null;
   }
 
   /**
-   * Our history may be given an id: it begins now, or no voter knows it by another one. Apache's
-   * leaders do not pass on the id, so that a member which was away may have it, and nobody else.
+   * Whether the history may be assigned an ID: it is new, or no voter knows it by another ID.
+   * Apache leaders do not pass on the ID, so a member that was down may be the only one that has
+   * it.
    */
   get mayNameHistory(): boolean {
     const others = this.#parts.membership.voters.filter((sid) => sid !== this.sid);
@@ -161,7 +162,7 @@ export class Campaign implements ElectionHost, MeshHost {
     this.#isAwaitingDoor = true;
   }
 
-  /** A member with data that is not of our history, which nobody has written to; or SID_NONE. */
+  /** A member with a different history, while ours has no client writes; or SID_NONE. */
   get #stranger(): number {
     const { state, disk } = this.#parts.server;
     const { lastProcessedZxid } = state;
@@ -173,14 +174,14 @@ export class Campaign implements ElectionHost, MeshHost {
       : SID_NONE;
   }
 
-  /** While we lead: who has data that our reign is to make way for, or SID_NONE. */
+  /** On a leader: a member with data for which this server must step down, or SID_NONE. */
   takeStranger(): number {
     if (!this.#hasStrangerToJudge || this.#parts.server.state.pendingCount > 0) return SID_NONE;
     this.#hasStrangerToJudge = false;
     return this.#stranger;
   }
 
-  /** A reconfiguration said who leads: no election takes place. */
+  /** A reconfiguration has named the leader, so there is no election. */
   appoint(leaderSid: number, zxid: number): Vote {
     return this.#election.appoint(leaderSid, zxid, this.#parts.server.disk.currentEpoch);
   }
@@ -197,7 +198,7 @@ export class Campaign implements ElectionHost, MeshHost {
     }
   }
 
-  /** Who could not be reached by learners would be elected in vain, and be waited for. */
+  /** A server that learners cannot reach must not be elected: they would wait for it in vain. */
   #watchDoor(): void {
     const { door } = this.#parts;
     const isAwaited = this.#isAwaitingDoor && !door.isDecided;
@@ -207,14 +208,14 @@ export class Campaign implements ElectionHost, MeshHost {
     if (this.#isAwaitingDoor || isReopened) this.#beginAnew();
   }
 
-  /** A role is over: nothing is said until the disk is in order and we look. */
+  /** A role has ended. No votes are sent until the disk is settled and `look` is called. */
   silence(hasServed: boolean): void {
     this.#decided = null;
     this.#pending.onRoleOver(hasServed);
     this.#election.stop();
   }
 
-  /** The decision of the election, once. */
+  /** Returns the election's decision, only once. */
   takeDecision(): Vote | null {
     const vote = this.#decided;
     if (vote === null) return null;
@@ -230,7 +231,7 @@ export class Campaign implements ElectionHost, MeshHost {
   onEpochEstablished(epoch: number): void {
     this.#election.onEpochEstablished(epoch);
     this.histories.onServing();
-    // A hand-over may follow, without an election.
+    // A leadership transfer may follow, without an election.
     this.isYielding = false;
     const { server, membership } = this.#parts;
     server.disk.nameVoters(membership.voters);
@@ -300,12 +301,12 @@ export class Campaign implements ElectionHost, MeshHost {
     return this.#heldVotes.onHeard(heard, this.verifiers, (sid) => this.isConnected(sid));
   }
 
-  /** A voter that may elect only with all others. */
+  /** Whether this voter may elect a leader only when all other voters take part. */
   get #isWithoutSay(): boolean {
     return this.emptyNeedsAllVoters && !this.isObserver && isVoterOfAny(this.verifiers, this.sid);
   }
 
-  /** There may be a newer configuration than those that this round counts by: it begins anew. */
+  /** Restarts the round if the notification reveals a newer configuration. */
   #learn(sid: number, notification: Notification, pendingText: string): void {
     const { config, state } = notification;
     const { membership, reconfiguration } = this.#parts;
@@ -329,7 +330,11 @@ export class Campaign implements ElectionHost, MeshHost {
     const stranger = this.#stranger;
     this.isYielding = stranger !== SID_NONE;
     if (this.isYielding) {
-      this.log('info', 'QuorumPeer', `Server ${stranger} has data, and nobody has written to ours`);
+      this.log(
+        'info',
+        'QuorumPeer',
+        `Server ${stranger} has data, and this server has no client writes`,
+      );
     }
     const lastZxid = disk.damage?.zxidMax ?? disk.lastLoggedZxid;
     const [zxid, epoch] = this.isYielding ? [0, 0] : [lastZxid, disk.currentEpoch];

@@ -18,7 +18,7 @@ const REMEDY =
 
 export class Candidacy {
   readonly #parts: MemberContext;
-  /** By sid, where each member has said that it suspects a gap; 0: nowhere. */
+  /** By sid, the zxid at which each member suspects a gap; 0 for none. */
   readonly #gaps = new Map<number, number>();
   #lookingSinceMs = 0;
   #remindAtMs = 0;
@@ -41,7 +41,7 @@ export class Candidacy {
     return !isContradicted || server.nowMs() - this.#lookingSinceMs >= DEFERENCE_MS;
   }
 
-  /** If a quorum has mismatches from the same transaction on, its proposer was the odd one. */
+  /** If a quorum has mismatches from the same transaction on, its proposer had diverged. */
   get #isGapShared(): boolean {
     const { server, verifiers } = this.#parts;
     const isShared = (sid: number): boolean =>
@@ -67,7 +67,7 @@ export class Candidacy {
     this.#gaps.set(sid, gapZxid);
   }
 
-  /** Once a turn of an election: says from time to time why this member waits. */
+  /** Called every turn of an election. Periodically logs why this member is waiting. */
   remind(): void {
     const { server } = this.#parts;
     const now = server.nowMs();

@@ -1,5 +1,5 @@
 /**
- * What a connection gets that asks for an ensemble by `auth`: its reply, or its end without one
+ * The `ensemble` auth scheme: when a connection gets a reply, and when it is closed without one
  * (client-protocol.md 13.3 and 13.5).
  */
 

@@ -1,6 +1,6 @@
 /**
- * The moments between two reigns, seen from one member: who knocks early waits at the door, who
- * connects early waits for the next role, and nobody waits for long.
+ * One member during failover: learners and clients that connect early wait for the next role, for a
+ * limited time.
  */
 
 import assert from 'node:assert/strict';

@@ -1,4 +1,4 @@
-/** One server's end of the connections between servers, up to its gate; two of them make a wire. */
+/** One server's peer connections, up to its `LinkAuthenticator`. Tests connect two of these. */
 
 import { createHash } from 'node:crypto';
 import {

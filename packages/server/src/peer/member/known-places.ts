@@ -1,11 +1,11 @@
 /**
- * KnownPlaces: where this process has ever known a member to hold its elections. Who looks for a
- * leader is told of configurations by anybody who comes to its election port. A server of another
- * ensemble that dials an address which was its member's would take it into its own, and most
- * ensembles number their servers from 1: so a sid proves nothing, a sid at its place does.
+ * KnownPlaces: every election address that this process has known for each member. During an
+ * election, anyone who connects to the election port can announce a configuration. A server of
+ * another ensemble that dials a reused address could thus absorb this server. Most ensembles number
+ * their servers from 1, so a sid alone proves nothing, but a sid with its address does.
  *
- * Places are not forgotten when a configuration is replaced, for that may have been by an older
- * one, which whoever has missed the changes since still tells.
+ * Addresses are kept when a configuration is replaced, because the replacement may be an older
+ * configuration announced by a member that missed later changes.
  */
 
 import { type HostPort, isEveryHost, isSameHost, isSamePlace } from '@zabra/protocol';
@@ -23,19 +23,19 @@ export class KnownPlaces {
     }
   }
 
-  /** That server, which is at these places, is one that we know. */
+  /** Whether a server with this sid and these addresses is known. */
   has(sid: number, places: readonly HostPort[]): boolean {
     const known = this.#bySid.get(sid) ?? [];
     return places.some((place) => known.some((one) => isAlike(one, place)));
   }
 
-  /** `config` has a member, ourselves perhaps, that we know. */
+  /** Whether `config` has a known member, which may be this server. */
   hasMemberOf({ members }: EnsembleConfig): boolean {
     return members.some((member) => this.has(member.sid, electionAddresses(member)));
   }
 }
 
-/** Of a member that listens everywhere only the port is known. */
+/** For a member that listens on all interfaces, only the port is known. */
 function isAlike(a: HostPort, b: HostPort): boolean {
   if (a.port !== b.port) return false;
   return isSameHost(a.host, b.host) || isEveryHost(a.host) || isEveryHost(b.host);

@@ -1,9 +1,9 @@
 /**
- * LearnerMasters: whom an observer attaches to. Without `observerMasterPort` it is the leader. With
- * it, the voters take turns, in an order of our own drawing, so that observers spread over them
- * (quorum-protocol.md 13, upstream `QuorumPeer.findLearnerMaster`). Who does not answer is passed
- * over in the next role, and who has served us is asked once more. Followers alone listen there, so
- * the leader is left out while we know of one; where nobody else votes, there is only the leader.
+ * LearnerMasters: chooses the server that an observer connects to. Without `observerMasterPort` it
+ * is the leader. With it, the observer tries the voters in a random order, which spreads the load
+ * (quorum-protocol.md 13, upstream `QuorumPeer.findLearnerMaster`). A master that does not answer
+ * is skipped next time, and one that worked is tried once more. Only followers listen on that port,
+ * so the leader is used only if it is the sole voter.
  */
 
 import { distinctHosts, type HostPort, type Prng } from '@zabra/protocol';
@@ -12,7 +12,7 @@ import type { Membership } from './membership.ts';
 export interface LearnerMaster {
   readonly sid: number;
   readonly addresses: readonly HostPort[];
-  /** We are up to date with it. */
+  /** Called when the observer is up to date with this master. */
   onServing(): void;
 }
 
@@ -25,7 +25,7 @@ export class LearnerMasters {
   #version = -1;
   #order: readonly number[] = [];
   #next = 0;
-  /** Has served us last, and is next; -1 for none. */
+  /** The master that served last and is tried next; -1 for none. */
   #keptSid = -1;
 
   constructor(membership: Membership, port: number, prng: Prng) {

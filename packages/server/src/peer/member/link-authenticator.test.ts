@@ -1,6 +1,6 @@
 /**
- * The gate between servers: both ends of the SASL exchange against each other and against scripts,
- * on both ports; who is let in, who is not and why; silence, knocks and replay.
+ * SASL between servers on both ports, with both ends tested against each other and against scripts:
+ * admission, refusals, timeouts, callback requests and replay.
  */
 
 import assert from 'node:assert/strict';
@@ -129,11 +129,11 @@ describe('LinkAuthenticator, who must not come in', () => {
           const accepted = to.accept(kind);
           pump([from, dialed], [to, accepted]);
           assert.deepEqual(to.said, [
-            `warn Refused 10.0.0.9:5 at the ${kind} port: its user or its password is wrong`,
+            `warn Refused 10.0.0.9:5 at the ${kind} port: its user name or password is wrong`,
           ]);
           assert.deepEqual(from.said, [
             `warn Cannot authenticate to h9:1 at its ${kind} port: ` +
-              'it does not accept our user or our password',
+              "it rejected this server's user name or password",
           ]);
           assert.equal(accepted.closeAfterFlush, true);
           assert.equal(dialed.destroy, true);
@@ -169,7 +169,7 @@ describe('LinkAuthenticator, who must not come in', () => {
       ['election', bytesFromHex('fffffffffffffff0') ?? HELLO, 'it did not begin with INIT'],
       ['election', Uint8Array.of(...INIT, ...rubbish), 'it sent a malformed SASL packet'],
       ['quorum', rubbish, 'it sent a malformed SASL packet'],
-      ['quorum', auth(QuorumAuthStatus.ERROR, ''), 'it gave SASL up'],
+      ['quorum', auth(QuorumAuthStatus.ERROR, ''), 'it aborted SASL'],
     ] as const) {
       const side = new GateSide(AUTH);
       side.accept(kind, bytes);
@@ -186,7 +186,7 @@ describe('LinkAuthenticator, who must not come in', () => {
     const answer = taken(dialed);
     const replayed = to.accept('quorum', OPENING, answer);
     assert.equal(replayed.closeAfterFlush, true);
-    assert.match(to.said.at(-1) ?? '', /its user or its password is wrong$/);
+    assert.match(to.said.at(-1) ?? '', /its user name or password is wrong$/);
     to.tell(accepted, answer);
     assert.deepEqual(to.heard, ['learner']);
   });
@@ -194,8 +194,8 @@ describe('LinkAuthenticator, who must not come in', () => {
   it('cuts who is silent, says half of it, or does not go on, and keeps nobody waiting', () => {
     for (const [kind, says, ...chunks] of [
       ['quorum', 'authenticate'],
-      ['election', 'say INIT'],
-      ['election', 'say INIT', INIT.slice(0, 10)],
+      ['election', 'send INIT'],
+      ['election', 'send INIT', INIT.slice(0, 10)],
       ['election', 'authenticate', INIT],
       ['quorum', 'authenticate', OPENING],
       ['election', 'authenticate', INIT, OPENING.slice(0, 9)],
@@ -222,7 +222,7 @@ describe('LinkAuthenticator, who must not come in', () => {
     const side = new GateSide(AUTH);
     const outputs = Array.from({ length: 65 }, () => side.accept('quorum'));
     assert.deepEqual(outputs.map(({ closeAfterFlush }) => closeAfterFlush).indexOf(false), 1);
-    assert.match(side.said.join(), /too many connections wait to authenticate/);
+    assert.match(side.said.join(), /too many connections are waiting to authenticate/);
   });
 });
 
@@ -236,9 +236,9 @@ describe('LinkAuthenticator, where the other side is not believed', () => {
         auth(1, 'rspauth=0'),
       ],
       ['the server sent a SASL challenge', auth(1, 'rspauth=00')],
-      ['it ended SASL out of turn', auth(1, challenge)],
-      ['it does not accept our user', auth(-1, '')],
-      ['it does not accept our user', auth(7, '')],
+      ['it ended SASL at the wrong step', auth(1, challenge)],
+      ["it rejected this server's user", auth(-1, '')],
+      ["it rejected this server's user", auth(7, '')],
       ['it does not speak SASL', Uint8Array.of(...FRAME, ...FRAME, ...FRAME)],
     ] as const) {
       const side = new GateSide(AUTH);
@@ -320,6 +320,6 @@ describe('a connection whose Kerberos token is being validated', () => {
     assert.equal(output.closeAfterFlush, false);
     side.tell(output, new Uint8Array(256 * 1024));
     assert.equal(output.closeAfterFlush, true);
-    assert.match(side.said.join(), /it sent too much before authenticating/);
+    assert.match(side.said.join(), /it sent too much data before authenticating/);
   });
 });

@@ -1,9 +1,9 @@
 /**
- * LinkAuthenticator: where connections between servers begin. Without SASL it lets them through as
- * they come; with it, a connection waits here until its ends have authenticated, on the election
- * port behind INIT, on the quorum port first of all (quorum-protocol.md 16). Towards whom does not
- * matter: every member authenticates to every other, whatever its role (S24). What waits blocks
- * nobody: it is bounded in number and in time (T3).
+ * LinkAuthenticator: the first stage of every connection between servers. Without SASL, connections
+ * pass straight through. With SASL, they wait here until both ends have authenticated: after INIT
+ * on the election port, and before anything else on the quorum port (quorum-protocol.md 16). Every
+ * member authenticates to every other, regardless of role (S24). Waiting connections block nothing
+ * and are limited in number and time (T3).
  */
 
 import {
@@ -35,7 +35,7 @@ import { AcceptedTicket, DialedTicket, TicketExchange } from './ticket-exchange.
 const WAITING_MAX = 64;
 /** What a connection may send ahead while its token is validated. */
 const HELD_BYTES_MAX = 256 * 1024;
-/** Addresses that are remembered for want of trust; some of them others have told us. */
+/** Limit on remembered addresses that failed authentication; peers supply some of them. */
 const TROUBLES_MAX = 256;
 
 interface Members {
@@ -50,11 +50,11 @@ export interface LinkAuthenticatorOwner {
     readonly committed: Members;
     readonly proposed: Members | null;
   };
-  /** The connection to our leader's quorum port stands. */
+  /** The connection to the leader's quorum port is established. */
   onLeaderReached(link: QuorumLink): void;
 }
 
-/** What the election mesh hears; see `ElectionMesh`. */
+/** The events delivered to the election mesh; see `ElectionMesh`. */
 export interface GateMesh {
   onAccepted(link: ElectionLink): void;
   onDialed(link: ElectionLink): void;
@@ -68,19 +68,19 @@ export type GateHost = Pick<
 
 type Link = MeshLink | QuorumLink;
 
-/** A connection that waits. */
+/** A connection that is waiting to authenticate. */
 interface Visit {
   readonly link: Link;
   readonly isDialed: boolean;
   readonly exchange: AuthExchange;
   readonly held: HeldBytes;
-  /** What came before the exchange; empty, or null while it is still awaited. */
+  /** The bytes received before the exchange; empty if none, null while they are awaited. */
   init: Uint8Array | null;
   readonly untilMs: number;
 }
 
 const NO_BYTES = new Uint8Array(0);
-/** Where who was refused talks to, until its connection has closed. */
+/** Discards the input of a refused connection until it has closed. */
 const NOBODY: LinkGate = { onGateBytes: () => undefined };
 
 export class LinkAuthenticator implements LinkGate {
@@ -91,7 +91,7 @@ export class LinkAuthenticator implements LinkGate {
   readonly #mesh: GateMesh;
   readonly #owner: LinkAuthenticatorOwner;
   readonly #visits = new Map<number, Visit>();
-  /** Where we could not authenticate, so that it is told of once. */
+  /** Addresses to which authentication failed, so that each is logged once. */
   readonly #troubles = new Set<string>();
   readonly #reader = new JuteReader();
   readonly #writer = new JuteWriter();
@@ -107,7 +107,7 @@ export class LinkAuthenticator implements LinkGate {
     this.#owner = owner;
   }
 
-  /** Another server knocks at one of our ports. */
+  /** Another server connected to one of our ports. */
   onLinkOpen(kind: LinkKind, remote: string): Output {
     const link =
       kind === 'election' ? this.#links.openMesh(remote) : this.#links.openQuorum(remote, kind);
@@ -128,7 +128,7 @@ export class LinkAuthenticator implements LinkGate {
     else if (!isElection) this.#owner.onLeaderReached(link);
   }
 
-  /** Null where nobody has to prove anything. */
+  /** Null if no authentication is needed. */
   #beginAt(link: Link): AuthExchange | null {
     if (this.#login !== null) return new DialedExchange(this.#login.begin(), this.#sayTo(link));
     if (this.#auth?.learnerRequiresSasl !== true) return null;
@@ -137,12 +137,12 @@ export class LinkAuthenticator implements LinkGate {
     return new DialedTicket(this.#askAbout(link, target), this.#sayTo(link));
   }
 
-  /** A token was judged. */
+  /** The driver has validated a token. */
   onSaslAnswer(answer: SaslAnswer): void {
     const visit = this.#visits.get(answer.connectionId);
     if (visit === undefined || !(visit.exchange instanceof TicketExchange)) return;
     this.#onVerdict(visit, visit.exchange.onAnswer(answer));
-    // What came meanwhile.
+    // Process the input that arrived in the meantime.
     if (this.#visits.has(answer.connectionId))
       this.onGateBytes(answer.connectionId, NO_BYTES, 0, 0);
   }
@@ -168,7 +168,7 @@ export class LinkAuthenticator implements LinkGate {
     const isFlood = verdict === 'more' && held.length > HELD_BYTES_MAX;
     this.#onVerdict(
       visit,
-      isFlood ? { refusal: 'it sent too much before authenticating' } : verdict,
+      isFlood ? { refusal: 'it sent too much data before authenticating' } : verdict,
     );
   }
 
@@ -177,7 +177,7 @@ export class LinkAuthenticator implements LinkGate {
     else if (verdict !== 'more') this.#refuse(visit, verdict.refusal);
   }
 
-  /** A connection is over. True when nobody else has heard of it. */
+  /** A connection has closed. True if it had not been passed on yet. */
   onLinkClosed(link: Link): boolean {
     const visit = this.#visits.get(link.id);
     if (visit === undefined) return link.gate === NOBODY;
@@ -186,7 +186,7 @@ export class LinkAuthenticator implements LinkGate {
       this.#visits.delete(link.id);
       return false;
     }
-    // Of two members the smaller sid says INIT, hangs up, and is called back.
+    // Of two members, the one with the smaller sid sends INIT, disconnects and is dialed back.
     const isKnock = visit.init !== null && visit.init.length > 0;
     if (this.#auth?.serverRequiresSasl === true || !isKnock) {
       this.#visits.delete(link.id);
@@ -203,7 +203,8 @@ export class LinkAuthenticator implements LinkGate {
       const { init, held, isDialed } = visit;
       const mayBeSilent = !isDialed && this.#auth?.serverRequiresSasl === false;
       if (mayBeSilent && init !== null && held.length === 0) this.#pass(visit);
-      else this.#refuse(visit, `it did not ${init === null ? 'say INIT' : 'authenticate'} in time`);
+      else
+        this.#refuse(visit, `it did not ${init === null ? 'send INIT' : 'authenticate'} in time`);
     }
   }
 
@@ -236,7 +237,7 @@ export class LinkAuthenticator implements LinkGate {
     const accepted = [...this.#visits.values()].filter(({ isDialed }) => !isDialed);
     const [oldest] = accepted;
     if (oldest === undefined || accepted.length < WAITING_MAX) return;
-    this.#refuse(oldest, 'too many connections wait to authenticate');
+    this.#refuse(oldest, 'too many connections are waiting to authenticate');
   }
 
   #wait(link: Link, isDialed: boolean, exchange: AuthExchange, init: Uint8Array | null): void {
@@ -247,7 +248,7 @@ export class LinkAuthenticator implements LinkGate {
     this.#visits.set(link.id, { link, isDialed, exchange, held, init, untilMs });
   }
 
-  /** From here on it is a connection like any other, and hears what came meanwhile. */
+  /** Passes the connection on, with the input that arrived in the meantime. */
   #pass(visit: Visit): void {
     const { link, isDialed, exchange, held, init } = visit;
     this.#visits.delete(link.id);
@@ -281,7 +282,7 @@ export class LinkAuthenticator implements LinkGate {
     const { link, isDialed } = visit;
     if (isDialed) {
       this.#complain(visit, reason);
-      // The role that dialed hears of the end as of any failed dial.
+      // The role that dialed sees this as an ordinary failed dial.
       this.#visits.delete(link.id);
       link.close(reason);
       return;
@@ -291,7 +292,7 @@ export class LinkAuthenticator implements LinkGate {
     this.#server.stats.quorumAuthFailureCount++;
     this.#visits.delete(link.id);
     link.gate = NOBODY;
-    // The last word may tell it why.
+    // Flush first, because the last packet may carry the reason.
     link.output.closeAfterFlush = true;
     this.#server.ready.touch(link.output);
   }

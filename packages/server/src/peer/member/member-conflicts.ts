@@ -1,6 +1,6 @@
 /**
- * Whether a member that joins would share an address with another one. Loopback and wildcard
- * addresses are not looked at: the first are for tests, the second mean any.
+ * Checks whether a joining member would share an address with another member. Loopback addresses
+ * (used in tests) and wildcard addresses are ignored.
  */
 
 import { canonicalHost, placeKey } from '@zabra/protocol';

@@ -1,6 +1,6 @@
 /**
- * MemberContext: the parts of an ensemble's member that its roles work with, made once for the life
- * of the process. The configuration may change between two turns: nobody keeps a copy of it.
+ * MemberContext: the parts of an ensemble member that its roles share, created once per process.
+ * The configuration may change between turns, so it must not be cached.
  */
 
 import type { EnsembleConfig } from '../../zab/ensemble-config.ts';

@@ -1,7 +1,7 @@
 /**
- * MemberPorts: what a change of the ensemble moves at this server: the election port, which is
- * always open, and the client port; the quorum port, which `quorum-door` opens anew for the next
- * role; and whom the election mesh has connections with.
+ * MemberPorts: applies a reconfiguration to the election port (which is always open), the client
+ * port and the election mesh's connections. `quorum-listener.ts` reopens the quorum port for the
+ * next role.
  */
 
 import { type HostPort, isSamePlace, placeKey } from '@zabra/protocol';
@@ -25,7 +25,7 @@ export class MemberPorts implements ReconfigurationOwner {
     this.#mesh = mesh;
   }
 
-  /** Of several addresses one is enough, as in Apache. */
+  /** One open address out of several is enough, as in Apache. */
   get isElectionPortOpen(): boolean {
     return this.#listening.size > 0;
   }

@@ -1,8 +1,8 @@
 /**
- * Membership: the configurations that a member goes by: the committed one, and the one that was
- * proposed after it and is not committed yet. While there are two, an election, an epoch and a
- * commit need a quorum of both (quorum-protocol.md 15.2, invariant I19). It outlives roles; what a
- * change does to ports, connections and files is `reconfiguration.ts`.
+ * Membership: a member's committed configuration and, if there is one, the proposed configuration
+ * that follows it. While both exist, an election, a new epoch and a commit need a quorum in each
+ * (quorum-protocol.md 15.2, invariant I19). It outlives roles. `reconfiguration.ts` applies changes
+ * to ports, connections and files.
  *
  * Invariant: the proposed configuration has a higher version than the committed one.
  */
@@ -27,12 +27,12 @@ interface View {
 
 export class Membership {
   readonly sid: number;
-  /** Tells a word of our ensemble from one of another. */
+  /** Distinguishes messages of this ensemble from those of another. */
   readonly knownPlaces = new KnownPlaces();
   #committed: View;
   #proposed: View | null = null;
   #verifiers: readonly QuorumVerifier[];
-  /** Our own line, as the last configuration had it that had one. */
+  /** This server's line in the last configuration that listed it. */
   #own: Member | null;
 
   /** `proposed` is dropped unless it is the newer one. */
@@ -67,17 +67,17 @@ export class Membership {
     return (this.#proposed ?? this.#committed).text;
   }
 
-  /** Of the committed configuration, then of the proposed one while there is one. */
+  /** The verifier of the committed configuration, then that of the proposed one, if any. */
   get verifiers(): readonly QuorumVerifier[] {
     return this.#verifiers;
   }
 
-  /** Of the committed configuration, ascending. */
+  /** The voters of the committed configuration, in ascending order. */
   get voters(): readonly number[] {
     return this.#committed.verifier.voters;
   }
 
-  /** The rule by which these voters decided: ours if they are the same, else their majority. */
+  /** The quorum rule for these voters: the current one if they match, otherwise a majority. */
   verifierOf(voters: readonly number[]): QuorumVerifier {
     const { verifier } = this.#committed;
     return String(voters) === String(verifier.voters) ? verifier : majorityOf(voters);
@@ -93,9 +93,9 @@ export class Membership {
   }
 
   /**
-   * Members of either configuration, each once: as its committed line says, and in whatever place
-   * the proposed one moves it to as well, for who knows whether that was committed meanwhile
-   * (upstream `QuorumCnxManager.connectOne`, which tries both).
+   * The members of both configurations, each once, with its committed addresses and any proposed
+   * ones, since the proposal may have been committed in the meantime (upstream
+   * `QuorumCnxManager.connectOne` also tries both).
    */
   get members(): readonly Member[] {
     const proposed = this.#proposed?.config.members ?? [];
@@ -117,7 +117,7 @@ export class Membership {
     return addresses.map(({ host, quorumPort }) => ({ host, port: quorumPort }));
   }
 
-  /** True when that is news; one that is not newer than the committed one is none. */
+  /** True if the proposal is new. One that is not newer than the committed one is ignored. */
   propose(config: EnsembleConfig): boolean {
     const { version } = config;
     if (version <= this.committed.version || version === this.#proposed?.config.version) {
@@ -137,7 +137,7 @@ export class Membership {
     return true;
   }
 
-  /** True when that is news; a proposed configuration that is newer stays. */
+  /** True if the commit is new. A newer proposed configuration is kept. */
   commit(config: EnsembleConfig): boolean {
     if (config.version <= this.committed.version) return false;
     this.knownPlaces.learn(config);

@@ -143,7 +143,7 @@ describe('a quorum link', () => {
     link.onBytes(bytes, 0, bytes.length);
     assert.match(
       owner.take().join(),
-      /^A quorum packet of b:2 has data-length \d+, but jute.maxbuffer .* on all members$/,
+      /^A quorum packet from b:2 has data-length \d+, but jute.maxbuffer .* on all members$/,
     );
     assert.equal(link.output.destroy, true);
   });

@@ -1,7 +1,7 @@
 /**
- * The connections of the election and quorum ports, as `zab/` sees them, over the `Output` that the
- * driver drains. A quorum link takes packets out of what comes and lets the body of a SNAP pass as
- * raw bytes; a mesh link knows bytes only. What they mean is not the affair of this file.
+ * Adapts the driver's `Output` to the election and quorum connections that `zab/` uses. A quorum
+ * link parses its input into packets and passes the body of a SNAP through as raw bytes. A mesh
+ * link handles only bytes. This file does not interpret either.
  */
 
 import {
@@ -129,14 +129,14 @@ export class MeshLink extends PeerLink implements ElectionLink {
   }
 }
 
-/** Packets are spoken at the quorum port and at the observer-master port. */
+/** The quorum port and the observer master port both carry quorum packets. */
 export type QuorumLinkKind = Exclude<LinkKind, 'election'>;
 
 export interface QuorumLinkOwner {
   onPacket(link: QuorumLink, packet: Packet): void;
   /** Returns how many of the bytes belong to the snapshot's body. */
   onSnapshotBytes(link: QuorumLink, buffer: Uint8Array, start: number, end: number): number;
-  /** The stream cannot be read on. */
+  /** The stream is malformed and cannot be read further. */
   onLinkFault(link: QuorumLink, message: string): void;
 }
 
@@ -221,7 +221,10 @@ export class QuorumLink extends PeerLink implements PacketLink, QuorumPacketSink
         ? `, but jute.maxbuffer and jute.maxbuffer.extrasize allow ${this.#dataBytesMax} ` +
           'bytes on this server. Set both to the same values on all members'
         : '';
-    this.#owner.onLinkFault(this, `A quorum packet of ${this.remote} has ${what} ${found}${limit}`);
+    this.#owner.onLinkFault(
+      this,
+      `A quorum packet from ${this.remote} has ${what} ${found}${limit}`,
+    );
   }
 }
 
@@ -245,7 +248,7 @@ export class PeerLinks {
     return link;
   }
 
-  /** `kind` is of the port that it came in by, or goes to. */
+  /** `kind` is the port that accepted it, or that it dials. */
   openQuorum(remote: string, kind: QuorumLinkKind = 'quorum'): QuorumLink {
     const bytesMax = this.#packetBytesMax;
     const link = new QuorumLink(this.#owner, this.#owner, ++this.#lastId, remote, bytesMax, kind);

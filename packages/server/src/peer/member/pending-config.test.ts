@@ -1,6 +1,6 @@
 /**
- * Elections while a reconfiguration waits for its commit: who holds it tells it, who never heard of
- * it votes by it, and nobody leads by what it was only told.
+ * Elections during an uncommitted reconfiguration: members that logged it advertise it, the others
+ * use it to vote, and no member leads under a configuration that it was only told about.
  */
 
 import assert from 'node:assert/strict';

@@ -1,14 +1,14 @@
 /**
- * PendingConfig: a configuration that was proposed when its leader was lost, as an election knows
- * it. Some members hold it in their logs; whoever of them leads needs a quorum by it as well, and
- * may be a voter by it alone. The others never heard of it: they would take that candidate for a
- * stranger, and the ensemble would wait for their votes without end. So who holds it tells it, as
- * long as enough members are there for it to win; who is behind such a history goes by it for this
- * election, and forgets it when nobody tells it any more.
+ * PendingConfig: handles, during an election, a configuration that was still uncommitted when its
+ * leader failed. A member that has it in its log needs a quorum in it to lead, and may be a voter
+ * only in it. Members that never received it would ignore that candidate, and the election would
+ * never finish. So members that have it advertise it, as long as enough members are present for it
+ * to win. A member whose history is older uses it for this election, and drops it when no peer
+ * advertises it any more.
  *
- * Whoever was only told of it never leads by it, and does not pass it on. And where what was
- * elected by it came to nothing, the next election goes without: a member that it brings in may be
- * one that nobody can reach.
+ * A member that was only told about it never leads under it and does not advertise it. If a role
+ * elected under it fails before serving, the next election ignores it, because it may add an
+ * unreachable member.
  */
 
 import type { EnsembleConfig } from '../../zab/ensemble-config.ts';
@@ -17,25 +17,25 @@ import { hasQuorumOfAll, isVoterOfAny } from '../../zab/quorum-verifier.ts';
 import { isBetter, type Vote } from '../../zab/vote.ts';
 import type { MemberContext } from './member-context.ts';
 
-/** Whoever looks speaks every two seconds at least, and is answered. */
+/** A LOOKING member sends a notification at least every two seconds, and gets a reply. */
 const HEARD_MS = 5000;
 
 export class PendingConfig {
   readonly #parts: MemberContext;
-  /** Of each voter, when it last spoke. */
+  /** When each voter was last heard from. */
   readonly #heardAtMs = new Map<number, number>();
-  /** When we were last told of what we go by; -1 while that is our own history. */
+  /** When the configuration in use was last advertised; -1 if it comes from our own history. */
   #toldAtMs = -1;
-  /** Version of one that led to nothing in the last role, else 0. */
+  /** The version under which the last role failed before serving, or 0. */
   #futileVersion = 0;
-  /** Until then an election does without it. */
+  /** Elections ignore that version until this time. */
   #futileUntilMs = 0;
 
   constructor(parts: MemberContext) {
     this.#parts = parts;
   }
 
-  /** What our notifications tell of it; empty where there is none, or it cannot win at present. */
+  /** The text for our notifications; empty if there is none, or if it cannot currently win. */
   get text(): string {
     const { membership, reconfiguration, verifiers } = this.#parts;
     if (!reconfiguration.holdsProposed) return '';
@@ -47,8 +47,8 @@ export class PendingConfig {
   }
 
   /**
-   * A member that looks, as we do, tells us of one. True when we did not know it, and that member's
-   * history is ahead of ours: the round has to begin anew.
+   * Another LOOKING member advertised a pending configuration. True if it is new and that member's
+   * history is ahead of ours, in which case the round must restart.
    */
   onTold(text: string, vote: Vote, isOurs: (config: EnsembleConfig) => boolean): boolean {
     const { server, membership, reconfiguration } = this.#parts;
@@ -69,18 +69,18 @@ export class PendingConfig {
     this.#futileUntilMs = this.#nowMs() + HEARD_MS;
   }
 
-  /** A role that an election gave us is over. */
+  /** An elected role has ended. */
   onRoleOver(hasServed: boolean): void {
     const isFutile = this.#toldAtMs >= 0 && !hasServed;
     this.#futileVersion = isFutile ? this.#parts.membership.lastSeen.version : 0;
   }
 
-  /** True when nobody tells us any more what we go by: the round has to begin anew. */
+  /** True if no peer still advertises the configuration in use, so the round must restart. */
   get isOver(): boolean {
     return this.#toldAtMs >= 0 && this.#nowMs() - this.#toldAtMs > HEARD_MS;
   }
 
-  /** From here on we go by our own history. */
+  /** Drops the advertised configuration and returns to our own history. */
   forget(): void {
     if (this.#toldAtMs < 0) return;
     this.#toldAtMs = -1;

@@ -1,9 +1,9 @@
 /**
- * QuorumListener: a member's quorum port, and who waits behind it. It is open while the member may
- * come to lead: while it looks for a leader, when it is told that it is the next one, and while it
- * leads. A learner may know who leads a moment before the leader does: it is let in and waits,
- * where a refusal would cost it a pause. Apache's members open theirs when they lead, and their
- * learners try again for half a second.
+ * QuorumListener: a member's quorum port and the learners waiting on it. The port is open whenever
+ * the member may become leader: during an election, when it is the designated successor, and while
+ * it leads. A learner may know the result just before the leader does, so it is accepted and waits
+ * instead of being refused and backing off. Apache members open the port only once they lead, and
+ * their learners retry for half a second.
  */
 
 import { type HostPort, isSamePlace, placeKey } from '@zabra/protocol';
@@ -18,8 +18,8 @@ const WAITING_MAX = 64;
 /** How long until a port that could not be opened is tried again. */
 const RETRY_MS = 1000;
 /**
- * How long one waits. Where its election went another way than ours its vote is wanted, and it
- * would keep to us for its whole initLimit.
+ * How long a link may wait. If this server is not elected, the learner's vote is needed elsewhere,
+ * and it would otherwise wait here for its whole initLimit.
  */
 const WAIT_MS_MAX = 1000;
 
@@ -35,7 +35,7 @@ export class QuorumListener {
   /** Why addresses could not be opened, since they were opened last. */
   readonly #failures = new Map<string, string>();
   #retryAtMs = 0;
-  /** The failure that the log tells of already. */
+  /** The failure that was logged last. */
   #told = '';
 
   constructor(server: ServerContext, membership: Membership) {
@@ -47,14 +47,14 @@ export class QuorumListener {
     return this.#isOpen;
   }
 
-  /** Whether learners can come in is known, or nobody wants to know. */
+  /** The port has opened or failed to open, or is not needed. */
   get isDecided(): boolean {
     return this.#isOpen || this.failure !== null || this.#addresses.length === 0;
   }
 
   /**
-   * Why the port could not be opened, since it was opened last; null when it could. Of several
-   * addresses one is enough, as in Apache: the others may be those of a network that is down.
+   * Why the last attempt to open the port failed, or null. One address out of several is enough, as
+   * in Apache, since the others may be on a network that is down.
    */
   get failure(): string | null {
     const { size } = this.#failures;
@@ -62,7 +62,7 @@ export class QuorumListener {
     return [...this.#failures.values()].join('; ');
   }
 
-  /** Unless we have no vote: nobody elects us then. */
+  /** Opens the port, unless this server is not a voter and cannot be elected. */
   open(): void {
     const { config } = this.#server;
     const membership = this.#membership;
@@ -70,7 +70,7 @@ export class QuorumListener {
     if (this.#addresses.length > 0 && this.failure === null) return;
     this.#failures.clear();
     const ports = new Map<string, HostPort>();
-    // Where the others look for us: in both places while a proposed configuration moves us.
+    // Listen on both the old and the new address while a proposed configuration moves us.
     for (const { host, port } of membership.quorumAddresses(config.sid)) {
       const address = { host: config.quorumListenOnAllIps ? '' : host, port };
       ports.set(placeKey(address), address);
@@ -80,18 +80,18 @@ export class QuorumListener {
     this.#listen(true);
   }
 
-  /** Whoever waits is sent away. */
+  /** Closes the port and the waiting links. */
   close(): void {
     this.#listen(false);
     this.#addresses = [];
     this.#isOpen = false;
     this.#failures.clear();
-    for (const link of this.#waiting.keys()) link.close('this server does not lead');
+    for (const link of this.#waiting.keys()) link.close('this server is not the leader');
     this.#waiting.clear();
   }
 
   onListening(host: string, port: number): void {
-    // An address that was given up meanwhile may still report.
+    // A result may still arrive for an address that is no longer used.
     if (!this.#addresses.some((address) => isSamePlace(address, { host, port }))) return;
     this.#isOpen = true;
     this.#told = '';
@@ -103,23 +103,23 @@ export class QuorumListener {
     this.#retryAtMs = server.nowMs() + RETRY_MS;
     const { failure } = this;
     if (failure === null)
-      server.log('warn', 'QuorumPeer', `${reason}. Learners have other addresses`);
+      server.log('warn', 'QuorumPeer', `${reason}. Learners can use the other addresses`);
     if (failure === null || failure === this.#told) return;
     this.#told = failure;
-    const consequence = 'Until learners can come in, this server stands back from the lead';
+    const consequence = 'This server avoids leadership until learners can connect';
     server.log('error', 'QuorumPeer', `${failure}. ${consequence}`);
   }
 
-  /** A link came in while nobody leads here. */
+  /** A link was accepted while this server is not the leader. */
   onLinkOpen(link: QuorumLink): void {
     if (this.#addresses.length === 0) {
-      link.close('this server does not lead');
+      link.close('this server is not the leader');
       return;
     }
     for (const oldest of this.#waiting.keys()) {
       if (this.#waiting.size < WAITING_MAX) break;
       this.#waiting.delete(oldest);
-      oldest.close('too many learners wait');
+      oldest.close('too many learners are waiting');
     }
     link.pause();
     this.#waiting.set(link, this.#server.nowMs());
@@ -136,11 +136,11 @@ export class QuorumListener {
     for (const [link, atMs] of this.#waiting) {
       if (atMs > sinceMs) return;
       this.#waiting.delete(link);
-      link.close('this server does not come to lead');
+      link.close('this server did not become the leader');
     }
   }
 
-  /** We lead: who waited is a learner now. */
+  /** Passes the waiting links to the new leader role as learners. */
   admit(leader: Leader): void {
     const waiting = [...this.#waiting.keys()];
     this.#waiting.clear();

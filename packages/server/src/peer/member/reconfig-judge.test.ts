@@ -1,4 +1,4 @@
-/** Members that a reconfig request asks for: what they come to, and what is wrong with them. */
+/** The configurations and refusals that reconfig requests produce. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
@@ -113,19 +113,19 @@ describe('judgeReconfig', () => {
   it('says what is wrong, since clients hear a code alone', () => {
     const reasons: readonly (readonly [Partial<ReconfigRequest>, string])[] = [
       [{ leaving: '3', fromVersion: 5 }, 'the configuration is 100000004, the request is for 5'],
-      [{ leaving: '1,2' }, 'it leaves 1 voter, wanted 2 or more while standaloneEnabled is true'],
+      [{ leaving: '1,2' }, 'it leaves 1 voter, expected 2 or more while standaloneEnabled is true'],
       [
         { joining: 'server.9=h9:1:2:observer' },
         '"server.9=h9:1:2:observer" has no client port, as in "...;2181"',
       ],
       [
         { joining: 'server.9=h2:2888:1:observer;3' },
-        'server 9 would have "h2 2888" together with another member',
+        'server 9 would share "h2 2888" with another member',
       ],
-      [{ leaving: 'x' }, '"x" is no server id'],
+      [{ leaving: 'x' }, '"x" is not a server ID'],
       [
         { newMembers: `${ONE},server.8=h8:1:2;3` },
-        'those of its voters 1, 8 that are here and in step are no quorum',
+        'no quorum of its voters 1, 8 is connected and in sync',
       ],
     ];
     for (const [request, reason] of reasons) assert.equal(judge(request).text, reason);
@@ -144,10 +144,7 @@ describe('judgeReconfig', () => {
     const secure = 'server.3=h3:2888:3888:participant;0.0.0.0:2181;0.0.0.0:2182';
     const before = judge({ joining: secure });
     assert.equal(errorName(before.code), 'BADARGUMENTS');
-    assert.match(
-      before.text,
-      /^server 3 has a client part for TLS, .* secureClientPort in its zoo/,
-    );
+    assert.match(before.text, /^server 3 has a TLS client address, .* secureClientPort in its zoo/);
     const context = contextOf(CURRENT.replace(THREE, secure));
     assert.equal(
       judge({ leaving: '2' }, context).text,

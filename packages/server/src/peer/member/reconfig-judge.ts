@@ -1,9 +1,9 @@
 /**
- * What a reconfig request leads to: the configuration that it proposes, or the refusal. The checks
- * and their order are ZooKeeper's (client-protocol.md 16, `PrepRequestProcessor`), without the one
- * for the permission, which comes last. Codes for texts that cannot be read are those that Apache's
- * parser happens to give; `test/interop` compares them. A client hears the code alone, so each
- * refusal has a sentence for the log.
+ * Validates a reconfig request and returns the configuration that it proposes, or a refusal. The
+ * checks and their order are ZooKeeper's (client-protocol.md 16, `PrepRequestProcessor`), except
+ * for the permission check, which comes last and is not done here. Error codes for unparsable text
+ * match those of Apache's parser; `test/interop` compares them. The client receives only the code,
+ * so each refusal also has a message for the log.
  */
 
 import { ErrorCode, printable, zxidToHex } from '@zabra/protocol';
@@ -22,7 +22,7 @@ import { conflictOf } from './member-conflicts.ts';
 import type { Membership } from './membership.ts';
 
 const ANY_VERSION = -1;
-/** That of a DNS name. */
+/** The maximum length of a DNS name. */
 const HOST_LENGTH_MAX = 255;
 const NUMBER = /^[+-]?\d+$/;
 
@@ -32,7 +32,7 @@ export interface ReconfigContext {
   readonly multiAddressEnabled: boolean;
   /** Then a member may join without a client port in its line. */
   readonly isSecureOnly: boolean;
-  /** Whether those that follow, up to date, are a quorum of that configuration. */
+  /** Whether the synced followers form a quorum of that configuration. */
   hasSyncedQuorum(verifier: QuorumVerifier): boolean;
 }
 
@@ -44,7 +44,7 @@ export function judgeReconfig(
 ): ReconfigVerdict {
   const { membership } = context;
   if (membership.proposed !== null) {
-    return refusal(ErrorCode.RECONFIGINPROGRESS, 'another one is not committed yet');
+    return refusal(ErrorCode.RECONFIGINPROGRESS, 'another reconfiguration is in progress');
   }
   const { committed } = membership;
   const { fromVersion, newMembers } = request;
@@ -64,23 +64,23 @@ export function judgeReconfig(
     return refusal(ErrorCode.BADARGUMENTS, tooFewVoters(verifier.voters.length, votersMin));
   }
   const text = formatEnsembleText(next);
-  // Each member alone may be right and all together not.
+  // Each member may be valid while the ensemble as a whole is not.
   const { error } = parseEnsembleText(text);
   if (error !== null) return refusal(ErrorCode.BADARGUMENTS, error);
   if (!context.hasSyncedQuorum(verifier)) {
     const voters = verifier.voters.join(', ');
-    const reason = `those of its voters ${voters} that are here and in step are no quorum`;
+    const reason = `no quorum of its voters ${voters} is connected and in sync`;
     return refusal(ErrorCode.NEWCONFIGNOQUORUM, reason);
   }
   return { code: ErrorCode.OK, text };
 }
 
 function tooFewVoters(count: number, wanted: number): string {
-  const left = `it leaves ${count} ${count === 1 ? 'voter' : 'voters'}, wanted ${wanted} or more`;
+  const left = `it leaves ${count} ${count === 1 ? 'voter' : 'voters'}, expected ${wanted} or more`;
   return wanted === 1 ? left : `${left} while standaloneEnabled is true`;
 }
 
-/** All members at once, parted by commas or newlines, and the shape of the quorums. */
+/** Parses a full member list, separated by commas or newlines, with any groups and weights. */
 function replacedBy(
   newMembers: string,
   version: number,
@@ -95,7 +95,7 @@ function replacedBy(
   }
   const given = entries.get('version');
   if (given !== undefined && !/^[+-]?[0-9a-f]+$/i.test(given)) {
-    return refusal(ErrorCode.MARSHALLINGERROR, `its version "${given}" is no hexadecimal number`);
+    return refusal(ErrorCode.MARSHALLINGERROR, `its version "${given}" is not hexadecimal`);
   }
   entries.delete('version');
   const { config, error } = parseEnsembleEntries([...entries], version);
@@ -103,13 +103,13 @@ function replacedBy(
   const forbidden = forbiddenOf(config.members, context);
   if (forbidden !== null) return refusal(ErrorCode.BADARGUMENTS, forbidden);
   const voterCount = config.members.filter(({ role }) => role === 'participant').length;
-  // Apache takes this for no ensemble at all, and trips over the observers.
+  // Apache treats this as standalone, and then fails on the observers.
   const isAlone = context.standaloneEnabled && voterCount === 1;
   if (!isAlone || config.members.length === 1) return config;
   return refusal(ErrorCode.MARSHALLINGERROR, tooFewVoters(1, 2));
 }
 
-/** The refusal of members that cannot be read, or that have nobody to vote. */
+/** The error code for a member list that cannot be parsed or has no voter. */
 function codeOf(
   entries: readonly ConfigEntry[],
   { standaloneEnabled }: ReconfigContext,
@@ -126,7 +126,7 @@ function codeOf(
   return hasVoter || isEmpty ? ErrorCode.BADARGUMENTS : ErrorCode.MARSHALLINGERROR;
 }
 
-/** The members that stay, with those that join or come back changed. */
+/** Applies an incremental change: the remaining members plus the joining or changed ones. */
 function changedBy(
   { joining, leaving }: ReconfigRequest,
   committed: EnsembleConfig,
@@ -135,12 +135,12 @@ function changedBy(
 ): EnsembleConfig | ReconfigVerdict {
   // Groups and weights can only be given all at once.
   if (committed.groups.size > 0) {
-    const reason = 'an ensemble with groups can be changed by the list of all members only';
+    const reason = 'an ensemble with groups can only be changed with a full member list';
     return refusal(ErrorCode.BADARGUMENTS, reason);
   }
   const members = new Map(committed.members.map((member) => [member.sid, member]));
   for (const id of listOf(leaving)) {
-    if (!NUMBER.test(id)) return refusal(ErrorCode.MARSHALLINGERROR, `"${id}" is no server id`);
+    if (!NUMBER.test(id)) return refusal(ErrorCode.MARSHALLINGERROR, `"${id}" is not a server ID`);
     members.delete(Number(id));
   }
   for (const entry of listOf(joining)) {
@@ -150,7 +150,7 @@ function changedBy(
     if (forbidden !== null) return refusal(ErrorCode.BADARGUMENTS, forbidden);
     const shared = conflictOf(joiner, members.values());
     if (shared !== null) {
-      const reason = `server ${joiner.sid} would have "${shared}" together with another member`;
+      const reason = `server ${joiner.sid} would share "${shared}" with another member`;
       return refusal(ErrorCode.BADARGUMENTS, reason);
     }
     members.set(joiner.sid, joiner);
@@ -159,21 +159,21 @@ function changedBy(
   return { members: sorted, groups: new Map(), weights: new Map(), version };
 }
 
-/** `anything.N=address;client`: whoever joins says where its clients come in. */
+/** Parses `anything.N=address;client`. A joining member must specify its client port. */
 function joinerOf(entry: string, { isSecureOnly }: ReconfigContext): Member | ReconfigVerdict {
   const [key = '', value, ...rest] = entry.split('=').map((part) => part.trim());
   if (value === undefined || value === '' || rest.length > 0) {
-    return refusal(ErrorCode.BADARGUMENTS, `"${entry}" is no server line`);
+    return refusal(ErrorCode.BADARGUMENTS, `"${entry}" is not a server line`);
   }
   const id = key.slice(key.lastIndexOf('.') + 1);
-  if (!NUMBER.test(id)) return refusal(ErrorCode.MARSHALLINGERROR, `"${id}" is no server id`);
+  if (!NUMBER.test(id)) return refusal(ErrorCode.MARSHALLINGERROR, `"${id}" is not a server ID`);
   const member = parseMember(Number(id), value);
   if (typeof member === 'string') return refusal(ErrorCode.BADARGUMENTS, `"${entry}": ${member}`);
   if (isSecureOnly || member.client !== null || member.secureClient !== null) return member;
   return refusal(ErrorCode.BADARGUMENTS, `"${entry}" has no client port, as in "...;2181"`);
 }
 
-/** Why members may not be as they are; null when they may. */
+/** Why these members are not allowed, or null. */
 function forbiddenOf(members: readonly Member[], context: ReconfigContext): string | null {
   const invalid = members.find(hasInvalidHost);
   if (invalid !== undefined) {
@@ -187,7 +187,7 @@ function forbiddenOf(members: readonly Member[], context: ReconfigContext): stri
     !committed.members.some(({ secureClient }) => secureClient !== null)
   ) {
     const reason = 'members before 3.10 cannot read; set secureClientPort in its zoo.cfg';
-    return `server ${secure.sid} has a client part for TLS, which ${reason}`;
+    return `server ${secure.sid} has a TLS client address, which ${reason}`;
   }
   if (context.multiAddressEnabled) return null;
   const several = members.find(({ addresses }) => addresses.length > 1);

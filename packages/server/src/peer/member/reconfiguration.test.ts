@@ -1,5 +1,5 @@
 /**
- * What a member keeps of configurations, when it may say so, and by which of them it counts
+ * Which configurations a member stores, when it acknowledges them, and which it uses for quorums
  * (quorum-protocol.md 15; I19, T25).
  */
 

@@ -1,12 +1,11 @@
 /**
- * Reconfiguration: what happens to a member when a configuration is proposed, committed or given up
- * (quorum-protocol.md 15, ZooKeeper's `processReconfig`): the membership changes, the files beside
- * zoo.cfg follow, /zookeeper/config shows it, and whoever owns ports and connections is told.
+ * Reconfiguration: handles a configuration being proposed, committed or withdrawn
+ * (quorum-protocol.md 15, ZooKeeper's `processReconfig`). It updates the membership, the files next
+ * to zoo.cfg and /zookeeper/config, and notifies the owner of the ports and connections.
  *
- * A member must not forget what it acknowledged. So while something is being stored beside zoo.cfg
- * nothing that the disk completes is passed on to the role: see `hold`. A proposed configuration
- * that cannot be stored ends the process; a committed one can be learnt again from any other
- * member.
+ * A member must not forget what it acknowledged, so disk completions are withheld from the role
+ * while a configuration is being stored (see `hold`). Failing to store a proposed configuration is
+ * fatal; a committed one can be learned again from any other member.
  */
 
 import { utf8Encode } from '@zabra/protocol';
@@ -18,18 +17,18 @@ import type { ServerContext } from '../context/server-context.ts';
 import { isSameMembership, type Membership } from './membership.ts';
 import { shownConfig, shownVersion } from './shown-config.ts';
 
-/** Whoever owns what a membership is made of. */
+/** The owner of the ports and connections that depend on the membership. */
 export interface ReconfigurationOwner {
-  /** Members came or went in one of the two configurations. */
+  /** Members were added to or removed from either configuration. */
   onMembersSeen(): void;
-  /** The members of `from` are those of the committed configuration no more. */
+  /** A new configuration was committed, replacing `from`. */
   onMembersCommitted(from: EnsembleConfig): void;
 }
 
 /** The leader whom a reconfiguration named; a role begins with it, without an election. */
 export interface Appointment {
   readonly leaderSid: number;
-  /** Of the reconfiguration. */
+  /** The zxid of the reconfiguration. */
   readonly zxid: number;
 }
 
@@ -39,7 +38,7 @@ export class Reconfiguration {
   owner: ReconfigurationOwner | null = null;
   readonly #server: ServerContext;
   #lastToken = 0;
-  /** Of what is being stored, with its kind. */
+  /** The kind of each store request in flight, by token. */
   readonly #storing = new Map<number, StoreConfig['kind']>();
   #held: (() => void)[] = [];
   #appointment: Appointment | null = null;
@@ -47,7 +46,7 @@ export class Reconfiguration {
   constructor(server: ServerContext, membership: Membership) {
     this.membership = membership;
     this.#server = server;
-    // The last process ended between writing a commit down and removing the proposal.
+    // The previous process exited between storing a commit and removing the proposal.
     const { proposedEnsemble } = server.config;
     if (proposedEnsemble !== null && membership.proposed === null) {
       this.#store('withdrawn', proposedEnsemble);
@@ -58,7 +57,7 @@ export class Reconfiguration {
     return this.#server.config.reconfigEnabled;
   }
 
-  /** Seen last from here on, unless it is old; true when that is news. */
+  /** Records a proposed configuration unless it is outdated; true if it is new. */
   see(config: EnsembleConfig): boolean {
     if (!this.isEnabled || !this.membership.propose(config)) return false;
     this.#log('info', `Configuration ${hex(config.version)} is proposed: ${lineOf(config)}`);
@@ -77,7 +76,7 @@ export class Reconfiguration {
     this.owner?.onMembersSeen();
   }
 
-  /** In force from here on; false when it is known already. */
+  /** Puts the configuration into effect; false if it is already known. */
   commit(config: EnsembleConfig): boolean {
     const { membership } = this;
     const from = membership.committed;
@@ -94,8 +93,8 @@ export class Reconfiguration {
   }
 
   /**
-   * Another member says while we look for a leader what it knows to be committed. True when that is
-   * a membership that we did not know: the round has to begin anew.
+   * Adopts the committed configuration that another member reports during an election. True if the
+   * membership is new, in which case the round must restart.
    */
   adopt(text: string, isOurs: (config: EnsembleConfig) => boolean): boolean {
     const { membership } = this;
@@ -109,31 +108,31 @@ export class Reconfiguration {
     return !isSame;
   }
 
-  /** Memory is as the disk, and we are about to vote. */
+  /** Called before voting, when memory matches the disk. */
   onLooking(): void {
     this.#appointment = null;
     this.goByHistory();
   }
 
-  /** What is proposed is so by a transaction in our log. Only while memory is as the disk. */
+  /** Whether the proposal is in the local log. Valid only while memory matches the disk. */
   get holdsProposed(): boolean {
     return shownVersion(this.#nodes) === this.membership.proposed?.version;
   }
 
   /**
-   * Only while memory is as the disk. A configuration whose transaction is not in our log was not
-   * acknowledged by us, and need not count.
+   * Call only while memory matches the disk. A configuration whose transaction is not in the local
+   * log was not acknowledged by this server and can be dropped.
    */
   goByHistory(): void {
     // A damaged history may have held that transaction.
     if (this.#server.disk.damage !== null) return;
     if (!this.holdsProposed) this.withdraw();
-    // A list without a version is an operator's word on whom the ensemble consists of, whatever a
-    // history says that came from elsewhere.
+    // A list without a version was written by the operator, and overrides a history that may have
+    // come from elsewhere.
     if (this.membership.committed.version > 0) this.#seeOwnHistory();
   }
 
-  /** /zookeeper/config says what this server was told: not only a transaction changes it. */
+  /** Updates /zookeeper/config, which can also change without a transaction. */
   show(): void {
     const { committed, committedText } = this.membership;
     if (this.isEnabled && shownVersion(this.#nodes) >= committed.version) return;
@@ -141,31 +140,31 @@ export class Reconfiguration {
     tree.setConfigNode(utf8Encode(committedText), committed.version, this.#server.wallMs());
   }
 
-  /** The role that a reconfiguration ends is followed by one under that leader. */
+  /** Names the leader of the role that follows a reconfiguration. */
   appoint(leaderSid: number, zxid: number): void {
     this.#appointment = { leaderSid, zxid };
   }
 
-  /** Null when whoever leads has to be elected. */
+  /** Null if the leader must be elected. */
   get appointment(): Appointment | null {
     return this.#appointment;
   }
 
-  /** Once. */
+  /** Returns the appointment and clears it. */
   takeAppointment(): Appointment | null {
     const appointment = this.#appointment;
     this.#appointment = null;
     return appointment;
   }
 
-  /** True: `then` is called when everything that is being stored is on stable storage. */
+  /** If a store is in flight, returns true and calls `then` once all stores are durable. */
   hold(then: () => void): boolean {
     if (this.#storing.size === 0) return false;
     this.#held.push(then);
     return true;
   }
 
-  /** From the driver. Why the process must end is returned, or null. */
+  /** Called by the driver. Returns the reason for a fatal error, or null. */
   onStored(token: number, error: string | null): string | null {
     const kind = this.#storing.get(token);
     this.#storing.delete(token);
@@ -188,9 +187,9 @@ export class Reconfiguration {
   }
 
   /**
-   * What the last reconfiguration in our log says, if that is newer than all that we know of. We
-   * may have acknowledged it before our files were replaced by others, and what another member
-   * takes for committed may be older than that.
+   * Records the last reconfiguration in the local log if it is newer than all known ones. This
+   * server may have acknowledged it before its configuration files were replaced, and other members
+   * may report an older one as committed.
    */
   #seeOwnHistory(): void {
     if (shownVersion(this.#nodes) <= this.membership.lastSeen.version) return;

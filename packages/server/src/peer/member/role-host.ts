@@ -1,7 +1,6 @@
 /**
- * RoleHost: what the leader's and the learner's surroundings have in common, over the parts of the
- * server. A role and its host are made together on entering the role and dropped on leaving, so
- * that no field of one reign survives into the next.
+ * RoleHost: the base class that connects a leader or learner role to the rest of the server. A role
+ * and its host are created and discarded together, so that no state survives into the next term.
  */
 
 import { OpCode } from '@zabra/protocol';
@@ -88,17 +87,17 @@ export abstract class RoleHost implements CommitSink {
   }
 
   /**
-   * Clients are served. Those that were kept stay if this reign follows theirs at once: in one that
-   * lies between their sessions may have moved, and nobody could have told us.
+   * Starts serving clients. Kept clients stay only if this term directly follows theirs; otherwise
+   * their sessions may have moved in between without this server being notified.
    */
   serveClients(order: WriteSequencer, epoch: number): void {
     const { kept } = this.parts.clients;
     const isNext = epoch === kept.keptEpoch + 1;
-    if (kept.isKeeping && !isNext) this.closeKept('another reign lies between');
+    if (kept.isKeeping && !isNext) this.closeKept('this server missed an epoch');
     kept.serve(order);
   }
 
-  /** What our clients have asked for and nobody has ordered in this role. */
+  /** The client requests that were not ordered in this role. */
   unanswered(): Unanswered {
     return NOTHING_UNANSWERED;
   }
@@ -107,14 +106,14 @@ export abstract class RoleHost implements CommitSink {
     this.#onLeft(reason);
   }
 
-  /** Clients that were kept across a hand-over cannot be kept any longer. */
+  /** Closes the clients that were kept during a leadership transfer. */
   closeKept(why: string): void {
     if (this.parts.clients.kept.isHeld) this.parts.clients.closeAll(why);
   }
 
   /**
-   * A commit while no client is served: none that is kept here has asked for it, since nobody has
-   * ordered yet what they wait for. Watches are told as ever.
+   * Applies a commit before serving starts. It cannot belong to a kept client, whose requests have
+   * not been ordered yet. Watches fire as usual.
    */
   onCommitted(proposal: Proposal): void {
     const result = this.server.apply(proposal);

@@ -1,20 +1,18 @@
 /**
- * RolePatience: how long a member waits before it looks for a leader again. A role that served is
- * followed by an election at once. One that got nowhere may be so again, and again: a leader that
- * refuses us is not to be asked without pause.
+ * RolePatience: the backoff before a member starts another election. After a role that served,
+ * there is none. After roles that fail quickly it grows, so that a leader that refuses this member
+ * is not retried in a tight loop.
  */
 
-/** A role that ended sooner than this, and never served, got nowhere. */
+/** A role that ends sooner than this without serving counts as a failure. */
 const ROLE_MS_MIN = 1000;
-/**
- * How long to wait after the second role in a row that got nowhere; each further one doubles it.
- */
+/** The delay after the second consecutive failure; each further failure doubles it. */
 const PATIENCE_MIN_MS = 50;
 const PATIENCE_MAX_MS = 1000;
 
 export class RolePatience {
   #sinceMs = 0;
-  /** Roles in a row that got nowhere. */
+  /** Consecutive failures. */
   #failures = 0;
 
   onBegun(nowMs: number): void {
@@ -26,7 +24,7 @@ export class RolePatience {
     this.#failures = isFailure ? this.#failures + 1 : 0;
   }
 
-  /** 0: look at once. */
+  /** 0 starts the election immediately. */
   get delayMs(): number {
     if (this.#failures < 2) return 0;
     return Math.min(PATIENCE_MIN_MS * 2 ** (this.#failures - 1), PATIENCE_MAX_MS);

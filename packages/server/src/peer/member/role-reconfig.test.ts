@@ -202,8 +202,8 @@ describe('a leader that is asked to change the ensemble', () => {
     const errs = client.replies().map(({ err }) => err);
     assert.deepEqual(errs, ['OK', 'RECONFIGINPROGRESS']);
     const refusals = bed.says().filter((line) => line.startsWith('Refusing a '));
-    assert.match(refusals[0] ?? '', /voters 1, 2, 3, 4, 5 that are here and in step are no quorum/);
-    assert.match(refusals[1] ?? '', /another one is not committed yet/);
+    assert.match(refusals[0] ?? '', /no quorum of its voters 1, 2, 3, 4, 5 is connected/);
+    assert.match(refusals[1] ?? '', /another reconfiguration is in progress/);
   });
 
   it('names another when it is removed, tells who asked, and follows', () => {

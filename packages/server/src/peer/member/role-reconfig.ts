@@ -1,8 +1,7 @@
 /**
- * RoleReconfig: what one role hears about configurations and what it makes of them
- * (quorum-protocol.md 15.4 and 15.5). Made with the role and dropped with it. It finds
- * configurations in transactions and packets, and says when a change ends the role: the server has
- * another role in the new configuration, or another leader.
+ * RoleReconfig: handles configurations for the lifetime of one role (quorum-protocol.md 15.4 and
+ * 15.5). It extracts them from transactions and packets, and reports when a change ends the role
+ * because the server has a different role or leader in the new configuration.
  */
 
 import {
@@ -23,7 +22,7 @@ import type { Membership } from './membership.ts';
 import type { Reconfiguration } from './reconfiguration.ts';
 import { shownConfig } from './shown-config.ts';
 
-/** Of the type in a transaction's header, and of its body. */
+/** Offsets of a transaction's type field and of its body. */
 const TYPE_OFFSET = 28;
 const BODY_OFFSET = 32;
 
@@ -51,7 +50,7 @@ export class RoleReconfig implements ReconfigHost {
   }
 
   configIn(buffer: Uint8Array, start: number, end: number): EnsembleConfig | null {
-    // Of every transaction, so without a reader: the type is a small number.
+    // This runs for every transaction, so it checks only the type's low byte, without a reader.
     if (buffer[start + TYPE_OFFSET + 3] !== OpCode.reconfig) return null;
     const r = this.#reader.reset(buffer, start + TYPE_OFFSET, end);
     if (r.int() !== OpCode.reconfig || !this.#reconfiguration.isEnabled) return null;
@@ -72,7 +71,7 @@ export class RoleReconfig implements ReconfigHost {
       return null;
     }
     const config = this.#configOf(zxid);
-    if (config === null) return `it activates 0x${zxidToHex(zxid)}, which proposes nothing`;
+    if (config === null) return `it activates 0x${zxidToHex(zxid)}, which is not a reconfig`;
     const { committed: from, isObserver } = this.#membership;
     if (!this.#reconfiguration.commit(config)) return null;
     const isSameRole = isObserver === this.#membership.isObserver;
@@ -108,7 +107,7 @@ export class RoleReconfig implements ReconfigHost {
     const config = this.#newLeader;
     this.#newLeader = null;
     if (config === null) return null;
-    // Apache's leader sends what it has proposed before that is committed; the commit follows then.
+    // An Apache leader sends a proposed configuration before committing it; the commit follows.
     if (counterOf(config.version) !== 0 && config.version > lastCommittedZxid) return null;
     const { committed: from, isObserver } = this.#membership;
     if (!this.#reconfiguration.commit(config)) return null;
@@ -116,7 +115,9 @@ export class RoleReconfig implements ReconfigHost {
     return isSameRole && this.#leads(from) ? null : this.#hasNoPlaceIn(config);
   }
 
-  /** Whether the leader is a voter of the committed configuration, where it was in `from`. */
+  /**
+   * Whether the leader is still a voter in the committed configuration, at its address in `from`.
+   */
   #leads(from: EnsembleConfig): boolean {
     const isVoter = this.#membership.verifiers[0]?.isVoter(this.#leaderSid) ?? false;
     return isVoter && this.#keepsLeader(from);
@@ -127,8 +128,8 @@ export class RoleReconfig implements ReconfigHost {
   }
 
   /**
-   * A proposal of this very reign, which we hold and have perhaps acknowledged. Of one of an older
-   * reign the leader knows whether it is in the history that is now ours as well.
+   * True for a proposal of this term, which we hold and may have acknowledged. For one from an
+   * older term, the leader knows whether it is in the history that we now share.
    */
   #isInHistory({ version }: EnsembleConfig, epoch: number): boolean {
     return epochOf(version) === epoch && version <= this.#server.disk.lastLoggedZxid;

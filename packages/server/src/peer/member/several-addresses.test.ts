@@ -1,6 +1,6 @@
 /**
- * A member with several addresses does what it can with those that it has: one that cannot be
- * opened costs neither an election port nor a reign, as in Apache; without any it has to give up.
+ * A member with several addresses keeps voting and leading if one cannot be opened, as in Apache,
+ * and gives up if none can.
  */
 
 import assert from 'node:assert/strict';
@@ -49,7 +49,7 @@ describe('a member with two addresses', () => {
     bed.taken.add('election:3889');
     bed.pass(TRIES_MS);
     assert.equal(bed.exit, null);
-    assert.ok(bed.says().some((line) => /k3:3889.*EADDRINUSE.*our other addresses/.test(line)));
+    assert.ok(bed.says().some((line) => /k3:3889.*EADDRINUSE.*other addresses/.test(line)));
     const deaf = memberOfTwoAddresses();
     deaf.taken.add('election:3889').add('election:3888');
     deaf.pass(TRIES_MS);

@@ -1,6 +1,6 @@
 /**
- * What /zookeeper/config says: the last reconfiguration that the state has taken in, or what this
- * server was told of otherwise. Its mzxid is the version of the text.
+ * Reads /zookeeper/config: the last applied reconfiguration, or a configuration that this server
+ * learned another way. The znode's mzxid is the configuration's version.
  */
 
 import { CONFIG_PATH, JuteReader, JuteWriter } from '@zabra/protocol';

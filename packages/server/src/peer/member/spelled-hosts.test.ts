@@ -1,6 +1,6 @@
 /**
- * The same host in two spellings: lists of members come from different people and files, and what a
- * leader tells has IPv6 addresses as Java prints them.
+ * Different spellings of the same host. Member lists come from different sources, and a leader
+ * sends IPv6 addresses in Java's format.
  */
 
 import assert from 'node:assert/strict';

@@ -1,4 +1,4 @@
-/** Tickets between servers: packets in and out, with a world that judges every token as told. */
+/** The Kerberos exchange between servers, with scripted token validation. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';

@@ -1,7 +1,7 @@
 /**
- * Both sides of the SASL exchange between servers by Kerberos (quorum-protocol.md 16): the packets
- * of `AuthExchange`, with tokens that the world judges and makes. One is asked for at a time; what
- * comes meanwhile waits.
+ * Both sides of the Kerberos SASL exchange between servers (quorum-protocol.md 16). The packets are
+ * those of `AuthExchange`, but the driver creates and validates the tokens. One token is processed
+ * at a time, and further input waits.
  */
 
 import {
@@ -31,7 +31,7 @@ export abstract class TicketExchange implements AuthExchange {
     this.say = say;
   }
 
-  /** One packet at most is taken: its token is to be judged before the next. */
+  /** Consumes at most one packet, because its token must be validated before the next. */
   step(r: JuteReader): Verdict {
     if (this.#isAsking || r.remaining() === 0) return 'more';
     const other = r.buffer[r.position] === QUORUM_AUTH_FIRST_BYTE ? null : this.onOther();
@@ -53,17 +53,17 @@ export abstract class TicketExchange implements AuthExchange {
     return 'more';
   }
 
-  /** Something else than SASL came. */
+  /** The peer sent something other than SASL. */
   protected abstract onOther(): Verdict;
   protected abstract onPacket(status: number, token: Uint8Array): Verdict;
   protected abstract onJudged(answer: Judged): Verdict;
 }
 
-/** On a connection that came in. */
+/** The exchange on an incoming connection. */
 export class AcceptedTicket extends TicketExchange {
   readonly #isRequired: boolean;
   readonly #refusalOf: RefusalOf;
-  /** Empty for whoever did not have to say. */
+  /** Empty if the peer did not have to authenticate. */
   userName = '';
 
   constructor(ask: Ask, say: SayAuth, isRequired: boolean, refusalOf: RefusalOf) {
@@ -77,7 +77,7 @@ export class AcceptedTicket extends TicketExchange {
   }
 
   protected override onPacket(status: number, token: Uint8Array): Verdict {
-    return status === ERROR ? { refusal: 'it gave SASL up' } : this.ask(token);
+    return status === ERROR ? { refusal: 'it aborted SASL' } : this.ask(token);
   }
 
   protected override onJudged({ token, userName, failure }: Judged): Verdict {
@@ -115,7 +115,9 @@ export class DialedTicket extends TicketExchange {
   protected override onPacket(status: number, token: Uint8Array): Verdict {
     if (status === SUCCESS && this.#isDone) return 'passed';
     if (status === IN_PROGRESS && !this.#isDone) return this.ask(token);
-    return { refusal: status === ERROR ? 'it does not accept us' : 'it ended SASL out of turn' };
+    return {
+      refusal: status === ERROR ? 'it rejected this server' : 'it ended SASL at the wrong step',
+    };
   }
 
   protected override onJudged({ token, userName, failure }: Judged): Verdict {

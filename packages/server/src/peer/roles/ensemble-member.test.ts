@@ -1,6 +1,6 @@
 /**
- * A member of an ensemble as a whole: what it says, and what is on its disk by then, and what it is
- * left with when a role ends in the middle (quorum-protocol.md 4, 6, 8 and 19; 22: S1, S2, S3).
+ * A whole ensemble member: what is on its disk when it sends each packet, and its state after a
+ * role is interrupted (quorum-protocol.md 4, 6, 8 and 19; 22: S1, S2, S3).
  */
 
 import assert from 'node:assert/strict';

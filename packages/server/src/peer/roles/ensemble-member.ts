@@ -1,8 +1,8 @@
 /**
- * EnsembleMember: a server's life in an ensemble: it looks for a leader, leads or follows, and when
- * a role ends settles its disk and looks again (quorum-protocol.md 4.1 and 8.3, ZooKeeper's
- * `QuorumPeer`). The order when a role ends is strict: no more packets, no more requests, the log
- * on disk, memory equal to it, and only then a vote.
+ * EnsembleMember: a member's main loop. It takes part in an election, leads or follows, and returns
+ * to the election when the role ends (quorum-protocol.md 4.1 and 8.3, ZooKeeper's `QuorumPeer`).
+ * Leaving a role has a strict order: stop packets, stop requests, sync the log, make memory match
+ * the log, and only then vote.
  */
 
 import { epochOf, ServerState, SID_NONE } from '@zabra/protocol';
@@ -32,7 +32,7 @@ import {
 import { RolePatience } from '../member/role-patience.ts';
 import { announceLongTurn } from './long-turn.ts';
 
-/** How long clients are kept across a hand-over before somebody has to be elected. */
+/** How long clients are kept during a leadership transfer before an election is needed. */
 const HAND_OVER_MS_MAX = 1000;
 /** How long clients that connect may wait for the next role, after one that served. */
 const CONNECT_WAIT_MS = 500;
@@ -49,17 +49,17 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
   readonly #parts: MemberContext;
   readonly #patience = new RolePatience();
   #role: Leading | Learning | null = null;
-  /** Of `settle`, 0 while no role is being left. */
+  /** The token of the pending `settle`; 0 unless a role is being left. */
   #settleToken = 0;
   #reloadAfterSettling = false;
   /** What the last role had logged and not applied: the vote that follows covers it (S1). */
   #unapplied: readonly Proposal[] = [];
-  /** The log is being cut by a role that is over: nothing is settled before that has ended. */
+  /** A truncation by the previous role is in progress; settling waits for it. */
   #isTruncating = false;
-  /** When to look for a leader again; -1 while that is not awaited. */
+  /** When to start the next election; -1 if none is scheduled. */
   #lookAtMs = -1;
   #stopping = false;
-  /** It has given up the lead to end, and does not vote again. */
+  /** This server gave up leadership in order to shut down, and does not vote again. */
   #isGoing = false;
 
   constructor(server: ServerContext, clients: Clients, ensemble: EnsembleConfig) {
@@ -113,7 +113,7 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
     return this.#role !== null && this.#role.order !== null;
   }
 
-  /** 0 unless another one leads. */
+  /** 0 unless this server is a learner. */
   get leaderSilentMs(): number {
     return this.#role instanceof Learning ? this.#role.learner.watch.silentMs : 0;
   }
@@ -123,14 +123,14 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
     this.#look();
   }
 
-  /** First of all in a turn, so long after the last one. */
+  /** Called first in every turn, with the time since the previous turn. */
   onTurn(sinceMs: number): void {
     this.#server.state.database.bulk.onTurn();
     if (!(this.#role instanceof Leading)) return;
     const { syncLimitTicks, tickTimeMs } = this.#server.config;
-    // Whoever followed us has given us up by now: no read may be answered as if nothing was.
+    // Our followers have timed out by now, so reads could be stale.
     if (sinceMs > syncLimitTicks * tickTimeMs)
-      this.#leave(`we stood still for ${sinceMs} ms (syncLimit)`);
+      this.#leave(`this process was paused for ${sinceMs} ms (syncLimit)`);
   }
 
   /** From LinkAuthenticatorOwner. */
@@ -161,7 +161,7 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
     this.campaign.mesh.onBytes(link, buffer, start, end);
   }
 
-  /** A peer that cannot be understood costs its connection. */
+  /** Closes the connection of a peer that sent a malformed packet. */
   onLinkFault(link: QuorumLink, message: string): void {
     this.#server.log('warn', 'QuorumPeer', message);
     link.close(message);
@@ -195,7 +195,7 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
       this.#role.onTruncated(done);
       return;
     }
-    // The role ended while the log was being cut: it waits for a reload of whatever is left.
+    // The role ended during a truncation, so what remains must be reloaded.
     this.#isTruncating = false;
     this.#settle();
   }
@@ -208,7 +208,7 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
     if (isLost) this.#leave(`the quorum port is not available: ${door.failure}`);
   }
 
-  /** What was to be stored beside zoo.cfg is. Why the process must end is returned, or null. */
+  /** A configuration store has completed. Returns the reason for a fatal error, or null. */
   onConfigStored(token: number, error: string | null): string | null {
     return this.#parts.reconfiguration.onStored(token, error);
   }
@@ -220,7 +220,7 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
       this.#look();
     }
     this.gate.tick();
-    // While the disk is put in order we may be the leader whom a reconfiguration has named.
+    // While the disk settles, this server may be the leader that a reconfiguration named.
     if (this.phase === 'election') this.#parts.door.tick();
     this.campaign.tick();
     const vote = this.campaign.takeDecision();
@@ -230,23 +230,23 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
     if (this.#parts.clients.kept.keptMs() > HAND_OVER_MS_MAX) this.#giveUpHandOver();
   }
 
-  /** New servers have elected us, and then one with data came. */
+  /** Steps down if empty servers elected this one and a member with data has appeared. */
   #makeWay({ leader }: Leading): void {
     const stranger = leader.established ? this.campaign.takeStranger() : SID_NONE;
     if (stranger === SID_NONE) return;
-    this.#leave(`server ${stranger} has data, and nobody has written to ours`);
+    this.#leave(`server ${stranger} has data, and this server has no client writes`);
   }
 
-  /** Whoever was to lead does not come to. */
+  /** The designated successor did not become leader. */
   #giveUpHandOver(): void {
-    const reason = 'nobody leads after the hand-over';
+    const reason = 'there is no leader after the leadership transfer';
     if (this.#role !== null && this.#role.order === null) this.#leave(reason);
     else this.#parts.clients.closeAll(reason);
   }
 
   /**
-   * This server is about to end: whoever can take over leads from here; else the reign ends behind
-   * what is proposed. True when that is on its way.
+   * Before shutdown, transfers leadership if there is a successor, or else ends the term after the
+   * outstanding proposals. True if either has started.
    */
   leaveLead(): boolean {
     if (!(this.#role instanceof Leading)) return false;
@@ -256,19 +256,19 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
     return this.#isGoing;
   }
 
-  /** The lead is being handed over, or was and nobody leads yet. */
+  /** A leadership transfer is in progress, or has not produced a new leader yet. */
   get isLeavingLead(): boolean {
     if (this.#role instanceof Leading) return this.#role.leader.isHandingOver;
     return this.#parts.clients.kept.isKeeping;
   }
 
-  /** Hands the leadership to another member; false when that cannot be. */
+  /** Transfers leadership to another member; false if that is not possible. */
   yieldLead(): boolean {
     if (this.#role instanceof Leading) return this.#role.leader.handOver(-1) === null;
     return this.serving;
   }
 
-  /** Asks for the leadership; false when we cannot have it. */
+  /** Requests leadership; false if this server cannot become leader. */
   requestLead(): boolean {
     const role = this.#role;
     if (role instanceof Leading) return role.leader.established;
@@ -290,7 +290,7 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
     this.campaign.look();
   }
 
-  /** Memory is as the disk: we may vote, unless it is known who leads. */
+  /** Memory matches the disk, so the election can start, unless the leader is already known. */
   #lookSoon(): void {
     const appointment = this.#parts.reconfiguration.takeAppointment();
     if (appointment !== null && !this.#stopping && this.#server.disk.damage === null) {
@@ -368,7 +368,7 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
       this.#isTruncating = role.isTruncating;
     }
     const { appointment } = this.#parts.reconfiguration;
-    // Whoever asked for a reconfiguration that ends this role is to hear of it.
+    // A client whose reconfiguration ends this role must still get its reply.
     const isGraceful = appointment !== null || this.#isGoing || this.#stopping;
     if (!isHandedOver) this.#parts.clients.closeAll(reason, isGraceful);
     if (appointment?.leaderSid === this.sid) this.#parts.door.open();
@@ -389,7 +389,7 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
     this.#settleToken = this.#server.disk.settle();
   }
 
-  /** The log is on disk: memory follows it, and then we may vote. */
+  /** The log is on disk: brings memory up to date with it, then allows voting. */
   #onSettled(): void {
     this.#settleToken = 0;
     const { state, disk, committedLog } = this.#server;
@@ -405,7 +405,7 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
     this.#unapplied = [];
     // A leader's zxid of a new epoch exists in memory only (T14).
     state.lastProcessedZxid = disk.lastLoggedZxid;
-    // A history that reaches into an epoch votes with it, as after a restart (`settleEpochs`).
+    // Vote with the epoch of the last logged transaction, as after a restart (`settleEpochs`).
     const epoch = epochOf(disk.lastLoggedZxid);
     if (epoch > disk.currentEpoch) this.#settleToken = disk.storeCurrentEpoch(epoch);
     else this.#lookSoon();

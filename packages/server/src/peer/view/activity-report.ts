@@ -15,7 +15,7 @@ const USER_LENGTH_MAX = 128;
 export interface Rates {
   requests: number;
   requestBytes: number;
-  /** Of reads. */
+  /** Bytes of replies to reads. */
   replyBytes: number;
 }
 

@@ -1,7 +1,7 @@
 /**
- * The AdminServer's commands that read what a server knows of itself, or reset a counter
- * (operations.md 2.4). Names, keys and their order are ZooKeeper's, since dashboards and scripts
- * read them. What needs a proof of who asks is `admin/`'s.
+ * The AdminServer commands that read a server's state or reset a counter (operations.md 2.4).
+ * Names, keys and their order match ZooKeeper's, because dashboards and scripts parse them.
+ * Commands that need authentication are in `admin/`.
  */
 
 import { counterOf, epochOf, formatHostPort, type HostPort, int64Decimal } from '@zabra/protocol';
@@ -27,9 +27,9 @@ import { Elements, Entries, type Entry, type Json, type Members, NumberText } fr
 export interface AdminView extends WordView {
   readonly ensemble: EnsembleConfig | null;
   readonly leaderSid: number;
-  /** Of a member; `''` for a server that stands alone. */
+  /** The member's phase; `''` on a standalone server. */
   readonly phase: string;
-  /** Those whom this server serves. */
+  /** The observers that this server serves. */
   observerHandlers(): Iterable<LearnerHandler>;
   readonly servesObservers: boolean;
   readonly syncedObserverCount: number;
@@ -38,19 +38,19 @@ export interface AdminView extends WordView {
   readonly snapshotZxid: number;
 }
 
-/** What a server cannot know without its files and its process. */
+/** Information that requires access to the file system or the process. */
 export interface AdminWorld {
   readonly properties: ReadonlyMap<string, string>;
-  /** Of a server that stands alone: its configuration file. */
+  /** The configuration file of a standalone server. */
   readonly configText: string | null;
   /** Seconds since 1970. */
   snapshotTime(zxid: number): number;
 }
 
-/** Of a request, by name; of a repeated one the first. */
+/** Request parameters by name; the first value of a repeated one. */
 export type Parameters = ReadonlyMap<string, string>;
 
-/** An error, or what stands before `command`. */
+/** An error, or the fields that precede `command` in the response. */
 type Result = string | Members | Iterable<Entry>;
 type Run = (view: AdminView, parameters: Parameters, world: AdminWorld) => Result;
 
@@ -125,7 +125,7 @@ const BY_NAME = new Map(
   COMMANDS.flatMap((command) => command.names.map((name) => [name, command])),
 );
 
-/** First names, for the page that lists the commands. */
+/** Primary names, for the page that lists the commands. */
 export const ADMIN_COMMANDS: readonly string[] = COMMANDS.map(({ names }) => names[0]);
 
 /** Null for a command that does not exist. */
@@ -226,7 +226,7 @@ function observer(handler: LearnerHandler, { lists }: AdminView): Members {
     remote_socket_address: link.remote.startsWith('/') ? link.remote : `/${link.remote}`,
     sid,
     established: Math.round(wallMs - nowMs + traffic.sinceMs),
-    // What waits leaves in one write.
+    // All queued output is sent in one write.
     queued_packets: queuedBytes === 0 ? 0 : 1,
     queued_packets_size: queuedBytes,
     packets_received: traffic.received,
@@ -324,7 +324,7 @@ function placesOf({ addresses, client }: Member) {
   };
 }
 
-/** Java's object of that name, property by property. Members try all, so all count as reachable. */
+/** Mirrors the properties of Java's object. Members try every address, so all are reachable. */
 function addressesOf(places: readonly HostPort[]): Members {
   const all = places.map(formatHostPort);
   const [one = ''] = all;

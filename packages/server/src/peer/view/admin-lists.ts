@@ -1,7 +1,7 @@
 /**
- * The lists of the AdminServer's commands `connections`, `dump`, `watches`, `watches_by_path` and
- * `watch_summary` (operations.md 2.4): what `long-words` prints, as JSON. They are made while they
- * are printed, since each may have a million lines.
+ * The lists of the AdminServer commands `connections`, `dump`, `watches`, `watches_by_path` and
+ * `watch_summary` (operations.md 2.4): the data of `long-words` as JSON. They are generated lazily,
+ * since each may have a million lines.
  */
 
 import { int64Decimal, truncated } from '@zabra/protocol';

@@ -1,4 +1,4 @@
-/** Text that clients choose, in metrics and reports: it stays text, and it is bounded. */
+/** Client-supplied text in metrics and reports is escaped and bounded. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';

@@ -1,6 +1,6 @@
 /**
- * Four-letter words against what real servers printed (test/golden/operations/4lw): with the same
- * figures the texts are the same to the byte. Then the words of a server as clients get them.
+ * Compares four-letter words byte for byte with the output of real servers
+ * (test/golden/operations/4lw), then tests them through the client port.
  */
 
 import assert from 'node:assert/strict';

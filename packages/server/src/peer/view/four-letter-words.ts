@@ -1,7 +1,7 @@
 /**
- * The four-letter words: what a person or a probe gets who sends four bytes instead of a
- * ConnectRequest (operations.md 1). Texts are ZooKeeper's to the byte, since scripts parse them.
- * Which words are answered at all is configured; `srvr` always is.
+ * The four-letter words: commands of four bytes sent instead of a ConnectRequest (operations.md 1).
+ * Responses match ZooKeeper's byte for byte, because scripts parse them. The configuration selects
+ * the enabled words; `srvr` is always enabled.
  */
 
 import { int64Decimal, JuteReader, printable, zxidToHex } from '@zabra/protocol';
@@ -28,8 +28,8 @@ import type { ReportGuard } from './report-guard.ts';
 const NOT_SERVING = 'This ZooKeeper instance is not currently serving requests\n';
 
 /**
- * What a server of Java traces: requests, packets between servers, sessions, warnings. Here it is
- * kept and shown, for tools that set it, and decides nothing.
+ * The Java server's trace mask for requests, quorum packets, sessions and warnings. It is stored
+ * and reported for tools that set it, but has no effect.
  */
 export interface TraceMask {
   hi: number;
@@ -43,13 +43,13 @@ export interface WordView extends LeadershipView {
   readonly config: PeerConfig;
   readonly stats: ServerStats;
   readonly serving: boolean;
-  /** Without a leader, for clients that are content with reads. */
+  /** The server is in read-only mode. */
   readonly isReadOnly: boolean;
   /** `standalone`, `leader`, `follower`, `observer`, `read-only`. */
   readonly mode: string;
   /** `leading - broadcast` and the like; null on a standalone server. */
   readonly peerState: string | null;
-  /** Whom an observer is attached to, -1 for nobody; null for others. */
+  /** An observer's master, or -1 if it has none; null on other servers. */
   readonly observerMasterSid: number | null;
   readonly zxid: number;
   readonly znodeCount: number;
@@ -112,7 +112,7 @@ export function answerWord(word: string, view: WordView, tail: Uint8Array): Word
   const answer = always ?? ofLead ?? wordIn(SERVING, word);
   if (answer === undefined) return null;
   const enabled = view.config.fourLetterWords;
-  // `topp` shows paths and users regardless of ACLs, so the operator has to name it.
+  // `topp` shows paths and users regardless of ACLs, so it must be enabled by name.
   const mustBeNamed = ofLead !== undefined || word === 'topp';
   const isEnabled = enabled.has(word) || (enabled.has('*') && !mustBeNamed);
   if (word !== 'srvr' && !isEnabled) {
@@ -122,7 +122,7 @@ export function answerWord(word: string, view: WordView, tail: Uint8Array): Word
   // These change the role of the server: they are not reports, and their failure is not harmless.
   if (ofLead !== undefined && isServing) return ofLead(view, tail);
   if (always !== undefined || isServing) return view.guard.word(word, () => answer(view, tail));
-  // The one word of ZooKeeper that leaves out the end of the line.
+  // In ZooKeeper, only `hash` omits the final newline.
   return word === 'hash' ? NOT_SERVING.trimEnd() : NOT_SERVING;
 }
 
@@ -210,7 +210,7 @@ function* mntr(view: WordView): Pieces {
   }
 }
 
-/** What `mntr` and the AdminServer's `monitor` tell of each metric, name by name. */
+/** The name-value pairs of `mntr` and the AdminServer's `monitor`. */
 export function* monitorEntries(
   view: Pick<WordView, 'metrics'>,
 ): Generator<readonly [name: string, value: string]> {
@@ -238,7 +238,7 @@ function* summaryEntries(
   }
 }
 
-/** Doubles to their readers even when they are whole. */
+/** Metrics that are printed as doubles even when they are whole numbers. */
 const DOUBLE = /^avg_|_probability$/;
 
 function plain(name: string, value: number): string {

@@ -26,7 +26,7 @@ export class IntegrityView {
   get divergence(): string | null {
     const { isMismatching, mismatchingSinceZxid, isDisputed } = this.#server.state.agreement;
     if (isDisputed)
-      return "Its digest differs from another member's, and it is not known who is wrong";
+      return "Its digest differs from another member's, and it is not known which is correct";
     if (!isMismatching) return null;
     return `Digests have not matched since zxid 0x${zxidToHex(mismatchingSinceZxid)}`;
   }

@@ -1,12 +1,12 @@
 /**
- * JSON as ZooKeeper's AdminServer prints it (operations.md 2.2): two blanks for each level, blanks
- * around colons, arrays on one line, 64-bit integers as plain numbers. It comes in pieces, since a
- * list may have a line for each of a million sessions.
+ * JSON in the format of ZooKeeper's AdminServer (operations.md 2.2): two-space indentation, spaces
+ * around colons, arrays on one line, and 64-bit integers as plain numbers. It is generated in
+ * pieces, since a list may have a line for each of a million sessions.
  */
 
 import { printable } from '@zabra/protocol';
 
-/** A number as it is to be read: an int64, or a double of Java. */
+/** A preformatted number: an int64 or a Java double. */
 export class NumberText {
   readonly text: string;
 
@@ -15,10 +15,10 @@ export class NumberText {
   }
 }
 
-/** One that is undefined is a pause: there was work, and there is nothing to say. */
+/** An undefined entry is a yield point: work was done, but it produced no output. */
 export type Entry = readonly [name: string, value: Json] | undefined;
 
-/** Members of an object whose names are data, made while they are printed. */
+/** The members of an object with dynamic keys, generated lazily. */
 export class Entries {
   readonly entries: Iterable<Entry>;
 
@@ -27,7 +27,7 @@ export class Entries {
   }
 }
 
-/** Elements that are made while they are printed; pauses are undefined. */
+/** Array elements that are generated lazily; undefined marks a yield point. */
 export class Elements {
   readonly elements: Iterable<Json | undefined>;
 
@@ -36,7 +36,7 @@ export class Elements {
   }
 }
 
-/** A value whose owner is told of an exception while it is printed; it is then thrown again. */
+/** A value that reports an exception during printing to its owner and then rethrows it. */
 export class Monitored {
   readonly value: Json;
   readonly onFailure: (error: unknown) => void;

@@ -1,7 +1,7 @@
 /**
- * The words by which an operator moves the leadership: `ydld`, the server gives it up, and `rqld`,
- * the server asks for it. They are ClickHouse Keeper's, with its answers; Apache has none. They
- * change something, so `*` does not enable them: they have to be named.
+ * The four-letter words that transfer leadership: `ydld` yields it and `rqld` requests it. The
+ * words and their responses are ClickHouse Keeper's; Apache has no equivalent. Because they change
+ * state, `*` does not enable them; they must be listed by name.
  */
 
 export interface LeadershipView {

@@ -19,7 +19,7 @@ import { addTo, namespaceOf, type QuotaTotals, quotaTotals } from './quota-total
 const CHECK_INTERVAL_MS = 1000;
 const WRITE_LOG_INTERVAL_MS = 60_000;
 const STATE_LOG_INTERVAL_MS = 3_600_000;
-/** In that interval. */
+/** The maximum per interval. */
 const STATE_WARNINGS_MAX = 100;
 
 const SEQUENCE_ADVICE =
@@ -32,7 +32,7 @@ export class LimitMonitor {
   /** Writes that a hard quota has refused on this server, by namespace. */
   readonly quotaRefusals = new Map<string, number>();
   readonly #server: ServerContext;
-  /** When each standing warning was last logged, by kind and path. */
+  /** When each active warning was last logged, by kind and path. */
   readonly #loggedMs = new Map<string, number>();
   #nextCheckMs = 0;
   /** Several metrics read the totals in one report. */

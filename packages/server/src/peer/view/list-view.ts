@@ -1,6 +1,6 @@
 /**
- * ListView: what a server lists to four-letter words: connections, sessions, ephemerals, watches.
- * It only reads.
+ * ListView: a read-only view of connections, sessions, ephemerals and watches for four-letter
+ * words.
  */
 
 import type { DigestLog } from '../../ops/digest-log.ts';
@@ -22,7 +22,7 @@ export class ListView implements LongWordView {
     this.#clients = clients;
   }
 
-  /** Without those that have had their last word, and wait for the other end to hang up. */
+  /** Omits connections that have sent their final output and wait for the peer to close. */
   *connections(): IterableIterator<ClientConnection> {
     for (const connection of this.#clients.connections()) {
       if (!connection.destroy && !connection.closeAfterFlush) yield connection;

@@ -1,7 +1,7 @@
 /**
- * The words with a line for each connection, session or watch, against what real servers printed
- * (test/golden/operations/4lw); then on a server: what they count, and that long answers neither
- * hold it up nor wait in its memory.
+ * The four-letter words with a line per connection, session or watch. They are compared with the
+ * output of real servers (test/golden/operations/4lw), then tested for their counts, and for not
+ * blocking the server or buffering long responses.
  */
 
 import assert from 'node:assert/strict';

@@ -1,8 +1,8 @@
 /**
- * The four-letter words whose answer has a line for each connection, session or watch: `stat`,
- * `cons`, `dump`, `wchs`, `wchc`, `wchp` (operations.md 1.4). Texts are ZooKeeper's to the byte.
- * Each is made in pieces, between which the server goes on; a piece may be empty, when there was
- * work and nothing to say yet. What changes meanwhile is shown as it was or as it is.
+ * The four-letter words with a line per connection, session or watch: `stat`, `cons`, `dump`,
+ * `wchs`, `wchc`, `wchp` (operations.md 1.4). Responses match ZooKeeper's byte for byte. Each is
+ * generated in pieces, and the server keeps running in between. An empty piece marks work that
+ * produced no output. Items that change meanwhile appear in either their old or their new state.
  */
 
 import { int64Hex, printable, zxidToHex } from '@zabra/protocol';
@@ -18,7 +18,7 @@ import { VALUE_BYTES_MAX, VALUE_LENGTH_MAX } from '../context/text-limits.ts';
 /** ZooKeeper keeps connections in buckets of this width (`nio.sessionlessCnxnTimeout`). */
 const CONNECTION_BUCKET_MS = SESSIONLESS_TIMEOUT_MS;
 
-/** What takes as long as to write a line. */
+/** Examining this many paths takes about as long as writing a line. */
 const PATHS_PER_PIECE = 8;
 
 export interface LongWordView {
@@ -29,7 +29,7 @@ export interface LongWordView {
   connections(): IterableIterator<ClientConnection>;
   readonly connectionCount: number;
   connection(id: number): ClientConnection | undefined;
-  /** Of the sessions of all; null on a learner. */
+  /** The tracker of global sessions; null on a learner. */
   readonly sessionTracker: SessionTracker | null;
   /** Null where there are no local sessions. */
   readonly localTracker: SessionTracker | null;
@@ -119,13 +119,13 @@ function pathText(path: string): string {
   return printable(path, VALUE_LENGTH_MAX);
 }
 
-/** So many empty pieces as the work was worth that looked at so many paths. */
+/** Yields empty pieces in proportion to the number of paths examined. */
 function* pauses(pathCount: number): Pieces {
   for (let rest = pathCount; rest >= 0; rest -= PATHS_PER_PIECE) yield '';
 }
 
 function briefText({ address, queue, packetsReceived, packetsSent, session }: ClientConnection) {
-  // Interest bits: a connection under a four-letter word waits for nothing.
+  // Java NIO interest bits: 0 for a connection that is running a four-letter word.
   const interest = session === null ? 0 : 1;
   return (
     `${address}[${interest}](queued=${queue.length},recved=${packetsReceived},` +
@@ -166,7 +166,7 @@ function* connectionExpiries(view: LongWordView): Generator<readonly [line: stri
   }
 }
 
-/** What ends when, by time. */
+/** Lists items grouped by expiry time. */
 function* sets(
   view: LongWordView,
   rows: Iterable<readonly [line: string, atMs: number]>,
@@ -187,7 +187,7 @@ function* sets(
   }
 }
 
-/** By signed id, which is by high half, then by low half without a sign. */
+/** Sorted by signed 64-bit ID: by the high half, then by the unsigned low half. */
 function* globalSessions({ sessions }: LongWordView): Pieces {
   const byHi = new Map<number, number[]>();
   for (const [hi, lo] of sessions.keys()) {

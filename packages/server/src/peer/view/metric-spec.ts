@@ -1,6 +1,4 @@
-/**
- * What a row of the table of metrics is, and the words that the tables are written in.
- */
+/** The type of a row in the metric tables, and helper functions for defining rows. */
 
 import type { ServerStats } from '../context/server-stats.ts';
 import type { Summary } from '../context/summary.ts';
@@ -30,7 +28,7 @@ export interface MetricView {
   readonly quorumSize: number;
   readonly learnerCount: number;
   readonly syncedFollowerCount: number;
-  /** It leads, or is a follower that observers may come to. */
+  /** True on a leader or an observer master. */
   readonly servesObservers: boolean;
   readonly syncedObserverCount: number;
   readonly syncedNonVotingCount: number;
@@ -40,12 +38,12 @@ export interface MetricView {
   readonly lastZxid: number;
   readonly epoch: number;
   readonly unsyncedLogBytes: number;
-  /** -1: the system did not say. */
+  /** -1 if unknown. */
   readonly diskFreeBytes: number;
   readonly dropProbability: number;
-  /** Of the present epoch. */
+  /** Zxids remaining in the current epoch. */
   readonly zxidsLeft: number;
-  /** Connections to members that were closed for a silence that Apache would have borne. */
+  /** Member connections closed by fast failure detection, which Apache would have kept open. */
   readonly silenceCount: number;
   readonly detectionFloorMs: number;
   /** Packets that each learner was sent. */
@@ -53,7 +51,7 @@ export interface MetricView {
 }
 
 export type MetricKind = 'gauge' | 'counter' | 'summary';
-/** As far as readers go. */
+/** The read-only part of a summary. */
 export type SummaryView = Pick<
   Summary,
   'count' | 'sum' | 'min' | 'max' | 'average' | 'quantile' | 'sizes' | 'quantileSince'
@@ -143,7 +141,7 @@ export function only(when: When, spec: MetricSpec): MetricSpec {
   return { ...spec, when };
 }
 
-/** Of so many events, each of which took no time that could be measured. */
+/** A summary of `count` events that each took no measurable time. */
 export function atOnce(count: number): SummaryView {
   return {
     count,

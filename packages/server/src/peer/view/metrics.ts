@@ -1,8 +1,7 @@
 /**
- * The table of metrics: with the `*-metrics` files the only list of names, from which `mntr` and
- * `/metrics` derive. Names and meanings are ZooKeeper 3.9's (operations.md 3.4); those beginning
- * with `zabra_` are ours. A row reads its value from the view when somebody asks; nothing is
- * computed before.
+ * The metric table. With the `*-metrics` files, it is the single source of `mntr` and `/metrics`.
+ * Names and meanings are ZooKeeper 3.9's (operations.md 3.4), except for those that begin with
+ * `zabra_`. Values are read from the view on demand.
  */
 
 import {
@@ -27,12 +26,12 @@ export interface MetricRow {
   readonly name: string;
   readonly help: string;
   readonly kind: MetricKind;
-  /** Of gauges and counters. */
+  /** The value of a gauge or counter. */
   readonly value: number;
-  /** Of summaries; null otherwise. */
+  /** Null unless the metric is a summary. */
   readonly summary: SummaryView | null;
   readonly isDetailed: boolean;
-  /** Of one of a set; null otherwise. */
+  /** The key within a metric set; null otherwise. */
   readonly key: string | null;
 }
 
@@ -46,16 +45,16 @@ const OWN_METRICS: readonly MetricSpec[] = [
   gauge('packets_received', 'Packets received from clients', (v) => v.stats.packetsReceived),
   gauge('packets_sent', 'Packets sent to clients', (v) => v.stats.packetsSent),
   gauge('num_alive_connections', 'Open client connections', (v) => v.connectionCount),
-  gauge('outstanding_requests', 'Requests in process', (v) => v.stats.outstandingRequests),
+  gauge('outstanding_requests', 'Requests in progress', (v) => v.stats.outstandingRequests),
   gauge('uptime', 'Time since this role began to serve, ms', (v) => v.uptimeMs),
   gauge('znode_count', 'Znodes, the root counted twice', (v) => v.znodeCount),
   gauge('watch_count', 'Watches', (v) => v.watchCount),
   gauge('ephemerals_count', 'Ephemeral znodes', (v) => v.ephemeralCount),
   gauge('approximate_data_size', 'Bytes of paths and data', (v) => v.approximateDataBytes),
   gauge('open_file_descriptor_count', 'Open files and sockets', (v) => v.stats.openFileCount),
-  gauge('max_file_descriptor_count', 'Most of them', (v) => v.stats.openFileCountMax),
-  gauge('global_sessions', 'Sessions of the ensemble', (v) => v.globalSessionCount),
-  gauge('local_sessions', 'Sessions of this server alone', (v) => v.localSessionCount),
+  gauge('max_file_descriptor_count', 'Limit on open files', (v) => v.stats.openFileCountMax),
+  gauge('global_sessions', 'Global sessions', (v) => v.globalSessionCount),
+  gauge('local_sessions', 'Local sessions on this server', (v) => v.localSessionCount),
   only(
     'ensemble',
     gauge('quorum_size', 'Voters', (v) => v.quorumSize),
@@ -66,11 +65,11 @@ const OWN_METRICS: readonly MetricSpec[] = [
   ),
   only(
     'leader',
-    gauge('synced_followers', 'Followers in step', (v) => v.syncedFollowerCount),
+    gauge('synced_followers', 'Followers in sync', (v) => v.syncedFollowerCount),
   ),
   only(
     'observers',
-    gauge('synced_observers', 'Observers in step', (v) => v.syncedObserverCount),
+    gauge('synced_observers', 'Observers in sync', (v) => v.syncedObserverCount),
   ),
   only(
     'leader',
@@ -78,7 +77,7 @@ const OWN_METRICS: readonly MetricSpec[] = [
   ),
   only(
     'leader',
-    gauge('pending_syncs', 'Syncs that wait', (v) => v.pendingSyncCount),
+    gauge('pending_syncs', 'Pending sync requests', (v) => v.pendingSyncCount),
   ),
   only(
     'leader',
@@ -100,9 +99,9 @@ const OWN_METRICS: readonly MetricSpec[] = [
       orNone(v.stats.proposalBytes, v.stats.proposalBytes.min),
     ),
   ),
-  counter('ensemble_auth_success', 'Clients of this ensemble', (s) => s.ensembleAuthSuccessCount),
-  counter('ensemble_auth_fail', 'Clients of another ensemble', (s) => s.ensembleAuthFailCount),
-  counter('ensemble_auth_skip', 'Clients of any ensemble', (s) => s.ensembleAuthSkipCount),
+  counter('ensemble_auth_success', 'Ensemble name matches', (s) => s.ensembleAuthSuccessCount),
+  counter('ensemble_auth_fail', 'Ensemble name mismatches', (s) => s.ensembleAuthFailCount),
+  counter('ensemble_auth_skip', 'Ensemble name checks skipped', (s) => s.ensembleAuthSkipCount),
   gauge('auth_failed_count', 'Failed authentications', (v) => v.stats.authFailedCount),
   counter('commit_count', 'Transactions applied', (s) => s.commitCount),
   counter('proposal_count', 'Transactions proposed', (s) => s.proposalCount),
@@ -119,7 +118,7 @@ const OWN_METRICS: readonly MetricSpec[] = [
   counter('connection_rejected', 'Connections refused', (s) => s.connectionRejectedCount),
   counter('connection_drop_count', 'Connections dropped', (s) => s.connectionDropCount),
   counter('connection_revalidate_count', 'Sessions renewed', (s) => s.connectionRevalidateCount),
-  counter('revalidate_count', 'Sessions that learners asked about', (s) => s.revalidateCount),
+  counter('revalidate_count', 'Sessions revalidated for learners', (s) => s.revalidateCount),
   counter(
     'sessionless_connections_expired',
     'Connections closed without a session',
@@ -130,15 +129,15 @@ const OWN_METRICS: readonly MetricSpec[] = [
   counter('response_bytes', 'Bytes sent to clients', (s) => s.responseBytes),
   gauge(
     'digest_mismatches_count',
-    'Transactions with another digest',
+    'Transactions with a digest mismatch',
     (v) => v.digestMismatchCount,
   ),
-  summary('election_time', 'Length of elections, ms', (s) => s.electionTimeMs),
+  summary('election_time', 'Election duration, ms', (s) => s.electionTimeMs),
   summary('fsynctime', 'Syncs of the transaction log, ms', (s) => s.fsyncTimeMs),
-  summary('snapshottime', 'Snapshots written, ms', (s) => s.snapshotTimeMs),
-  summary('dbinittime', 'Loading at start, ms', (s) => s.dbInitTimeMs),
-  detailed('readlatency', 'Reads of local clients, ms', (s) => s.readLatencyMs),
-  detailed('updatelatency', 'Writes of local clients, ms', (s) => s.updateLatencyMs),
+  summary('snapshottime', 'Time to write a snapshot, ms', (s) => s.snapshotTimeMs),
+  summary('dbinittime', 'Time to load the data at startup, ms', (s) => s.dbInitTimeMs),
+  detailed('readlatency', 'Read latency of local clients, ms', (s) => s.readLatencyMs),
+  detailed('updatelatency', 'Write latency of local clients, ms', (s) => s.updateLatencyMs),
   counter('zabra_log_diffs', 'Synchronizations begun from log files', (s) => s.logDiffCount),
   counter('zabra_malformed_requests', 'Undecodable frames', (s) => s.malformedRequestCount),
   counter('zabra_unknown_opcodes', 'Requests of unknown type', (s) => s.unknownOpcodeCount),
@@ -150,25 +149,25 @@ const OWN_METRICS: readonly MetricSpec[] = [
   counter('zabra_tls_connections', 'Client connections over TLS', (s) => s.tlsConnectionCount),
   counter(
     'zabra_quorum_auth_failures',
-    'Servers refused for want of SASL',
+    'Servers refused by SASL authentication',
     (s) => s.quorumAuthFailureCount,
   ),
-  counter('stale_requests', 'Stale requests that went on', (s) => s.staleRequests),
+  counter('stale_requests', 'Stale requests processed', (s) => s.staleRequests),
   counter('stale_requests_dropped', 'Stale requests dropped', (s) => s.staleRequestsDropped),
-  counter('throttled_ops', 'Requests refused because they were held', (s) => s.throttledOps),
-  counter('request_throttle_wait_count', 'Requests that were held', (s) => s.throttleWaitCount),
-  detailed('request_throttle_queue_time_ms', 'How long, ms', (s) => s.throttleQueueTimeMs),
+  counter('throttled_ops', 'Requests refused after throttling', (s) => s.throttledOps),
+  counter('request_throttle_wait_count', 'Requests throttled', (s) => s.throttleWaitCount),
+  detailed('request_throttle_queue_time_ms', 'Time throttled, ms', (s) => s.throttleQueueTimeMs),
   counter('large_requests_rejected', 'Large requests refused', (s) => s.largeRequestsRejected),
-  gauge('connection_drop_probability', 'Refusals of sessions', (v) => v.dropProbability),
-  summary('connection_token_deficit', 'Tokens that were missing', (s) => s.connectionTokenDeficit),
+  gauge('connection_drop_probability', 'Chance of refusing a session', (v) => v.dropProbability),
+  summary('connection_token_deficit', 'Throttle token deficit', (s) => s.connectionTokenDeficit),
   counter('ttl_node_deleted_count', 'Expired TTL znodes deleted', (s) => s.ttlNodesDeletedCount),
   counter('zabra_containers_deleted', 'Unused containers deleted', (s) => s.containersDeletedCount),
-  gauge('zabra_watch_bytes', 'Memory of the watches', (v) => v.watchBytes),
-  gauge('zabra_tree_bytes', 'Memory of the tree', (v) => v.treeBytes),
+  gauge('zabra_watch_bytes', 'Memory used by watches', (v) => v.watchBytes),
+  gauge('zabra_tree_bytes', 'Memory used by the tree', (v) => v.treeBytes),
   gauge('zabra_last_zxid', 'Last zxid applied', (v) => v.lastZxid),
-  gauge('zabra_epoch', 'Epoch of the present reign', (v) => v.epoch),
+  gauge('zabra_epoch', 'Current epoch', (v) => v.epoch),
   gauge('zabra_unsynced_log_bytes', 'Log bytes not yet on disk', (v) => v.unsyncedLogBytes),
-  gauge('zabra_disk_free_bytes', 'Room where the server writes', (v) => v.diskFreeBytes),
+  gauge('zabra_disk_free_bytes', 'Free disk space', (v) => v.diskFreeBytes),
   gauge(
     'zabra_certificate_expiry_timestamp_seconds',
     'Unix time at which the first loaded TLS certificate expires, 0 without TLS',
@@ -180,25 +179,25 @@ const OWN_METRICS: readonly MetricSpec[] = [
   ),
   only(
     'ensemble',
-    counter('zabra_hand_overs', 'Times the leadership was handed over', (s) => s.handOverCount),
+    counter('zabra_hand_overs', 'Leadership transfers', (s) => s.handOverCount),
   ),
   only(
     'ensemble',
-    summary('zabra_client_pause_ms', 'Clients kept across a hand-over, ms', (s) => s.clientPauseMs),
+    summary('zabra_client_pause_ms', 'Client pause per leader change, ms', (s) => s.clientPauseMs),
   ),
   only(
     'ensemble',
-    gauge('zabra_silent_members', 'Members closed for their silence', (v) => v.silenceCount),
+    gauge('zabra_silent_members', 'Member connections that timed out', (v) => v.silenceCount),
   ),
   only(
     'leader',
-    gauge('zabra_unjoined_followers', 'Followers up to id 100, no vote', (v) => v.unjoinedCount),
+    gauge('zabra_unjoined_followers', 'Non-voting followers, id <= 100', (v) => v.unjoinedCount),
   ),
   only(
     'ensemble',
     gauge(
       'zabra_detection_floor_ms',
-      'Silence of ours that other members must bear',
+      'Silence from this server that other members must tolerate',
       (v) => v.detectionFloorMs,
     ),
   ),

@@ -8,20 +8,20 @@ import { printable, REPLY_HEADER_BYTES, STAT_BYTES } from '@zabra/protocol';
 import { SEQUENCE_MAX } from '../../tree/large-parents.ts';
 import type { NodeStore } from '../../tree/node-store.ts';
 
-/** The used part of a limit from which there is a warning. The alert rules have it too. */
+/** The fraction of a limit at which warnings start. The alert rules use the same value. */
 export const WARNING_RATIO = 0.75;
 
 /** A getChildren2 reply without its names: header, count and Stat. */
 const LIST_OVERHEAD_BYTES = REPLY_HEADER_BYTES + 4 + STAT_BYTES;
 const PATH_LENGTH_MAX = 1024;
-/** Of each limit. */
+/** How many znodes are reported for each limit. */
 const NAMED_MAX = 5;
 
 export interface ParentUsage {
   readonly path: string;
   /** The counter, or the bytes of the reply. */
   readonly value: number;
-  /** Of the limit. */
+  /** The value as a fraction of the limit. */
   readonly ratio: number;
 }
 

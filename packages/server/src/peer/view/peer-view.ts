@@ -1,6 +1,6 @@
 /**
- * PeerView: a server as it shows itself: to four-letter words, metrics, the health port, tests and
- * the simulator's checkers. It only reads.
+ * PeerView: a read-only view of a server for four-letter words, metrics, the health port, tests and
+ * the simulator's checkers.
  */
 
 import { counterOf, int64Hex } from '@zabra/protocol';
@@ -22,7 +22,7 @@ import type { MetricView } from './metric-spec.ts';
 import { type MetricRow, readMetrics } from './metrics.ts';
 import { ReportGuard } from './report-guard.ts';
 
-/** A leader is heard every half tick at least; whoever missed four of those is not in step. */
+/** A leader sends at least every half tick; a learner that misses four times is out of sync. */
 const IN_STEP_TICKS = 2;
 
 const VOTER_POD_ID_MAX = 100;
@@ -135,7 +135,7 @@ export class PeerView implements AdminView, MetricView {
     return this.isReadOnly ? 'read-only' : this.role;
   }
 
-  /** Not to those who ask a server in read-only mode, as in Apache. */
+  /** False in read-only mode, as in Apache. */
   get isEnsemble(): boolean {
     return this.#member !== null && !this.isReadOnly;
   }

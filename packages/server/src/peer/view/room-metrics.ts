@@ -9,13 +9,17 @@ const known = (bytes: number): number => (Number.isFinite(bytes) ? Math.round(by
 
 export const ROOM_METRICS: readonly MetricSpec[] = [
   gauge('zabra_memory_state', STATES, ({ room }) => room.memoryLevel),
-  gauge('zabra_memory_limit_bytes', 'Memory of the process', ({ room }) =>
+  gauge('zabra_memory_limit_bytes', 'Memory limit of the process', ({ room }) =>
     known(room.memory.limitBytes),
   ),
-  gauge('zabra_memory_capacity_bytes', 'What data and watches may use', ({ room }) =>
+  gauge('zabra_memory_capacity_bytes', 'Memory available for data and watches', ({ room }) =>
     known(room.memory.capacityBytes),
   ),
-  gauge('zabra_memory_used_bytes', 'What data and watches use', (v) => v.room.memory.usedBytes),
+  gauge(
+    'zabra_memory_used_bytes',
+    'Memory used by data and watches',
+    (v) => v.room.memory.usedBytes,
+  ),
   gauge('zabra_disk_state', STATES, ({ room }) => room.disk.level),
   gauge('zabra_disk_headroom_bytes', 'Disk space until growth is refused', ({ room }) =>
     known(room.disk.headroomBytes),

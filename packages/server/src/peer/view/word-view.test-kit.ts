@@ -1,4 +1,6 @@
-/** What four-letter words look at, with the figures that a test gives, and what servers printed. */
+/**
+ * A view for four-letter words with values set by the test, and recorded output of real servers.
+ */
 
 import { readFileSync } from 'node:fs';
 import { DigestLog } from '../../ops/digest-log.ts';

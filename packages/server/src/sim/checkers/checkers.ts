@@ -1,7 +1,4 @@
-/**
- * All checkers of one run, and who is told of what. Each property has its own file; this one only
- * hands on.
- */
+/** Dispatches the events of a run to all checkers. Each property is checked in its own file. */
 
 import { counterOf, epochOf } from '@zabra/protocol';
 import type { DiskRequest } from '../../log/disk.ts';
@@ -24,13 +21,13 @@ export class Checkers {
   readonly sessions: Sessions;
   readonly #quorumWire: QuorumWire;
   readonly #electionWire: ElectionWire;
-  /** By sid: how many processes it has had, and the zxid that was looked at last. */
+  /** By sid: the number of processes so far, and the last zxid checked. */
   readonly #lives = new Map<number, number>();
   readonly #seenZxids = new Map<number, number>();
   readonly #roles = new Map<number, Role>();
-  /** The member whose tree was changed behind its back; 0: none was. */
+  /** The member whose tree was changed without a transaction; 0 for none. */
   #divergedSid = 0;
-  /** How many times a server has found whom to follow, or that it leads. */
+  /** How many times a server has decided an election. */
   electionCount = 0;
 
   /** `firstText`: the configuration that the run begins with. */
@@ -60,23 +57,23 @@ export class Checkers {
     this.#electionWire.onStarted(sid, this.durability.history(sid));
   }
 
-  /** A process is gone: `exit` when it has ended by itself, null for a crash. */
+  /** A process has ended. `exit` is null for a crash. */
   onEnded(sid: number, exit: Exit | null, diskFailed: boolean): void {
     this.durability.onCrashed(sid);
     if (exit !== null) this.#onServiceEnded(sid);
     const isExpected = exit === null || exit.code === 0 || diskFailed;
-    const found = `server ${sid} ends with ${exit?.code}: ${exit?.reason}`;
-    expectThat(isExpected, 'No server gives up unless its disk fails', found);
+    const found = `server ${sid} exited with ${exit?.code}: ${exit?.reason}`;
+    expectThat(isExpected, 'No server exits unless its disk fails', found);
   }
 
-  /** Until the next transaction nobody can know; the others must keep their state throughout. */
+  /** Undetectable until the next transaction. The other members must keep their state. */
   onDiverged({ sid, role, currentEpoch }: PeerStatus): void {
     if (role === 'leader') this.ledger.model.divergedEpoch = currentEpoch;
     this.#divergedSid = sid;
     this.durability.onDamaged(sid);
   }
 
-  /** An assertion of a server has failed, or worse. */
+  /** A server threw an exception, such as a failed assertion. */
   onThrown(sid: number, error: unknown): void {
     // oxlint-disable-next-line no-restricted-properties -- for the reader, no part of the trace
     const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
@@ -90,7 +87,7 @@ export class Checkers {
 
   onSent(from: Endpoint, sidOf: (host: string) => number, bytes: Uint8Array): void {
     const { port } = from.connection.acceptor;
-    // What strangers say is their affair, and to them no member says anything that counts.
+    // Traffic to and from non-members is not checked.
     if (Number.isNaN(sidOf(from.host)) || Number.isNaN(sidOf(from.other.host))) return;
     const isQuorum = isOneOf(QUORUM_PORTS, port) || port === OBSERVER_MASTER_PORT;
     if (isQuorum) this.#quorumWire.onSent(from, sidOf, bytes);
@@ -99,7 +96,7 @@ export class Checkers {
     }
   }
 
-  /** What a server says of itself at the end of a turn. */
+  /** Checks a server's status at the end of a turn. */
   onStatus(sid: number, status: PeerStatus): void {
     const { digestMismatchCount, role } = status;
     if (role !== 'looking' && this.#roles.get(sid) === 'looking') this.electionCount++;
@@ -119,8 +116,8 @@ export class Checkers {
   }
 
   /**
-   * A server goes by a configuration, which has to be committed. It may be the first word of that:
-   * a leader for whom it has no place serves nobody any more, and says so in an election.
+   * A server uses a configuration, which must be committed. This may be the first evidence of the
+   * commit: a leader that the configuration removes stops serving and reports it in an election.
    */
   #onClaimed(sid: number, version: number): void {
     if (counterOf(version) > 0) {
@@ -131,8 +128,8 @@ export class Checkers {
 
   #onApplied(sid: number, status: PeerStatus): void {
     const { lastProcessedZxid, digest, serving, keepsClients, role, phase } = status;
-    // What is shown to clients is committed, between two reigns as well. Clients that are kept are
-    // shown nothing of what the next leader brings before it serves.
+    // State shown to clients must be committed, even between two terms. Kept clients see nothing
+    // from the next leader until it serves.
     const isShown = serving || (keepsClients && phase !== 'synchronization');
     if (!isShown) {
       this.#onServiceEnded(sid);

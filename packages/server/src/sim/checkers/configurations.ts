@@ -1,8 +1,8 @@
 /**
- * Which configuration of the ensemble is in force where in the order of transactions, and what a
- * quorum of it is: the rule by which every promise of a quorum is judged. The first configuration
- * comes with the run, each further one with a transaction; between proposal and commit both count.
- * Read from the transactions by a reader of its own. Invariant I19 of quorum-protocol.md 21.
+ * Tracks which configuration applies at each zxid and what its quorums are, for all quorum checks.
+ * The run supplies the first configuration, and each later one comes from a transaction. Between
+ * proposal and commit, both apply. It parses the transactions independently of the server.
+ * Invariant I19 of quorum-protocol.md 21.
  */
 
 import { counterOf, epochOf, OpCode, utf8Decode, zxidToHex } from '@zabra/protocol';
@@ -10,13 +10,13 @@ import type { Txn } from './txn.ts';
 import { expectThat } from './violation.ts';
 
 const TEXT = 'A reconfiguration proposes a configuration under its own zxid';
-const COMMITTED = 'No server goes by a configuration that was not committed';
+const COMMITTED = 'No server uses a configuration that was not committed';
 
 export interface Configuration {
   /** 0 for the first. */
   readonly zxid: number;
   readonly text: string;
-  /** Sid to what stands behind it in its line. */
+  /** Maps each sid to the rest of its server line. */
   readonly members: ReadonlyMap<number, string>;
   readonly voters: ReadonlySet<number>;
   /** Empty for majorities. */
@@ -34,7 +34,7 @@ export class Configurations {
     this.#committed = [{ ...parseConfiguration(firstText), zxid: 0 }];
   }
 
-  /** Committed after the first. */
+  /** The number of configurations committed after the first. */
   get count(): number {
     return this.#committed.length - 1;
   }
@@ -58,19 +58,19 @@ export class Configurations {
     if (configuration !== undefined && zxid > this.latest.zxid) this.#committed.push(configuration);
   }
 
-  /** What a server says that it goes by; versions of an epoch's start name the first one. */
+  /** Checks the version that a server uses. An epoch's start zxid means the first configuration. */
   onClaimed(sid: number, version: number): void {
     const isCommitted = this.#committed.some(({ zxid }) => zxid === version);
-    const found = () => `server ${sid} goes by version ${zxidToHex(version)}`;
+    const found = () => `server ${sid} uses version ${zxidToHex(version)}`;
     expectThat(isCommitted || counterOf(version) === 0, COMMITTED, found);
   }
 
-  /** True when those that `has` names are a quorum wherever one is needed for that transaction. */
+  /** True if the servers selected by `has` form every quorum that the transaction needs. */
   isQuorum(zxid: number, has: (sid: number) => boolean): boolean {
     return this.#inForce(zxid).every((configuration) => isQuorumOf(configuration, has));
   }
 
-  /** Of the configuration that was committed last. */
+  /** Like `isQuorum`, for the last committed configuration. */
   isLatestQuorum(has: (sid: number) => boolean): boolean {
     return isQuorumOf(this.latest, has);
   }
@@ -78,7 +78,7 @@ export class Configurations {
   /** A reconfiguration needs the one before it as well. */
   #inForce(zxid: number): Configuration[] {
     const past = this.#committed.filter((one) => one.zxid <= zxid);
-    // What is not known to be committed yet is of the epoch at hand, and of its only leader.
+    // An uncommitted configuration belongs to the current epoch, which has only one leader.
     for (const [seenZxid, configuration] of this.#seen) {
       const isOfEpoch = epochOf(seenZxid) === epochOf(zxid) && seenZxid <= zxid;
       if (isOfEpoch && seenZxid > this.latest.zxid) past.push(configuration);

@@ -1,4 +1,4 @@
-/** What is on disks for good, and the promises that are made on the strength of it. */
+/** The durability checker: acknowledgements against the durable contents of the disks. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
@@ -169,9 +169,9 @@ describe('Ledger', () => {
     for (const sid of [1, 2]) bench.log(sid, ONE);
     const other = txnBytes({ zxid: ONE, type: OpCode.createSession, session: 77 });
     assert.throws(() => bench.ledger.onSeen(other, 0, other.length), /two contents/);
-    assert.throws(() => bench.ledger.onLogged(ONE, makeZxid(0, 4)), /An epoch has one past/);
+    assert.throws(() => bench.ledger.onLogged(ONE, makeZxid(0, 4)), /An epoch has one history/);
     const history = bench.durability.history(1);
-    assert.throws(() => bench.ledger.onApplied(1, TWO, history), /which nobody has proposed/);
+    assert.throws(() => bench.ledger.onApplied(1, TWO, history), /which was never proposed/);
     const { digest } = bench.ledger.model;
     bench.ledger.checkDigest(1, ONE, digest.toString(16));
     assert.throws(() => bench.ledger.checkDigest(1, ONE, 'f'), /have one state/);

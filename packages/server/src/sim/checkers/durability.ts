@@ -1,8 +1,8 @@
 /**
- * Nothing acknowledged is lost: what every server has on its disk for good, compared with what was
- * promised on the strength of it. A committed transaction is on the disks of a quorum when the
- * first server has applied it, an established leader's whole history and epoch are on the disks of
- * a quorum, one server leads an epoch, and what a disk once held of committed history it keeps.
+ * Checks that nothing acknowledged is lost, using the durable contents of every disk. A committed
+ * transaction is on the disks of a quorum by the time the first server applies it. An established
+ * leader's history and epoch are on the disks of a quorum. An epoch has one leader. A disk keeps
+ * any committed history that it once held.
  *
  * Invariants I1 to I3, I9 to I11 of quorum-protocol.md 21.
  */
@@ -23,19 +23,19 @@ const EPOCHS = 'Epochs on disk never decrease, and none is current before it was
 interface Holding {
   readonly sid: number;
   history: DurableHistory;
-  /** Of a volume that was lost, until its server has been brought all of it. */
+  /** The contents of a lost volume, until its server has regained all of it. */
   lost: DurableHistory | null;
   acceptedEpoch: number;
   currentEpoch: number;
-  /** The newest committed transaction that was on this disk for good. */
+  /** The newest committed transaction that was durable on this disk. */
   heldZxid: number;
 }
 
 export class Durability {
   /**
-   * Some members declare nothing. They are sent the whole state where those of our own kind keep
-   * what is outstanding (scenario S2): their word counts no more, and if it is committed all the
-   * same, others have it.
+   * Some members are undeclared. They receive a full snapshot in cases where Zabra members keep
+   * their outstanding proposals (scenario S2). Their earlier ACKs then no longer count; if such a
+   * proposal is committed anyway, other members have it.
    */
   hasUndeclared = false;
   /** All damage was repaired, so no member may find any. */
@@ -63,8 +63,8 @@ export class Durability {
   }
 
   /**
-   * A server has an empty volume in place of its own. What it had promised was promised, and what
-   * it had acknowledged may be committed on the strength of that.
+   * A server's volume was replaced by an empty one. Its earlier acknowledgements still count, and
+   * may still lead to commits.
    */
   onVolumeLost(sid: number, disk: SimDisk): void {
     this.addServer(sid, disk, this.history(sid));
@@ -87,14 +87,14 @@ export class Durability {
     this.#holding(sid).lost = null;
   }
 
-  /** A server has yet to be brought what it lost with its volume. */
+  /** A server has not yet regained the data that it lost with its volume. */
   get isBeingBrought(): boolean {
     return [...this.#holdings.values()].some(({ lost }) => lost !== null);
   }
 
   /**
-   * Without this volume those who have nothing could have committed what all others lack, as far as
-   * these can know: nobody would lead (ADR 25).
+   * True if, without this volume, the empty members could have committed something that all others
+   * lack, as far as the others can tell. No leader could then be elected (ADR 25).
    */
   isNeeded(sid: number): boolean {
     const lacks = (other: number): boolean => other === sid || this.history(other).isEmpty;
@@ -112,7 +112,7 @@ export class Durability {
     this.#check(holding);
   }
 
-  /** The process or the power of a server is gone; its disk is what is left. */
+  /** A server was killed or lost power; only its disk remains. */
   onCrashed(sid: number): void {
     const holding = this.#holding(sid);
     holding.history.readAll();
@@ -127,7 +127,7 @@ export class Durability {
 
   /** A server leads and serves; `life` tells its processes apart. */
   onLeading(sid: number, life: number, epoch: number): void {
-    const leader = `server ${sid} in its life ${life}`;
+    const leader = `server ${sid} (process ${life})`;
     const known = this.#leaderByEpoch.get(epoch);
     if (known === leader) return;
     expectThat(known === undefined, ONE_LEADER, `${known} and ${leader} lead epoch ${epoch}`);

@@ -1,10 +1,9 @@
 /**
- * What one server would find on its disk if its power went now: the transactions of its log files,
- * the zxid of its newest snapshot, its two epochs. Read from the durable bytes themselves and not
- * from what the server says, by a reader of its own; kept up to date from the requests that have
- * completed, and read anew after each crash. Formats from storage-and-config.md 3, 5 and 12.2; a
- * truncation or an installation that `log/intent` has begun counts as done, because the next start
- * will do it.
+ * What a server would find on its disk if it lost power now: the transactions in its log files, the
+ * zxid of its newest snapshot, and its two epochs. An independent parser reads the durable bytes,
+ * incrementally as requests complete and fully after each crash. The formats are in
+ * storage-and-config.md 3, 5 and 12.2. A truncation or installation that `log/intent` has begun
+ * counts as done, because the next start completes it.
  */
 
 import { adler32, utf8Decode, zxidFromHex } from '@zabra/protocol';
@@ -18,7 +17,7 @@ const LOG_HEADER_BYTES = 16;
 const CHECKSUM_BYTES = 8;
 const LENGTH_BYTES = 4;
 const END_MARKER = 0x42;
-/** Where a payload's zxid stands: behind client id and cxid. */
+/** Offset of the zxid in a payload, after the client ID and cxid. */
 const ZXID_OFFSET = 12;
 
 /**
@@ -33,9 +32,9 @@ export type OnEntry = (
 ) => void;
 
 interface LogFile {
-  /** Name's zxid; orders the files. */
+  /** The zxid in the file name, which orders the files. */
   readonly firstZxid: number;
-  /** Behind the last whole entry. */
+  /** The offset after the last complete entry. */
   endBytes: number;
   readonly zxids: number[];
 }
@@ -43,9 +42,9 @@ interface LogFile {
 export class DurableHistory {
   acceptedEpoch = 0;
   currentEpoch = 0;
-  /** Of the newest snapshot; 0 when there is none. */
+  /** The zxid of the newest snapshot; 0 if there is none. */
   snapshotZxid = 0;
-  /** Of all of them. */
+  /** The zxids of all snapshots. */
   #snapshotZxids: number[] = [];
   #intent: Intent | null = null;
   readonly #disk: SimDisk;
@@ -61,7 +60,7 @@ export class DurableHistory {
     this.#onEntry = onEntry;
   }
 
-  /** Nothing that a leader has sent, nor an epoch of its own. */
+  /** It has received nothing from a leader and has no epoch of its own. */
   get isEmpty(): boolean {
     return this.lastZxid <= 0 && this.currentEpoch === 0;
   }
@@ -78,9 +77,9 @@ export class DurableHistory {
   }
 
   /**
-   * The newest zxid of this history below the given one; -1 when a newer snapshot hides it, also
-   * one whose installation has begun, or when it is being cut off: what is left there may have
-   * holes, since a power cut may undo one removal and not another.
+   * The newest zxid of this history below the given one. Returns -1 if a newer snapshot hides it,
+   * even one that is still being installed, or during a truncation: a power failure may undo one
+   * removal but not another and leave holes.
    */
   lastZxidBefore(zxid: number): number {
     const intent = this.#intent;
@@ -136,7 +135,7 @@ export class DurableHistory {
     }
   }
 
-  /** Reads everything anew, as after a crash. */
+  /** Rereads everything, as after a crash. */
   readAll(): void {
     this.#logs.clear();
     this.#zxidSet = new Set();
@@ -236,7 +235,7 @@ function zxidAt(view: DataView, entryStart: number): number {
   return view.getUint32(at) * 0x100000000 + view.getUint32(at + 4);
 }
 
-/** The offset behind the entry that begins there; -1 when there is no whole one. */
+/** The offset after the entry that begins there; -1 if the entry is incomplete. */
 function entryEnd(content: Uint8Array, view: DataView, start: number): number {
   const payload = start + CHECKSUM_BYTES + LENGTH_BYTES;
   if (payload > content.length) return -1;
@@ -247,7 +246,7 @@ function entryEnd(content: Uint8Array, view: DataView, start: number): number {
   return adler32(content, payload, end) === view.getUint32(start + 4) ? end + 1 : -1;
 }
 
-/** -1 for a name that is none. */
+/** -1 for an invalid name. */
 function nameZxid(name: string, prefix: string): number {
   if (!name.startsWith(prefix)) return -1;
   const [hex = ''] = name.slice(prefix.length).split('.');

@@ -1,7 +1,7 @@
 /**
- * Truthful votes: what a member says of itself in an election is what its disk says. A vote may
- * come late, because the last message is sent again on a new connection, so it has to be true now
- * or to have been true once since the process began.
+ * Checks that a member's vote for itself matches its disk. A vote may be stale, because the last
+ * message is resent on a new connection, so it must match some state of the disk since the process
+ * started.
  *
  * Invariant I13 of quorum-protocol.md 21; frames from 2.2 and 2.3.
  */

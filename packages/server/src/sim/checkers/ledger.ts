@@ -1,8 +1,8 @@
 /**
- * The ledger: every transaction that was ever seen on a disk or a wire, and the order in which
- * they were committed, which is found out from what serving servers have applied. It holds the
- * properties that concern the sequence itself: one content per zxid, no gap, no transaction twice,
- * agreement of all servers by digest. It feeds the model and judges writes on the way.
+ * The ledger: every transaction seen on a disk or the network, and the commit order, inferred from
+ * what serving servers have applied. It checks the properties of the sequence itself: one content
+ * per zxid, no gaps, no duplicates, and matching digests on all servers. It also feeds the tree
+ * model and validates each write.
  *
  * Zab.tla's Integrity, Agreement, TotalOrder, LocalPrimaryOrder and GlobalPrimaryOrder; invariants
  * I4 to I8 of quorum-protocol.md 21.
@@ -28,12 +28,12 @@ import { parseTxn, type Txn } from './txn.ts';
 import { expectThat } from './violation.ts';
 import { judgeWrite } from './write-judge.ts';
 
-/** A request as its client made it, waiting to be met in the order of transactions. */
+/** A client's request, waiting to be matched with a committed transaction. */
 export interface IssuedRequest {
   readonly request: Request;
   /** The newest zxid that any client had seen when this was asked for. */
   readonly seenZxid: number;
-  /** Counts what its client asked for. */
+  /** Its position among its client's requests. */
   readonly place: number;
   /** Set when its transaction is committed. */
   txn: Txn | null;
@@ -43,11 +43,11 @@ export interface IssuedRequest {
 
 export type FindRequest = (session: string, cxid: number) => IssuedRequest | null;
 
-/** Told of each committed transaction, after the model has it. */
+/** Called for each committed transaction, after the model has applied it. */
 export type OnCommitted = (txn: Txn) => void;
 
-const CONTENT = 'A zxid stands for one transaction';
-const PAST = 'An epoch has one past';
+const CONTENT = 'A zxid identifies one transaction';
+const PAST = 'An epoch has one history';
 const GAPLESS = 'Committed transactions follow one another without a gap';
 const AGREEMENT = 'Servers at one zxid have one state';
 const ONCE = 'A request takes effect at most once';
@@ -57,7 +57,7 @@ const FIFO = 'Writes of a session take effect in the order in which its client a
 export class Ledger {
   readonly model = new TreeModel();
   readonly configurations: Configurations;
-  /** Whether a session may write that no transaction has made. */
+  /** Determines whether a session without a createSession transaction may write. */
   readonly localSessions: LocalSessionsPlan;
   readonly #known = new Map<number, Txn>();
   readonly #findRequest: FindRequest;
@@ -69,9 +69,9 @@ export class Ledger {
   readonly #previous = new Map<number, number>();
   /** Session and cxid of every committed write. */
   readonly #met = new Set<string>();
-  /** By session, the place of its last write that was not refused because the session had moved. */
+  /** By session, the position of its last write that was not refused with SESSIONMOVED. */
   readonly #lastPlaces = new Map<string, number>();
-  /** By sid, the disks of servers whose last turn of service nobody has looked at. */
+  /** By sid, the disks of servers whose last serving turn has not been examined. */
   readonly #lastTurns = new Map<number, DurableHistory>();
 
   constructor(
@@ -105,8 +105,8 @@ export class Ledger {
   }
 
   /**
-   * A server serves no longer. In its last turn it may have committed more, and answered: what it
-   * shows of itself after that turn no longer tells.
+   * A server stopped serving. It may have committed and answered more in its last turn, which its
+   * status no longer shows.
    */
   onServiceEnded(sid: number, history: DurableHistory): void {
     this.#lastTurns.set(sid, history);
@@ -120,7 +120,7 @@ export class Ledger {
     return this.isCommitted(zxid);
   }
 
-  /** A transaction stands in a log or travels on a wire. */
+  /** A transaction was seen in a log or on the network. */
   onSeen(buffer: Uint8Array, start: number, end: number): Txn {
     const zxid = readZxid(buffer, start);
     const known = this.#known.get(zxid);
@@ -135,9 +135,9 @@ export class Ledger {
     return known;
   }
 
-  /** A transaction stands in a log behind another one, or behind the base of a snapshot. */
+  /** A transaction was logged after `previousZxid`: another transaction or a snapshot's base. */
   onLogged(zxid: number, previousZxid: number): void {
-    // A base may be the start of an epoch, which is no transaction and says nothing.
+    // A base may be an epoch's start zxid, which is not a transaction and proves nothing.
     const isUnknown = previousZxid < 0 || (counterOf(previousZxid) === 0 && previousZxid > 0);
     if (counterOf(zxid) !== 1 || isUnknown) return;
     const known = this.#previous.get(zxid);
@@ -160,11 +160,11 @@ export class Ledger {
     for (; next <= zxid; next++) this.#commit(sid, next);
   }
 
-  /** Up to that zxid, what is not committed yet, ascending. */
+  /** The uncommitted zxids up to the given one, in ascending order. */
   #pastOf(zxid: number): number[] {
     const past: number[] = [];
-    // The start of an epoch is no transaction: whoever has a state of it has it from a leader
-    // that was established, and then all before it is committed already.
+    // An epoch's start zxid is not a transaction. A state at that zxid came from an established
+    // leader, so everything before it is already committed.
     let next: number | undefined = counterOf(zxid) === 0 ? undefined : zxid;
     while (next !== undefined && next > this.lastCommittedZxid) {
       past.push(next);
@@ -179,7 +179,7 @@ export class Ledger {
     expectThat(
       wanted === digest,
       AGREEMENT,
-      () => `server ${sid} at ${zxidToHex(zxid)} has digest ${digest}, wanted ${wanted}`,
+      () => `server ${sid} at ${zxidToHex(zxid)} has digest ${digest}, expected ${wanted}`,
     );
   }
 
@@ -189,7 +189,7 @@ export class Ledger {
     const where = () => `server ${sid} applied ${zxidToHex(zxid)} after ${zxidToHex(last)}`;
     expectThat(isNext, GAPLESS, where);
     const txn = this.#known.get(zxid);
-    expectThat(txn !== undefined, GAPLESS, () => `${where()}, which nobody has proposed`);
+    expectThat(txn !== undefined, GAPLESS, () => `${where()}, which was never proposed`);
     this.#expectFirst(txn);
     const issued = this.#findRequest(txn.session, txn.header.cxid);
     if (issued !== null) this.#meet(issued, txn);
@@ -202,7 +202,7 @@ export class Ledger {
   }
 
   #expectFirst({ zxid, session, header: { type, cxid } }: Txn): void {
-    // The server's own transactions have no cxid to be known by.
+    // Transactions that the server generates have no identifying cxid.
     if (type === OpCode.createSession || type === OpCode.closeSession) return;
     const key = `${session}/${cxid}`;
     expectThat(!this.#met.has(key), ONCE, () => `${zxidToHex(zxid)} repeats ${key}`);
@@ -211,7 +211,7 @@ export class Ledger {
 
   #meet(issued: IssuedRequest, txn: Txn): void {
     const where = () =>
-      `${zxidToHex(txn.zxid)} of session ${txn.session}, asked for when ` +
+      `${zxidToHex(txn.zxid)} of session ${txn.session}, requested after ` +
       `${zxidToHex(issued.seenZxid)} was seen`;
     expectThat(txn.zxid > issued.seenZxid, REAL_TIME, where);
     this.#expectOrder(issued, txn);
@@ -221,7 +221,7 @@ export class Ledger {
     else judgeWrite(this.model, request, txn, this.localSessions);
   }
 
-  /** One that comes late through a server which its session has left must be refused. */
+  /** A delayed request through a server that its session has left must be refused. */
   #expectOrder({ place }: IssuedRequest, { zxid, session, err }: Txn): void {
     if (err === ErrorCode.SESSIONMOVED || err === ErrorCode.SESSIONEXPIRED) return;
     const last = this.#lastPlaces.get(session) ?? 0;

@@ -1,4 +1,4 @@
-/** Words of leaders and learners against the disks of those who say them. */
+/** The packets of leaders and learners, checked against their senders' disks. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
@@ -22,12 +22,12 @@ describe('QuorumWire', () => {
   const wrong: readonly [string, RegExp, (bench: WireBench) => void][] = [
     [
       'LEADERINFO before the epoch is stored',
-      /before it is on disk/,
+      /that it reports is on disk/,
       (b) => b.says(b.leader, LEADERINFO, EPOCH_1, new Uint8Array(4)),
     ],
     [
       'ACKEPOCH before the epoch is stored',
-      /before it is on disk/,
+      /that it reports is on disk/,
       (b) => {
         b.epoch(1, 'acceptedEpoch', 1).says(b.leader, LEADERINFO, EPOCH_1, new Uint8Array(4));
         b.says(b.learner, ACKEPOCH, 0, new Uint8Array(4));
@@ -35,7 +35,7 @@ describe('QuorumWire', () => {
     ],
     [
       'FOLLOWERINFO of another epoch',
-      /before it is on disk/,
+      /that it reports is on disk/,
       (b) => b.says(b.learner, FOLLOWERINFO, EPOCH_1),
     ],
     [
@@ -75,12 +75,12 @@ describe('QuorumWire', () => {
     ],
     [
       'a packet of our own to a learner that has not declared itself',
-      /says 23043/,
+      /sends 23043/,
       (b) => b.serve().says(b.leader, OwnPacket.HAND_OVER, EPOCH_1, new Uint8Array(8)),
     ],
     [
       'a packet of our own to a leader that has not',
-      /says 23045/,
+      /sends 23045/,
       (b) => b.serve().says(b.learner, OwnPacket.REQUEST_LEADERSHIP, -1),
     ],
     [

@@ -1,7 +1,7 @@
 /**
- * What members say to each other on quorum connections, checked as it leaves: no word before what
- * it stands for is on disk, and every word in its place. Reads the packets from the bytes, so that
- * nobody has to be believed.
+ * Checks quorum packets as they are sent: they must be in protocol order, and the state that each
+ * reports must already be on disk. It parses the raw bytes, so it does not have to trust the
+ * servers.
  *
  * Invariants I10, I12, I13, I23 and I24 of quorum-protocol.md 21, and the table of 8.2.
  */
@@ -26,12 +26,12 @@ import type { Ledger } from './ledger.ts';
 import { SnapSkipper } from './snap-skipper.ts';
 import { expectThat } from './violation.ts';
 
-const SPEAK = 'Nothing is said before it is on disk';
+const SPEAK = 'No packet is sent before the state that it reports is on disk';
 const ORDER = 'Packets of one connection are in order';
 const BOUND = 'A damaged member never claims less than it has promised';
-const OWN = 'Who declares nothing is told nothing that Apache servers do not say';
+const OWN = 'Undeclared members receive only what Apache servers send';
 
-/** Of the designated leader, before the transaction of an INFORMANDACTIVATE. */
+/** The designated leader's sid, which precedes the transaction in an INFORMANDACTIVATE. */
 const SID_BYTES = 8;
 const DATA_BYTES_MAX = 4 * 1024 * 1024;
 
@@ -39,13 +39,13 @@ const DATA_BYTES_MAX = 4 * 1024 * 1024;
 class Conversation {
   readonly learnerSid: number;
   readonly leaderSid: number;
-  /** Who has declared itself a member of our own kind. */
+  /** Whether each end has declared itself as Zabra. */
   isLearnerOurs = false;
   isObserver = false;
   isLeaderOurs = false;
-  /** Of LEADERINFO; -1 before. */
+  /** The epoch in LEADERINFO; -1 before it. */
   epoch = -1;
-  /** What the learner had when it came, as far as the leader left it that. */
+  /** The last zxid that the learner had when it connected, unless the leader truncated it. */
   heldZxid = 0;
   lastProposed = 0;
   lastCommitted = 0;
@@ -120,7 +120,7 @@ export class QuorumWire {
   #onLearnerPacket(c: Conversation, packet: Packet): void {
     const { type, zxid, buffer, start, end } = packet;
     const history = this.#durability.history(c.learnerSid);
-    const where = () => `server ${c.learnerSid} says ${packetName(type)} ${zxidToHex(zxid)}`;
+    const where = () => `server ${c.learnerSid} sends ${packetName(type)} ${zxidToHex(zxid)}`;
     const wasDamaged = this.#durability.wasDamaged(c.learnerSid);
     expectThat(c.isLeaderOurs || !isOwnPacket(type), OWN, where);
     switch (type) {
@@ -192,11 +192,11 @@ export class QuorumWire {
 
   #onLeaderPacket(c: Conversation, packet: Packet): void {
     const { type, zxid, start, end } = packet;
-    const where = () => `leader ${c.leaderSid} says ${packetName(type)} ${zxidToHex(zxid)}`;
+    const where = () => `leader ${c.leaderSid} sends ${packetName(type)} ${zxidToHex(zxid)}`;
     expectThat(c.isLearnerOurs || !isOwnPacket(type), OWN, where);
     switch (type) {
       case PacketType.PING:
-        // Of our own kind it says how long its pauses are.
+        // Between Zabra members, a PING carries the length of the sender's pauses.
         expectThat(c.isLearnerOurs || end <= start, OWN, () => `${where()} with data`);
         break;
       case PacketType.LEADERINFO: {
@@ -221,7 +221,7 @@ export class QuorumWire {
         break;
       case PacketType.TRUNC:
       case PacketType.SNAP:
-        // The start of an epoch is no transaction: a cut there leaves what comes before it.
+        // An epoch's start zxid is not a transaction: truncating to it keeps what precedes it.
         c.baseZxid = counterOf(zxid) === 0 && type === PacketType.TRUNC ? 0 : zxid;
         c.heldZxid = zxid;
         break;
@@ -261,8 +261,8 @@ export class QuorumWire {
     );
     c.lastCommitted = zxid;
     if (!c.newLeaderSaid) c.baseZxid = zxid;
-    // A leader may say that inherited history is committed before a quorum has it: during
-    // synchronization the words are only numbers in order, and nothing is served on them.
+    // During synchronization, a leader may send COMMIT for inherited history before a quorum has
+    // it. Nothing is served based on those commits.
     if (epochOf(zxid) === c.epoch) this.#durability.onCommitted(zxid);
   }
 }

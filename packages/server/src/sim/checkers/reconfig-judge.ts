@@ -1,8 +1,8 @@
 /**
- * What a reconfiguration must lead to at its place in the order of transactions: the members that
- * were committed before it, changed as it asks, under its own zxid; or one of the refusals that the
- * state of the servers at that moment decides, and of which the order of transactions knows
- * nothing.
+ * Checks the result of a reconfiguration at its position in the transaction order. It must be
+ * either the previously committed members with the requested change, versioned by its own zxid, or
+ * one of the refusals that depend on transient server state, which the transaction order does not
+ * show.
  */
 
 import type { ReconfigRequest } from '@zabra/client/session';
@@ -13,7 +13,7 @@ import { expectThat } from './violation.ts';
 
 const PROPERTY = 'A reconfiguration changes what it asks for, and nothing else';
 
-/** Another one is under way; those that would vote do not follow, or nobody would; no session. */
+/** Refusals: another is in progress; the new voters are missing or not synced; no session. */
 const REFUSALS: readonly number[] = [
   ErrorCode.RECONFIGINPROGRESS,
   ErrorCode.NEWCONFIGNOQUORUM,
@@ -28,7 +28,7 @@ export function judgeReconfig(
   txn: Txn,
 ): void {
   const before = configurations.latest;
-  const where = `reconfig ${zxidToHex(txn.zxid)} came to ${errorName(txn.err)}`;
+  const where = `reconfig ${zxidToHex(txn.zxid)} returned ${errorName(txn.err)}`;
   const isExpected = request.version === -1 || request.version === before.zxid;
   if (txn.err !== ErrorCode.OK) {
     const isRefusal = REFUSALS.includes(txn.err);
@@ -44,7 +44,7 @@ export function judgeReconfig(
   const isSame =
     found.members.size === wanted.size &&
     [...wanted].every(([sid, line]) => found.members.get(sid) === line);
-  expectThat(isSame, PROPERTY, `${where}: [${[...found.members]}], wanted [${[...wanted]}]`);
+  expectThat(isSame, PROPERTY, `${where}: [${[...found.members]}], expected [${[...wanted]}]`);
 }
 
 function membersAfter(before: Configuration, request: ReconfigRequest): Map<number, string> {

@@ -218,7 +218,7 @@ describe('Sessions', () => {
       const mode = CreateMode.EPHEMERAL;
       return bench.ask(new CreateRequest(OpCode.create, '/e', DATA, OPEN_ACL_UNSAFE, mode));
     };
-    const unknown = /becomes known to all for an ephemeral/;
+    const unknown = /becomes global only for an ephemeral/;
     assert.throws(() => new Bench('upgrading').commit(SESSION), unknown);
     const fixed = new Bench('fixed');
     ephemeral(fixed);

@@ -1,8 +1,8 @@
 /**
- * What each client sees: replies in an order that never goes back, reads that are the state of the
- * moment they name, writes that are what the order of transactions made of them. So reads are
- * sequentially consistent per session, a client reads its own writes, and nothing acknowledged is
- * missing. From client-protocol.md 6; invariant I21 of quorum-protocol.md 21.
+ * Checks what each client observes: zxids never decrease, a read returns the state at its reply's
+ * zxid, and a write's result matches its transaction. It follows that reads are sequentially
+ * consistent per session, a client reads its own writes, and no acknowledged write is missing. From
+ * client-protocol.md 6; invariant I21 of quorum-protocol.md 21.
  */
 
 import {
@@ -46,9 +46,9 @@ const ACKNOWLEDGED = 'An acknowledged write is in the order of transactions';
 const RESULT = 'A write returns what it did';
 const UNSENT = 'A request that was never sent has no effect';
 const READ_ONLY = 'A server in read-only mode takes no writes';
-const LOCAL = 'A session becomes known to all for an ephemeral, where it may';
+const LOCAL = 'A local session becomes global only for an ephemeral, and only if allowed';
 
-/** What a client says of a request that no server has answered. */
+/** The codes that a client reports for a request that no server answered. */
 const UNANSWERED: readonly number[] = [
   ErrorCode.CONNECTIONLOSS,
   ErrorCode.SESSIONEXPIRED,
@@ -61,14 +61,14 @@ interface Record {
   readonly name: string;
   readonly client: SimClient;
   readonly watches: Watches;
-  /** Asked for and not answered for certain; by request, in the order of asking. */
+  /** Requests whose outcome is not yet certain, in the order they were issued. */
   readonly open: Map<Request, IssuedRequest>;
   /** Xids of writes that a server in read-only mode has refused. */
   readonly refused: Set<number>;
   askedCount: number;
   lastZxid: number;
   isConnected: boolean;
-  /** To a server in read-only mode. */
+  /** Connected to a server in read-only mode. */
   isReadOnly: boolean;
   wantedEphemeral: boolean;
 }
@@ -82,7 +82,7 @@ export class Sessions {
   /** Replies that a server gave. */
   replyCount = 0;
   successCount = 0;
-  /** Of servers in read-only mode. */
+  /** Replies from servers in read-only mode. */
   readOnlyReplyCount = 0;
   /** Sessions that were local and became global. */
   upgradeCount = 0;
@@ -109,7 +109,7 @@ export class Sessions {
     });
   }
 
-  /** The request behind a transaction; null when its client has forgotten it, or is a server. */
+  /** The request that caused a transaction; null if it is forgotten or a server issued it. */
   find(session: string, cxid: number): IssuedRequest | null {
     const record = this.#bySession.get(session);
     if (record === undefined) return null;
@@ -128,7 +128,7 @@ export class Sessions {
     record.wantedEphemeral ||= wantsEphemeral(request);
   }
 
-  /** The ledger has a transaction more. */
+  /** A transaction was added to the ledger. */
   onCommitted({ session, ops }: Txn): void {
     const { localSessions } = this.#ledger;
     if (localSessions === 'none' || ops[0]?.type !== OpCode.createSession) return;
@@ -147,7 +147,7 @@ export class Sessions {
     record.isConnected = true;
   }
 
-  /** The reason is the client's own: what makes no sense to it costs its server the connection. */
+  /** `reason` comes from the client, which disconnects when it receives an invalid reply. */
   onDisconnected(client: SimClient, reason: string): void {
     expectThat(!NONSENSE.test(reason), ORDER, `${this.#record(client).name}: ${reason}`);
   }
@@ -167,10 +167,10 @@ export class Sessions {
     expectThat(
       issued !== undefined,
       RESULT,
-      `${record.name} hears of a request that it never made`,
+      `${record.name} received a reply to a request that it never made`,
     );
     if (!request.wasSent || isUnanswered(request)) {
-      // Without a reply: what was sent may still take effect and stays open, the rest must not.
+      // An unanswered request that was sent may still take effect; an unsent one must not.
       if (request.wasSent) return;
       record.open.delete(request);
       expectThat(issued.txn === null, UNSENT, `${record.name}: ${describe(request)}`);
@@ -204,7 +204,7 @@ export class Sessions {
     const { zxid } = request;
     const where = () => `${record.name}: ${describe(request)} at ${zxidToHex(zxid)}`;
     const { lastZxid, isReadOnly } = record;
-    // What read-only servers alone have shown may have been lost with the epoch that it was of.
+    // State seen only on read-only servers may have been lost with its epoch.
     const seenZxid = isReadOnly ? lastZxid : this.#ledger.committedUpTo(lastZxid);
     expectThat(zxid >= seenZxid, MONOTONE, () => `${where()} after ${zxidToHex(lastZxid)}`);
     // Without a leader nobody knows whether what stands in a log will be committed.
@@ -235,7 +235,7 @@ export class Sessions {
       `${where()}, answered at ${zxidToHex(request.zxid)}, done at ${zxidToHex(zxid)}`;
     expectThat(request.zxid >= zxid, ACKNOWLEDGED, isAfter);
     const isSame = () =>
-      `${where()} was answered ${errorName(request.code)}, wanted ${errorName(txn.err)}`;
+      `${where()} was answered ${errorName(request.code)}, expected ${errorName(txn.err)}`;
     expectThat(request.code === txn.err || isOfLocal(request, txn), RESULT, isSame);
     if (request.code !== ErrorCode.OK) return;
     const op = txn.ops[0];
@@ -281,7 +281,7 @@ export class Sessions {
       expectThat(
         sameBytes(request.reply?.data ?? null, node.data),
         READ,
-        () => `${where()}: other data`,
+        () => `${where()}: wrong data`,
       );
       expectStat(request.reply?.stat ?? null, stat, READ, where);
     } else if (request instanceof GetACLRequest) {
@@ -297,7 +297,7 @@ export class Sessions {
       expectThat(
         found === children,
         READ,
-        () => `${where()} gives [${found}], wanted [${children}]`,
+        () => `${where()} gives [${found}], expected [${children}]`,
       );
       expectStat(request.reply?.stat ?? null, stat, READ, where);
     }
@@ -313,12 +313,12 @@ export class Sessions {
   }
 }
 
-/** The client gave it up by itself. A server without history answers at zxid 0 as well. */
+/** The client failed it locally. A server without a history also answers at zxid 0. */
 function isUnanswered({ zxid, code }: Request): boolean {
   return zxid === 0 && UNANSWERED.includes(code);
 }
 
-/** Why the session gets no ephemeral is what its server knows, and the leader does not. */
+/** Only the session's own server knows why it gets no ephemeral; the leader does not. */
 function isOfLocal(request: Request, txn: Txn): boolean {
   const isRefused = request.code === ErrorCode.EPHEMERALONLOCALSESSION;
   return isRefused && wantsEphemeral(request) && txn.err === ErrorCode.SESSIONEXPIRED;

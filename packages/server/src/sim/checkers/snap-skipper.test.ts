@@ -1,4 +1,4 @@
-/** The body of a SNAP, made by the room that makes it, cut anywhere. */
+/** Skips a SNAP body from the real serializer, split at any position. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';

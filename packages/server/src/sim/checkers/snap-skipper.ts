@@ -1,7 +1,7 @@
 /**
- * Finds the end of the raw body that follows a SNAP packet, which nothing else tells: sessions,
- * ACLs, znodes up to the path "/", then a signature. Bytes may come cut anywhere. From
- * quorum-protocol.md 5.4.
+ * Finds the end of the raw body after a SNAP packet, which has no length prefix. It parses the
+ * sessions, the ACLs, the znodes up to the path "/", and the signature, from chunks of any size.
+ * From quorum-protocol.md 5.4.
  */
 
 import { JuteReader, JuteWriter } from '@zabra/protocol';
@@ -10,7 +10,7 @@ import { expectThat } from './violation.ts';
 type Phase = 'sessions' | 'acl-count' | 'acls' | 'nodes' | 'signature' | 'ended';
 
 const SIGNATURE = 'BenWasHere';
-/** Of a znode behind path and data: ACL id and stat. */
+/** The fields of a znode after its path and data: ACL ID and stat. */
 const NODE_TAIL_BYTES = 8 + 60;
 const SESSION_BYTES = 12;
 
@@ -33,7 +33,7 @@ export class SnapSkipper {
     return this.isEnded ? this.#position - heldBefore : end - start;
   }
 
-  /** One record; false when it is not there in whole yet. */
+  /** Reads one record; false if it is still incomplete. */
   #readOne(): boolean {
     const r = this.#r.reset(this.#held.buffer, this.#position, this.#held.position);
     const next = this.#read(r);

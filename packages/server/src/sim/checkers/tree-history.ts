@@ -1,7 +1,7 @@
 /**
- * What each path was at each zxid: every znode's past as a list, so that a read that was answered
- * at some zxid can be compared with the state of that very moment, and a watch with the first
- * change after it was set. Only grows. Knows nothing of how the state comes about.
+ * An append-only record of each path's state at each zxid. It lets checkers compare a read with the
+ * state at its zxid, and a watch event with the first change after the watch was set. It does not
+ * compute the states.
  */
 
 import type { Acl, StatPersisted } from '@zabra/protocol';

@@ -79,9 +79,9 @@ describe('TreeModel', () => {
 
   const impossible: readonly [string, RegExp, readonly TxnSketch[]][] = [
     ['a create below nothing', /needs "\/x"/, [{ ...CREATE_A, path: '/x/y' }]],
-    ['a create of what is there', /which is there/, [CREATE_A, { ...CREATE_A, zxid: 3, value: 2 }]],
+    ['a create of what is there', /which exists/, [CREATE_A, { ...CREATE_A, zxid: 3, value: 2 }]],
     ['a create with a wrong place', /as child 7/, [{ ...CREATE_A, value: 7 }]],
-    ['an ephemeral of nobody', /session that is over/, [{ ...CREATE_A, isEphemeral: true }]],
+    ['an ephemeral of nobody', /closed session/, [{ ...CREATE_A, isEphemeral: true }]],
     ['a delete of nothing', /needs "\/a"/, [{ zxid: 2, type: OpCode.delete, path: '/a' }]],
     [
       'a delete above children',
@@ -93,10 +93,10 @@ describe('TreeModel', () => {
       ],
     ],
     ['a session that begins twice', /begins session 0:1 again/, [SESSION, { ...SESSION, zxid: 2 }]],
-    ['the end of no session', /never was/, [{ zxid: 1, type: OpCode.closeSession }]],
+    ['the end of no session', /never existed/, [{ zxid: 1, type: OpCode.closeSession }]],
     [
       'the end of a session without its ephemerals',
-      /wanted \[\/a\]/,
+      /expected \[\/a\]/,
       [SESSION, { ...CREATE_A, isEphemeral: true }, { zxid: 3, type: OpCode.closeSession }],
     ],
     ['a digest of another state', /carries 7/, [{ ...CREATE_A, digest: 7 }]],

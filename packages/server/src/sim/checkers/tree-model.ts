@@ -1,8 +1,9 @@
 /**
- * The replicated state as the specification has it, written for clearness and not for speed, and
- * without a line of the rooms it judges: committed transactions go in, one after another, and out
- * come stats, digests and sessions to compare with. Throws a violation when a transaction could
- * not have come from a correct leader. From client-protocol.md 7 and storage-and-config.md 7.
+ * A reference model of the replicated state, written from the specification for clarity rather than
+ * speed. It shares no code with the modules that it checks. It applies committed transactions in
+ * order, provides stats, digests and sessions for comparison, and throws a violation if a correct
+ * leader could not have produced a transaction. From client-protocol.md 7 and storage-and-config.md
+ * 7.
  */
 
 import {
@@ -26,7 +27,7 @@ import { expectThat } from './violation.ts';
 
 const EPHEMERALS = 'An ephemeral lives as long as its session';
 const SESSIONS = 'A session begins once and does not come back';
-const TRANSACTIONS = 'A transaction says what it does';
+const TRANSACTIONS = 'A transaction is consistent with the tree';
 
 const NO_DATA = new Uint8Array(0);
 
@@ -58,7 +59,7 @@ export class TreeModel {
     return this.history.get(path === '' ? '/' : path);
   }
 
-  /** Whether it was one of all servers, and is over. */
+  /** Whether it was a global session that has been closed. */
   hasClosed(session: string): boolean {
     return this.#closed.has(session);
   }
@@ -80,7 +81,7 @@ export class TreeModel {
       expectThat(
         found === this.digest,
         'A transaction carries the digest of the state after it',
-        `${zxidToHex(zxid)} carries ${found.toString(16)}, wanted ${this.digest.toString(16)}`,
+        `${zxidToHex(zxid)} carries ${found.toString(16)}, expected ${this.digest.toString(16)}`,
       );
     }
     return stats;
@@ -118,7 +119,7 @@ export class TreeModel {
     const { zxid, header } = txn;
     const { path } = op;
     const where = `${zxidToHex(zxid)} creates "${path}"`;
-    expectThat(this.get(path) === null, TRANSACTIONS, `${where}, which is there`);
+    expectThat(this.get(path) === null, TRANSACTIONS, `${where}, which exists`);
     const parent = parentPath(path);
     const parentNode = this.#existing(parent, zxid);
     const wanted = parentNode.stat.cversion + 1;
@@ -134,7 +135,7 @@ export class TreeModel {
     stat.ctimeMs = header.timeMs;
     stat.mtimeMs = header.timeMs;
     if (op.isEphemeral) {
-      expectThat(this.sessions.has(txn.session), EPHEMERALS, `${where} for a session that is over`);
+      expectThat(this.sessions.has(txn.session), EPHEMERALS, `${where} for a closed session`);
       stat.ephemeralOwnerHi = header.clientHi;
       stat.ephemeralOwnerLo = header.clientLo;
       this.#ephemeralSet(txn.session).add(path);
@@ -185,16 +186,16 @@ export class TreeModel {
 
   #closeSession(txn: Txn, paths: readonly string[]): void {
     const { zxid, session } = txn;
-    // A close may be asked for again by a client that got no answer, or cross an expiry.
+    // A close may be retried by a client that got no reply, or may race with an expiry.
     const isOpen = this.sessions.delete(session) || this.#closed.has(session);
-    expectThat(isOpen, SESSIONS, `${zxidToHex(zxid)} ends session ${session}, which never was`);
+    expectThat(isOpen, SESSIONS, `${zxidToHex(zxid)} ends session ${session}, which never existed`);
     this.#closed.add(session);
     const owned = [...this.ephemeralsOf(session)].sort();
     const listed = [...paths].sort();
     expectThat(
       owned.length === listed.length && owned.every((path, index) => path === listed[index]),
       EPHEMERALS,
-      `${zxidToHex(zxid)} ends session ${session} with [${listed}], wanted [${owned}]`,
+      `${zxidToHex(zxid)} ends session ${session} with [${listed}], expected [${owned}]`,
     );
     for (const path of paths) this.#delete(path, zxid);
     this.#ephemerals.delete(session);
@@ -205,7 +206,7 @@ export class TreeModel {
     expectThat(
       node !== null,
       TRANSACTIONS,
-      `${zxidToHex(zxid)} needs "${path}", which is not there`,
+      `${zxidToHex(zxid)} needs "${path}", which does not exist`,
     );
     return node;
   }
@@ -243,7 +244,7 @@ export class TreeModel {
     w.int(stat.cversion);
     w.int(stat.aversion);
     w.long(stat.ephemeralOwnerHi, stat.ephemeralOwnerLo);
-    // The four bytes of the path's length are the writer's, not the digest's.
+    // Skip the four-byte length that the writer puts before the path.
     return crc32(w.buffer, 4, w.position);
   }
 }

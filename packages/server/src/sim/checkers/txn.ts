@@ -1,6 +1,6 @@
 /**
- * One transaction as the checkers know it: its header, its operations taken out of their bodies,
- * and its bytes to compare with. A multi that failed and an error have no operations, only a code.
+ * The checkers' representation of a transaction: its header, its decoded operations, and its raw
+ * bytes for comparison. A failed multi and an error transaction have only a code and no operations.
  * From storage-and-config.md 3.4 to 3.6.
  */
 
@@ -61,7 +61,7 @@ export interface Txn {
   readonly err: number;
   /** For a failed multi the code of each operation, else empty. */
   readonly errs: readonly number[];
-  /** Of the tree after it; null when it carries none. As `TreeModel.digest`. */
+  /** The tree's digest after it, as in `TreeModel.digest`; null if it carries none. */
   readonly digest: number | null;
   readonly bytes: Uint8Array;
 }
@@ -83,7 +83,7 @@ export function parseTxn(buffer: Uint8Array, start: number, end: number): Txn {
   else if (type === OpCode.multi) ({ err, errs } = readMulti(r, ops));
   else ops.push(readOp(r, type, zxid));
   const digest = type === OpCode.error ? null : readTxnDigest(r);
-  expectThat(!r.failed, PROPERTY, `${zxidToHex(zxid)} of type ${type} is cut off`);
+  expectThat(!r.failed, PROPERTY, `${zxidToHex(zxid)} of type ${type} is truncated`);
   return {
     header,
     zxid,
@@ -140,6 +140,6 @@ function readOp(r: JuteReader, type: number, zxid: number): TxnOp {
     case OpCode.closeSession:
       return { type, paths: readCloseSessionTxn(r).paths ?? [] };
     default:
-      expectThat(false, PROPERTY, `${zxidToHex(zxid)} is of type ${type}, which nobody asked for`);
+      expectThat(false, PROPERTY, `${zxidToHex(zxid)} has the unexpected type ${type}`);
   }
 }

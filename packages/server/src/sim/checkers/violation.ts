@@ -1,6 +1,6 @@
 /**
- * What a checker throws when a property does not hold: the property by name, what was seen, and
- * nothing that could be fixed by trying again. The run that sees it ends.
+ * The error that a checker throws when a property does not hold, with the property's name and the
+ * observation. It is never retried and ends the run.
  */
 
 export class Violation extends Error {
@@ -14,7 +14,7 @@ export class Violation extends Error {
   }
 }
 
-/** What was seen is said in words only when it has to be. */
+/** The observation; a function defers building the text until it is needed. */
 export type Found = string | (() => string);
 
 export function expectThat(condition: unknown, property: string, found: Found): asserts condition {

@@ -55,7 +55,7 @@ describe('Watches', () => {
     const deleted = { type: EventType.NODE_DELETED, path: '/a', zxid: 4 };
     assert.throws(() => watches.onEvent('client', deleted, [watch]));
     watches.onEvent('client', changed(4), [watch]);
-    assert.throws(() => watches.onEvent('client', changed(6), [watch]), /nobody waits for/);
+    assert.throws(() => watches.onEvent('client', changed(6), [watch]), /no watch is set/);
   });
 
   it('knows the kinds of watches by what they wait for', () => {

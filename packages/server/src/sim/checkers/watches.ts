@@ -1,8 +1,8 @@
 /**
- * Watch before data: a client that waits for a change is told of it before it sees anything that
- * is as new, it is told of the first change and of no other, and nothing is announced that did not
- * happen. Knows one-shot watches; after a reconnection a watch may be caught up with, by an event
- * that does not say its zxid. From client-protocol.md 6 and 11.
+ * Checks one-shot watches: the event arrives before the client sees any state at least as new, it
+ * reports the first change only, and it never reports something that did not happen. After a
+ * reconnection, a missed change may be delivered as an event without a zxid. From
+ * client-protocol.md 6 and 11.
  */
 
 import type { WatchEvent, Watcher } from '@zabra/client/session';
@@ -36,7 +36,7 @@ export class ModelWatch implements Watcher {
   kind: WatchKindName | null = null;
   /** The state that its client saw when it was set; Infinity while that is not known again. */
   armedZxid = 0;
-  /** Set over a connection that is gone. */
+  /** Set on an earlier connection. */
   isOld = false;
 
   constructor(path: string) {
@@ -62,11 +62,11 @@ export class Watches {
     this.#standing.add(watch);
   }
 
-  /** A connection is established again: watches are set anew, or caught up with. */
+  /** The client reconnected: its watches are set again, or fire for missed changes. */
   onReconnected(): void {
     for (const watch of this.#standing) {
       watch.isOld = true;
-      // A znode that came and went meanwhile is no event for who waits for its creation.
+      // A znode that was created and deleted in the meantime does not fire an exists watch.
       if (watch.kind === 'exist') watch.armedZxid = Number.POSITIVE_INFINITY;
     }
   }
@@ -89,10 +89,10 @@ export class Watches {
   onEvent(client: string, event: WatchEvent, watchers: readonly Watcher[]): void {
     const { history } = this.#ledger.model;
     const kind = TRIGGER_BY_EVENT.get(event.type);
-    const where = `${client} hears ${event.type} of "${event.path}" at ${zxidToHex(event.zxid)}`;
+    const where = `${client} receives ${event.type} of "${event.path}" at ${zxidToHex(event.zxid)}`;
     expectThat(kind !== undefined, TRUE_EVENT, where);
     if (event.zxid !== ZXID_NONE) {
-      // A server may commit and tell in the turn in which it stops to serve (seed 266).
+      // A server may commit and notify in the turn in which it stops serving (seed 266).
       this.#ledger.onShown(event.zxid);
       const real = history.firstTrigger(event.path, [kind], event.zxid - 1);
       expectThat(real !== null && real.zxid === event.zxid, TRUE_EVENT, where);
@@ -100,7 +100,7 @@ export class Watches {
     for (const watcher of watchers) {
       if (!(watcher instanceof ModelWatch)) continue;
       const isStanding = this.#standing.delete(watcher);
-      expectThat(isStanding, TRUE_EVENT, `${where}, which nobody waits for`);
+      expectThat(isStanding, TRUE_EVENT, `${where}, for which no watch is set`);
       this.#checkFirst(watcher, event, where);
     }
   }

@@ -1,4 +1,4 @@
-/** A leader and a learner on one connection, with disks, for tests of what they may say. */
+/** A leader and a learner with disks on one connection, for tests of the packet checks. */
 
 import {
   JuteWriter,

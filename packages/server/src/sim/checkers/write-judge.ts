@@ -1,9 +1,9 @@
 /**
- * Linearizable writes: what a write must lead to when it takes effect at its place in the order of
- * transactions. Given the state just before, it says the code, and for a success the operations
- * that the transaction has to carry; a leader judges against its pending changes, which in the end
- * must come to the same. Knows nothing of sessions moving between servers, which may refuse a
- * write at any time. From client-protocol.md 8 and 9.
+ * Checks that writes are linearizable. From the state just before a write's position in the
+ * transaction order, it computes the expected code and, on success, the expected operations. The
+ * leader validates against its pending changes instead, and must reach the same result. Session
+ * moves are not modeled, so any write may be refused for that reason. From client-protocol.md 8 and
+ * 9.
  */
 
 import {
@@ -96,7 +96,7 @@ export function judgeWrite(
 ): void {
   // The session moved to another server before the request came: refused whatever it says.
   if (txn.err === ErrorCode.SESSIONMOVED) return;
-  // So is a write that reached the leader as it began to refuse for lack of room.
+  // The same holds for a write that reached the leader as it ran out of memory or disk space.
   if (txn.err === ErrorCode.OPERATIONTIMEOUT) return;
   const where = `${zxidToHex(txn.zxid)} of ${describe(request)}`;
   if (!model.sessions.has(txn.session)) {
@@ -106,7 +106,7 @@ export function judgeWrite(
       return;
     }
     if (wantsEphemeral(request)) {
-      const found = `${where} of a local session comes to ${errorName(txn.err)}`;
+      const found = `${where} of a local session returned ${errorName(txn.err)}`;
       expectThat(localSessions === 'fixed' && txn.err !== ErrorCode.OK, LOCAL, found);
       if (isLocalRefusal(txn.err)) return;
     }
@@ -117,7 +117,7 @@ export function judgeWrite(
   expectThat(
     txn.err === wanted,
     PROPERTY,
-    `${where} came to ${errorName(txn.err)}, wanted ${errorName(wanted)}`,
+    `${where} returned ${errorName(txn.err)}, expected ${errorName(wanted)}`,
   );
   if (failed !== undefined) {
     if (request instanceof MultiRequest) checkMultiErrors(verdicts, txn, where);
@@ -130,12 +130,12 @@ export function judgeWrite(
     expectThat(
       isSame,
       PROPERTY,
-      `${where} does ${show(found)}, wanted ${op === null ? '' : show(op)}`,
+      `${where} does ${show(found)}, expected ${op === null ? '' : show(op)}`,
     );
   }
 }
 
-/** Whether it needs a session that the whole ensemble knows. */
+/** Whether it needs a global session. */
 export function wantsEphemeral(request: Request): boolean {
   if (request instanceof CreateRequest) return isEphemeralMode(request.flags);
   if (!(request instanceof MultiRequest)) return false;
@@ -145,7 +145,7 @@ export function wantsEphemeral(request: Request): boolean {
   );
 }
 
-/** In the words of the leader, to which a session of another server is unknown. */
+/** The leader's code for the refusal; it does not know the local sessions of other servers. */
 function isLocalRefusal(err: number): boolean {
   return err === ErrorCode.SESSIONEXPIRED || err === ErrorCode.EPHEMERALONLOCALSESSION;
 }
@@ -164,7 +164,7 @@ function checkMultiErrors(verdicts: readonly Verdict[], txn: Txn, where: string)
     index <= failedIndex ? code : ErrorCode.RUNTIMEINCONSISTENCY,
   );
   const isSame = txn.errs.length === wanted.length && wanted.every((c, i) => c === txn.errs[i]);
-  expectThat(isSame, PROPERTY, `${where} has codes [${txn.errs}], wanted [${wanted}]`);
+  expectThat(isSame, PROPERTY, `${where} has codes [${txn.errs}], expected [${wanted}]`);
 }
 
 function verdictsOf(tree: DraftTree, request: Request): Verdict[] {

@@ -1,12 +1,11 @@
 /**
- * One file of the simulated disk: what a reader sees now and what would be left if the power went.
- * The two differ in dirty sectors and perhaps in length until the file is synced. Knows nothing of
- * names, requests or time.
+ * A file on the simulated disk, with its visible contents and its durable contents. Until a sync,
+ * they differ in the dirty sectors and possibly in length. It knows nothing about names, requests
+ * or time.
  *
- * Faults that a power cut may do to it, and no others: each sector written since the last sync is
- * kept, lost (it reads as before, zeros where nothing was) or torn (some of its bytes new, the rest
- * as before); an unsynced change of length happened, did not happen, or stopped in between. Bytes
- * that were synced and not written since are as they were.
+ * A power failure has only these effects. Each sector written since the last sync is kept, lost (it
+ * reads as before, or as zeros) or torn (partly new and partly old). An unsynced change of length
+ * is applied fully, partly or not at all. Synced bytes that were not rewritten are unchanged.
  */
 
 import type { Prng } from '@zabra/protocol';
@@ -28,12 +27,12 @@ export class DiskFile {
   damage: FileDamage | null = null;
   #bytes: Uint8Array = new Uint8Array(CAPACITY_BYTES_MIN);
   #durableSizeBytes = 0;
-  /** Invariant: as long as `#bytes`, zero behind `#durableSizeBytes`. */
+  /** Invariant: the same length as `#bytes`, and zero after `#durableSizeBytes`. */
   #durable: Uint8Array = new Uint8Array(CAPACITY_BYTES_MIN);
   /** Indexes of sectors in which the two may differ, apart from the length. */
   #dirty = new Set<number>();
 
-  /** Bytes that a power cut would leave for certain: all of them when nothing is dirty. */
+  /** True if nothing is dirty, so that all bytes would survive a power failure. */
   get isSynced(): boolean {
     return this.#dirty.size === 0 && this.sizeBytes === this.#durableSizeBytes;
   }
@@ -73,7 +72,7 @@ export class DiskFile {
   /** Makes the file at least that long, with zeros. */
   grow(bytes: number): void {
     if (bytes <= this.sizeBytes) return;
-    // Zeros over zeros: only the length is not synced. A cut rest was soiled by the cut.
+    // Only the length becomes unsynced. Any truncated tail was marked dirty by the truncation.
     this.#reserve(bytes);
     this.sizeBytes = bytes;
   }
@@ -91,7 +90,7 @@ export class DiskFile {
     this.#durableSizeBytes = this.sizeBytes;
   }
 
-  /** The power goes: what is not synced becomes whatever the disk made of it. */
+  /** Power failure: each unsynced change is randomly kept, lost or torn. */
   cutPower(prng: Prng, counts: CutCounts): void {
     const sizeBytes = this.#sizeAfterCut(prng);
     for (const sector of this.#dirty) {

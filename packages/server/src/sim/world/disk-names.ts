@@ -1,7 +1,7 @@
 /**
- * One directory of the simulated disk: which names lead to which files, now and after a power cut.
- * Until the directory is synced, each creation, renaming and removal may or may not have happened,
- * one by one; a renaming happens whole or not at all. Knows the files only as things to be named.
+ * A directory of the simulated disk: the mapping from names to files, now and after a power
+ * failure. Until the directory is synced, each create, rename and removal may be lost
+ * independently. A rename is atomic. File contents are not handled here.
  */
 
 import type { Prng } from '@zabra/protocol';

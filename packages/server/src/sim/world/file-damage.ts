@@ -1,6 +1,6 @@
 /**
- * FileDamage: what a faulty disk has done to one file. It lies over the bytes that were written, so
- * a process reads the damage while the checkers still see what that process has promised.
+ * FileDamage: the damage to one file, as an overlay on the written bytes. The process reads the
+ * damage, while the checkers still see what it wrote.
  */
 
 const UNREADABLE = 'EIO: i/o error, read';

@@ -1,6 +1,6 @@
 /**
- * The configuration of a simulated member: addresses that its sid gives, limits that its plan
- * gives, and for the rest what a plain `zoo.cfg` would.
+ * The configuration of a simulated member: addresses derived from its sid, limits from the plan,
+ * and `zoo.cfg` defaults for the rest.
  */
 
 import { SaslUsers } from '../../ops/sasl-users.ts';
@@ -86,7 +86,7 @@ function sessionConfig({ tickTimeMs, localSessions, readOnlyAfterMs }: Plan) {
   };
 }
 
-/** A plan of one voter that never changes is a server that stands alone. */
+/** A plan with one voter and no reconfiguration runs a standalone server. */
 // oxlint-disable-next-line max-lines-per-function -- one table
 export function peerConfig(
   sid: number,

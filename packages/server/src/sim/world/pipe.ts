@@ -1,20 +1,19 @@
 /**
- * One direction of one simulated connection: bytes in the order in which they were sent, or cut
- * off somewhere; never out of order, never twice, never changed, for that is what TCP gives. It
- * takes a window of bytes at once and lets the rest wait at the sender, it may cut what was sent
- * into pieces, and while its hosts are kept apart it holds what it has. Knows nothing of what the
- * bytes mean or of who sends them.
+ * One direction of a simulated connection. As in TCP, bytes arrive in order or the stream is cut;
+ * they are never reordered, duplicated or changed. The pipe accepts one window of bytes and leaves
+ * the rest at the sender, may split chunks, and holds bytes during a partition. It does not
+ * interpret them.
  */
 
 import { assert, type Prng } from '@zabra/protocol';
 import type { Planned, SimClock } from './sim-clock.ts';
 
-/** What travels: bytes, or one of the words that a transport says itself. */
+/** Data, or a control signal of the transport. */
 export type PipeItem = Uint8Array | 'open' | 'end' | 'reset';
 
-/** What the two ends and the network are to a pipe. */
+/** The callbacks from a pipe to its two ends and the network. */
 export interface PipeEnds {
-  /** Something came out. Not called for what is lost. */
+  /** An item arrived. Not called for lost items. */
   onArrival(item: PipeItem): void;
   /** Nothing waits at the sender any more. */
   onDrained(): void;
@@ -24,9 +23,9 @@ export interface PipeEnds {
   onLost(bytes: number): void;
 }
 
-/** What the pipe asks the network about the way between its hosts. */
+/** The state of the route between the pipe's hosts. */
 export interface PipeWay {
-  /** What arrives now does not: it is held and comes out when the way is open again. */
+  /** While the route is blocked, items are held until it opens again. */
   isBlocked(): boolean;
   latencyUs(): number;
   readonly windowBytes: number;
@@ -53,7 +52,7 @@ export class Pipe {
   #isReleasing = false;
   /** Nothing comes out any more. */
   #isDead = false;
-  /** Everything that comes is swallowed without a word, as behind a cable that was pulled. */
+  /** Everything is dropped silently, as if the cable were pulled. */
   #isDark = false;
   /** When something came out last, or the first unacknowledged byte went in. */
   #progressUs = 0;
@@ -66,7 +65,7 @@ export class Pipe {
     this.#ends = ends;
   }
 
-  /** The bytes are the pipe's from now on. */
+  /** The pipe takes ownership of the bytes. */
   send(item: PipeItem): void {
     if (this.#isDead) {
       this.#lose(item);
@@ -81,7 +80,7 @@ export class Pipe {
     this.#expectProgress();
   }
 
-  /** The sender goes away with a last word, and drops what the network had not taken. */
+  /** Sends a final item and drops what the network has not accepted yet. */
   sendLast(item: PipeItem): void {
     this.#dropWaiting();
     if (!this.#isDead) this.#launch(item);
@@ -94,7 +93,7 @@ export class Pipe {
     });
   }
 
-  /** Whatever is under way is lost, and so is what will be sent. */
+  /** Drops everything in flight and everything sent later. */
   cut(): void {
     if (this.#isDead) return;
     this.#isDead = true;
@@ -107,7 +106,7 @@ export class Pipe {
     this.#giveUp = null;
   }
 
-  /** Whatever is under way is lost; the sender notices nothing until it gives up. */
+  /** Drops everything in flight; the sender notices nothing until it times out. */
   darken(): void {
     if (this.#isDead || this.#isDark) return;
     this.#isDark = true;
@@ -122,8 +121,8 @@ export class Pipe {
   }
 
   /**
-   * Lets out what was held, as far as the way and the reader allow, a while later; what arrives
-   * before that stands behind it.
+   * Delivers held items after a delay, as far as the route and the reader allow. Items that arrive
+   * in the meantime are queued after them.
    */
   release(): void {
     if (this.#held.length === 0 || this.#isReaderStopped || this.#way.isBlocked()) return;

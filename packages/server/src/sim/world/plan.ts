@@ -1,7 +1,7 @@
 /**
  * A plan: everything that a seed decides before a run begins. Each run draws its own sizes, limits,
- * workload and faults ("swarm testing"): a run that has every fault at once mostly shows how
- * nothing works, while one with few of them reaches states that the crowd hides.
+ * workload and faults ("swarm testing"). A run with every fault at once makes little progress,
+ * while a run with only a few reaches states that the others would mask.
  */
 
 import type { Prng } from '@zabra/protocol';
@@ -20,7 +20,7 @@ export type WorkloadOptions = Readonly<ReturnType<typeof drawWorkload>>;
 /** Whether new sessions are local, and what becomes of one that wants an ephemeral. */
 export type LocalSessionsPlan = 'none' | 'fixed' | 'upgrading';
 
-/** The world of act two: nothing fails and everything is quick. */
+/** The conditions of act two: no faults and low latency. */
 export const HEALTHY_NET: NetOptions = {
   latencyUsMin: 100,
   latencyUsMax: 1000,
@@ -74,7 +74,7 @@ export function drawPlan(prng: Prng) {
     /** Mean time between two faults; 0 for a run without any. */
     faultEveryUs: prng.pick([150_000, 400_000, 800_000, 2_000_000]),
     faults: drawFaults(prng),
-    /** Mean time between two words that move the leadership; 0 for none. */
+    /** Mean time between leadership transfer commands; 0 for none. */
     handOverEveryUs: prng.pick([0, 0, 150_000, 500_000, 2_000_000]),
     /** One request in this many that changes names or lengths of files meets a crash; 0: none. */
     crashAtDiskOneIn: prng.pick([0, 0, 20, 100]),
@@ -85,11 +85,11 @@ export function drawPlan(prng: Prng) {
     workload: drawWorkload(prng, tickTimeMs),
     changes: drawChanges(prng),
     localSessions: drawLocalSessions(prng, voterCount),
-    /** Members authenticate to each other; nobody reads their wires then. */
+    /** Members authenticate to each other; the checkers then do not parse their traffic. */
     quorumSasl: false,
     /** Without a leader for so long a member serves read-only clients; -1: never. */
     readOnlyAfterMs: prng.pick([-1, 100, 500, 1500]),
-    /** Of the first configuration. */
+    /** The groups and weights of the first configuration. */
     hierarchy: drawHierarchy(prng, voterCount),
     /** Followers serve the observers. */
     hasObserverMasters: prng.chance(1, 2),
@@ -97,17 +97,17 @@ export function drawPlan(prng: Prng) {
     /** A DIFF may begin in log files up to this part of a snapshot; 0: of any size; -1: never. */
     snapshotSizeFactor: prng.pick([-1, 0, 0, 0.33]),
   };
-  // Behind all else, so that plans stay what their seeds have drawn before there was this.
+  // Drawn last, so that it does not change the rest of a seed's plan.
   const strand = drawWeight(prng, 6);
   const { hierarchy, changes, emptyNeedsAllVoters } = plan;
-  // What was committed is on more than one volume, and an empty one has no say (ADR 11).
+  // Committed data must be on more than one volume, and an empty server must not vote (ADR 11).
   const isLossBorne =
     voterCount > 1 && hierarchy === MAJORITIES && changes.everyUs === 0 && emptyNeedsAllVoters;
   const loseVolume = isLossBorne ? drawWeight(prng, 6) : 0;
   const wantsOwnKind = changes.everyUs > 0 || loseVolume > 0;
   const undeclared = wantsOwnKind ? [] : drawUndeclared(prng, voterCount + plan.observerCount);
   const faults = { ...plan.faults, strand, loseVolume, damage: 0 };
-  // `diverges`: the tree of one member of the healed ensemble is changed behind its back.
+  // `diverges`: after healing, one member's tree is changed without a transaction.
   return { ...plan, faults, undeclared, scrubIntervalMs: 0, isLogSeparate: false, diverges: false };
 }
 
@@ -142,8 +142,8 @@ export function drawDamagePlan(prng: Prng): Plan {
 }
 
 /**
- * Sids of members that declare nothing, as Apache's servers do. None where all must keep to what
- * those do not know: pending configurations (ADR 23), and that an empty volume has no say (ADR 11).
+ * The sids of undeclared members, which act as Apache servers. There are none if the plan needs
+ * features that Apache lacks: pending configurations (ADR 23) or non-voting empty volumes (ADR 11).
  */
 function drawUndeclared(prng: Prng, memberCount: number): readonly number[] {
   if (prng.chance(1, 2)) return [];
@@ -151,13 +151,13 @@ function drawUndeclared(prng: Prng, memberCount: number): readonly number[] {
   return sids.filter(() => prng.chance(1, 2));
 }
 
-/** A server that stands alone has none. */
+/** A standalone server has no local sessions. */
 function drawLocalSessions(prng: Prng, voterCount: number): LocalSessionsPlan {
   const drawn = prng.pick<LocalSessionsPlan>(['none', 'none', 'fixed', 'upgrading', 'upgrading']);
   return voterCount > 1 ? drawn : 'none';
 }
 
-/** How often clients ask for one, on average, or 0; and servers that the first ensemble lacks. */
+/** The mean interval between reconfigurations, or 0, and the number of spare servers. */
 function drawChanges(prng: Prng) {
   const everyUs = prng.pick([0, 0, 0, 100_000, 400_000, 1_500_000]);
   return { everyUs, spareCount: everyUs === 0 ? 0 : 1 + prng.below(3) };
@@ -227,9 +227,9 @@ function drawPace(prng: Prng): PaceOptions {
 function drawWorkload(prng: Prng, tickTimeMs: number) {
   return {
     clientCount: 2 + prng.below(6),
-    /** Wanted from all clients together. */
+    /** The target rate of all clients together. */
     operationsPerSecond: 350 + prng.below(350),
-    /** Requests that one client may have under way. */
+    /** Requests that one client may have in flight. */
     outstandingMax: prng.pick([1, 3, 10, 30]),
     sessionTimeoutMs: tickTimeMs * prng.pick([4, 6, 10]),
     /** Names per parent that clients share; few of them collide often. */
@@ -239,7 +239,7 @@ function drawWorkload(prng: Prng, tickTimeMs: number) {
     sessionEndOneIn: prng.pick([0, 50, 200]),
     /** Weights of the kinds of operations, in the order of `workload`. */
     weights: Array.from({ length: 16 }, () => 1 + prng.below(10)),
-    /** One client in this many takes a server in read-only mode; 0: none does. */
+    /** One client in this many accepts a server in read-only mode; 0 for none. */
     readOnlyOneIn: prng.pick([0, 1, 2, 3]),
   };
 }

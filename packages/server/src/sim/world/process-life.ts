@@ -1,9 +1,9 @@
 /**
- * One life of one simulated server process: the driver of a machine, as `io/loop` is in the real
- * world. What arrives waits in an inbox until the turn that is due; a turn takes time, during
- * which more arrives; after it the lanes of `ready` are carried out. When the life is over nothing
- * of it reaches the machine or the world any more. Knows the machine, the network and the disk,
- * and nothing of what the machine is for.
+ * The lifetime of one simulated server process. It drives a machine as `io/loop` does in
+ * production. Input waits in an inbox until the next turn. A turn takes simulated time, during
+ * which more input can arrive, and afterwards the queues of `ready` are executed. Once the process
+ * has ended, nothing reaches the machine or leaves it. The driver does not depend on what the
+ * machine does.
  */
 
 import type { Prng } from '@zabra/protocol';
@@ -31,7 +31,7 @@ const CLOSED_AFTER_US = 200;
 export interface PaceOptions {
   readonly turnUsMin: number;
   readonly turnUsMax: number;
-  /** What each input adds, and how many a turn takes: the machine may have others to serve. */
+  /** The time that each input adds to a turn, and the input limit per turn, to simulate load. */
   readonly inputUs: number;
   readonly inputsMax: number;
   /** One turn in this many is followed by a pause of up to `pauseUsMax`; 0 is never. */
@@ -51,7 +51,7 @@ export interface LifeObserver {
   onSubmitted(request: DiskRequest): void;
   onStored(request: DiskRequest, error: string | null): void;
   onEvent(event: LogEvent): void;
-  /** The machine asked to end. */
+  /** The machine asked to exit. */
   onExit(exit: Exit): void;
   /** The machine threw: an assertion failed, or worse. */
   onThrown(error: unknown): void;
@@ -65,15 +65,15 @@ export interface LifeWorld {
   readonly host: string;
   readonly watch: Watch;
   readonly prng: Prng;
-  /** As it is now: a healed host is quick again. */
+  /** The current pace; a healed host is fast again. */
   readonly pace: () => PaceOptions;
 }
 
 interface Link {
   readonly isClient: boolean;
-  /** Null until the machine has heard of an accepted connection. */
+  /** Null until the machine has been notified of an accepted connection. */
   output: Output | null;
-  /** Null once this server has closed it: the machine hears no more bytes. */
+  /** Null once this server has closed it; no more bytes are delivered. */
   endpoint: Endpoint | null;
   isReadingStopped: boolean;
   /** The machine has been told, or will be in its next turn. */
@@ -312,7 +312,7 @@ export class ProcessLife<M extends Machine> {
     this.#world.clock.after(CLOSED_AFTER_US, () => this.#closed(link, 'closed by this server'));
   }
 
-  /** Told exactly once, whoever closed it. */
+  /** Reports the close exactly once, whichever side closed it. */
   #closed(link: Link, reason: string): void {
     if (link.isClosed) return;
     link.isClosed = true;

@@ -1,7 +1,7 @@
 /**
- * One simulated client process: the real session machine of `@zabra/client` on a simulated
- * connection. It drives the machine's turns and carries out its lanes; which operations it asks
- * for is the affair of the workload, and whether the answers are right that of the checkers.
+ * A simulated client process: the real session state machine of `@zabra/client` on a simulated
+ * connection. It drives the machine's turns and executes its outputs. The workload chooses the
+ * operations, and the checkers validate the replies.
  */
 
 import {
@@ -24,7 +24,7 @@ export interface ClientWorld {
   readonly prng: Prng;
 }
 
-/** What becomes of a client, told in the order in which it sees it. */
+/** Receives a client's events in the order in which the client sees them. */
 export interface ClientObserver {
   /** A request went out or waits for a session. */
   onSubmitted(client: SimClient, request: Request): void;
@@ -47,7 +47,7 @@ export class SimClient {
   readonly #observer: ClientObserver;
   #endpoint: Endpoint | null = null;
   #deadline: Planned | null = null;
-  /** A turn is under way: what its observers submit joins it. */
+  /** A turn is in progress; requests that observers submit become part of it. */
   #isInTurn = false;
   #isOver = false;
 
@@ -93,7 +93,9 @@ export class SimClient {
     this.#turn(() => command(this.machine));
   }
 
-  /** The process is gone and leaves its session to time out; loudly, or without a word. */
+  /**
+   * Kills the process and leaves its session to time out. `isSilent`: the server is not notified.
+   */
   crash(isSilent: boolean): void {
     if (this.#isOver) return;
     this.#isOver = true;
@@ -153,7 +155,7 @@ export class SimClient {
     }
   }
 
-  /** A connection of its own, which says one word and hears one. */
+  /** Sends a four-letter word on a separate connection and reads the response. */
   #ask({ probe, host, port }: SessionProbe): void {
     const { net, clock } = this.#world;
     let answer = '';

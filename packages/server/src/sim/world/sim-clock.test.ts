@@ -1,4 +1,4 @@
-/** Order, cancelling and determinism of the queue of planned things. */
+/** Ordering, cancellation and determinism of the event queue. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
@@ -47,7 +47,7 @@ describe('SimClock', () => {
   it('refuses the past', () => {
     const clock = new SimClock();
     clock.runUntil(10);
-    assert.throws(() => clock.at(9, () => undefined), /Cannot plan/);
+    assert.throws(() => clock.at(9, () => undefined), /Cannot schedule/);
   });
 
   it('keeps a thousand things in order, whatever is planned and cancelled between', () => {

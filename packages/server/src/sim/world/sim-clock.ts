@@ -1,13 +1,12 @@
 /**
- * Time in the simulation: a queue of things that will happen, ordered by microsecond and, within
- * one, by the order in which they were planned. Nothing happens between two of them, so that a
- * simulated hour costs only what happens in it. All times are integers; the same plans in the
- * same order give the same run on every machine.
+ * Simulated time: a queue of events ordered by microsecond, and then by the order in which they
+ * were scheduled. The clock jumps from one event to the next, so idle time costs nothing. All times
+ * are integers, so the same schedule gives the same run on every machine.
  */
 
 import { assert } from '@zabra/protocol';
 
-/** Something planned. A cancelled one stays in the queue and does nothing. */
+/** A scheduled event. A cancelled one stays in the queue and does nothing. */
 export interface Planned {
   readonly atUs: number;
   readonly order: number;
@@ -17,7 +16,7 @@ export interface Planned {
 export class SimClock {
   /** Microseconds since the simulation began. */
   nowUs = 0;
-  /** How many planned things have happened. */
+  /** The number of events that have run. */
   stepCount = 0;
   #order = 0;
   /** Binary heap. Invariant: no item is before its parent, which stands at (index - 1) >> 1. */
@@ -28,7 +27,10 @@ export class SimClock {
   }
 
   at(atUs: number, action: () => void): Planned {
-    assert(Number.isSafeInteger(atUs) && atUs >= this.nowUs, `Cannot plan for ${atUs} us`);
+    assert(
+      Number.isSafeInteger(atUs) && atUs >= this.nowUs,
+      `Cannot schedule an event at ${atUs} us`,
+    );
     const planned: Planned = { atUs, order: this.#order++, action };
     this.#siftUp(planned);
     return planned;
@@ -38,7 +40,7 @@ export class SimClock {
     if (planned !== null) planned.action = null;
   }
 
-  /** Lets the next thing happen unless it is later than `untilUs`; false when there was none. */
+  /** Runs the next event unless it is later than `untilUs`; false if none ran. */
   step(untilUs: number): boolean {
     for (;;) {
       const next = this.#heap[0];
@@ -54,7 +56,7 @@ export class SimClock {
     }
   }
 
-  /** Runs until the given time, which it then is. */
+  /** Runs all events up to `untilUs` and advances the clock to that time. */
   runUntil(untilUs: number): void {
     while (this.step(untilUs));
     this.nowUs = untilUs;

@@ -1,7 +1,7 @@
 /**
- * What a simulated server keeps of configurations beside its zoo.cfg. Each request takes some time
- * and then is done, whole and for good, as a file that is written aside, synced and renamed; when
- * the process or the power goes, those under way have happened up to some point.
+ * The configurations that a simulated server stores next to its zoo.cfg. Each request takes some
+ * time and is then atomic and durable, like a file that is written, synced and renamed. After a
+ * crash or power failure, a prefix of the requests in flight has taken effect.
  */
 
 import type { Prng } from '@zabra/protocol';
@@ -20,12 +20,12 @@ export class SimConfigStore {
   /** Null until one was committed: then the server starts with what it was given. */
   committed: EnsembleConfig | null = null;
   proposed: EnsembleConfig | null = null;
-  /** Its zoo.cfg names nobody: it serves alone. */
+  /** Its zoo.cfg has no server lines, so it runs standalone. */
   isAlone = false;
   readonly #clock: SimClock;
   readonly #prng: Prng;
   #pending: Pending[] = [];
-  /** Of the present process: completions of an earlier one come to nothing. */
+  /** Identifies the current process; completions for an earlier one are ignored. */
   #life = 0;
 
   constructor(clock: SimClock, prng: Prng) {

@@ -1,24 +1,24 @@
 /**
- * The disk of one simulated server: the requests of `log/disk`, carried out in steps as an
- * operating system would, with the faults written down here and no others.
+ * The disk of a simulated server. It executes the requests of `log/disk` in steps, as an operating
+ * system would, with only the following faults.
  *
- * - A request that has completed with all it promises survives everything: bytes of a `write` with
- *   sync, of `create`, `replace`, `finish`, `sync`, `truncate`, and the names they made or removed.
- * - The process ends (`kill`): what the operating system was told stays, synced or not. Of the
- *   request under way in each directory some first steps happened, the last one perhaps in part;
- *   those behind it never began.
- * - The power goes (`cutPower`): as above, and then each unsynced sector is kept, lost or torn and
- *   each unsynced change of a name is kept or undone (`disk-file`, `disk-names`).
- * - A sync fails: the request completes with an error without its later steps, and all that was
- *   not durable in that directory is as after a power cut, and read so. Requests behind it never
- *   complete; the process is to end. Of a request that may fail, only the later steps are lost.
- * - A read fails, and that is all that fails.
+ * - The effects of a completed durable request survive crashes: the bytes of a `write` with sync
+ * and of `create`, `replace`, `finish`, `sync` and `truncate`, and the names they created or
+ * removed.
+ * - The process is killed (`kill`): everything passed to the operating system stays, synced or not.
+ * In each directory, the request in progress completed some steps, the last possibly in part, and
+ * later requests never began.
+ * - The power fails (`cutPower`): as above, and then each unsynced sector is kept, lost or torn,
+ * and each unsynced name change is kept or undone (`disk-file`, `disk-names`).
+ * - A sync fails: the request completes with an error and skips its remaining steps. Unsynced data
+ * in that directory is treated and read as after a power failure. Later requests never complete,
+ * and the process must exit. A request that is allowed to fail loses only its remaining steps.
+ * - A read fails, with no other effect.
  * - Files are damaged from outside (`file-damage`).
- * - Requests take time, now and then very long.
+ * - Requests take time and occasionally stall.
  *
- * Each directory is a channel of its own; reads that are asked for stand beside them. Reads see
- * what completed requests left; a request under way shows nothing. Knows nothing of what the bytes
- * mean.
+ * Each directory has its own queue, and read requests run independently. Reads see only the effects
+ * of completed requests. The disk does not interpret the bytes.
  */
 
 import { assert, type Prng } from '@zabra/protocol';
@@ -53,7 +53,7 @@ export type OnDiskCompletion = (request: DiskRequest, error: string | null) => v
 interface Channel {
   readonly directory: DiskDirectory;
   names: DiskNames;
-  /** Invariant: the first one is under way whenever `completion` is not null. */
+  /** Invariant: the first one is in progress whenever `completion` is not null. */
   queue: DiskChange[];
   completion: Planned | null;
 }
@@ -106,7 +106,7 @@ export class SimDisk {
 
   /** A process opens the disk; completions go to it from now on. */
   open(onCompletion: OnDiskCompletion): DiskReader {
-    assert(this.#isIdle(), 'A process opened the disk of another one');
+    assert(this.#isIdle(), 'The disk is in use by another process');
     this.#onCompletion = onCompletion;
     this.#isFailed = false;
     return {
@@ -157,7 +157,7 @@ export class SimDisk {
 
   /** The volume is lost, and there is a new one in its place. Only while no process runs. */
   erase(): void {
-    assert(this.#isIdle(), 'The volume of a running process was taken away');
+    assert(this.#isIdle(), 'The volume of a running process was removed');
     for (const channel of [this.#log, this.#snap]) channel.names = new DiskNames();
   }
 

@@ -1,10 +1,10 @@
 /**
- * The network of the simulation: hosts, listeners and connections over two `pipe`s each. What may
- * go wrong, and nothing else: a dial is refused, or unanswered until it times out; a connection is
- * cut, with the bytes under way lost and each end told at its own time or, after a power cut or a
- * pulled cable, only when it has sent and given up; two hosts are kept apart in one or both
- * directions, so that bytes wait; a way is slow. Within a connection bytes are never reordered:
- * Zab is specified over FIFO channels, and so is ZooKeeper's client protocol.
+ * The simulated network: hosts, listeners, and connections made of two `pipe`s each. It has only
+ * these faults. A dial is refused, or unanswered until it times out. A connection is cut: bytes in
+ * flight are lost, and each end is notified after its own delay or, after a power failure or a
+ * pulled cable, only when a send times out. Two hosts are partitioned in one or both directions,
+ * which holds bytes back. A route is slow. Bytes within a connection are never reordered, because
+ * Zab and ZooKeeper's client protocol assume FIFO channels.
  */
 
 import { assert, type Prng } from '@zabra/protocol';
@@ -31,7 +31,7 @@ export interface EndpointOwner {
   /** The dial has succeeded; not called on the side that accepted. */
   onOpen(): void;
   onBytes(buffer: Uint8Array, start: number, end: number): void;
-  /** Over, whoever ended it, unless the owner did; nothing follows. */
+  /** The connection was closed by anyone but the owner. No further calls follow. */
   onClosed(reason: string): void;
   /** `unsentBytes` has fallen to 0. */
   onDrained(): void;
@@ -39,7 +39,7 @@ export interface EndpointOwner {
 
 export type OnAccept = (endpoint: Endpoint) => EndpointOwner;
 
-/** Of an end that listens to nothing any more. */
+/** The owner of an endpoint that ignores all further events. */
 export const DEAF: EndpointOwner = {
   onOpen: () => undefined,
   onBytes: () => undefined,
@@ -81,7 +81,7 @@ export class Endpoint {
     return this.pipe?.waitingBytes ?? 0;
   }
 
-  /** The bytes are the network's from now on. */
+  /** The network takes ownership of the bytes. */
   send(bytes: Uint8Array): void {
     this.connection.net.onSent(this, bytes);
     this.pipe?.send(bytes);
@@ -108,7 +108,7 @@ export class Endpoint {
     this.pipe?.sendLast('reset');
   }
 
-  /** The host is gone without a word. */
+  /** The host disappears without notifying the other end. */
   vanish(): void {
     this.owner = null;
     this.pipe?.darken();
@@ -184,7 +184,7 @@ export class SimNet {
   readonly #prng: Prng;
   readonly #listeners = new Map<string, Listener>();
   readonly #downHosts = new Set<string>();
-  /** `from>to` to the number of reasons for keeping them apart. */
+  /** Maps `from>to` to the number of partitions that block it. */
   readonly #blocked = new Map<string, number>();
   /** `from>to` to the latency added, microseconds. */
   readonly #clogged = new Map<string, number>();
@@ -251,7 +251,7 @@ export class SimNet {
     else this.#clogged.delete(`${from}>${to}`);
   }
 
-  /** Ends all partitions and slow ways. */
+  /** Removes all partitions and added latency. */
   heal(): void {
     this.#blocked.clear();
     this.#clogged.clear();
