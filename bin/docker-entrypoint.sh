@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
-# The entry point of docker-library's image of ZooKeeper, for compose files and charts that are made
-# for it: zoo.cfg and myid from ZOO_ variables, where there are none yet, then the command. Takes
-# bitnami's and Confluent's variables as well. Started as root with zkServer.sh, it hands the data
-# over to the user zookeeper and becomes that user; started as any other user, it changes no owner.
+# Entry point compatible with the official ZooKeeper image, for compose files and charts written for
+# it. Generates zoo.cfg and myid from ZOO_ variables if they do not exist, then runs the command.
+# Also accepts Bitnami's and Confluent's variables. If started as root with zkServer.sh, it changes
+# the owner of the data to the user zookeeper and switches to that user. Otherwise it changes no
+# owner.
 set -euo pipefail
 umask 022
 
@@ -10,7 +11,8 @@ bin=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")
 data=${ZOOKEEPER_DATA_DIR:-${ZOO_DATA_DIR:-/data}}
 data_log=${ZOOKEEPER_DATA_LOG_DIR:-${ZOO_DATA_LOG_DIR:-/datalog}}
 logs=${ZOO_LOG_DIR:-/logs}
-# Set and empty, as Bitnami's chart has it, means beside the data. A log that is in /datalog stays.
+# An empty value, as in Bitnami's chart, puts the log with the data, unless /datalog already has
+# one.
 if [ -z "${ZOOKEEPER_DATA_LOG_DIR:-}${ZOO_DATA_LOG_DIR-unset}" ] &&
   ! compgen -G '/datalog/version-2/log.*' >/dev/null; then
   data_log=$data
@@ -30,7 +32,7 @@ if [ "${1:-}" = zkServer.sh ] && [ "$(id -u)" = 0 ]; then
 fi
 
 flags=$("$bin/zabra" image-files)
-# What the user sets comes later and wins.
+# The user's flags come later and take precedence.
 export SERVER_JVMFLAGS="$flags ${SERVER_JVMFLAGS:-}"
 export ZOOCFGDIR=${ZOO_CONF_DIR:-/conf}
 exec "$@"

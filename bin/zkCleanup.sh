@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Removes old snapshots and transaction logs: zkCleanup.sh -n COUNT, of the directories that zoo.cfg
-# names, or zkCleanup.sh dataLogDir [snapDir] -n COUNT, as Apache ZooKeeper's script.
+# Removes old snapshots and transaction logs, like Apache ZooKeeper's script. Usage: zkCleanup.sh -n
+# COUNT (for the directories in zoo.cfg), or zkCleanup.sh dataLogDir [snapDir] -n COUNT.
 set -o pipefail
 
 ZOOBINDIR=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")

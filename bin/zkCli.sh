@@ -17,14 +17,14 @@ root=$(cd "$(dirname "$self")/.." && pwd)
 zk_cli_main=$root/packages/server/dist/bin/zk-cli.js
 
 if ! command -v node >/dev/null; then
-  echo 'zkCli.sh: node is not installed, wanted 20.19 or newer' >&2
+  echo 'zkCli.sh: node is not installed, expected 20.19 or newer' >&2
   exit 1
 fi
 if [ ! -f "$zk_cli_main" ]; then
   echo 'zkCli.sh: the shell is not compiled: run "npm ci && npm run build" first' >&2
   exit 1
 fi
-# The shell tells the caller's flags from those of java.env, which it shares with the server.
+# Lets the shell distinguish the caller's flags from those in java.env, which the server also uses.
 export ZABRA_CALLER_JVMFLAGS="${CLIENT_JVMFLAGS:-} ${JVMFLAGS:-}"
 ZOOBINDIR=$root/bin
 # shellcheck source=bin/zkEnv.sh

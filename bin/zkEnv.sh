@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
-# What every script of this directory shares: where things are, and which configuration is meant.
-# Sourced without arguments, so that `--config <dir>` is taken from those of the script itself. The
-# variables are those of Apache ZooKeeper's scripts: ZOOCFGDIR, ZOOCFG, ZOO_LOG_DIR, ZOO_LOG_FILE,
-# SERVER_JVMFLAGS, CLIENT_JVMFLAGS, JVMFLAGS, ZK_SERVER_HEAP, ZOOPIDFILE; the files
-# `zookeeper-env.sh` and `java.env` in ZOOCFGDIR are sourced.
+# Common setup for the scripts in this directory: finds the installation and the configuration.
+# Source it without arguments, so that it reads `--config <dir>` from the caller's arguments. It
+# uses the variables of Apache ZooKeeper's scripts: ZOOCFGDIR, ZOOCFG, ZOO_LOG_DIR, ZOO_LOG_FILE,
+# SERVER_JVMFLAGS, CLIENT_JVMFLAGS, JVMFLAGS, ZK_SERVER_HEAP and ZOOPIDFILE. It also sources
+# `zookeeper-env.sh` and `java.env` from ZOOCFGDIR.
 
 ZOOBINDIR=${ZOOBINDIR:-$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)}
-# For the operator's files.
+# The operator's sourced files may use this.
 # shellcheck disable=SC2034
 ZOOKEEPER_PREFIX=$ZOOBINDIR/..
 
@@ -21,18 +21,18 @@ if [ -z "${ZOOCFGDIR:-}" ]; then
     ZOOCFGDIR=$ZOOBINDIR/../etc/zookeeper
   fi
 fi
-# Not in a function, where `declare` would be of no effect.
+# Not in a function, where `declare` would create local variables.
 for env_file in "$ZOOCFGDIR/zookeeper-env.sh" "$ZOOCFGDIR/java.env"; do
   if [ ! -f "$env_file" ]; then continue; fi
   case $(LC_ALL=C head -c 2 "$env_file") in
     $'\xff\xfe' | $'\xfe\xff')
       # Its flags may protect data, so nothing starts without them.
-      echo "Cannot read \"$env_file\": it is UTF-16, wanted plain text" >&2
+      echo "Cannot read \"$env_file\": it is UTF-16, expected plain text" >&2
       exit 1
       ;;
   esac
   if LC_ALL=C grep -q -e $'\r$' -e $'^\xef\xbb\xbf' "$env_file"; then
-    # As Windows saves it: a carriage return would be a part of every value.
+    # With Windows line endings, a carriage return would become part of every value.
     # shellcheck source=/dev/null
     . /dev/stdin <<<"$(LC_ALL=C sed -e $'1s/^\xef\xbb\xbf//' -e $'s/\r$//' "$env_file")"
   else
@@ -50,11 +50,11 @@ ZOO_LOG_DIR=${ZOO_LOG_DIR:-$ZOOBINDIR/../logs}
 USER=${USER:-$(id -un 2>/dev/null || id -u)}
 ZOO_LOG_FILE=${ZOO_LOG_FILE:-zookeeper-$USER-server-${HOSTNAME:-host}.log}
 
-# The heap that a JVM would get, in MiB, is the memory budget; an -Xmx of the operator wins.
+# The JVM heap size, in MiB, becomes the memory budget; the operator's -Xmx overrides it.
 export ZK_SERVER_HEAP=${ZK_SERVER_HEAP:-1000}
 export SERVER_JVMFLAGS=${SERVER_JVMFLAGS:-}
-# The server makes logging properties of these, which any flag overrides. They are not flags
-# themselves, because paths may contain white space.
+# The server turns these into logging properties, which any flag overrides. They are not passed as
+# flags, because paths may contain white space.
 export ZABRA_LOG_CONFIG_DIR=$ZOOCFGDIR
 export ZABRA_LOG_DIR=$ZOO_LOG_DIR
 export ZABRA_LOG_FILE=$ZOO_LOG_FILE

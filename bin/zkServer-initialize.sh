@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Makes the data directories of a new server, its myid, and the file that lets it begin a history,
-# as Apache ZooKeeper's script of this name.
+# Creates a new server's data directories, its myid, and the `initialize` file that lets it start
+# without data, like Apache ZooKeeper's script of this name.
 set -o pipefail
 
 ZOOBINDIR=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")
@@ -41,7 +41,7 @@ if [ ! -f "$config" ]; then
   exit 1
 fi
 if [[ $myid != '' && ! $myid =~ ^[0-9]+$ ]]; then
-  echo "Cannot use --myid=$myid: wanted a number"
+  echo "Cannot use --myid=$myid: expected a number"
   exit 1
 fi
 

@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# Starts, stops and asks one server, with the commands, variables, messages and exit codes of
-# Apache ZooKeeper's script of this name, so that service files and habits keep working:
+# Starts, stops and queries one server. Commands, variables, messages and exit codes match Apache
+# ZooKeeper's script of this name, so that existing service files and procedures keep working:
 #
 #   zkServer.sh [--config <dir>] <command> [zoo.cfg]
 #
-# The last argument is a file name inside the configuration directory, or a path; then its directory
-# is the configuration directory, unless --config or ZOOCFGDIR says another.
+# The last argument is a file name in the configuration directory, or a path. For a path, its
+# directory becomes the configuration directory, unless --config or ZOOCFGDIR is set.
 # Not -u: files of the operator that are sourced below may rely on unset variables.
 set -o pipefail
 
@@ -13,16 +13,16 @@ self=$(readlink -f "${BASH_SOURCE[0]}")
 ZOOBINDIR=$(dirname "$self")
 # `restart` passes it on to `start`.
 logging_dir=${ZABRA_RESTART_LOGGING_DIR:-}
-# Whoever names a configuration means the flags and loggers beside it too, if there are any, and
-# `zabra doctor` reads them there. Without them a server may delete what they protect, as TTL
-# znodes, or log elsewhere.
+# An explicit configuration also selects the flag and logging files next to it, which is where
+# `zabra doctor` reads them. Without those, a server could delete data that the flags protect, such
+# as TTL znodes, or log to the wrong location.
 if [ "${1:-}" != --config ] && [ -z "${ZOOCFGDIR:-}" ]; then
   beside=''
   case ${2:-} in
     '') ;;
     */*) beside=$(dirname -- "$2") ;;
     *)
-      # Beyond Apache's script: a name that is in the present directory alone is meant, too.
+      # Unlike Apache's script, also accept a file that exists only in the current directory.
       own=$ZOOBINDIR/..
       if [ -e "$2" ] && [ ! -e "$own/conf/$2" ] && [ ! -e "$own/etc/zookeeper/$2" ]; then
         beside=.
@@ -54,15 +54,15 @@ echo "Using config: $config" >&2
 
 out_file=$ZOO_LOG_DIR/${ZOO_LOG_FILE%.log}.out
 
-# Sets data_dir, log_dir, pid_file and pid: what the program makes of zoo.cfg, and the process of
-# its server. The pid is empty when that has ended, or is no server of this data.
+# Sets data_dir, log_dir and pid_file from zoo.cfg, and pid to the server's process ID. pid is empty
+# if that process has exited, or is not a server for this data directory.
 data_dir='' log_dir='' pid_file='' pid=''
 find_server() {
   local places
   places=$(ZOOPIDFILE=${ZOOPIDFILE:-} "$ZABRA" places "$config") && eval "$places"
 }
 
-# Refuses a data directory that is not there when it may not be made.
+# Fails if a data directory is missing and automatic creation is disabled.
 check_data_dir() {
   if [ -z "${ZOO_DATADIR_AUTOCREATE_DISABLE:-}" ]; then return 0; fi
   find_server || exit 1
@@ -87,11 +87,10 @@ start() {
     exit 1
   fi
   mkdir -p "$ZOO_LOG_DIR" "$(dirname "$pid_file")"
-  # Where what this start says will begin in the log.
+  # The position in the log at which the output of this start begins.
   local said=1
   if [ -f "$out_file" ]; then said=$(($(wc -c <"$out_file") + 1)); fi
-  # A session of its own where the system can, so that the end of this terminal is not the end of
-  # the server.
+  # Use a new session if possible, so that closing the terminal does not stop the server.
   # shellcheck disable=SC2046
   $(command -v setsid) nohup "$ZABRA" server "$config" >>"$out_file" 2>&1 </dev/null &
   pid=$!
@@ -99,7 +98,7 @@ start() {
     echo 'FAILED TO WRITE PID'
     exit 1
   fi
-  # Started is a server that listens, or one that lives for some seconds and keeps a quieter log.
+  # The server has started once it listens or, if it does not log that, survives for a few seconds.
   local tries=0
   while kill -0 "$pid" 2>/dev/null && [ $tries -lt 50 ]; do
     if tail -c "+$said" "$out_file" 2>/dev/null | grep -q 'Listening for client'; then break; fi
@@ -125,7 +124,7 @@ stop() {
     echo "no zookeeper to stop (could not find file $pid_file)"
     return 0
   fi
-  # Without a pid the file is older than a reboot, and names a process that is none of ours.
+  # An empty pid means that the file is stale, as after a reboot, and names an unrelated process.
   if [ -n "$pid" ] && ! kill "$pid"; then exit 1; fi
   rm -f "$pid_file"
   sleep 1
@@ -150,7 +149,7 @@ case $command in
     ;;
   stop) stop ;;
   version)
-    # Tools read the name, the digits and the dots.
+    # Tools parse the name and the version number.
     "$ZABRA" version | sed 's/^/Apache ZooKeeper, version /; s/, built on / /'
     ;;
   restart)

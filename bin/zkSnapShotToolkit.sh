@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Shows what is in a snapshot, as Apache ZooKeeper's script.
+# Prints the contents of a snapshot, like Apache ZooKeeper's script.
 set -o pipefail
 
 ZOOBINDIR=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Compares two snapshots, as Apache ZooKeeper's script.
+# Compares two snapshots, like Apache ZooKeeper's script.
 set -o pipefail
 
 ZOOBINDIR=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Counts znodes and bytes below a znode of a snapshot, as Apache ZooKeeper's script.
+# Counts the znodes and bytes in a subtree of a snapshot, like Apache ZooKeeper's script.
 set -o pipefail
 
 ZOOBINDIR=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")

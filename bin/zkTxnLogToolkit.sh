@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Shows a transaction log, mends its checksums or cuts it, as Apache ZooKeeper's script.
+# Prints a transaction log, repairs its checksums or truncates it, like Apache ZooKeeper's script.
 set -o pipefail
 
 ZOOBINDIR=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")

@@ -1,7 +1,7 @@
 /**
- * Where operators ask a server over HTTP: ZooKeeper's AdminServer and its port for Prometheus
- * (operations.md 2.1 and 3.1). Both ports are optional: one that cannot be configured stays closed,
- * with a warning, and the server starts.
+ * Settings of the HTTP ports for operators: ZooKeeper's AdminServer and its Prometheus port
+ * (operations.md 2.1 and 3.1). Both are optional: a misconfigured port stays closed with a warning,
+ * and the server still starts.
  */
 
 import { isIP } from 'node:net';
@@ -17,19 +17,19 @@ export interface HttpPlace {
 }
 
 export interface AdminSettings extends HttpPlace {
-  /** What the paths of commands begin with. */
+  /** URL prefix of the commands. */
   readonly url: string;
   readonly idleMsMax: number;
-  /** The keys of the quorum ports; null for plain HTTP alone. */
+  /** The key material of the quorum ports; null for plain HTTP only. */
   readonly tls: TlsIdentity | null;
   /** What the `x509` scheme validates a caller's certificate against. */
   readonly clientTrust: TlsTrust | null;
-  /** Beside TLS. */
+  /** Plain HTTP is accepted in addition to TLS. */
   readonly takesPlain: boolean;
-  /** Whoever may can ask for a snapshot. */
+  /** Authorized callers may request a snapshot. */
   readonly takesSnapshots: boolean;
   readonly snapshotIntervalMs: number;
-  /** Whoever may can replace the data. */
+  /** Authorized callers may replace the data. */
   readonly takesRestores: boolean;
   readonly restoreIntervalMs: number;
 }
@@ -46,8 +46,8 @@ export function closedPortWarning(name: 'AdminServer' | 'metrics', reason: strin
 }
 
 /**
- * Null unless it is switched on, or has a port: as since ZooKeeper 3.10, where its users are.
- * `needed` are the addresses that the server cannot do without.
+ * Null unless the AdminServer is enabled or has a port. As in ZooKeeper 3.10, it is off by default.
+ * `needed` are the addresses that the server itself requires.
  */
 export function adminSettings(
   values: ConfigValues,
@@ -81,7 +81,7 @@ export function adminSettings(
     takesSnapshots: values.get('admin.snapshot.enabled'),
     takesRestores: values.get('admin.restore.enabled'),
     restoreIntervalMs: values.get('admin.rateLimiterIntervalInMS'),
-    // ZooKeeper takes the number for microseconds here, and its users live with that.
+    // ZooKeeper reads this number as microseconds, and existing configurations depend on that.
     snapshotIntervalMs: values.get('admin.rateLimiterIntervalInMS') / 1000,
   };
 }

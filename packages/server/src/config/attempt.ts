@@ -1,8 +1,8 @@
-/** Ways to try what may fail: a file that is not there, a value that a system does not say. */
+/** Helpers for operations that may fail, such as reading a missing file. */
 
 import { ConfigError, EXIT_UNEXPECTED } from './config-error.ts';
 
-/** The action's result; its failure is a ConfigError that begins with what was attempted. */
+/** Returns the action's result, or throws a ConfigError whose message starts with `what`. */
 export function attempt<T>(what: string, action: () => T, exitCode: number = EXIT_UNEXPECTED): T {
   try {
     return action();
@@ -21,7 +21,7 @@ export function tried<T>(action: () => T): T | ConfigError {
   }
 }
 
-/** The action's result, or what is given where it fails, as for a file that is not there. */
+/** Returns the action's result, or `otherwise` if it throws. */
 export function orElse<T>(otherwise: T, action: () => T): T {
   try {
     return action();

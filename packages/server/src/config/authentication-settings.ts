@@ -1,6 +1,6 @@
 /**
- * What a configuration says about who clients and other servers are: schemes, SASL users from the
- * JAAS file, and who must authenticate (client-protocol.md 13.3 and 13.6, quorum-protocol.md 16,
+ * Authentication settings for clients and other servers: schemes, SASL users from the JAAS file,
+ * and who must authenticate (client-protocol.md 13.3 and 13.6, quorum-protocol.md 16,
  * storage-and-config.md 14).
  */
 
@@ -37,9 +37,7 @@ export function authenticationSettings(
   const providers = new Set(values.family('authProvider'));
   for (const name of providers) {
     if (isKnownProvider(name)) continue;
-    values.warn(
-      `There is no effect of "authProvider", which names "${name}": there is no such scheme`,
-    );
+    values.warn(`Ignoring the "authProvider" class "${name}": it is not supported`);
   }
   const kerberos = kerberosLogin(values, 'sasl.serverconfig');
   const saslUsers = kerberos === null ? readSaslUsers(values) : null;
@@ -76,12 +74,12 @@ export function authenticationSettings(
   };
 }
 
-/** Whether the class is one of ZooKeeper's own whose scheme exists here. */
+/** Whether the class is a ZooKeeper provider whose scheme is supported. */
 export function isKnownProvider(name: string): boolean {
   return PROVIDERS.has(name);
 }
 
-/** Null when nothing is said; an empty list names nobody. */
+/** Null if the key is not set; an empty list matches no name. */
 function ensembleNames(values: ConfigValues): ReadonlySet<string> | null {
   if (!values.has('ensembleAuthName')) return null;
   const names = values.get('ensembleAuthName').split(',');
@@ -121,7 +119,7 @@ function readSaslUsers(values: ConfigValues): SaslUsers | null {
   if (section === null) return null;
   const users = usersOf(section);
   const superPassword = values.get('SASLAuthenticationProvider.superPassword');
-  // As in Apache, it takes the place of a password and makes no user.
+  // As in Apache, this replaces an existing user's password but does not create the user.
   if (superPassword !== '' && users.has(SUPER_USER)) users.set(SUPER_USER, superPassword);
   if (values.get('fips-mode') === true) {
     throw new ConfigError(`Cannot use DIGEST-MD5 with fips-mode=true: remove ${section.where}`);
@@ -129,7 +127,7 @@ function readSaslUsers(values: ConfigValues): SaslUsers | null {
   return new SaslUsers(users, saslNames(values, null));
 }
 
-/** What the switches of SASL between servers must be together, as in the reference. */
+/** Checks that the quorum SASL settings are consistent, as Apache's server does. */
 export function checkQuorumSasl(values: ConfigValues): void {
   const needs = [
     ['quorum.auth.serverRequireSasl', 'quorum.auth.enableSasl'],
@@ -142,7 +140,7 @@ export function checkQuorumSasl(values: ConfigValues): void {
   }
 }
 
-/** Null when there is no SASL between servers. Both sections must be there, as in the reference. */
+/** Null without SASL between servers. Both JAAS sections are required, as in Apache's server. */
 export function quorumAuthConfig(values: ConfigValues): QuorumAuthConfig | null {
   if (!values.get('quorum.auth.enableSasl')) return null;
   const requirements = {
@@ -159,7 +157,10 @@ export function quorumAuthConfig(values: ConfigValues): QuorumAuthConfig | null 
   const userName = logins[0]?.get('username') ?? '';
   const password = logins[0]?.get('password');
   if (userName === '' || password === undefined) {
-    throw new ConfigError(`Cannot use ${where}: wanted a username and a password`, EXIT_UNEXPECTED);
+    throw new ConfigError(
+      `Cannot use ${where}: expected a username and a password`,
+      EXIT_UNEXPECTED,
+    );
   }
   if (values.get('fips-mode') === true) {
     throw new ConfigError('Cannot use quorum.auth.enableSasl=true with fips-mode=true');

@@ -1,6 +1,6 @@
 /**
- * The checked values of a configuration as the frozen settings of a server: units multiplied out,
- * literals turned into meanings, defaults that depend on others filled in. Checks are `zoo-cfg`'s.
+ * Builds a server's immutable settings from validated values: converts units, interprets keywords,
+ * and fills in defaults that depend on other keys. Validation is in `zoo-cfg`.
  */
 
 import fs from 'node:fs';
@@ -37,24 +37,24 @@ import {
   tlsSettings,
 } from './tls-settings.ts';
 
-/** How clients come in and who they are, and the same of other servers. */
+/** Transport and authentication settings for clients and other servers. */
 export interface SecuritySettings {
   readonly tls: TlsSettings | null;
   readonly authentication: AuthenticationConfig;
   readonly quorumTls: QuorumTlsSettings | null;
   readonly quorumAuth: QuorumAuthConfig | null;
-  /** Null where nobody comes that way. */
+  /** Null if Kerberos is not used. */
   readonly kerberos: KerberosLogins | null;
 }
 
-/** Who this server is, as the checks found it. */
+/** This server's identity, as determined during validation. */
 export interface Identity {
   readonly myid: number | null;
   /** Null for a standalone server. */
   readonly ensemble: EnsembleConfig | null;
-  /** Seen before this start and not committed then. */
+  /** A configuration that was proposed but not committed before this start. */
   readonly proposed: EnsembleConfig | null;
-  /** zoo.cfg, absolute, where changes of the ensemble are written to it; else null. */
+  /** Absolute path of zoo.cfg if reconfigurations are written to it, else null. */
   readonly configFile: string | null;
   readonly client: ClientAddress | null;
   readonly secureClient: ClientAddress | null;
@@ -65,7 +65,7 @@ export interface Identity {
 
 /** Server id of a standalone server, whatever `myid` says: the high byte of its session ids. */
 const STANDALONE_SID = 1;
-/** Snapshots that purging keeps at the least. */
+/** Minimum number of snapshots that purging keeps. */
 export const SNAP_RETAIN_MIN = 3;
 const SNAP_COUNT_MIN = 2;
 const READ_ONLY_AFTER_MS_MIN = 2000;
@@ -151,7 +151,7 @@ function peerConfig(
 ): PeerConfig {
   const { directories } = edge;
   const { ensemble } = identity;
-  // Time for an ordinary election is given first, as in the reference.
+  // Allow time for a normal election first, as Apache's server does.
   const readOnlyAfterMs = Math.max(READ_ONLY_AFTER_MS_MIN, values.get('tickTime'));
   return {
     sid: ensemble === null ? STANDALONE_SID : (identity.myid ?? STANDALONE_SID),
@@ -214,7 +214,7 @@ function peerConfig(
     autoRepair: values.get('zabra.autoRepair'),
     scrubIntervalMs: values.get('zabra.scrubIntervalMs'),
     scrubBytesPerSecond: values.get('zabra.scrubBytesPerSecond'),
-    // Who has no id is no member: a copy, to look into.
+    // A server without an ID is not a member; it is inspecting a copy of the data.
     mayGoOnAlone: identity.myid === null || values.get('zabra.alone'),
     emptyNeedsAllVoters: values.get('zabra.emptyNeedsAllVoters'),
     isSecureOnly: values.get('zabra.secureOnly'),
@@ -252,7 +252,7 @@ function reaperConfig(values: ConfigValues): ReaperConfig {
   };
 }
 
-/** What a transaction may be longer than a request, bytes. */
+/** How many bytes a transaction may exceed the request size limit by. */
 function juteExtraBytes(values: ConfigValues): number {
   const bytes = values.get('jute.maxbuffer.extrasize') ?? values.get('jute.maxbuffer');
   return Math.max(bytes, JUTE_MAXBUFFER_EXTRA_MIN);

@@ -1,12 +1,12 @@
 /**
- * Dates as ZooKeeper's shell and servers print them, in the zone of the machine that runs it:
- * `Mon Nov 23 19:34:27 UTC 2026` (operations.md 1.4, 4.5).
+ * Formats dates as ZooKeeper's shell and servers do, in the local time zone: `Mon Nov 23 19:34:27
+ * UTC 2026` (operations.md 1.4, 4.5).
  */
 
 const DAYS = ['Sun', 'Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat'];
 const MONTHS = 'Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec'.split(' ');
 
-/** A zone's letters (CET, JST) are known to the locale of a country that lies in it. */
+/** A zone's abbreviation (CET, JST) is known only to locales of countries in that zone. */
 const LOCALES = ['en-US', 'en-GB', 'en-AU', 'en-IN', 'en-NZ', 'en-ZA', 'ja-JP'];
 
 export function dateText(ms: number): string {
@@ -18,7 +18,7 @@ export function dateText(ms: number): string {
 
 /** Such as `CET`; of this machine's zone unless another one is given. */
 export function zoneLetters(date: Date, timeZone?: string): string {
-  // One after the other: each look-up costs more than all else here.
+  // Try the locales one at a time, because each lookup is expensive.
   for (const locale of LOCALES) {
     const name = zoneName(locale, date, timeZone);
     if (!/^GMT.|^UTC./.test(name)) return name;

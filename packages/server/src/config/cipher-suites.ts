@@ -10,9 +10,9 @@
 import { createSecureContext, getCiphers } from 'node:tls';
 import { orElse } from './attempt.ts';
 
-/** What the present settings of OpenSSL may come to use; it knows more. */
+/** The suites that OpenSSL's current settings enable; it supports more. */
 const USED: ReadonlySet<string> = new Set(getCiphers().map((name) => name.toUpperCase()));
-/** Names of suites; OpenSSL takes words for whole classes of them as well. */
+/** Matches single suites; OpenSSL also accepts keywords for classes of suites. */
 const SUITE = /^[A-Z0-9][A-Z0-9_-]*[_-](?:SHA\d*|POLY1305|CCM8?)$/;
 
 /** Null for a suite that the runtime does not have. */
@@ -32,7 +32,7 @@ export function cipherName(suite: string): string | null {
 
 function isKnown(name: string): boolean {
   if (USED.has(name)) return true;
-  // Of suites of TLS 1.3 it takes any name, and ignores those that it does not know.
+  // OpenSSL accepts any name for a TLS 1.3 suite, and ignores unknown ones.
   if (name.startsWith('TLS_') || !SUITE.test(name)) return false;
   return orElse(null, () => createSecureContext({ ciphers: name })) !== null;
 }

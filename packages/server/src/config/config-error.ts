@@ -1,7 +1,6 @@
 /**
- * ConfigError: why a server cannot start, as one sentence for the operator and the exit code that
- * ZooKeeper's supervisors know (storage-and-config.md 15). Thrown at start only, never by a running
- * server.
+ * ConfigError: the reason why a server cannot start, with one sentence for the operator and the
+ * exit code that ZooKeeper would use (storage-and-config.md 15). It is thrown only at startup.
  */
 
 import type { LogEvent } from '../peer/api/ready.ts';
@@ -15,7 +14,7 @@ export { EXIT_WRITE } from '../log/storage-types.ts';
 export class ConfigError extends Error {
   override readonly name = 'ConfigError';
   readonly exitCode: number;
-  /** What was noticed before, and may be the cause. */
+  /** Earlier log events that may explain the error. */
   readonly notes: readonly LogEvent[];
 
   constructor(
@@ -29,7 +28,7 @@ export class ConfigError extends Error {
   }
 }
 
-/** An error for scripts that know no code but 1. */
+/** An error with exit code 1, for scripts that use no other code. */
 export function refusal(message: string): ConfigError {
   return new ConfigError(message, EXIT_UNEXPECTED);
 }

@@ -1,4 +1,6 @@
-/** What is told of a configuration as people type it, and that usual ones give no reason to. */
+/**
+ * Tests the warnings for typical configuration mistakes, and that usual configurations cause none.
+ */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
@@ -15,51 +17,51 @@ function sentences(text: string, flags: readonly string[] = []): readonly string
   return found.map(({ sentence }) => sentence);
 }
 
-const QUOTES = 'quotes are a part of the value here';
-const VARIABLES = 'nobody replaces variables here';
-const BACKSLASH = 'a single backslash is left out, write "/" or "\\\\"';
-const COMMENT = 'what stands behind the value is a part of it, a comment needs a line of its own';
-const RELATIVE = 'it depends on where the server is started, write the whole path';
+const QUOTES = 'the quotes are part of the value';
+const VARIABLES = 'variables are not expanded';
+const BACKSLASH = 'a single backslash is dropped; write "/" or "\\\\"';
+const COMMENT = 'the trailing comment is part of the value; move it to its own line';
+const RELATIVE = 'it depends on the working directory; use an absolute path';
 
 /** A line of zoo.cfg, and the one sentence about it. */
 const ROWS: readonly (readonly [line: string, sentence: string])[] = [
-  ['maxClientCnxn=200', 'There is no key "maxClientCnxn": the key is "maxClientCnxns"'],
+  ['maxClientCnxn=200', 'Unknown key "maxClientCnxn": the key is "maxClientCnxns"'],
   [
     'autopurge.purgeIntervall=1',
-    'There is no key "autopurge.purgeIntervall": the key is "autopurge.purgeInterval"',
+    'Unknown key "autopurge.purgeIntervall": the key is "autopurge.purgeInterval"',
   ],
-  ['clientport=2181', 'There is no key "clientport": the key is "clientPort"'],
-  ['tick_time=2000', 'There is no key "tick_time": the key is "tickTime"'],
-  ['tikcTime=2000', 'There is no key "tikcTime": the key is "tickTime"'],
-  ['tickTime\u00c2\u00a0=2000', 'There is no key "tickTime\\u00a0": the key is "tickTime"'],
-  ['-Dzookeeper.snapCount=5', 'There is no key "-Dzookeeper.snapCount": the key is "snapCount"'],
-  ['jute.maxbuffer=1', 'There is no key "jute.maxbuffer": only -Djute.maxbuffer=... sets it'],
-  ['SERVER.1=a:1:2', 'There is no key "SERVER.1": server lines begin with "server.1="'],
-  ['nodes=a:1:2,b:1:2', 'There is no key "nodes": server lines begin with "server.<id>="'],
-  ['something=else', 'There is no key "something"'],
+  ['clientport=2181', 'Unknown key "clientport": the key is "clientPort"'],
+  ['tick_time=2000', 'Unknown key "tick_time": the key is "tickTime"'],
+  ['tikcTime=2000', 'Unknown key "tikcTime": the key is "tickTime"'],
+  ['tickTime\u00c2\u00a0=2000', 'Unknown key "tickTime\\u00a0": the key is "tickTime"'],
+  ['-Dzookeeper.snapCount=5', 'Unknown key "-Dzookeeper.snapCount": the key is "snapCount"'],
+  ['jute.maxbuffer=1', 'Unknown key "jute.maxbuffer": only -Djute.maxbuffer=... sets it'],
+  ['SERVER.1=a:1:2', 'Unknown key "SERVER.1": server lines begin with "server.1="'],
+  ['nodes=a:1:2,b:1:2', 'Unknown key "nodes": server lines begin with "server.<id>="'],
+  ['something=else', 'Unknown key "something"'],
   [
     'superDigest=super:x',
-    'There is no key "superDigest": the key is "DigestAuthenticationProvider.superDigest"',
+    'Unknown key "superDigest": the key is "DigestAuthenticationProvider.superDigest"',
   ],
   [
     'DigestAuthenticationProvider.superDigest=super:secret',
-    '"DigestAuthenticationProvider.superDigest": it wants a name, a colon and the hash of ' +
+    '"DigestAuthenticationProvider.superDigest": expected a name, a colon and the hash of ' +
       'name:password, not the password',
   ],
   ['dataDir="/tmp/zk"', `dataDir is "${HERE}/"/tmp/zk"": ${QUOTES}`],
   ["dataDir='/tmp/zk'", `dataDir is "${HERE}/'/tmp/zk'": ${QUOTES}`],
-  ['dataDir=~/zk', `dataDir is "${HERE}/~/zk": nobody replaces "~" here, write the whole path`],
+  ['dataDir=~/zk', `dataDir is "${HERE}/~/zk": "~" is not expanded; use an absolute path`],
   ['dataDir=${DATA}/zk', `dataDir is "${HERE}/\${DATA}/zk": ${VARIABLES}`],
   ['dataLogDir=/logs/$HOSTNAME', `dataLogDir is "/logs/$HOSTNAME": ${VARIABLES}`],
   ['dataDir=data/zookeeper', `dataDir is "${HERE}/data/zookeeper": ${RELATIVE}`],
   ['dataDir=C:\\zk\\data', `dataDir is "${HERE}/C:zkdata": ${BACKSLASH}`],
   ['dataDir=C:\\temp', `dataDir is "${HERE}/C:\\u0009emp": ${BACKSLASH}`],
   ['dataDir=/x  # where data is', `dataDir is "/x  # where data is": ${COMMENT}`],
-  ['dataDir=/x;', 'dataDir is "/x;": ";" is a part of the name here'],
+  ['dataDir=/x;', 'dataDir is "/x;": the trailing ";" is part of the name'],
   [
     'dataDir=/donn\u00c3\u00a9es',
-    'dataDir is "/donnÃ©es": letters beyond ASCII are read as ISO-8859-1, ' +
-      'write them as \\u and four digits',
+    'dataDir is "/donnÃ©es": non-ASCII characters are read as ISO-8859-1; ' +
+      'write them as \\uXXXX escapes',
   ],
   ['dynamicConfigFile=dyn', `dynamicConfigFile is "${HERE}/dyn": ${RELATIVE}`],
   ['ssl.keyStore.location="/k.pem"', `ssl.keyStore.location is "${HERE}/"/k.pem"": ${QUOTES}`],
@@ -67,19 +69,19 @@ const ROWS: readonly (readonly [line: string, sentence: string])[] = [
   ['4lw.commands.whitelist="ruok, srvr"', `"4lw.commands.whitelist": ${QUOTES}`],
   [
     '4lw.commands.whitelist=ruok,\u00c2\u00a0mntr',
-    '"4lw.commands.whitelist": it has a blank that is none here, type it anew',
+    '"4lw.commands.whitelist": it has a non-ASCII or invisible space; retype it',
   ],
   ['ssl.keyStore.password=secret # ours', `"ssl.keyStore.password": ${COMMENT}`],
 ];
 
 const FLAG_ROWS: readonly (readonly [flag: string, sentences: readonly string[]])[] = [
-  ['-Djute.maxbufer=5', ['There is no key "-Djute.maxbufer": the property is "jute.maxbuffer"']],
-  ['-DsnapCount=5', ['There is no key "-DsnapCount": the property is "zookeeper.snapCount"']],
+  ['-Djute.maxbufer=5', ['Unknown key "-Djute.maxbufer": the property is "jute.maxbuffer"']],
+  ['-DsnapCount=5', ['Unknown key "-DsnapCount": the property is "zookeeper.snapCount"']],
   [
     '-Dzookeeper.tickTime=5',
-    ['There is no key "-Dzookeeper.tickTime": only zoo.cfg can set "tickTime"'],
+    ['Unknown key "-Dzookeeper.tickTime": only zoo.cfg can set "tickTime"'],
   ],
-  ['-Dzookeeper.something=5', ['There is no key "-Dzookeeper.something"']],
+  ['-Dzookeeper.something=5', ['Unknown key "-Dzookeeper.something"']],
   ['-Dcom.sun.management.jmxremote.port=5', []],
   ['-Dzookeeper.log.dir=/logs', []],
   ['-Dzookeeper.root.logger=INFO,CONSOLE', []],
@@ -171,7 +173,7 @@ describe('configFindings', () => {
 
   it('names the lines of a key that is there more than once', () => {
     assert.deepEqual(sentences('tickTime=1\n# tickTime=2\ntickTime=3\n'), [
-      'The file has "tickTime" 2 times, in lines 1 and 3: the last one counts',
+      'The file sets "tickTime" 2 times, on lines 1 and 3: the last value is used',
     ]);
   });
 

@@ -1,9 +1,8 @@
 /**
- * What a configuration says and most likely does not mean: keys that nobody knows, keys that are
- * given twice, values that are taken as they stand where their author thought of a shell. None of
- * it stops a server, here as in the reference. The server tells it in its log at each start, the
- * doctor beforehand, in the same words. Values are shown where they are names of files, and nowhere
- * else.
+ * Finds likely mistakes in a configuration: unknown keys, duplicate keys, and values with shell
+ * syntax that is taken literally. As in Apache's server, none of them prevents startup. The server
+ * logs them at each start, and the doctor reports them in the same words. Values are shown only if
+ * they are paths.
  */
 
 import path from 'node:path';
@@ -21,16 +20,16 @@ export interface ConfigFinding {
 const PLACES: ReadonlySet<string | null> = new Set(
   ALL_KEYS.filter(({ rule }) => rule === anyPath).map(({ key }) => key),
 );
-/** The text of others is judged by its rule. */
+/** Keys with free text; other values are validated by their rule. */
 const TEXTS: ReadonlySet<string | null> = new Set(
   ALL_KEYS.filter(({ rule }) => rule.code === '-').map(({ key }) => key),
 );
 const SUPER_DIGEST = 'DigestAuthenticationProvider.superDigest';
-/** Such as web pages and word processors have. */
+/** Unusual spaces, as pasted from web pages and word processors. */
 const ODD_BLANK = /(?! )[\p{Zs}\p{Cf}]/u;
-/** Of these a relative path is a trap: it depends on where the server was started. */
+/** For these keys a relative path is risky, because it depends on the working directory. */
 const OWN_PLACES: ReadonlySet<string> = new Set(['dataDir', 'dataLogDir', 'dynamicConfigFile']);
-/** Properties that are for clients, or for the values of a log4j.properties. */
+/** Properties for clients, or variables for a log4j.properties. */
 const NOT_OF_SERVERS = new RegExp(
   '^zookeeper\\.(?:(?:log|auditlog|console|tracelog|client|sasl\\.client)\\.|' +
     'sasl\\.client(?:config)?$|' +
@@ -58,8 +57,8 @@ function repeatedKeys(properties: readonly Property[]): ConfigFinding[] {
   return [...lines].flatMap(([key, at]) => {
     if (at.length < 2) return [];
     const where = `${at.slice(0, -1).join(', ')} and ${at.at(-1)}`;
-    const found = `The file has "${shown(key)}" ${at.length} times, in lines ${where}`;
-    const sentence = `${found}: the last one counts`;
+    const found = `The file sets "${shown(key)}" ${at.length} times, on lines ${where}`;
+    const sentence = `${found}: the last value is used`;
     return [{ code: 'KEY-TWICE', sentence }];
   });
 }
@@ -81,7 +80,7 @@ function unknownFlags(flags: ReadonlyMap<string, string>): ConfigFinding[] {
 }
 
 function unknown(name: string, meant: string): ConfigFinding {
-  const sentence = `There is no key ${name}${meant === '' ? '' : `: ${meant}`}`;
+  const sentence = `Unknown key ${name}${meant === '' ? '' : `: ${meant}`}`;
   return { code: 'KEY-UNKNOWN', sentence };
 }
 
@@ -98,51 +97,51 @@ function literalValues(properties: readonly Property[]): ConfigFinding[] {
 
 function placeTrouble(key: string, value: string, raw: string): string | null {
   if (value === '') return null;
-  if (value.startsWith('~')) return 'nobody replaces "~" here, write the whole path';
-  if (/\$\{?\w|%\w+%|\{\{/.test(value)) return 'nobody replaces variables here';
+  if (value.startsWith('~')) return '"~" is not expanded; use an absolute path';
+  if (/\$\{?\w|%\w+%|\{\{/.test(value)) return 'variables are not expanded';
   const trouble = textTrouble(value);
   if (trouble !== null) return trouble;
-  if (/[;,]$/.test(value)) return `"${value.at(-1)}" is a part of the name here`;
-  if (hasLostBackslash(raw)) return 'a single backslash is left out, write "/" or "\\\\"';
+  if (/[;,]$/.test(value)) return `the trailing "${value.at(-1)}" is part of the name`;
+  if (hasLostBackslash(raw)) return 'a single backslash is dropped; write "/" or "\\\\"';
   if (/[^ -~]/.test(raw)) {
-    return 'letters beyond ASCII are read as ISO-8859-1, write them as \\u and four digits';
+    return 'non-ASCII characters are read as ISO-8859-1; write them as \\uXXXX escapes';
   }
   const isSure = path.isAbsolute(value) || value.startsWith('./') || !OWN_PLACES.has(key);
-  return isSure ? null : 'it depends on where the server is started, write the whole path';
+  return isSure ? null : 'it depends on the working directory; use an absolute path';
 }
 
 function valueTrouble(key: string, value: string): string | null {
   if (key === SUPER_DIGEST && !/^$|^[^:]+:[\w+/-]{20,}=*$/.test(value)) {
-    return 'it wants a name, a colon and the hash of name:password, not the password';
+    return 'expected a name, a colon and the hash of name:password, not the password';
   }
   return TEXTS.has(key) ? textTrouble(value) : null;
 }
 
 function textTrouble(value: string): string | null {
-  if (/^(["']).*\1$/.test(value)) return 'quotes are a part of the value here';
+  if (/^(["']).*\1$/.test(value)) return 'the quotes are part of the value';
   if (/\s(?:#|\/\/)/.test(value)) {
-    return 'what stands behind the value is a part of it, a comment needs a line of its own';
+    return 'the trailing comment is part of the value; move it to its own line';
   }
-  return ODD_BLANK.test(asUtf8(value)) ? 'it has a blank that is none here, type it anew' : null;
+  return ODD_BLANK.test(asUtf8(value)) ? 'it has a non-ASCII or invisible space; retype it' : null;
 }
 
-/** Those that Java writes before signs of its syntax are meant. */
+/** Backslashes that escape characters of the properties syntax are intentional. */
 function hasLostBackslash(raw: string): boolean {
   return /\\(?![:=#! ]|u[0-9a-f]{4})/i.test(raw.replaceAll('\\\\', ''));
 }
 
-/** What most editors mean by bytes that Java takes for ISO-8859-1. */
+/** Decodes as UTF-8, which most editors write, a text that Java reads as ISO-8859-1. */
 function asUtf8(text: string): string {
   const utf8 = Buffer.from(text, 'latin1').toString('utf8');
   return utf8.includes('\ufffd') || /[^\0-\xff]/.test(text) ? text : utf8;
 }
 
-/** A name as its author sees it. */
+/** A name as it appears in the author's editor. */
 function shown(name: string): string {
   return visible(asUtf8(name));
 }
 
-/** What cannot be seen is written as an escape. */
+/** Escapes invisible characters. */
 function visible(text: string): string {
   return text.replaceAll(/(?! )[\p{C}\p{Z}]/gu, (sign) => {
     return `\\u${sign.charCodeAt(0).toString(16).padStart(4, '0')}`;

@@ -1,7 +1,7 @@
 /**
- * ConfigValues: what zoo.cfg and the system properties say, key by key. zoo.cfg's keys that are not
- * ZooKeeper's own words become properties, over those given by `-D`, because that is how most
- * tunables are set; so nothing unknown is ever an error (storage-and-config.md 13).
+ * ConfigValues: the values from zoo.cfg and the system properties, by key. As in ZooKeeper, any key
+ * in zoo.cfg that is not a core key becomes a system property and overrides `-D`. Most tunables are
+ * set that way, so an unknown key is never an error (storage-and-config.md 13).
  */
 
 import { ACCEPTED_KEYS, ACCEPTED_PREFIXES, ALL_KEYS, isTriggered } from './accepted-keys.ts';
@@ -25,12 +25,12 @@ const KNOWN_PROPERTIES: ReadonlySet<string> = new Set(
 const PROPERTY_PREFIX = 'zookeeper.';
 const SECRETS = /password$|digest$/i;
 
-/** What the script of the Kubernetes tutorial writes, so that its servers never purged. */
+/** Misspellings in the Kubernetes tutorial's script, because of which its servers never purged. */
 const MISSPELT: Readonly<Record<string, string>> = {
   'autopurge.purgeInteval': 'autopurge.purgeInterval',
 };
 
-/** Keys of the dynamic part: the server list and the shape of its quorums. */
+/** Keys of the dynamic configuration: the server list, groups and weights. */
 export function isDynamicKey(name: string): boolean {
   return name.startsWith('server.') || name.startsWith('group') || name.startsWith('weight');
 }
@@ -41,12 +41,12 @@ export class ConfigValues {
   readonly #file = new Map<string, string>();
   readonly #properties: Map<string, string>;
   readonly #dynamic: ConfigLine[] = [];
-  /** Values that were read already, so that a bad one is told of once. */
+  /** Caches values, so that an invalid one is reported only once. */
   readonly #read = new Map<ConfigKey<unknown>, unknown>();
   readonly warnings: string[] = [];
   /** Path of zoo.cfg, absolute; null when the values came from elsewhere. */
   readonly configFile: string | null;
-  /** Those of zoo.cfg, also where a later one with the same key counts. */
+  /** All lines of zoo.cfg, including those that a later duplicate overrides. */
   readonly lines: readonly ConfigLine[];
 
   constructor(
@@ -60,7 +60,7 @@ export class ConfigValues {
     const entries = new Map(this.lines);
     for (const [written, value] of entries) {
       const name = this.#spelt(written, entries);
-      // `server.realm` is a word of its own, whatever it begins with.
+      // Known keys come first: `server.realm` is not a server line, despite its prefix.
       if (FILE_KEYS.has(name)) this.#file.set(name, value);
       else if (isDynamicKey(name) && !isKnownKey(name)) this.#dynamic.push([name, value]);
       else if (name.startsWith(OWN_PREFIX)) this.#properties.set(name, value);
@@ -81,7 +81,7 @@ export class ConfigValues {
     return this.read(KEYS[name]) as KeyValue<N>;
   }
 
-  /** The value of a key that may be one without effect. */
+  /** Reads any key, including an ignored one. */
   read(row: ConfigKey<unknown>): unknown {
     if (this.#read.has(row)) return this.#read.get(row);
     const text = this.#text(row);
@@ -95,7 +95,7 @@ export class ConfigValues {
     this.warnings.push(message);
   }
 
-  /** Reads what is set but not acted upon, for the sake of its errors; warns or refuses. */
+  /** Validates the ignored keys that are set, and warns or throws where their table says so. */
   checkAccepted(): void {
     for (const row of ACCEPTED_KEYS) {
       const text = this.#text(row);
@@ -104,7 +104,7 @@ export class ConfigValues {
       if (!isTriggered(row, text)) continue;
       const message = `"${spelling(row)}=${text}": ${row.meaning}`;
       if (row.effect === 'refuse') throw new ConfigError(`Cannot start with ${message}`);
-      this.warn(`There is no effect of ${message}`);
+      this.warn(`Ignoring ${message}`);
     }
   }
 
@@ -113,17 +113,17 @@ export class ConfigValues {
     return this.#properties.get(name);
   }
 
-  /** All of them, without what is secret. */
+  /** All properties, with secrets hidden. */
   get shownProperties(): ReadonlyMap<string, string> {
     return new Map([...this.#properties].map(withoutSecret));
   }
 
-  /** The lines of zoo.cfg that count, without what is secret. */
+  /** The effective lines of zoo.cfg, with secrets hidden. */
   get shownLines(): string {
     return this.lines.map((line) => `${withoutSecret(line).join('=')}\n`).join('');
   }
 
-  /** The values of `name.X` for every X, in no order that means anything. */
+  /** The values of `name.X` for every X, in no particular order. */
   family(name: string): string[] {
     const prefix = `${PROPERTY_PREFIX}${name}.`;
     return [...this.#properties].flatMap(([key, value]) => (key.startsWith(prefix) ? [value] : []));
@@ -132,7 +132,7 @@ export class ConfigValues {
   #spelt(name: string, entries: ReadonlyMap<string, string>): string {
     const meant = MISSPELT[name];
     if (meant === undefined || entries.has(meant)) return name;
-    this.warn(`There is no key "${name}", it is read as "${meant}"`);
+    this.warn(`Reading the misspelled key "${name}" as "${meant}"`);
     return meant;
   }
 
@@ -142,17 +142,17 @@ export class ConfigValues {
   }
 }
 
-/** ZooKeeper's AdminServer shows passwords to whoever asks. */
+/** ZooKeeper's AdminServer shows passwords to any caller; this server does not. */
 function withoutSecret([name, value]: ConfigLine): ConfigLine {
   return [name, SECRETS.test(name) ? '<hidden>' : value];
 }
 
-/** Whether ZooKeeper or we know the key of zoo.cfg at all. */
+/** Whether ZooKeeper or Zabra knows this zoo.cfg key. */
 export function isKnownKey(name: string): boolean {
   return KNOWN_KEYS.has(name) || ACCEPTED_PREFIXES.some((prefix) => name.startsWith(prefix));
 }
 
-/** The same of a system property. */
+/** The same for a system property. */
 export function isKnownProperty(name: string): boolean {
   return (
     KNOWN_PROPERTIES.has(name) ||

@@ -1,8 +1,8 @@
 /**
- * Configuration: what the arguments of `zabra server` and the environment say, read and not judged
- * yet: zoo.cfg or the short form `port dataDir [tickTime [maxClientCnxns]]`, and system properties
- * from the JVM flags of scripts written for Apache's server. Whoever wants to know anything of a
- * zoo.cfg asks here: the server, the doctor, the scripts in `bin/` and the commands of pods.
+ * Configuration: the unvalidated input from the arguments of `zabra server` and the environment. It
+ * consists of zoo.cfg or the short form `port dataDir [tickTime [maxClientCnxns]]`, and the system
+ * properties in the JVM flags of scripts written for Apache's server. The server, the doctor, the
+ * scripts in `bin/` and the pod commands all read zoo.cfg through this module.
  */
 
 import path from 'node:path';
@@ -17,11 +17,11 @@ export const USAGE = 'zabra server <zoo.cfg> | <port> <dataDir> [tickTime [maxCl
 
 export interface Configuration {
   readonly values: ConfigValues;
-  /** For the log, in order: where it was read, what in it is most likely a mistake. */
+  /** Log events, in order: the file that was read, and its likely mistakes. */
   readonly notes: readonly LogEvent[];
 }
 
-/** Throws a ConfigError when there is nothing that could be read. */
+/** Throws a ConfigError if the configuration cannot be read. */
 export function readConfiguration(
   args: readonly string[],
   variables: FlagVariables,
@@ -49,7 +49,7 @@ function configurationOf(
   return { values: new ConfigValues(lines, flags, file), notes };
 }
 
-/** The same error, with the file that it is about and what else there is to say of that. */
+/** Adds the file's name and the notes about it to an error. */
 export function aboutFile(
   file: string | null,
   error: unknown,

@@ -1,4 +1,4 @@
-/** Data directories at start: made, refused, and told apart (exit code 3). */
+/** Tests how data directories are created, refused and distinguished at startup (exit code 3). */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -69,8 +69,8 @@ describe('openDataDirectories', () => {
   });
 
   for (const [name, place, says] of [
-    ['snapshot.0', 'log', /for transaction logs and holds "snapshot.0"/],
-    ['log.1', 'snap', /for snapshots and holds "log.1"/],
+    ['snapshot.0', 'log', /for transaction logs but contains "snapshot.0"/],
+    ['log.1', 'snap', /for snapshots but contains "log.1"/],
   ] as const) {
     it(`refuses ${name} in the ${place} directory, unless both are one`, () => {
       const apart = dataDirectories(path.join(root, 'snap'), path.join(root, 'log'));
@@ -90,7 +90,10 @@ describe('openDataDirectories, on files that are in the way', () => {
     it(`refuses a directory in the place of ${name}`, () => {
       const directories = dataDirectories(root, root);
       fs.mkdirSync(path.join(directories.snap, name), { recursive: true });
-      refused(() => openDataDirectories(directories, true), /is a directory, wanted a file; move/);
+      refused(
+        () => openDataDirectories(directories, true),
+        /is a directory, expected a file; move/,
+      );
     });
   }
 
@@ -128,7 +131,8 @@ describe('openDataDirectories, on files that are in the way', () => {
     openDataDirectories(directories, true);
     asOrdinaryUser(root, () => undefined);
     fs.writeFileSync(path.join(directories.snap, 'currentEpoch'), '1', { mode: 0 });
-    const whose = process.geteuid?.() === 0 ? 'It belongs to user 0, and this is user 65534' : '';
+    const whose =
+      process.geteuid?.() === 0 ? 'It belongs to user 0, but this process runs as user 65534' : '';
     const says = new RegExp(`currentEpoch" cannot be read.*${whose}`);
     const body = () => refused(() => openDataDirectories(directories, true), says);
     asOrdinaryUser('', body);

@@ -1,7 +1,7 @@
 /**
- * The data directories at start: made when missing, refused when they or what is in them cannot be
- * used, or when they hold each other's files (storage-and-config.md 2, exit code 3). Nothing locks
- * them.
+ * Prepares the data directories at startup. Missing ones are created. They are refused if they or
+ * their files are unusable, or if they contain each other's files (storage-and-config.md 2, exit
+ * code 3). This module does not lock them.
  */
 
 import fs from 'node:fs';
@@ -44,7 +44,7 @@ const FIXED_NAMES: ReadonlySet<string> = new Set([
   WATERMARK_FILE,
 ]);
 
-/** Without a directory for logs they are beside the snapshots. */
+/** Without `dataLogDir`, logs are stored with the snapshots. */
 export function dataDirectories(dataDir: string, dataLogDir: string): DataDirectories {
   return {
     snap: path.resolve(dataDir, VERSION_DIRECTORY),
@@ -52,7 +52,7 @@ export function dataDirectories(dataDir: string, dataLogDir: string): DataDirect
   };
 }
 
-/** A history that a copy has put beside `version-2` and not into it, as a sentence; or null. */
+/** A message if data files were copied next to `version-2` instead of into it; else null. */
 export function misplacedHistory({ snap, log }: DataDirectories): string | null {
   const isHistory = (name: string): boolean => isSegmentName(name) || isSnapshotName(name);
   const firstIn = (directory: string): string | undefined => {
@@ -61,7 +61,7 @@ export function misplacedHistory({ snap, log }: DataDirectories): string | null 
   if (firstIn(snap) !== undefined || firstIn(log) !== undefined) return null;
   for (const directory of new Set([path.dirname(snap), path.dirname(log)])) {
     const found = firstIn(directory);
-    if (found !== undefined) return `"${found}" lies in "${directory}", not in its version-2`;
+    if (found !== undefined) return `"${found}" is in "${directory}" instead of version-2`;
   }
   return null;
 }
@@ -75,7 +75,7 @@ export function openDataDirectories(directories: DataDirectories, autocreate: bo
   refuseFiles(directories.snap, 'log.', 'snapshots');
 }
 
-/** The file that lets a server without history begin; it stands beside the log directory. */
+/** The file that lets a server start without data. It is next to the log directory. */
 export function initializeMarkerPath(directories: DataDirectories): string {
   return path.join(path.dirname(directories.log), 'initialize');
 }
@@ -102,13 +102,13 @@ function openOne(directory: string, autocreate: boolean): void {
   }
 }
 
-/** What stands in the way of files that a server reads, or writes under that name. */
+/** Checks that the files that a server reads or overwrites are accessible. */
 function checkFiles(directory: string): void {
   for (const entry of fs.readdirSync(directory, { withFileTypes: true })) {
     const file = path.join(directory, entry.name);
     if (entry.isDirectory()) {
       if (!isFileName(entry.name)) continue;
-      refuse(`"${file}" is a directory, wanted a file; move it away`);
+      refuse(`"${file}" is a directory, expected a file; move it away`);
     }
     const isWritten = entry.name === WATERMARK_FILE;
     if (!isServerFile(entry.name) || mayOpen(file, isWritten ? 'r+' : 'r')) continue;
@@ -116,7 +116,7 @@ function checkFiles(directory: string): void {
   }
 }
 
-/** Whether a server gives a file this very name. */
+/** Whether a server uses exactly this file name. */
 function isFileName(name: string): boolean {
   const isNumbered = /^(log|snapshot)\.[0-9a-f]+$/.test(name);
   return isNumbered || FIXED_NAMES.has(name.replace(/\.tmp$/, ''));
@@ -131,23 +131,23 @@ function mayOpen(file: string, flags: string): boolean {
     fs.closeSync(fs.openSync(file, flags));
     return true;
   } catch (error) {
-    // A server that runs may have taken it away.
+    // A running server may have removed it.
     return (error as NodeJS.ErrnoException).code === 'ENOENT';
   }
 }
 
-/** The usual reason for files that cannot be used: a server was started by another user once. */
+/** Explains the usual cause of inaccessible files: another user once started the server. */
 function whoseIs(file: string): string {
   const { uid } = fs.statSync(file);
   const user = process.geteuid?.() ?? uid;
   if (user === uid) return '';
-  return `. It belongs to user ${uid}, and this is user ${user}: give it the files (chown -R)`;
+  return `. It belongs to user ${uid}, but this process runs as user ${user}: use chown -R`;
 }
 
 function refuseFiles(directory: string, prefix: string, wanted: string): void {
   const found = fs.readdirSync(directory).find((name) => name.startsWith(prefix));
   if (found === undefined) return;
-  refuse(`"${directory}" is for ${wanted} and holds "${found}"; check dataDir and dataLogDir`);
+  refuse(`"${directory}" is for ${wanted} but contains "${found}"; check dataDir and dataLogDir`);
 }
 
 function refuse(message: string): never {

@@ -1,6 +1,6 @@
 /**
- * Hashes of the scheme `digest` by the names that Java knows them by, in any case
- * (`DigestAuthenticationProvider.digestAlg`). MD2, which Java has as well, is in no OpenSSL today.
+ * The hash algorithms of the scheme `digest`, by their case-insensitive Java names
+ * (`DigestAuthenticationProvider.digestAlg`). Java also has MD2, which current OpenSSL lacks.
  */
 
 import { type Rule, strict } from './parse-rules.ts';

@@ -1,6 +1,6 @@
 /**
- * The files beside zoo.cfg in which configurations last: names, texts, and what a start makes of
- * them.
+ * Tests the dynamic configuration files: their names and contents, and how they are read at
+ * startup.
  */
 
 import assert from 'node:assert/strict';
@@ -153,7 +153,7 @@ describe('a start with reconfigEnabled', () => {
 
   it('is refused when what was proposed cannot be read', () => {
     const { message, code } = refusal({ lines, myid: '1', files: { [next]: 'server.1=x' } });
-    assert.match(message, /dynamic\.next", a configuration that was proposed: .*"server.1=x"/);
+    assert.match(message, /dynamic\.next", a proposed configuration: .*"server.1=x"/);
     assert.equal(code, 2);
   });
 
@@ -166,7 +166,7 @@ describe('a start with reconfigEnabled', () => {
     const absent = path.join(directory(), 'absent', 'zoo.cfg');
     assert.throws(
       () => checkWritable(absent),
-      /^ConfigError: Cannot keep configurations in .*ENOENT/,
+      /^ConfigError: Cannot write configurations to .*ENOENT/,
     );
   });
 });

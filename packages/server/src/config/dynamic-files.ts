@@ -1,13 +1,13 @@
 /**
- * The files in which configurations of the ensemble last, beside zoo.cfg (storage-and-config.md
- * 12.6): what they are called and what stands in them. Members of either kind read each other's.
+ * Names and contents of the files next to zoo.cfg that store the ensemble's configuration
+ * (storage-and-config.md 12.6). Zabra and Apache's server can read each other's files.
  *
  *   zoo.cfg.dynamic.<hex version>  the committed configuration, without a version line
- *   zoo.cfg.dynamic.next           one that was proposed and is not committed, with a version line
- *   zoo.cfg.bak                    zoo.cfg as it was before the server wrote to it first
+ *   zoo.cfg.dynamic.next           a proposed, uncommitted configuration, with a version line
+ *   zoo.cfg.bak                    zoo.cfg before the server first changed it
  *
- * zoo.cfg itself loses its server lines and names the file of the committed configuration. Apache's
- * server writes it anew in another order and without comments; this one leaves the rest as it is.
+ * In zoo.cfg itself, the server lines are replaced by the name of the committed file. Apache's
+ * server also reorders zoo.cfg and drops its comments; this server leaves the rest unchanged.
  */
 
 import fs from 'node:fs';
@@ -32,15 +32,15 @@ export function backupPath(configFile: string): string {
   return `${configFile}.bak`;
 }
 
-/** Lines in the order of their text; the version stands in the name, or in the text. */
+/** The lines in lexical order. The version is either in the file name or in the text. */
 export function dynamicText(config: EnsembleConfig, withVersion: boolean): string {
   const lines = formatEnsembleText(config).split('\n').sort();
   return lines.filter((line) => withVersion || !line.startsWith('version=')).join('\n');
 }
 
 /**
- * zoo.cfg without its server lines and with the name of the file that has them. A client port goes
- * as well when our own server line says where its clients come in.
+ * zoo.cfg with its server lines replaced by the name of the dynamic file. The client port is
+ * removed too if this server's line specifies one.
  */
 export function staticText(
   text: string,
@@ -68,14 +68,14 @@ export function readProposed(configFile: string): EnsembleConfig | null {
   const { config, error } = parseEnsembleText(readPropertiesText(file));
   if (config !== null) return config;
   throw new ConfigError(
-    `Cannot read "${file}", a configuration that was proposed: ${error}. Remove it only if no ` +
-      'reconfiguration was under way',
+    `Cannot read "${file}", a proposed configuration: ${error}. Remove it only if no ` +
+      'reconfiguration was in progress',
   );
 }
 
-/** A member that may not forget what it acknowledged must be able to write it down. */
+/** A member must be able to persist a configuration before it acknowledges it. */
 export function checkWritable(configFile: string): void {
   const directory = path.dirname(configFile);
-  const what = `Cannot keep configurations in "${directory}", where reconfigEnabled=true puts them`;
+  const what = `Cannot write configurations to "${directory}", as reconfigEnabled=true requires`;
   attempt(what, () => fs.accessSync(directory, fs.constants.W_OK), EXIT_INVALID_CONFIG);
 }

@@ -1,4 +1,4 @@
-/** Whether there is an ensemble, who is in it, which of them this is; `myid` and dynamic files. */
+/** Tests the choice of mode, the member list, this server's identity, `myid` and dynamic files. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
@@ -35,7 +35,7 @@ const REFUSED: readonly (readonly [string, Given, number, RegExp])[] = [
     'a server alone whose id is not that of the only line',
     { lines: [...STANDALONE, SERVERS[0] ?? ''], myid: '2' },
     2,
-    /Cannot serve alone as server 2: the only server line is that of server 1/,
+    /Cannot run standalone as server 2: the only server line is for server 1/,
   ],
   [
     'an id of 255 with extended types',
@@ -137,7 +137,10 @@ describe('readEnsembleSection, together with static keys', () => {
 
   it('warns when peerType and the server list differ', () => {
     const given = { lines: [...ENSEMBLE, 'peerType=observer'], myid: '1' };
-    assert.match(notes(given), /peerType is observer, the server list says participant/);
+    assert.match(
+      notes(given),
+      /peerType is observer, but the server list overrides it with participant/,
+    );
   });
 
   it('reads groups and weights', () => {
@@ -182,12 +185,12 @@ describe('readEnsembleSection, dynamic files', () => {
     [
       'server lines in both files',
       { lines: [...fixed, 'server.4=d:1:2'], files: dynamic },
-      /belongs into/,
+      /belongs in /,
     ],
     [
       'an empty name, which would make a member stand alone',
       { lines: [...STANDALONE, 'dynamicConfigFile='], myid: '1' },
-      /"dynamicConfigFile=": wanted the path/,
+      /"dynamicConfigFile=": expected the path/,
     ],
     ['a file that is not there', { lines: fixed }, /Cannot read dynamicConfigFile/],
     ['a version key', { lines: fixed, files: { 'zoo.dyn.1a': 'version=1' } }, /"version"/],

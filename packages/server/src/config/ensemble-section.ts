@@ -1,7 +1,7 @@
 /**
- * The dynamic part of a configuration: who the members are, whether there is an ensemble at all,
- * which of them this server is, and where its clients come in (storage-and-config.md 12.1, 12.3,
- * 12.6 and the mode rule of 13). The grammar of a server line is `zab/ensemble-text`'s.
+ * The dynamic part of a configuration: the members, whether they form an ensemble, which of them
+ * this server is, and its client address (storage-and-config.md 12.1, 12.3, 12.6 and the mode rule
+ * in 13). `zab/ensemble-text` parses the server lines.
  */
 
 import net from 'node:net';
@@ -56,13 +56,13 @@ export function readEnsembleSection(values: ConfigValues): EnsembleSection {
   if (voterCount <= 2)
     values.warn('No server failure will be tolerated. You need at least 3 servers.');
   else if (voterCount % 2 === 0)
-    values.warn('An even number of voters tolerates no more than one less.');
+    values.warn('An even number of voters tolerates no more failures than one voter fewer');
   return { members, isDistributed: true };
 }
 
 /**
- * The address of a client port: the server line's where it has one, and then it must agree with the
- * static keys, of which `key` is the port. `member` is our line. Null when nobody is served there.
+ * The address of a client port, or null if there is none. An address in this server's line
+ * (`member`) takes precedence, and must agree with the static port `key` and its address.
  */
 export function clientAddress(
   values: ConfigValues,
@@ -76,7 +76,7 @@ export function clientAddress(
   if (fixed.port === own.port && isSame) return own;
   const isNamed = [fixed, own].some(({ host }) => net.isIP(canonicalHost(host)) === 0);
   if (fixed.port === own.port && isNamed && !isEveryHost(own.host)) {
-    // Only a resolver could tell, and it may say another thing tomorrow.
+    // Comparing them would need DNS, whose answer may change.
     values.warn(
       `Clients are served at ${own.host} (the server line), which must be the same address as ` +
         `${fixed.host} (${key}Address)`,
@@ -84,12 +84,12 @@ export function clientAddress(
     return own;
   }
   throw new ConfigError(
-    `Cannot serve clients at ${formatHostPort(fixed)} (${key}) and at ` +
-      `${formatHostPort(own)} (the server line) both: they must be equal`,
+    `Cannot serve clients at both ${formatHostPort(fixed)} (${key}) and ` +
+      `${formatHostPort(own)} (the server line): they must be equal`,
   );
 }
 
-/** Null when the port is not set; the address alone is no sense. */
+/** Null if the port is not set. An address without a port is an error. */
 export function portAddress(values: ConfigValues, key: PortKey): ClientAddress | null {
   const host = values.get(`${key}Address`);
   if (!values.has(key)) {
@@ -97,13 +97,13 @@ export function portAddress(values: ConfigValues, key: PortKey): ClientAddress |
     throw new ConfigError(`${key}Address is set but ${key} is not`);
   }
   const port = values.get(key);
-  if (port < 0 || port > 65_535) throw new ConfigError(`${key} is ${port}, which is no port`);
+  if (port < 0 || port > 65_535) throw new ConfigError(`${key} is ${port}, expected 0 to 65535`);
   return { host: host === '' ? '0.0.0.0' : host, port };
 }
 
 interface DynamicEntries {
   readonly entries: readonly ConfigEntry[];
-  /** Of the same file, whatever they are. */
+  /** All lines of the same file. */
   readonly lines: readonly ConfigLine[];
   readonly version: number;
 }
@@ -112,13 +112,13 @@ function dynamicEntries(values: ConfigValues): DynamicEntries {
   const file = values.get('dynamicConfigFile');
   const inline = values.dynamicEntries;
   if (file === '' && values.has('dynamicConfigFile')) {
-    // A member without its list would serve alone, beside the ensemble.
-    throw new ConfigError('Cannot use "dynamicConfigFile=": wanted the path of a file');
+    // A member without its server list would run standalone, apart from its ensemble.
+    throw new ConfigError('Cannot use "dynamicConfigFile=": expected the path of a file');
   }
   if (file === '') return { entries: inline, lines: values.lines, version: 0 };
   const first = inline[0];
   if (first !== undefined) {
-    throw new ConfigError(`Cannot use "${first[0]}" here: it belongs into dynamicConfigFile`);
+    throw new ConfigError(`Cannot use "${first[0]}" here: it belongs in dynamicConfigFile`);
   }
   const what = `Cannot read dynamicConfigFile "${path.resolve(file)}"`;
   const read = () => readProperties(readPropertiesText(file));
@@ -128,20 +128,20 @@ function dynamicEntries(values: ConfigValues): DynamicEntries {
   for (const [name] of lines) {
     if (isDynamicKey(name)) continue;
     throw new ConfigError(
-      `Cannot use "${name}" in dynamicConfigFile "${file}": wanted server., group. or weight.`,
+      `Cannot use "${name}" in dynamicConfigFile "${file}": expected server., group. or weight.`,
     );
   }
   if (!lines.some(([name]) => name.startsWith('server.'))) {
     throw new ConfigError(
-      `Cannot use dynamicConfigFile "${file}": it has no server line, and a member without its ` +
-        'list would serve alone, beside the others. Write the list into it; only if this server ' +
-        'is to stand alone, take dynamicConfigFile out of zoo.cfg',
+      `Cannot use dynamicConfigFile "${file}": it has no server line, so this member would run ` +
+        'standalone, apart from its ensemble. Add the server list to the file. If this server ' +
+        'is meant to be standalone, remove dynamicConfigFile from zoo.cfg',
     );
   }
   return { entries: [...new Map(lines)], lines, version: versionOf(file) };
 }
 
-/** The hexadecimal number behind the last dot of the file's name, else 0. */
+/** The hexadecimal number after the last dot of the file name, else 0. */
 export function versionOf(file: string): number {
   const suffix = file.slice(file.lastIndexOf('.') + 1);
   const version = /^[0-9a-f]{1,16}$/i.test(suffix) ? zxidFromHex(suffix) : 0;

@@ -1,4 +1,4 @@
-/** JAAS files: what they say, and that no complaint about one shows a password. */
+/** Tests the JAAS parser, and that its errors never show a password. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
@@ -68,18 +68,18 @@ describe('parseJaas', () => {
   }
 
   const broken: readonly (readonly [string, RegExp])[] = [
-    ['Server {', /line 1: wanted the class of a login module/],
-    ['Server }', /line 1: wanted "\{"/],
-    ['Server {\n a.B required user_bob="secret" }\n;', /line 2: wanted the name of an option/],
-    ['Server { a.B required user_bob secret; };', /line 1: wanted "="/],
-    ['Server { a.B required user_bob=; };', /line 1: wanted the value of an option/],
-    ["Server { a.B required user_bob='secret'; };", /line 1: wanted the value of an option/],
-    ['Server { a.B required\nuser_bob="secret; };', /line 2: wanted the value of an option/],
-    ['Server { a.B maybe user_bob="secret"; };', /line 1: wanted one of required, requisite/],
-    ['Server { a.B required a="${secret}"; };', /line 1: wanted a system property that is set/],
-    ['Server { a.B required; } Client', /line 1: wanted ";"/],
-    ['A { };\nA { };', /line 2: wanted another name/],
-    ['=', /line 1: wanted the name of a section/],
+    ['Server {', /line 1: expected the class of a login module/],
+    ['Server }', /line 1: expected "\{"/],
+    ['Server {\n a.B required user_bob="secret" }\n;', /line 2: expected the name of an option/],
+    ['Server { a.B required user_bob secret; };', /line 1: expected "="/],
+    ['Server { a.B required user_bob=; };', /line 1: expected the value of an option/],
+    ["Server { a.B required user_bob='secret'; };", /line 1: expected the value of an option/],
+    ['Server { a.B required\nuser_bob="secret; };', /line 2: expected the value of an option/],
+    ['Server { a.B maybe user_bob="secret"; };', /line 1: expected one of required, requisite/],
+    ['Server { a.B required a="${secret}"; };', /line 1: expected a system property that is set/],
+    ['Server { a.B required; } Client', /line 1: expected ";"/],
+    ['A { };\nA { };', /line 2: expected another name/],
+    ['=', /line 1: expected the name of a section/],
   ];
   for (const [text, says] of broken) {
     it(`refuses ${JSON.stringify(text)} and shows nothing of it`, () => {

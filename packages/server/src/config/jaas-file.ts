@@ -1,14 +1,14 @@
 /**
- * A JAAS file: sections of login modules with options, in which ZooKeeper's servers and clients
- * find their SASL credentials. Read as Java reads it, with its two kinds of comments:
+ * Parses a JAAS file: sections of login modules with options, which hold the SASL credentials of
+ * ZooKeeper's servers and clients. The syntax is Java's, including both kinds of comments:
  *
  *   file     = *( name "{" *module "}" ";" )
  *   module   = class flag *( name "=" value ) ";"
  *   flag     = "required" | "requisite" | "sufficient" | "optional", in any case
  *   name, class, value = word | '"' characters with escapes '"'
  *
- * `${name}` in a value stands for a system property. Messages name lines and never what stands
- * there: it may be a password.
+ * `${name}` in a value expands to a system property. Errors give the line number but never its
+ * content, which may be a password.
  */
 
 import { ConfigError, EXIT_UNEXPECTED } from './config-error.ts';
@@ -44,7 +44,7 @@ export function parseJaas(
   const sections = new Map<string, readonly LoginModule[]>();
   while (!tokens.isAtEnd) {
     const name = tokens.text('the name of a section');
-    if (sections.has(name)) tokens.fail('another name: this section stands there already');
+    if (sections.has(name)) tokens.fail('another name: this section is already defined');
     tokens.symbol('{');
     const modules: LoginModule[] = [];
     while (!tokens.takes('}')) modules.push(readModule(tokens, property));
@@ -109,7 +109,7 @@ class Tokens {
     if (!this.takes(symbol)) this.fail(`"${symbol}"`);
   }
 
-  /** True when the symbol is next, which is passed then. */
+  /** Consumes the symbol and returns true if it is the next token. */
   takes(symbol: string): boolean {
     const { kind, text } = this.#next;
     if (kind !== 'symbol' || text !== symbol) return false;
@@ -118,7 +118,7 @@ class Tokens {
   }
 
   fail(wanted: string): never {
-    throw new ConfigError(`line ${this.#next.line}: wanted ${wanted}`, EXIT_UNEXPECTED);
+    throw new ConfigError(`line ${this.#next.line}: expected ${wanted}`, EXIT_UNEXPECTED);
   }
 
   get #next(): Token {

@@ -29,7 +29,7 @@ type SectionKey =
   | 'quorum.auth.learner.saslLoginContext';
 
 export interface JaasSection {
-  /** How a refusal calls it. */
+  /** Describes the section in error messages. */
   readonly where: string;
   /** The options of each login. */
   readonly logins: readonly ReadonlyMap<string, string>[];
@@ -68,7 +68,7 @@ export function kerberosLogin(values: ConfigValues, key: SectionKey): KerberosLo
   const { options } = login;
   const [principal = '', keytab = ''] = [options.get('principal'), options.get('keyTab')];
   if (principal === '' || keytab === '') {
-    throw new ConfigError(`Cannot use ${where}: wanted principal="..." and keyTab="..."`);
+    throw new ConfigError(`Cannot use ${where}: expected principal="..." and keyTab="..."`);
   }
   if (principal === '*') {
     throw new ConfigError(`Cannot use principal="*" in ${where}: name one principal of the keytab`);
@@ -116,7 +116,10 @@ export function readJaas(
     checkPlainText(bytes);
     const text = bytes.toString('utf8');
     if (/[“”„]/.test(text)) {
-      warnOnce(values, `Curly quotes in "${file}" are parts of passwords, wanted plain ones`);
+      warnOnce(
+        values,
+        `Curly quotes in "${file}" become part of the passwords; use straight quotes`,
+      );
     }
     return parseJaas(text, (name) => values.property(name) ?? BUILT_IN.get(name)?.());
   });

@@ -1,21 +1,21 @@
 /**
- * The flags of a JVM that mean something here: `-Dkey=value` sets a system property, `-Xmx` becomes
- * the memory budget; all others are accepted and do nothing, so that scripts and manifests written
- * for Apache's server keep working.
+ * The JVM flags that have an effect here: `-Dkey=value` sets a system property, and `-Xmx` sets the
+ * memory budget. All others are ignored, so that scripts and manifests written for Apache's server
+ * keep working.
  */
 
 import { ConfigError } from './config-error.ts';
 import { logFlags, type LogVariables } from './log-flags.ts';
 
-/** The variables that have flags for a server, in the order of their effect. */
+/** The environment variables with server flags, in the order in which they apply. */
 export interface FlagVariables extends LogVariables {
-  /** MiB, as Apache's scripts count; a unit behind the number is taken at its word. */
+  /** In MiB, as in Apache's scripts, unless the number has a unit. */
   readonly ZK_SERVER_HEAP?: string | undefined;
   readonly SERVER_JVMFLAGS?: string | undefined;
   readonly JVMFLAGS?: string | undefined;
 }
 
-/** Whether an argument is a flag of a JVM rather than one of ours. */
+/** Whether an argument is a JVM flag rather than a Zabra option. */
 export function isJvmFlag(argument: string): boolean {
   return /^-(D.|X|ea$|da$|server$|javaagent:|agentlib:|verbose)/.test(argument);
 }
@@ -31,7 +31,7 @@ export function serverFlags(variables: FlagVariables, args: readonly string[]): 
   ];
 }
 
-/** What flags set, by the full names of the properties. */
+/** The system properties that the flags set, by full name. */
 export function propertiesOf(flags: readonly string[]): Map<string, string> {
   const properties = new Map<string, string>();
   for (const flag of flags) {
@@ -45,16 +45,16 @@ export function propertiesOf(flags: readonly string[]): Map<string, string> {
   return properties;
 }
 
-/** The words of a variable such as SERVER_JVMFLAGS, parted as a shell parts them unquoted. */
+/** Splits a variable such as SERVER_JVMFLAGS into words, as a shell does without quotes. */
 export function splitFlags(variable: string | undefined): string[] {
   return (variable ?? '').split(/\s+/).filter((word) => word !== '');
 }
 
-/** None, or the flag that a script of Apache's makes of ZK_SERVER_HEAP. */
+/** The flag that Apache's scripts derive from ZK_SERVER_HEAP, if any. */
 export function heapFlag(text: string): readonly string[] {
   const heap = text.trim();
   if (heap === '') return [];
   const [, number, unit = 'm'] = /^(\d{1,9})\s*([kmg])?b?$/i.exec(heap) ?? [];
   if (number !== undefined) return [`-Xmx${number}${unit.toLowerCase()}`];
-  throw new ConfigError(`Cannot read "ZK_SERVER_HEAP=${heap}": wanted a number of MiB, like 512`);
+  throw new ConfigError(`Cannot read "ZK_SERVER_HEAP=${heap}": expected a number of MiB, like 512`);
 }

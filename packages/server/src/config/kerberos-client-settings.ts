@@ -17,7 +17,7 @@ const REALM = 'zookeeper.server.realm';
 const CANONICALIZE = 'zookeeper.sasl.client.canonicalize.hostname';
 export const KERBEROS_PROPERTIES: readonly string[] = [SERVICE, PRINCIPAL, REALM, CANONICALIZE];
 
-/** The last three ask for nothing else than this client does: it never prompts, for example. */
+/** The last three request what this client does anyway; for example, it never prompts. */
 const OPTIONS: ReadonlySet<string> = new Set([
   'principal',
   'useKeyTab',
@@ -64,18 +64,19 @@ export function kerberosClientSettings(
     if (OPTIONS.has(name) || value.toLowerCase() === 'false') continue;
     values.warn(`Ignoring the option "${name}" in ${where}: it is not supported`);
   }
-  if (flag('isInitiator') === false) throw refusal('isInitiator is false, wanted true in a client');
+  if (flag('isInitiator') === false)
+    throw refusal('isInitiator is false, expected true in a client');
   const usesCache = flag('useTicketCache') ?? false;
   if (!usesCache && options.has('ticketCache')) {
     throw refusal('ticketCache needs useTicketCache=true');
   }
   const principal = options.get('principal') || null;
-  if (principal === '*') throw refusal('principal is "*", wanted the name of one principal');
+  if (principal === '*') throw refusal('principal is "*", expected the name of one principal');
   const named = options.get('keyTab') || null;
   const wantsKeytab = flag('useKeyTab') ?? named !== null;
   const keytab = wantsKeytab && principal !== null ? named : null;
   const needs = 'useKeyTab=true, keyTab="..." and principal="..."';
-  if (keytab === null && !usesCache) throw refusal(`wanted useTicketCache=true, or ${needs}`);
+  if (keytab === null && !usesCache) throw refusal(`expected useTicketCache=true, or ${needs}`);
   if (keytab === null && (wantsKeytab || named !== null)) {
     values.warn(`Ignoring the keytab in ${where}: it needs ${needs}`);
   }
@@ -108,7 +109,7 @@ function serverSettings(values: ConfigValues): ServerPrincipalSettings {
 function flagOf(values: ConfigValues, name: string, text: string | undefined): boolean | null {
   if (text === undefined) return null;
   if (!/^(?:true|false)$/i.test(text)) {
-    values.warn(`Reading ${name} as false: it is "${text}", wanted true or false`);
+    values.warn(`Reading ${name} as false: it is "${text}", expected true or false`);
   }
   return text.toLowerCase() === 'true';
 }

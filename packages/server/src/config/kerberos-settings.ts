@@ -100,7 +100,7 @@ function memberLogins(values: ConfigValues): MemberLogins | null {
     values.get('quorum.auth.learner.saslLoginContext'),
   ];
   throw new ConfigError(
-    `Cannot use the JAAS sections "${server}" and "${learner}": one has Kerberos, the other not`,
+    `Cannot use the JAAS sections "${server}" and "${learner}": only one of them uses Kerberos`,
     EXIT_UNEXPECTED,
   );
 }

@@ -1,13 +1,13 @@
 /**
- * What may have been meant by a key that nobody knows: one that differs in case, points and dashes
- * alone, or in a letter or two; a server line that is spelt otherwise; a system property.
+ * Suggests what an unknown key was meant to be: a key that differs only in case, dots and dashes or
+ * in one or two letters, a misspelled server line, or a system property.
  */
 
 import { ALL_KEYS } from './accepted-keys.ts';
 import type { ConfigKey } from './server-keys.ts';
 
 const SERVER = 'server';
-/** `host:port:port` at the least. */
+/** At least `host:port:port`. */
 const SERVER_VALUE = /^\S+:\s*\d+\s*:\s*\d+/;
 const LONG_NAME = 8;
 const SHORT_NAME = 5;
@@ -17,7 +17,7 @@ export function looksLikeServer(value: string): boolean {
   return SERVER_VALUE.test(value);
 }
 
-/** A sentence about a key of zoo.cfg that does not exist; empty where nothing is near. */
+/** A suggestion for an unknown zoo.cfg key; empty if no key is similar. */
 export function meantKey(name: string, value: string): string {
   const [, word = '', sid = ''] = /^(.*?)(\d*)$/.exec(letters(name)) ?? [];
   if (looksLikeServer(value) || (sid !== '' && distance(word, SERVER) <= 1)) {
@@ -29,7 +29,7 @@ export function meantKey(name: string, value: string): string {
   return key === null ? `only -D${property}=... sets it` : `the key is "${key}"`;
 }
 
-/** The same of a system property. */
+/** The same for a system property. */
 export function meantProperty(name: string): string {
   const nearest = nearestRow(letters(name));
   if (nearest === null) return '';
@@ -43,7 +43,7 @@ function nearestRow(wanted: string): ConfigKey<unknown> | null {
   for (const row of ALL_KEYS) {
     for (const name of [row.key, row.property]) {
       if (name === null) continue;
-      // A provider's keys are known by their last word.
+      // A provider's key also matches by its last component.
       const isLastWord = wanted.length > 4 && letters(name.replace(/^.*\./, '')) === wanted;
       const found = isLastWord ? 0 : distance(wanted, letters(name));
       if (found >= least) continue;
@@ -60,13 +60,13 @@ function allowed(length: number): number {
   return length >= SHORT_NAME ? 1 : 0;
 }
 
-/** Without what people leave out or add: case, points, dashes, blanks, `-D` and `zookeeper.`. */
+/** Normalizes a name by dropping case, dots, dashes, spaces, `-D` and `zookeeper.`. */
 function letters(name: string): string {
   const plain = name.replace(/^-D/, '').replace(/^zookeeper\./i, '');
   return plain.toLowerCase().replace(/[^a-z0-9]/g, '');
 }
 
-/** Letters to add, drop, change or swap with their neighbour; above 2 it only says so. */
+/** Edit distance, counting adjacent swaps as one edit. Results above 2 are not exact. */
 function distance(a: string, b: string): number {
   if (Math.abs(a.length - b.length) > 2) return 3;
   let before: number[] = [];

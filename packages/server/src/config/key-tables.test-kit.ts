@@ -1,6 +1,6 @@
 /**
- * The registry of configuration keys as the tables of docs/configuration.md. What a key means, and
- * its unit, stands only there: a new key comes without, and its author writes them.
+ * Generates the tables of docs/configuration.md from the key registry. The meaning and unit of a
+ * key exist only in that document: they are empty for a new key, and its author must fill them in.
  */
 
 import { ACCEPTED_KEYS, type AcceptedKey } from './accepted-keys.ts';

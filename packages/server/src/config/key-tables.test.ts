@@ -1,4 +1,4 @@
-/** The registry of keys is sound: no key twice, no default that would not be read back. */
+/** Tests that the key registry has no duplicates, and that every default parses back to itself. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';

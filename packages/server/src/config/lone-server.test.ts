@@ -1,4 +1,4 @@
-/** A member of an ensemble that a mistake in its list would let start alone. */
+/** Tests that a mistake in the server list does not make a member start standalone. */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -24,15 +24,15 @@ const MISTAKES: readonly (readonly [name: string, lines: readonly string[], says
   [
     'the others are misspelt',
     [FIRST, 'sever.2=b:2888:3888', 'sever.3=c:2888:3888'],
-    /"sever\.2=b:2888:3888" is no server line: server lines begin with "server\.2="\. Correct/,
+    /"sever\.2=b:2888:3888" is not a server line: server lines begin with "server\.2="\. Correct/,
   ],
   ['all are in capitals', SERVERS.map((line) => line.toUpperCase()), /"SERVER\.1=A:2888:3888" is/],
   ['there is no point before the number', ['server1=a:2888:3888'], /begin with "server\.1="/],
-  ['the key is another word', ['peer.2=b:2888:3888'], /"peer\.2=b:2888:3888" is no server line/],
+  ['the key is another word', ['peer.2=b:2888:3888'], /"peer\.2=b:2888:3888" is not a server line/],
   [
     'the first line was copied and its number stayed',
     [FIRST, 'server.1 = b:2888:3888', 'server.1=c:2888:3888'],
-    /the file has "server\.1" with "a:2888:3888" and with "c:2888:3888"/,
+    /the file sets "server\.1" to both "a:2888:3888" and "c:2888:3888"/,
   ],
 ];
 
@@ -44,7 +44,7 @@ const DYNAMIC: readonly (readonly [name: string, text: string | null, says: RegE
   [
     'has one number for all',
     SERVERS.join('\n').replace(/\.\d/g, '.1'),
-    /the file has "server\.1" with/,
+    /the file sets "server\.1" to both/,
   ],
 ];
 
@@ -74,7 +74,7 @@ describe('a server that would start alone', () => {
   it('starts where a script has written its only line again and again', () => {
     const given = { lines: [...STANDALONE, FIRST, FIRST, FIRST], myid: '1' };
     assert.equal(load(given).peer.ensemble, null);
-    assert.match(notes(given), /warn The file has "server\.1" 3 times, in lines 3, 4 and 5/);
+    assert.match(notes(given), /warn The file sets "server\.1" 3 times, on lines 3, 4 and 5/);
   });
 });
 
@@ -85,7 +85,7 @@ describe('mayGoOnAlone', () => {
         .mayGoOnAlone;
     assert.deepEqual([may([]), may([], '1'), may(['zabra.alone=true'], '1')], [true, false, true]);
     const left = notes({ lines: [...ENSEMBLE, 'zabra.alone=true'], myid: '1' });
-    assert.match(left, /warn There is no effect of "zabra\.alone=true" beside other members/);
+    assert.match(left, /warn Ignoring "zabra\.alone=true" because there are other members/);
   });
 });
 
@@ -95,7 +95,7 @@ describe('a member of an ensemble', () => {
     const given = { lines, myid: '1' };
     assert.equal(load(given).peer.ensemble?.members.length, 3);
     const text = notes(given);
-    assert.match(text, /^warn There is no key "sever\.4": server lines begin with "server\.4="$/m);
-    assert.match(text, /^warn The file has "server\.2" 2 times, in lines 6 and 9: the last/m);
+    assert.match(text, /^warn Unknown key "sever\.4": server lines begin with "server\.4="$/m);
+    assert.match(text, /^warn The file sets "server\.2" 2 times, on lines 6 and 9: the last/m);
   });
 });

@@ -1,4 +1,4 @@
-/** Directories are made below what may be entered and not read. */
+/** Tests creating directories under a parent that can be entered but not read. */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

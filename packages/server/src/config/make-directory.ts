@@ -1,14 +1,14 @@
 /**
- * A directory and those above it that are missing, as the system makes them: with the group of the
- * directory above where that is inherited (a volume of Kubernetes with `fsGroup`), and the modes
- * that the umask leaves. One after the other: Node's own way of making several never ends where the
- * system says ENOENT for a place that nobody can make anything in, such as `/proc`.
+ * Creates a directory and its missing parents with the system's defaults: the parent's group where
+ * it is inherited (a Kubernetes volume with `fsGroup`), and the mode that the umask allows. They
+ * are created one at a time, because Node's recursive mkdir loops forever where creation always
+ * fails with ENOENT, as in `/proc`.
  */
 
 import fs from 'node:fs';
 import path from 'node:path';
 
-/** Those that were made, outermost first; throws the system's error. */
+/** Returns the directories that were created, outermost first. Throws the system's error. */
 export function makeDirectory(directory: string): readonly string[] {
   if (fs.statSync(directory, { throwIfNoEntry: false })?.isDirectory() === true) return [];
   const parent = path.dirname(directory);
@@ -16,21 +16,21 @@ export function makeDirectory(directory: string): readonly string[] {
   try {
     fs.mkdirSync(directory);
   } catch (error) {
-    // Two servers that begin at once on one volume may both have missed it.
+    // Another server on the same volume may have just created it.
     if (fs.statSync(directory, { throwIfNoEntry: false })?.isDirectory() !== true) throw error;
     return above;
   }
   return [...above, directory];
 }
 
-/** As `makeDirectory`; what is kept there must not vanish with the entry of one above it. */
+/** Like `makeDirectory`, but syncs the new entries so that they survive a crash. */
 export function makeDurably(directory: string): void {
   for (const made of makeDirectory(directory)) syncPath(path.dirname(made));
 }
 
 /**
- * A file, or the names in a directory. Whoever may make entries in a directory may not always read
- * it, and then it cannot be synced: that is no reason to do without the entry.
+ * Syncs a file, or the entries of a directory. A directory that is writable but not readable cannot
+ * be synced, which is not an error.
  */
 export function syncPath(file: string): void {
   let fd = -1;

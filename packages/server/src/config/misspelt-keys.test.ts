@@ -9,7 +9,7 @@ useDirectory();
 it("loadSettings reads the tutorial's misspelt key of the purge interval, and says so", () => {
   const lines = [...STANDALONE, 'autopurge.purgeInteval=12'];
   assert.equal(load({ lines }).peer.autopurgeIntervalMs, 12 * 3_600_000);
-  assert.match(notes({ lines }), /"autopurge\.purgeInteval", it is read as "autopurge\.purgeInt/);
+  assert.match(notes({ lines }), /"autopurge\.purgeInteval" as "autopurge\.purgeInt/);
   const both = [...lines, 'autopurge.purgeInterval=1'];
   assert.equal(load({ lines: both }).peer.autopurgeIntervalMs, 3_600_000);
 });

@@ -1,4 +1,4 @@
-/** `myid` as people and their editors write it. */
+/** Tests the forms of `myid` that people and editors produce. */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -21,11 +21,11 @@ const READ: readonly (readonly [name: string, bytes: string | Buffer, id: number
 ];
 
 const REFUSED: readonly (readonly [name: string, bytes: string | Buffer, says: RegExp])[] = [
-  ['an empty file', '', /myid": its first line is empty, wanted the id of this server$/],
+  ['an empty file', '', /myid": its first line is empty, expected the id of this server$/],
   ['an empty first line', '\n3\n', /its first line is empty/],
   ['a word', 'zk-3\n', /"zk-3" is not a number/],
   ['the output of PowerShell', Buffer.from('\ufeff3\r\n', 'utf16le'), /it is UTF-16/],
-  ['zeros that a crash left', Buffer.alloc(2), /it has zero bytes/],
+  ['zeros that a crash left', Buffer.alloc(2), /it contains NUL bytes/],
 ];
 
 describe('readMyid', () => {
@@ -51,6 +51,6 @@ describe('readMyid', () => {
     assert.match(missingMyid(directory()), /myid" is missing/);
     fs.mkdirSync(path.join(directory(), 'myid'));
     assert.equal(readMyid(directory()), null);
-    assert.match(missingMyid(directory()), /myid" is no file/);
+    assert.match(missingMyid(directory()), /myid" is not a file/);
   });
 });

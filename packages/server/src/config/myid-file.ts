@@ -1,6 +1,6 @@
 /**
- * `<dataDir>/myid`: the id of a server, on the first line. Windows' byte-order mark and blanks
- * around the number are passed over; to Apache's server they make it no number.
+ * `<dataDir>/myid`: the server's ID, on the first line. A byte-order mark and spaces around the
+ * number are ignored, although Apache's server rejects them.
  */
 
 import fs from 'node:fs';
@@ -13,7 +13,7 @@ export function myidPath(dataDir: string): string {
   return path.join(dataDir, 'myid');
 }
 
-/** Null when there is no such file; a server alone needs none. Throws a ConfigError. */
+/** Null if the file does not exist; a standalone server needs none. Throws a ConfigError. */
 export function readMyid(dataDir: string): number | null {
   const file = myidPath(dataDir);
   if (!fs.existsSync(file) || !fs.statSync(file).isFile()) return null;
@@ -26,12 +26,12 @@ function numberIn(text: string): number {
   const number = line.trim();
   if (/^[+-]?[0-9]{1,18}$/.test(number)) return Number(number);
   const found = number === '' ? 'its first line is empty' : `"${number}" is not a number`;
-  throw new ConfigError(`${found}, wanted the id of this server`);
+  throw new ConfigError(`${found}, expected the id of this server`);
 }
 
-/** Why there is none, for a member of an ensemble. */
+/** The error message for an ensemble member without a `myid`. */
 export function missingMyid(dataDir: string): string {
   const file = myidPath(dataDir);
-  const found = fs.existsSync(file) ? 'is no file' : 'is missing';
-  return `"${file}" ${found}, wanted the id of this server: the N of its own line "server.N="`;
+  const found = fs.existsSync(file) ? 'is not a file' : 'is missing';
+  return `"${file}" ${found}, expected the id of this server: the N of its own line "server.N="`;
 }

@@ -1,7 +1,4 @@
-/**
- * Rights on files as an ordinary user has them, also where the tests run as root, who may do
- * everything.
- */
+/** Applies an ordinary user's file permissions, even when the tests run as root. */
 
 import fs from 'node:fs';
 

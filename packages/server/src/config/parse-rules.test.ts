@@ -1,4 +1,4 @@
-/** What each rule makes of good and bad values (storage-and-config.md 14). */
+/** Tests each rule with valid and invalid values (storage-and-config.md 14). */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
@@ -166,7 +166,7 @@ it('hours are a number of them, or a time with its unit', () => {
     assert.equal(read(text), ms, text);
   }
   for (const text of ['', 'm', '1w', '1.5h', '2147483648']) {
-    assert.throws(() => read(text), /"someKey=.*": wanted hours, or a time like 90m or 1d/);
+    assert.throws(() => read(text), /"someKey=.*": expected hours, or a time like 90m or 1d/);
   }
 });
 

@@ -1,10 +1,10 @@
 /**
- * How the text of a configuration value is read, and what a bad one costs. ZooKeeper reads some
- * keys strictly and most of them so that nonsense means the default; operators' files rely on both,
- * so each key of the registry names its rule (storage-and-config.md 14). A value that becomes the
- * default is told of, unless it is empty.
+ * Rules for parsing configuration values and handling invalid ones. ZooKeeper parses some keys
+ * strictly, and falls back to the default for most. Existing files rely on both, so each key in the
+ * registry names its rule (storage-and-config.md 14). Falling back causes a warning, unless the
+ * value is empty.
  *
- *   N  decimal number, else the start fails          B  true or false, else the start fails
+ *   N  decimal number, else startup fails            B  true or false, else startup fails
  *   i  decimal, 0x hexadecimal, 0 octal, else default    b  "true" in any case, all else is false
  *   w  as i, else a warning and the default          y  one literal word, all else is the default
  *   -  any text                                      !  one of a few words or forms, else fails
@@ -38,7 +38,7 @@ const ONCE_IGNORED: ReadonlyMap<string, readonly [value: string, effect: string]
   ['zabra.alone', ['false', 'false is used']],
 ]);
 
-/** A bad value fails the start. */
+/** An invalid value prevents startup. */
 export function strict<T>(
   code: RuleCode,
   fallback: T,
@@ -54,17 +54,17 @@ export function strict<T>(
       warn(`Cannot use "${name}=${text}": expected ${wanted}, ${effect}`);
       return decode(substitute) ?? fallback;
     }
-    throw new ConfigError(`Cannot read "${name}=${text}": wanted ${wanted}`, exitCode);
+    throw new ConfigError(`Cannot read "${name}=${text}": expected ${wanted}`, exitCode);
   };
   return { code, fallback, read };
 }
 
-/** A bad value is the default, with a warning. */
+/** An invalid value falls back to the default, with a warning. */
 function warned<T>(code: RuleCode, fallback: T, wanted: string, decode: Decode<T>): Rule<T> {
   const read = (text: string, name: string, warn: (message: string) => void) => {
     const value = decode(text);
     if (value !== undefined) return value;
-    warn(`Cannot use "${name}=${text}": wanted ${wanted}, ${fallback ?? 'the default'} is used`);
+    warn(`Cannot use "${name}=${text}": expected ${wanted}, ${fallback ?? 'the default'} is used`);
     return fallback;
   };
   return { code, fallback, read };
@@ -96,16 +96,16 @@ export function lenientBool<F extends boolean | null>(fallback: F): Rule<boolean
   const read = (text: string, name: string, warn: (message: string) => void) => {
     const lower = text.toLowerCase();
     if (!['true', 'false', ''].includes(lower)) {
-      warn(`"${name}=${text}" counts as false: wanted true or false`);
+      warn(`"${name}=${text}" is treated as false: expected true or false`);
     }
     return lower === 'true';
   };
   return { code: 'b', fallback, read };
 }
 
-/** As `lenientInt`; an empty value and one below `min` are bad, too. */
+/** Like `lenientInt`, but an empty value or one below `min` is also invalid. */
 export function warnedInt(fallback: number, min: number): Rule<number> {
-  return warned('w', fallback, `a number from ${min} on`, (text) => {
+  return warned('w', fallback, `a number of at least ${min}`, (text) => {
     const value = decodeInt(text);
     return value !== undefined && value >= min ? value : undefined;
   });
@@ -123,12 +123,12 @@ export function warnedRatio(fallback: number, max: number): Rule<number> {
   });
 }
 
-/** Whether the answer is yes, of which one is the default: only the other word changes it. */
+/** A yes/no value that only `word` changes from its default. True means yes. */
 export function literal(word: 'yes' | 'no'): Rule<boolean> {
   const other = word === 'yes' ? 'no' : 'yes';
   const read = (text: string, name: string, warn: (message: string) => void) => {
     if (![word, other, ''].includes(text)) {
-      warn(`"${name}=${text}" counts as ${other}: wanted ${word} or ${other}`);
+      warn(`"${name}=${text}" is treated as ${other}: expected ${word} or ${other}`);
     }
     return (text === word ? word : other) === 'yes';
   };
@@ -156,9 +156,9 @@ export function oneOf<const W extends string>(words: readonly W[], fallback: W):
   });
 }
 
-/** A decimal number from `min` on, or 0. */
+/** A decimal number of at least `min`, or 0. */
 export function zeroOrFrom(min: number, fallback: number): Rule<number> {
-  return strict('!', fallback, `0 or a number from ${min} on`, (text) => {
+  return strict('!', fallback, `0 or a number of at least ${min}`, (text) => {
     const value = /^[0-9]{1,9}$/.test(text) ? Number(text) : Number.NaN;
     return value === 0 || value >= min ? value : undefined;
   });

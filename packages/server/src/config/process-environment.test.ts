@@ -1,4 +1,4 @@
-/** The environment that `envi` shows has every name that servers of Apache's have shown. */
+/** Tests that `envi` shows every name that Apache's servers show. */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

@@ -1,7 +1,7 @@
 /**
- * What the process runs in, under the names by which ZooKeeper shows it at the head of its log and
- * in `envi`, since monitoring looks for them. There is no Java here: its names have the value that
- * ZooKeeper itself gives where there is none. What has a counterpart has that of this process.
+ * The process environment, under the names that ZooKeeper logs at startup and shows in `envi`,
+ * because monitoring tools look for them. Java-specific names get ZooKeeper's placeholder for a
+ * missing value. Names that have an equivalent get the value for this process.
  */
 
 import os from 'node:os';
@@ -13,17 +13,17 @@ import { dateText } from './calendar.ts';
 const NONE = '<NA>';
 const MIB = 1024 * 1024;
 
-/** Processors whose names Java has its own for. */
+/** CPU architectures that Java names differently. */
 const JAVA_ARCHITECTURES: Readonly<Record<string, string>> = { x64: 'amd64', arm64: 'aarch64' };
 
-/** The environment, and how dates are written here. `memoryBytes` is the budget, 0 for none. */
+/** The environment and the date format. `memoryBytes` is the budget, 0 for none. */
 export function processSurroundings(
   memoryBytes: number,
 ): Pick<PeerConfig, 'environment' | 'dateText'> {
   return { environment: () => environment(memoryBytes), dateText };
 }
 
-/** Of the memory that this process holds `free` is what it does not use. */
+/** `free` is the memory that this process has allocated but does not use. */
 function environment(memoryBytes: number): ReturnType<PeerConfig['environment']> {
   const { rss, heapTotal, heapUsed } = process.memoryUsage();
   const memory = [
@@ -44,7 +44,7 @@ function environment(memoryBytes: number): ReturnType<PeerConfig['environment']>
     ['os.name', os.type()],
     ['os.arch', JAVA_ARCHITECTURES[process.arch] ?? process.arch],
     ['os.version', os.release()],
-    // The user of a container may be a number alone, and a directory may be gone.
+    // In a container the user may have no name, and a directory may not exist.
     ['user.name', userName()],
     ['user.home', orElse(NONE, () => os.homedir())],
     ['user.dir', orElse(NONE, () => process.cwd())],

@@ -1,4 +1,4 @@
-/** Java's properties syntax, row by row, and that no text can make the reader lose a line. */
+/** Tests Java's properties syntax, and that no input makes the parser lose a line. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
@@ -51,7 +51,7 @@ describe('parseProperties', () => {
 
   it('refuses a file of two bytes a character by name', () => {
     const bytes = Buffer.from('\ufeffdataDir=/data\n', 'utf16le');
-    assert.throws(() => decodeProperties(bytes), /it is UTF-16, wanted plain text \(UTF-8 /);
+    assert.throws(() => decodeProperties(bytes), /it is UTF-16, expected plain text \(UTF-8 /);
   });
 
   it('keeps every line with its number and what was typed', () => {
@@ -100,6 +100,6 @@ describe('decodeProperties', () => {
   });
 
   it('refuses what a crash has filled with zeros', () => {
-    assert.throws(() => decodeProperties(Buffer.from('a=1\n\0\0\0')), /it has zero bytes/);
+    assert.throws(() => decodeProperties(Buffer.from('a=1\n\0\0\0')), /it contains NUL bytes/);
   });
 });

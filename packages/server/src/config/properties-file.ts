@@ -1,29 +1,29 @@
 /**
- * The syntax of Java "properties" files, in which zoo.cfg and dynamic files are written
- * (storage-and-config.md 13): lines of ISO-8859-1, `#` or `!` comments, key and value parted by
- * `=`, `:` or blanks, `\` before a line end to go on, `\` escapes, the last of equal keys wins.
+ * Parses Java properties files, the format of zoo.cfg and the dynamic files (storage-and-config.md
+ * 13). The encoding is ISO-8859-1, and comments start with `#` or `!`. Key and value are separated
+ * by `=`, `:` or blanks. A trailing `\` continues a line, and the last of duplicate keys wins.
  *
  *   logical line = blanks key blanks [ '=' | ':' ] blanks value
  *   escape       = '\' ( 't' | 'n' | 'r' | 'f' | 'u' 4 hex digits | any other character, itself )
  *
- * Keys and values are trimmed, as ZooKeeper does with them. Throws on a broken `\u` escape. A
- * byte-order mark, which editors of Windows put in front, is skipped: to Java's reader it is a part
- * of the first key, which then is unknown and no error.
+ * Keys and values are trimmed, as in ZooKeeper. A malformed `\u` escape throws. A byte-order mark,
+ * which Windows editors add, is skipped. Java would read it as part of the first key, and silently
+ * ignore that key.
  */
 
 import fs from 'node:fs';
 import { ConfigError } from './config-error.ts';
 
-/** A key, and what stands between it and its value. */
+/** A key and the separator after it. */
 const PARTED = /^((?:\\[^]?|[^\\=: \t\f]+)*)[ \t\f]*[=:]?[ \t\f]*/;
 const ESCAPE = /\\(?:u([^]{0,4})|([^]?))/g;
 const ESCAPES: Readonly<Record<string, string>> = { t: '\t', n: '\n', r: '\r', f: '\f' };
 
 const LINE_END = /\r\n|\r|\n/;
-/** What is above it is no blank to Java. */
+/** Java's `trim` removes characters up to this code. */
 const BLANK_CODE = 0x20;
 
-/** The mark of UTF-8, read as ISO-8859-1. */
+/** The UTF-8 byte-order mark, read as ISO-8859-1. */
 const BYTE_ORDER_MARK = /^\u00ef\u00bb\u00bf/;
 
 /** One `key=value` of a file. */
@@ -32,7 +32,7 @@ export interface Property {
   readonly value: string;
   /** The value as it was typed, escapes and all. */
   readonly raw: string;
-  /** Where it begins, from 1. */
+  /** The line on which it starts, counted from 1. */
   readonly line: number;
 }
 
@@ -41,7 +41,7 @@ interface Untrimmed {
   readonly untrimmed: string;
 }
 
-/** Of two with the same key the later counts. */
+/** For duplicate keys, the last one wins. */
 export function readProperties(text: string): readonly (Property & Untrimmed)[] {
   return logicalLines(text).map(({ text: whole, line }) => {
     const [head = '', name = ''] = PARTED.exec(whole) ?? [];
@@ -51,7 +51,7 @@ export function readProperties(text: string): readonly (Property & Untrimmed)[] 
   });
 }
 
-/** In the order of first appearance; Java's is that of a hash table and says nothing. */
+/** In order of first appearance; Java's hash table order has no meaning. */
 export function parseProperties(text: string): Map<string, string> {
   return new Map(readProperties(text).map(({ key, value }) => [key, value]));
 }
@@ -83,7 +83,7 @@ export function withoutKeys(text: string, isDropped: (key: string) => boolean): 
   return [...kept, ...lines].join('\n');
 }
 
-/** A line that is read back as that key and value, whatever stands in the value. */
+/** A line that parses back to that key and value, whatever the value contains. */
 export function propertyLine(key: string, value: string): string {
   const escaped = value.replaceAll('\\', '\\\\').replaceAll(/^ |[^ -~]/g, (sign) => {
     return `\\u${sign.charCodeAt(0).toString(16).padStart(4, '0')}`;
@@ -98,13 +98,13 @@ export function decodeProperties(bytes: Uint8Array): string {
   return text.replace(BYTE_ORDER_MARK, '');
 }
 
-/** Throws a ConfigError for what no reader of Java takes, with the name of what it is. */
+/** Throws a ConfigError that names the problem if Java could not read the bytes as text. */
 export function checkPlainText(bytes: Uint8Array): void {
   const isWide =
     (bytes[0] === 0xff && bytes[1] === 0xfe) || (bytes[0] === 0xfe && bytes[1] === 0xff);
-  if (isWide) throw new ConfigError('it is UTF-16, wanted plain text (UTF-8 or ISO-8859-1)');
+  if (isWide) throw new ConfigError('it is UTF-16, expected plain text (UTF-8 or ISO-8859-1)');
   if (bytes.includes(0)) {
-    throw new ConfigError('it has zero bytes, as a file that a crash has cut off; wanted text');
+    throw new ConfigError('it contains NUL bytes, possibly from a crash; expected text');
   }
 }
 
@@ -134,7 +134,7 @@ function logicalLines(text: string): LogicalLine[] {
   return lines;
 }
 
-/** As Java trims: a non-breaking blank stays, which may be the last byte of a letter in UTF-8. */
+/** Trims as Java does. A non-breaking space stays: it may be the last byte of a UTF-8 character. */
 function trimmed(text: string): string {
   let start = 0;
   let end = text.length;
@@ -153,6 +153,6 @@ function unescape(text: string): string {
   return text.replaceAll(ESCAPE, (_, digits: string | undefined, escaped = '') => {
     if (digits === undefined) return ESCAPES[escaped] ?? escaped;
     if (/^[0-9a-fA-F]{4}$/.test(digits)) return String.fromCharCode(Number.parseInt(digits, 16));
-    throw new ConfigError(`Cannot read "\\u${digits}": wanted four hexadecimal digits behind \\u`);
+    throw new ConfigError(`Cannot read "\\u${digits}": expected four hex digits after \\u`);
   });
 }

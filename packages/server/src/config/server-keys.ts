@@ -1,8 +1,8 @@
 /**
- * The keys that this server acts upon: ZooKeeper's (storage-and-config.md 14, whose defaults and
- * bad-value rules these are) and our own, which carry the prefix `zabra.` and never enter the
- * dynamic configuration. What each of them means, and its unit, is in `docs/configuration.md`.
- * `server.N`, `group.N` and `weight.N` are `zab/ensemble-text`'s.
+ * The keys that this server uses: ZooKeeper's, with the defaults and parsing rules of
+ * storage-and-config.md 14, and Zabra's, which have the prefix `zabra.` and never enter the dynamic
+ * configuration. `docs/configuration.md` gives their meanings and units. `server.N`, `group.N` and
+ * `weight.N` are parsed in `zab/ensemble-text`.
  */
 
 import { JUTE_MAXBUFFER_DEFAULT } from '@zabra/protocol';
@@ -29,9 +29,9 @@ import {
 
 /** How a key is spelled in zoo.cfg and as a system property, and how its text is read. */
 export interface ConfigKey<T> {
-  /** Null for what only a property can set. */
+  /** Null if only a system property can set it. */
   readonly key: string | null;
-  /** Its full name; null for what only zoo.cfg can set. */
+  /** The property's full name; null if only zoo.cfg can set it. */
   readonly property: string | null;
   readonly rule: Rule<T>;
 }
@@ -46,12 +46,12 @@ export function spelling(of: ConfigKey<unknown>): string {
 
 type Row<T> = (name: string) => ConfigKey<T>;
 
-/** zoo.cfg alone can set it. */
+/** Only zoo.cfg can set it. */
 function fileKey<T>(rule: Rule<T>): Row<T> {
   return (name) => ({ key: name, property: null, rule });
 }
 
-/** It is a system property as well: `zookeeper.` before the key, or a key of our own as it is. */
+/** Also a system property: `zookeeper.` plus the key, or the unchanged name for a `zabra.` key. */
 function key<T>(rule: Rule<T>): Row<T> {
   return (name) => {
     return { key: name, property: name.startsWith(OWN_PREFIX) ? name : `zookeeper.${name}`, rule };
@@ -162,7 +162,7 @@ const ROWS = {
   'zabra.sharedReadBuffer': key(strictBool(true)),
   'zabra.directLog': key(strictBool(true)),
 
-  // What clients may ask of a server, and the sweep over containers and TTL znodes.
+  // Client limits, and the cleanup of containers and TTL znodes.
   'znode.container.checkIntervalMs': propertyKey(lenientInt(60_000)),
   'znode.container.maxPerMinute': propertyKey(lenientInt(10_000)),
   'znode.container.maxNeverUsedIntervalMs': propertyKey(lenientInt(0)),
@@ -186,7 +186,7 @@ const ROWS = {
   connection_throttle_local_session_weight: key(warnedInt(1, 1)),
   connection_throttle_renew_session_weight: key(warnedInt(2, 1)),
 
-  // Who clients are, and TLS for them.
+  // Client authentication and TLS.
   'DigestAuthenticationProvider.enabled': key(lenientBool(true)),
   'DigestAuthenticationProvider.digestAlg': key(digestAlgorithm),
   ensembleAuthName: key(anyText()),

@@ -1,6 +1,6 @@
 /**
- * ServerSettings: everything that a configuration says, checked, as two frozen parts. `peer` is
- * what the machine knows; `edge` is what the world around it needs to carry the machine.
+ * ServerSettings: the validated configuration, in two immutable parts. `peer` is for the state
+ * machine, and `edge` is for the I/O layer that runs it.
  */
 
 import type { PeerConfig } from '../peer/api/peer-config.ts';
@@ -18,7 +18,7 @@ export interface EdgeSettings {
   readonly myid: string;
   /** Path of the zoo.cfg that changes of the ensemble are written to; null when there are none. */
   readonly configFile: string | null;
-  /** The first change of the ensemble will take the server list out of zoo.cfg. */
+  /** The first reconfiguration will remove the server list from zoo.cfg. */
   readonly backsUpConfig: boolean;
   /** 0 is the default of the system. */
   readonly clientBacklog: number;
@@ -30,33 +30,33 @@ export interface EdgeSettings {
   readonly tls: TlsSettings | null;
   /** Null when the ports between servers do not take TLS. */
   readonly quorumTls: QuorumTlsSettings | null;
-  /** Null where nobody comes by Kerberos. */
+  /** Null if Kerberos is not used. */
   readonly kerberos: KerberosLogins | null;
-  /** A synced log write that takes longer is told of, ms. */
+  /** A synced log write that takes longer causes a warning. */
   readonly slowLogWriteMs: number;
   /** Null when there is no health port. */
   readonly health: HttpPlace | null;
   /** Null when there is no AdminServer. */
   readonly admin: AdminSettings | null;
-  /** Where Prometheus finds the metrics, beside the health port; null for nowhere. */
+  /** The Prometheus port, in addition to the health port; null if there is none. */
   readonly metrics: HttpPlace | null;
-  /** Of which ZooKeeper the names of metrics are. */
+  /** The ZooKeeper version whose metric names are used. */
   readonly metricNames: '3.9' | '3.10';
   /** System properties, those of `zoo.cfg` included. */
   readonly properties: ReadonlyMap<string, string>;
-  /** Of `zoo.cfg`, as it was read. */
+  /** The text of `zoo.cfg` as it was read. */
   readonly configText: string;
   readonly logFormat: 'log4j' | 'json';
   readonly logPlan: LogPlan;
-  /** 0 is none. */
+  /** The memory budget; 0 for none. */
   readonly memoryBytes: number;
-  /** `zabra.memoryLimit`; 0: that of the container or the machine. */
+  /** `zabra.memoryLimit`; 0 uses the limit of the container or the machine. */
   readonly memoryLimitBytes: number;
 }
 
 export interface ServerSettings {
   readonly peer: PeerConfig;
   readonly edge: EdgeSettings;
-  /** What reading the configuration has to say, for the log, in order. */
+  /** Log events from reading the configuration, in order. */
   readonly notes: readonly LogEvent[];
 }

@@ -1,7 +1,6 @@
 /**
- * TLS as a configuration asks for it, for clients and between servers: which files and versions,
- * who must show a certificate (storage-and-config.md 14, quorum-protocol.md 17). The files
- * themselves are opened by `io/`.
+ * TLS settings for clients and between servers: files, protocol versions, and who must present a
+ * certificate (storage-and-config.md 14, quorum-protocol.md 17). `io/` opens the files.
  */
 
 import { cipherName } from './cipher-suites.ts';
@@ -11,10 +10,10 @@ import { type KeyValue, KEYS } from './server-keys.ts';
 
 export type TlsVersion = 'TLSv1.2' | 'TLSv1.3';
 
-/** Two sets of keys that are alike: for clients, and for servers among themselves. */
+/** The two parallel sets of keys: for clients, and between servers. */
 export type TlsPrefix = 'ssl.' | 'ssl.quorum.';
 
-/** A text that must be used and never shown: neither logs nor dumps reach a private field. */
+/** A value that must never be shown. A private field keeps it out of logs and dumps. */
 export class Secret {
   readonly #text: string;
 
@@ -30,13 +29,13 @@ export class Secret {
 export interface StorePassword {
   /** Null for none. */
   readonly text: Secret | null;
-  /** Where it stands; empty for nowhere. */
+  /** The file that contains the password; empty for none. */
   readonly file: string;
 }
 
 /** Whose certificates a server accepts. */
 export interface TlsTrust {
-  /** Of the configuration keys, for messages. */
+  /** Prefix of the configuration keys, for messages. */
   readonly prefix: string;
   /** The truststore; empty when peers are not asked for a certificate. */
   readonly trustFile: string;
@@ -53,7 +52,7 @@ export interface TlsIdentity extends TlsTrust {
   readonly clientAuth: KeyValue<'ssl.clientAuth'>;
   readonly minVersion: TlsVersion;
   readonly maxVersion: TlsVersion;
-  /** Names parted by colons; empty is what the runtime thinks best. */
+  /** Colon-separated names; empty for the runtime's default. */
   readonly ciphers: string;
 }
 
@@ -63,31 +62,31 @@ export interface TlsSettings extends TlsIdentity {
   readonly reloadsFiles: boolean;
   /** The plain client port takes TLS as well. */
   readonly isClientPortUnified: boolean;
-  /** Handshakes under way at once. */
+  /** Maximum concurrent handshakes. */
   readonly handshakesMax: number;
 }
 
-/** What becomes of a server whose certificate is good and names another host. */
+/** How to treat a server whose certificate is valid but names another host. */
 export type HostCheck = 'refuse' | 'warn' | 'none';
 
 export interface QuorumTlsSettings extends TlsIdentity {
-  /** Where this server connects, it speaks TLS. */
+  /** Outgoing connections use TLS. */
   readonly dialsTls: boolean;
-  /** Who connects may do without TLS. */
+  /** Incoming connections may be plaintext. */
   readonly takesPlain: boolean;
-  /** Of whom we dialed: its certificate should name the host that was dialed. */
+  /** For outgoing connections: the certificate should name the dialed host. */
   readonly dialedHostCheck: HostCheck;
-  /** Of who connects: its certificate should name the host that it is at. */
+  /** For incoming connections: the certificate should name the remote host. */
   readonly acceptedHostCheck: HostCheck;
   readonly reloadsFiles: boolean;
-  /** How long who connects may be silent. */
+  /** How long an incoming connection may send nothing. */
   readonly silenceMs: number;
 }
 
 const VERSIONS: readonly TlsVersion[] = ['TLSv1.2', 'TLSv1.3'];
 /** Names of `ssl.protocol` that leave the choice of the version open. */
 const ANY_VERSION: ReadonlySet<string> = new Set(['', 'TLS', 'DEFAULT']);
-/** A handshake takes a millisecond of processor time and some tens of kilobytes. */
+/** A handshake takes a millisecond of CPU time and some tens of kilobytes. */
 const HANDSHAKES_MAX = 2000;
 /** In the JDK's lists, but not in OpenSSL's: a signal, and suites with static ECDH keys. */
 const JAVA_ONLY_SUITE = /^TLS_(?:EMPTY_RENEGOTIATION_INFO_SCSV$|ECDH_)/i;
@@ -99,7 +98,7 @@ export function tlsSettings(values: ConfigValues, hasSecurePort: boolean): TlsSe
   if (!hasSecurePort && !isClientPortUnified) return null;
   const authProvider = values.get('ssl.authProvider');
   if (authProvider !== 'x509') {
-    throw new ConfigError(`Cannot use ssl.authProvider=${authProvider}: only x509 exists`);
+    throw new ConfigError(`Cannot use ssl.authProvider=${authProvider}: only x509 is supported`);
   }
   if (values.get('ssl.clientHostnameVerification') && !values.get('ssl.hostnameVerification')) {
     values.warn('Ignoring ssl.clientHostnameVerification: ssl.hostnameVerification is false');
@@ -139,9 +138,9 @@ export function quorumTlsSettings(values: ConfigValues): QuorumTlsSettings | nul
 }
 
 /**
- * Since 3.9.0 Apache's servers check no names among themselves, whatever `hostnameVerification`
- * says, unless `fips-mode` is false (`X509Util.createTrustManager`). So their users have
- * certificates that name nobody. Who asks for the check gets it here.
+ * Since 3.9.0, Apache's servers do not verify each other's host names, regardless of
+ * `hostnameVerification`, unless `fips-mode` is false (`X509Util.createTrustManager`). So existing
+ * certificates often name no host. This server enforces the check when it is explicitly requested.
  */
 function hostChecks(
   values: ConfigValues,
@@ -166,7 +165,7 @@ function hostCheck(wanted: boolean | null, unset: HostCheck): HostCheck {
   return wanted ? 'refuse' : 'none';
 }
 
-/** Throws ConfigError when the options make no sense; the files are not opened yet. */
+/** Throws a ConfigError if the options are inconsistent. Does not open the files. */
 export function tlsIdentity(values: ConfigValues, prefix: TlsPrefix): TlsIdentity {
   refuseDirectionalStores(values, prefix);
   warnOfJavaSettings(values, prefix);
@@ -236,10 +235,10 @@ export function revocationOf(values: ConfigValues, prefix: TlsPrefix): TlsIdenti
   return usesCrls ? 'lists' : 'unchecked';
 }
 
-/** Java would trust the authorities of its own installation, which is nobody's wish. */
+/** Required: Java would fall back to its bundled CAs, which no operator intends. */
 function trustFile(values: ConfigValues, prefix: TlsPrefix): string {
   const clientAuth = values.get(`${prefix}clientAuth`);
-  // Servers connect to each other: whom they dial is judged in any case.
+  // Servers also dial each other, and always validate the server that they dial.
   if (clientAuth === 'none' && prefix === 'ssl.') return '';
   if (values.get(`${prefix}trustStore.location`) === '') {
     throw new ConfigError(
@@ -260,13 +259,13 @@ export function storePassword(values: ConfigValues, store: StoreName): StorePass
   };
 }
 
-/** Its bytes say what form it has; `type` is looked at only for one that is not read. */
+/** The format is detected from the content; `type` is read only to refuse unsupported formats. */
 export function storeFile(values: ConfigValues, store: StoreName): string {
   const file = values.get(`${store}.location`);
   if (file === '') throw new ConfigError(`Cannot use TLS: ${store}.location is not set`);
   if (UNREAD_STORE.test(`${file}.${values.get(`${store}.type`)}`)) {
     throw new ConfigError(
-      `Cannot use "${file}" (${store}.location): BCFKS is not read, only PEM, JKS and PKCS12`,
+      `Cannot use "${file}" (${store}.location): BCFKS is not supported; use PEM, JKS or PKCS12`,
     );
   }
   return file;
@@ -285,11 +284,11 @@ export function tlsProtocol(
     return { minVersion, maxVersion, ciphers };
   }
   if (minVersion === 'TLSv1.2') return { minVersion, maxVersion: 'TLSv1.2', ciphers };
-  values.warn(`Ignoring ${prefix}ciphersuites: only TLS 1.3 is enabled, and none is for it`);
+  values.warn(`Ignoring ${prefix}ciphersuites: it has no suite for TLS 1.3, the only version`);
   return { minVersion, maxVersion, ciphers };
 }
 
-/** Least and greatest of those that are enabled. */
+/** The lowest and highest enabled versions. */
 function tlsVersions(
   values: ConfigValues,
   prefix: TlsPrefix,
@@ -301,14 +300,12 @@ function tlsVersions(
   const [minVersion, maxVersion = minVersion] = VERSIONS.filter((name) => wanted.includes(name));
   if (minVersion === undefined || maxVersion === undefined) {
     throw new ConfigError(
-      `Cannot use the TLS versions "${wanted.join(',')}": wanted ${VERSIONS.join(' or ')}`,
+      `Cannot use the TLS versions "${wanted.join(',')}": expected ${VERSIONS.join(' or ')}`,
     );
   }
   for (const name of enabled) {
     if (VERSIONS.some((version) => version === name)) continue;
-    values.warn(
-      `There is no effect of "${name}" in ${prefix}enabledProtocols: it is not safe any more`,
-    );
+    values.warn(`Ignoring "${name}" in ${prefix}enabledProtocols: it is no longer secure`);
   }
   return { minVersion, maxVersion };
 }

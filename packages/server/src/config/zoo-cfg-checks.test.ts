@@ -1,4 +1,4 @@
-/** What a configuration is refused for, with which exit code, and in which order. */
+/** Tests which configurations are refused, with which exit code, and in which order. */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -11,32 +11,32 @@ import { loadSettings } from './zoo-cfg.ts';
 useDirectory();
 
 const REFUSED: readonly (readonly [line: string, code: number, says: RegExp])[] = [
-  ['tickTime=fast', 2, /"tickTime=fast": wanted a decimal number/],
+  ['tickTime=fast', 2, /"tickTime=fast": expected a decimal number/],
   ['clientPort=0x10', 2, /"clientPort=0x10"/],
-  ['clientPort=70000', 2, /70000, which is no port/],
+  ['clientPort=70000', 2, /70000, expected 0 to 65535/],
   ['initLimit=5s', 2, /"initLimit=5s"/],
   ['maxClientCnxns=', 2, /"maxClientCnxns="/],
-  ['autopurge.purgeInterval=1w', 2, /"autopurge.purgeInterval=1w": wanted hours, or a time like/],
-  ['standaloneEnabled=yes', 2, /"standaloneEnabled=yes": wanted true or false/],
-  ['quorumListenOnAllIPs=1', 2, /wanted true or false/],
-  ['peerType=voter', 2, /wanted one of participant, observer/],
-  ['electionAlg=1', 2, /only 3 exists/],
+  ['autopurge.purgeInterval=1w', 2, /"autopurge.purgeInterval=1w": expected hours, or a time like/],
+  ['standaloneEnabled=yes', 2, /"standaloneEnabled=yes": expected true or false/],
+  ['quorumListenOnAllIPs=1', 2, /expected true or false/],
+  ['peerType=voter', 2, /expected one of participant, observer/],
+  ['electionAlg=1', 2, /expected 3/],
   ['cnxTimeout=soon', 1, /"cnxTimeout=soon"/],
   ['quorum.cnxn.threads.size=many', 2, /"quorum.cnxn.threads.size=many"/],
   ['reconfigEnabled=on', 2, /"reconfigEnabled=on"/],
   ['jvm.pause.monitor=2', 2, /"jvm.pause.monitor=2"/],
   ['secureClientPort=2281', 2, /ssl.keyStore.location is not set/],
-  ['secureClientPort=tls', 2, /wanted a decimal number/],
-  ['sslQuorum=yes', 2, /"sslQuorum=yes": wanted true or false/],
+  ['secureClientPort=tls', 2, /expected a decimal number/],
+  ['sslQuorum=yes', 2, /"sslQuorum=yes": expected true or false/],
   ['quorum.auth.learnerRequireSasl=true', 2, /enableSasl is not true/],
   ['quorum.auth.serverRequireSasl=true', 2, /enableSasl is not true/],
   ['enforce.auth.enabled=true', 2, /enforce.auth.schemes is empty/],
-  ['DigestAuthenticationProvider.digestAlg=MD2', 2, /digestAlg=MD2": wanted MD5, SHA-1, SHA-224/],
-  ['zabra.failureDetectionMs=199', 2, /wanted 0 or a number from 200 on/],
-  ['zabra.zxidsPerEpoch=999', 2, /wanted 0 or a number from 1000 on/],
-  ['zabra.failureDetectionMs=1s', 2, /wanted 0 or a number from 200 on/],
-  ['zabra.log=xml', 2, /wanted one of log4j, json/],
-  ['zabra.healthPort=on', 2, /wanted a decimal number/],
+  ['DigestAuthenticationProvider.digestAlg=MD2', 2, /digestAlg=MD2": expected MD5, SHA-1, SHA-224/],
+  ['zabra.failureDetectionMs=199', 2, /expected 0 or a number of at least 200/],
+  ['zabra.zxidsPerEpoch=999', 2, /expected 0 or a number of at least 1000/],
+  ['zabra.failureDetectionMs=1s', 2, /expected 0 or a number of at least 200/],
+  ['zabra.log=xml', 2, /expected one of log4j, json/],
+  ['zabra.healthPort=on', 2, /expected a decimal number/],
   ['server.1=a:2888', 2, /server.1/],
   ['server.1=a:2888:2888', 2, /same/],
   ['server.x=a:2888:3888', 2, /server id/],
@@ -78,7 +78,7 @@ describe('loadSettings, bad values', () => {
   it('warns of what it does not do', () => {
     const lines = [...STANDALONE, 'emulate353TTLNodes=TRUE', 'maxCnxns=-3'];
     const text = notes({ lines });
-    assert.match(text, /warn There is no effect of "emulate353TTLNodes=TRUE"/);
+    assert.match(text, /warn Ignoring "emulate353TTLNodes=TRUE"/);
     assert.match(text, /warn Cannot use "maxCnxns=-3"/);
   });
 
@@ -101,7 +101,7 @@ describe('loadSettings, cross checks in order', () => {
     [(lines) => [...lines, 'tickTime=2000'], /minSessionTimeout is 50000, more than/],
     [(lines) => [...lines, 'maxSessionTimeout=60000'], /server 2: .*multiAddress/],
     [(lines) => [...lines, 'server.2=b:2888:3888'], /"one" is not a number/],
-    [(lines) => lines, /at 10.0.0.1:2181 .* and at 10.0.0.2:2182/],
+    [(lines) => lines, /both 10.0.0.1:2181 .* and 10.0.0.2:2182/],
     [(lines) => [...lines, 'server.1=a:2888:3888;10.0.0.1:2181'], /initLimit is not set/],
     [(lines) => [...lines, 'initLimit=10'], /syncLimit is not set/],
     [(lines) => [...lines, 'syncLimit=5'], /myid" is missing/],

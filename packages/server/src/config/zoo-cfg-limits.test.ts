@@ -1,4 +1,4 @@
-/** Limits of clients and the sweep, from zoo.cfg and properties to what the machine is given. */
+/** Tests how client limits and container cleanup settings reach the state machine. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
@@ -111,11 +111,11 @@ describe('loadSettings, limits', () => {
 
   it('warns of some bad values and refuses others', () => {
     const warned = notes({ lines: [...STANDALONE, 'largeRequestMaxBytes=0', 'maxCnxns=-3'] });
-    assert.match(warned, /"largeRequestMaxBytes=0": wanted a number from 1 on/);
-    assert.match(warned, /"maxCnxns=-3": wanted a number from 0 on/);
+    assert.match(warned, /"largeRequestMaxBytes=0": expected a number of at least 1/);
+    assert.match(warned, /"maxCnxns=-3": expected a number of at least 0/);
     const lines = [...STANDALONE, 'connection_throttle_drop_increase=often'];
     const { code, message } = refusal({ lines });
     assert.equal(code, 1);
-    assert.match(message, /"connection_throttle_drop_increase=often": wanted a number/);
+    assert.match(message, /"connection_throttle_drop_increase=often": expected a number/);
   });
 });

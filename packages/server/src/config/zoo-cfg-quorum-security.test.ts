@@ -1,4 +1,4 @@
-/** TLS and SASL between servers as `zoo.cfg` asks for them, and what is refused. */
+/** Tests the settings for TLS and SASL between servers, and which are refused. */
 
 import assert from 'node:assert/strict';
 import path from 'node:path';
@@ -111,14 +111,14 @@ describe('TLS between servers', () => {
     [['sslQuorum=true', STORES[0] ?? ''], /ssl.quorum.trustStore.location is not set/],
     [
       ['sslQuorum=true', STORES[1] ?? '', 'ssl.quorum.keyStore.location=/s/k.bcfks'],
-      /BCFKS is not read/,
+      /BCFKS is not supported/,
     ],
-    [['sslQuorum=true', ...STORES, 'ssl.quorum.trustStore.type=BCFKS'], /BCFKS is not read/],
-    [['sslQuorum=true', ...STORES, 'ssl.quorum.protocol=TLSv1.1'], /"TLSv1.1": wanted TLSv1.2/],
+    [['sslQuorum=true', ...STORES, 'ssl.quorum.trustStore.type=BCFKS'], /BCFKS is not supported/],
+    [['sslQuorum=true', ...STORES, 'ssl.quorum.protocol=TLSv1.1'], /"TLSv1.1": expected TLSv1.2/],
     [['sslQuorum=true', ...STORES, 'ssl.quorum.clientAuth=maybe'], /one of none, want, need/],
     [['sslQuorum=true', ...STORES, 'ssl.quorum.ciphersuites=X'], /"X" in ssl.quorum.ciphersuites/],
-    [['sslQuorum=yes'], /wanted true or false/],
-    [['ssl.quorum.context.supplier.class=a.B'], /no classes to load/],
+    [['sslQuorum=yes'], /expected true or false/],
+    [['ssl.quorum.context.supplier.class=a.B'], /classes cannot be loaded/],
   ];
   it('refuses stores that are for one direction alone', () => {
     for (const key of ['client.keyStore', 'server.trustStore']) {
@@ -201,13 +201,13 @@ describe('SASL between servers', () => {
       'a login without a user',
       () => withJaas(`${SERVER}QuorumLearner { ${LOGIN} password="planted"; };`, SASL[0] ?? ''),
       1,
-      /wanted a username and a password/,
+      /expected a username and a password/,
     ],
     [
       'Kerberos in one direction alone',
       () => withJaas(ticketsFor('QuorumServer') + LEARNER, SASL[0] ?? ''),
       1,
-      /one has Kerberos, the other not/,
+      /only one of them uses Kerberos/,
     ],
     [
       'MD5 where FIPS is asked for',

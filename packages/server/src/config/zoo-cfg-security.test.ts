@@ -1,6 +1,6 @@
 /**
- * Security for clients as `zoo.cfg` asks for it: TLS from PEM files, schemes, SASL users, and what
- * is refused rather than left out.
+ * Tests client security settings: TLS from PEM files, schemes, SASL users, and the settings that
+ * are refused rather than ignored.
  */
 
 import assert from 'node:assert/strict';
@@ -78,7 +78,7 @@ describe('TLS for clients', () => {
     const { message } = refusal({ lines: [...members, 'secureClientPort=2282'], myid: '1' });
     assert.match(
       message,
-      /at 0\.0\.0\.0:2282 \(secureClientPort\) and at 10\.0\.0\.1:2281 \(the server/,
+      /both 0\.0\.0\.0:2282 \(secureClientPort\) and 10\.0\.0\.1:2281 \(the server/,
     );
   });
 
@@ -134,21 +134,21 @@ describe('TLS for clients', () => {
     [['secureClientPort=2281'], /ssl.keyStore.location is not set/],
     [['client.portUnification=true'], /ssl.keyStore.location is not set/],
     [['secureClientPort=2281', STORES[0] as string], /\(ssl.clientAuth=need\): ssl.trustStore/],
-    [['secureClientPort=70000', ...STORES], /70000, which is no port/],
+    [['secureClientPort=70000', ...STORES], /70000, expected 0 to 65535/],
     [
       ['secureClientPort=2281', 'ssl.keyStore.location=/s/k.bcfks'],
-      /"\/s\/k.bcfks".*: BCFKS is not read, only PEM, JKS and PKCS12/,
+      /"\/s\/k.bcfks".*: BCFKS is not supported; use PEM, JKS or PKCS12/,
     ],
-    [['secureClientPort=2281', ...STORES, 'ssl.trustStore.type=bcfks'], /BCFKS is not read/],
+    [['secureClientPort=2281', ...STORES, 'ssl.trustStore.type=bcfks'], /BCFKS is not supported/],
     [['secureClientPort=2281', ...STORES, 'ssl.clientAuth=maybe'], /one of none, want, need/],
-    [['secureClientPort=2281', ...STORES, 'ssl.protocol=TLSv1.1'], /"TLSv1.1": wanted TLSv1.2/],
-    [['secureClientPort=2281', ...STORES, 'ssl.enabledProtocols=SSLv3'], /"SSLv3": wanted/],
+    [['secureClientPort=2281', ...STORES, 'ssl.protocol=TLSv1.1'], /"TLSv1.1": expected TLSv1.2/],
+    [['secureClientPort=2281', ...STORES, 'ssl.enabledProtocols=SSLv3'], /"SSLv3": expected/],
     [
       ['secureClientPort=2281', ...STORES, 'ssl.ciphersuites=TLS_NONE'],
       /"TLS_NONE".*no such suite/,
     ],
-    [['secureClientPort=2281', ...STORES, 'ssl.authProvider=mine'], /only x509 exists/],
-    [['ssl.context.supplier.class=a.B'], /no classes to load/],
+    [['secureClientPort=2281', ...STORES, 'ssl.authProvider=mine'], /only x509 is supported/],
+    [['ssl.context.supplier.class=a.B'], /classes cannot be loaded/],
     [['secureClientPort=2281', 'ssl.server.trustStore.location=/t'], /use ssl.trustStore.location/],
   ];
   for (const [lines, says] of refused) {
@@ -163,8 +163,8 @@ describe('TLS for clients', () => {
   it('warns of versions that are not safe any more, and of keys that nobody knows', () => {
     const lines = [...SECURE, 'ssl.enabledProtocols=TLSv1.3,TLSv1.1', 'ssl.keystore.type=PEM'];
     const text = notes({ lines });
-    assert.match(text, /warn There is no effect of "TLSv1.1" in ssl.enabledProtocols/);
-    assert.match(text, /warn There is no key "ssl.keystore.type"/);
+    assert.match(text, /warn Ignoring "TLSv1.1" in ssl.enabledProtocols/);
+    assert.match(text, /warn Unknown key "ssl.keystore.type"/);
     assert.doesNotMatch(notes({ lines: [...SECURE, 'ssl.quorum.keyStore.type=JKS'] }), /warn/);
   });
 });
@@ -223,7 +223,7 @@ describe('authentication of clients', () => {
     const other = notes(withJaas(lines, JAAS.replace('Server', 'Sever')));
     assert.match(other, /warn No client can log in by SASL: ".*" has no section "Server"/);
     const curly = notes(withJaas(lines, JAAS.replaceAll('"', '”')));
-    assert.match(curly, /warn Curly quotes in ".*" are parts of passwords/);
+    assert.match(curly, /warn Curly quotes in ".*" become part of the passwords/);
     assert.equal(
       notes(withJaas(lines, `\ufeff${JAAS}`.replaceAll('\n', '\r\n'))).includes('warn'),
       false,
@@ -326,14 +326,14 @@ describe('authentication of clients', () => {
       'a broken file',
       () => withJaas([], JAAS.replace('}', ']')),
       1,
-      /JAAS file ".*": line 1: wanted/,
+      /JAAS file ".*": line 1: expected/,
     ],
     [
       'Kerberos without a key',
       () =>
         withJaas([], JAAS.replace(DIGEST_CLASS, 'com.sun.security.auth.module.Krb5LoginModule')),
       2,
-      /wanted principal="\.\.\." and keyTab="\.\.\."/,
+      /expected principal="\.\.\." and keyTab="\.\.\."/,
     ],
     [
       'another login module',
@@ -359,7 +359,7 @@ describe('authentication of clients', () => {
 
   it('warns of schemes that it does not have', () => {
     const lines = [...STANDALONE, 'authProvider.1=a.Mine'];
-    assert.match(notes({ lines }), /warn There is no effect of "authProvider".*"a.Mine"/);
+    assert.match(notes({ lines }), /warn Ignoring the "authProvider".*"a.Mine"/);
   });
 });
 

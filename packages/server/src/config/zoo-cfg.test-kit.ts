@@ -1,4 +1,4 @@
-/** Configurations on disk for the tests of their reading. */
+/** Writes configurations to disk for tests. */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

@@ -1,4 +1,4 @@
-/** What each key becomes, precedence of properties over zoo.cfg, the short form of arguments. */
+/** Tests the effect of each key, precedence between properties and zoo.cfg, and the short form. */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -213,8 +213,8 @@ describe('loadSettings, properties', () => {
 
   it('tells of each key that nobody knows, and starts', () => {
     const text = notes({ lines: [...STANDALONE, 'no.such.key=1', 'zabra.helthPort=1'] });
-    assert.match(text, /^warn There is no key "no\.such\.key"$/m);
-    assert.match(text, /^warn There is no key "zabra.helthPort": the key is "zabra.healthPort"$/m);
+    assert.match(text, /^warn Unknown key "no\.such\.key"$/m);
+    assert.match(text, /^warn Unknown key "zabra.helthPort": the key is "zabra.healthPort"$/m);
   });
 
   it('says with a refusal what else it has noticed', () => {
@@ -224,7 +224,7 @@ describe('loadSettings, properties', () => {
       () => loadSettings([file], {}, ''),
       ({ message, notes: said }: ConfigError) => {
         assert.match(message, /dataDir is not set$/);
-        assert.equal(said.at(-1)?.message, 'There is no key "datadir": the key is "dataDir"');
+        assert.equal(said.at(-1)?.message, 'Unknown key "datadir": the key is "dataDir"');
         return true;
       },
     );

@@ -1,6 +1,6 @@
 /**
- * From a configuration to checked settings, by ZooKeeper's checks in ZooKeeper's order
- * (storage-and-config.md 13). Whatever is wrong is one ConfigError, one sentence.
+ * Validates a configuration and produces the settings, with ZooKeeper's checks in ZooKeeper's order
+ * (storage-and-config.md 13). A failure is one ConfigError with one sentence.
  */
 
 import type { LogEvent } from '../peer/api/ready.ts';
@@ -21,7 +21,7 @@ import { missingMyid, myidPath, readMyid } from './myid-file.ts';
 import { KEYS } from './server-keys.ts';
 import type { ServerSettings } from './settings.ts';
 
-/** High byte of an ephemeral owner that marks a TTL znode; no server may make such session ids. */
+/** An ephemeral owner with high byte 255 marks a TTL znode, so no server may have that ID. */
 const EXTENDED_SID_MAX = 254;
 
 export function loadSettings(
@@ -37,7 +37,7 @@ export function loadSettings(
   }
 }
 
-/** The settings of values that were read elsewhere; throws ConfigError as `loadSettings` does. */
+/** Builds settings from values that were already read; throws a ConfigError like `loadSettings`. */
 export function settingsOf(
   values: ConfigValues,
   notes: readonly LogEvent[],
@@ -59,23 +59,23 @@ export function settingsOf(
   return buildSettings(values, identity, notes, versionText);
 }
 
-/** Each key by its own rule: bad numbers and words, and what this server will not start with. */
+/** Validates each key on its own: invalid values, and settings that prevent startup. */
 function checkEachKey(values: ConfigValues): void {
   for (const row of Object.values(KEYS)) values.read(row);
   const algorithm = values.get('electionAlg');
-  if (algorithm !== 3) throw new ConfigError(`Cannot use electionAlg=${algorithm}: only 3 exists`);
+  if (algorithm !== 3) throw new ConfigError(`Cannot use electionAlg=${algorithm}: expected 3`);
   values.checkAccepted();
   checkQuorumSasl(values);
 }
 
-/** What keys must be together, in ZooKeeper's order. */
+/** Validates combinations of keys, in ZooKeeper's order. */
 function checkTogether(values: ConfigValues): Identity {
   const dataDir = values.get('dataDir');
   if (dataDir === '') throw new ConfigError('dataDir is not set');
   const fixed = portAddress(values, 'clientPort');
   const fixedSecure = portAddress(values, 'secureClientPort');
   const tickTimeMs = values.get('tickTime');
-  if (tickTimeMs <= 0) throw new ConfigError(`tickTime is ${tickTimeMs}, wanted more than 0`);
+  if (tickTimeMs <= 0) throw new ConfigError(`tickTime is ${tickTimeMs}, expected more than 0`);
   const minSessionTimeoutMs = orDefault(values.get('minSessionTimeout'), 2 * tickTimeMs);
   const maxSessionTimeoutMs = orDefault(values.get('maxSessionTimeout'), 20 * tickTimeMs);
   if (minSessionTimeoutMs > maxSessionTimeoutMs) {
@@ -93,7 +93,7 @@ function checkTogether(values: ConfigValues): Identity {
   const own = lines.find(({ sid }) => sid === myid) ?? null;
   if (ensemble === null && members !== null && myid !== null && own === null) {
     throw new ConfigError(
-      `Cannot serve alone as server ${myid}: the only server line is that of server ` +
+      `Cannot run standalone as server ${myid}: the only server line is for server ` +
         `${members.members[0]?.sid}. Correct "${myidPath(dataDir)}" or the line, or remove it`,
     );
   }
@@ -105,14 +105,14 @@ function checkTogether(values: ConfigValues): Identity {
   const secureClient = clientAddress(values, 'secureClientPort', fixedSecure, own);
   if (own !== null && values.has('peerType') && values.get('peerType') !== own.role) {
     values.warn(
-      `peerType is ${values.get('peerType')}, the server list says ${own.role} and decides`,
+      `peerType is ${values.get('peerType')}, but the server list overrides it with ${own.role}`,
     );
   }
   if (client === null && secureClient === null) {
     values.warn('clientPort is not set: no client can connect');
   }
   if (ensemble !== null && values.get('zabra.alone')) {
-    values.warn('There is no effect of "zabra.alone=true" beside other members: remove it');
+    values.warn('Ignoring "zabra.alone=true" because there are other members: remove it');
   }
   if (ensemble !== null) checkMember(values, myid, own !== null);
   if (configFile !== null) checkWritable(configFile);
@@ -144,7 +144,7 @@ function checkMember(values: ConfigValues, myid: number | null, isListed: boolea
   }
   if (values.get('extendedTypesEnabled') && myid > EXTENDED_SID_MAX) {
     throw new ConfigError(
-      `My id ${myid} is above ${EXTENDED_SID_MAX}, the most that extendedTypesEnabled allows`,
+      `My id ${myid} is above ${EXTENDED_SID_MAX}, the maximum with extendedTypesEnabled`,
       EXIT_UNEXPECTED,
     );
   }

@@ -1,6 +1,6 @@
 /**
  * A server that cannot write its log exits with code 10; one that cannot write a snapshot keeps
- * serving. `/dev/full` stands in the place of the file that is written next.
+ * serving. The next file to be written is replaced by `/dev/full`.
  */
 
 import assert from 'node:assert/strict';

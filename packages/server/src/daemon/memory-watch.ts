@@ -1,6 +1,6 @@
 /**
- * Samples the memory of this process for the machine. Near the limit it samples more often and runs
- * the garbage collector, because V8 does not know how little room there is for dead buffers.
+ * Samples this process's memory for the state machine. Near the limit it samples more often and
+ * runs the garbage collector, because V8 does not know how little memory is left for dead buffers.
  */
 
 import fs from 'node:fs';
@@ -16,7 +16,7 @@ const FAR_MS = 250;
 const NEAR_MS = 25;
 /** A container can be resized while it runs. */
 const LIMIT_MS = 5000;
-/** Parts of the limit. */
+/** Fractions of the limit. */
 const NEAR_PART = 0.5;
 const COLLECT_PART = 0.75;
 const GARBAGE_PART = 1 / 32;
@@ -53,7 +53,7 @@ function limitOf(configuredBytes: number): Pick<MemorySample, 'limitBytes' | 'so
   if (configuredBytes > 0) return { limitBytes: configuredBytes, source: 'zabra.memoryLimit' };
   const limitBytes = memoryLimitBytes();
   const owner = limitBytes < os.totalmem() ? "the container's limit" : "the machine's memory";
-  return { limitBytes, source: `${owner}; zabra.memoryLimit sets another` };
+  return { limitBytes, source: `${owner}; zabra.memoryLimit overrides it` };
 }
 
 function usageNow(): Pick<MemorySample, 'residentBytes' | 'allocatedBytes'> {

@@ -1,4 +1,4 @@
-/** A server under limits of its process (`ulimit`) serves, and its files come first. */
+/** Tests that a server under `ulimit` keeps serving, and reserves descriptors for its files. */
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';

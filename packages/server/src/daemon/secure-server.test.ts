@@ -1,6 +1,6 @@
 /**
- * A server that asks clients who they are, as a process: our client, the shell and words over TLS,
- * ACLs by certificate, and secrets that nobody ever gets to see.
+ * Tests a server process with authentication: the client, the shell and four-letter words over TLS,
+ * ACLs by certificate, and that secrets are never shown.
  */
 
 import assert from 'node:assert/strict';
@@ -230,7 +230,7 @@ describe('secrets of a server', () => {
       [['ssl.keyStore.passwordPath=/nowhere/planted'], 1, /ssl.keyStore.passwordPath/],
       [['sasl.serverconfig=Missing'], 1, /has no such section/],
       [['fips-mode=true'], 2, /DIGEST-MD5 with fips-mode=true/],
-      [['secureClientPort=x'], 2, /wanted a decimal number/],
+      [['secureClientPort=x'], 2, /expected a decimal number/],
     ];
     for (const [more, code, says] of broken) {
       const other = runZabra('server', jaasFlag, configFile(await freePorts(), ...more));

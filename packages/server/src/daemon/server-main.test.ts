@@ -1,4 +1,4 @@
-/** One server as a process: starts, answers, ends by signals, refuses with one clear line. */
+/** Tests a server process: startup, serving, shutdown by signal, and one-line startup errors. */
 
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
@@ -114,7 +114,7 @@ describe('zabra server, on signals that a JVM survives', () => {
     const kept = new Program('nohup', [zabra, 'server', file]);
     await waitForWord(port, 'srvr', /Mode/);
     kept.process.kill('SIGHUP');
-    await kept.until(/SIGHUP: going on, under nohup/);
+    await kept.until(/SIGHUP: ignored under nohup/);
     assert.match(await waitForWord(port, 'srvr', /Mode/), /^Mode: standalone$/m);
     kept.process.kill('SIGTERM');
     assert.equal((await kept.ended).code, 143);

@@ -1,7 +1,8 @@
 /**
- * `zabra server`: from arguments to a running server and to its end. The first SIGTERM, SIGINT or
- * SIGHUP ends it gracefully, a second one at once; a parent that goes away (the local ensemble)
- * counts as a signal. Everything that ends it badly is one line on standard error.
+ * `zabra server`: parses the arguments, runs a server and shuts it down. The first SIGTERM, SIGINT
+ * or SIGHUP starts a graceful shutdown, and a second one exits immediately. SIGHUP instead reopens
+ * the log files if there are any, and is ignored under `nohup`. The exit of the parent process (the
+ * local ensemble) counts as a signal. Every fatal error prints one line on standard error.
  */
 
 import fs from 'node:fs';
@@ -28,12 +29,12 @@ import { PLAIN_LOG, ServerLog } from './server-log.ts';
 import { ServerProcess } from './server-process.ts';
 
 const ENDING_SIGNALS = ['SIGTERM', 'SIGINT', 'SIGHUP'] as const;
-/** On Linux it weighs as much as six threads. */
+/** On Linux this gives the scheduling weight of six normal threads. */
 const NICENESS = -8;
-/** A graceful end that takes longer is cut short. */
+/** A graceful shutdown that takes longer is aborted. */
 const STOP_MS_MAX = 10_000;
 
-/** ZooKeeper's words for why a start failed, by exit code. */
+/** ZooKeeper's messages for a failed start, by exit code. */
 const FAILURES: Readonly<Record<number, string>> = {
   1: 'Unexpected exception, exiting abnormally',
   2: 'Invalid config, exiting abnormally',
@@ -65,8 +66,8 @@ export async function runServer(args: readonly string[]): Promise<void> {
     describe(settings, log);
     openDataDirectories(settings.edge.directories, settings.edge.datadirAutocreate);
     const misplaced = misplacedHistory(settings.edge.directories);
-    if (misplaced !== null) say(log, 'warn', `Starting without history, though ${misplaced}`);
-    // Held until the process ends, however it does, or until somebody else has them.
+    if (misplaced !== null) say(log, 'warn', `Starting with no data, although ${misplaced}`);
+    // Held until the process exits, or until another process takes over the directories.
     const lock = await lockData(settings.edge.directories, {
       log: (message) => say(log, 'warn', message),
       onLost: (reason) => fail(log, EXIT_DATA_DIRECTORY, reason),
@@ -89,7 +90,7 @@ async function serve(
   serverLog: ServerLog,
 ): Promise<void> {
   const log = serverLog.write;
-  /** Exit code of a graceful end: that of the signal, as a JVM has it. */
+  /** Exit code after a graceful shutdown, derived from the signal as in a JVM. */
   let stopCode = 0;
   let isStopping = false;
   const server = new ServerProcess(settings, lock.fences, log, ({ code, reason }) => {
@@ -102,23 +103,23 @@ async function serve(
     stopCode = code;
     say(log, 'info', `${why}: stopping gracefully`);
     setTimeout(() => {
-      say(log, 'warn', `Stopping takes longer than ${STOP_MS_MAX} ms: ending at once`);
+      say(log, 'warn', `Stopping takes longer than ${STOP_MS_MAX} ms: exiting immediately`);
       leave(code);
     }, STOP_MS_MAX).unref();
     server.stop();
   };
-  // Set by bin/zabra, where `nohup` has it ignore the end of a terminal.
+  // Set by bin/zabra when it runs under `nohup`.
   const ignoresHangup = process.env['ZABRA_IGNORES_HANGUP'] === '1';
   for (const signal of ENDING_SIGNALS) {
     process.on(signal, () => {
-      // Whoever moves log files away says so by it.
+      // Log rotation tools send SIGHUP after moving the files.
       if (signal === 'SIGHUP' && serverLog.reopen()) say(log, 'info', 'SIGHUP: log files reopened');
       else if (signal === 'SIGHUP' && ignoresHangup) {
-        say(log, 'info', 'SIGHUP: going on, under nohup');
+        say(log, 'info', 'SIGHUP: ignored under nohup');
       } else stop(SIGNAL_EXIT_BASE + os.constants.signals[signal], signal);
     });
   }
-  // A JVM prints its threads and goes on, so operators send it to servers that work.
+  // A JVM dumps its threads and keeps running, so operators send this to healthy servers.
   process.on('SIGQUIT', () => {
     try {
       say(log, 'info', `SIGQUIT: ${server.statusLine()}`);
@@ -131,43 +132,42 @@ async function serve(
   for (const signal of ['SIGUSR1', 'SIGUSR2']) {
     process.on(signal, () => say(log, 'info', `Ignoring ${signal}; SIGHUP reopens log files`));
   }
-  process.on('disconnect', () => stop(0, 'The parent process is gone'));
+  process.on('disconnect', () => stop(0, 'The parent process has exited'));
   await server.start();
 }
 
 /**
- * The name that `ps` and `pkill` know the process by, where the system has one. Newer Nodes call
- * their first thread, and so the process, by a name of their own.
+ * Sets the process name for `ps` and `pkill`, if the system supports it. Newer versions of Node
+ * rename their main thread, and with it the process.
  */
 function nameProcess(name: string | undefined): void {
   if (name === undefined || name === '') return;
   try {
     fs.writeFileSync('/proc/self/comm', name);
   } catch {
-    // A name is a convenience, and not every system has a place for it.
+    // The name is only a convenience, and not every system supports it.
   }
 }
 
 /**
- * Asks for a share of the processor, but for a server that was started with a priority of its own.
- * All its work for clients is done by one thread. Where others are many and busy, the system gives
- * each thread the same, and so a server of many threads more. Root may ask, and whoever has
- * CAP_SYS_NICE or a limit that allows it.
+ * Raises the CPU priority, unless the server was started with a non-default one. One thread does
+ * all the work for clients. On a busy machine every thread gets an equal share, which favours
+ * processes with many threads. This needs root, CAP_SYS_NICE or a resource limit that allows it.
  */
 function askForProcessor(): void {
   if (os.getPriority() !== 0) return;
   try {
     os.setPriority(NICENESS);
   } catch {
-    // Most may not; then it is for the unit or the manifest to give weight.
+    // Usually not permitted; the systemd unit or the manifest must then set the CPU weight.
   }
 }
 
 /**
- * Ends the process with the code. A lookup of a name that nobody answers holds a thread for ten
- * seconds and more, for which the runtime would wait at its end; then the signal that this end
- * comes from ends the process itself, which gives its parent the same code. Process 1 of a
- * container cannot be ended so, and waits. The same holds for a request to a silent KDC.
+ * Exits with the code. An unanswered DNS lookup or KDC request blocks a thread for ten seconds or
+ * more, and the runtime would wait for it at exit. In that case the process kills itself with the
+ * signal that stopped it, which gives its parent the same code. Process 1 of a container cannot do
+ * that, and waits.
  */
 function leave(code: number): never {
   const isAsking = process.getActiveResourcesInfo().includes('GetAddrInfoReqWrap');
@@ -182,7 +182,7 @@ function leave(code: number): never {
   process.exit(code);
 }
 
-/** What the operator finds at the head of every log. */
+/** Logs the startup banner. */
 function describe({ peer, edge }: ServerSettings, log: LogSink): void {
   if (peer.ensemble === null) {
     const why = 'Either no config or no quorum defined in config, running in standalone mode';

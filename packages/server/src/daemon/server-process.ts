@@ -1,7 +1,7 @@
 /**
- * ServerProcess: one server as a process: settings become a disk, a machine, a loop and a health
- * port; signals end it gracefully; whatever ends it badly leaves one clear line and the exit code
- * that ZooKeeper's supervisors know (storage-and-config.md 15, operations.md 7.4).
+ * ServerProcess: assembles a disk, a state machine, a loop and a health port from the settings.
+ * Signals stop it gracefully. A fatal error produces one clear line and the exit code that
+ * ZooKeeper would use (storage-and-config.md 15, operations.md 7.4).
  */
 
 // oxlint-disable import/max-dependencies -- this file wires the parts of a server together
@@ -61,11 +61,11 @@ export class ServerProcess {
   readonly #loop: Loop;
   #kerberos: KerberosDoor | null = null;
   readonly #health: HealthServer | null;
-  /** The port for Prometheus and the AdminServer: what goes wrong with them ends no server. */
+  /** The Prometheus port and the AdminServer. Their failures do not stop the server. */
   readonly #extras: readonly Extra[];
   readonly #onHttpError = (message: string): void => this.#say('warn', 'HealthServer', message);
 
-  /** `onExit` is called once, when the machine has ended and its output has left. */
+  /** `onExit` is called once, after the state machine has stopped and its output was sent. */
   constructor(settings: ServerSettings, fences: Fences, log: LogSink, onExit: LoopParts['onExit']) {
     const { peer: config, edge } = settings;
     this.#settings = settings;
@@ -111,7 +111,9 @@ export class ServerProcess {
     this.#extras = this.#makeExtras(gate);
   }
 
-  /** Rejects with a ConfigError when the health port, or a copy of zoo.cfg, cannot be had. */
+  /**
+   * Rejects with a ConfigError if the health port cannot be opened or zoo.cfg cannot be backed up.
+   */
   async start(): Promise<void> {
     const { backsUpConfig, directories } = this.#settings.edge;
     if (backsUpConfig) await this.#configs?.backUp().catch(endWith(EXIT_WRITE));
@@ -136,7 +138,7 @@ export class ServerProcess {
     this.#loop.stop();
   }
 
-  /** What an operator asks first, in one line. */
+  /** A one-line status summary for operators. */
   statusLine(): string {
     const { role, phase, currentEpoch, lastProcessedZxid, ...counts } = this.#peer.status();
     return [
@@ -225,19 +227,19 @@ export class ServerProcess {
   }
 }
 
-/** For what a start waits for: its failure is the server's, with this exit code. */
+/** Turns the failure of a startup step into a fatal error with this exit code. */
 function endWith(code: number): (error: Error) => never {
   return ({ message }) => {
     throw new ConfigError(message, code);
   };
 }
 
-/** How often it is looked whether the file has done its work. */
+/** How often to check whether the `initialize` file can be removed. */
 const POLL_MS = 500;
 
 /**
- * The `initialize` file, by which an operator allows a server without history to begin one, goes as
- * soon as there is some, and not before, so that a server that dies in between still has it.
+ * Removes the `initialize` file, which allows a server to start without data, once the server has
+ * data. It must stay until then, so that a server that crashes in between can start again.
  */
 function removeMarkerInTime(
   directories: DataDirectories,
@@ -250,8 +252,8 @@ function removeMarkerInTime(
     try {
       fs.rmSync(marker, { force: true });
     } catch (error) {
-      // Left there, it lets this server begin anew if its data is lost.
-      warn(`Cannot remove "${marker}", remove it yourself: ${(error as Error).message}`);
+      // If the file stays, this server could start empty after losing its data.
+      warn(`Cannot remove "${marker}", remove it manually: ${(error as Error).message}`);
     }
   };
   if (hasHistory(directories)) {

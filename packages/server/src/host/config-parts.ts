@@ -6,7 +6,7 @@ import { attempt } from '../config/attempt.ts';
 import { ConfigError, EXIT_INVALID_CONFIG } from '../config/config-error.ts';
 import { decodeProperties } from '../config/properties-file.ts';
 
-/** One text of all parts, by their names; those that begin with a dot are Kubernetes'. */
+/** Concatenates the parts in name order. Skips dot files, which Kubernetes creates. */
 export function readBase(config: string): string {
   if (!fs.existsSync(config) || !fs.statSync(config).isDirectory()) {
     return readConfigText(config);

@@ -1,6 +1,6 @@
 /**
- * DataLock: the data directories of one server, held by one process: two that write into the same
- * log destroy it. Apache's servers know no such lock, and are found by other means (`doctor/`).
+ * DataLock: locks a server's data directories for one process, because two writers would corrupt
+ * the log. Apache's servers do not use this lock, and are detected by other means (`doctor/`).
  */
 
 import { ConfigError, EXIT_DATA_DIRECTORY, EXIT_WRITE } from '../config/config-error.ts';
@@ -9,18 +9,18 @@ import type { Fences } from '../io/disk/file-disk.ts';
 import { DirectoryLock, type LockOptions } from '../io/lock/directory-lock.ts';
 
 export interface DataLock {
-  /** Stand before everything that is written. */
+  /** Checked before every write. */
   readonly fences: Fences;
   release(): Promise<void>;
 }
 
-/** Throws ConfigError when another process holds one of the directories, or nobody could tell. */
+/** Throws a ConfigError if another process holds a directory, or if it cannot be locked. */
 export async function lockData(
   { log, snap }: DataDirectories,
   options: LockOptions,
 ): Promise<DataLock> {
   const paths = log === snap ? [log] : [log, snap];
-  // At once, since each may have to be watched for a while.
+  // Concurrently, because each lock may have to wait for heartbeats.
   const results = await Promise.allSettled(paths.map((one) => lockOne(one, options)));
   const locks = results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
   const release = async (): Promise<void> => {

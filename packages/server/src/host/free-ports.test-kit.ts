@@ -1,9 +1,9 @@
 /**
- * Free loopback ports for servers under test. They lie below the range from which systems take the
- * ports of outgoing connections: a server that is killed and started again must find its port free.
+ * Free loopback ports for servers under test. They are below the ephemeral port range, so that a
+ * server that is killed and restarted finds its port free.
  *
- * A port is free between this and the start of its server. So that nobody else is given it, who
- * gets it keeps the UDP port of the same number until its process ends.
+ * A port stays unbound until its server starts. To keep other tests from picking it, the process
+ * reserves the UDP port with the same number until it exits.
  */
 
 import { createSocket } from 'node:dgram';

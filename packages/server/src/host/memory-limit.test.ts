@@ -1,4 +1,4 @@
-/** Limits of control groups, from files as the kernel shows them. */
+/** Tests reading cgroup limits from files in the kernel's format. */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

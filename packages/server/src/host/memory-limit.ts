@@ -1,8 +1,7 @@
 /**
- * How much memory this process may have: the smallest limit of its control group and those around
- * it, of either version, or the memory of the machine. What the kernel shows of groups depends on
- * how a container was made: the group that it names may not be in view, and then the top of what is
- * mounted is the container's.
+ * The memory limit of this process: the smallest limit of its cgroup (v1 or v2) and that group's
+ * ancestors, or else the machine's memory. Depending on how a container was created, the cgroup
+ * that the kernel names may not be visible. The root of the mount is then the container's cgroup.
  */
 
 import fs from 'node:fs';
@@ -21,7 +20,7 @@ export function memoryLimitBytes(root = '/'): number {
     const [, controllers, group] = /^\d+:([^:]*):(.*)$/.exec(line) ?? [];
     if (controllers === undefined || group === undefined) continue;
     if (controllers === '') {
-      // Version 2 has one hierarchy; beside version 1 it is mounted below, without this controller.
+      // cgroup v2 has one hierarchy. Alongside v1 it is mounted lower, without this controller.
       limits.push(...limitsAt(path.join(root, MOUNT), group, ['memory.max', 'memory.high']));
     } else if (controllers.split(',').includes('memory')) {
       limits.push(...limitsAt(path.join(root, MOUNT, 'memory'), group, ['memory.limit_in_bytes']));
@@ -30,7 +29,7 @@ export function memoryLimitBytes(root = '/'): number {
   return Math.min(...limits);
 }
 
-/** Of a group and all around it. No limit is `max`, or in version 1 more than there can be. */
+/** Limits of a cgroup and its ancestors. Unlimited is `max`, or a huge number in v1. */
 function limitsAt(mount: string, group: string, names: readonly string[]): readonly number[] {
   const directories = [mount];
   for (const name of group.split('/').filter((part) => part !== '' && part !== '..')) {
@@ -44,20 +43,20 @@ function limitsAt(mount: string, group: string, names: readonly string[]): reado
   });
 }
 
-/** Empty for a file that is not there or not ours to read. */
+/** Empty if the file is missing or unreadable. */
 function textOf(file: string): string {
   return orElse('', () => fs.readFileSync(file, 'utf8'));
 }
 
-/** What a server needs beside its data: code, sockets, buffers of the kernel. */
+/** The rest is needed for code, sockets and kernel buffers. */
 const SHARE_MAX = 0.75;
 const MIB = 1024 * 1024;
 
 export interface Heap {
-  /** As -Xmx takes it. */
+  /** In the format of -Xmx. */
   readonly text: string;
   readonly bytes: number;
-  /** Null when there is nothing to say. */
+  /** Null if there is no warning. */
   readonly warning: string | null;
 }
 
@@ -67,9 +66,9 @@ export function heapBytes(text: string): number {
 }
 
 /**
- * The memory that a server is given, against what its container may have: a server that is promised
- * more than there is ends in the middle of its work, so that is refused before anything is written.
- * A heap that nobody asked for is made to fit; one that was and does not is a ConfigError.
+ * Checks a heap size against the container's limit before anything is written, because a server
+ * with too large a budget would be killed while running. A default size is reduced to fit. An
+ * explicit size that does not fit is a ConfigError.
  */
 export function fitHeap(text: string, isGiven: boolean, limitBytes: number, name: string): Heap {
   const bytes = heapBytes(text);
@@ -85,11 +84,11 @@ export function fitHeap(text: string, isGiven: boolean, limitBytes: number, name
   return { text, bytes, warning };
 }
 
-/** Variables with flags of the server, in the order of their effect; `-Xmx` becomes its budget. */
+/** Variables with server flags, in the order in which they apply; `-Xmx` sets the budget. */
 const FLAG_VARIABLES = ['SERVER_JVMFLAGS', 'JVMFLAGS', 'KAFKA_HEAP_OPTS'] as const;
 const HEAP_VARIABLE = 'ZK_SERVER_HEAP';
 
-/** A ConfigError when the budget that the variables of a server ask for is above the limit. */
+/** Throws a ConfigError if the variables request a budget above the limit. */
 export function checkHeapVariables(
   environment: Readonly<Record<string, string | undefined>>,
   limitBytes: number,
@@ -99,7 +98,7 @@ export function checkHeapVariables(
     if (flag === undefined) continue;
     const text = flag.slice('-Xmx'.length);
     if (!/^[0-9]{1,12}[kmg]?$/i.test(text)) {
-      throw refusal(`Cannot read "${flag}" of ${name}: wanted bytes, like 512m or 2g`);
+      throw refusal(`Cannot read "${flag}" of ${name}: expected bytes, like 512m or 2g`);
     }
     if (heapBytes(text) > limitBytes) refuse(flag, ` of ${name}`, limitBytes);
   }

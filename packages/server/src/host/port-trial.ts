@@ -1,12 +1,11 @@
 /**
- * Whether a port can be had, found out by listening on it for a moment, which disturbs nobody who
- * has it.
+ * Tests whether a port is available by listening on it briefly, which does not affect its owner.
  */
 
 import net from 'node:net';
 import { listenAt } from '../io/net/listening.ts';
 
-/** Null when it is free; else the system's code, `EADDRINUSE` for one that is taken. */
+/** Null if the port is free; otherwise the system's error code, such as `EADDRINUSE`. */
 export async function tryListen(host: string, port: number): Promise<string | null> {
   const server = net.createServer();
   try {

@@ -1,4 +1,4 @@
-/** The program as a child process, for tests of what an operator sees. */
+/** Runs the program as a child process, for tests of what an operator sees. */
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import fs from 'node:fs';

@@ -1,6 +1,6 @@
 /**
- * The files of servers that commands set up: those of a pod, of a container, of the local ensemble
- * and of a backup. Settings of zoo.cfg stand in the order given, then the members.
+ * Writes the files of servers that commands set up: for a pod, a container, the local ensemble or a
+ * backup. zoo.cfg lists the settings in the given order, followed by the members.
  */
 
 import fs from 'node:fs';
@@ -9,13 +9,13 @@ import { propertyLine } from '../config/properties-file.ts';
 
 type Settings = Readonly<Record<string, string | number | boolean>>;
 
-/** A zoo.cfg that is read back as these settings, whatever stands in the values. */
+/** A zoo.cfg that parses back to these settings, whatever the values contain. */
 export function zooCfgText(settings: Settings, lines: readonly string[] = []): string {
   const own = Object.entries(settings).map(([key, value]) => propertyLine(key, String(value)));
   return `${[...own, ...lines].join('\n')}\n`;
 }
 
-/** Where a member is; a role or client port that is left out is not in its line. */
+/** A member's address. An omitted role or client port is left out of its line. */
 interface MemberPlace {
   readonly host: string;
   readonly quorumPort?: number | string;
@@ -33,7 +33,7 @@ export function serverLine(id: number | string, place: MemberPlace): string {
 }
 
 /**
- * Replaces files whole, by path. All are written beside their places first, so that a full or
+ * Replaces whole files, by path. All are first written to temporary files, so that a full or
  * read-only disk changes nothing. Throws the system's error.
  */
 export function replaceFiles(
@@ -47,7 +47,7 @@ export function replaceFiles(
     for (const { aside, text } of files) fs.writeFileSync(aside, text, options);
     for (const { aside, file } of files) fs.renameSync(aside, file);
   } finally {
-    // What could not be written is not there, and a read-only directory refuses even that.
+    // Check for existence first: a read-only directory refuses even to remove a missing file.
     for (const { aside } of files) if (fs.existsSync(aside)) fs.rmSync(aside);
   }
 }

@@ -1,4 +1,4 @@
-/** Which command lines are those of a server, and which process a file of a process id means. */
+/** Tests recognizing a server's command line, and resolving a PID file to its process. */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

@@ -1,7 +1,7 @@
 /**
- * Which process is a ZooKeeper server, ours or Apache's, and with which data. A process id in a
- * file outlives the process: after a reboot it is somebody else's, and nobody may take that for a
- * server, let alone end it.
+ * Identifies Zabra and Apache ZooKeeper server processes and their data directories. A PID file
+ * outlives its process: after a reboot the ID may belong to an unrelated process, which must not be
+ * mistaken for a server or killed.
  */
 
 import { spawnSync } from 'node:child_process';
@@ -11,13 +11,13 @@ import { orElse } from '../config/attempt.ts';
 import { readConfiguration } from '../config/configuration.ts';
 import { isJvmFlag } from '../config/jvm-flags.ts';
 
-/** How a server is started: the class of Apache's, the command of ours. */
+/** What identifies a server's command line: Apache's main class, or Zabra's command. */
 const APACHE_CLASS = /^(?:.*\.)?(?:QuorumPeerMain|ZooKeeperServerMain)$/;
 const OUR_PROGRAM = /(?:^|\/)zabra(?:\.js)?$/;
 /** In the data directory, where zkServer.sh writes it. */
 export const PID_FILE = 'zookeeper_server.pid';
 
-/** The words that a process was started with; empty when there is none, or it cannot be seen. */
+/** The command line of a process; empty if it does not exist or is not visible. */
 export function commandLineOf(pid: number): readonly string[] {
   try {
     return fs.readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0').slice(0, -1);
@@ -30,7 +30,7 @@ export function commandLineOf(pid: number): readonly string[] {
   return status === 0 ? stdout.trim().split(/\s+/) : [];
 }
 
-/** What the server was given: a zoo.cfg, or port and directory; null for any other program. */
+/** A server's arguments: a zoo.cfg, or a port and a directory. Null for any other program. */
 export function serverArguments(commandLine: readonly string[]): readonly string[] | null {
   const [command, ...ours] = wordsBehind(commandLine, OUR_PROGRAM);
   const words = command === 'server' ? ours : wordsBehind(commandLine, APACHE_CLASS);
@@ -43,7 +43,7 @@ function wordsBehind(words: readonly string[], program: RegExp): readonly string
   return at < 0 ? [] : words.slice(at + 1);
 }
 
-/** The server with that data directory whose process id stands in the file; null when none runs. */
+/** The server that the PID file names, if it is running with that data directory; else null. */
 export function serverOfPidFile(file: string, dataDir: string): number | null {
   if (!fs.existsSync(file)) return null;
   const pid = Number(fs.readFileSync(file, 'latin1').trim());
@@ -54,7 +54,7 @@ export function serverOfPidFile(file: string, dataDir: string): number | null {
   return other === null || realPath(other) === realPath(dataDir) ? pid : null;
 }
 
-/** Null when it cannot be told, as where its zoo.cfg is gone. */
+/** Null if it cannot be determined, for example because its zoo.cfg was removed. */
 function dataDirOf(pid: number, words: readonly string[]): string | null {
   return orElse(null, () => {
     const from = fs.readlinkSync(`/proc/${pid}/cwd`);

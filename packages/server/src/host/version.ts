@@ -1,6 +1,6 @@
 /**
- * The version as ZooKeeper's tools parse it: the release whose behaviour is kept, then our own
- * version, the revision it was made from, and when (operations.md 1.4). Parsers read the leading
+ * The version string that ZooKeeper's tools parse: the compatible ZooKeeper release, followed by
+ * Zabra's version, its revision and its build time (operations.md 1.4). Parsers read the leading
  * digits and dots.
  */
 
@@ -9,7 +9,7 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { orElse } from '../config/attempt.ts';
 
-/** The release of Apache ZooKeeper that is the measure of everything. */
+/** The Apache ZooKeeper release that Zabra is compatible with. */
 const ZOOKEEPER_VERSION = '3.9.5';
 
 const HERE = fileURLToPath(import.meta.url);
@@ -29,9 +29,9 @@ export function packageVersion(): string {
 
 interface PackageFile {
   readonly version: string;
-  /** Written into packages and images when they are made; not in a checkout. */
+  /** Set when a package or image is built; absent in a checkout. */
   readonly gitHead?: string;
-  /** ISO 8601; in packages only, whose files bear no date. */
+  /** ISO 8601. Set only in packages, whose files have no meaningful timestamps. */
   readonly built?: string;
 }
 
@@ -40,7 +40,7 @@ function packageFile(): PackageFile {
   return JSON.parse(text) as PackageFile;
 }
 
-/** What a package was made from, or the checkout that this runs from; zeros for neither. */
+/** The revision of the package or of the checkout; zeros if it is unknown. */
 function revision(): string {
   const { gitHead } = packageFile();
   if (gitHead !== undefined) return gitHead;

@@ -1,6 +1,7 @@
 /**
- * The two clocks that enter the machine, once a turn: a monotonic one for timeouts, and the wall
- * clock that a leader stamps transactions with. Whole milliseconds, as everywhere in ZooKeeper.
+ * The two clocks passed to the state machine once per turn: a monotonic clock for timeouts, and the
+ * wall clock with which a leader stamps transactions. Both are in whole milliseconds, as in
+ * ZooKeeper.
  */
 
 import { performance } from 'node:perf_hooks';

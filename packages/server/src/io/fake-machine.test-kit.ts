@@ -1,6 +1,5 @@
 /**
- * A small machine in the peer's seat, and a world around it: what the tests of the loop and of the
- * network share.
+ * A small fake state machine and its environment, shared by the tests of the loop and the network.
  */
 
 import { once } from 'node:events';

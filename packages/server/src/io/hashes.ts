@@ -1,6 +1,4 @@
-/**
- * The hash functions that the floors below are handed, by Node's crypto.
- */
+/** The hash functions injected into the lower layers, implemented with Node's crypto module. */
 
 import { createHash, randomBytes } from 'node:crypto';
 import type { Hashes } from '../ops/state-options.ts';

@@ -1,6 +1,5 @@
 /**
- * The loop's turns over real sockets: what opens one, what is done at its end and in which order,
- * and how the process ends.
+ * Tests the loop over real sockets: what starts a turn, the order of work at its end, and shutdown.
  */
 
 import assert from 'node:assert/strict';

@@ -1,11 +1,11 @@
 /**
- * Loop: where machine and world meet. The first input of a turn of Node's event loop reads the
- * clocks and books the end of the turn; further inputs of that turn follow; then, when the sockets
- * and completions of the turn have been heard, the machine ends its turn and the loop drains what
- * it wants done: one write per connection, whatever number of requests came. The pattern is that
- * of Redis' `beforesleep` (`ae.c`). A timer makes a turn when nothing else does.
+ * Loop: connects the state machine to real I/O. The first input in a turn of Node's event loop
+ * reads the clocks and schedules the end of the turn. After all socket events and completions of
+ * the turn are delivered, the state machine ends its turn and the loop flushes its output, with one
+ * write per connection regardless of the number of requests. This follows Redis' `beforesleep`
+ * (`ae.c`). A timer triggers a turn when there is no input.
  *
- * Nothing is decided here and nothing is known of the bytes.
+ * The loop makes no decisions and does not interpret the bytes.
  */
 
 import type { Id } from '@zabra/protocol';
@@ -28,11 +28,11 @@ import { Network, type NetworkEvents, type NetworkOptions } from './net/net.ts';
 
 /** Longest time between two turns. */
 const TURN_INTERVAL_MS = 20;
-/** How long the end of the process waits for written output to leave. */
+/** How long shutdown waits for pending output to be sent. */
 const EXIT_FLUSH_MS = 1000;
 const EXIT_POLL_MS = 5;
 
-/** Who has the tickets. */
+/** Performs the Kerberos exchanges. */
 export interface SaslWorld {
   submit(step: SaslStep): void;
   forget(lane: Output['lane'], connectionId: number): void;
@@ -41,15 +41,15 @@ export interface SaslWorld {
 export interface LoopParts {
   readonly machine: Machine;
   readonly disk: { submit(request: DiskRequest): void };
-  /** Null for a machine whose configuration does not change. */
+  /** Null if the configuration cannot change. */
   readonly configs: { submit(request: StoreConfig): void } | null;
-  /** Null where SASL is the machine's own affair. */
+  /** Null if the state machine handles SASL itself. */
   readonly sasl: SaslWorld | null;
   readonly clock: Clock;
   readonly network: NetworkOptions;
   /** All events of one turn, in order. */
   readonly onEvents: (events: readonly LogEvent[]) => void;
-  /** The machine has ended and its output has left; called once, the last call of all. */
+  /** Called once and last, after the state machine has stopped and its output was sent. */
   readonly onExit: (exit: Exit) => void;
 }
 
@@ -57,7 +57,7 @@ export class Loop implements NetworkEvents {
   readonly #parts: LoopParts;
   readonly #machine: Machine;
   readonly #network: Network;
-  /** Peers that will send no more, heard in this turn. */
+  /** Connections whose peer closed its sending side in this turn. */
   readonly #ended: Connection[] = [];
   #isTurnOpen = false;
   #isExiting = false;
@@ -81,14 +81,14 @@ export class Loop implements NetworkEvents {
     this.#machine.start();
   }
 
-  /** Begins a graceful end; `onExit` follows. */
+  /** Starts a graceful shutdown; `onExit` follows. */
   stop(): void {
     if (this.#isExiting) return;
     this.#openTurn();
     this.#machine.stop();
   }
 
-  /** The disk's completions come in here. */
+  /** Receives disk completions. */
   onDisk(token: number, error: string | null): void {
     if (this.#isExiting) return;
     this.#openTurn();
@@ -96,7 +96,7 @@ export class Loop implements NetworkEvents {
     this.#feedDisk();
   }
 
-  /** So do those of configurations. */
+  /** Receives the completions of configuration writes. */
   onConfigStored(token: number, error: string | null): void {
     if (this.#isExiting) return;
     this.#openTurn();
@@ -123,7 +123,7 @@ export class Loop implements NetworkEvents {
   onDialed(connection: Connection): void {
     this.#openTurn();
     this.#machine.onDialed(connection.output.id);
-    // What was written while the dial was under way leaves with this turn.
+    // Output that was written while connecting is sent in this turn.
     this.#machine.ready.touch(connection.output);
   }
 
@@ -139,7 +139,9 @@ export class Loop implements NetworkEvents {
     this.#openTurn();
   }
 
-  /** The machine hears of it after this turn, so that an answer to the last bytes still leaves. */
+  /**
+   * The state machine is notified after this turn, so that a reply to the last bytes is still sent.
+   */
   onEnded(connection: Connection): void {
     this.#ended.push(connection);
     this.#openTurn();
@@ -231,7 +233,7 @@ export class Loop implements NetworkEvents {
     }
   }
 
-  /** Ends at once, as a process that is killed does: the machine hears of nothing any more. */
+  /** Stops immediately, like a killed process: the state machine receives no further input. */
   kill(): void {
     this.#isExiting = true;
     if (this.#timer !== null) clearInterval(this.#timer);
@@ -250,7 +252,7 @@ export class Loop implements NetworkEvents {
         setTimeout(poll, EXIT_POLL_MS);
         return;
       }
-      this.#network.cutAll('the server ends');
+      this.#network.cutAll('the server is stopping');
       this.#parts.onExit(exit);
     };
     poll();

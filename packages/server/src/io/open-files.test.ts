@@ -1,4 +1,6 @@
-/** Open files are counted as the kernel has them, and unknown where it says nothing. */
+/**
+ * Tests that the count of open files matches the kernel's, and is unknown if the kernel has none.
+ */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

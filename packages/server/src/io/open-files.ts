@@ -1,7 +1,7 @@
 /**
- * How many files and sockets this process has open, and how many it may have, as the kernel says.
- * Read every few seconds, not when somebody asks: whoever answers does no I/O, and older kernels
- * want a directory to be read that has an entry for each.
+ * The number of open files and sockets of this process, and its limit. The count is polled every
+ * few seconds and not read on demand, because the code that reports it does no I/O, and older
+ * kernels require listing a directory with one entry per descriptor.
  */
 
 import { readFileSync } from 'node:fs';
@@ -11,10 +11,10 @@ import { orElse } from '../config/attempt.ts';
 const INTERVAL_MS = 5000;
 const UNKNOWN = -1;
 
-/** Both are -1 where the system does not say. */
+/** Both are -1 if the system does not report them. */
 export type OnOpenFiles = (count: number, countMax: number) => void;
 
-/** Resolves behind the first call of `onCount`; the others come until the process ends. */
+/** Resolves after the first call of `onCount`; further calls follow until the process exits. */
 export async function watchOpenFiles(onCount: OnOpenFiles, root = '/proc/self'): Promise<void> {
   const countMax = openFileMax(root);
   const read = async (): Promise<void> => onCount(await readCount(root, countMax), countMax);
@@ -25,10 +25,10 @@ export async function watchOpenFiles(onCount: OnOpenFiles, root = '/proc/self'):
 async function readCount(root: string, countMax: number): Promise<number> {
   try {
     const { size } = await fs.stat(`${root}/fd`);
-    // Linux has the number there since 6.2, and 0 before.
+    // Since Linux 6.2, the directory's size is the count; before that it is 0.
     return size > 0 ? size : (await fs.readdir(`${root}/fd`)).length;
   } catch (error) {
-    // When it matters most there is none left to count with.
+    // At the limit, no descriptor is left to read the directory with.
     return (error as NodeJS.ErrnoException).code === 'EMFILE' ? countMax : UNKNOWN;
   }
 }

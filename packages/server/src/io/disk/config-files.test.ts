@@ -1,4 +1,7 @@
-/** Configurations on real files: each request whole or not at all, in order, and reported once. */
+/**
+ * Tests that configurations are stored atomically and in order, and that each request completes
+ * once.
+ */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

@@ -1,8 +1,8 @@
 /**
- * ConfigFiles: carries out what the machine wants kept of configurations, one request after
- * another, each by a file written aside, synced and renamed. What is in the files is
- * `config/dynamic-files`'s. A request that fails does not stop those that follow: the machine knows
- * which of them it can do without.
+ * ConfigFiles: stores the configurations that the state machine submits, one request at a time, by
+ * writing a temporary file, syncing it and renaming it. `config/dynamic-files` defines the
+ * contents. A failed request does not stop later ones: the state machine decides which failures it
+ * can tolerate.
  */
 
 import fs from 'node:fs/promises';
@@ -18,7 +18,7 @@ import { decodeProperties } from '../../config/properties-file.ts';
 import type { StoreConfig } from '../../peer/api/ready.ts';
 
 const MODE_BITS = 0o777;
-/** Of files that hold server lines only. */
+/** For files that contain only server lines. */
 const PUBLIC_MODE = 0o644;
 
 export class ConfigFiles {
@@ -38,7 +38,7 @@ export class ConfigFiles {
     this.#onDone = onDone;
   }
 
-  /** Keeps zoo.cfg as it is now, before the first change of it. */
+  /** Backs up zoo.cfg before its first change. */
   async backUp(): Promise<void> {
     const text = await fs.readFile(this.#configFile, 'latin1');
     await replaceFile(backupPath(this.#configFile), text, await this.#mode());
@@ -72,7 +72,7 @@ export class ConfigFiles {
     if (kind === 'committed') {
       const file = dynamicPath(this.#configFile, config.version);
       await replaceFile(file, dynamicText(config, false), PUBLIC_MODE);
-      // Read anew each time: whoever edits it while the server runs is not undone.
+      // Reread every time, to preserve edits made while the server runs.
       const text = decodeProperties(await fs.readFile(this.#configFile));
       const edited = staticText(text, file, this.#sid, config);
       await replaceFile(this.#configFile, edited, await this.#mode());
@@ -82,15 +82,13 @@ export class ConfigFiles {
     await syncDirectory(path.dirname(next));
   }
 
-  /**
-   * Permissions of zoo.cfg, which may hold passwords: nobody else gets to see them by our doing.
-   */
+  /** The permissions of zoo.cfg. It may contain passwords, so copies must not be more readable. */
   async #mode(): Promise<number> {
     return (await fs.stat(this.#configFile)).mode & MODE_BITS;
   }
 }
 
-/** Either all of the new content is there afterwards, on stable storage, or all of the old. */
+/** Replaces the file atomically and durably. */
 async function replaceFile(file: string, text: string, mode: number): Promise<void> {
   const temporary = `${file}.tmp`;
   const handle = await fs.open(temporary, 'w', mode);
@@ -105,7 +103,7 @@ async function replaceFile(file: string, text: string, mode: number): Promise<vo
   await syncDirectory(path.dirname(file));
 }
 
-/** One in which we may write and not read cannot be synced; see `syncPath` of `config`. */
+/** A directory that is writable but not readable cannot be synced; see `syncPath` in `config`. */
 async function syncDirectory(directory: string): Promise<void> {
   const handle = await fs.open(directory, 'r').catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'EACCES') return null;

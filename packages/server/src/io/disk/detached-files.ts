@@ -1,7 +1,7 @@
 /**
- * Detached files: what a process on another machine may still write to. One that was cut off from a
- * shared disk may have a write under way that arrives hours later, when it is not asked any more
- * whether it may. It goes to the files that it has open; so these are replaced by copies.
+ * Replaces files with copies when a process on another machine may still have them open. A process
+ * that lost access to a shared disk may have a write in flight that arrives hours later, past its
+ * lease check. That write then goes to the old file and not to the copy.
  */
 
 import fs from 'node:fs/promises';

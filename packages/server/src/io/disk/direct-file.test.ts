@@ -1,6 +1,6 @@
 /**
- * Writes past the page cache leave the same bytes in the file as any others: whatever their cuts,
- * however many, behind what was there, with zeros up to the end of the block.
+ * Tests that direct writes produce the same bytes as buffered ones, however they are split:
+ * appended to the existing data, and padded with zeros to the end of the block.
  */
 
 import assert from 'node:assert/strict';

@@ -1,16 +1,16 @@
 /**
- * DirectFile: synced writes to one log file past the page cache (O_DIRECT with O_DSYNC). A log is
- * written once and read again only in recovery or for a learner that is far behind: keeping its
- * pages costs a copy of each byte and, in a container, memory that others need. A failed write is
- * reported to its writer, too, where the page cache may drop a page that it could not write.
+ * DirectFile: synced writes to one log file that bypass the page cache (O_DIRECT with O_DSYNC). A
+ * log is written once, and read only in recovery or for a learner that lags far behind. Caching it
+ * costs a copy of each byte and, in a container, scarce memory. A direct write also reports its
+ * failure to the writer, whereas the page cache may drop a page that it could not write.
  *
- * The system takes whole blocks at block positions from block addresses only. So bytes go through a
- * stage whose memory is aligned; the block that an earlier write left unfinished is written again
- * with its bytes unchanged, as the page cache would do, and what follows the last byte is zeros, as
- * it is in a preallocated file anyway. Where there is no room for that padding, or the file system
- * knows no such writes, `open` and `write` say so and the caller goes the usual way.
+ * O_DIRECT requires block-aligned lengths, offsets and addresses, so bytes pass through an aligned
+ * staging buffer. A partial block from an earlier write is rewritten with the same bytes, as the
+ * page cache would do. The last block is padded with zeros, which a preallocated file contains
+ * anyway. If the padding does not fit, or the file system does not support direct I/O, `open` and
+ * `write` report that and the caller uses a buffered write.
  *
- * Invariant: `#tail` begins with the bytes of the unfinished block that ends at `#end`.
+ * Invariant: `#tail` begins with the bytes of the partial block that ends at `#end`.
  */
 
 import fs from 'node:fs';
@@ -36,17 +36,17 @@ export function durableWriteFlag(platform: NodeJS.Platform): number {
   return platform === 'darwin' ? 0 : (fs.constants.O_DSYNC ?? 0);
 }
 
-/** A multiple of the block of every device in use. */
+/** A multiple of the block size of all common devices. */
 const BLOCK_BYTES = 4096;
-/** More than that goes in several writes. */
+/** Larger writes are split. */
 const STAGE_BYTES = 1 << 20;
-/** The compiler's library has no types of it. */
+/** TypeScript's library has no type for this. */
 type ResizableBuffer = new (bytes: number, options: { maxByteLength: number }) => ArrayBuffer;
 
 /**
- * Memory at an address that every device takes; null where the system knows no such writes. V8
- * reserves whole pages for a buffer that may be resized (`backing-store.cc`), and no more of them
- * than it may grow to, so that it is there under a limit of the address space (`ulimit -v`).
+ * Allocates an aligned staging buffer; null if the system has no direct I/O. V8 reserves whole
+ * pages for a resizable buffer (`backing-store.cc`), but only up to its maximum length, so this
+ * also works with a limited address space (`ulimit -v`).
  */
 export function makeStage(): Uint8Array | null {
   if (O_DIRECT === 0 || O_DSYNC === 0) return null;
@@ -56,10 +56,10 @@ export function makeStage(): Uint8Array | null {
 
 export class DirectFile {
   readonly #fd: number;
-  /** Others use it between the writes. */
+  /** Shared with other files between writes. */
   readonly #stage: Uint8Array;
   readonly #tail: Uint8Array;
-  /** Of the file's blocks that are whole. */
+  /** The file's size, rounded down to whole blocks. */
   #wholeBytes: number;
   /** Where the next write must begin. */
   #end: number;
@@ -78,7 +78,7 @@ export class DirectFile {
     this.#end = end;
   }
 
-  /** For writes from `position` on; null where they must go through the page cache. */
+  /** Opens the file for writes from `position`; null if they must go through the page cache. */
   static async open(path: string, position: number, stage: Uint8Array): Promise<DirectFile | null> {
     const tail = new Uint8Array(BLOCK_BYTES);
     const sizeBytes = await readTail(path, position, tail);
@@ -92,7 +92,7 @@ export class DirectFile {
     }
   }
 
-  /** Somebody has made the file longer. */
+  /** Called after the file was extended. */
   onGrown(sizeBytes: number): void {
     this.#wholeBytes = sizeBytes - (sizeBytes % BLOCK_BYTES);
   }
@@ -103,8 +103,9 @@ export class DirectFile {
   }
 
   /**
-   * Writes the pieces one behind another where `takes` is true. False when the file system turns
-   * out not to support it: then nothing may be written here again, and the caller writes them all.
+   * Writes the pieces consecutively; requires `takes` to be true. Returns false if the file system
+   * turns out not to support direct I/O. The caller must then write all pieces itself and stop
+   * using this object.
    */
   async write(pieces: readonly Uint8Array[], position: number): Promise<boolean> {
     const stage = this.#stage;
@@ -141,7 +142,7 @@ export class DirectFile {
     await close(this.#fd);
   }
 
-  /** The first `bytes` of the stage; a full device may take fewer blocks than it is given. */
+  /** Writes the first `bytes` of the staging buffer. A full device may accept only some blocks. */
   async #put(bytes: number, position: number): Promise<void> {
     for (let done = 0; done < bytes; ) {
       const { bytesWritten } = await write(
@@ -170,14 +171,14 @@ async function readTail(path: string, position: number, tail: Uint8Array): Promi
     const tailBytes = position % BLOCK_BYTES;
     if (tailBytes === 0 || size < position) return size;
     const { bytesRead } = await read(fd, tail, 0, tailBytes, position - tailBytes);
-    // Without all of it the block must not be written again.
+    // The block must not be rewritten unless all of it was read.
     return bytesRead === tailBytes ? size : 0;
   } finally {
     await close(fd);
   }
 }
 
-/** What systems answer to flags, addresses or lengths that a file system does not take. */
+/** Whether the error means that the file system rejects the flags, the alignment or the length. */
 export function isUnsupported(error: unknown): boolean {
   const code = (error as NodeJS.ErrnoException).code;
   return code === 'EINVAL' || code === 'EOPNOTSUPP' || code === 'ENOTSUP';

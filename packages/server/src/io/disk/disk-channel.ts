@@ -1,14 +1,14 @@
 /**
- * DiskChannel: carries out the requests of one directory on real files, one after another. Writes
- * that want a sync go through a descriptor opened with O_DSYNC: one trip to the thread pool
- * instead of two, and no turn of a busy loop between the bytes and their sync
- * (`docs/performance.md`). Those to a preallocated file pass by the page cache, see `direct-file`.
- * Where unsynced bytes are outstanding, or the system has no durable O_DSYNC (macOS), a write is
- * followed by fdatasync instead.
+ * DiskChannel: executes the requests for one directory on real files, in order. Synced writes use a
+ * descriptor opened with O_DSYNC. That takes one trip to the thread pool instead of two, and avoids
+ * waiting for a busy event loop between the write and its sync (`docs/performance.md`). Synced
+ * writes to a preallocated file bypass the page cache; see `direct-file`. If unsynced bytes are
+ * outstanding, or the system has no durable O_DSYNC (macOS), a write is followed by fdatasync
+ * instead.
  *
- * After the first failure nothing more is carried out: whatever follows completes with the same
- * error, since order is a promise and a disk that failed once is not to be trusted again. A request
- * that may fail does not count.
+ * After the first failure, all later requests complete with the same error, because order is
+ * guaranteed and a disk that failed once cannot be trusted. Requests that are allowed to fail are
+ * exempt.
  */
 
 import fs from 'node:fs';
@@ -35,11 +35,11 @@ const unlink = promisify(fs.unlink);
 const { O_CREAT, O_RDONLY, O_TRUNC, O_WRONLY } = fs.constants;
 const NEW_FILE_MODE = 0o644;
 
-/** A file that is being created has this before its name, which no reader of logs looks at. */
+/** Prefix of a file that is being created. Log readers ignore such files. */
 export const CREATING_PREFIX = 'creating.';
-/** The log and the watermark beside it take turns: neither is opened anew for each write. */
+/** Writes alternate between the log and the watermark, so both stay open. */
 const FILES_OPEN_MAX = 2;
-/** A write checks this often whether the name still leads to the open file. */
+/** How often a write checks that the name still refers to the open file. */
 const IDENTITY_MS = 1000;
 
 /** A file that writes go to. */
@@ -48,9 +48,9 @@ interface OpenFile {
   /** Descriptors without and with O_DSYNC; -1 while not needed. */
   plainFd: number;
   syncFd: number;
-  /** Null while not in use; it may not be there for the next write. */
+  /** Null while not in use. The next write may be unable to use it. */
   direct: DirectFile | null;
-  /** False once the file, or what lies below it, was found not to take such writes. */
+  /** False once the file or its file system has rejected direct I/O. */
   mayBeDirect: boolean;
   /** Null if there was no such file when it was opened. */
   readonly inode: bigint | null;
@@ -62,13 +62,13 @@ export type OnRequestDone = (request: DiskChange, error: string | null, elapsedM
 export class DiskChannel {
   readonly #directoryPath: string;
   readonly #fence: Fence;
-  /** Null where nothing is written past the page cache. */
+  /** Null if direct I/O is not used. */
   readonly #stage: Uint8Array | null;
   readonly #onDone: OnRequestDone;
   readonly #waiting: DiskChange[] = [];
   #running: Promise<void> | null = null;
   #failure: string | null = null;
-  /** The one used last is the last. */
+  /** The most recently used file comes last. */
   readonly #files: OpenFile[] = [];
   /** Names of files with bytes that no sync has covered, open or not. */
   readonly #dirty = new Set<string>();
@@ -114,7 +114,7 @@ export class DiskChannel {
       isFatal = !mayFail(request);
       await this.#carryOut(request);
       isFatal = true;
-      // It may have taken long, and whoever has the directory since does not know of it.
+      // The request may have outlasted the lease, and a new holder would not know about it.
       const wasLate = this.#fence.check();
       if (wasLate !== null) await wasLate;
       return null;
@@ -132,7 +132,7 @@ export class DiskChannel {
       case 'write':
         return this.#write(request);
       case 'replace':
-        // The suffix is the one whose leftover Apache's server accepts for `currentEpoch`.
+        // Apache's server accepts a leftover `currentEpoch` file with this suffix.
         return this.#put(request, `${request.name}.tmp`, 0);
       case 'finish':
         return this.#finish(request);
@@ -148,7 +148,7 @@ export class DiskChannel {
     }
   }
 
-  /** The name appears when the first bytes are there: no log of 0 bytes is ever left behind. */
+  /** The file gets its name only after its first bytes are written, so no empty log is left. */
   async #put(
     { name, bytes }: CreateFile | ReplaceFile,
     temporary: string,
@@ -168,8 +168,8 @@ export class DiskChannel {
   }
 
   async #write(request: WriteFile): Promise<void> {
-    // No await before the system call in the usual case: it is made while `submit` runs, and the
-    // disk is at work while the rest of the turn goes on.
+    // In the usual case nothing is awaited before the system call. It starts within `submit`, so
+    // the disk works during the rest of the turn.
     const last = this.#files.at(-1);
     const isReady = last?.name === request.name && performance.now() < last.checkAtMs;
     const file = isReady ? last : await this.#open(request.name);
@@ -191,7 +191,7 @@ export class DiskChannel {
     this.#dirty.delete(file.name);
   }
 
-  /** False when the bytes must go the usual way. */
+  /** Returns false if the caller must use a buffered write. */
   async #writeDirect(
     file: OpenFile,
     pieces: Uint8Array[],
@@ -256,7 +256,7 @@ export class DiskChannel {
     await this.#syncDirectory();
   }
 
-  /** What another user's server has left under the name, somebody else may remove and not write. */
+  /** A file left by another user's server may be removable but not writable. */
   async #openNew(file: string): Promise<number> {
     const flags = O_WRONLY | O_CREAT | O_TRUNC;
     try {
@@ -311,7 +311,7 @@ export class DiskChannel {
     return file.plainFd;
   }
 
-  /** The name is about to stand for another file, or for none. */
+  /** Called before the name is replaced or removed. */
   async #release(name: string): Promise<void> {
     this.#dirty.delete(name);
     const index = this.#files.findIndex((file) => file.name === name);
@@ -329,7 +329,7 @@ export class DiskChannel {
   }
 }
 
-/** A file may be synced by whoever reads it, such as an old log of another user's server. */
+/** Syncing needs only read access, for example to an old log of another user's server. */
 async function syncUnwritable(file: string): Promise<void> {
   const fd = await open(file, O_RDONLY);
   try {
@@ -360,7 +360,7 @@ async function writeAll(fd: number, pieces: Uint8Array[], position: number): Pro
   }
 }
 
-/** What remains of the pieces behind the first `count` bytes. */
+/** The pieces without their first `count` bytes. */
 function after(pieces: Uint8Array[], count: number): Uint8Array[] {
   let skipped = 0;
   for (let index = 0; index < pieces.length; index++) {

@@ -1,4 +1,4 @@
-/** How much room there is where a server writes, as the system says: looked at each second. */
+/** Polls the free space of the server's directories once per second. */
 
 import { execFileSync } from 'node:child_process';
 import { stat, statfs } from 'node:fs/promises';
@@ -12,7 +12,7 @@ const PAGE_BYTES = 4096;
 
 const unitsByDirectory = new Map<string, number>();
 
-/** Resolves after the first call of `onSpaces`; the others come until the process ends. */
+/** Resolves after the first call of `onSpaces`; further calls follow until the process exits. */
 export async function watchDiskSpace(
   directories: Readonly<Record<DiskDirectory, string>>,
   onSpaces: (spaces: DiskSpaces) => void,
@@ -25,9 +25,9 @@ export async function watchDiskSpace(
     if (log.sizeBytes > 0 && snap.sizeBytes > 0) onSpaces({ log, snap, isShared });
   };
   const lookAgain = async (): Promise<void> => {
-    // A system that does not say it is no reason to stop.
+    // The server keeps running if the system cannot report free space.
     await look().catch(() => {});
-    // Behind the last one: on a disk that hangs they would take all threads from the syncs.
+    // Wait for the previous call: on a hung disk, calls would take all threads from the syncs.
     setTimeout(() => void lookAgain(), INTERVAL_MS).unref();
   };
   await lookAgain();

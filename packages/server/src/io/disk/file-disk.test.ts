@@ -1,6 +1,6 @@
 /**
- * What the file disk does beyond the contract of every disk, which `test/contracts` has: nothing
- * after a failure, no half-made file under a name that recovery reads, times of log writes.
+ * Tests FileDisk beyond the disk contract in `test/contracts`: it stops after a failure, leaves no
+ * partial file under a name that recovery reads, and reports the duration of log writes.
  */
 
 import assert from 'node:assert/strict';

@@ -1,8 +1,7 @@
 /**
- * FileDisk: the disk of `log/disk` on real files. Two channels, one per directory, are carried out
- * side by side and each in order; completions come back by `onDone` from the event loop. Reads are
- * the synchronous ones of recovery and those that are asked for. It knows nothing of what the bytes
- * mean.
+ * FileDisk: implements `log/disk` on real files. Each of the two directories has a channel. The
+ * channels run concurrently, each in order, and report completions through `onDone` from the event
+ * loop. Recovery reads synchronously; other reads are requests. It does not interpret the bytes.
  */
 
 import fs from 'node:fs';
@@ -12,20 +11,20 @@ import { CREATING_PREFIX, DiskChannel } from './disk-channel.ts';
 import type { Fence } from './fence.ts';
 import { FileReader, FileReads } from './file-reader.ts';
 
-/** Asked before anything changes in a directory. */
+/** Checked before every change in a directory. */
 export type Fences = Readonly<Record<DiskDirectory, Fence>>;
 
 const NO_FENCE: Fence = { check: () => null };
-/** For directories that nobody else can know of. */
+/** For directories that no other process can use. */
 export const UNFENCED: Fences = { log: NO_FENCE, snap: NO_FENCE };
 
 export interface FileDiskOptions {
   /** Existing directories; both may be the same one. */
   readonly paths: Readonly<Record<DiskDirectory, string>>;
-  /** Synced writes to preallocated logs pass by the page cache where the file system can. */
+  /** Synced writes to preallocated logs bypass the page cache if the file system supports it. */
   readonly writesDirectly: boolean;
   readonly onDone: (token: number, error: string | null) => void;
-  /** Where other machines may want the directories too. */
+  /** For directories that other machines may also try to use. */
   readonly fences?: Fences;
   /** A synced write to the log took this long. */
   readonly onLogWrite?: (elapsedMs: number, name: string) => void;
@@ -78,7 +77,7 @@ export class FileDisk {
   }
 }
 
-/** A process that ended while it created a file has left a part of it. */
+/** Removes the partial files left by a process that exited while creating them. */
 function removeUnfinished(directoryPath: string): void {
   for (const name of fs.readdirSync(directoryPath)) {
     if (name.startsWith(CREATING_PREFIX)) fs.rmSync(path.join(directoryPath, name));

@@ -1,7 +1,7 @@
 /**
- * FileReader: the synchronous, bounded reads of `log/disk` on real files. Recovery reads one file
- * from end to end in slices, so the file read last stays open; whoever changes names in a
- * directory calls `forget`, because an open file keeps its contents under a name that is gone.
+ * FileReader: the synchronous, bounded reads of `log/disk` on real files. Recovery reads each file
+ * sequentially in slices, so the last file stays open. Call `forget` after renaming or removing
+ * files, because an open descriptor still refers to the old file.
  */
 
 import fs from 'node:fs';
@@ -13,7 +13,7 @@ import { isUnsupported, makeStage } from './direct-file.ts';
 
 const { O_DIRECT, O_RDONLY } = fs.constants;
 
-/** Most bytes of one read: a longer one would hold up the loop on a slow disk. */
+/** Maximum size of one read; a longer one would block the event loop on a slow disk. */
 const READ_BYTES_MAX = 1 << 20;
 
 export class FileReader implements DiskReader {
@@ -62,7 +62,7 @@ export class FileReader implements DiskReader {
     return done;
   }
 
-  /** Names of the directory have changed. */
+  /** Call this after files in the directory were renamed or removed. */
   forget(directory: DiskDirectory): void {
     if (this.#openDirectory === directory) this.close();
   }
@@ -79,9 +79,9 @@ export class FileReader implements DiskReader {
 }
 
 /**
- * Carries out the reads that a serving machine asks for, beside the two channels. One is under way
- * at a time, so that they take no more than one thread of the pool, where the syncs of the log have
- * to find another. Each opens its file anew: names may come and go between two reads.
+ * Executes the read requests of a running server, independently of the two channels. Only one is in
+ * flight at a time, which leaves threads of the pool free for log syncs. Each read reopens its
+ * file, because files may be created or removed between reads.
  */
 export class FileReads {
   readonly #paths: Readonly<Record<DiskDirectory, string>>;
@@ -126,7 +126,7 @@ export class FileReads {
     }
   }
 
-  /** False where the file system has no such reads. */
+  /** Returns false if the file system does not support direct reads. */
   async #readDirectly(where: string, request: ReadFile): Promise<boolean> {
     this.#stage ??= makeStage();
     if (this.#stage === null) return false;
@@ -135,7 +135,7 @@ export class FileReads {
       const file = await open(where, O_RDONLY | O_DIRECT);
       const read = file.read(this.#stage, 0, target.length, position);
       const { bytesRead } = await read.finally(() => file.close());
-      // A short read is the end of the file or an error; the usual way tells which.
+      // A short read means end of file or an error; a buffered read distinguishes them.
       if (bytesRead < target.length && position + bytesRead < (await stat(where)).size)
         return false;
       target.set(this.#stage.subarray(0, bytesRead));
@@ -148,7 +148,7 @@ export class FileReads {
   }
 }
 
-/** The system may give fewer bytes than it is asked for, before the end of the file too. */
+/** The system may return fewer bytes than requested, even before the end of the file. */
 async function fill(file: FileHandle, request: ReadFile): Promise<void> {
   const { target, position } = request;
   let done = 0;

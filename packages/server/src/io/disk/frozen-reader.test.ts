@@ -1,4 +1,6 @@
-/** Directories of a server at work, as they were when one began to look. */
+/**
+ * Tests that the directories of a running server are read as they were when the reader was created.
+ */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

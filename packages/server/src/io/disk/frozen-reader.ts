@@ -1,12 +1,11 @@
 /**
- * FrozenReader: data directories as they are at one moment, read while a server goes on writing.
- * Files that come later are not seen, nor what is appended. A log is lengthened with zeros in
- * advance, so that its size says nothing: its end is where the zeros begin, looked for from behind,
- * since what is written meanwhile lies behind what was found. What is written in its place is
- * copied first of all, marks and epochs before the watermark, and that before the log: neither
- * speaks of what the next one does not hold.
+ * FrozenReader: a point-in-time view of data directories that a server is still writing. Files and
+ * bytes that are added later are not visible. A log is preallocated with zeros, so its end is where
+ * the trailing zeros begin. The search runs backwards, so concurrent writes land after the position
+ * found. Files that are overwritten in place are copied first, in this order: marks and epochs, the
+ * watermark, then the end of the log. So none of them refers to data that the next one lacks.
  *
- * A file that the server purges meanwhile cannot be read any more; that is an error of the system.
+ * Reading a file that the server has purged in the meantime fails with a system error.
  */
 
 import type { DiskDirectory, DiskReader } from '../../log/disk.ts';
@@ -19,16 +18,16 @@ import {
 } from '../../log/file-names.ts';
 
 const CHUNK_BYTES = 1 << 20;
-/** In the reverse order of their writing. */
+/** In reverse of the order in which they are written. */
 const BEFORE_WATERMARK = [LOG_MARK, NEWEST_LOG_MARK, CURRENT_EPOCH_FILE, ACCEPTED_EPOCH_FILE];
 
 export class FrozenReader implements DiskReader {
   readonly #base: DiskReader;
-  /** Names and sizes at the moment. */
+  /** Names and sizes when the reader was created. */
   readonly #sizes: Readonly<Record<DiskDirectory, ReadonlyMap<string, number>>>;
   readonly #copies: ReadonlyMap<string, Uint8Array>;
 
-  /** `isGrowing`: names of files in the directory of logs whose end is to be looked for. */
+  /** `isGrowing` selects the files in the log directory whose end must be searched for. */
   constructor(base: DiskReader, isGrowing: (name: string) => boolean) {
     this.#base = base;
     this.#copies = new Map([
@@ -74,7 +73,7 @@ export class FrozenReader implements DiskReader {
     return count;
   }
 
-  /** Behind the last byte that is not zero. */
+  /** The position after the last non-zero byte. */
   #end(name: string, size: number): number {
     const chunk = new Uint8Array(CHUNK_BYTES);
     for (let end = size; end > 0; ) {
@@ -88,7 +87,7 @@ export class FrozenReader implements DiskReader {
   }
 }
 
-/** Of a small file; empty when there is none. */
+/** Copies a small file; empty if it does not exist. */
 function copyOf(base: DiskReader, directory: DiskDirectory, name: string): Uint8Array {
   const bytes = new Uint8Array(Math.max(0, base.sizeBytes(directory, name)));
   if (bytes.length > 0) base.read(directory, name, 0, bytes, 0, bytes.length);

@@ -1,6 +1,6 @@
 /**
- * What the disk of rehearsals does beyond the contract of every disk, which `test/contracts` has:
- * real files are seen, cut and renamed, and stay as they are; what would change is written down.
+ * Tests the dry-run disk beyond the contract in `test/contracts`: real files can be read, truncated
+ * and renamed without being modified, and the changes are recorded.
  */
 
 import assert from 'node:assert/strict';

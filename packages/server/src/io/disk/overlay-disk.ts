@@ -1,9 +1,9 @@
 /**
- * OverlayDisk: the disk of `log/disk` for a rehearsal. Requests are carried out in memory over real
- * files, which stay as they are: reads see every change, the world sees none. It is meant for the
- * small changes of a recovery; a log or a snapshot is never written through it.
+ * OverlayDisk: implements `log/disk` for a dry run. Requests are applied in memory on top of real
+ * files: reads see every change, but the files are not modified. It is meant for the small changes
+ * of a recovery; logs and snapshots are never written through it.
  *
- * A file that was changed is bytes in memory, or the beginning of a real file under any name.
+ * A changed file is either bytes in memory, or a prefix of a real file under any name.
  */
 
 import { assert, EMPTY_BYTES, unreachable } from '@zabra/protocol';
@@ -15,10 +15,10 @@ import type {
   WriteFile,
 } from '../../log/disk.ts';
 
-/** Most bytes of a file that is written into. */
+/** Maximum size of a file that is written to. */
 const WRITTEN_BYTES_MAX = 1 << 20;
 
-/** `bytes` from 0 on; with `base`, instead, the first `length` bytes of that real file. */
+/** The content is `bytes` or, if `base` is set, the first `length` bytes of that real file. */
 interface Overlaid {
   readonly bytes: Uint8Array;
   readonly base: string | null;
@@ -35,7 +35,7 @@ export class OverlayDisk implements DiskReader {
   /** Requests that changed something, in order. */
   readonly changes: DiskRequest[] = [];
 
-  /** `isOneDirectory`: logs and snapshots lie in the same place. */
+  /** `isOneDirectory`: logs and snapshots share a directory. */
   constructor(base: DiskReader, isOneDirectory: boolean) {
     this.#base = base;
     const log: Overlay = new Map();
@@ -50,7 +50,7 @@ export class OverlayDisk implements DiskReader {
     this.#done.push({ token, error });
   }
 
-  /** Reports the requests that came since the last call; false: there was none. */
+  /** Completes the requests submitted since the last call; returns false if there were none. */
   complete(onDone: (token: number, error: string | null) => void): boolean {
     const done = this.#done;
     this.#done = [];
@@ -83,7 +83,7 @@ export class OverlayDisk implements DiskReader {
     if (file === undefined) {
       return this.#base.read(directory, name, position, target, offset, length);
     }
-    assert(file !== null, `Cannot read "${name}": it is gone`);
+    assert(file !== null, `Cannot read "${name}": it was removed`);
     const count = Math.max(0, Math.min(length, file.length - position));
     if (file.base !== null) {
       return this.#base.read(directory, file.base, position, target, offset, count);
@@ -156,7 +156,7 @@ export class OverlayDisk implements DiskReader {
     const old = Math.max(0, this.sizeBytes(directory, name));
     const end = pieces.reduce((sum, piece) => sum + piece.length, position);
     const bytes = new Uint8Array(Math.max(old, end, growToBytes));
-    assert(bytes.length <= WRITTEN_BYTES_MAX, `Cannot rehearse a write to "${name}": it is large`);
+    assert(bytes.length <= WRITTEN_BYTES_MAX, `Cannot dry-run a write to "${name}": too large`);
     if (old > 0) this.read(directory, name, 0, bytes, 0, old);
     let at = position;
     for (const piece of pieces) {

@@ -1,7 +1,7 @@
 /**
- * The system's GSSAPI library (RFC 2744, MIT's with its credential stores), by way of `koffi`,
- * which is an optional package: who has no Kerberos needs neither. Calls run on threads of their
- * own, since each may look into a keytab, a replay cache, or ask a KDC.
+ * Binds the system's GSSAPI library (RFC 2744, with MIT's credential stores) through the optional
+ * package `koffi`. Both are needed only for Kerberos. Calls run on worker threads, because they may
+ * read a keytab or a replay cache, or contact a KDC.
  */
 
 import fs from 'node:fs';
@@ -11,7 +11,7 @@ import type { Krb5Settings } from '../../config/krb5-settings.ts';
 import { keytabFor } from './keytab.ts';
 
 const LIBRARIES = ['libgssapi_krb5.so.2', 'libgssapi_krb5.dylib', 'libgssapi.so.3'];
-/** Of a principal as Kerberos writes it. */
+/** The name type of a Kerberos principal. */
 const PRINCIPAL = Buffer.from('2a864886f71201020201', 'hex');
 /** The Kerberos mechanism. The library offers others, such as SPNEGO and, by a plugin, NTLM. */
 const KERBEROS = Buffer.from('2a864886f712010202', 'hex');
@@ -19,7 +19,7 @@ const CONTINUE_NEEDED = 1;
 const MUTUAL = 2;
 const MFD_CLOEXEC = 1;
 const [INITIATE, ACCEPT] = [1, 2];
-/** The other side proves itself too; no packet counts twice; what is signed can be checked. */
+/** Mutual authentication, replay and sequence detection, and integrity. */
 const FLAGS = MUTUAL | 4 | 8 | 32;
 const [GSS_CODE, MECH_CODE] = [1, 2];
 /** MIT's minor statuses for BAD_INTEGRITY, NOT_US, BADKEYVER and NOKEY of RFC 4120. */
@@ -82,7 +82,7 @@ export class GssApi {
     if (first.includes(null)) {
       throw new Error('java.security.krb5.realm needs Linux with /proc: use a krb5.conf instead');
     }
-    // The library has no other way to be told, and reads it at every call.
+    // The library can be configured only through this variable, which it reads on every call.
     if (!isDefault) process.env['KRB5_CONFIG'] = [...first, ...files].join(':');
     this.#replayCache = this.#memoryFile('');
     this.#library = this.#open();
@@ -113,11 +113,11 @@ export class GssApi {
       try {
         return this.#koffi.load(name);
       } catch {
-        // Another system has it under another name.
+        // Try the next name; it differs between systems.
       }
     }
     throw new Error(
-      "there is no GSSAPI library: install MIT's, which is libgssapi-krb5-2 in Debian",
+      'there is no GSSAPI library: install MIT Kerberos (libgssapi-krb5-2 on Debian)',
     );
   }
 
@@ -133,7 +133,7 @@ export class GssApi {
     return found;
   }
 
-  /** Its major status. A replayed or reordered token is an error too. */
+  /** Returns the major status. A replayed or reordered token is also an error. */
   async #call(native: Native, ...args: readonly unknown[]): Promise<number> {
     const minor: [number] = [0];
     const major = await new Promise<number>((resolve, reject) => {
@@ -159,7 +159,7 @@ export class GssApi {
     return this.#take(text).toString();
   }
 
-  /** What the library has written, which it gets back. */
+  /** Copies a buffer that the library has allocated, and releases it. */
   #take([buffer]: readonly [Partial<GssBuffer>]): Buffer {
     const length = Number(buffer.length ?? 0);
     if (length === 0) return Buffer.alloc(0);
@@ -177,7 +177,7 @@ export class GssApi {
     };
   }
 
-  /** To accept others as that principal, out of a keytab. */
+  /** Acquires credentials from a keytab, to accept logins as that principal. */
   async acquire(principal: string, keytab: string): Promise<Acceptor> {
     return { principal, keytab, credentials: await this.#acquireToAccept(principal, keytab) };
   }
@@ -191,7 +191,9 @@ export class GssApi {
     return await this.#acquire(principal, ACCEPT, elements);
   }
 
-  /** To log in at others as that principal. Contacts the KDC, and fills the new `cache`. */
+  /**
+   * Acquires credentials to log in as that principal. Contacts the KDC, and fills the new `cache`.
+   */
   async acquireToGo(principal: string, keytab: string, cache: string): Promise<Pointer> {
     const elements = [
       { key: 'client_keytab', value: keytab },

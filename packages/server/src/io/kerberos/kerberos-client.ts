@@ -1,7 +1,7 @@
 /**
  * KerberosClient: the SASL mechanism GSSAPI for the sessions of the shell and the tools. Each login
- * acquires its credentials anew, so it sees a new keytab or a new `kinit`. Tickets from a keytab
- * stay in a cache in memory, where the library reuses and renews them.
+ * acquires its credentials again, so it sees a new keytab or a new `kinit`. Tickets from a keytab
+ * stay in an in-memory cache, where the library reuses and renews them.
  */
 
 import { randomUUID } from 'node:crypto';
@@ -13,7 +13,7 @@ import { DialedVisit, type TicketSource } from './kerberos-door.ts';
 import { type ReachedServer, serverPrincipal } from './server-principal.ts';
 
 const KEYTAB_CACHE = `MEMORY:${randomUUID()}`;
-/** A silent KDC blocks a thread, and retries must not take those that resolve names. */
+/** An unresponsive KDC blocks a thread, and retries must leave threads for DNS lookups. */
 const KDC_REQUESTS = new CallLimit(1);
 /** MIT's minor statuses for KDC_ERR_S_PRINCIPAL_UNKNOWN, KDC_UNREACH and REALM_UNKNOWN. */
 const [NO_SERVER, NO_KDC, NO_REALM] = [7, 156, 154].map((code) => 0x96c73a00 + code);
@@ -87,7 +87,7 @@ export class KerberosClient {
     } catch (error) {
       dispose();
       const advice = 'Check the ticket with "klist", and renew it with "kinit"';
-      throw failure(`"${principal}" gets no Kerberos ticket for "${target}"`, error, advice);
+      throw failure(`"${principal}" cannot get a Kerberos ticket for "${target}"`, error, advice);
     }
   }
 
@@ -109,7 +109,7 @@ export class KerberosClient {
       const cache = `${KEYTAB_CACHE}-${principal}`;
       return await named(api, await api.acquireToGo(principal ?? '', keytab ?? '', cache));
     } catch (error) {
-      const what = `"${principal}" gets no Kerberos ticket with the keytab "${keytab}"`;
+      const what = `"${principal}" cannot get a Kerberos ticket with the keytab "${keytab}"`;
       const advice = 'Check that "klist -k" lists the principal, and try "kinit -k -t"';
       throw failure(cacheFailure + what, error, advice);
     }

@@ -1,8 +1,8 @@
 /**
- * KerberosDoor: SASL exchanges by GSSAPI (RFC 4752), of clients and between servers, as ZooKeeper's
- * have them: the context, then a wrapped word of who was called that there is no security layer,
- * then the caller's. What a caller shows is judged by the keytab; to call others, tickets come from
- * the KDC.
+ * KerberosDoor: SASL GSSAPI exchanges (RFC 4752) with clients and between servers, as in ZooKeeper.
+ * After the context is established, the acceptor sends a wrapped message that offers no security
+ * layer, and the initiator confirms it. Incoming tickets are validated with the keytab; tickets for
+ * outgoing logins come from the KDC.
  */
 
 import type { KerberosLogin } from '../../config/jaas-sections.ts';
@@ -12,7 +12,7 @@ import { CallLimit } from './call-limit.ts';
 import { type Acceptor, GssApi } from './gssapi.ts';
 import { KerberosTickets } from './kerberos-tickets.ts';
 
-/** No layer, and so no size of its packets. */
+/** No security layer, and therefore a maximum message size of 0. */
 const NO_LAYER = Buffer.of(1, 0, 0, 0);
 const NOTHING = Buffer.alloc(0);
 /**
@@ -23,7 +23,7 @@ const STEPS_MAX = 2;
 
 type Slot = [unknown];
 
-/** What a step came to: a word for the other side, and who it is once that is proved. */
+/** The result of a step: a token for the peer, and its identity once it is authenticated. */
 interface Word {
   readonly token: Buffer | null;
   readonly userName: string | null;
@@ -48,7 +48,7 @@ export class KerberosDoor {
   readonly #api: GssApi;
   readonly #credentials: Readonly<Record<Output['lane'], Acceptor | null>>;
   readonly #tickets: KerberosTickets | null;
-  /** This member's principal, if it logs in at the others. */
+  /** This member's principal, if it logs in to other members. */
   readonly #ownName: string | null;
   readonly #onAnswer: (answer: SaslAnswer) => void;
   readonly #accepts = new CallLimit(STEPS_MAX);
@@ -71,7 +71,7 @@ export class KerberosDoor {
     this.#onAnswer = onAnswer;
   }
 
-  /** Rejects when there is no library, or no such key. */
+  /** Rejects if the library or the key is missing. */
   static async open(
     { krb5, clients, members }: KerberosLogins,
     onAnswer: (answer: SaslAnswer) => void,
@@ -128,14 +128,14 @@ export class KerberosDoor {
     );
   }
 
-  /** The connection is gone. */
+  /** Called when the connection has closed. */
   forget(lane: Output['lane'], connectionId: number): void {
     const key = `${lane} ${connectionId}`;
     const visit = this.#visits.get(key);
     if (visit === undefined) return;
     this.#visits.delete(key);
     visit.isOver = true;
-    // A thread may be at work with it.
+    // A thread may still be using it.
     if (!visit.isBusy) visit.exchange.release();
   }
 
@@ -153,12 +153,12 @@ export class KerberosDoor {
     if (target === null) {
       return new AcceptedVisit(this.#api, this.#credentials[lane], lane === 'link');
     }
-    if (this.#tickets === null) throw new Error(`Cannot go to ${target}: there is no login`);
+    if (this.#tickets === null) throw new Error(`Cannot log in to ${target}: no credentials`);
     return new DialedVisit(this.#api, this.#tickets, target);
   }
 }
 
-/** Somebody came. */
+/** The exchange on an incoming connection. */
 class AcceptedVisit implements Exchange {
   readonly context: Slot = [null];
   readonly #api: GssApi;
@@ -194,7 +194,7 @@ class AcceptedVisit implements Exchange {
     }
     const choice = token.length === 0 ? NOTHING : await this.#api.unwrap(context, token);
     if (choice.length < NO_LAYER.length) throw new Error('its last token is truncated');
-    if (choice[0] !== NO_LAYER[0]) throw new Error('it wants a security layer');
+    if (choice[0] !== NO_LAYER[0]) throw new Error('it needs a security layer');
     // A client is always its own principal, whatever authorization id it asks for.
     const asked = choice.subarray(NO_LAYER.length).toString();
     if (this.#isMember && asked !== '' && asked !== this.#userName) {
@@ -212,7 +212,7 @@ class AcceptedVisit implements Exchange {
 export type TicketSource = Pick<KerberosTickets, 'initiate'> &
   Partial<Pick<KerberosTickets, 'obtain' | 'onUnaccepted'>>;
 
-/** We went to somebody. */
+/** The exchange on an outgoing connection. */
 export class DialedVisit implements Exchange {
   readonly context: Slot = [null];
   readonly #api: GssApi;
@@ -234,7 +234,7 @@ export class DialedVisit implements Exchange {
   async step(token: Buffer): Promise<Word> {
     if (!this.#isEstablished) return { token: await this.#initiate(token), userName: null };
     const offer = await this.#api.unwrap(this.context, token);
-    if (((offer[0] ?? 0) & (NO_LAYER[0] ?? 0)) === 0) throw new Error('it wants a security layer');
+    if (((offer[0] ?? 0) & (NO_LAYER[0] ?? 0)) === 0) throw new Error('it needs a security layer');
     return { token: await this.#api.wrap(this.context, NO_LAYER), userName: this.#target };
   }
 

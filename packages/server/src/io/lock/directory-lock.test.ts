@@ -1,7 +1,7 @@
 /**
- * One process at a time works in a directory. On one machine a holder that was killed holds
- * nothing; across machines it does as long as its mark moves. A machine that cannot reach the
- * other's socket is played by one under another name, with the socket taken away.
+ * Tests that only one process at a time uses a directory. On the same machine, a killed holder
+ * releases it immediately; across machines, it is held while the mark keeps changing. A remote
+ * machine is simulated by using another machine name and removing the socket.
  */
 
 import assert from 'node:assert/strict';
@@ -182,7 +182,7 @@ describe('DirectoryLock, across machines', () => {
     const first = await take({ machine: 'a', times: SILENT });
     hideSocket();
     const second = await take({ machine: 'b', times: SILENT });
-    assert.match(logged[0] ?? '', /was used by process .*: waiting 200 ms to see whether it/);
+    assert.match(logged[0] ?? '', /was used by process .*: waiting 200 ms to see if it/);
     await assert.rejects(async () => await first.fence.check(), /has taken ".*" over/);
     assert.equal(lost.length, 1);
     await second.fence.check();

@@ -1,10 +1,10 @@
 /**
- * DirectoryLock: one process at a time works in a data directory, wherever it runs. Within one
- * machine a socket tells it (`lock-socket`); among machines that share a disk, a mark with
- * heartbeats (`holder-mark`, `lease`). ADR 26 has the reasons.
+ * DirectoryLock: ensures that only one process at a time uses a data directory. On one machine a
+ * socket identifies the holder (`lock-socket`). Between machines that share a disk, a marker file
+ * with heartbeats does (`holder-mark`, `lease`). See ADR 26 for the reasons.
  *
- * A mark that a process left is taken at once where it is proved that it is gone: it ran on this
- * machine, and nobody listens on its socket. Else the mark is watched for a while.
+ * A leftover mark is taken over immediately if its process has provably exited: it ran on this
+ * machine, and nothing listens on its socket. Otherwise the mark is first watched for heartbeats.
  */
 
 import { randomUUID } from 'node:crypto';
@@ -29,23 +29,25 @@ import { LEASE_TIMES, Lease, type LeaseTimes } from './lease.ts';
 import { inodeOf, LOCK_FILE, LockSocket, socketHolder } from './lock-socket.ts';
 
 const BOOT_ID = '/proc/sys/kernel/random/boot_id';
-/** Of a mark, while it is watched. */
+/** How many times a mark is read while it is watched. */
 const LOOKS = 20;
 const NO_SOCKET = 'none';
-/** Heartbeats in which one is seen for sure, unless its process is held up. */
+/**
+ * Heartbeat intervals within which a heartbeat is certain to be seen, unless its process stalls.
+ */
 const BEATS_SEEN = 3;
 
 export type LockOutcome =
   | { readonly kind: 'taken'; readonly lock: DirectoryLock }
-  /** `holder` says who it is, for a message. */
+  /** `holder` describes the holder, for messages. */
   | { readonly kind: 'held'; readonly holder: string };
 
 export interface LockOptions {
-  /** The directory was ours and is somebody else's: nothing more may be written there. */
+  /** Another process has taken over the directory; nothing more may be written to it. */
   readonly onLost: (reason: string) => void;
   readonly log: (message: string) => void;
   readonly times?: LeaseTimes;
-  /** Names this machine, until it is started again. */
+  /** Identifies this machine until its next reboot. */
   readonly machine?: string;
 }
 
@@ -56,7 +58,7 @@ export class DirectoryLock {
   /** Null where the file system has no sockets. */
   readonly #socket: LockSocket | null;
   readonly #isNew: boolean;
-  /** A process that ends by itself leaves the directory free. */
+  /** Releases the directory when the process exits normally. */
   readonly #onExit: () => void;
 
   private constructor(directory: string, lease: Lease, socket: LockSocket | null, isNew: boolean) {
@@ -69,7 +71,7 @@ export class DirectoryLock {
     process.once('exit', this.#onExit);
   }
 
-  /** Rejects where no mark can be made: then nobody could tell whether it is held. */
+  /** Rejects if no mark can be created, because other processes could not detect the lock. */
   static async take(directory: string, options: LockOptions): Promise<LockOutcome> {
     const { times = LEASE_TIMES, machine = machineId(), onLost } = options;
     const place = placeOf(directory, machine);
@@ -91,10 +93,12 @@ export class DirectoryLock {
     return { kind: 'taken', lock };
   }
 
-  /** For a process that goes on; what it has found is what it leaves. */
+  /**
+   * For a process that keeps running. Restores the directory to the state in which it was found.
+   */
   async release(): Promise<void> {
     process.off('exit', this.#onExit);
-    // What stands in the place of our socket may be somebody else's.
+    // If the lease is lost, the socket file may belong to another process.
     if (!(await this.#lease.stop())) return;
     await this.#socket?.release();
     await this.#lease.free(this.#isNew);
@@ -109,13 +113,13 @@ export class DirectoryLock {
         fs.renameSync(mark, path.join(place, FREE));
         return;
       } catch {
-        // A heartbeat was under way and it has the other name, or it is not ours any more.
+        // A heartbeat in flight has renamed the mark, or another process has taken it.
       }
     }
   }
 }
 
-/** Who works in a directory, without taking it; null when nobody is seen to. */
+/** Describes the holder without taking the lock; null if none is detected. */
 export async function lockHolder(directory: string): Promise<string | null> {
   const pid = await socketHolder(directory);
   if (pid !== null) return pid;
@@ -130,11 +134,14 @@ function heldBy(pid: string): LockOutcome {
 
 interface Left {
   readonly marks: readonly string[];
-  /** Their process has done nothing for a while, and may not be gone. */
+  /** Their process has sent no heartbeat for a while, but may still be alive. */
   readonly isDoubtful: boolean;
 }
 
-/** What may be taken; a string says who holds it. Nobody of this machine does. */
+/**
+ * Returns the marks that may be taken over, or a description of their holder. Assumes that no
+ * process on this machine holds the directory.
+ */
 async function findLeft(
   directory: string,
   place: string,
@@ -144,7 +151,7 @@ async function findLeft(
   const marks = await readMarks(directory);
   if (marks.every((mark) => isLeft(mark, directory, place))) return { marks, isDoubtful: false };
   const who = describeMark(marks.find((mark) => mark !== FREE) ?? '');
-  log(`"${directory}" was used by ${who}: waiting ${watchMs} ms to see whether it still is`);
+  log(`"${directory}" was used by ${who}: waiting ${watchMs} ms to see if it is still in use`);
   for (let look = 0; look < LOOKS; look++) {
     await sleep(watchMs / LOOKS);
     const present = await readMarks(directory);
@@ -154,7 +161,7 @@ async function findLeft(
   return { marks, isDoubtful: true };
 }
 
-/** Given that nobody listens on the socket that lies there. */
+/** Whether the mark is abandoned, given that nothing listens on the directory's socket. */
 function isLeft(mark: string, directory: string, place: string): boolean {
   if (mark === FREE) return true;
   const holder = holderOf(mark);
@@ -174,13 +181,13 @@ function holderAt(directory: string, place: string, socket: LockSocket | null): 
   };
 }
 
-/** False when somebody else was first. */
+/** Returns false if another process took them first. */
 async function takeMarks(
   directory: string,
   marks: readonly string[],
   own: string,
 ): Promise<boolean> {
-  // Whoever else is after the same marks begins with the same one.
+  // Sorted, so that competing processes start with the same mark.
   const [first = FREE, ...others] = marks.toSorted();
   if (!(await exchangeMark(directory, first, own))) return false;
   const place = path.join(directory, HOLDER_DIRECTORY);

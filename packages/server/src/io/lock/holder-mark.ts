@@ -1,13 +1,14 @@
 /**
- * HolderMark: who works in a data directory, as the name of the one file in `zabra.holder`:
+ * HolderMark: records which process uses a data directory, in the name of the only file in
+ * `zabra.holder`:
  *
  *   free
  *   1~<beat>~<token>~<place>~<socket>~<home>~<process id>~<host>      see `Holder`
  *
- * Whoever takes, renews or gives up the directory renames that file. A file system carries out one
- * rename of a name and refuses all others, for hosts that share it by network too, whatever their
- * caches and clocks say. So of two that want a directory one gets it, and who has lost it is told
- * so by its next heartbeat.
+ * A process acquires, renews or releases the directory by renaming that file. Only one of several
+ * concurrent renames succeeds, even on a network file system and regardless of caches and clocks.
+ * So only one competitor gets the directory, and a holder that has lost it finds out at its next
+ * heartbeat.
  */
 
 import { randomUUID } from 'node:crypto';
@@ -20,11 +21,13 @@ export const FREE = 'free';
 const FORMAT = '1';
 const HOST_CHARACTERS_MAX = 64;
 
-/** All but `pid` and `host` are compared and nothing else. */
+/** All fields except `pid` and `host` are opaque and only compared. */
 export interface Holder {
-  /** Of one taking: no two are alike. */
+  /** Unique for each acquisition. */
   readonly token: string;
-  /** Machine since it was started, and file system as it knows it; alike in all its containers. */
+  /**
+   * Identifies the machine's boot and the file system; the same in all containers on the machine.
+   */
   readonly place: string;
   /** Inode of the socket `zabra.lock`. */
   readonly socket: string;
@@ -40,7 +43,7 @@ export function markOf(holder: Holder, beat: number): string {
   return [FORMAT, beat, token, place, socket, home, pid, plainHost].join('~');
 }
 
-/** Null for `free`, and for what a later version may write. */
+/** Null for `free`, and for unknown formats from later versions. */
 export function holderOf(mark: string): Holder | null {
   const [format, , token = '', place = '', socket = '', home = '', pid = '', host] =
     mark.split('~');
@@ -53,7 +56,7 @@ export function describeMark(mark: string): string {
   return holder === null ? 'another process' : `process ${holder.pid} on ${holder.host}`;
 }
 
-/** One as a rule; several where copies were put together; none where nobody ever was. */
+/** Usually one; several if copies were merged; none if the directory was never locked. */
 export async function readMarks(directory: string): Promise<readonly string[]> {
   try {
     return await fs.readdir(path.join(directory, HOLDER_DIRECTORY));
@@ -63,7 +66,7 @@ export async function readMarks(directory: string): Promise<readonly string[]> {
   }
 }
 
-/** Sees to it that there is a mark. False: somebody else has laid one down at the same time. */
+/** Ensures that a mark exists. Returns false if another process created one concurrently. */
 export async function layMark(directory: string): Promise<boolean> {
   const place = path.join(directory, HOLDER_DIRECTORY);
   const made = `${place}.${randomUUID()}`;
@@ -80,7 +83,7 @@ export async function layMark(directory: string): Promise<boolean> {
   }
 }
 
-/** By whoever holds it; nobody is left with half of it. */
+/** Removes the mark atomically. Only the holder may call this. */
 export async function liftMark(directory: string): Promise<void> {
   const place = path.join(directory, HOLDER_DIRECTORY);
   const lifted = `${place}.${randomUUID()}`;
@@ -88,7 +91,7 @@ export async function liftMark(directory: string): Promise<void> {
   await fs.rm(lifted, { recursive: true });
 }
 
-/** False when `from` is not there any more: somebody else was first. */
+/** Returns false if `from` no longer exists, because another process renamed it first. */
 export async function exchangeMark(directory: string, from: string, to: string): Promise<boolean> {
   const place = path.join(directory, HOLDER_DIRECTORY);
   try {
@@ -96,7 +99,7 @@ export async function exchangeMark(directory: string, from: string, to: string):
     return true;
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
-    // A network file system may have done it, and have lost the answer.
+    // A network file system may have performed the rename and lost the reply.
     return await isThere(path.join(place, to));
   }
 }

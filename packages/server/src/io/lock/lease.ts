@@ -1,9 +1,9 @@
 /**
- * Lease: the hold on a data directory while it is used. A heartbeat renames the mark; whoever wants
- * the directory watches it for longer than a lease lasts, and takes it when nothing has changed. So
- * a process that was held up for that long, or cut off from a shared disk, has to renew before it
- * writes on: `check` stands before and behind everything that changes the directory. No clock is
- * compared with another's, each side only measures how long it has waited.
+ * Lease: keeps the lock on a data directory while it is in use. Each heartbeat renames the mark. A
+ * competitor watches the mark for longer than the lease lasts, and takes it if it has not changed.
+ * So a process that was stalled or cut off from a shared disk for that long must renew before it
+ * writes again: `check` is called before and after every change to the directory. Clocks are never
+ * compared between machines; each side only measures elapsed time.
  */
 
 import { performance } from 'node:perf_hooks';
@@ -23,9 +23,11 @@ import {
 
 export interface LeaseTimes {
   readonly beatMs: number;
-  /** How long after a heartbeat the directory is ours without another one. */
+  /** How long the lease is valid after a heartbeat. */
   readonly validMs: number;
-  /** How long a mark must stand still to be taken: `validMs`, and what clocks may differ by. */
+  /**
+   * How long a mark must be unchanged before it is taken: `validMs` plus a margin for clock drift.
+   */
   readonly watchMs: number;
 }
 
@@ -38,13 +40,13 @@ export class Lease implements Fence {
   readonly #onLost: (reason: string) => void;
   #timer: NodeJS.Timeout | null = null;
   #beat = 0;
-  /** When the last heartbeat that succeeded had begun, by either clock. */
+  /** Start time of the last successful heartbeat, on both clocks. */
   #sinceMs = performance.now();
   #sinceWallMs = Date.now();
   #renewal: Promise<void> | null = null;
   #isOver = false;
 
-  /** It counts from here on: the mark is taken next. `onLost` is called once. */
+  /** The lease is timed from now, just before the mark is taken. `onLost` is called once. */
   constructor(
     directory: string,
     holder: Holder,
@@ -57,10 +59,10 @@ export class Lease implements Fence {
     this.#onLost = onLost;
   }
 
-  /** The mark is the first of ours. */
+  /** Starts the heartbeats, once the first mark is taken. */
   begin(): void {
     const { beatMs } = this.#times;
-    // What goes wrong comes again when somebody wants to write.
+    // An error here recurs at the next write, which reports it.
     this.#timer = setInterval(() => void this.#renew().catch(() => undefined), beatMs);
     this.#timer.unref();
   }
@@ -69,14 +71,14 @@ export class Lease implements Fence {
     return this.#isFresh ? null : this.#whenFresh();
   }
 
-  /** The names under which the mark may be now. */
+  /** The names that the mark may currently have. */
   get marks(): readonly string[] {
     return [markOf(this.#holder, this.#beat), markOf(this.#holder, this.#beat + 1)];
   }
 
   /**
-   * The last heartbeat. True: the directory is still ours, and for a while nobody takes a mark that
-   * has just moved.
+   * Sends a last heartbeat. If it returns true, this process still holds the directory, and no
+   * other takes it for a while.
    */
   async stop(): Promise<boolean> {
     if (this.#timer !== null) clearInterval(this.#timer);
@@ -86,13 +88,13 @@ export class Lease implements Fence {
     );
   }
 
-  /** After `stop`. `leavesNothing`: there was no mark before. */
+  /** Call after `stop`. `leavesNothing` removes the mark, because there was none before. */
   async free(leavesNothing: boolean): Promise<void> {
     if (leavesNothing) await liftMark(this.#directory);
     else await exchangeMark(this.#directory, this.marks[0] ?? '', FREE);
   }
 
-  /** Of both clocks, since the monotonic one may stand still while a machine sleeps. */
+  /** Checks both clocks, because the monotonic one may stop while the machine is suspended. */
   get #isFresh(): boolean {
     const elapsedMs = performance.now() - this.#sinceMs;
     const wallMs = Math.abs(Date.now() - this.#sinceWallMs);
@@ -120,7 +122,7 @@ export class Lease implements Fence {
     this.#sinceWallMs = sinceWallMs;
   }
 
-  /** The mark is gone: somebody has taken the directory, or has removed the mark. */
+  /** The mark is missing: another process took the directory, or the mark was deleted. */
   async #takeAgain(mark: string): Promise<boolean> {
     const marks = await readMarks(this.#directory);
     if (marks.length === 0) {
@@ -129,7 +131,7 @@ export class Lease implements Fence {
     }
     const other = marks.find((found) => holderOf(found)?.token !== this.#holder.token);
     if (other === undefined) {
-      // A network file system may show what was there a while ago.
+      // A network file system may return stale entries.
       await sleep(this.#times.beatMs);
       return false;
     }

@@ -1,11 +1,11 @@
 /**
- * LockSocket: one process of a machine at a time works in a data directory. The lock is a local
- * socket on which the holder listens, `zabra.lock`: the kernel knows whether anybody listens, so a
- * holder that was killed holds nothing, and it works across containers that share a volume. Whoever
- * connects is told the holder's process id.
+ * LockSocket: ensures that only one process per machine uses a data directory. The holder listens
+ * on the Unix socket `zabra.lock`, and sends its process ID to anyone who connects. The kernel
+ * knows whether a process is listening, so killing the holder releases the lock. This also works
+ * across containers that share a volume.
  *
- * Another machine cannot connect, and takes the holder for dead: `directory-lock` asks for more
- * before it comes here. Not every file system has sockets.
+ * A process on another machine cannot connect and would consider the holder dead, so
+ * `directory-lock` makes further checks first. Not every file system supports sockets.
  */
 
 import fs from 'node:fs';
@@ -14,10 +14,10 @@ import path from 'node:path';
 
 export const LOCK_FILE = 'zabra.lock';
 
-/** The longest address of a local socket that every system takes, bytes. */
+/** The longest Unix socket address that all systems accept. */
 const ADDRESS_BYTES_MAX = 103;
 const ASK_MS_MAX = 2000;
-/** Times that a lock of a dead holder is cleared away before somebody else's is believed. */
+/** How many times a dead holder's socket is removed before the lock is considered taken. */
 const TRIES = 3;
 
 export class LockSocket {
@@ -25,7 +25,7 @@ export class LockSocket {
   /** Keeps a short address valid; -1 when there is none. */
   readonly #directoryFd: number;
   readonly #file: string;
-  /** Of the file. */
+  /** Inode of the socket file. */
   readonly inode: number;
 
   private constructor(server: net.Server, directory: string, directoryFd: number) {
@@ -36,7 +36,8 @@ export class LockSocket {
   }
 
   /**
-   * Or the process id of who holds it, empty when it did not say; null where no socket can be made.
+   * Returns the lock, or the holder's process ID (empty if unknown), or null if no socket can be
+   * created.
    */
   static async take(directory: string): Promise<LockSocket | string | null> {
     const { address, directoryFd } = addressIn(directory);
@@ -55,7 +56,7 @@ export class LockSocket {
     return holder ?? '';
   }
 
-  /** For a process that ends: it leaves no file behind. */
+  /** Removes the socket file when the process exits. */
   remove(): void {
     fs.rmSync(this.#file, { force: true });
   }
@@ -70,7 +71,7 @@ export class LockSocket {
   }
 }
 
-/** Who listens in the directory, without taking the lock; null when nobody does. */
+/** Returns the holder without taking the lock; null if there is none. */
 export async function socketHolder(directory: string): Promise<string | null> {
   let directoryFd = -1;
   try {
@@ -78,7 +79,7 @@ export async function socketHolder(directory: string): Promise<string | null> {
     directoryFd = at.directoryFd;
     return await askHolder(at.address);
   } catch {
-    // A directory that may not be opened.
+    // The directory cannot be opened.
     return null;
   } finally {
     closeFd(directoryFd);
@@ -90,7 +91,7 @@ export function inodeOf(file: string): number {
   return fs.statSync(file, { throwIfNoEntry: false })?.ino ?? -1;
 }
 
-/** What a dead holder left goes; one that another start has put there meanwhile stays. */
+/** Removes a dead holder's socket, but not one that another process has just created. */
 async function clearAway(directory: string): Promise<void> {
   const aside = `${LOCK_FILE}.${process.pid}`;
   const [from, to] = [path.join(directory, LOCK_FILE), path.join(directory, aside)];
@@ -101,7 +102,7 @@ async function clearAway(directory: string): Promise<void> {
   closeFd(directoryFd);
 }
 
-/** Long paths are no addresses; Linux has a short name for every open directory. */
+/** A long path does not fit in a socket address. Linux has a short path for any open directory. */
 function addressIn(directory: string, name = LOCK_FILE): { address: string; directoryFd: number } {
   const address = path.join(directory, name);
   const isShort = Buffer.byteLength(address) <= ADDRESS_BYTES_MAX;
@@ -124,7 +125,7 @@ function listen(address: string): Promise<net.Server | string> {
   });
 }
 
-/** Null when nobody listens there; empty when whoever does says nothing, or may not be asked. */
+/** Null if nothing is listening; empty if the holder does not answer or access is denied. */
 function askHolder(address: string): Promise<string | null> {
   return new Promise((resolve) => {
     let said = '';
@@ -135,7 +136,7 @@ function askHolder(address: string): Promise<string | null> {
       socket.on('data', (text: string) => {
         said += text;
       });
-      // What a later version may say behind its process id is not for us.
+      // Ignore anything that a later version sends after its process ID.
       socket.on('close', () => resolve(said.split('\n')[0]?.trim() ?? ''));
     });
     socket.on('error', ({ code }: NodeJS.ErrnoException) => {

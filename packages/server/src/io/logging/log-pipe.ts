@@ -76,7 +76,7 @@ export class LogPipe {
     const lost = this.#droppedLineCount + lineCountOf(rest + this.#discard());
     this.#droppedLineCount = 0;
     this.#report(
-      `The reader of ${this.#name} took nothing for ${STALL_MS_MAX} ms: ` +
+      `The reader of ${this.#name} read nothing for ${STALL_MS_MAX} ms: ` +
         `exiting without ${lost} log lines\n`,
     );
   }

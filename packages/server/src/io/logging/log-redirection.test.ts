@@ -1,4 +1,4 @@
-/** LogRedirection on a disk that fills up and gets room again. */
+/** Tests LogRedirection on a disk that fills up and then has free space again. */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -8,7 +8,7 @@ import { LogRedirection } from './log-redirection.ts';
 
 useWorkingDirectory();
 
-const DROPPED = 'Dropped 3 log lines that the file did not take: ENOSPC\n';
+const DROPPED = 'Dropped 3 log lines that the file did not accept: ENOSPC\n';
 const read = (): string => fs.readFileSync('out', 'utf8');
 
 function open(t: TestContext, report?: (text: string) => void): LogRedirection {

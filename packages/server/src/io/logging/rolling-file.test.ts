@@ -117,7 +117,7 @@ describe('rolling by time', () => {
         [`a.2031-05-20_1${suffix}`]: 'second\n',
         'a.log': '2\n',
       });
-      assert.match(rig.console.stderr, /exists already/);
+      assert.match(rig.console.stderr, /already exists/);
     });
   }
 

@@ -167,7 +167,7 @@ export class RollingFile {
       if (compression === '') move(this.path, target);
       else this.#compressLater(isInPlace ? stem : freeName(stem, ''), target);
       if (target !== stem + compression) {
-        const taken = `The log archive "${stem}${compression}" exists already`;
+        const taken = `The log archive "${stem}${compression}" already exists`;
         this.#surroundings.divert(`${taken}; the new one is "${target}"\n`);
       }
     }

@@ -1,10 +1,10 @@
 /**
- * Connection: one socket and the machine's `Output` for it. It takes what the machine wrote in one
- * write per turn, does as the output's flags say, and reports bytes, the drained network and the
- * end. It knows nothing of what the bytes mean, and nothing of listeners and dials.
+ * Connection: one socket and the state machine's `Output` for it. It sends the output in one write
+ * per turn, applies the output's flags, and reports received bytes, drain and close. It does not
+ * interpret the bytes, and knows nothing about listening or dialing.
  *
- * Two ways to read. A bare TCP socket reads into one buffer that all connections share (`onread`),
- * which halves the processor time of a small request; anything else emits chunks of its own.
+ * A plain TCP socket reads into one buffer shared by all connections (`onread`), which halves the
+ * CPU time of a small request. Other streams emit their own chunks.
  */
 
 import type net from 'node:net';
@@ -12,14 +12,14 @@ import type { ListenKind, Output, SharedBytes } from '../../peer/api/ready.ts';
 
 /** Reads of bare sockets land here; the machine consumes or copies before the callback returns. */
 const sharedReadBuffer = Buffer.allocUnsafeSlow(64 * 1024);
-/** The same bytes as a plain array: ranges of a Buffer cost more, and whoever reads makes many. */
+/** The same bytes as a Uint8Array: readers create many views, and those of a Buffer cost more. */
 const sharedReadBytes = new Uint8Array(sharedReadBuffer.buffer);
 
 /** A client's output buffer that grew beyond this is kept only while replies need it, bytes. */
 const KEPT_OUTPUT_BYTES_MAX = 64 * 1024;
 const FRESH_OUTPUT_BYTES = 1024;
 
-/** How long a closing connection may make no progress before it is cut. */
+/** How long a closing connection may make no progress before it is destroyed. */
 const LINGER_MS = 5000;
 
 export interface ConnectionEvents {
@@ -32,7 +32,7 @@ export interface ConnectionEvents {
   onClosed(connection: Connection, reason: string): void;
 }
 
-/** A buffer that is mostly empty is not worth holding while the network is behind. */
+/** A mostly empty buffer is not worth keeping while the socket has a backlog. */
 function fillsLargeBuffer({ lane, bytes }: Output): boolean {
   const isLarge = lane === 'client' && bytes.position > KEPT_OUTPUT_BYTES_MAX;
   return isLarge && bytes.position * 4 > bytes.buffer.length;
@@ -44,7 +44,7 @@ export class Connection {
   readonly #events: ConnectionEvents;
   /** Null until a dial has succeeded. */
   #socket: net.Socket | null = null;
-  /** The socket of a dial under way. */
+  /** The socket of a dial in progress. */
   #dialing: net.Socket | null = null;
   #isClosing = false;
   #isClosed = false;
@@ -54,7 +54,7 @@ export class Connection {
   /** Large buffers that the socket has given back; null unless large replies are being sent. */
   #spares: Uint8Array[] | null = null;
   #reason = 'closed by the peer';
-  /** Bytes still unsent at the last look, and until when that may stay so; only while closing. */
+  /** Unsent bytes at the last check, and the deadline for progress; used only while closing. */
   #lingerBytes = 0;
   #lingerUntilMs = 0;
 
@@ -108,7 +108,7 @@ export class Connection {
       return;
     }
     if (socket === null) {
-      // A dial under way: the bytes stay with the output until it has succeeded.
+      // While dialing, the bytes stay in the output until the connection is established.
       if (output.closeAfterFlush) this.cut('closed by this server');
       return;
     }
@@ -138,7 +138,7 @@ export class Connection {
     this.#needsLargeBuffer = false;
   }
 
-  /** Cuts a connection that is closing and gets nowhere. */
+  /** Destroys a closing connection that makes no progress. */
   checkLinger(nowMs: number): void {
     const socket = this.#socket;
     if (!this.#isClosing || this.#isClosed || socket === null) return;
@@ -160,14 +160,14 @@ export class Connection {
       return;
     }
     this.#dialing?.destroy();
-    // Never from within a call of the loop: the machine hears of it in a turn of its own.
+    // Deferred, so that the state machine is notified in a separate turn and never reentrantly.
     setImmediate(() => this.#onClose());
   }
 
   #write(socket: net.Socket): void {
     const { bytes } = this.output;
     const isBehind = socket.writableLength > 0;
-    // While the network is behind, what waits is held in buffers of its exact size.
+    // While the socket has a backlog, queued bytes are held in buffers of their exact size.
     const chunk = isBehind
       ? Buffer.from(bytes.buffer.subarray(0, bytes.position))
       : Buffer.from(bytes.buffer.buffer, bytes.buffer.byteOffset, bytes.position);
@@ -217,7 +217,7 @@ export class Connection {
     output.unsentBytes = socket.writableLength;
   }
 
-  /** Taken whole by the system, the buffer is free again; else the socket keeps it. */
+  /** The buffer is reused after a complete write; otherwise the socket keeps it. */
   #renewBuffer(buffer: Uint8Array = new Uint8Array(FRESH_OUTPUT_BYTES)): void {
     const { bytes } = this.output;
     bytes.buffer = buffer;
@@ -233,8 +233,8 @@ export class Connection {
   };
 
   /**
-   * Sends FIN behind the last byte and reads on, to nowhere, until the peer has closed as well:
-   * closing a socket with unread input would reset it and destroy the reply on its way.
+   * Sends FIN after the last byte, and discards input until the peer has closed too. Closing a
+   * socket with unread input would reset it and destroy the reply in flight.
    */
   #closeGently(socket: net.Socket, nowMs: number): void {
     this.#isClosing = true;
@@ -255,7 +255,7 @@ export class Connection {
   #onRead(buffer: Uint8Array, start: number, end: number): void {
     if (this.#isClosing) return;
     this.#events.onBytes(this, buffer, start, end);
-    // At once: until the end of the turn a full socket would be read many times over.
+    // Apply this immediately: a busy socket would be read many times before the turn ends.
     const socket = this.#socket;
     if (this.output.pauseReading && socket !== null) this.#setPaused(socket, true);
   }

@@ -1,4 +1,6 @@
-/** Every port of a server listens by the same rule: both families, names, what is not here. */
+/**
+ * Tests the listening rule for all ports: both address families, host names and foreign addresses.
+ */
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
@@ -71,7 +73,7 @@ describe('listenAt', () => {
     const names = new ToldNames('127.0.0.1');
     await assert.rejects(
       listenAt(server, place, names, () => false),
-      /not wanted/,
+      /no longer needed/,
     );
     assert.equal(server.listening, false);
   });

@@ -1,7 +1,7 @@
 /**
- * One rule for every port of a server, whoever listens there. Whoever names every interface, in
- * whichever way, is open to IPv4 and IPv6, as far as the machine has them. A name stands for the
- * first of its addresses that this machine has, IPv4 first, as members dial it (and Java binds it).
+ * How every port of a server is bound. Any form of wildcard address listens on IPv4 and IPv6, as
+ * far as the machine supports them. A host name binds the first of its addresses that is local,
+ * IPv4 first, which matches how members dial it and how Java binds it.
  */
 
 import net from 'node:net';
@@ -10,18 +10,18 @@ import { NameResolver } from './name-resolver.ts';
 
 export interface ListenPlace {
   readonly host: string;
-  /** 0 is any free one. */
+  /** 0 picks a free port. */
   readonly port: number;
   readonly backlog?: number;
   readonly exclusive?: boolean;
 }
 
-/** Errors of an address that is none of this machine's. */
+/** Error codes for an address that is not local. */
 const ELSEWHERE: ReadonlySet<string | undefined> = new Set(['EADDRNOTAVAIL', 'EAFNOSUPPORT']);
 
 /**
- * Resolves to where it listens. Rejects with what the system says of the first address; and when
- * nobody wants the port any more by the time that its name is resolved.
+ * Resolves to the bound address. Rejects with the system's error for the first address, or if the
+ * listener is no longer needed once its name is resolved.
  */
 export async function listenAt(
   server: net.Server,
@@ -32,7 +32,7 @@ export async function listenAt(
   // Without a host Node takes both families, or IPv4 alone on a machine without IPv6.
   if (isEveryHost(host)) return await bind(server, options);
   const addresses = await resolver.resolve(host, { isOwn: true });
-  if (!isWanted()) throw new Error('It is not wanted any more');
+  if (!isWanted()) throw new Error('The listener is no longer needed');
   let first: Error | null = null;
   for (const address of addresses) {
     try {
@@ -46,8 +46,8 @@ export async function listenAt(
 }
 
 /**
- * A name of this machine's own that leads to its loopback address, as installers write it into
- * /etc/hosts: whoever listens there is alone.
+ * Whether the machine's own name resolves to loopback, as installers set it up in /etc/hosts. Other
+ * machines cannot reach such a listener.
  */
 export function isHiddenByLoopback(host: string, address: string): boolean {
   const isLoopback = address.startsWith('127.') || address === '::1';
@@ -55,7 +55,7 @@ export function isHiddenByLoopback(host: string, address: string): boolean {
   return isLoopback && net.isIP(name) === 0 && !/(?:^|\.)localhost$/.test(name);
 }
 
-/** Where whoever listens at that host is reached from the same machine. */
+/** The address at which a listener on that host is reached from the same machine. */
 export function localHost(host: string): string {
   return isEveryHost(host) ? '127.0.0.1' : unbracketed(host);
 }
@@ -70,7 +70,9 @@ function bind(server: net.Server, options: net.ListenOptions): Promise<net.Addre
   });
 }
 
-/** Ports of 127.0.0.1 that nobody had a moment ago; all are held at once, so that they differ. */
+/**
+ * Ports on 127.0.0.1 that were free a moment ago. They are bound together, so they are distinct.
+ */
 export async function freePorts(count: number): Promise<readonly number[]> {
   const holders = Array.from({ length: count }, () => net.createServer());
   await Promise.all(

@@ -1,7 +1,7 @@
 /**
- * Connections, listeners and dials over real loopback sockets: bytes both ways, back pressure, the
- * ways in which a connection ends. Everything runs once with the shared read buffer and once
- * without, because both must be the same to the machine.
+ * Tests connections, listeners and dials over loopback sockets: data in both directions, back
+ * pressure, and closing. Every test runs with and without the shared read buffer, because the state
+ * machine must see no difference.
  */
 
 import assert from 'node:assert/strict';

@@ -1,10 +1,10 @@
 /**
- * Network: listeners, accepted connections and dials of one server, in the machine's terms. It
- * opens what the machine asks for and reports what becomes of it; connections do the rest. Of the
- * machine it knows outputs and kinds of ports, never a byte of a protocol.
+ * Network: the listeners, accepted connections and dials of one server. It opens what the state
+ * machine requests and reports the outcome; `Connection` does the rest. It knows only outputs and
+ * kinds of ports, and nothing about the protocols.
  *
- * A `Preface` stands between a raw socket and the protocol: TLS, port unification or an exchange
- * of credentials put themselves there. Without one, a bare socket reads into the shared buffer.
+ * A `Preface` runs on a raw socket before the protocol starts, for TLS, port unification or an
+ * exchange of credentials. Without one, a plain socket reads into the shared buffer.
  */
 
 import net from 'node:net';
@@ -25,9 +25,9 @@ import type { SocketGate } from './socket-gate.ts';
 export type Direction = 'accepted' | 'dialed';
 
 /**
- * Calls `onReady` with the stream that the protocol is spoken on, running or paused, and with what
- * it has proved of the client, null when it is not TLS; or destroys the socket. `host` is what was
- * dialed, a name or an address, or the address that the connection comes from.
+ * Either destroys the socket, or calls `onReady` with the protocol's stream (flowing or paused) and
+ * the client's verified identities (null without TLS). `host` is the name or address that was
+ * dialed, or the remote address of an incoming connection.
  */
 export type Preface = (
   kind: ListenKind,
@@ -51,13 +51,13 @@ export interface NetworkEvents extends ConnectionEvents {
 }
 
 export interface NetworkOptions {
-  /** Backlog of the client listener; 0 is the system's own. */
+  /** Backlog of the client listener; 0 uses the system default. */
   readonly clientBacklog: number;
   readonly clientKeepAlive: boolean;
   readonly linkKeepAlive: boolean;
-  /** False reads every socket by chunks of its own. */
+  /** If false, every socket reads into its own chunks. */
   readonly sharedReads: boolean;
-  /** Kinds without one speak their protocol from the first byte on. */
+  /** On ports without a preface, the protocol starts at the first byte. */
   readonly prefaces: Readonly<Partial<Record<ListenKind, Preface>>>;
   readonly gate: SocketGate;
 }
@@ -78,7 +78,7 @@ export class Network {
     return this.#connections.size;
   }
 
-  /** True while bytes that were written have not left. */
+  /** True while written bytes have not been sent. */
   get hasUnsent(): boolean {
     for (const { output } of this.#connections.values()) if (output.unsentBytes > 0) return true;
     return false;
@@ -148,7 +148,7 @@ export class Network {
     }
   }
 
-  /** The end of the process: nothing is accepted any more. */
+  /** Stops accepting connections, at shutdown. */
   closeListeners(): void {
     for (const server of this.#servers.values()) server.close();
     this.#servers.clear();
@@ -168,7 +168,7 @@ export class Network {
     );
     if (isLinkKind(kind) && isHiddenByLoopback(host, at.address)) {
       const remedy = 'Correct the name (/etc/hosts), or set quorumListenOnAllIPs=true';
-      const what = `"${host}" is ${at.address} on this machine, where only itself can reach it`;
+      const what = `"${host}" is ${at.address} on this machine, which other machines cannot reach`;
       this.#events.log('warn', 'QuorumPeer', `${what}. ${remedy}`);
     }
     this.#events.onListening(kind, host, at.port);
@@ -178,7 +178,7 @@ export class Network {
     const remoteHost = socket.remoteAddress;
     const remotePort = socket.remotePort;
     if (remoteHost === undefined || remotePort === undefined) {
-      // It was gone before it was accepted.
+      // The peer disconnected before the connection was accepted.
       socket.destroy();
       return;
     }
@@ -200,7 +200,7 @@ export class Network {
       onReady(socket, null);
       return;
     }
-    // The protocol's connection brings its own handler; a failed preface concerns nobody else.
+    // The connection installs its own handler later; a failed preface affects only this socket.
     socket.on('error', () => socket.destroy());
     preface(kind, 'accepted', socket, onReady, address);
   }
@@ -248,9 +248,9 @@ export class Network {
 }
 
 /**
- * The same handle behind a socket that reads into the shared buffer. There is no public way to ask
- * for that on the accepting side, so this looks before it leaps: null means that this Node has
- * another idea of a handle, and the socket is used as it is.
+ * Wraps the same handle in a socket that reads into the shared buffer. Node has no public API for
+ * this on accepted sockets, so the handle is checked first. Returns null if this version of Node
+ * has different internals; the socket is then used as it is.
  */
 function sharedReadSocket(raw: net.Socket, connection: Connection): net.Socket | null {
   const holder = raw as unknown as { _handle: HandleLike | null };

@@ -1,4 +1,4 @@
-/** Sockets leave the last descriptors to files, clients more of them than members. */
+/** Tests that descriptors are reserved for files, and that clients are refused before members. */
 
 import assert from 'node:assert/strict';
 import type net from 'node:net';
@@ -42,7 +42,7 @@ describe('SocketGate', () => {
     for (let fd = 90; fd < 100; fd++) gate.admits(socketOf(fd).socket, 'client');
     assert.deepEqual(
       events.map(({ message }) => message.split('.')[0]),
-      ['Refused a connection: 67 of 100 open files are in use and the rest is kept for data'],
+      ['Refused a connection: 67 of 100 open files are in use and the rest is reserved for data'],
     );
   });
 });

@@ -1,10 +1,10 @@
 /**
- * SocketGate: turns connections away before they take the descriptors that files need. Without one
- * for a snapshot or the next log file a server has to end, and a client finds another server.
+ * SocketGate: refuses connections before they use up the descriptors that files need. A server that
+ * cannot open a snapshot or the next log file must exit, whereas a refused client can try another
+ * server.
  *
- * The system gives each new descriptor the lowest free number (POSIX, `open`), so the number of a
- * socket tells how many are taken at least, whoever has them, and what sockets may not have stays
- * free for files.
+ * Each new descriptor gets the lowest free number (POSIX `open`), so a socket's number is a lower
+ * bound for the descriptors in use. Numbers above the limit for sockets stay free for files.
  */
 
 import type net from 'node:net';
@@ -12,9 +12,9 @@ import type { LogSink } from '../logging/log-lines.ts';
 
 /** Log, watermark, snapshots, epochs, configuration and certificates, directories, name lookups. */
 const FOR_FILES = 32;
-/** Other members and probes are few, and let in when clients are not. */
+/** Members and probes are few, and are still admitted when clients are refused. */
 const FOR_MEMBERS = 16;
-/** Where there are few descriptors at all, most of them are for clients. */
+/** With a low limit, most descriptors are still available to clients. */
 const KEPT_PART_MAX = 1 / 3;
 const TELL_INTERVAL_MS = 10_000;
 
@@ -24,7 +24,7 @@ export class SocketGate {
   #refusedCount = 0;
   #toldMs = Number.NEGATIVE_INFINITY;
 
-  /** How many descriptors the process may have; -1: unknown, and nobody is turned away. */
+  /** `countMax` is the descriptor limit; with -1 (unknown), no connection is refused. */
   constructor(countMax: number, log: LogSink) {
     this.#countMax = countMax;
     this.#log = log;
@@ -41,21 +41,21 @@ export class SocketGate {
     return false;
   }
 
-  /** At once, and then now and then: those who are turned away come back. */
+  /** Logs the first refusal and then only periodically, because refused clients retry. */
   #tell(from: number): void {
     const nowMs = performance.now();
     if (nowMs < this.#toldMs + TELL_INTERVAL_MS) return;
     const refused = this.#refusedCount === 1 ? 'a connection' : `${this.#refusedCount} connections`;
     const message =
       `Refused ${refused}: ${from} of ${this.#countMax} open files are in use and the rest is ` +
-      'kept for data. Raise the limit (ulimit -n, LimitNOFILE)';
+      'reserved for data. Raise the limit (ulimit -n, LimitNOFILE)';
     this.#log([{ level: 'warn', thread: 'main', source: 'NIOServerCnxnFactory', message }]);
     this.#toldMs = nowMs;
     this.#refusedCount = 0;
   }
 }
 
-/** -1 where this Node does not say. */
+/** -1 if this version of Node does not expose the descriptor. */
 function numberOf(socket: net.Socket): number {
   const { _handle: handle } = socket as unknown as { _handle: { fd?: number } | null };
   return handle?.fd ?? -1;

@@ -1,4 +1,4 @@
-/** Which hosts a certificate names, for whom we dialed and for who connects. */
+/** Tests host name verification for outgoing and incoming connections. */
 
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';

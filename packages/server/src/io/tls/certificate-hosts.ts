@@ -1,9 +1,9 @@
 /**
- * Whether a certificate is that of the host at the other end of a connection (quorum-protocol.md
- * 17). Of whom we dialed it should name what was dialed, or the address that this came to. Who
- * connects tells only an address: the certificate should name that, or a host that resolves to it.
- * Names are looked up forwards, never in reverse: whoever owns an address decides what a reverse
- * lookup answers. The common name of the subject counts where there are no alternative names.
+ * Verifies that a certificate belongs to the host at the other end of a connection
+ * (quorum-protocol.md 17). On an outgoing connection it must name the dialed host or its resolved
+ * address. On an incoming one it must name the remote address, or a host that resolves to it.
+ * Reverse lookups are never used, because the owner of an address controls their result. The
+ * subject's common name is used only if there are no alternative names.
  */
 
 import type { X509Certificate } from 'node:crypto';
@@ -11,12 +11,12 @@ import { isIP } from 'node:net';
 import { canonicalHost, isSameHost } from '@zabra/protocol';
 import type { NameResolver } from '../net/name-resolver.ts';
 
-/** Names of one certificate that are looked up: each costs a question to the resolver. */
+/** Maximum names resolved per certificate; each costs a DNS query. */
 const NAMES_MAX = 32;
-/** No wildcard: those name no host that could be looked up. */
+/** Excludes wildcards, which cannot be resolved. */
 const HOST_NAME = /^(?:[a-z0-9_](?:[a-z0-9_-]*[a-z0-9])?\.)*[a-z0-9_](?:[a-z0-9_-]*[a-z0-9])?$/i;
 
-/** What speaks against the certificate of whom we dialed as `host`, found at `address`; or null. */
+/** Why the certificate does not match the dialed `host` at `address`, or null. */
 export function dialedObjection(
   certificate: X509Certificate,
   host: string,
@@ -27,7 +27,7 @@ export function dialedObjection(
   return `its certificate names neither ${host} nor ${address}`;
 }
 
-/** What speaks against the certificate of who comes from `address`, or null. */
+/** Why the certificate does not match a connection from `address`, or null. */
 export async function acceptedObjection(
   certificate: X509Certificate,
   address: string,
@@ -44,7 +44,7 @@ export async function acceptedObjection(
   );
 }
 
-/** It names that host, a name or an address; a wildcard may stand for the first part of a name. */
+/** Whether the certificate names that host or address. A wildcard may match the first label. */
 export function isNamed(certificate: X509Certificate, host: string): boolean {
   const [name = ''] = canonicalHost(host).split('%', 1);
   // By default, OpenSSL falls back to the common name when the alternative names are addresses.
@@ -64,7 +64,7 @@ function hostNames(certificate: X509Certificate): string[] {
     .slice(0, NAMES_MAX);
 }
 
-/** Empty where there are alternative names, or no common one; the last one counts, as in Java. */
+/** The last common name, as in Java. Empty if there is none, or if there are alternative names. */
 function commonName(certificate: X509Certificate): string {
   if (certificate.subjectAltName !== undefined) return '';
   const names: string | string[] | undefined = certificate.toLegacyObject().subject?.CN;

@@ -36,7 +36,7 @@ const TEXT_TAGS: ReadonlySet<number> = new Set([0x0c, 0x13, 0x14, 0x16, 0x1b, 0x
 const ESCAPED = /[,+=<>#;"\\]/g;
 const EDGES = /^[ \r]+|[ \r]+$/g;
 
-/** What a certificate proves of a client. */
+/** The identities that a certificate proves for a client. */
 export function identitiesOf(certificate: X509Certificate): readonly Id[] {
   const id = certificateSubject(certificate.raw);
   return id === null ? [] : [{ scheme: X509_SCHEME, id }];

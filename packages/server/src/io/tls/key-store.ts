@@ -57,7 +57,7 @@ export function readKeyEntry(bytes: Buffer, password: string): KeyEntry {
   for (const decrypt of keys) {
     try {
       const key = createPrivateKey({ key: decrypt(), format: 'der', type: 'pkcs8' });
-      failure = new Error('it holds no certificate of its key');
+      failure = new Error('it holds no certificate for its key');
       for (const own of all) if (own.checkPrivateKey(key)) entries.push({ key, own });
     } catch (error) {
       failure = error as Error;
@@ -106,7 +106,7 @@ function chainOf(own: X509Certificate, all: readonly X509Certificate[]): X509Cer
 }
 
 function readPkcs12(bytes: Buffer, password: string): Contents {
-  // Few servers need it, and it takes a tenth of a start.
+  // Loaded on demand: few servers need it, and it takes a tenth of the startup time.
   const forge = createRequire(import.meta.url)('node-forge') as typeof Forge;
   const { asn1, pkcs12, pki } = forge;
   const der = (node: Forge.asn1.Asn1): Buffer => Buffer.from(asn1.toDer(node).getBytes(), 'binary');
@@ -207,7 +207,7 @@ function unprotected(info: Buffer, secret: Buffer): Buffer {
     key[index] = (key[index] as number) ^ (mask[index % DIGEST_BYTES] as number);
   }
   if (sha1(secret, key).equals(data.subarray(-DIGEST_BYTES))) return key;
-  throw new Error('the password of the key is not that of the store');
+  throw new Error('the key password differs from the store password');
 }
 
 function sha1(...parts: readonly Uint8Array[]): Buffer {

@@ -61,7 +61,8 @@ export class PeerTrust {
     const onDone = (objection: string | null): void => {
       if (objection !== null) onChainRefused(chain);
       if (socket.destroyed) {
-        if (objection !== null) this.#warn(`A peer disconnected before its refusal: ${objection}`);
+        if (objection !== null)
+          this.#warn(`A peer disconnected before it was refused: ${objection}`);
         return;
       }
       socket.off('error', onError);

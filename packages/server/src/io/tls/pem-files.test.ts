@@ -64,7 +64,7 @@ describe('PemFiles', () => {
     [
       'a key of another certificate',
       { keyFile: writePem(directory, 'mixed.pem', mixed) },
-      /the key is not that of the first certificate$/,
+      /the key does not match the first certificate$/,
     ],
     [
       'authorities that are none',
@@ -184,10 +184,10 @@ describe('PemFiles', () => {
     assert.equal(await peerName(), 'server');
     const renewed = { ...SERVER, subject: [[CN, 'renewed']] as const };
     writePem(directory, 'changing.pem', ours.issue(renewed));
-    await until(() => seat.log.some((line) => /New connections get .*"CN=renewed"/.test(line)));
+    await until(() => seat.log.some((line) => /New connections use .*"CN=renewed"/.test(line)));
     assert.equal(await peerName(), 'renewed');
     const refusals = () =>
-      seat.log.filter((line) => line.startsWith('error Changed certificates are not used'));
+      seat.log.filter((line) => line.startsWith('error Cannot reload certificates'));
     writePem(directory, 'changing.pem', '');
     await until(() => refusals().length === 1);
     writePem(directory, 'changing.pem', ours.issue({ ...SERVER, days: [-3, -1] }));
@@ -213,7 +213,7 @@ describe('PemFiles', () => {
     const keyFile = writePem(directory, 'late.pem', ours.issue({ ...SERVER, days: [-3, -1] }));
     const trust = writePem(directory, 'late-ca.pem', ours.pem);
     const seat = await open({ keyFile, trustFile: trust, reloadsFiles: true });
-    const reloads = () => seat.log.filter((line) => line.includes('New connections get')).length;
+    const reloads = () => seat.log.filter((line) => line.includes('New connections use')).length;
     assert.equal(await hello(seat, alice, { rejectUnauthorized: false }), '<hello>');
     writePem(directory, 'late-ca.pem', theirs.pem);
     await until(() => reloads() === 1);
@@ -226,8 +226,8 @@ describe('PemFiles', () => {
 
   it('starts with a certificate that is not good at this time, and warns of it', async () => {
     for (const [days, says] of [
-      [[-3, -1], /^warn Whoever checks .*: the certificate of "CN=server" expired on /],
-      [[1, 3], /^warn Whoever checks .*: the certificate of "CN=server" is good only from /],
+      [[-3, -1], /^warn Verifying peers .*: the certificate of "CN=server" expired on /],
+      [[1, 3], /^warn Verifying peers .*: the certificate of "CN=server" is not valid before /],
     ] as const) {
       const keyFile = writePem(directory, 'stale.pem', ours.issue({ ...SERVER, days }));
       const seat = await open({ keyFile });

@@ -1,8 +1,7 @@
 /**
- * PemFiles: private key, certificates and authorities of this server as they stand in files now,
- * PEM or Java's keystores, and word of it when they change. A file is looked at by its name,
- * through links, so that a directory that is exchanged as a whole (as Kubernetes does with secrets)
- * counts as a change.
+ * PemFiles: reads this server's private key, certificates and CAs from PEM files or Java keystores,
+ * and reports when they change. Files are polled by name, following symbolic links, so replacing a
+ * whole directory (as Kubernetes does for secrets) counts as a change.
  */
 
 import { X509Certificate } from 'node:crypto';
@@ -15,9 +14,9 @@ import { expiryWarning, firstExpiry } from './certificate-expiry.ts';
 import { certificatesIn, isInValidity, pemBlocks, subjectOf } from './certificate-path.ts';
 import { isKeyStore, readKeyEntry, readTrustedEntries } from './key-store.ts';
 
-/** How often the files are looked at. */
+/** How often the files are polled. */
 export const POLL_MS = 2000;
-/** Several files may change one behind the other, and one may be half written. */
+/** Several files may change in succession, and one may be partly written. */
 const SETTLE_MS = 300;
 const RETRY_MS_MAX = 3_600_000;
 const NO_KEY = 'it holds no key and certificate in PEM form';
@@ -29,9 +28,9 @@ const COMMENT = /^(?:#|;|\/\/)(?:.*-----BEGIN .*\n[^-]*-----END )?.*/gm;
 const SECURITY_LEVEL = '@SECLEVEL=1';
 
 export interface PemListener {
-  /** What the changed files hold has been found good. */
+  /** The files have changed, and their contents are valid. */
   onChanged(context: SecureContextOptions): void;
-  /** It has not: the present ones stay. */
+  /** The changed files are invalid; the current certificates stay in use. */
   onUnusable(reason: string): void;
 }
 
@@ -45,7 +44,7 @@ export class PemFiles {
     this.#settings = settings;
   }
 
-  /** What the files hold now. Throws ConfigError, which never shows anything of a key. */
+  /** Reads the files. Throws a ConfigError, which never contains key material. */
   read(): SecureContextOptions {
     const { prefix, keyFile, keyPassword, trustFile, trustPassword } = this.#settings;
     const { minVersion, maxVersion, ciphers } = this.#settings;
@@ -71,13 +70,13 @@ export class PemFiles {
     return context;
   }
 
-  /** Subject and end of the own certificate, for the log. */
+  /** Subject and expiry of the server's certificate, for the log. */
   describe(context: SecureContextOptions): string {
     const own = new X509Certificate(String(context.cert));
     return `certificate of ${subjectOf(own)}, valid until ${own.validTo}`;
   }
 
-  /** What is wrong with a truststore that can be used all the same. */
+  /** Problems of a truststore that is still usable. */
   warnings(context: SecureContextOptions): string[] {
     const { trustFile, prefix } = this.#settings;
     const anchors = certificatesIn(String(context.ca ?? ''));
@@ -103,7 +102,7 @@ export class PemFiles {
     const { validFrom, validTo } = own;
     const isEarly = Date.parse(validFrom) > Date.now();
     if (!isEarly && Date.parse(validTo) >= Date.now()) return null;
-    const what = isEarly ? `is good only from ${validFrom} on` : `expired on ${validTo}`;
+    const what = isEarly ? `is not valid before ${validFrom}` : `expired on ${validTo}`;
     const reason = `the certificate of ${subjectOf(own)} ${what}`;
     const { keyFile, prefix } = this.#settings;
     return unusable(keyFile, `${prefix}keyStore.location`, reason).message;
@@ -223,7 +222,7 @@ interface Authorities {
   readonly allowPartialTrustChain: true;
 }
 
-/** The private key and its certificates, as OpenSSL wants them. */
+/** The private key and its certificates, in the form that OpenSSL expects. */
 export function readOwn(file: string, store: string, password: StorePassword): OwnIdentity {
   const bytes = readBytes(file, `${store}.location`);
   const secret = readPassword(password, store);
@@ -276,7 +275,7 @@ function fromStore<T>(file: string, store: string, read: () => T): T {
   }
 }
 
-/** Empty for none; a file wins. */
+/** Empty if there is none. A password file takes precedence. */
 function readPassword({ text, file }: StorePassword, store: string): string {
   if (file === '') return text?.reveal() ?? '';
   return readBytes(file, `${store}.passwordPath`)
@@ -292,7 +291,7 @@ function unusable(file: string, key: string, reason: string): ConfigError {
   return new ConfigError(`Cannot use "${file}" (${key}): ${reason}`, EXIT_UNEXPECTED);
 }
 
-/** OpenSSL's words, which name functions and not contents, where there are no better ones. */
+/** Falls back to OpenSSL's message, which names functions and never reveals contents. */
 function reasonOf({ message }: Error, pem: string): string {
   const isUndecodable = /no start line|DECODER routines::unsupported/i.test(message);
   const isLocked = /bad decrypt|empty password|interrupted or cancelled|bad password/i.test(
@@ -302,6 +301,6 @@ function reasonOf({ message }: Error, pem: string): string {
     return 'the password of the key is wrong or missing';
   }
   if (isUndecodable) return NO_KEY;
-  if (/key values mismatch/i.test(message)) return 'the key is not that of the first certificate';
+  if (/key values mismatch/i.test(message)) return 'the key does not match the first certificate';
   return message.replace(/^error:[0-9A-F]+:/i, '');
 }

@@ -92,7 +92,7 @@ export function presentedChain(
   return isSent && isComplete ? needed : wholeChain(socket, own, stores);
 }
 
-/** The peer's next connection after `REFUSED_MS` is judged by what it sends then. */
+/** After `REFUSED_MS`, the peer's chain is read again from its next connection. */
 export function onChainRefused(chain: Certificates): void {
   const reading = readingOfChain.get(chain);
   if (reading !== undefined) reading.untilMs = Math.min(reading.untilMs, reading.atMs + REFUSED_MS);

@@ -1,7 +1,6 @@
 /**
- * TLS between servers, over loopback with certificates made on the spot: two servers and what
- * stands before their quorum ports. Who gets through in which direction, who does not and why,
- * both kinds on one port, silence, and files that change.
+ * Tests TLS between two servers over loopback, with generated certificates: which peers are
+ * accepted or refused in each direction, port unification, silent peers, and certificate reloading.
  */
 
 import assert from 'node:assert/strict';
@@ -164,14 +163,14 @@ describe('QuorumTls', () => {
       {},
       { keyFile: files.stranger },
       'from',
-      /^warn Cannot speak TLS with 127\.0\.0\.1:\d+ at its quorum port: .*certificate/,
+      /^warn Cannot establish TLS with 127\.0\.0\.1:\d+ at its quorum port: .*certificate/,
     ],
     [
       'a server of another authority that connects',
       { keyFile: files.stranger },
       {},
       'to',
-      /^warn Refused TLS with \/127\.0\.0\.1:\d+: its certificate is not good/,
+      /^warn Refused TLS with \/127\.0\.0\.1:\d+: its certificate is invalid/,
     ],
     [
       'a server that is not where it was dialed',
@@ -213,7 +212,7 @@ describe('QuorumTls', () => {
       { silenceMs: 300 },
       null,
       'from',
-      /Cannot speak TLS with 127\.0\.0\.1:\d+ at its quorum port: no handshake within 300 ms/,
+      /Cannot establish TLS with 127\.0\.0\.1:\d+ at its quorum port: no handshake within 300 ms/,
     ],
     [
       'too old a version',
@@ -239,7 +238,7 @@ describe('QuorumTls', () => {
     const shared = { keyFile: files.nameless, ...hostChecks('warn') };
     const [from, to] = [await server(shared), await server(shared)];
     for (let count = 0; count < 3; count++) assert.equal(await talk(from, to), '<hello>');
-    const says = /^warn Taking 127\.0\.0\.1 for a member, though its certificate .*name/;
+    const says = /^warn Accepting 127\.0\.0\.1 as a member, although its certificate .*name/;
     for (const { log } of [from, to]) {
       await until(() => log.some((line) => says.test(line)));
       assert.equal(log.filter((line) => line.startsWith('warn')).length, 1);
@@ -262,11 +261,11 @@ describe('QuorumTls', () => {
     for (let count = 0; count < 3; count++) await talk(from, to);
     assert.equal(warnings(from).length, 1);
     pem('changing', ours.issue({ subject: [[CN, 'member']], ...HERE }));
-    await until(() => to.log.some((line) => /New connections get the certificate/.test(line)));
+    await until(() => to.log.some((line) => /New connections use the certificate/.test(line)));
     assert.equal(await talk(from, to), '<hello>');
     assert.equal(warnings(from).length, 1);
     pem('changing', ours.issue({ subject: [[CN, 'member']], ...ELSEWHERE }));
-    await until(() => to.log.filter((line) => /New connections get/.test(line)).length === 2);
+    await until(() => to.log.filter((line) => /New connections use/.test(line)).length === 2);
     await talk(from, to);
     assert.equal(warnings(from).length, 2);
   });
@@ -278,7 +277,7 @@ describe('QuorumTls', () => {
     assert.equal(await talk(from, to), '<hello>');
     const early = [...from.world.machine.outputs.values()][0] as Output;
     pem('renewed', theirs.issue({ subject: [[CN, 'member']], ...HERE }));
-    await until(() => from.log.some((line) => /New connections get the certificate/.test(line)));
+    await until(() => from.log.some((line) => /New connections use the certificate/.test(line)));
     assert.notEqual(await talk(from, to), '<hello>');
     from.world.machine.write(early, 'again');
     await from.world.machine.until(() =>

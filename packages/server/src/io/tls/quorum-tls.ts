@@ -1,8 +1,8 @@
 /**
- * QuorumTls: TLS on the connections between servers, in both directions (quorum-protocol.md 17;
- * ZooKeeper's `QuorumX509Util` and `UnifiedServerSocket`). Who connects is told apart by its first
- * byte: TLS begins with 16, INIT with ff, quorum packets with 00, SASL with 5f. Both sides show a
- * certificate of the ensemble's authority, and it should be that of the host at the other end.
+ * QuorumTls: TLS on incoming and outgoing connections between servers (quorum-protocol.md 17;
+ * ZooKeeper's `QuorumX509Util` and `UnifiedServerSocket`). The first byte identifies the protocol
+ * of an incoming connection: 16 (hex) for TLS, ff for INIT, 00 for quorum packets, 5f for SASL.
+ * Both sides present a certificate from the ensemble's CA, which should name their host.
  */
 
 import { X509Certificate } from 'node:crypto';
@@ -24,14 +24,14 @@ import { SECURE_OPTIONS } from './tls-server.ts';
 
 type OnReady = Parameters<Preface>[3];
 
-/** Servers that may be at their handshake; there are never that many. */
+/** Maximum concurrent handshakes, far more than an ensemble needs. */
 const HANDSHAKES_MAX = 256;
-/** Addresses that are remembered for what went wrong; some of them others have told us. */
+/** Maximum addresses whose last error is remembered. Some addresses come from other servers. */
 const TROUBLES_MAX = 256;
-/** From the handshake to the answer of the resolver. */
+/** Timeout of the DNS lookup after the handshake. */
 const LOOKUP_MS_MAX = 5000;
 
-/** Of all ports of a server. Throws ConfigError when keys and certificates cannot be used. */
+/** The prefaces for all ports. Throws a ConfigError if keys or certificates are unusable. */
 export function serverPrefaces(
   { tls, quorumTls }: Pick<EdgeSettings, 'tls' | 'quorumTls'>,
   log: LogSink,
@@ -52,9 +52,9 @@ export class QuorumTls {
   readonly #log: (level: LogLevel, message: string) => void;
   readonly #front: TlsFront;
   readonly #resolver = new NameResolver();
-  /** What went wrong last with each server that was dialed, so that it is told of once. */
+  /** The last error for each dialed server, so that it is logged only once. */
   readonly #troubles = new Map<string, string>();
-  /** Addresses whose certificate names another host, and was taken all the same. */
+  /** Addresses whose certificate names another host but was accepted. */
   readonly #tolerated = new Set<string>();
 
   /** Throws ConfigError when the files cannot be used. */
@@ -65,7 +65,7 @@ export class QuorumTls {
   ) {
     this.#settings = settings;
     this.#log = log;
-    // Hosts of who connects are judged here: that takes a question to the resolver.
+    // The hosts of incoming connections are verified here, because that needs a DNS lookup.
     const bounds = { handshakesMax: HANDSHAKES_MAX, closesOldest: true };
     const front = { ...settings, ...bounds, checksClientAddress: false };
     this.#front = new TlsFront(front, log, expiries === undefined ? {} : { expiries });
@@ -150,7 +150,7 @@ export class QuorumTls {
     );
     stream.once('close', () => clearTimeout(timer));
     stream.on('error', (error: Error & { reason?: string }) => {
-      // OpenSSL gives a reason. With TLS 1.3 our certificate is refused behind the handshake.
+      // OpenSSL errors have a reason. In TLS 1.3 our certificate is refused after the handshake.
       if (!isReady || error.reason !== undefined) {
         this.#complain(where, error.reason ?? error.message);
       }
@@ -171,20 +171,20 @@ export class QuorumTls {
     });
   }
 
-  /** Its certificate is one of ours, and names another host: the log says so once an address. */
+  /** Accepts a trusted certificate that names another host, and logs that once per address. */
   #tolerate(host: string, address: string, objection: string | null): void {
     if (objection === null || this.#tolerated.has(address)) return;
     if (this.#tolerated.size >= TROUBLES_MAX) this.#tolerated.clear();
     this.#tolerated.add(address);
     const remedy = 'ssl.quorum.hostnameVerification=true would refuse it';
-    this.#log('warn', `Taking ${host} for a member, though ${objection}; ${remedy}`);
+    this.#log('warn', `Accepting ${host} as a member, although ${objection}; ${remedy}`);
   }
 
   #complain(where: string, reason: string): void {
     if (this.#troubles.get(where) === reason) return;
     if (this.#troubles.size >= TROUBLES_MAX) this.#troubles.clear();
     this.#troubles.set(where, reason);
-    this.#log('warn', `Cannot speak TLS with ${where}: ${reason}`);
+    this.#log('warn', `Cannot establish TLS with ${where}: ${reason}`);
   }
 }
 

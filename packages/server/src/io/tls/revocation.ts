@@ -72,7 +72,7 @@ export class Revocation {
 
   async #ask(url: string, link: Link): Promise<Buffer> {
     if (this.#silent.has(url) && distributionPoints(link.certificate).length > 0) {
-      throw new Error('the responder was silent a moment ago');
+      throw new Error('the responder recently failed to answer');
     }
     const startMs = performance.now();
     return await fetchOcsp(url, ocspRequest(link)).catch((error: Error) => {
@@ -80,7 +80,7 @@ export class Revocation {
         url,
         startMs,
         error,
-        `The OCSP responder ${url} is silent; using CRLs in its place`,
+        `The OCSP responder ${url} is not responding; using CRLs instead`,
       );
       throw error;
     });
@@ -105,7 +105,7 @@ export class Revocation {
           url,
           startMs,
           error as Error,
-          `The CRL at ${url} is silent; trying others first`,
+          `The CRL at ${url} is not responding; trying others first`,
         );
         failures.push(`CRL at ${url}: ${(error as Error).message}`);
       }

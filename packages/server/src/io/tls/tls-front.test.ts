@@ -1,6 +1,6 @@
 /**
- * TLS on client ports, over loopback with certificates made on the spot: who gets in and as whom,
- * who does not and why, and both kinds on one port.
+ * Tests TLS on client ports over loopback, with generated certificates: which clients are accepted
+ * and with which identity, which are refused and why, and port unification.
  */
 
 import assert from 'node:assert/strict';
@@ -87,14 +87,14 @@ describe('TlsFront, a secure port', () => {
     tls.ConnectionOptions,
     RegExp,
   ])[] = [
-    ['without a certificate', {}, null, {}, /it shows no certificate/],
-    ["of another authority's making", {}, stranger, {}, /its certificate is not good: /],
+    ['without a certificate', {}, null, {}, /it sent no certificate/],
+    ["of another authority's making", {}, stranger, {}, /its certificate is invalid: /],
     [
       "of another authority's making, though none is needed",
       { clientAuth: 'want' },
       stranger,
       {},
-      /its certificate is not good: /,
+      /its certificate is invalid: /,
     ],
     ['that has expired', {}, stale, {}, /CERT_HAS_EXPIRED/],
     ['that does not name its address', { checksClientAddress: true }, alice, {}, /127\.0\.0\.1$/],
@@ -168,7 +168,7 @@ describe('TlsFront, a secure port', () => {
     assert.equal(await hello(seat, alice), '<hello>');
     const silent = [await seat.world.connect(), await seat.world.connect()];
     assert.notEqual(await hello(seat, alice), '<hello>');
-    assert.match(seat.log.at(-1) ?? '', /2 handshakes are under way already/);
+    assert.match(seat.log.at(-1) ?? '', /2 handshakes are already in progress/);
     // After a while the oldest makes room, long before its own time is over.
     const gone = silent.map((socket) => once(socket.resume(), 'close'));
     const untilMs = performance.now() + 8000;

@@ -1,7 +1,7 @@
 /**
- * TlsFront: what stands before the protocol on ports that take TLS: the handshake, the judgement of
- * the other side's certificate, and on a unified port the choice between TLS and plain by the first
- * byte. The machine behind it learns nothing but the identity that the certificate proves.
+ * TlsFront: terminates TLS before the protocol starts. It performs the handshake, validates the
+ * peer's certificate and, on a unified port, selects TLS or plaintext by the first byte. The state
+ * machine sees only the identity that the certificate proves.
  */
 
 import type { X509Certificate } from 'node:crypto';
@@ -25,16 +25,16 @@ import { peerCertificate } from './presented-chain.ts';
 import { TlsServer } from './tls-server.ts';
 import { certificateFields, permitsUsage } from './x509-fields.ts';
 
-/** From the connection to the end of its handshake; as long as for a session behind it. */
+/** Time from accept to the end of the handshake; the same as the time allowed to open a session. */
 const HANDSHAKE_MS_MAX = 10_000;
-/** Who has said nothing for so long makes room for a new one. */
+/** A connection that has sent nothing for this long may be closed in favour of a new one. */
 const SILENT_MS_MIN = 2000;
 /** First byte of a TLS record that opens a handshake; a plain client begins with 0, or a letter. */
 const TLS_FIRST_BYTE = 0x16;
 const TIMER_MS_MAX = 2 ** 31 - 1;
 const DIGITAL_SIGNATURE = 0x80;
 
-/** Of the ports that take TLS. Throws ConfigError when keys and certificates cannot be used. */
+/** The prefaces for TLS ports. Throws a ConfigError if keys or certificates are unusable. */
 export function tlsPrefaces(
   tls: TlsSettings | null,
   log: LogSink,
@@ -52,12 +52,12 @@ type OnReady = Parameters<Preface>[3];
 type Log = (level: LogLevel, message: string) => void;
 
 export interface TlsFrontSettings extends TlsIdentity {
-  /** The certificate of who connects must name the address that it comes from. */
+  /** A client's certificate must name the client's address. */
   readonly checksClientAddress: boolean;
   readonly reloadsFiles: boolean;
-  /** Handshakes under way at once. */
+  /** Maximum concurrent handshakes. */
   readonly handshakesMax: number;
-  /** Beyond them the oldest gives way, else only one that says nothing. */
+  /** At the limit, close the oldest handshake. If false, only a silent connection is closed. */
   readonly closesOldest: boolean;
   /** How long a unified port waits for the first byte. */
   readonly silenceMs: number;
@@ -81,7 +81,7 @@ export class TlsFront {
   readonly trust: PeerTrust;
   #context: SecureContextOptions;
   #anchorTimer: NodeJS.Timeout | undefined;
-  /** Whose handshake is not over, by both ends of the connection; the oldest comes first. */
+  /** Unfinished handshakes, keyed by both endpoints, oldest first. */
   readonly #newcomers = new Map<string, Newcomer>();
 
   /** Throws ConfigError when the files cannot be used. */
@@ -106,7 +106,7 @@ export class TlsFront {
     this.#server.on('tlsClientError', (error, socket) => this.#onFailed(error, socket));
     log('info', `Serving TLS with the ${this.#files.describe(context)}`);
     const staleness = this.#files.staleness(context);
-    if (staleness !== null) log('warn', `Whoever checks refuses this server: ${staleness}`);
+    if (staleness !== null) log('warn', `Verifying peers will refuse this server: ${staleness}`);
     this.#expiryWatch = new ExpiryWatch((message, hasExpired) => {
       const remedy = `Renew it${settings.reloadsFiles ? '' : ' and restart the server'}`;
       log(hasExpired ? 'error' : 'warn', `${message} (${settings.prefix}*Store). ${remedy}`);
@@ -116,12 +116,12 @@ export class TlsFront {
     if (settings.reloadsFiles) this.#watch(context);
   }
 
-  /** The keys and certificates of now. */
+  /** The current keys and certificates. */
   get context(): SecureContextOptions {
     return this.#context;
   }
 
-  /** For a port where everybody speaks TLS. */
+  /** For a TLS-only port. */
   readonly secure: Preface = (kind, _direction, socket, onReady) => {
     this.#greet(socket, onReady, (head) => {
       const spoken = foreignProtocolIn(head, 0, head.length) ?? 'plain';
@@ -131,7 +131,7 @@ export class TlsFront {
     });
   };
 
-  /** For a port where both is spoken. */
+  /** For a port that accepts TLS and plaintext. */
   readonly unified: Preface = (_kind, _direction, socket, onReady) => {
     this.#greet(socket, onReady, () => this.#take(socket)?.(socket, null));
   };
@@ -166,13 +166,13 @@ export class TlsFront {
     this.#expiryWatch.watch(expiry);
   }
 
-  /** Who begins with something else than TLS is left to `onPlain`. */
+  /** Passes a connection that does not start with TLS to `onPlain`. */
   #greet(socket: net.Socket, onReady: OnReady, onPlain: (head: Uint8Array) => void): void {
     if (!this.#admit(socket, onReady)) return;
     const timer = setTimeout(() => socket.destroy(), this.#settings.silenceMs);
     const onClose = (): void => clearTimeout(timer);
     socket.once('close', onClose);
-    // The other side may close its half before it has said anything.
+    // The peer may half-close before it has sent anything.
     const onEnd = (): void => void socket.destroy();
     socket.once('end', onEnd);
     socket.once('data', (chunk: Buffer) => {
@@ -192,7 +192,7 @@ export class TlsFront {
     if (oldest !== undefined && this.#newcomers.size >= handshakesMax) {
       if (!closesOldest && !isSilent(oldest[1])) {
         this.#counts.refused++;
-        this.#refuse(socket, `${handshakesMax} handshakes are under way already`);
+        this.#refuse(socket, `${handshakesMax} handshakes are already in progress`);
         return false;
       }
       this.#forget(oldest[0]);
@@ -202,14 +202,14 @@ export class TlsFront {
     this.#newcomers.set(ends, { socket, sinceMs: performance.now(), onReady });
     this.#counts.outstanding++;
     socket.once('close', () => {
-      // A probe that only looks whether somebody listens is no news.
-      if (this.#forget(ends)) this.#log('debug', `Gone before its handshake: ${ends}`);
+      // Probes that only test the port are routine, so log them at debug level.
+      if (this.#forget(ends)) this.#log('debug', `Closed before the TLS handshake: ${ends}`);
     });
     return true;
   }
 
   #begin(socket: net.Socket): void {
-    // Whoever says no more before the handshake is over is gone; afterwards it may listen on.
+    // A half-close during the handshake closes the socket; afterwards the peer may still read.
     socket.allowHalfOpen = false;
     this.#server.emit('connection', socket);
   }
@@ -239,13 +239,13 @@ export class TlsFront {
     }
   }
 
-  /** Null when the client may come in. */
+  /** Why the client must be refused, or null. */
   #objection(socket: TLSSocket, certificate: X509Certificate | undefined): string | null {
     const { clientAuth, checksClientAddress } = this.#settings;
     if (certificate === undefined) {
-      return clientAuth === 'need' ? 'it shows no certificate' : null;
+      return clientAuth === 'need' ? 'it sent no certificate' : null;
     }
-    if (!socket.authorized) return `its certificate is not good: ${socket.authorizationError}`;
+    if (!socket.authorized) return `its certificate is invalid: ${socket.authorizationError}`;
     const subject = certificateSubject(certificate.raw);
     const isNameless = subject === '' && certificate.subjectAltName === undefined;
     if (subject === null || isNameless) return 'its certificate has no subject';
@@ -260,7 +260,7 @@ export class TlsFront {
   #onFailed(error: Error, socket: TLSSocket): void {
     if (this.#take(socket) === undefined) return;
     this.#counts.failed++;
-    // OpenSSL says in one word what went wrong, and then where in its sources.
+    // OpenSSL's `reason` omits the source location that its message includes.
     this.#refuse(socket, (error as { reason?: string }).reason ?? error.message);
   }
 
@@ -287,12 +287,12 @@ export class TlsFront {
   #watch(loaded: SecureContextOptions): void {
     this.#files.watch(loaded, {
       onChanged: (context: SecureContextOptions) => {
-        this.#log('info', `New connections get the ${this.#files.describe(context)}`);
+        this.#log('info', `New connections use the ${this.#files.describe(context)}`);
         this.#use(context);
         this.#onLoaded(context);
       },
       onUnusable: (reason) =>
-        this.#log('error', `Changed certificates are not used, the present ones stay: ${reason}`),
+        this.#log('error', `Cannot reload certificates, keeping the current ones: ${reason}`),
     });
   }
 }
@@ -311,7 +311,7 @@ function isSilent({ socket, sinceMs }: Newcomer): boolean {
   return socket.bytesRead === 0 && performance.now() - sinceMs >= SILENT_MS_MIN;
 }
 
-/** Names a connection among those that are open now; the TLS socket and the bare one agree. */
+/** Identifies an open connection; the same for the TLS socket and its underlying socket. */
 function endsOf(socket: net.Socket): string {
   const { remoteAddress, remotePort, localAddress, localPort } = socket;
   return `${remoteAddress} ${remotePort} ${localAddress} ${localPort}`;

@@ -1,4 +1,4 @@
-/** A server with TLS before its client port, and clients of it, for the tests of this room. */
+/** A server with TLS on its client port, and clients for it, for the tests of this module. */
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
