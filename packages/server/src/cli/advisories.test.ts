@@ -1,6 +1,6 @@
 /**
- * Apache ZooKeeper's security advisories about files and commands (docs/security.md): each test
- * shows that ours have neither the fault nor its variants.
+ * Tests that Zabra is not affected by Apache ZooKeeper's security advisories about files and
+ * commands (docs/security.md), or by their variants.
  */
 
 import assert from 'node:assert/strict';

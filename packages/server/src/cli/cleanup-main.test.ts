@@ -1,4 +1,4 @@
-/** `bin/zkCleanup.sh`: which files go, what is printed, what is refused. */
+/** Tests `bin/zkCleanup.sh`: the files that it deletes, its output and its errors. */
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
@@ -73,7 +73,7 @@ describe('zkCleanup.sh', () => {
     damage('2');
     const { status, stderr } = cleanup('-n', '3');
     assert.equal(status, 1);
-    assert.match(String(stderr), /no snapshot is whole, so nothing was removed/);
+    assert.match(String(stderr), /no snapshot is intact, so nothing was removed/);
     assert.deepEqual(left(), kept.toSorted());
   });
 

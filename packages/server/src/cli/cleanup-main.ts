@@ -1,7 +1,7 @@
 /**
- * `zabra cleanup`: what purging would remove, removed now, by the words of Apache's PurgeTxnLog:
- * `dataLogDir [snapDir] -n count` (operations.md 5.3). Which files go is decided as autopurge does;
- * a server may run meanwhile, as its purge may.
+ * `zabra cleanup`: purges old snapshots and logs immediately. It takes the arguments of Apache's
+ * PurgeTxnLog: `dataLogDir [snapDir] -n count` (operations.md 5.3). It selects the same files as
+ * autopurge, and is likewise safe while a server is running.
  */
 
 import fs from 'node:fs';
@@ -46,7 +46,7 @@ export function runCleanup(args: readonly string[]): void {
   process.exitCode = EXIT_FAILED;
 }
 
-/** `--config FILE` may come first: its directories count where the words name none. */
+/** `--config FILE` may come first; it supplies the directories if the arguments have none. */
 function withDirectories(args: readonly string[]): readonly string[] {
   const [option, file = '', ...words] = args;
   if (option !== '--config') return args;
@@ -57,7 +57,7 @@ function withDirectories(args: readonly string[]): readonly string[] {
   return [values.get('dataLogDir') || dataDir, dataDir, ...words];
 }
 
-/** Null for words that make no sense. */
+/** Returns null for invalid arguments. */
 function parse(args: readonly string[]) {
   const at = args.indexOf('-n');
   const count = Number(/^[0-9]{1,9}$/.exec(args[at + 1] ?? '')?.[0] ?? 0);
@@ -66,17 +66,17 @@ function parse(args: readonly string[]) {
   return count < RETAIN_COUNT_MIN ? null : { logDir, snapDir: snapDir ?? logDir, count };
 }
 
-/** Removes what is older than so many snapshots and the log that these need. */
+/** Deletes everything except the newest snapshots and the logs that they need. */
 function purge(snapDir: string, logDir: string, count: number): void {
   const directories = dataDirectories(snapDir, logDir);
-  // A directory that is not there was misspelt; nothing is to remove only where a server was.
+  // A missing directory is an error, because its name was probably misspelled.
   for (const directory of [directories.snap, directories.log]) fs.readdirSync(directory);
   const reader = new FileReader(directories);
   try {
     const counted = planPurge(reader, count, ZXID_MAX);
     if (counted.snapshotNames.length + counted.segmentNames.length === 0) return;
     const { snapshotNames, segmentNames } = planPurge(reader, count, newestWholeZxid(reader));
-    // Snapshots first: one without its log files must never be what is left.
+    // Delete snapshots first, so that none is ever left without its log files.
     for (const name of snapshotNames) remove(path.join(directories.snap, name));
     for (const name of segmentNames) remove(path.join(directories.log, name));
   } finally {
@@ -84,7 +84,9 @@ function purge(snapDir: string, logDir: string, count: number): void {
   }
 }
 
-/** Older files may be the only intact copy, so they go only if a newer snapshot is whole. */
+/**
+ * Older files may be the only intact copy, so they are deleted only if a newer snapshot is intact.
+ */
 function newestWholeZxid(reader: FileReader): number {
   const ownSinceZxid = readWatermark(reader)?.ownSinceZxid ?? ZXID_MAX;
   for (const { name, zxid } of surveyDirectories(reader).snapshots) {
@@ -95,7 +97,7 @@ function newestWholeZxid(reader: FileReader): number {
     if (fault === null) return zxid;
     process.stderr.write(`"${name}" is damaged: ${fault}. An older snapshot is kept for it\n`);
   }
-  throw new Error('no snapshot is whole, so nothing was removed. Run "zabra doctor"');
+  throw new Error('no snapshot is intact, so nothing was removed. Run "zabra doctor"');
 }
 
 function remove(file: string): void {

@@ -1,7 +1,6 @@
 /**
- * `zabra hand-over`: moves the leadership of a running ensemble and waits until it has moved: away
- * from the server that is named, or to it. It asks by the words `ydld` and `rqld`, which the server
- * must name in `4lw.commands.whitelist`.
+ * `zabra hand-over`: transfers leadership away from a server, or to it, and waits for the result.
+ * It uses the words `ydld` and `rqld`, which must be in the server's `4lw.commands.whitelist`.
  */
 
 import process from 'node:process';
@@ -18,9 +17,9 @@ export interface HandOverOptions {
 }
 
 const ASK_MS_MAX = 5000;
-/** How long all of it may take. */
+/** The time limit of the whole transfer. */
 const MOVE_MS_MAX = 15_000;
-/** The others have a second for it; if that was too short, this is when they are asked again. */
+/** A transfer times out after one second, so the request is repeated at this interval. */
 const ASK_AGAIN_MS = 2000;
 const EXIT_FAILED = 1;
 const EXIT_INVALID = 2;
@@ -42,7 +41,7 @@ export async function runHandOver(address: string, options: HandOverOptions): Pr
   deadline.end();
 }
 
-/** What has become of it, as a sentence; throws when it comes to nothing. */
+/** Returns a message with the result, or throws if the transfer fails. */
 async function move(
   address: string,
   ask: (word: string) => Promise<string>,
@@ -50,19 +49,21 @@ async function move(
   deadline: Deadline,
 ): Promise<string> {
   const mode = await modeOf(ask);
-  if ((mode === 'leader') === isTo) return `${address} is ${mode ?? 'without a role'} already`;
+  if ((mode === 'leader') === isTo) return `${address} is already ${mode ?? 'without a role'}`;
   const word = isTo ? 'rqld' : 'ydld';
   const answer = (await ask(word)).trim();
   if (!answer.startsWith('Sent ')) {
-    throw new Error(`${address} does not hand over: ${answer === '' ? 'no answer' : answer}`);
+    throw new Error(
+      `${address} cannot transfer leadership: ${answer === '' ? 'no answer' : answer}`,
+    );
   }
   let askAgainMs = performance.now() + ASK_AGAIN_MS;
   for (;;) {
     const now = await modeOf(ask);
-    if (now !== null && (now === 'leader') === isTo) return `${address} is ${now} now`;
+    if (now !== null && (now === 'leader') === isTo) return `${address} is now ${now}`;
     const wanted = isTo ? 'lead' : 'follow';
     const found = now ?? 'without a role';
-    await deadline.pause(`${address} to ${wanted}: it is ${found}, and its log says why`);
+    await deadline.pause(`${address} to ${wanted}: it is ${found}; see its log for the reason`);
     if (performance.now() < askAgainMs) continue;
     await ask(word);
     askAgainMs += ASK_AGAIN_MS;

@@ -1,7 +1,7 @@
 /**
- * `zabra places`: what `bin/zkServer.sh` has to know of a zoo.cfg, as assignments of a shell: where
- * the data, the logs and the file of the process id are, and the process if a server runs by it.
- * Whether the server would start with this configuration is not asked.
+ * `zabra places`: prints shell assignments for `bin/zkServer.sh` from a zoo.cfg: the paths of the
+ * data, the logs and the PID file, and the PID if a server is running. It does not validate the
+ * rest of the configuration.
  */
 
 import path from 'node:path';

@@ -1,7 +1,7 @@
 /**
- * `zabra sim`: runs seeds through the simulation, one after another, and says what they went
- * through. A seed that fails is reported with the commit and the one command that shows it again;
- * the others still run, and the exit code tells.
+ * `zabra sim`: simulates seeds one after another and prints statistics. A failing seed is reported
+ * with the commit and the command that reproduces it. The remaining seeds still run, and the exit
+ * code indicates the failure.
  */
 
 import { execFileSync } from 'node:child_process';
@@ -17,7 +17,7 @@ export interface SimArguments {
   readonly count: string;
   /** Prints every event of the runs. */
   readonly trace?: boolean;
-  /** Disks suffer damage. */
+  /** Also damages the simulated files. */
   readonly damage?: boolean;
 }
 
@@ -80,7 +80,7 @@ function describeTotal(total: RunCounts, seedCount: number, tookMs: number): str
   const lines = [
     `${seedCount} seeds, ${Math.floor(simulatedMs / 1000)} simulated seconds in ${tookMs} ms`,
     `  elections     ${total.elections} (${total.reigns} leaders established)`,
-    `  synchronised  ${total.logDiffs} learners out of log files`,
+    `  synchronised  ${total.logDiffs} learners from log files`,
     `  crashes       ${total.crashes} (${total.powerCuts} with loss of power)`,
     `  partitions    ${total.partitions}`,
     `  lost packets  ${total.lostPackets} on ${total.connections} connections`,
@@ -117,7 +117,7 @@ function parseNumber(text: string): number | null {
   return /^\d{1,15}$/.test(text) ? Number(text) : null;
 }
 
-/** Of the checkout that this runs from. */
+/** The commit of the checkout that is running. */
 function commit(): string {
   try {
     const options = { cwd: HERE, encoding: 'utf8', stdio: 'pipe' } as const;

@@ -1,7 +1,6 @@
 /**
- * `zabra word`: a four-letter word from the command line, without a session and without netcat,
- * over TLS if it is told to, with the keys that the flags of the client name. `zkServer.sh status`
- * asks by it.
+ * `zabra word`: sends a four-letter word without a session or netcat, optionally over TLS with the
+ * key stores from the client flags. `zkServer.sh status` uses it.
  */
 
 import process from 'node:process';

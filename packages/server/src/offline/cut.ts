@@ -1,7 +1,7 @@
 /**
- * Cut: a history as it was after one transaction: the one that is named, or the last whose time is
- * not later than a moment. What came behind it is hidden from recovery, and so is the watermark,
- * which would miss it.
+ * Cut: a view of a history that ends at one transaction, selected by zxid or as the last one at or
+ * before a time. Later transactions are hidden from recovery. So is the watermark, which would
+ * report them as missing.
  */
 
 import { int64ToNumber, ZXID_MAX, ZXID_NONE, zxidFromHex } from '@zabra/protocol';
@@ -22,15 +22,15 @@ import { listSegments } from '../log/survey.ts';
 export type Moment = { readonly zxid: number } | { readonly timeMs: number };
 
 export interface Cut {
-  /** The last transaction that stays, and when it was. */
+  /** The zxid and time of the last transaction that is kept. */
   readonly zxid: number;
   readonly timeMs: number;
-  /** File that it is in, and where it ends there. */
+  /** The log file of that transaction, and the offset of its end. */
   readonly segment: string;
   readonly bytes: number;
 }
 
-/** Of a transaction's header, behind session, cxid and zxid. */
+/** The offset of the time in a transaction header, after session, cxid and zxid. */
 const TIME_OFFSET = 20;
 
 /** `0x1f`, or a time as `parseTime` takes it. */
@@ -40,10 +40,10 @@ export function parseMoment(text: string, nowMs = Date.now()): Moment {
   const timeMs = parseTime(text, nowMs);
   if (typeof timeMs === 'number') return { timeMs };
   const expected = 'Expected 2026-12-24T10:00:05Z, 10:00:05, or a zxid such as 0x1f';
-  throw new Error(`Cannot use the moment "${text}": ${timeMs}. ${expected}`);
+  throw new Error(`Cannot use the time or zxid "${text}": ${timeMs}. ${expected}`);
 }
 
-/** Null when the log has nothing as old: then a snapshot from before it may be what is wanted. */
+/** Returns null if the whole log is newer; an earlier snapshot may then match. */
 export function findCut(reader: DiskReader, moment: Moment): Cut | null {
   for (const { name, zxid } of listSegments(reader).toReversed()) {
     if ('zxid' in moment && zxid > moment.zxid) continue;
@@ -53,14 +53,14 @@ export function findCut(reader: DiskReader, moment: Moment): Cut | null {
   return null;
 }
 
-/** Of a moment that is older than the log: all that comes before its first transaction. */
+/** For a point before the log begins: keeps everything before its first transaction. */
 export function cutBeforeLog(reader: DiskReader, moment: Moment): Cut {
   const before = (firstBehind(reader, ZXID_NONE)?.zxid ?? ZXID_MAX) - 1;
   const [zxid, timeMs] = 'zxid' in moment ? [moment.zxid, Infinity] : [before, moment.timeMs];
   return { zxid, timeMs, segment: '', bytes: 0 };
 }
 
-/** The first transaction behind a zxid; null: there is none. */
+/** The first transaction after a zxid, or null. */
 export function firstBehind(reader: DiskReader, zxid: number): Cut | null {
   for (const { name } of listSegments(reader)) {
     for (const entry of entriesOf(reader, name)) if (entry.zxid > zxid) return entry;

@@ -1,4 +1,4 @@
-/** A command whose snapshot cannot be written ends with that error. */
+/** Tests that a command reports the error if it cannot write its snapshot. */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

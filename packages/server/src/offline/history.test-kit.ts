@@ -1,6 +1,6 @@
 /**
- * A data directory with a history of our own making, for tests of offline commands: written by the
- * storage of the server, transaction by transaction.
+ * Builds a data directory with a synthetic history for tests of offline commands. The server's
+ * storage code writes it, one transaction at a time.
  */
 
 import fs from 'node:fs';

@@ -1,7 +1,6 @@
 /**
- * OfflineStore: what a server has on disk, read as a server reads it at its start, by a command
- * that runs instead of one. The recovery is the server's own, so that what a command says of a
- * directory is what the next start will do with it.
+ * OfflineStore: lets an offline command read a server's files. It uses the server's own recovery,
+ * so that what a command reports about a directory matches what the next start will do.
  */
 
 import { Prng, ZXID_NONE } from '@zabra/protocol';
@@ -24,7 +23,7 @@ import { StateRecovery } from '../peer/context/state-recovery.ts';
 import { CommittedLog } from '../zab/committed-log.ts';
 
 const SLICE_BYTES = 4 << 20;
-/** Nothing is served from it here. */
+/** Offline commands serve no learners, so the minimum is enough. */
 const COMMITTED_COUNT = 1;
 
 interface StoreEvent {
@@ -43,12 +42,12 @@ export interface StoreOptions {
 const SEED = 1;
 const NOBODY = { onStored: () => {}, onTruncated: () => {} };
 
-/** Those of the server with these settings. */
+/** The options of a server with these settings. */
 export function offlineOptions({ peer }: Pick<ServerSettings, 'peer'>): StoreOptions {
   return { storage: storageOptions(peer, NOBODY), state: stateOptions(peer, SEED) };
 }
 
-/** For files of servers whose settings nobody knows: whatever these were allowed to write. */
+/** Permissive options for the files of a server whose settings are unknown. */
 export function anyOptions(): StoreOptions {
   const { storage, state } = offlineOptions(loadSettings(['2181', '/'], {}, ''));
   return {
@@ -83,13 +82,13 @@ export class CountingRecovery extends StateRecovery {
 export class OfflineStore {
   readonly state: ReplicatedState;
   readonly storage: Storage;
-  /** What the recovery had to say, in order. */
+  /** The log events of the recovery, in order. */
   readonly events: StoreEvent[] = [];
   /** Transactions that were replayed over the snapshot. */
   replayedCount = 0;
-  /** Of the snapshot that it began with; ZXID_NONE: there was none. */
+  /** The zxid of the snapshot that recovery started from, or ZXID_NONE. */
   baseZxid = ZXID_NONE;
-  /** That snapshot may hold changes up to here; ZXID_MAX: nobody knows. */
+  /** That snapshot may hold changes up to this zxid; ZXID_MAX if unknown. */
   exactZxid = ZXID_NONE;
   readonly #disk: OfflineDisk;
   readonly #kept = new Set<number>();
@@ -110,7 +109,7 @@ export class OfflineStore {
     );
   }
 
-  /** Loads the whole history into memory; why that cannot be, or null. */
+  /** Loads the whole history into memory. Returns the failure, or null on success. */
   async recover(): Promise<StorageFailure | null> {
     const sink = new CountingRecovery(this.state, new CommittedLog(COMMITTED_COUNT));
     this.storage.recover(sink);
@@ -127,7 +126,7 @@ export class OfflineStore {
     }
   }
 
-  /** Waits until what a command of the storage promised is on stable storage; throws if not. */
+  /** Waits until a storage operation is durable, and throws if it fails. */
   async fulfil(token: number): Promise<void> {
     while (!this.#kept.has(token)) {
       const isMoreWanted = this.storage.stepWork(SLICE_BYTES);
@@ -137,7 +136,7 @@ export class OfflineStore {
     }
   }
 
-  /** Waits for everything that is under way. */
+  /** Waits for all requests in flight. */
   async close(): Promise<void> {
     await this.#disk.close();
   }
@@ -153,19 +152,19 @@ type DirectoryPaths = Readonly<Record<DiskDirectory, string>>;
 interface OfflineDisk {
   readonly reader: DiskReader;
   submit(request: DiskRequest): void;
-  /** Reports completions; waits for one when requests are under way and none is complete. */
+  /** Reports completions. If requests are in flight and none is complete, waits for one. */
   next(onDone: OnCompletion): Promise<void>;
   close(): Promise<void>;
 }
 
-/** Nothing on disk changes; `changes` is what would. */
+/** A disk for dry runs: it writes nothing, and lists the intended writes in `changes`. */
 export class RehearsalDisk implements OfflineDisk {
   readonly #files: FileReader;
   readonly reader: OverlayDisk;
 
   /**
-   * `isLive`: a server may write there meanwhile; what it writes from now on is not seen. `view`
-   * may hide a part of what is there.
+   * `isLive`: a server may be writing there; its later writes are not visible. `view` may hide some
+   * of the files or their contents.
    */
   constructor(
     paths: DirectoryPaths,

@@ -1,4 +1,4 @@
-/** SnapshotFile: what is in one snapshot, for who looks into it. */
+/** SnapshotFile: the contents of one snapshot, for inspection tools. */
 
 import path from 'node:path';
 import { ZXID_NONE } from '@zabra/protocol';
@@ -18,11 +18,11 @@ export interface SnapshotFile {
   readonly tree: DataTree;
   readonly sessions: SessionTable;
   readonly name: string;
-  /** What its writer had; null where it says nothing. */
+  /** The digest that the writer recorded; null if the snapshot has none. */
   readonly digest: SnapshotDigest | null;
 }
 
-/** Throws an Error that says why it is not whole. */
+/** Throws if the snapshot is damaged. */
 export function readSnapshotFile(file: string): SnapshotFile {
   const [directory, name] = [path.dirname(path.resolve(file)), path.basename(file)];
   const reader = new FileReader({ snap: directory, log: directory });

@@ -1,7 +1,7 @@
 /**
- * What a server's files hold, brought into memory by the server's own recovery: all of it, or up to
- * a moment. Every checksum and digest on the way is compared, and nothing on disk changes. A server
- * may go on writing there.
+ * Loads a server's files into memory with the server's own recovery, either completely or up to a
+ * point in time. It verifies every checksum and digest that it reads, and changes nothing on disk.
+ * A server may be writing to the directory at the same time.
  */
 
 import fs from 'node:fs';
@@ -19,13 +19,13 @@ import { anyOptions, OfflineStore, RehearsalDisk } from './offline-store.ts';
 /** A backup in memory. */
 export interface StoredState {
   readonly state: ReplicatedState;
-  /** Of the last transaction, ms since 1970; null where it is not known. */
+  /** The time of the last transaction in ms since 1970; null if unknown. */
   readonly timeMs: number | null;
-  /** The highest that its servers are known to have been in. */
+  /** The highest epoch that its servers are known to have reached. */
   readonly epoch: number;
   /** For the operator, such as what could not be checked. */
   readonly notes: readonly string[];
-  /** Of files that this state does not depend on. */
+  /** Damage in files that this state does not depend on. */
   readonly damage: readonly string[];
 }
 
@@ -33,14 +33,14 @@ export function isConfiguration(place: string): boolean {
   return /\.(?:cfg|conf|properties)$/.test(place);
 }
 
-/** Whether it is the whole history of a server, and no single file of one. */
+/** Whether the location is a server's whole history rather than a single file. */
 export function isHistory(place: string): boolean {
   return isConfiguration(place) || fs.statSync(place).isDirectory();
 }
 
 /**
- * The directories of a server, by its zoo.cfg, its data directory or that with the files in it; or
- * of a copy with `data` and `log`, as `zabra k8s backup` makes them.
+ * Finds a server's directories from its zoo.cfg, its data directory, the directory that contains
+ * the files, or a copy with `data` and `log` made by `zabra k8s backup`.
  */
 export function historyAt(place: string): DataDirectories {
   if (isConfiguration(place)) {
@@ -63,11 +63,11 @@ const NO_CUT: Cut = { zxid: 0, timeMs: 0, segment: '', bytes: 0 };
 
 export interface StoredHistory {
   readonly store: OfflineStore;
-  /** Null: all of it, or a snapshot alone. */
+  /** Null for the whole history, or for a snapshot without a log. */
   readonly cut: Cut | null;
 }
 
-/** Throws what is damaged or missing. */
+/** Throws if data is damaged or missing. */
 export async function loadHistory(place: string, moment: Moment | null): Promise<StoredHistory> {
   const paths = historyAt(place);
   if (!fs.existsSync(paths.snap)) {
@@ -85,14 +85,14 @@ export async function loadHistory(place: string, moment: Moment | null): Promise
     const { lastProcessedZxid, database } = store.state;
     const isInLog = cut.segment !== '';
     if (lastProcessedZxid <= 0 || (!isInLog && lastChangeMs(database.tree) > cut.timeMs)) {
-      throw new Error(`Cannot go back so far in "${place}": nothing there is as old`);
+      throw new Error(`Cannot reach that point in "${place}": all of its data is newer`);
     }
     if (!isAhead(store)) {
       const isNamed = 'zxid' in moment && moment.zxid === lastProcessedZxid;
       if (!isNamed) await assertNothingLost(place, paths, store);
       return { store, cut: isInLog ? cut : null };
     }
-    // An older snapshot has nothing of what came behind the moment.
+    // An older snapshot contains nothing from after the requested point.
     snapshotZxidMax = store.baseZxid - 1;
   }
 }
@@ -111,7 +111,7 @@ async function assertNothingLost(
   const disk = new RehearsalDisk(paths, true, (reader) => {
     const next = firstBehind(reader, last);
     const hasLog = listSegments(reader).some(({ zxid }) => zxid <= last + 1);
-    // Before the log begins, only the snapshots are wanted.
+    // Before the start of the log, only the snapshots are needed.
     isKnown = !hasLog || next?.zxid === last + 1;
     return new CutReader(reader, next ?? { ...NO_CUT, zxid: ZXID_MAX }, store.baseZxid);
   });
@@ -129,17 +129,19 @@ async function recovered(place: string, disk: RehearsalDisk): Promise<OfflineSto
   return store;
 }
 
-/** Mismatches that have ended again leave the tree that the leader had (ADR 32). */
+/** If later digests match again, the tree is the same as the leader's (ADR 32). */
 export function digestFault(state: ReplicatedState): string | null {
   const { isMismatching, mismatchingSinceZxid, gap } = state.agreement;
   if (!isMismatching) return null;
   const first = `0x${zxidToHex(mismatchingSinceZxid)}`;
   const cause =
     gap === null ? '' : `; transactions after 0x${zxidToHex(gap.afterZxid)} are missing`;
-  return `after the transaction ${first} the tree is not what its leader had${cause}`;
+  return `after the transaction ${first} the tree differs from that of its leader${cause}`;
 }
 
-/** A server that writes a snapshot goes on working, and some of what it does gets into the file. */
+/**
+ * A server keeps applying transactions while it writes a snapshot, so the file may include some.
+ */
 function isAhead({ state, baseZxid, exactZxid }: OfflineStore): boolean {
   const last = state.lastProcessedZxid;
   if (baseZxid < 0) return false;
@@ -147,7 +149,7 @@ function isAhead({ state, baseZxid, exactZxid }: OfflineStore): boolean {
   return newestTrace(state.database.tree) > last;
 }
 
-/** The last transaction that a znode shows. */
+/** The newest zxid in the stat of any znode. */
 export function newestTrace({ nodes }: DataTree): number {
   let newest = 0;
   nodes.forEachInSubtree(nodes.root, (ref) => {
@@ -156,7 +158,7 @@ export function newestTrace({ nodes }: DataTree): number {
   return newest;
 }
 
-/** Of any znode, ms since 1970. */
+/** The latest modification time of any znode, in ms since 1970. */
 export function lastChangeMs({ nodes }: DataTree): number {
   let last = 0;
   nodes.forEachInSubtree(nodes.root, (ref) => {

@@ -1,6 +1,6 @@
 /**
- * TxnFile: the entries of one log file for who looks into it or mends it: unlike a server's reader
- * it goes on behind a wrong checksum.
+ * TxnFile: reads the entries of one log file for inspection and repair tools. Unlike the server's
+ * reader, it continues after a checksum mismatch.
  */
 
 import fs from 'node:fs';
@@ -15,10 +15,10 @@ import {
 
 export interface TxnEntry {
   readonly payload: Buffer;
-  /** As the file has it, and as it should be. */
+  /** The stored checksum and the computed one. */
   readonly found: number;
   readonly wanted: number;
-  /** The mark behind it is there. */
+  /** Whether the end-of-record marker is present. */
   readonly isEnded: boolean;
 }
 
@@ -27,7 +27,7 @@ export class TxnFile {
   readonly #fd: number;
   #position = LOG_HEADER_BYTES;
 
-  /** Throws when it cannot be read. `isLog` is to be asked before `next`. */
+  /** Throws if the file cannot be read. Check `isLog` before calling `next`. */
   constructor(file: string) {
     this.#fd = fs.openSync(file, 'r');
     this.header = this.#read(0, LOG_HEADER_BYTES);
@@ -37,7 +37,7 @@ export class TxnFile {
     return this.header.length === LOG_HEADER_BYTES && isLogMagic(this.header.readInt32BE(0));
   }
 
-  /** Null at the end, or where the file was cut. */
+  /** Returns null at the end of the file, or where it was truncated. */
   next(): TxnEntry | null {
     const head = this.#read(this.#position, ENTRY_HEAD_BYTES);
     const length = head.length < ENTRY_HEAD_BYTES ? 0 : head.readInt32BE(8);

@@ -1,4 +1,4 @@
-/** TLS and SASL of the shell from properties, as Java's clients are told of them. */
+/** Tests reading the shell's TLS and SASL settings from Java client properties. */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -69,7 +69,7 @@ test('clientSecurity reads the PEM files that it is told of', () => {
 });
 
 test('clientSecurity refuses to look for revoked certificates, which the shell does not', () => {
-  assert.throws(() => fromFile(SECURE, 'zookeeper.ssl.crl=true'), /certificate was revoked/);
+  assert.throws(() => fromFile(SECURE, 'zookeeper.ssl.crl=true'), /certificate revocation/);
 });
 
 test("clientSecurity reads a truststore of Java's", () => {
@@ -152,7 +152,10 @@ test('clientSecurity refuses a login that it cannot make, and shows no password'
     Client { ${MODULE} required password="planted"; };
     Kerberos { com.sun.security.auth.module.Krb5LoginModule required; };`);
   const rows: readonly (readonly [string, RegExp])[] = [
-    [file, /"Client" of ".*jaas.conf": wanted a username and a password\. To connect without SASL/],
+    [
+      file,
+      /"Client" of ".*jaas.conf": expected a username and a password\. To connect without SASL/,
+    ],
     [`${file} -Dzookeeper.sasl.clientconfig=Kerberos`, /wanted useTicketCache=true, or useKeyTab/],
     [`${file} -Dzookeeper.sasl.clientconfig=No`, /"No" of zookeeper.*: ".*" has no such section\./],
     ['-Dzookeeper.sasl.clientconfig=No', /there is no JAAS file\./],

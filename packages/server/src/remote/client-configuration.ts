@@ -1,7 +1,7 @@
 /**
- * TLS and SASL for the shell, as Java's clients are told of them: by the properties file that
- * `-client-configuration` names, and before that by `-D` in CLIENT_JVMFLAGS and JVMFLAGS. The names
- * are the same in all (operations.md 7.1); other properties are not looked at.
+ * Reads the shell's TLS and SASL settings like a Java client: from `-D` flags in CLIENT_JVMFLAGS
+ * and JVMFLAGS, and then from the properties file of `-client-configuration`. The property names
+ * are the same in all sources (operations.md 7.1). Other properties are ignored.
  */
 
 import fs from 'node:fs';
@@ -22,7 +22,7 @@ import { currentAnchors } from '../io/tls/current-anchors.ts';
 import { readAuthorities, readOwn } from '../io/tls/pem-files.ts';
 
 export type ClientTls = ReturnType<typeof tlsOf>;
-/** Null for what the connection is to be without. */
+/** A field is null if the connection does not use that feature. */
 export type ClientSecurity = ReturnType<typeof clientSecurity>;
 
 export interface ClientLimits {
@@ -108,7 +108,7 @@ function saslOf(values: ConfigValues, isOptional: boolean) {
   return login;
 }
 
-/** Without a section nobody logs in, unless a section was asked for by name. */
+/** Without a JAAS section there is no login. A missing section is an error if it was named. */
 function loginOf(values: ConfigValues): KerberosClientSettings | SaslIdentity | null {
   const file = values.get(JAAS);
   const asked = values.property(SASL_SECTION);
@@ -126,7 +126,7 @@ function loginOf(values: ConfigValues): KerberosClientSettings | SaslIdentity | 
   const username = options?.get('username') ?? '';
   const password = options?.get('password');
   if (username === '' || password === undefined) {
-    throw new ConfigError(`Cannot use ${where}: wanted a username and a password`);
+    throw new ConfigError(`Cannot use ${where}: expected a username and a password`);
   }
   return { username, password };
 }
@@ -134,7 +134,7 @@ function loginOf(values: ConfigValues): KerberosClientSettings | SaslIdentity | 
 function tlsOf(values: ConfigValues) {
   if (revocationOf(values, 'ssl.') !== 'unchecked') {
     throw new ConfigError(
-      'Cannot use ssl.crl and ssl.ocsp: the shell does not ask whether a certificate was revoked',
+      'Cannot use ssl.crl and ssl.ocsp: the shell does not check certificate revocation',
       EXIT_INVALID_CONFIG,
     );
   }
@@ -166,7 +166,7 @@ function storesOf(values: ConfigValues) {
   return { ...own, ...(trusted === null ? {} : { ...trusted, ca: currentAnchors(trusted.ca) }) };
 }
 
-/** For a shell they are a part of its configuration. */
+/** Reports a failure as a configuration error of the shell. */
 function asRefusal<T>(action: () => T): T {
   const result = tried(action);
   if (result instanceof ConfigError) throw new ConfigError(result.message, EXIT_INVALID_CONFIG);

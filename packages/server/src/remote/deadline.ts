@@ -1,7 +1,7 @@
 /**
- * Deadline: how long a command that waits for others may take in all. Whatever it waits for waits
- * with the one signal; whoever asks again and again pauses here, ever longer, and a person is told
- * now and then what the command waits for. When the time is over, that is what the error says.
+ * Deadline: the overall time limit of a command. All waits share one abort signal. Polling loops
+ * pause here with increasing backoff, and the command periodically reports what it is waiting for.
+ * The timeout error includes that description.
  */
 
 import process from 'node:process';
@@ -30,7 +30,7 @@ export class Deadline {
     this.#timer = setTimeout(() => this.#over.abort(this.#error()), this.leftMs);
   }
 
-  /** For calls that take one: its reason is the error that says what did not come. */
+  /** An abort signal whose reason is an error that names what the command was waiting for. */
   get signal(): AbortSignal {
     return this.#over.signal;
   }
@@ -45,7 +45,7 @@ export class Deadline {
     this.#awaited = awaited;
   }
 
-  /** A moment, longer each time. Rejects when the time is over. */
+  /** Sleeps, for longer on each call. Rejects when the deadline has passed. */
   async pause(awaited: string): Promise<void> {
     this.#awaited = awaited;
     const nowMs = performance.now();
@@ -60,18 +60,18 @@ export class Deadline {
     this.#pauseMs = Math.min(PAUSE_MS_MAX, this.#pauseMs * 2);
   }
 
-  /** Whatever waits with the signal waits no longer. */
+  /** Aborts every wait that uses the signal. */
   giveUp(reason: string): void {
     this.#over.abort(new Error(reason));
   }
 
   giveUpOnSignals(): void {
     for (const name of ['SIGINT', 'SIGTERM'] as const) {
-      process.once(name, () => this.giveUp(`Ended by ${name}`));
+      process.once(name, () => this.giveUp(`Interrupted by ${name}`));
     }
   }
 
-  /** The wait is over before its time. */
+  /** Cancels the deadline when the command finishes early. */
   end(): void {
     clearTimeout(this.#timer);
   }

@@ -1,4 +1,4 @@
-/** The reports of all members as one: the JSON of `zabra top`, and the source of its tables. */
+/** Merges the activity reports of all members, for the JSON and the tables of `zabra top`. */
 
 import {
   type ClientRow,

@@ -1,7 +1,7 @@
 /**
- * EnsembleView: a running ensemble as an operator's command sees it: the committed configuration
- * by a session that may change it, and each member by the word `srvr`, which opens no session.
- * Nothing here waits longer than the deadline of the command.
+ * EnsembleView: a command's access to a running ensemble. It reads and changes the committed
+ * configuration through a session, and queries each member with `srvr`, which opens no session. No
+ * call waits beyond the command's deadline.
  */
 
 import type { ZooKeeperClient } from '@zabra/client';
@@ -13,7 +13,7 @@ import { askWord, parseSrvr, parseZxid } from './four-letter-word.ts';
 import { isStandalone, placeOfMember } from './members.ts';
 import { openSession, type SessionFlags, withoutChroot, wordTlsOf } from './session.ts';
 
-/** What a member says of itself; `mode` is null while it does not serve or does not answer. */
+/** A member's reported state; `mode` is null if it is not serving or does not respond. */
 export interface MemberState {
   readonly mode: string | null;
   readonly zxid: number;
@@ -34,11 +34,11 @@ export interface ViewOptions extends SessionFlags {
 export interface MemberChange {
   readonly joining?: readonly string[];
   readonly leaving?: readonly string[];
-  /** Of the configuration that it starts from. */
+  /** The version of the configuration that the change applies to. */
   readonly version: number;
 }
 
-/** What a change of the members goes by. */
+/** The methods that a membership change uses. */
 export type ChangingMembers = Pick<EnsembleView, 'config' | 'states' | 'reconfigure'>;
 
 const PLAIN_PORT_DEFAULT = 2181;
@@ -66,28 +66,28 @@ export class EnsembleView {
     return new EnsembleView(client, options, deadline);
   }
 
-  /** A session that cannot be ended at once is left to its timeout: it holds nothing. */
+  /** A session that cannot be closed immediately is left to time out; it owns nothing. */
   async close(): Promise<void> {
     const timer = setTimeout(() => this.#client.abandon(), CLOSE_MS_MAX);
     await this.#client.close().catch(() => {});
     clearTimeout(timer);
   }
 
-  /** As committed, behind everything that was committed before. */
+  /** The committed configuration, including all changes committed before the call. */
   async config(): Promise<EnsembleConfig> {
     const { signal } = this.#deadline;
-    this.#deadline.awaits('a server to say who the members are');
+    this.#deadline.awaits('a server to report the members');
     await this.#client.sync('/', { signal });
     const { data } = await this.#client.getConfig({ signal });
     return parseConfig((await isStandalone(this.#client.server, this.#options)) ? null : data);
   }
 
-  /** What was committed when `config` was called ends here, or before. */
+  /** An upper bound of the zxids that were committed when `config` was called. */
   get seenZxid(): number {
     return Number(this.#client.lastZxid);
   }
 
-  /** The configuration that it leads to. Rejects with the client's error. */
+  /** Returns the new configuration. Rejects with the client's error. */
   async reconfigure({ version, ...change }: MemberChange): Promise<EnsembleConfig> {
     const { signal } = this.#deadline;
     this.#deadline.awaits('the ensemble to commit the change');
@@ -124,7 +124,7 @@ function parseConfig(data: Uint8Array | null): EnsembleConfig {
   const text = Buffer.from(data ?? []).toString();
   if (!text.includes('server.')) {
     const remedy = 'save its zoo.cfg or data directory instead, or give it a list';
-    throw new Error(`This server stands alone, without a member list: ${remedy}`);
+    throw new Error(`This server is standalone and has no member list: ${remedy}`);
   }
   const { config, error } = parseEnsembleText(text);
   if (config === null) throw new Error(`Cannot read the members from /zookeeper/config: ${error}`);

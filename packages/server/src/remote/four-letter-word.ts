@@ -1,6 +1,6 @@
 /**
- * Asks a server a four-letter word: four bytes out, everything until the end of the stream back.
- * Opens no session, so that looking at a server does not change it.
+ * Sends a four-letter word and reads the reply until the server closes the connection. It opens no
+ * session, so the query does not change the server's state.
  */
 
 import net from 'node:net';
@@ -33,7 +33,7 @@ export function askWord(
     socket.on('data', (chunk: Buffer) => {
       chunks.push(chunk);
       bytes += chunk.length;
-      if (bytes > ANSWER_BYTES_MAX) fail('its answer does not end');
+      if (bytes > ANSWER_BYTES_MAX) fail('its reply is too long');
     });
     socket.on('error', (error) => {
       clearTimeout(timer);
@@ -46,7 +46,7 @@ export function askWord(
   });
 }
 
-/** What `srvr` says, as far as a view of a server wants it. */
+/** Parses the fields of a `srvr` reply that the commands need. */
 export function parseSrvr(text: string) {
   const field = (name: string) => new RegExp(`^${name}: (.*)$`, 'm').exec(text)?.[1] ?? null;
   return {
@@ -55,7 +55,7 @@ export function parseSrvr(text: string) {
     mode: field('Mode'),
     /** As printed, `0x…`. */
     zxid: field('Zxid') ?? '',
-    /** Without the connection that asked. */
+    /** Excludes the connection of this query. */
     clientCount: Math.max(0, Number(field('Connections') ?? 1) - 1),
   };
 }

@@ -1,7 +1,6 @@
 /**
- * What one member says of itself, by whatever it answers: `srvr` is answered by every server,
- * `mntr` and `hash` where they are allowed; in their place the AdminServer of Apache's 3.9, which
- * is on unless somebody switched it off.
+ * Collects the state of one member. Every server answers `srvr`. `mntr` and `hash` are used if they
+ * are enabled; the fallback is the AdminServer, which is on by default in Apache 3.9.
  */
 
 import type { ConnectionOptions } from 'node:tls';
@@ -16,7 +15,7 @@ interface Integrity {
   readonly scrubPassCount: number;
 }
 
-/** The highest usage of each kind of limit, as a part of it. */
+/** The highest usage of each kind of limit, as a fraction of the limit. */
 export interface LimitRatios {
   readonly quota: number;
   readonly sequence: number;
@@ -43,9 +42,9 @@ export interface MemberState {
   readonly diskFreeBytes: number | null;
   /** Followers of a leader that are not in the member list, without recorders and observers. */
   readonly nonVotingCount?: number;
-  /** Of the tree, by zxid in hex digits; empty where it does not say. */
+  /** The tree's digests by hexadecimal zxid; empty if the member reports none. */
   readonly digests: ReadonlyMap<string, string>;
-  /** The gauges `zabra_damaged`, `zabra_diverged` and `zabra_scrub_state`; null: not told. */
+  /** The gauges `zabra_damaged`, `zabra_diverged` and `zabra_scrub_state`; null if not reported. */
   readonly integrity: Integrity | null;
   /** Null where it does not report them. */
   readonly limits: LimitRatios | null;
@@ -152,7 +151,7 @@ function whyNotServing(integrity: Integrity | null): string {
 
 type Ask = (word: string) => Promise<string>;
 
-/** What `mntr` says, without `zk_` before the names. */
+/** The values from `mntr`, without the `zk_` prefix. */
 async function factsOf(
   place: MemberPlace,
   ask: Ask,

@@ -1,6 +1,6 @@
 /**
- * The members of an ensemble, found from any of them: by the configuration that it serves, or,
- * where nobody serves, those that were named. Each is where clients reach it.
+ * Discovers the members of an ensemble and their client addresses from the configuration of any
+ * member. If no member is serving, the given addresses are used.
  */
 
 import process from 'node:process';
@@ -12,7 +12,7 @@ import { askWord, parseSrvr } from './four-letter-word.ts';
 import { openSession, type SessionFlags, warnOnce, withoutChroot, wordTlsOf } from './session.ts';
 
 export interface MemberPlace {
-  /** Null where no configuration says it. */
+  /** Null if no configuration is available. */
   readonly sid: number | null;
   readonly host: string;
   readonly port: number;
@@ -40,7 +40,9 @@ export async function findMembers(
       if (isClear && members.length > 0) return members;
       if (named.length < members.length) {
         const reason = `their server lines have no ${isSecure ? 'secure ' : ''}client ports`;
-        process.stderr.write(`Asks ${named.length} of ${members.length} members: ${reason}\n`);
+        process.stderr.write(
+          `Querying only ${named.length} of ${members.length} members: ${reason}\n`,
+        );
       }
       return named;
     } finally {
@@ -51,12 +53,12 @@ export async function findMembers(
     if (isZooKeeperError(error) && error.code === 'AUTHFAILED') {
       warnOnce(`${error.message}. Asking only the named servers`);
     }
-    // Those that were named are asked one by one, and each says what is wrong with it.
+    // Fall back to the given servers. Each is queried separately and reports its own error.
     return named;
   }
 }
 
-/** A standalone server that was restored from an ensemble still has the member list of that. */
+/** A standalone server restored from an ensemble's backup still has that ensemble's member list. */
 export async function isStandalone(server: string, flags: SessionFlags): Promise<boolean> {
   const { host, port } = placeOf(server);
   const answer = askWord(host, port, 'srvr', CONNECT_MS_MAX, wordTlsOf(flags));

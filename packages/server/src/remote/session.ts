@@ -82,11 +82,12 @@ function identitiesOf(text: string): readonly Identity[] {
 
 function identityOf(text: string): Identity {
   const colon = text.indexOf(':');
-  if (colon < 1) throw new Error('Cannot use --auth: wanted scheme:who, as digest:USER:PASSWORD');
+  if (colon < 1)
+    throw new Error('Cannot use --auth: expected scheme:id, such as digest:USER:PASSWORD');
   return { scheme: text.slice(0, colon), auth: text.slice(colon + 1) };
 }
 
-/** With the keys that the flags of the client name; null without TLS. */
+/** TLS options with the key stores from the client flags; null without TLS. */
 export function wordTls(isSecure: boolean): ConnectionOptions | null {
   return isSecure ? connectionOptions(clientTls(process.env)) : null;
 }

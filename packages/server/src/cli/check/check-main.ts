@@ -1,4 +1,6 @@
-/** `zabra check perf`: whether this machine's disk and network carry an ensemble. */
+/**
+ * `zabra check perf`: checks whether this machine's disk and network are fast enough for a server.
+ */
 
 import process from 'node:process';
 import { Command, InvalidArgumentError } from 'commander';

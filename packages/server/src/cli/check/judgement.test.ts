@@ -1,4 +1,4 @@
-/** From waits to grades, and to the words that a person reads. */
+/** Tests the grades and messages for measured latencies. */
 
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
@@ -11,7 +11,7 @@ const ROWS = [
     'a fast disk',
     judgeDisk('/d', waits(2)),
     'good',
-    /^The disk carries an ensemble\n.* 2\.0 ms at the 99th/,
+    /^The disk is fast enough for a server\n.* 99th percentile 2\.0 ms/,
   ],
   ['a slow disk', judgeDisk('/d', waits(30)), 'slow', /^Writes will wait .*dataLogDir/],
   ['a disk that is none', judgeDisk('/d', waits(400)), 'bad', /too slow for a server/],
@@ -19,12 +19,12 @@ const ROWS = [
     'a neighbour',
     judgeTrips('zk1', waits(0.3), waits(2)),
     'good',
-    /^The way to zk1 is short\n  trips:/,
+    /^Latency to zk1 is low\n  round trips:/,
   ],
-  ['another site', judgeTrips('zk1', waits(160), waits(180)), 'slow', /is long/],
-  ['the moon', judgeTrips('zk1', waits(2600), waits(5200)), 'bad', /lose each other/],
-  ['a free processor', judgeDelays(1), 'good', /is free/],
-  ['a busy processor', judgeDelays(50), 'slow', /answer late/],
+  ['another site', judgeTrips('zk1', waits(160), waits(180)), 'slow', /is high/],
+  ['the moon', judgeTrips('zk1', waits(2600), waits(5200)), 'bad', /would time out/],
+  ['a free processor', judgeDelays(1), 'good', /has spare capacity/],
+  ['a busy processor', judgeDelays(50), 'slow', /respond late/],
   ['no processor', judgeDelays(900), 'bad', /sessions may expire/],
 ] as const;
 

@@ -1,7 +1,7 @@
 /**
- * From waits to plain words. The bounds are those at which servers themselves complain or act: a
- * sync of a second is warned of (`fsync.warningthresholdms`), and a member that is not heard for
- * `syncLimit` ticks is left behind; a tenth of the first, and half of a tick, leave room for load.
+ * Grades measured latencies and describes them. The thresholds derive from the servers' own: they
+ * warn about a sync that takes a second (`fsync.warningthresholdms`), and drop a member that is
+ * silent for `syncLimit` ticks. A tenth of the former, and half a tick, leave a margin for load.
  */
 
 import type { Waits } from './measuring.ts';
@@ -28,14 +28,14 @@ function gradeOf(wait: number, good: number, bad: number): Grade {
 }
 
 function waitsText({ count, median, p99, max }: Waits): string {
-  const rest = `${ms(p99)} at the 99th percentile, ${ms(max)} at most (${count})`;
-  return `${ms(median)} as a rule, ${rest}`;
+  const rest = `99th percentile ${ms(p99)}, maximum ${ms(max)} (${count})`;
+  return `median ${ms(median)}, ${rest}`;
 }
 
 export function judgeDisk(directory: string, waits: Waits): Finding {
   const grade = gradeOf(waits.p99, DISK_GOOD_MS, DISK_BAD_MS);
   const meaning = {
-    good: 'The disk carries an ensemble',
+    good: 'The disk is fast enough for a server',
     slow: 'Writes will wait for this disk. Give dataLogDir a disk of its own',
     bad: 'This disk is too slow for a server: each write waits for it',
   };
@@ -43,26 +43,26 @@ export function judgeDisk(directory: string, waits: Waits): Finding {
 }
 
 export function judgeTrips(server: string, trips: Waits, writes: Waits): Finding {
-  // A busy machine makes some of them late; the way itself is what most of them take.
+  // A busy machine delays some round trips, so the median best reflects the network.
   const grade = gradeOf(trips.median, TRIP_GOOD_MS, TRIP_BAD_MS);
   const meaning = {
-    good: `The way to ${server} is short`,
-    slow: `The way to ${server} is long: each write takes it, and so does each vote`,
-    bad: `The way to ${server} is too long: members would lose each other`,
+    good: `Latency to ${server} is low`,
+    slow: `Latency to ${server} is high: it delays every write and every vote`,
+    bad: `Latency to ${server} is too high: members would time out`,
   };
-  const lines = [`trips: ${waitsText(trips)}`, `writes: ${waitsText(writes)}`];
+  const lines = [`round trips: ${waitsText(trips)}`, `writes: ${waitsText(writes)}`];
   return { grade, text: [meaning[grade], ...lines].join('\n  ') };
 }
 
 export function judgeDelays(delayMs: number): Finding {
   const grade = gradeOf(delayMs, DELAY_GOOD_MS, DELAY_BAD_MS);
   const meaning = {
-    good: 'The processor is free',
-    slow: 'The processor is busy with something else: servers will answer late at times',
-    bad: 'The processor is too busy: sessions may expire on a server here',
+    good: 'The CPU has spare capacity',
+    slow: 'The CPU is busy with other work: servers will sometimes respond late',
+    bad: 'The CPU is overloaded: sessions may expire on a server on this machine',
   };
   return {
     grade,
-    text: `${meaning[grade]}\n  called late by ${ms(delayMs)} at the 99th percentile`,
+    text: `${meaning[grade]}\n  scheduling delay of ${ms(delayMs)} at the 99th percentile`,
   };
 }

@@ -1,6 +1,4 @@
-/**
- * What an ensemble waits for: syncs of a disk, trips to other machines, a processor that is free.
- */
+/** Measures disk sync latency, network round trips and CPU scheduling delay. */
 
 import { randomBytes } from 'node:crypto';
 import fs from 'node:fs/promises';
@@ -8,11 +6,11 @@ import path from 'node:path';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import type { ZooKeeperClient } from '@zabra/client';
 
-/** ms */
+/** Latencies in milliseconds. */
 export interface Waits {
   readonly count: number;
   readonly median: number;
-  /** Of a hundred 99 were shorter. */
+  /** The 99th percentile. */
   readonly p99: number;
   readonly max: number;
 }
@@ -21,7 +19,7 @@ const LOG_BYTES = 64 << 20;
 const ENTRY_BYTES = 1024;
 const NS_PER_MS = 1e6;
 
-/** As a server writes its log: into a file that has its size already, each entry synced. */
+/** Writes like a server's log: to a preallocated file, with a sync after each entry. */
 export async function measureDisk(directory: string, seconds: number): Promise<Waits> {
   const file = path.join(directory, `zabra-check-${process.pid}`);
   const entry = randomBytes(ENTRY_BYTES);
@@ -40,19 +38,19 @@ export async function measureDisk(directory: string, seconds: number): Promise<W
   }
 }
 
-/** There and back, with the least that a server can be asked. */
+/** Measures round trips with the cheapest request. */
 export function measureTrips(client: ZooKeeperClient, seconds: number): Promise<Waits> {
   return measure(seconds, () => client.exists('/'));
 }
 
-/** Writes of an ephemeral, one after another, as one client has them. */
+/** Measures sequential writes to an ephemeral, as a single client sees them. */
 export async function measureWrites(client: ZooKeeperClient, seconds: number): Promise<Waits> {
   const data = randomBytes(ENTRY_BYTES);
   const znode = await client.create('/zabra-check-', data, { ephemeral: true, sequential: true });
   return await measure(seconds, () => client.setData(znode, data));
 }
 
-/** How late this process was called meanwhile, since others had the processor. */
+/** Also measures how long this process was delayed because others used the CPU. */
 export async function whileWatchingDelays<T>(
   work: () => Promise<T>,
 ): Promise<{ readonly result: T; readonly delayMs: number }> {

@@ -1,9 +1,9 @@
 /**
- * The configuration as the server would read it at its start: the settings when it would start, and
- * every reason why not that can be told apart; and what becomes of each key and system property:
- * honoured, without effect, refused, unknown. The registries of `config/` decide; here are only the
- * sentences. Values are shown where the server's own messages show them, and nowhere else. Files
- * that the configuration names are read, none is written.
+ * Reads the configuration as the server would at startup. It returns the settings if the server
+ * would start, and otherwise reports each distinct error. It also classifies each key and system
+ * property as honoured, without effect, refused or unknown. The registries in `config/` make these
+ * decisions; this file only words them. Values appear only where the server's own messages show
+ * them. Files that the configuration refers to are read, and none is written.
  */
 
 import { ACCEPTED_KEYS, ACCEPTED_PREFIXES, isTriggered } from '../../config/accepted-keys.ts';
@@ -24,13 +24,13 @@ import type { EnsembleConfig } from '../../zab/ensemble-config.ts';
 import { type Findings, someOf } from './findings.ts';
 
 export interface ExaminedConfig {
-  /** Without the keys that cannot be read or are refused; null when that is no help. */
+  /** The settings without invalid or refused keys; null if they are still unusable. */
   readonly settings: ServerSettings | null;
-  /** By these the data can be read even when the server would not start. */
+  /** Settings that allow reading the data even if the server would not start. */
   readonly dataSettings: ServerSettings | null;
   /** Null when dataDir is not known. */
   readonly directories: DataDirectories | null;
-  /** Null for a server that stands alone. */
+  /** Null for a standalone server. */
   readonly ensemble: EnsembleConfig | null;
   readonly keys: readonly KeyReport[];
 }
@@ -77,10 +77,10 @@ function readFile(file: string, findings: Findings): readonly Property[] | null 
   }
 }
 
-/** The ensemble, null when there is none; `myid` must say which member this server is. */
+/** Returns the ensemble, or null if there is none. `myid` must identify one of its members. */
 function examineIdentity(values: ConfigValues, findings: Findings): EnsembleConfig | null {
   const section = tried(() => readEnsembleSection(values));
-  // What is wrong with it, the server's own words say, which follow from its settings.
+  // The error is reported later, in the server's own words, when its settings are built.
   if (section instanceof ConfigError || !section.isDistributed) return null;
   const dataDir = values.get('dataDir');
   if (section.members !== null && dataDir !== '') examineMyid(dataDir, section.members, findings);
@@ -105,7 +105,7 @@ export interface KeyReport {
   readonly name: string;
   readonly source: 'zoo.cfg' | 'property';
   readonly verdict: 'honoured' | 'no effect' | 'ignored' | 'refused' | 'bad' | 'unknown';
-  /** Why, where it is not honoured. */
+  /** The reason, if the key is not honoured. */
   readonly reason: string;
 }
 
@@ -114,7 +114,7 @@ type Judgement = Pick<KeyReport, 'verdict' | 'reason'>;
 const HONOURED: Judgement = { verdict: 'honoured', reason: '' };
 const PROVIDER = /^(?:zookeeper\.)?authProvider\./;
 const FAMILY = /^(?:zookeeper\.)?(?:authProvider|superUser)\./;
-/** Of the virtual machine and its libraries; those of ZooKeeper are `config-findings`'. */
+/** Properties of the JVM and its libraries. `config-findings` handles ZooKeeper's properties. */
 const JVM_PROPERTY = /^(?!zookeeper\.|zabra\.)/;
 
 function examineKeys(
@@ -128,7 +128,7 @@ function examineKeys(
     reports.push({ name, source: 'zoo.cfg', ...judge(name, text, 'key', values) });
   }
   for (const [name, text] of properties) {
-    // What zoo.cfg sets as well wins.
+    // A key in zoo.cfg overrides the property.
     const isOverridden = entries.has(name.replace(/^zookeeper\./, '')) || entries.has(name);
     if (isOverridden && name !== 'zabra.memory') continue;
     reports.push({ name, source: 'property', ...judge(name, text, 'property', values) });
@@ -199,7 +199,7 @@ function tell(reports: readonly KeyReport[], findings: Findings): void {
 
 const NO_KEYS: ReadonlyMap<string, string> = new Map();
 
-/** What is wrong with a key was said already; this is about what keys must be together. */
+/** Errors in single keys are already reported; this checks their combinations. */
 function examineSettings(values: ConfigValues, findings: Findings): ServerSettings | null {
   const told = findings.list.map(({ sentence }) => sentence);
   const settings = tried(() => settingsOf(values, [], ''));
@@ -217,7 +217,7 @@ function examineSettings(values: ConfigValues, findings: Findings): ServerSettin
   return settings;
 }
 
-/** Those of a server alone that reads its data by the same keys, whoever it is and serves. */
+/** The settings of a standalone server with the same storage keys, without identity and ports. */
 function settingsOfData(values: ConfigValues): ServerSettings | null {
   const nobody = { myid: null, ensemble: null, proposed: null, configFile: null };
   const nowhere = { client: null, secureClient: null };
@@ -225,6 +225,6 @@ function settingsOfData(values: ConfigValues): ServerSettings | null {
   const security = securitySettings(new ConfigValues(NO_KEYS, NO_KEYS), false, false);
   const identity = { ...nobody, ...nowhere, ...timeouts, security };
   const settings = tried(() => buildSettings(values, identity, [], ''));
-  // The server is refused already, and a finding says why.
+  // A finding already reports why the server would not start.
   return settings instanceof ConfigError ? null : settings;
 }

@@ -1,4 +1,4 @@
-/** What the doctor finds in configurations and directories, each spoilt for one finding. */
+/** Tests the doctor on configurations and directories that each have one injected fault. */
 
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,6 +1,6 @@
 /**
- * The doctor over the data directories of real servers: it comes to what the server that wrote them
- * came to, tells what is damaged, and changes no file.
+ * Tests the doctor on data directories of real servers: it recovers the same state as the server
+ * that wrote them, reports damage, and changes no file.
  */
 
 import assert from 'node:assert/strict';

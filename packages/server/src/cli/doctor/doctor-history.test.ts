@@ -1,4 +1,4 @@
-/** What the doctor finds in histories that no client can make, written for it. */
+/** Tests the doctor on synthetic histories that no client can produce. */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

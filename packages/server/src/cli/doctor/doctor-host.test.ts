@@ -1,4 +1,4 @@
-/** What the doctor finds in the surroundings of a server: one that runs, ports, owners, space. */
+/** Tests the doctor's host checks: running servers, ports, file owners and disk space. */
 
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
@@ -43,7 +43,7 @@ describe('the doctor and a server that runs', () => {
     assert.deepEqual(codesOf(running), ['SERVER-RUNS']);
     assert.equal(
       sentenceOf(running, 'SERVER-RUNS'),
-      `Process ${process.pid} has the data directories`,
+      `Process ${process.pid} is using the data directories`,
     );
     assert.equal(running.findings.verdict, 'ready');
     const stopped = await patient.examine({ isStopped: true });

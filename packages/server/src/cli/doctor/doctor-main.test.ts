@@ -1,4 +1,4 @@
-/** `zabra doctor` as a program: its page, its JSON, its exit codes. */
+/** Tests `zabra doctor` as a process: text output, JSON and exit codes. */
 
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, it } from 'node:test';

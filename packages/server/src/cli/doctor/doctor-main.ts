@@ -1,6 +1,6 @@
 /**
- * `zabra doctor`: what will and what will not carry over, before anything is changed. Exit code 0:
- * ready; 1: ready, but read the warnings; 2: not ready, or it could not look.
+ * `zabra doctor`: reports whether Zabra can run a configuration and its data. The exit code is 0 if
+ * it is ready, 1 if it is ready with warnings, and 2 if it is not ready or the check failed.
  */
 
 import process from 'node:process';

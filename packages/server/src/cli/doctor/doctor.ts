@@ -1,7 +1,7 @@
 /**
- * The doctor: looks at a configuration and its data directories, changes nothing, and says what
- * will and what will not carry over to a server of ours. Each part of the examination knows one
- * thing; here is the order, and what is passed over when something before it is missing.
+ * The doctor checks whether Zabra can run a configuration and its data directories, without
+ * changing them. Each examination covers one topic. This file runs them in order, and skips those
+ * whose prerequisites are missing.
  */
 
 import path from 'node:path';
@@ -25,7 +25,7 @@ export interface DoctorOptions {
   /** Flags of a JVM that the server would be started with. */
   readonly flags: readonly string[];
   readonly environment: NodeJS.ProcessEnv;
-  /** The server is said to be stopped: one that runs all the same is a blocker. */
+  /** The server is expected to be stopped, so a running one is a blocker. */
   readonly isStopped: boolean;
 }
 
@@ -44,7 +44,7 @@ class Examination {
   readonly #configFile: string;
   readonly #isStopped: boolean;
   readonly #findings = new Findings();
-  /** System properties, by the flags that the server would be started with. */
+  /** The system properties from the flags that the server would be started with. */
   readonly #properties: ReadonlyMap<string, string>;
   readonly #config: ExaminedConfig;
 
@@ -90,7 +90,7 @@ class Examination {
     if (found === null && said.version === null) return null;
     const pid = found?.pid ?? 0;
     const who = pid === 0 ? 'A process' : `Process ${pid}`;
-    const byFiles = found === null ? null : `${who} has the data directories`;
+    const byFiles = found === null ? null : `${who} is using the data directories`;
     const version = said.version?.split(',', 1)[0];
     const byPort = said.version === null ? null : `${version} answers at ${where}`;
     const sentence = [byFiles, byPort].filter((part) => part !== null).join('; ');
@@ -128,7 +128,7 @@ class Examination {
     if (warning !== null) this.#findings.add('ADMIN-OPEN', warning);
   }
 
-  /** As the server will judge it. */
+  /** Applies the same check as the server. */
   #examineLoneStart(voters: readonly number[] | null, { database }: ReplicatedState): void {
     const peer = this.#config.settings?.peer;
     if (peer === undefined || peer.ensemble !== null) return;

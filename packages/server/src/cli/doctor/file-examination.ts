@@ -1,6 +1,6 @@
 /**
- * The files that a start does not read, or does without: old logs and snapshots, the epoch files
- * and the watermark. What Apache's servers leave behind when they are killed is not damage.
+ * Checks the files that startup does not read or does not require: old logs and snapshots, the
+ * epoch files and the watermark. Leftovers of a killed Apache server do not count as damage.
  */
 
 import { epochOf, makeZxid, ZXID_MAX, ZXID_NONE, zxidToHex } from '@zabra/protocol';
@@ -38,7 +38,7 @@ export class FileExamination {
   /** Files from `ownSinceZxid` on were written by Zabra. */
   run(ownSinceZxid: number, isLive: boolean): void {
     const { segments, snapshots } = surveyDirectories(this.#reader);
-    // The trial recovery has judged the newest log, whose end may be torn or growing.
+    // The trial recovery has checked the newest log, whose end may be torn or growing.
     const wholeSinceZxid = readWatermark(this.#reader)?.wholeSinceZxid ?? ZXID_MAX;
     for (const [index, file] of segments.slice(0, -1).entries()) {
       const next = file.zxid >= wholeSinceZxid ? segments[index + 1] : undefined;
@@ -86,7 +86,7 @@ export class FileExamination {
     if (fault === null || this.#reader.sizeBytes(directory, name) < 0) return;
     const repair =
       this.#options.scrubIntervalMs > 0
-        ? 'The scrub of a serving Zabra server sets such a file aside'
+        ? 'Once a Zabra server is serving, its scrub moves such a file aside'
         : 'The scrub is off, so the server would not repair this';
     this.#findings.add('FILE-DAMAGED', `"${name}": ${fault}. ${repair}`);
   }
@@ -98,7 +98,8 @@ export class FileExamination {
     const fault = checkFile(this.#reader, 'log', file.name, check);
     if (fault !== null) return fault;
     if (isOwn) return next === undefined ? null : whyOutOfPlace(this.#reader, check, file, next);
-    // The check takes some damage in Apache's files for a torn end. No entry follows such an end.
+    // The check mistakes some damage in Apache's files for a torn end, but no entry follows a real
+    // torn end.
     const salvage = new SalvageReader(this.#reader, file, recordBytesMax);
     for (let step = salvage.step(); step !== 'end'; step = salvage.step()) {
       if (step === 'entry' && salvage.isAfterDamage) {
@@ -116,7 +117,7 @@ export class FileExamination {
     return isCut || !passesQuickTest(this.#reader, name) ? null : fault;
   }
 
-  /** `mayCompare`: the watermark is in force, and nobody writes it meanwhile. */
+  /** `mayCompare`: the watermark is valid, and no server is writing it. */
   #examineSideFiles(mayCompare: boolean): void {
     if (whyWatermarkUnread(this.#reader) === DAMAGED) {
       const sentence = `"${WATERMARK_FILE}" is damaged. The server would write a new one`;

@@ -1,4 +1,4 @@
-/** The table of findings: a test meets each of them. */
+/** Checks that every finding is covered by a test. */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

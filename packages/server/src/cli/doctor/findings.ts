@@ -1,10 +1,10 @@
 /**
- * What the doctor may find: one table, from which its output, docs/migration.md and its tests
- * derive. The codes are for scripts: a code never changes its meaning.
+ * The table of the doctor's findings, from which its output, docs/migration.md and its tests
+ * derive. Scripts rely on the codes, so a code never changes its meaning.
  *
- * A blocker: the server would not start, would lose data, has damaged data, or would lack
- * protection that is asked for. A warning: it starts, and something will be missed. A note: nothing
- * needs doing.
+ * A blocker means that the server would not start, would lose data, has damaged data, or would lack
+ * a configured security feature. A warning means that it starts but something needs attention. A
+ * note requires no action.
  */
 
 type Severity = 'blocker' | 'warning' | 'note';
@@ -22,58 +22,58 @@ const note = kind('note');
 export const FINDING_KINDS = {
   'CONFIG-UNREADABLE': blocker(
     'the configuration file cannot be read',
-    'name a zoo.cfg of plain text that this user may read',
+    'specify a plain-text zoo.cfg that this user can read',
   ),
   'CONFIG-REFUSED': blocker(
     'the server would not start with this configuration',
-    'correct the setting; the server would end with the same sentence',
+    'correct the setting; the server would exit with the same message',
   ),
   'KEY-REFUSED': blocker(
-    'a key asks for protection that is not there yet',
-    'do without the protection, or stay with Apache until it is there',
+    'a key enables a security feature that is not implemented',
+    'remove the key, or stay with Apache if you need the feature',
   ),
-  'KEY-BAD': blocker('a value cannot be read', "correct it; Apache's server refuses it, too"),
+  'KEY-BAD': blocker('a value is invalid', "correct it; Apache's server also rejects it"),
   'KEY-IGNORED': warning(
-    'a key has no effect here and may be missed',
-    'read why, and do without it',
+    'Zabra ignores a key that you may depend on',
+    'read the reason, and check that you do not need the key',
   ),
   'KEY-UNKNOWN': warning(
-    "nobody reads a key: not this server, and Apache's only if something was added to it",
+    'a key is unknown to Zabra, and to Apache ZooKeeper without extensions',
     'correct its spelling, or remove it',
   ),
   'KEY-TWICE': warning(
-    'a key stands in the file more than once',
-    'leave one of the lines: the last one counts, the others do nothing',
+    'a key appears in the file more than once',
+    'keep one of the lines; only the last one takes effect',
   ),
   'VALUE-LITERAL': warning(
-    'a value is taken as it stands, where its author thought of a shell or of another directory',
-    'write the whole path without quotes, and comments on lines of their own',
+    'a value is used literally, but looks like shell syntax or a relative path',
+    'use an absolute path without quotes, and put comments on separate lines',
   ),
-  'KEYS-WITHOUT-EFFECT': note('keys that need no counterpart here', 'nothing; they may stay'),
-  'CONFIG-WARNING': warning('the server would warn of this at each start', 'see the sentence'),
+  'KEYS-WITHOUT-EFFECT': note('some keys are not needed by Zabra', 'nothing; they may stay'),
+  'CONFIG-WARNING': warning('the server would log this warning at each start', 'see the message'),
   'FLAGS-UNREADABLE': warning(
-    'a file of the environment has a line that only a shell understands',
-    'give its flags to the doctor on the command line',
+    'an environment file has a line that only a shell can evaluate',
+    'pass its flags to the doctor on the command line',
   ),
   'FLAGS-FROM-FILE': note(
-    'flags were found in a file of the environment',
-    'start the server by bin/zkServer.sh with the same path of zoo.cfg: it reads the same file',
+    'flags were found in an environment file',
+    'start the server with bin/zkServer.sh and the same zoo.cfg path, so that it reads this file',
   ),
   'FLAGS-OF-PROCESS': warning(
-    'the server that runs has flags that are in no file which was found',
-    'put them into java.env beside zoo.cfg, or give them to the new server',
+    'the running server has flags that were not found in any file',
+    'add them to java.env next to zoo.cfg, or pass them to the new server',
   ),
   'PROPERTY-UNKNOWN': note(
-    'a system property that nobody reads here',
+    'Zabra does not use a system property',
     'nothing, unless you relied on it',
   ),
   'AUTH-PROVIDER': blocker(
-    'an authentication provider is a class of your own',
-    'clients that rely on its scheme cannot get in; stay with Apache, or change their ACLs first',
+    'an authentication provider is a custom class',
+    'clients that use its scheme lose access; stay with Apache, or change their ACLs first',
   ),
   'ACL-SCHEME': warning(
-    'ACLs name a scheme that does not exist here',
-    'only the super user passes these entries; change them, or set superDigest',
+    'ACLs use a scheme that this server does not provide',
+    'these entries grant no access except to the super user; change them, or set superDigest',
   ),
   'TLS-FILES': blocker(
     'keys or certificates cannot be used',
@@ -84,7 +84,7 @@ export const FINDING_KINDS = {
     'renew it; after the expiry, new connections and the next election fail',
   ),
   'TLS-TRUST': warning(
-    'members with the same truststore would refuse the certificate of this one',
+    'members with the same truststore would refuse the certificate of this server',
     'trust its CA; allow it for serverAuth and clientAuth; publish its revocation status',
   ),
   'ADMIN-OPEN': warning(
@@ -92,45 +92,45 @@ export const FINDING_KINDS = {
     'restrict the ACL of the root, or the address of the AdminServer',
   ),
   'TLS-NAMES': warning(
-    'the certificate for other servers does not name the host in the line of this one',
-    'issue one that does; ssl.quorum.hostnameVerification=true has the others refuse this one',
+    'the quorum certificate does not name the host in the server line of this member',
+    'issue one that does; with ssl.quorum.hostnameVerification=true the others reject this member',
   ),
   MYID: blocker('myid and the server list do not agree', 'correct myid or the list'),
   'NAME-UNKNOWN': warning(
-    'the name of a member has no address here',
+    'the host name of a member does not resolve on this machine',
     'correct it; run the doctor where the server runs',
   ),
   'DATA-MISSING': warning(
     'there is no data directory yet',
-    'check dataDir; the server would begin empty',
+    'check dataDir; the server would start with no data',
   ),
   'DATA-PERMISSION': blocker(
     'files of the data directory cannot be read or written by this user',
-    'run the doctor as the user of the server, and give it the files',
+    'run the doctor as the user of the server, and make that user own the files',
   ),
   'DATA-OWNERS': warning(
     'files of the data directory belong to different users',
-    'give them all to the user of the server',
+    'change their owner to the user of the server',
   ),
   'DATA-MIXED': blocker(
-    'logs lie among the snapshots, or snapshots among the logs, or the logs are gone',
+    'logs are in the snapshot directory, snapshots are in the log directory, or logs are missing',
     'check dataDir and dataLogDir',
   ),
   'DATA-NAMES': warning(
-    'copies and leftovers there count as logs or snapshots',
+    'copies or leftover files have names that count as logs or snapshots',
     'move them elsewhere: recovery uses them, and a purge removes them',
   ),
-  'DISK-SPACE': warning('little space is left for a snapshot and a log', 'make space'),
+  'DISK-SPACE': warning('little space is left for a snapshot and a log', 'free some space'),
   'SERVER-RUNS': note(
-    'a server runs on this directory',
+    'a server is running on this directory',
     'stop it before you start another; then run the doctor again with --stopped',
   ),
   'SERVER-STILL-RUNS': blocker(
-    'a server runs on this directory, though it was said to be stopped',
-    'wait until the process is gone',
+    'a server is running on this directory although --stopped was given',
+    'wait until the process has exited',
   ),
   'SERVER-OLD': warning(
-    'the server that runs is older than those that mixed ensembles are tested with',
+    'the running server is older than those that mixed ensembles are tested with',
     'upgrade to Apache 3.8 first, or replace all servers at once',
   ),
   'HISTORY-EMPTY': note(
@@ -142,20 +142,20 @@ export const FINDING_KINDS = {
     'a member repairs itself from the leader; otherwise run zabra recover --merge, or use a backup',
   ),
   'HISTORY-WITHOUT-SNAPSHOT': blocker(
-    'there are logs and no snapshot, as after an upgrade from 3.4',
+    'there are logs but no snapshot, as after an upgrade from 3.4',
     'start once with snapshot.trust.empty=true; after the first snapshot remove it again',
   ),
   'HISTORY-INCOMPLETE': blocker(
     'there is no snapshot, and the logs do not reach back to the beginning',
-    'take the data from another member or from a backup',
+    'copy the data from another member or from a backup',
   ),
   'HISTORY-GAP': blocker(
     'transactions seem to be missing: no digest matches after a change of epoch',
-    'restore the log file, or take the data from another member or from a backup',
+    'restore the log file, or copy the data from another member or from a backup',
   ),
   'HISTORY-DIVERGED': blocker(
     'the data differs from what its leader had, up to the end of the log',
-    'compare the members with zabra status; take the data from one that is right',
+    'compare the members with zabra status; copy the data from a correct one',
   ),
   'HISTORY-UNCHECKED': note(
     'a log file that is missing at the end of an epoch would not be noticed',
@@ -170,36 +170,36 @@ export const FINDING_KINDS = {
     "run the doctor as the server's user",
   ),
   'SNAPSHOT-DAMAGED': warning(
-    'a snapshot is of no use; an older one and the log take its place',
-    'nothing now; look for the reason',
+    'a snapshot is unusable; an older one and the log are used instead',
+    'no immediate action is needed; investigate the cause',
   ),
   'SNAPSHOT-DIGEST': warning(
-    'a snapshot gives another digest than its writer had',
-    'compare with another member; take the data from one that is right',
+    'the data in a snapshot does not match its recorded digest',
+    'compare with another member; copy the data from a correct one',
   ),
   'SNAPSHOTS-COMPRESSED': note(
     'snapshots are compressed',
-    'nothing: they are read; new ones are written plain',
+    'nothing: Zabra reads them, and writes new ones uncompressed',
   ),
   'LOG-TORN': note(
-    'the end of the newest log is torn and will be cut',
-    'nothing: nobody was told that it was written',
+    'the end of the newest log is torn and will be truncated',
+    'nothing: that write was never acknowledged',
   ),
   'LOG-DIGEST': warning(
-    'transactions gave another digest than their proposer had',
-    'compare with another member before this one may lead; take the data from one that is right',
+    'replayed transactions do not match the digests that their leader recorded',
+    'compare with another member before this one can lead; copy the data from a correct one',
   ),
   'LOG-DIGEST-ENDED': note(
     'some digests differ, but later ones match again',
     'nothing: the data is what the leader had',
   ),
   'EPOCH-HIGH': warning(
-    'epochs are close to the highest that is supported, 2097151',
+    'epochs are close to the supported maximum, 2097151',
     'plan a new ensemble',
   ),
   'WATERMARK-VOID': note(
-    'another server has written here since one of ours did',
-    'nothing: expected on the way back',
+    'another implementation has written to this directory since Zabra last did',
+    'nothing: this is expected after a rollback to Apache',
   ),
   'CHANGE-UNFINISHED': note(
     'a truncation or a snapshot from a leader was interrupted',
@@ -207,10 +207,10 @@ export const FINDING_KINDS = {
   ),
   'TTL-OFF': blocker(
     'znodes have a TTL, but extendedTypesEnabled is not set',
-    'set extendedTypesEnabled=true, or they are taken for ephemerals and deleted',
+    'set extendedTypesEnabled=true, or they are treated as ephemerals and deleted',
   ),
   'EPHEMERALS-WITHOUT-SESSION': note(
-    'ephemerals of no session',
+    'some ephemerals belong to no existing session',
     "nothing: the next leader deletes them, as Apache's does",
   ),
   'ZNODE-LARGE': warning(
@@ -218,8 +218,8 @@ export const FINDING_KINDS = {
     'raise jute.maxbuffer: clients cannot read it',
   ),
   'CHILDREN-MANY': warning(
-    'the names of some children are more than may wait for one client',
-    'raise zabra.clientOutputBytesMax: asking for them would cost the connection',
+    'a child list is larger than the output buffer limit of a client',
+    'raise zabra.clientOutputBytesMax: a client that lists them would be disconnected',
   ),
   'CHILDREN-NEAR-LIMIT': warning(
     'a child list takes at least 75% of jute.maxbuffer',
@@ -230,16 +230,16 @@ export const FINDING_KINDS = {
     'create the znode again, or use another parent: sequential creates fail at the limit',
   ),
   MEMORY: warning(
-    'the tree may not fit into the memory there is',
+    'the tree may not fit into the available memory',
     'give the server more memory, or a smaller tree',
   ),
   'PORT-TAKEN': warning(
-    'a port is in use, and not by the server of this configuration',
+    'a port is in use by a process other than this server',
     'free it, or choose another',
   ),
   'PORT-REFUSED': blocker(
-    'a port cannot be had',
-    'see the reason; below 1024 needs a privilege, and the address must be of this machine',
+    'a port cannot be bound',
+    'see the reason; ports below 1024 need privileges, and the address must be local',
   ),
 } as const satisfies Readonly<Record<string, FindingKind>>;
 
@@ -252,7 +252,7 @@ function kind(severity: Severity): (meaning: string, advice: string) => FindingK
 export interface Finding {
   readonly code: FindingCode;
   readonly severity: Severity;
-  /** What was found, on what. */
+  /** The message, with the details of this finding. */
   readonly sentence: string;
   readonly advice: string;
 }
@@ -277,7 +277,7 @@ export class Findings {
   }
 }
 
-/** `a, b, c and 7 more`; names in a sentence must not become a page. */
+/** Abbreviates a long list of names: `a, b, c and 7 more`. */
 export function someOf(names: readonly string[], countMax = 8): string {
   const shown = names.slice(0, countMax).join(', ');
   return names.length > countMax ? `${shown} and ${names.length - countMax} more` : shown;

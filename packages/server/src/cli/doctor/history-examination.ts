@@ -1,6 +1,6 @@
 /**
- * The history on disk: the server's own recovery, rehearsed. Whatever it would refuse, cut, repair
- * or leave aside is a finding; what it comes to is the facts.
+ * Checks the history on disk with a dry run of the server's own recovery. Anything that recovery
+ * would refuse, truncate, repair or skip becomes a finding, and the recovered state is reported.
  */
 
 import { counterOf, EPOCH_MAX, epochOf, int64Hex, ZXID_MAX, zxidToHex } from '@zabra/protocol';
@@ -32,7 +32,7 @@ interface ExaminedHistory {
   readonly facts: HistoryFacts;
   /** Null when nothing could be recovered. */
   readonly state: ReplicatedState | null;
-  /** Who wrote the history last, as far as it is known. */
+  /** The voters that last wrote the history, if known. */
   readonly voters: readonly number[] | null;
 }
 
@@ -41,9 +41,9 @@ const REPAIRS =
   'zabra recover --merge';
 const DOES_NOT_REPAIR = 'The member would not repair itself';
 const PLAUSIBLE_MAX = 100;
-/** Three quarters of the way. */
+/** Three quarters of the maximum. */
 const EPOCH_HIGH = Math.floor((EPOCH_MAX / 4) * 3);
-/** The names that servers give. */
+/** The file names that servers generate. */
 const PROPER_NAME = /^(?:log\.[0-9a-f]+|snapshot\.[0-9a-f]+(?:\.gz|\.snappy)?)$/;
 
 /** `isLive`: a server may be writing there. */
@@ -67,7 +67,7 @@ export async function examineHistory(
     return { facts, state: null, voters: null };
   }
   if (readIntent(disk.reader) !== null) {
-    findings.add('CHANGE-UNFINISHED', 'There is a "zabra.intent"');
+    findings.add('CHANGE-UNFINISHED', 'The file "zabra.intent" exists');
   }
   if (survey.segments.length === 0 && survey.snapshots.length === 0) {
     const misplaced = misplacedHistory(directories);
@@ -79,11 +79,11 @@ export async function examineHistory(
   const isAsFound = outcome.failure === null;
   if (outcome.failure !== null && survey.snapshots.length === 0 && !storage.snapshotTrustEmpty) {
     const first = survey.segments[0];
-    // Whoever trusts such logs loses what was before them.
+    // Trusting such logs would lose everything that preceded them.
     if (first !== undefined && counterOf(first.zxid) !== 1) {
       findings.add('HISTORY-INCOMPLETE', `No snapshot, and the first log is "${first.name}"`);
     } else findings.add('HISTORY-WITHOUT-SNAPSHOT', outcome.failure.message);
-    // What else there is to say of it.
+    // Retry with the logs trusted, to collect the remaining findings.
     outcome = await rehearse(new RehearsalDisk(directories, isLive, watch), {
       ...storeOptions,
       storage: { ...storage, snapshotTrustEmpty: true },
@@ -109,7 +109,7 @@ export async function examineHistory(
 
 type FirstSight = ReturnType<typeof lookAround>;
 
-/** What is seen before anything is tried; `usable` are snapshots that look whole. */
+/** Checks that precede the trial recovery. `usable` lists the snapshots that look complete. */
 function lookAround(reader: DiskReader, isLive: boolean) {
   const survey = surveyDirectories(reader);
   const usable = new Set(plausibleSnapshots(reader, survey.snapshots, PLAUSIBLE_MAX));
@@ -132,7 +132,7 @@ async function rehearse(disk: RehearsalDisk, options: StoreOptions): Promise<Out
     const repair = isEnsemble ? `. ${refusal === null ? REPAIRS : DOES_NOT_REPAIR}` : '';
     return { store, failure: { code: 1, message: reason + repair }, changes: [] };
   } catch (error) {
-    // A server that runs may purge what is about to be read.
+    // A running server may purge a file just before it is read.
     return { store, failure: { code: 1, message: (error as Error).message }, changes: [] };
   } finally {
     await store.close();
@@ -167,24 +167,24 @@ function examineRecovery(
   const { state, storage, events } = store;
   for (const snapshot of survey.snapshots) {
     const isTried = snapshot.zxid > storage.snapshotZxid && usable.has(snapshot);
-    // One that does not look whole may be on its way to disk.
+    // A snapshot that looks incomplete may still be being written.
     if (isTried || (!isLive && !usable.has(snapshot))) {
       findings.add('SNAPSHOT-DAMAGED', snapshot.name);
     }
   }
   for (const change of changes) {
     if (isLive || change.kind !== 'truncate' || change.directory !== 'log') continue;
-    findings.add('LOG-TORN', `"${change.name}" is whole up to ${counted(change.bytes, 'byte')}`);
+    findings.add('LOG-TORN', `"${change.name}" is intact up to ${counted(change.bytes, 'byte')}`);
   }
-  // Apache writes snapshots while it works: one may hold a transaction more than its digest says.
-  // Where the digests behind it are right again, it was whole.
+  // Apache's snapshots are fuzzy, so one may include a transaction that its digest does not. If
+  // later digests match again, the snapshot was intact.
   const isConfirmed = store.replayedCount > 0 && !state.agreement.isMismatching;
   for (const { level, message } of events) {
-    // The recovery of a history that is not refused complains of digests alone.
+    // If the history is accepted, recovery logs errors only about digests.
     if (level === 'error' && !isConfirmed) findings.add('SNAPSHOT-DIGEST', message);
   }
   if (hasWatermark && storage.ownSinceZxid === ZXID_MAX) {
-    findings.add('WATERMARK-VOID', 'zabra.watermark speaks of another log');
+    findings.add('WATERMARK-VOID', 'zabra.watermark describes a different log');
   }
   if (state.digestMismatchCount > 0) {
     const first = zxidToHex(state.digestMismatchZxid);
@@ -207,7 +207,10 @@ function examineAgreement(
     awaitsRepair ? `The member would repair itself if ${condition}` : 'It would not be repaired';
   if (gap === null) {
     const since = `No digest matches from 0x${zxidToHex(mismatchingSinceZxid)} on`;
-    findings.add('HISTORY-DIVERGED', `${since}. ${repairIf('a Zabra leader finds it wrong')}`);
+    findings.add(
+      'HISTORY-DIVERGED',
+      `${since}. ${repairIf('a Zabra leader detects the divergence')}`,
+    );
     return;
   }
   const between = `Between 0x${zxidToHex(gap.afterZxid)} and 0x${zxidToHex(gap.beforeZxid)}`;
@@ -222,15 +225,15 @@ function recoveredFacts({ store, changes }: Outcome) {
     zxid: `0x${zxidToHex(lastLoggedZxid)}`,
     acceptedEpoch: storage.acceptedEpoch,
     currentEpoch: storage.currentEpoch,
-    // Of the snapshot that the recovery stands on; null when there is none.
+    // The zxid of the snapshot that recovery started from; null if there is none.
     baseZxid: storage.snapshotZxid < 0 ? null : `0x${zxidToHex(storage.snapshotZxid)}`,
     transactions: replayedCount,
     // All zeros when digests are off.
     digest: `0x${int64Hex(hi | 0, lo | 0)}`,
     digestMismatches: state.digestMismatchCount,
-    // Of this server's own hand since here; null when it wrote none of the log.
+    // The zxid from which Zabra wrote the log; null if it wrote none of it.
     ownSince: ownSinceZxid > lastLoggedZxid ? null : `0x${zxidToHex(ownSinceZxid)}`,
-    // What the start would change, a line each.
+    // The changes that startup would make, one line each.
     changes: changes.map(changeText),
   };
 }

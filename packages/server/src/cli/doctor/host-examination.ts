@@ -1,7 +1,4 @@
-/**
- * What the machine gives the server: its directories and their owner, room on disk, memory, ports
- * and names.
- */
+/** Checks the host: directories and their owners, disk space, memory, ports and host names. */
 
 import { lookup } from 'node:dns/promises';
 import fs from 'node:fs';
@@ -26,9 +23,9 @@ export interface PortReport {
 }
 
 const MIB = 1 << 20;
-/** A server without a tree, and what it needs to work. */
+/** The memory of a server with an empty tree, including working memory. */
 const PROCESS_BYTES = 100 * MIB;
-/** Copies that a snapshot in progress may hold, at the most. */
+/** The maximum size of the copies that a snapshot in progress holds. */
 const SNAPSHOT_BYTES_MAX = 256 * MIB;
 const LOOKUP_MS_MAX = 5000;
 
@@ -36,11 +33,11 @@ type FileAccess = typeof OWN_ACCESS;
 
 const { R_OK, W_OK, X_OK } = fs.constants;
 
-/** What the user who runs this process may do with a file, and whose it is. */
+/** Looks up the owner of a file and this user's access to it. */
 export const OWN_ACCESS = {
   /** User id; -1 when the file is gone. */
   owner: (file: string): number => fs.statSync(file, { throwIfNoEntry: false })?.uid ?? -1,
-  /** Read and write it, and search it when it is a directory. */
+  /** Whether this user can read and write it and, for a directory, search it. */
   mayUse(file: string, isDirectory: boolean): boolean {
     try {
       fs.accessSync(file, R_OK | W_OK | (isDirectory ? X_OK : 0));
@@ -51,7 +48,7 @@ export const OWN_ACCESS = {
   },
 };
 
-/** One of two directories is missing, and what is in the other one goes on in it. */
+/** Whether one directory is missing although the history in the other continues in it. */
 function hasOtherHalf({ snap, log }: DataDirectories, missing: string): boolean {
   if (snap === log) return false;
   const other = missing === log ? snap : log;
@@ -97,7 +94,7 @@ function deniedIn(directory: string, access: FileAccess, owners: Set<number>): s
     const file = path.join(directory, name);
     const isDenied = !access.mayUse(file, false);
     const owner = access.owner(file);
-    // A server that runs may have taken it away.
+    // A running server may have deleted it.
     if (owner === -1) continue;
     owners.add(owner);
     if (isDenied) denied.push(file);
@@ -105,7 +102,9 @@ function deniedIn(directory: string, access: FileAccess, owners: Set<number>): s
   return denied;
 }
 
-/** Room for one more snapshot, which is smaller than the tree, and for one more log file. */
+/**
+ * Checks for space for one more snapshot, which is smaller than the tree, and one more log file.
+ */
 export function examineDiskSpace(
   directories: DataDirectories,
   treeBytes: number,
@@ -119,7 +118,7 @@ export function examineDiskSpace(
     const stats = fs.statfsSync(directory);
     const free = stats.bavail * blockBytes(directory, stats);
     if (free >= wanted) continue;
-    const sentence = `"${directory}" has ${mebibytes(free)} left, wanted ${mebibytes(wanted)}`;
+    const sentence = `"${directory}" has ${mebibytes(free)} left, expected ${mebibytes(wanted)}`;
     findings.add('DISK-SPACE', sentence);
   }
 }
@@ -127,8 +126,8 @@ export function examineDiskSpace(
 export type MemoryFacts = ReturnType<typeof examineMemory>;
 
 /**
- * What a server with this tree needs, a snapshot in progress included, against what it may have: a
- * budget of 0 is none.
+ * Compares the memory needed for this tree and a snapshot in progress with the available memory. A
+ * budget of 0 means that none is set.
  */
 export function examineMemory(treeBytes: number, budgetBytes: number, findings: Findings) {
   const neededBytes = PROCESS_BYTES + treeBytes + Math.min(SNAPSHOT_BYTES_MAX, treeBytes);
@@ -138,12 +137,15 @@ export function examineMemory(treeBytes: number, budgetBytes: number, findings: 
     ['the memory of this machine', machineBytes],
   ] as const) {
     if (bytes === 0 || bytes >= neededBytes) continue;
-    findings.add('MEMORY', `${name} is ${mebibytes(bytes)}, needed are ${mebibytes(neededBytes)}`);
+    findings.add(
+      'MEMORY',
+      `${name} is ${mebibytes(bytes)}, but ${mebibytes(neededBytes)} are needed`,
+    );
   }
   return { neededBytes, budgetBytes, machineBytes };
 }
 
-/** `isServerHere`: a server of this configuration runs and has the ports. */
+/** `isServerHere`: a server with this configuration is running and holds the ports. */
 export async function examinePorts(
   settings: ServerSettings,
   isServerHere: boolean,
@@ -184,7 +186,7 @@ function portsOf({ peer, edge }: ServerSettings): readonly (readonly [string, st
   return ports;
 }
 
-/** Names of members that have no address. A resolver that says nothing keeps nobody waiting. */
+/** Reports member names that do not resolve. Lookups time out if the resolver does not respond. */
 export async function examineNames(
   ensemble: EnsembleConfig | null,
   findings: Findings,

@@ -17,7 +17,7 @@ const HEAP = 'ZK_SERVER_HEAP';
 const WANTED: ReadonlySet<string> = new Set(['SERVER_JVMFLAGS', 'JVMFLAGS', HEAP]);
 const LOG_VARIABLES = ['ZOO_LOG_DIR', 'ZOO_LOG_FILE', 'ZOO_LOG4J_PROP'];
 
-/** The system properties that they set, by their full names. */
+/** Returns the system properties that the flags set, by their full names. */
 export function readJvmProperties(
   configFile: string,
   args: readonly string[],
@@ -55,7 +55,7 @@ export function readJvmProperties(
   return propertiesOf([...(isUsed ? logging : []), ...flags]);
 }
 
-/** Flags of a JVM that runs and that a new server would not get; keys of zoo.cfg win over them. */
+/** The flags of a running JVM that a new server would not get. Keys in zoo.cfg override them. */
 export function missingFlags(
   commandLine: readonly string[],
   properties: ReadonlyMap<string, string>,
@@ -69,9 +69,7 @@ export function missingFlags(
     .map(([name]) => name);
 }
 
-/**
- * What Apache's scripts set for themselves is left out, and so is the heap, which is no heap here.
- */
+/** Excludes the flags that Apache's scripts set internally, and the heap size. */
 function isOfServer(name: string): boolean {
   if (name.startsWith('zookeeper.log.') || name === 'zookeeper.root.logger') return false;
   return /^(zookeeper\.|znode\.|jute\.|java\.security\.|readonlymode\.)/.test(name);
@@ -82,18 +80,18 @@ export function flagNames(names: readonly string[]): string {
 }
 
 const ASSIGNMENT = /^\s*(?:export\s+)?([A-Za-z_]\w*)=(.*)$/;
-/** Quoted texts, and what stands between them. */
+/** Matches quoted strings and the text between them. */
 const PARTS = /'([^']*)'|"((?:[^"\\]|\\.)*)"|([^'"\s;#]+)/gy;
 const NEEDS_SHELL = /`|\$\(|\$\{[^}]*[^\w}:-]/;
 const VARIABLE = /\$(?:(\w+)|\{(\w+)(?::?-([^}]*))?\})/g;
 
 interface ShellAssignments {
   readonly variables: ReadonlyMap<string, string>;
-  /** Lines that set one of the names and cannot be told, as they stand there. */
+  /** Lines that set one of the variables but cannot be evaluated, verbatim. */
   readonly unreadable: readonly string[];
 }
 
-/** `wanted`: the names that matter; `known`: variables there are already. */
+/** `wanted` lists the variables to read; `known` has those that are already defined. */
 export function readAssignments(
   text: string,
   wanted: ReadonlySet<string>,
@@ -104,7 +102,7 @@ export function readAssignments(
   for (const line of text.replaceAll('\\\n', ' ').split(/\r?\n/)) {
     const [, name = '', value = ''] = ASSIGNMENT.exec(line) ?? [];
     if (name === '') {
-      // An assignment inside of something else, such as a condition.
+      // An assignment nested in another construct, such as a condition.
       const inside = [...wanted].some((word) => new RegExp(`\\b${word}=`).test(line));
       if (inside && !/^\s*#/.test(line)) unreadable.push(line.trim());
       continue;
@@ -125,7 +123,7 @@ function valueOf(text: string, variables: ReadonlyMap<string, string>): string |
     value += single ?? expanded((double ?? plain ?? '').replaceAll(/\\(.)/g, '$1'), variables);
     at += whole.length;
   }
-  // Behind the value there may be a comment; anything else is a command.
+  // Only a comment may follow the value; anything else is a command.
   return /^\s*(?:[;#].*)?$/.test(text.slice(at)) ? value : null;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Report: all that the doctor says, as a page for people and as JSON for programs. The JSON grows
- * and never changes what it has; `schema` would.
+ * Report: the doctor's results, as text and as JSON. JSON fields may be added; any other change
+ * requires a new `schema` number.
  */
 
 import type { DataDirectories } from '../../config/data-directories.ts';
@@ -112,7 +112,7 @@ function historyLines({ history, tree, memory }: Report): (readonly [string, str
   if (tree !== null && memory !== null) {
     const needed = `${mebibytes(tree.treeBytes)} for the tree, ${mebibytes(memory.neededBytes)}`;
     const budget = memory.budgetBytes === 0 ? 'none' : mebibytes(memory.budgetBytes);
-    lines.push(['memory', `${needed} in all; budget ${budget}`]);
+    lines.push(['memory', `${needed} in total; budget ${budget}`]);
   }
   return lines;
 }

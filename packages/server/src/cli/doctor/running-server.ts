@@ -1,8 +1,7 @@
 /**
- * RunningServer: whether a server works on the data directories right now, whosever it is. Ours
- * hold a lock; Apache's are found, on Linux, by their arguments and by the files they have open,
- * and everywhere by the file of the process id that zkServer.sh writes. What the server says of
- * itself it is asked by the four-letter word that every server answers.
+ * RunningServer: detects whether a Zabra or Apache server is using the data directories. Zabra
+ * holds a lock. Apache servers are found by the PID file of zkServer.sh and, on Linux, by their
+ * arguments and open files. The server's details come from `srvr`, which is always enabled.
  */
 
 import fs from 'node:fs';
@@ -30,7 +29,7 @@ interface RunningServer {
 const ASK_MS_MAX = 2000;
 const NO_WORD: ServerWord = { version: null, mode: null };
 
-/** Null when none is seen. */
+/** Returns null if no server is found. */
 export async function findRunningServer(
   configFile: string,
   directories: DataDirectories,
@@ -46,13 +45,13 @@ export async function findRunningServer(
   return pid === null ? null : serverOf(pid);
 }
 
-/** What a server says of itself; nulls when nobody answers. */
+/** A server's reply to `srvr`; the fields are null if there is no reply. */
 interface ServerWord {
   readonly version: string | null;
   readonly mode: string | null;
 }
 
-/** Asks whoever listens at that address of this machine, and says where that was. */
+/** Queries the server at this local address, and also returns the address used. */
 export async function askServer({ host, port }: HostPort): Promise<[ServerWord, where: string]> {
   const at = { host: localHost(host), port };
   const where = formatHostPort(at);

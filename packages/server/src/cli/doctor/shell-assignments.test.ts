@@ -1,4 +1,4 @@
-/** Assignments of a shell, read without a shell; what needs one is told of. */
+/** Tests parsing shell assignments without a shell, and reporting lines that need one. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';

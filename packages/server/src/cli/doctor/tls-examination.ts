@@ -1,4 +1,4 @@
-/** What the server would show and believe on ports that speak TLS. */
+/** Checks the certificates that the server would present and trust on its TLS ports. */
 
 import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
@@ -20,7 +20,7 @@ import { handshakeTest, revocationTest, selfTest } from './tls-self-test.ts';
 /** `serverAuth`, and `anyExtendedKeyUsage`, which Java accepts in its place. */
 const SERVER_PURPOSES = new Set(['1.3.6.1.5.5.7.3.1', '2.5.29.37.0']);
 
-/** Keys and certificates, as the server would read them; it would not start without. */
+/** Loads keys and certificates as the server would; it does not start if that fails. */
 export async function examineTls(settings: ServerSettings, findings: Findings): Promise<void> {
   const { tls, quorumTls } = settings.edge;
   const forClients = tls === null ? null : examineFiles(tls, findings);
@@ -97,7 +97,7 @@ function examineFiles(identity: TlsIdentity, findings: Findings): SecureContextO
   return context;
 }
 
-/** Whether the others find the host in our certificate by which they know us. */
+/** Checks that this member's certificate names the host that the others connect to. */
 function examineOwnName(pem: string, { peer, edge }: ServerSettings, findings: Findings): void {
   const own = peer.ensemble === null ? null : memberOf(peer.ensemble, peer.sid);
   if (own === null || edge.quorumTls?.dialedHostCheck === 'none') return;
@@ -105,7 +105,7 @@ function examineOwnName(pem: string, { peer, edge }: ServerSettings, findings: F
   const namesAddresses = certificate.subjectAltName?.includes('IP Address:') === true;
   for (const { host } of own.addresses) {
     if (isNamed(certificate, host)) return;
-    // Which address the others find behind a name only their resolvers know.
+    // Only the other members' resolvers know which address a name has for them.
     if (namesAddresses && isIP(canonicalHost(host)) === 0) return;
   }
   const hosts = own.addresses.map(({ host }) => `"${host}"`).join(' or ');

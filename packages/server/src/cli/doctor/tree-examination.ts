@@ -1,6 +1,6 @@
 /**
- * The state that the history comes to, znode by znode: what would be lost, unreadable or out of
- * reach on this server, and how much memory it takes, which is measured, not guessed.
+ * Checks each znode of the recovered state for data that would be lost, unreadable or inaccessible
+ * on this server, and measures the memory that the tree uses.
  */
 
 import { NodeKind, nodeKind } from '../../ops/owner.ts';
@@ -19,10 +19,10 @@ import { counted, type Findings, someOf } from './findings.ts';
 
 export type TreeFacts = ReturnType<typeof examineTree>;
 
-/** Schemes that are there whatever the configuration says, and those that it decides. */
+/** The schemes that are always available, and those that depend on the configuration. */
 const BUILT_IN_SCHEMES = ['world', 'auth', 'ip', 'super'];
 const CONFIGURED_SCHEMES = ['digest', 'ensemble', 'sasl', 'x509'] as const;
-/** What a name in a list of children takes beside its bytes. */
+/** The encoding overhead of each name in a child list. */
 const NAME_OVERHEAD_BYTES = 4;
 /** Longer names are rare. */
 const NAME_BYTES_MAX = 256;
@@ -78,7 +78,7 @@ export function examineTree(state: ReplicatedState, config: PeerConfig, findings
   examineParents(state, config, findings);
   examineOwners(state, findings);
   return {
-    // The root among them.
+    // Includes the root.
     znodes: tree.nodes.count,
     dataBytes: census.dataBytes,
     ephemerals: census.ephemerals,
@@ -121,7 +121,7 @@ function examineOwners(state: ReplicatedState, findings: Findings): void {
   const { tree } = state.database;
   let count = 0;
   state.forEachDeadOwner((hi, lo) => {
-    // With extended types off, those with a TTL are told of elsewhere.
+    // With extended types off, TTL znodes are reported by another finding.
     if (nodeKind(hi, lo, true) === NodeKind.EPHEMERAL) count += tree.ephemeralCount(hi, lo);
   });
   if (count > 0) findings.add('EPHEMERALS-WITHOUT-SESSION', counted(count, 'znode'));

@@ -1,4 +1,4 @@
-/** The local ensemble as an operator has it: starts, heals, keeps its data, ends, refuses. */
+/** Tests the local ensemble as a process: startup, restarts, persistence, shutdown and errors. */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -38,7 +38,7 @@ describe('zabra ensemble', () => {
     assert.match(other.err, new RegExp(`process ${first.process.pid} uses ".*"; choose another`));
     const leader = Number(/kill -9 ([0-9]+)/.exec(first.out)?.[1]);
     process.kill(leader, 'SIGKILL');
-    await first.until(/server [123] ended \(signal SIGKILL\); it is started again/);
+    await first.until(/server [123] exited \(signal SIGKILL\); restarting it/);
     for (const port of [basePort, basePort + 1, basePort + 2]) {
       await waitForWord(port, 'srvr', /^Mode: (leader|follower)$/m);
     }
@@ -109,7 +109,7 @@ describe('zabra ensemble, refusing to start', () => {
     it(`refuses ${name} with exit code 2`, async () => {
       const ensemble = runZabra('ensemble', '--data', root, ...args);
       assert.equal((await ensemble.ended).code, 2);
-      assert.match(ensemble.err, /^--(base-port|servers) wants a number from 1 to [0-9]+\n$/);
+      assert.match(ensemble.err, /^--(base-port|servers) requires a number from 1 to [0-9]+\n$/);
     });
   }
 });

@@ -1,6 +1,6 @@
 /**
- * `zabra ensemble`, which is `npm start`: an ensemble of three servers on this machine with one
- * command, its data kept between runs. Ctrl-C ends all of them, a second Ctrl-C at once.
+ * `zabra ensemble` (`npm start`): runs an ensemble of three servers on this machine and keeps its
+ * data between runs. Ctrl-C stops the servers, and a second Ctrl-C stops them immediately.
  */
 
 import { makeDirectory } from '../../config/make-directory.ts';
@@ -37,7 +37,7 @@ export async function runEnsemble(options: EnsembleOptions): Promise<void> {
   await lockData(place, { log: say, onLost: say }).catch(({ message }: Error) => {
     fail(`${message}; choose another --data`);
   });
-  // It writes over the configuration of whoever runs there.
+  // This would overwrite the configuration of any ensemble that is running there.
   const refusal = inData(plan, () => prepare(plan));
   if (refusal !== null) fail(refusal);
   run(plan);
@@ -58,7 +58,7 @@ function run(plan: Plan): void {
   let stopCount = 0;
   const stop = (code: number): void => {
     stopCount += 1;
-    if (stopCount === 1) process.stdout.write('ending all servers\n');
+    if (stopCount === 1) process.stdout.write('stopping all servers\n');
     void ensemble.stop(stopCount > 1).then(() => process.exit(code));
   };
   const command = [process.execPath, EXECUTABLE, 'server'];
@@ -72,7 +72,7 @@ function run(plan: Plan): void {
 
 function numberOf(option: string, text: string, max: number): number {
   const value = /^[0-9]{1,5}$/.test(text) ? Number(text) : 0;
-  return value >= 1 && value <= max ? value : fail(`${option} wants a number from 1 to ${max}`);
+  return value >= 1 && value <= max ? value : fail(`${option} requires a number from 1 to ${max}`);
 }
 
 function fail(message: string, code: number = EXIT_INVALID): never {

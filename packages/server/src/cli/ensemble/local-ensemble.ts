@@ -1,7 +1,7 @@
 /**
- * LocalEnsemble: the servers of a plan as child processes, looked at once a second by the
- * four-letter word `srvr` alone, and ended together. It draws on a terminal and prints lines of
- * change elsewhere.
+ * LocalEnsemble: runs the servers of a plan as child processes, polls them once a second with
+ * `srvr`, and stops them together. It draws a table on a terminal, and otherwise prints one line
+ * per change.
  */
 
 import { type ChildProcess, spawn } from 'node:child_process';
@@ -12,10 +12,10 @@ import { HOST, type Plan, type PlannedServer } from './plan.ts';
 import { changes, hints, isServing, type ServerState, screen } from './view.ts';
 
 const LOOK_MS = 1000;
-/** While not all servers serve, looking is cheap and somebody waits. */
+/** Poll faster until all servers are serving, because the user is waiting. */
 const LOOK_EARLY_MS = 100;
 const ASK_MS_MAX = 1000;
-/** Servers that do not end on SIGTERM within this long are killed. */
+/** Servers that do not exit within this time after SIGTERM are killed. */
 const STOP_MS_MAX = 12_000;
 
 type Screen = Pick<NodeJS.WriteStream, 'isTTY' | 'columns' | 'write'>;
@@ -32,7 +32,7 @@ export class LocalEnsemble {
   #timer: NodeJS.Timeout | null = null;
   #isStopping = false;
 
-  /** `onGivenUp`: a server cannot be started; the caller ends the ensemble. */
+  /** `onGivenUp` is called if a server cannot be started; the caller then stops the ensemble. */
   constructor(
     plan: Plan,
     command: readonly string[],
@@ -57,7 +57,7 @@ export class LocalEnsemble {
     void this.#look();
   }
 
-  /** Ends all servers; hard, or gracefully first. */
+  /** Stops all servers, gracefully at first unless `isHard` is set. */
   async stop(isHard: boolean): Promise<void> {
     this.#isStopping = true;
     if (this.#timer !== null) clearTimeout(this.#timer);
@@ -69,7 +69,7 @@ export class LocalEnsemble {
     clearTimeout(harder);
   }
 
-  /** One look at every server, then the next one later. */
+  /** Polls every server once, and schedules the next poll. */
   async #look(): Promise<void> {
     const states = await Promise.all(this.#servers.map((server) => stateOf(server)));
     if (this.#isStopping) return;
@@ -132,21 +132,19 @@ async function stateOf(server: ChildServer): Promise<ServerState> {
 }
 
 const RESTART_MS = 1000;
-/** A child that ends within this long of its start has not really started. */
+/** A child that exits within this time has failed to start. */
 const QUICK_END_MS = 5000;
 const QUICK_ENDS_MAX = 3;
-/** A log longer than this is begun anew at the start of the ensemble. */
+/** A log larger than this is truncated when the ensemble starts. */
 const LOG_BYTES_MAX = 32 * 1024 * 1024;
 const TAIL_BYTES = 4096;
 
 /**
- * One server as a child process. A child that ends although nobody asked it to is started again
- * after a second, as a supervisor would; one that ends at once three times in a row cannot start,
- * and is given up with the last line it wrote.
+ * One server as a child process. After an unexpected exit, it is restarted a second later. After
+ * three immediate exits in a row, it is reported as failed, with the last line of its output.
  *
- * A child is its own process group, so that Ctrl-C in the terminal reaches the parent alone, which
- * then ends the children in its own way; should the parent vanish, the closed channel between them
- * ends the child.
+ * Each child has its own process group, so that Ctrl-C reaches only the parent, which then stops
+ * the children. If the parent dies, the closed IPC channel stops the child.
  */
 class ChildServer {
   readonly plan: PlannedServer;
@@ -204,7 +202,7 @@ class ChildServer {
     });
   }
 
-  /** Resolves when the process is gone; `signal` may be sent again, harder. */
+  /** Resolves when the process has exited. It may be called again with a stronger signal. */
   stop(signal: NodeJS.Signals): Promise<void> {
     this.#isStopping = true;
     if (this.#restart !== null) clearTimeout(this.#restart);
@@ -229,7 +227,7 @@ class ChildServer {
       this.#onGivenUp(`Server ${sid} does not start: ${reason} (${logFile})`);
       return;
     }
-    this.#say(`server ${sid} ended (${how}); it is started again`);
+    this.#say(`server ${sid} exited (${how}); restarting it`);
     this.#restart = setTimeout(() => this.start(), RESTART_MS);
   }
 }

@@ -76,7 +76,7 @@ describe('prepare', () => {
 
   it('refuses data of another number of servers', () => {
     prepare(makePlan(root, 2181, 3));
-    assert.match(prepare(makePlan(root, 2181, 5)) ?? '', /that of 3 servers, not of 5/);
+    assert.match(prepare(makePlan(root, 2181, 5)) ?? '', /belongs to 3 servers, not 5/);
   });
 });
 

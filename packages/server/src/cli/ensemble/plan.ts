@@ -1,10 +1,9 @@
 /**
- * The plan of a local ensemble: which servers, on which ports, with which zoo.cfg, in which
- * directories.
+ * The plan of a local ensemble: its servers with their ports, zoo.cfg files and directories.
  *
- * Ports of server n of N, from the base port b: clients b+n-1, servers among each other b+100+n-1
- * (quorum) and b+200+n-1 (election), health b+1000+n-1. Everything listens on the loopback address
- * alone, because nothing here asks anybody who they are.
+ * With base port b, server n uses b+n-1 (clients), b+100+n-1 (quorum), b+200+n-1 (election) and
+ * b+1000+n-1 (health). All ports listen only on the loopback address, because there is no
+ * authentication.
  */
 
 import fs from 'node:fs';
@@ -15,7 +14,7 @@ import { serverLine, zooCfgText } from '../../host/server-files.ts';
 
 export const HOST = '127.0.0.1';
 export const SERVER_COUNT_MAX = 9;
-/** Above it the health ports would not exist. */
+/** A higher base would put the health ports out of range. */
 export const BASE_PORT_MAX = 64_000;
 
 const QUORUM_OFFSET = 100;
@@ -49,7 +48,7 @@ function planServer(data: string, basePort: number, index: number) {
   };
 }
 
-/** Names of ports as a message about one of them says it. */
+/** The server's ports, with their names for error messages. */
 export function namedPorts(server: PlannedServer): readonly (readonly [string, number])[] {
   return [
     [`clients of server ${server.sid}`, server.clientPort],
@@ -59,7 +58,7 @@ export function namedPorts(server: PlannedServer): readonly (readonly [string, n
   ];
 }
 
-/** The first port that cannot be had, as a sentence; null when all are free. */
+/** Returns a message about the first port that cannot be bound, or null if all are free. */
 export async function findTakenPort(plan: Plan): Promise<string | null> {
   for (const [name, port] of plan.servers.flatMap(namedPorts)) {
     const reason = await tryListen(HOST, port);
@@ -90,12 +89,12 @@ function configText({ servers }: Plan, server: PlannedServer): string {
     'zabra.healthAddress': HOST,
   };
   const members = servers.map(({ sid, quorumPort, electionPort, clientPort }) => {
-    // Commands that are told of one member find the others by it.
+    // Commands use this address to discover the other members from one of them.
     const client = `${HOST}:${clientPort}`;
     return serverLine(sid, { host: HOST, quorumPort, electionPort, clientPort: client });
   });
   const text = zooCfgText(settings, members.length > 1 ? members : []);
-  return `# Written anew at each start of the local ensemble.\n${text}`;
+  return `# Regenerated at each start of the local ensemble.\n${text}`;
 }
 
 /**
@@ -108,7 +107,7 @@ export function prepare(plan: Plan): string | null {
   const present = fs.readdirSync(dataDirectory).filter((name) => /^server-[0-9]+$/.test(name));
   if (present.length > 0 && present.length !== servers.length) {
     return (
-      `The data in ${dataDirectory} is that of ${present.length} servers, not of ` +
+      `The data in ${dataDirectory} belongs to ${present.length} servers, not ` +
       `${servers.length}: choose another --data, or --servers ${present.length}`
     );
   }

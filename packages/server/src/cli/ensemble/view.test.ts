@@ -1,4 +1,4 @@
-/** What the local ensemble shows of states: a table, what to type next, lines of change. */
+/** Tests the output of the local ensemble: the table, the hints and the change lines. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';

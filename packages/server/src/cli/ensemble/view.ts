@@ -1,6 +1,6 @@
 /**
- * What the local ensemble shows: a table that is drawn anew in place on a terminal, and lines on
- * change elsewhere. Pure: states in, text out.
+ * Formats the state of the local ensemble: a table that is redrawn in place on a terminal, and one
+ * line per change for other outputs. All functions are pure.
  */
 
 import { columns } from '../terminal/table.ts';
@@ -49,7 +49,7 @@ export function screen(
   ].join('\n');
 }
 
-/** What to type next. */
+/** Suggests commands to try next. */
 export function hints(plan: Plan, states: readonly ServerState[]): string[] {
   const [first = 0, second = first] = plan.servers.map(({ clientPort }) => clientPort);
   const leader = states.find(({ role }) => role === 'leader');
@@ -63,11 +63,11 @@ export function hints(plan: Plan, states: readonly ServerState[]): string[] {
   if (leader !== undefined && leader.pid !== null) {
     lines.push(`kill the leader:  kill -9 ${leader.pid}`);
   }
-  lines.push('end all servers:  Ctrl-C (what was written stays)');
+  lines.push('stop all servers: Ctrl-C (the data is kept)');
   return lines;
 }
 
-/** Lines for a log or a pipe: what has changed between two looks. */
+/** Describes the changes between two polls, for a log or a pipe. */
 export function changes(before: readonly ServerState[], after: readonly ServerState[]): string[] {
   const lines: string[] = [];
   for (const [index, state] of after.entries()) {

@@ -1,8 +1,8 @@
 /**
- * Carries a plan of recovery out, in an order that leaves nothing dangerous behind wherever it is
- * interrupted: the copy, the epochs, the history, the record, the configuration. Until the last
- * step the server list is the old one, without a quorum, and to begin again from any point is safe,
- * since each try takes a higher epoch.
+ * Applies a recovery plan in an order that is safe to interrupt at any point: the backup copy, the
+ * epochs, the history, the record, the configuration. Until the last step, the old server list,
+ * which has no quorum, stays in effect. A retry is always safe, because each attempt uses a higher
+ * epoch.
  */
 
 import fs from 'node:fs';
@@ -54,8 +54,9 @@ async function rewriteHistory(order: Order): Promise<void> {
     state.database.tree.setConfigNode(text, plan.zxid, wallMs);
     const digest = settings.peer.digestEnabled ? state.digest() : null;
     await store.fulfil(storage.installSnapshot(state.openStream(), plan.zxid, digest));
-    // Earlier, the old history would win elections with it, were this the last step.
-    // Another history, and this server's own: no member is waited for that would know more.
+    // Order matters: if the new epoch took effect earlier and the recovery stopped there, the old
+    // history would win elections with it. The history gets a new ID and belongs to this server
+    // alone, so it does not wait for a member that might know more.
     const historyId = recoveredHistoryId(wallMs, plan.survivor.sid);
     await store.fulfil(storage.storeCurrentEpoch(plan.epoch, historyId, []));
     await store.fulfil(storage.settle());
@@ -64,7 +65,7 @@ async function rewriteHistory(order: Order): Promise<void> {
   }
 }
 
-/** What was confirmed is what is there. */
+/** Checks that the data still matches the confirmed plan. */
 function checkSame(survivor: Survivor, { storage, state }: OfflineStore): void {
   const { hi, lo } = state.digest();
   const isSame =
@@ -74,10 +75,10 @@ function checkSame(survivor: Survivor, { storage, state }: OfflineStore): void {
   if (isSame) return;
   const found = `0x${zxidToHex(storage.lastLoggedZxid)}`;
   const wanted = `0x${zxidToHex(survivor.lastZxid)}`;
-  throw new Error(`The history has changed meanwhile: it ends at ${found}, wanted ${wanted}`);
+  throw new Error(`The history has changed meanwhile: it ends at ${found}, expected ${wanted}`);
 }
 
-/** zoo.cfg, and what it or a proposed configuration says of the ensemble. */
+/** Returns zoo.cfg and the files of the current and any proposed dynamic configuration. */
 function configFilesOf(configFile: string, { peer }: ServerSettings): readonly string[] {
   const version = peer.ensemble?.version ?? 0;
   const files = [configFile, dynamicPath(configFile, version), nextPath(configFile)];

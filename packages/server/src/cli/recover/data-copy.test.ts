@@ -1,4 +1,4 @@
-/** The copy before a recovery is whole, and asks for no more rights than it needs. */
+/** Tests that the copy made before a recovery is complete and needs no extra permissions. */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

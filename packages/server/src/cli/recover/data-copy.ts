@@ -1,7 +1,6 @@
 /**
- * Copies of data directories: of all that a recovery is about to change, on stable storage before
- * the first change; and of histories that others have replaced. File systems that can do so share
- * the blocks.
+ * Copies data directories. It makes a durable backup before a recovery changes anything, and
+ * extracts superseded histories. The copies share blocks if the file system supports it.
  */
 
 import fs from 'node:fs';
@@ -16,8 +15,8 @@ import { isMediaError, TolerantReader } from '../../log/media-errors.ts';
 const { COPYFILE_EXCL, COPYFILE_FICLONE } = fs.constants;
 
 /**
- * Copies both directories and the files into a new directory `to`, or throws. What was copied half
- * stays: nothing else has been touched.
+ * Copies both directories and the files into the new directory `to`, or throws. After a failure,
+ * the partial copy remains and nothing else has changed.
  */
 export function copyData(
   to: string,
@@ -25,7 +24,7 @@ export function copyData(
   files: readonly string[],
 ): void {
   if (fs.existsSync(to)) {
-    throw new Error(`Cannot copy the present data to "${to}": it exists; name another --backup`);
+    throw new Error(`Cannot copy the current data to "${to}": it exists; name another --backup`);
   }
   makeDurably(to);
   copyDirectory(snap, path.join(to, 'version-2'));
@@ -70,9 +69,9 @@ function copyReadable(from: string, to: string): void {
 }
 
 /**
- * Histories that another one has replaced: their files stay beside the present ones, under names
- * that nothing reads. Each becomes a data directory below `to`, from which a server alone starts.
- * What was done is returned as text.
+ * Extracts superseded histories, whose files are kept next to the current ones under names that the
+ * server ignores. Each becomes a data directory below `to`, from which a standalone server can
+ * start. Returns a description of the result.
  */
 export function copyKeptHistories({ snap, log }: DataDirectories, to: string): string {
   const made = new Set<string>();
@@ -90,5 +89,5 @@ export function copyKeptHistories({ snap, log }: DataDirectories, to: string): s
   }
   if (made.size === 0) throw new Error(`No replaced history is kept in "${snap}"`);
   const lines = [...made].map((dataDir) => `bin/zabra server 21810 ${dataDir}\n`);
-  return `To look into what was replaced, start a server alone on it:\n${lines.join('')}`;
+  return `To inspect the replaced data, start a standalone server on it:\n${lines.join('')}`;
 }

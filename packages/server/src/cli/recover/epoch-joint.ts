@@ -1,7 +1,8 @@
 /**
- * Joint: which transaction precedes the first one of an epoch. That is the same on every member,
- * so any member's evidence counts. Within an epoch zxids say it; here a wrong answer would drop
- * committed transactions, or add a tail that a later leader had discarded.
+ * Joint: the transaction that precedes the first one of an epoch. It is the same on every member,
+ * so evidence from any member counts. Within an epoch, the zxids determine the order. Between
+ * epochs, a wrong answer would drop committed transactions, or add a tail that a later leader had
+ * discarded.
  */
 
 import { counterOf, epochOf, makeZxid, ZXID_NONE } from '@zabra/protocol';
@@ -39,7 +40,7 @@ export function findJoint(sources: readonly MergeSource[], epoch: number): Joint
   const all = trusted.flatMap((source) => witnessOf(source, epoch, sources) ?? []);
   const witnesses = all.filter(({ zxid }) => !isMark(zxid));
   const proven = witnesses.filter(({ proof }) => proof === 'proven');
-  // A member that once received a DIFF with a hole states too early a predecessor.
+  // A member that once received a DIFF with a gap records a predecessor that is too early.
   const stated = Math.max(ZXID_NONE, ...(proven.length > 0 ? proven : witnesses).map(zxidOf));
   const snapshots = trusted.flatMap((source) => source.snapshots.map(zxidOf));
   const zxid = stated === ZXID_NONE ? lastBelow(snapshots, first - 1) : stated;
@@ -59,7 +60,7 @@ function proofByOrder(witnessCount: number, isContradicted: boolean): Proof {
   return witnessCount > 1 || !isContradicted ? 'likely' : 'disputed';
 }
 
-/** The last zxid that one member had before the epoch; null if it did not go on from there. */
+/** One member's last zxid before the epoch; null if its log did not continue from there. */
 function witnessOf(
   source: MergeSource,
   epoch: number,

@@ -1,4 +1,6 @@
-/** What was replaced becomes a data directory again, from either of the two directories. */
+/**
+ * Tests extracting a superseded history as a data directory, from either of the two directories.
+ */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

@@ -25,7 +25,7 @@ export interface MergeInput {
   /** Null for a standalone server. */
   readonly ensemble: EnsembleConfig | null;
   readonly options: StoreOptions;
-  /** Null: far above all that are known. */
+  /** Null selects an epoch far above all known ones. */
   readonly epoch: number | null;
 }
 
@@ -45,7 +45,7 @@ export function planMerge(input: MergeInput) {
   const doubt = whyEndUnknown(input, head);
   if (doubt !== null) losses.push(doubt);
   for (const { place } of sources.filter(({ hasWatermark }) => !hasWatermark)) {
-    merged.notes.push(`"${place}" has no watermark, so a lost end of its log leaves no trace`);
+    merged.notes.push(`"${place}" has no watermark, so a truncated log cannot be detected`);
   }
   return {
     ...merged,
@@ -53,7 +53,7 @@ export function planMerge(input: MergeInput) {
     voters: ensemble === null ? null : makeVerifier(ensemble).voters,
     head,
     epoch,
-    /** Of the new snapshot. Never lower than a zxid that clients are known to have seen. */
+    /** The zxid of the new snapshot; never lower than one that clients are known to have seen. */
     zxid: epoch === null ? head.zxid : makeZxid(epoch, 0),
     historyId: sources.find(({ historyId }) => historyId !== 0)?.historyId ?? 0,
     confirmation: `${losses.length === 0 ? 'merge' : 'lose-after'}@${hex(replay.zxid)}`,
@@ -87,7 +87,7 @@ function whyUnrelated(one: MergeSource, other: MergeSource): string | null {
   const areNamed = one.historyId !== 0 && other.historyId !== 0;
   if (areNamed && one.historyId !== other.historyId) return 'their ids differ';
   if (predatesRecovery(one, other) || predatesRecovery(other, one)) {
-    return 'one was recovered from a loss, and the other has no transaction since';
+    return 'one was recovered from a loss, and the other has no later transaction';
   }
   for (const [zxid, timeMs] of one.times) {
     if ((other.times.get(zxid) ?? timeMs) !== timeMs) return `they differ at ${hex(zxid)}`;
@@ -102,7 +102,7 @@ function predatesRecovery({ historyId, zxid, times }: MergeSource, other: MergeS
   return ![...times.values()].some((timeMs) => timeMs >= recoveredMs);
 }
 
-/** The quorum is judged by this server's list, so it must not have missed a reconfiguration. */
+/** The quorum check uses this server's list, so it must not have missed a reconfiguration. */
 function assertCurrentList(ensemble: EnsembleConfig, { replay }: MergedHistory): void {
   const shown = shownConfig(replay.state.database.tree.nodes);
   if (shown === null || shown.version <= ensemble.version) return;
@@ -125,7 +125,8 @@ function newEpoch({ sources, epoch: asked }: MergeInput): number {
 /** Why transactions after the end of `head` may have been committed; null if none was. */
 function whyEndUnknown({ sources, ensemble }: MergeInput, head: MergeSource): string | null {
   const doubt = `Transactions after ${hex(head.zxid)} may have been committed`;
-  if (ensemble === null) return sources[0].isEndKnown ? null : `${doubt}: the log has lost its end`;
+  if (ensemble === null)
+    return sources[0].isEndKnown ? null : `${doubt}: the end of the log is missing`;
   const isCovered = ({ epochMax, zxid, isEndKnown }: MergeSource): boolean =>
     !isAfter(epochMax, isEndKnown ? zxid : Infinity, head);
   const covered: number[] = [];
@@ -135,7 +136,7 @@ function whyEndUnknown({ sources, ensemble }: MergeInput, head: MergeSource): st
     const own = sources.filter((source) => source.sid === sid);
     if (own.length === 0) reasons.push(`no directory has the myid ${sid}`);
     else if (own.every(isCovered)) covered.push(sid);
-    else reasons.push(`the end of member ${sid} is unknown`);
+    else reasons.push(`the last zxid of member ${sid} is unknown`);
   }
   if (verifier.isQuorum((sid) => covered.includes(sid))) return null;
   return `${doubt}, because no quorum is known to end there: ${reasons.join(', ')}`;

@@ -16,7 +16,7 @@ const SLICE_BYTES = 4 << 20;
 
 export class MergeReplay {
   readonly state: ReplicatedState;
-  /** Of the last transaction applied, or of the snapshot. */
+  /** The zxid of the last applied transaction, or of the snapshot. */
   zxid = 0;
   readonly #sources: readonly MergeSource[];
   readonly #sink: CountingRecovery;
@@ -33,16 +33,16 @@ export class MergeReplay {
     return this.#sink.count;
   }
 
-  /** The snapshot was written while its server worked, and has changes from after `zxid`. */
+  /** Whether the snapshot is fuzzy and has changes from after `zxid`. */
   get isAhead(): boolean {
     return this.#sink.exactZxid !== ZXID_MAX && this.#sink.exactZxid > this.zxid;
   }
 
-  /** Why the state is not the one that the members had; null if nothing says so. */
+  /** Why the state differs from the members' state; null if there is no evidence that it does. */
   get contradiction(): string | null {
     const { isMismatching, mismatchingSinceZxid } = this.state.agreement;
     if (!isMismatching) return this.#contradiction;
-    return `From ${hex(mismatchingSinceZxid)} on, the data does not have the digests in the log`;
+    return `From ${hex(mismatchingSinceZxid)} on, the data does not match the digests in the log`;
   }
 
   /** False if the file is damaged. */

@@ -62,7 +62,7 @@ export async function examineSource(
     segments,
     snapshots,
     historyId: store.storage.historyId,
-    /** Apache's server records nowhere how far its log has reached. */
+    /** Apache's server does not record how far its log has reached. */
     hasWatermark: slot !== null,
     checkpoint: slot?.checkpoint ?? null,
     /** Its entries are genuine, but its snapshots and the order of its files are not evidence. */
@@ -99,9 +99,9 @@ function boundsOf({ storage }: OfflineStore, reader: DiskReader, hasLog: boolean
 
 function indexLog(reader: DiskReader, segments: readonly NamedFile[], recordBytesMax: number) {
   const runs: Run[] = [];
-  /** By the zxid in the name of the file. */
+  /** Keyed by the zxid in the file name. */
   const links = new Map<number, number>();
-  /** The time of a transaction tells it from one of another history with the same zxid. */
+  /** Timestamps distinguish transactions of different histories that have the same zxid. */
   const times = new Map<number, number>();
   for (const file of segments) {
     const salvage = new SalvageReader(reader, file, recordBytesMax);
@@ -128,7 +128,7 @@ function indexLog(reader: DiskReader, segments: readonly NamedFile[], recordByte
   return { runs, links, times };
 }
 
-/** A reader before the first entry of the run. */
+/** Returns a reader positioned before the first entry of the run. */
 export function openRun({ reader, recordBytesMax }: MergeSource, run: Run): SegmentReader {
   const segment = new SegmentReader(reader, recordBytesMax);
   segment.open(run.name);

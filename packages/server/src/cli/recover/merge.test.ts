@@ -153,7 +153,10 @@ describe('a merge', () => {
     const [one, two, erased] = [await member(1), await member(2), kit.configure(root, 3)];
     const copy = kit.configure(path.join(root, 'copy'), 1);
     fs.cpSync(one.snap, copy.snap, { recursive: true });
-    await assert.rejects(run([one, copy, erased]), /no directory has the myid 2, the end of m/);
+    await assert.rejects(
+      run([one, copy, erased]),
+      /no directory has the myid 2, the last zxid of m/,
+    );
     kit.damageEntry(one, second);
     for (let count = 0; count < 2; count++) assert.match(await run([one, two]), /^lost +nothing/m);
     assert.deepEqual(await stored(one), { digest: last.digest, historyId: 7 });

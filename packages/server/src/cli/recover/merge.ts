@@ -53,7 +53,7 @@ export async function merge(order: MergeOrder): Promise<void> {
     );
   }
   if (!(await order.confirm(plan.confirmation))) return;
-  say(`Copying the present files to "${backup}"\n`);
+  say(`Copying the current files to "${backup}"\n`);
   copyData(backup, directories, []);
   say('Writing the merged snapshot\n');
   if (plan.losses.length > 0) {
@@ -144,7 +144,7 @@ async function install(plan: MergePlan, { settings, fences }: MergeOrder): Promi
     moveToNewZxid(plan);
     const digest = settings.peer.digestEnabled ? state.digest() : null;
     await store.fulfil(storage.installSnapshot(state.openStream(), zxid, digest));
-    // With another id, members that still have what was lost keep their files.
+    // With a new history ID, members that still have the lost transactions keep their files.
     const isSame = plan.losses.length === 0;
     const id = isSame ? plan.historyId : recoveredHistoryId(Date.now(), settings.peer.sid);
     if (epoch !== null)

@@ -1,4 +1,4 @@
-/** The plan of a recovery: who goes on, in which epoch, and what cannot be wished for. */
+/** Tests recovery plans: the remaining members, the new epoch and invalid requests. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
@@ -73,8 +73,8 @@ describe('makePlan', () => {
     [{ keep: [2, 4] }, /--keep names 4, which is not in the server list/],
     [{ add: ['server.2=h9:1:2;h9:3'] }, /Cannot add server 2: it is given twice/],
     [{ add: ['server.4=h9'] }, /Cannot read "server\.4=h9"/],
-    [{ add: ['weight.4=1'] }, /Cannot add "weight\.4=1": wanted server/],
-    [{ epoch: 6 }, /--epoch is 6, wanted more than 6/],
+    [{ add: ['weight.4=1'] }, /Cannot add "weight\.4=1": expected server/],
+    [{ epoch: 6 }, /--epoch is 6, expected more than 6/],
     [{ epoch: EPOCH_MAX + 1 }, /There is no epoch 2097152/],
   ];
   for (const [wish, reason] of refused) {

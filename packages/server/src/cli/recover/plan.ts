@@ -1,15 +1,15 @@
 /**
- * The plan of a recovery from the permanent loss of a quorum: what this survivor has, who goes on,
- * and in which epoch. It is made of a rehearsal and changes nothing.
+ * Plans the recovery from the permanent loss of a quorum: the survivor's history, the remaining
+ * members and the new epoch. The plan is based on a dry run and changes nothing.
  *
- * Why what is lost cannot come back unseen:
- *   - the history begins anew at a zxid of an epoch above all that the lost members can have seen:
- *     no zxid of theirs is ever used again for another transaction, and clients that were ahead of
- *     this server are taken;
- *   - that zxid is a snapshot, and the log before it is gone: whoever comes with the old history
- *     gets it replaced as a whole, since nothing of it can be served as a difference;
- *   - currentEpoch is above that of every lost member, so that none wins an election against us;
- *   - a lost member with the old list has no quorum of it, as long as most of them stay away.
+ * Lost transactions cannot silently reappear, for these reasons:
+ *   - The history restarts in an epoch above any that the lost members can have seen. None of
+ *     their zxids is reused, and clients that were ahead of this server are accepted.
+ *   - The new history starts with a snapshot, and the earlier log is removed. A member with the old
+ *     history cannot be synchronized by a diff, so its history is replaced completely.
+ *   - currentEpoch exceeds that of every lost member, so none of them wins an election against
+ *     this server.
+ *   - A lost member with the old server list has no quorum as long as most of them stay down.
  */
 
 import { EPOCH_MAX, epochOf, int64Hex, makeZxid, zxidToHex } from '@zabra/protocol';
@@ -33,22 +33,22 @@ export interface Places {
 }
 
 export interface Wish {
-  /** Ids of present members that go on; null: this server alone. */
+  /** IDs of the current members that remain; null for this server only. */
   readonly keep: readonly number[] | null;
   /** Server lines, `server.4=...`, of members that join. */
   readonly add: readonly string[];
-  /** Null: as many above the highest known as lost members can have had without this one. */
+  /** Null selects an epoch above any that the lost members can have reached without this server. */
   readonly epoch: number | null;
 }
 
 export type RecoveryPlan = Exclude<ReturnType<typeof makePlan>, string>;
 
-/** A string says what is wrong with the wish. */
+/** Returns an error message instead of a plan if the request is invalid. */
 export function makePlan(survivor: Survivor, wish: Wish) {
   const { ensemble, lastZxid, acceptedEpoch, currentEpoch } = survivor;
   const known = Math.max(acceptedEpoch, currentEpoch, epochOf(lastZxid));
   const epoch = wish.epoch ?? known + EPOCH_LEAP;
-  if (epoch <= known) return `--epoch is ${epoch}, wanted more than ${known}`;
+  if (epoch <= known) return `--epoch is ${epoch}, expected more than ${known}`;
   if (epoch > EPOCH_MAX) return `There is no epoch ${epoch}: the highest is ${EPOCH_MAX}`;
   const zxid = makeZxid(epoch, 0);
   const members = newMembers(survivor, wish);
@@ -58,12 +58,12 @@ export function makePlan(survivor: Survivor, wish: Wish) {
   return {
     survivor,
     epoch,
-    /** At which the history begins anew. */
+    /** The zxid at which the new history starts. */
     zxid,
     ensemble: { members, groups: new Map(), weights: new Map(), version: zxid },
-    /** Ids of members that are given up. */
+    /** IDs of the abandoned members. */
     lost,
-    /** What must be typed to go on: the new ensemble and the zxid that it goes on from. */
+    /** The text that confirms the plan: the new members and the zxid that they continue from. */
     confirmation: `${[...kept].join(',')}@0x${zxidToHex(lastZxid)}`,
   };
 }
@@ -75,7 +75,7 @@ function newMembers(survivor: Survivor, { keep, add }: Wish): readonly Member[] 
   const members = ensemble.members.filter((member) => staying.includes(member.sid));
   const unknown = staying.find((id) => !members.some((member) => member.sid === id));
   if (unknown !== undefined) return `--keep names ${unknown}, which is not in the server list`;
-  // An observer may be all that is left, and somebody must vote.
+  // The only survivor may be an observer, and the ensemble needs a voter.
   const kept = members.map((member): Member => {
     return member.sid === sid ? { ...member, role: 'participant' } : member;
   });
@@ -84,7 +84,7 @@ function newMembers(survivor: Survivor, { keep, add }: Wish): readonly Member[] 
   const entries: ConfigEntry[] = [];
   for (const line of lines) {
     const [, key = '', value = ''] = /^\s*(server\.[^=\s]+)\s*=(.*)$/.exec(line) ?? [];
-    if (key === '') return `Cannot add "${line}": wanted server.<id>=...`;
+    if (key === '') return `Cannot add "${line}": expected server.<id>=...`;
     entries.push([key, value.trim()]);
   }
   const { config, error } = parseEnsembleEntries(entries, 0);
@@ -105,24 +105,24 @@ export function planText(plan: RecoveryPlan, places: Places): string {
     ['history', `${history}, digest 0x${int64Hex(hi | 0, lo | 0)}`],
     ['acknowledged', synced],
     ['epochs', `accepted ${survivor.acceptedEpoch}, current ${survivor.currentEpoch}`],
-    ['new epoch', `${epoch}; the history goes on from zxid ${hex(zxid)}`],
+    ['new epoch', `${epoch}; the history continues from zxid ${hex(zxid)}`],
     ['new ensemble', dynamicText(ensemble, false).replaceAll('\n', `\n${' '.repeat(15)}`)],
     ['written to', dynamicPath(places.configFile, zxid)],
     ['copy', places.backup],
     ['record', places.record],
     [
-      'given up',
-      lost.length === 0 ? 'nobody, but what others have beyond this history' : ids(lost),
+      'abandoned',
+      lost.length === 0 ? 'no members, only their transactions after this history' : ids(lost),
     ],
   ];
   const facts = lines.map(([name = '', text = '']) => `${name.padEnd(13)}  ${text}\n`);
   return `${facts.join('')}\n${WARNING}`;
 }
 
-const WARNING = `What other members have acknowledged beyond this zxid is lost by this. Look at
+const WARNING = `Transactions that other members acknowledged after this zxid will be lost. Check
 every survivor first, and recover the one with the highest current epoch and, among those,
-the highest zxid. The members that are given up must never start again with the disks that
-they have: most of them together would be the old ensemble. All sessions end, with their
+the highest zxid. Abandoned members must never start again with their current disks:
+a quorum of them would revive the old ensemble. All sessions are closed, with their
 ephemerals, because their clients may hold locks that are lost.
 `;
 
@@ -132,8 +132,8 @@ export function afterText({ survivor, ensemble }: RecoveryPlan, configFile: stri
   if (others.length === 0) return `Done. ${start}`;
   return (
     `Done. ${start}Then start ${ids(others)}, each with the new server list, its myid and an ` +
-    'empty version-2.\nServers of ours wait for this one when zabra.emptyNeedsAllVoters=true ' +
-    'stands in their zoo.cfg;\nothers must not be started before this one runs.\n'
+    'empty version-2.\nZabra servers wait for this one when zabra.emptyNeedsAllVoters=true ' +
+    'is set in their zoo.cfg;\nothers must not be started before this one runs.\n'
   );
 }
 

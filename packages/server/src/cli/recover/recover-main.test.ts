@@ -1,6 +1,6 @@
 /**
- * `zabra recover` as a program: it changes nothing unless it is confirmed, refuses what it must not
- * touch, and can begin again wherever it was interrupted.
+ * Tests `zabra recover` as a process: it changes nothing without confirmation, refuses unsafe
+ * requests, and can be repeated after an interruption at any point.
  */
 
 import assert from 'node:assert/strict';
@@ -67,11 +67,11 @@ describe('zabra recover', () => {
     assert.equal(shown.code, 0, shown.text);
     assert.match(shown.text, /^history +zxid 0x300000002, 6 znodes, 0 sessions, digest 0x\w+$/m);
     assert.match(shown.text, /^acknowledged +at least up to 0x300000002$/m);
-    assert.match(shown.text, /^new epoch +1027; the history goes on from zxid 0x40300000000$/m);
-    assert.match(shown.text, /Nothing was changed\. To do it, add: --yes 1@0x300000002$/m);
+    assert.match(shown.text, /^new epoch +1027; the history continues from zxid 0x40300000000$/m);
+    assert.match(shown.text, /Nothing was changed\. To apply the plan, add: --yes 1@0x300000002$/m);
     const wrong = await recover('--yes', '1@0x300000001');
     assert.equal(wrong.code, 1);
-    assert.match(wrong.text, /wanted "1@0x300000002"; nothing was changed/);
+    assert.match(wrong.text, /expected "1@0x300000002"; nothing was changed/);
     assert.equal(fingerprint(), before);
   });
 
@@ -134,7 +134,7 @@ describe('zabra recover, on what it must not touch', () => {
     [
       'a server that stands alone',
       1,
-      /no member of an ensemble/,
+      /not a member of an ensemble/,
       () => configure('clientPort=0', ...RULES),
     ],
     [

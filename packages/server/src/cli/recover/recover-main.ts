@@ -1,7 +1,7 @@
 /**
- * `zabra recover`: the way out of a permanent loss of quorum, on the disk of a survivor, offline
- * and confirmed by hand. Without a confirmation it shows what it would do and changes nothing. Exit
- * code 0: done, or shown; 1: it could not, or was not confirmed; 2: bad arguments or configuration.
+ * `zabra recover`: recovers from the permanent loss of a quorum, offline, on a survivor's disk.
+ * Without a confirmation, it only shows the plan. The exit code is 0 if the plan was applied or
+ * shown, 1 if it failed or was not confirmed, and 2 for invalid arguments or configuration.
  */
 
 import path from 'node:path';
@@ -33,7 +33,7 @@ export interface RecoverCommandOptions {
 const EXIT_REFUSED = 1;
 const USAGE =
   'Usage: zabra recover --kept <directory> <zoo.cfg>\n' +
-  '       zabra recover --merge [<place> [--merge <place>]...] [--accept-loss]\n' +
+  '       zabra recover --merge [<location> [--merge <location>]...] [--accept-loss]\n' +
   '         [--epoch <number>] [--backup <directory>] [--yes <confirmation>] <zoo.cfg>\n' +
   '       zabra recover [--keep <ids>] [--add <server line>]... [--epoch <number>]\n' +
   '         [--backup <directory>] [--yes <confirmation>] [-Dname=value]... <zoo.cfg>\n';
@@ -44,7 +44,7 @@ export async function runRecover(
 ): Promise<void> {
   const flags = args.filter(isJvmFlag);
   const places = options.merge ?? [];
-  // In `--merge zoo.cfg`, the only place is the server's own.
+  // In `--merge zoo.cfg`, the only location is the server's own.
   const alone = places.length === 1 && places[0] !== '' ? places[0] : undefined;
   const [configFile = alone, ...rest] = args.filter((argument) => !isJvmFlag(argument));
   const keep = options.keep?.split(',').map(numberOf) ?? null;
@@ -105,8 +105,7 @@ async function runMerge(
 }
 
 /**
- * From the first look to the end the directories are locked and known to be nobody's, and what was
- * rehearsed is what is carried out.
+ * The directories stay locked throughout, so the plan that is applied is the one from the dry run.
  */
 async function recover(
   configFile: string,
@@ -134,15 +133,15 @@ async function recover(
   }
 }
 
-/** False when nobody is there to ask; throws for another answer than the one that is wanted. */
+/** Returns false if there is no terminal to prompt on, and throws on a wrong answer. */
 async function isConfirmed(confirmation: string, yes: string | undefined): Promise<boolean> {
   if (yes === undefined && !process.stdin.isTTY) {
-    process.stdout.write(`\nNothing was changed. To do it, add: --yes ${confirmation}\n`);
+    process.stdout.write(`\nNothing was changed. To apply the plan, add: --yes ${confirmation}\n`);
     return false;
   }
-  const said = yes ?? (await ask(`\nType ${confirmation} to do it: `));
+  const said = yes ?? (await ask(`\nType ${confirmation} to apply the plan: `));
   if (said === confirmation) return true;
-  throw new Error(`Confirmed is "${said}", wanted "${confirmation}"; nothing was changed`);
+  throw new Error(`The confirmation is "${said}", expected "${confirmation}"; nothing was changed`);
 }
 
 async function ask(question: string): Promise<string> {
@@ -159,7 +158,7 @@ async function ask(question: string): Promise<string> {
   }
 }
 
-/** -1 for what is none. */
+/** Returns -1 if the text is not a number. */
 function numberOf(text: string): number {
   return /^\d{1,9}$/.test(text.trim()) ? Number(text) : -1;
 }

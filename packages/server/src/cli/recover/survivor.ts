@@ -1,6 +1,6 @@
 /**
- * Survivor: what one member has left, found out by a rehearsal of its recovery: how far its history
- * goes, in which epochs it has been, who the others were.
+ * Survivor: the state of a surviving member, determined by a dry run of its recovery: its last
+ * zxid, its epochs and its member list.
  */
 
 import fs from 'node:fs';
@@ -19,7 +19,7 @@ export type Survivor = Awaited<ReturnType<typeof examineSurvivor>>;
 /** Changes nothing; throws ConfigError when there is nothing to recover, or it cannot be read. */
 export async function examineSurvivor(settings: ServerSettings) {
   const { ensemble, sid } = settings.peer;
-  if (ensemble === null) refuse('this server is no member of an ensemble and needs no quorum');
+  if (ensemble === null) refuse('this server is not a member of an ensemble and needs no quorum');
   const disk = new RehearsalDisk(settings.edge.directories);
   const watermark = readWatermark(disk.reader);
   const store = new OfflineStore(disk, { ...offlineOptions(settings), toleratesDamage: true });
@@ -28,7 +28,7 @@ export async function examineSurvivor(settings: ServerSettings) {
     if (failure !== null) refuse(failure.message);
     const { storage, state } = store;
     if (storage.damage !== null) refuse(`${storage.damage.reason}. ${MERGE}`);
-    if (storage.isEmpty) refuse('this server has no history; take a survivor that has');
+    if (storage.isEmpty) refuse('this server has no history; use a surviving member that has one');
     const { hi, lo } = state.digest();
     const isOwn = storage.ownSinceZxid <= storage.lastLoggedZxid;
     return {
@@ -40,7 +40,7 @@ export async function examineSurvivor(settings: ServerSettings) {
       znodes: state.database.tree.nodes.count,
       sessions: state.database.sessions.size,
       digest: { hi, lo },
-      // Acknowledged by this server, at least; null when another wrote the end of the log.
+      // This server acknowledged at least up to here; null if Apache wrote the end of the log.
       syncedZxid: isOwn ? (watermark?.syncedZxid ?? null) : null,
     };
   } finally {
@@ -53,9 +53,8 @@ function refuse(why: string): never {
 }
 
 /**
- * Claims data directories that are about to be rewritten: they are there, no server of either kind
- * runs on them, and none of ours can start on them until the claim is given up. Throws a
- * ConfigError with the reason why not.
+ * Locks data directories that are about to be rewritten, so that no Zabra server can start on them.
+ * Throws a ConfigError if they do not exist, or if a Zabra or Apache server is using them.
  */
 export async function claimData(configFile: string, settings: ServerSettings): Promise<DataLock> {
   const { directories } = settings.edge;
@@ -71,6 +70,6 @@ export async function claimData(configFile: string, settings: ServerSettings): P
   const [{ version }, where] = await askServer(settings.peer.clientAddress);
   if (version !== null) refuse(`a server answers at ${where}; stop it first`);
   const log = (message: string): void => void process.stderr.write(`${message}\n`);
-  // What is written next fails and says so.
+  // If the lock is lost, the next write fails and reports it.
   return await lockData(directories, { log, onLost: log });
 }

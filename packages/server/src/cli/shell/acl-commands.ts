@@ -1,6 +1,6 @@
 /**
- * The commands about permissions and identities: getAcl, setAcl, addauth, whoami; and ACLs as the
- * shell reads and prints them: `scheme:id:perms,scheme:id:perms`, perms out of the letters of
+ * The commands for permissions and identities: getAcl, setAcl, addauth and whoami. The shell reads
+ * and prints ACLs as `scheme:id:perms,scheme:id:perms`, where perms consists of letters from
  * `cdrwa` (operations.md 4.5).
  */
 
@@ -41,10 +41,10 @@ export const ACL_COMMANDS: Commands = {
     syntax: 'scheme auth',
     wordsMin: 1,
     async run({ client, usage }, { words: [scheme = '', auth = ''] }) {
-      // The original sends nothing then, and the server ends the session.
+      // ZooKeeper's shell sends empty credentials here, and the server closes the session.
       if (scheme === 'digest' && auth === '') throw usage();
       const accepted = client.addAuth(scheme, auth);
-      // Without a connection there is nobody to accept it yet; it is claimed on the next one.
+      // Without a connection, the credentials are sent on the next one.
       if (client.state === 'CONNECTING') accepted.catch(() => {});
       else await accepted;
     },
@@ -59,7 +59,7 @@ export const ACL_COMMANDS: Commands = {
   },
 };
 
-/** Goes on after a refusal, which the original prints without an end of line. */
+/** Continues after an error, which ZooKeeper's shell prints without a newline. */
 async function setSubtree(
   { client, printer }: CommandContext,
   top: string,
@@ -87,9 +87,8 @@ const LETTERS: readonly (readonly [string, number])[] = [
 ];
 
 /**
- * What cannot be read is named and left out, as in ZooKeeper's shell, and the command goes on with
- * the rest. The first colon ends the scheme, the last one begins the perms: an id may have
- * colons.
+ * Like ZooKeeper's shell, reports and skips invalid entries, and continues with the rest. An ID may
+ * contain colons, so the first colon ends the scheme and the last one starts the perms.
  */
 export function parseAcl(text: string, complain: (line: string) => void): Acl[] {
   const acls: Acl[] = [];
@@ -106,7 +105,7 @@ export function parseAcl(text: string, complain: (line: string) => void): Acl[] 
   return acls;
 }
 
-/** Two lines an entry; the quotes stand before scheme and id only. */
+/** Prints two lines per entry, with a quote only before the scheme and the ID. */
 export function formatAcl(acls: readonly Acl[]): string {
   return acls
     .map(
@@ -116,7 +115,7 @@ export function formatAcl(acls: readonly Acl[]): string {
     .join('');
 }
 
-/** As Java prints a record: what would end a text stands as its number. */
+/** Escapes delimiters by their character codes, as Java does when it prints a record. */
 function quoted(text: string): string {
   return text.replaceAll(/[\0\n\r,}%]/g, (character) => {
     return `%${character.charCodeAt(0).toString(16).padStart(2, '0').toUpperCase()}`;
@@ -137,7 +136,7 @@ function parsePerms(text: string, complain: (line: string) => void): number {
   return perms;
 }
 
-/** Nothing behind a trailing comma is no entry; an empty text is one, which has no form. */
+/** A trailing comma adds no entry, but an empty string is one malformed entry. */
 function splitAtCommas(text: string): string[] {
   const parts = text.split(',');
   while (parts.length > 1 && parts.at(-1) === '') parts.pop();

@@ -1,8 +1,8 @@
 /**
- * Typed lines as words, and the options of one shell command, read by the rules that users of
- * ZooKeeper's shell know: options may stand anywhere, letters may be joined (`-sw`), a value may
- * follow or be joined (`-v 3`, `-v3`), `--` ends them, and a stray `-x` is refused, even where a
- * path or data was meant (operations.md 4.3 and 4.5).
+ * Splits input lines into words, and parses a command's options like ZooKeeper's shell: options may
+ * appear anywhere, letters may be combined (`-sw`), a value may be separate or attached (`-v 3`,
+ * `-v3`), and `--` ends the options. An unknown `-x` is rejected, even if it was meant as a path or
+ * data (operations.md 4.3 and 4.5).
  */
 
 import { cliFailure } from './shell-failure.ts';
@@ -10,8 +10,8 @@ import { cliFailure } from './shell-failure.ts';
 const WORD = /\s*(?:"([^"]*)"|'([^']*)'|([^"'\s]\S*))\s*/g;
 
 /**
- * The words of a line: a word may be wrapped in double or single quotes, which are taken off. There
- * are no escapes, and a quote inside a word stands for itself.
+ * Splits a line into words. Double or single quotes around a word are removed. There are no
+ * escapes, and a quote inside a word is literal.
  * @example splitLine('create /a "two words"') // ['create', '/a', 'two words']
  */
 export function splitLine(line: string): string[] {
@@ -21,14 +21,14 @@ export function splitLine(line: string): string[] {
 }
 
 export interface Arguments {
-  /** What is not an option, in order. */
+  /** The positional arguments, in order. */
   readonly words: readonly string[];
-  /** In the order of the first mention, whose value counts; empty for those that take none. */
+  /** Ordered by first occurrence, whose value is used. The value of a switch is empty. */
   readonly options: ReadonlyMap<string, string>;
 }
 
 /**
- * @param letters the options, each a letter, with a colon behind those that take a value
+ * @param letters the option letters, with a colon after those that take a value
  * @param longNames options of several letters, which all take a value
  * @throws ShellFailure
  * @example parseArguments(['-s', '/a'], 'sv:').options.has('s') // true
@@ -47,7 +47,7 @@ export function parseArguments(
   };
   const nextValue = (name: string): string => {
     const value = rest.shift();
-    // What looks like another option is no value, unless it is a negative number.
+    // A word that looks like an option is not a value, unless it is a negative number.
     const isOption = (text: string): boolean =>
       /^-./.test(text) && (longNames.includes(text.slice(1)) || isLetter(text.charAt(1)));
     if (value !== undefined && value !== '--' && !isOption(value)) return value;

@@ -1,6 +1,6 @@
 /**
- * Every command of the shell in one table, and the usage that lists them. Those with no `run` of
- * their own here change the shell itself and are run by it.
+ * The table of all shell commands, and the usage text. Commands without a `run` function change the
+ * state of the shell, which implements them itself.
  */
 
 import { ACL_COMMANDS } from './acl-commands.ts';

@@ -1,7 +1,7 @@
 /**
- * Command: one word of the shell. Commands know the client and the printer and nothing of where
- * their words came from; those that change the shell itself (`connect`, `history` ...) stand with
- * it.
+ * Command: one shell command. Commands use the client and the printer, and do not depend on the
+ * source of their input. Those that change the shell itself, such as `connect` and `history`, are
+ * in `shell.ts`.
  */
 
 import type { ConnectOptions, WatchEvent, ZooKeeperClient } from '@zabra/client';
@@ -9,7 +9,7 @@ import type { Arguments } from './argument-parser.ts';
 import type { Printer } from './printer.ts';
 import { ShellFailure } from './shell-failure.ts';
 
-/** What the client offers, whoever does: tests have one without a server. */
+/** The client methods that the shell uses. Tests supply a fake client. */
 export type ShellClient = Pick<ZooKeeperClient, keyof ZooKeeperClient>;
 
 /** Begins to connect and returns at once. */
@@ -22,21 +22,21 @@ export interface CommandContext {
   readonly watch: (event: WatchEvent) => void;
   /** An ephemeral was created: the session must outlive a one-shot command. */
   onEphemeral(): void;
-  /** What to throw when the command is not used as it should be. */
+  /** Returns the error to throw for incorrect usage. */
   usage(): ShellFailure;
 }
 
 export interface Command {
   /** What follows the name in the usage. */
   readonly syntax: string;
-  /** What follows the syntax when the command is not used so. */
+  /** Printed after the syntax on incorrect usage. */
   readonly optionTable?: string;
   /** As `parseArguments` takes them. */
   readonly options?: string;
   readonly longOptions?: readonly string[];
-  /** How many words it cannot do without. */
+  /** The minimum number of arguments. */
   readonly wordsMin?: number;
-  /** Throws what went wrong; returns when all went well. */
+  /** Throws on failure. */
   run(context: CommandContext, args: Arguments): Promise<void>;
 }
 
@@ -52,13 +52,13 @@ export function intOption({ options }: Arguments, name: string): number | undefi
   return value;
 }
 
-/** Null for what Java does not take for an int. */
+/** Returns null unless Java would parse the text as an int. */
 export function intOf(text: string): number | null {
   const value = longOf(text);
   return value === null || BigInt.asIntN(32, value) !== value ? null : Number(value);
 }
 
-/** Null for what Java does not take for a long. */
+/** Returns null unless Java would parse the text as a long. */
 export function longOf(text: string): bigint | null {
   if (!/^[+-]?\d+$/.test(text)) return null;
   const value = BigInt(text.replace('+', ''));

@@ -1,7 +1,7 @@
 /**
- * A client without a server, for tests of the shell: a tree in memory, permissions of `world`
- * alone, usage of quotas, and clocks that the test sets. It answers as a server does in all that
- * the shell can show, and knows no wire.
+ * A fake client for tests of the shell, with an in-memory tree, `world` permissions only, quota
+ * usage and clocks that the test controls. It behaves like a server as far as the shell can
+ * observe, and does not use the wire protocol.
  */
 
 import type { WatchEvent, WatchEventType, ZooKeeperErrorCode } from '@zabra/client';

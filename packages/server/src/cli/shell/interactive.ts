@@ -1,7 +1,7 @@
 /**
- * The interactive shell: lines from a terminal or a pipe, one at a time, each run to its end before
- * the next is read. A terminal gets a line editor with completion, and what a watch has to tell is
- * printed above the line being typed; a pipe gets the same prompts and no echo (operations.md 4.3).
+ * The interactive shell: reads lines from a terminal or a pipe, and completes each command before
+ * it reads the next. A terminal gets a line editor with completion, and watch events are printed
+ * above the current input. A pipe gets the same prompts without echo (operations.md 4.3).
  */
 
 import { clearLine, cursorTo } from 'node:readline';
@@ -33,7 +33,7 @@ export async function runInteractive(
     isTerminal = false;
     search?.stop();
   });
-  // It ends the shell even while a command waits for a server that does not come.
+  // An interrupt exits the shell even while a command is waiting for an unreachable server.
   const interrupted = new Promise<'interrupted'>((resolve) => {
     editor.once('SIGINT', () => {
       editor.close();
@@ -88,15 +88,15 @@ export class ShellOutput implements TextSink {
 }
 
 /**
- * Completion of the word being typed: a word that begins with a slash is completed to the paths of
- * znodes, any other, wherever it stands, to the names of commands.
+ * Completes the current word: as a znode path if it starts with a slash, and otherwise, in any
+ * position, as a command name.
  */
 async function complete(client: ShellClient, line: string): Promise<[string[], string]> {
   const word = /\S*$/.exec(line)?.[0] ?? '';
   const names = word.startsWith('/') ? await pathsBeside(client, word) : COMMAND_NAMES;
   // The line editor prints candidates unescaped.
   const found = names.filter((name) => name.startsWith(word) && printable(name) === name);
-  // A blank behind the only candidate lets the next word begin.
+  // Add a space after a unique candidate, so that the next word can follow.
   return [found.length === 1 ? [`${found[0]} `] : found, word];
 }
 

@@ -1,10 +1,10 @@
 /**
- * Printer: what the shell prints and where: what a script wants to read goes to standard output,
- * notes and failures to standard error (operations.md 4.1).
+ * Printer: the shell's output. Results go to standard output, and notes and errors to standard
+ * error (operations.md 4.1).
  *
- * ZK_CLI_COMPAT=3.4 chooses the printing of ZooKeeper 3.4, which the Kubernetes tutorial shows and
- * scripts of its time read: events end with the path, and reading or writing a znode prints its
- * stat, on standard error. Exit codes and the end of the session stay those of today.
+ * ZK_CLI_COMPAT=3.4 selects the output of ZooKeeper 3.4, which the Kubernetes tutorial shows and
+ * older scripts parse: events end with the path, and reading or writing a znode prints its stat on
+ * standard error. Exit codes and session closing are unaffected.
  */
 
 import type { Stat, WatchEvent } from '@zabra/client';
@@ -21,7 +21,7 @@ const HEX_RULE = `+${'-'.repeat(49)}+`;
 const HEX_ROW_BYTES = 16;
 
 export class Printer {
-  /** As 3.4: commands print the stat of their znode without being asked to. */
+  /** In 3.4 mode, commands always print the stat of their znode. */
   readonly isOld: boolean;
   readonly #out: TextSink;
   readonly #err: TextSink;
@@ -32,7 +32,7 @@ export class Printer {
     this.#err = escapedOnTerminal(err);
   }
 
-  /** As it is, without an end of line. */
+  /** Prints the text unchanged, without a newline. */
   raw(text: string): void {
     this.#out.write(text);
   }
@@ -88,7 +88,7 @@ function statText(stat: Stat): string {
   ].join('\n');
 }
 
-/** Of the unsigned 64-bit value, without leading zeros. */
+/** Formats the value as an unsigned 64-bit number, without leading zeros. */
 function hex(value: bigint): string {
   return BigInt.asUintN(64, value).toString(16);
 }

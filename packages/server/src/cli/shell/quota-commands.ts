@@ -22,7 +22,7 @@ const STATS_NAME = 'zookeeper_stats';
 const NO_LIMITS = { count: -1n, bytes: -1n, countHardLimit: -1n, byteHardLimit: -1n };
 type QuotaLimits = Readonly<typeof NO_LIMITS>;
 
-/** What is missing or no number is no limit. */
+/** A missing or non-numeric value means no limit. */
 function parseLimits(text: string): QuotaLimits {
   const found = [...text.matchAll(/(?<=^|[,;])(\w+)=(-?\d+)/g)];
   const values = found.map(([, key = '', value = '']) => [key, BigInt(value)]);
@@ -140,13 +140,13 @@ async function setLimit(
   if (old === null) {
     await createParents(client, limitsPath);
     await client.create(limitsPath, formatLimits(limits));
-    // The server fills it in: creating it is what makes it count.
+    // Creating this znode makes the server compute the usage and fill it in.
     await client.create(`${QUOTA_PATH}${path}/${STATS_NAME}`, 'count=0,bytes=0');
   } else await client.setData(limitsPath, formatLimits(limits));
   await warnIfExceeded(client, printer, path, limits);
 }
 
-/** Servers count a znode for the nearest quota alone, so one within another would go wrong. */
+/** Servers count a znode only towards the nearest quota, so nested quotas would be wrong. */
 async function refuseNested(client: ShellClient, path: string): Promise<void> {
   for (let end = path.indexOf('/', 1); end > 0; end = path.indexOf('/', end + 1)) {
     const above = path.slice(0, end);
@@ -196,7 +196,7 @@ async function warnIfExceeded(
   }
 }
 
-/** Takes the limits, the usage and every parent that is left empty. */
+/** Deletes the limits, the usage and every parent that is left empty. */
 async function removeQuota(client: ShellClient, path: string): Promise<void> {
   await client.delete(`${QUOTA_PATH}${path}/${LIMITS_NAME}`);
   await client.delete(`${QUOTA_PATH}${path}/${STATS_NAME}`);

@@ -24,7 +24,7 @@ const LS_HELP = `usage: ls [options] path
  -w   watch
 `;
 
-/** By the option that asks for them, the first that is given. */
+/** Watch types by option; the first option that is present applies. */
 const WATCH_TYPES = [
   ['c', 'children'],
   ['d', 'data'],
@@ -47,7 +47,7 @@ export const READ_COMMANDS: Commands = {
       warnOldForm(context, args, 'get [-s] [-w] path');
       checkPath(path);
       const { data, stat } = await client.getData(path, { watch: watchOf(context, args) });
-      // The original prints no data as the word.
+      // ZooKeeper's shell prints missing data as the word "null".
       const bytes = Buffer.from(data ?? Buffer.from('null'));
       if (options.has('x')) printer.line(hexTable(bytes));
       else printer.line(bytes.toString(options.has('b') ? 'base64' : 'utf8'));
@@ -157,7 +157,7 @@ export const READ_COMMANDS: Commands = {
   },
 };
 
-/** The form of ZooKeeper 3.4 had the watch as a second word, whatever word. */
+/** ZooKeeper 3.4 set a watch if there was any second argument. */
 function warnOldForm({ printer }: CommandContext, { words }: Arguments, form: string): void {
   if (words.length < 2) return;
   const [name] = form.split(' ', 1);

@@ -1,7 +1,7 @@
 /**
- * Ctrl-R: finds what was typed before by a part of it, newest first, as bash and ZooKeeper's shell
- * do. It stands between the terminal and the line editor, which Node gives no such key, and hands
- * on what it finds as if it were typed.
+ * Ctrl-R: searches the history for a substring, newest first, like bash and ZooKeeper's shell.
+ * Node's line editor lacks this key, so this filter sits between the terminal and the editor and
+ * passes on the match as if it had been typed.
  */
 
 import { clearLine, cursorTo } from 'node:readline';
@@ -9,9 +9,9 @@ import { Transform, type TransformCallback } from 'node:stream';
 import { StringDecoder } from 'node:string_decoder';
 
 const SEARCH = '\x12';
-/** Ctrl-E and Ctrl-U: the editor's line is empty then. */
+/** Ctrl-E followed by Ctrl-U clears the editor's line. */
 const EMPTY_LINE = '\x05\x15';
-/** As terminals send it. */
+/** The codes that terminals send for backspace. */
 const RUBOUT: readonly string[] = ['\b', '\x7f'];
 /** Ctrl-C and Ctrl-G. */
 const GIVE_UP: readonly string[] = ['\x03', '\x07'];
@@ -19,7 +19,7 @@ const ESCAPE = '\x1b';
 
 interface Search {
   readonly words: string;
-  /** Place of what is shown; the length of the history while nothing is. */
+  /** The index of the current match, or the length of the history if there is none. */
   readonly at: number;
 }
 
@@ -40,7 +40,7 @@ export class ReverseSearch extends Transform {
     terminal.pipe(this);
   }
 
-  /** The line editor asks for it, as of a terminal. */
+  /** The line editor calls this as it would on a terminal. */
   setRawMode(isRaw: boolean): this {
     this.#terminal.setRawMode(isRaw);
     return this;
@@ -50,7 +50,7 @@ export class ReverseSearch extends Transform {
     if (line.trim() !== '' && line !== this.#history.at(-1)) this.#history.push(line);
   }
 
-  /** The terminal is nobody's any more. */
+  /** Releases the terminal. */
   stop(): void {
     this.#terminal.unpipe(this).pause();
     this.end();
@@ -66,7 +66,7 @@ export class ReverseSearch extends Transform {
     done(null, plain);
   }
 
-  /** What the editor gets of it. */
+  /** Returns the input to pass on to the editor. */
   #onSearched(search: Search, character: string): string {
     const { words, at } = search;
     if (character === SEARCH) this.#show(this.#find(words, at - 1) ?? search);
@@ -91,7 +91,7 @@ export class ReverseSearch extends Transform {
     return EMPTY_LINE + found + (character === ESCAPE ? '' : character);
   }
 
-  /** The newest line that has the words, from there on backwards. */
+  /** Searches backwards from `from` for a line that contains `words`. */
   #find(words: string, from: number): Search | null {
     const at =
       words === ''

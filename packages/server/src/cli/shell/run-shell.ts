@@ -1,6 +1,6 @@
 /**
- * From the command line to an exit code: connects, runs the one command or the interactive shell,
- * ends the session (operations.md 4.1 and 4.2).
+ * Connects, runs a single command or the interactive shell, closes the session, and returns the
+ * exit code (operations.md 4.1 and 4.2).
  */
 
 import process from 'node:process';
@@ -46,7 +46,7 @@ export async function runShell(
     printer.errorLine(error instanceof Error ? error.message : failureLine(error));
     return error instanceof ConfigError ? error.exitCode : EXIT_FAILURE;
   }
-  // A pod is asked as soon as it runs, when there may be no leader yet.
+  // Commands run in a pod as soon as it starts, when there may be no leader yet.
   const isWaiting = options.waitForConnection || (isOld && options.command.length > 0);
   if (isWaiting && !(await hasSession(shell, options))) {
     printer.errorLine(keeperLine('CONNECTIONLOSS', null));
@@ -64,7 +64,7 @@ async function run(
   streams: ShellStreams,
   output: ShellOutput,
 ): Promise<void> {
-  // A server that cannot be reached is what the command will say.
+  // The command itself reports an unreachable server.
   const reached = shell.reached();
   if (options.command.length > 0) {
     await reached;
@@ -73,7 +73,7 @@ async function run(
   }
   await Promise.race([reached, delay(FIRST_PROMPT_WAIT_MS)]);
   shell.printer.line('Welcome to ZooKeeper!');
-  // What scripts that drive the original through a pipe wait for.
+  // Scripts that drive ZooKeeper's shell through a pipe wait for this line.
   shell.printer.line('JLine support is enabled');
   await runInteractive(shell, streams.input, output);
 }
@@ -85,7 +85,7 @@ async function hasSession(shell: Shell, options: ShellOptions): Promise<boolean>
   return client !== shell.client && (await hasConnected(shell.client, options));
 }
 
-/** A read-only server does not count, unless one will do. */
+/** A read-only server counts only if read-only mode is allowed. */
 function hasConnected(
   client: ShellClient,
   { timeoutMs, readOnly, waitForConnection }: ShellOptions,
@@ -100,7 +100,7 @@ function hasConnected(
     const stopListening = client.onState((state) => {
       const isReadOnly = state === 'CONNECTEDREADONLY' && readOnly && !waitForConnection;
       if (state === 'CONNECTED' || isReadOnly) finish(true);
-      // What has ended will not connect any more.
+      // A session that has ended will never connect.
       if (state === 'EXPIRED' || state === 'AUTH_FAILED' || state === 'CLOSED') finish(false);
     });
   });

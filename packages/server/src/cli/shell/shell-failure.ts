@@ -1,7 +1,6 @@
 /**
- * ShellFailure: a command that did not do what it was asked, as the lines and the exit code that
- * ZooKeeper's shell gives for it (operations.md 4.4 and 4.5). The texts are those of the original,
- * since scripts look for them.
+ * ShellFailure: a failed command, with the output and exit code of ZooKeeper's shell (operations.md
+ * 4.4 and 4.5). The messages match the original, because scripts search for them.
  */
 
 import { isZooKeeperError, type ZooKeeperError, type ZooKeeperErrorCode } from '@zabra/client';
@@ -20,12 +19,12 @@ export class ShellFailure extends Error {
   }
 }
 
-/** In the words of the library that reads the options of the original. */
+/** Uses the wording of the option parser of ZooKeeper's shell. */
 export function cliFailure(kind: string, reason: string): ShellFailure {
   return new ShellFailure(`org.apache.commons.cli.${kind}Exception: ${reason}`);
 }
 
-/** What a call is refused with; null when it is not. */
+/** Returns the error with which a call is refused, or null if it succeeds. */
 export async function refusalOf(call: Promise<unknown>): Promise<ZooKeeperError | null> {
   try {
     await call;
@@ -36,7 +35,7 @@ export async function refusalOf(call: Promise<unknown>): Promise<ZooKeeperError 
   }
 }
 
-/** What `KeeperErrorCode = ` is followed by; codes that servers never send are not here. */
+/** The names that follow `KeeperErrorCode = `. Codes that servers never send are omitted. */
 const CODE_NAMES: Readonly<Partial<Record<ZooKeeperErrorCode, string>>> = {
   SYSTEMERROR: 'SystemError',
   RUNTIMEINCONSISTENCY: 'RuntimeInconsistency',
@@ -98,7 +97,7 @@ export function keeperLine(code: ZooKeeperErrorCode, path: string | null): strin
   return `KeeperErrorCode = ${name}${path === null ? '' : ` for ${path}`}`;
 }
 
-/** What is printed for whatever a command threw; `null` stands where a path is missing. */
+/** Formats any error of a command. A missing path is printed as `null`. */
 export function failureLine(error: unknown): string {
   if (!isZooKeeperError(error)) return error instanceof Error ? error.message : String(error);
   const { code, path } = error;

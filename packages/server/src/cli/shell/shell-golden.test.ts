@@ -1,6 +1,6 @@
 /**
- * Our shell against recordings of ZooKeeper's own, byte by byte, on all three of its channels:
- * standard output, standard error, exit code. What differs on purpose stands in one table.
+ * Compares the shell byte for byte with recordings of ZooKeeper's shell: standard output, standard
+ * error and exit code. One table lists the intentional differences.
  */
 
 import assert from 'node:assert/strict';

@@ -1,9 +1,9 @@
 /**
- * The shell's own options, which stand before the command: `-server`, `-timeout`, `-r`,
- * `-waitforconnection`, `-client-configuration` (operations.md 4.1). An option that lacks its value
- * ends the reading with a note, and the shell goes on with what it has; options that it does not
- * know are skipped with one. As people type them elsewhere, options may also begin with two dashes
- * and have their value behind `=`, and a command may be one word in quotes.
+ * Parses the options that precede the command: `-server`, `-timeout`, `-r`, `-waitforconnection`
+ * and `-client-configuration` (operations.md 4.1). A missing value stops the parsing with a
+ * message, and the shell continues with the options so far. Unknown options are skipped with a
+ * message. Options may also start with two dashes and have their value after `=`, and a command may
+ * be given as one quoted argument.
  */
 
 import { nearName } from '@zabra/protocol';
@@ -39,7 +39,7 @@ export function parseShellOptions(args: readonly string[]) {
   return {
     /** The connect string as typed. */
     servers: given.get('-server') ?? SERVERS_DEFAULT,
-    /** Of the session. */
+    /** The session timeout. */
     timeoutMs: timeoutOf(given.get('-timeout') ?? String(TIMEOUT_DEFAULT_MS), notes),
     readOnly: given.has('-r'),
     waitForConnection: given.has('-waitforconnection'),
@@ -47,9 +47,9 @@ export function parseShellOptions(args: readonly string[]) {
     configurationFile: given.get('-client-configuration') ?? '',
     /** The one-shot command with its words; empty for an interactive shell. */
     command: commandOf(args.slice(index)),
-    /** The usage was wanted, which stands among the notes, and nothing else. */
+    /** Only the usage was requested; it is in `notes`. */
     isHelp,
-    /** What to say before anything else, complaints for the most part. */
+    /** Messages to print first, mostly errors. */
     notes: notes as readonly string[],
   };
 }
@@ -60,7 +60,7 @@ function unknownNote(name: string): string {
   return `Error: there is no option ${name}${meant}`;
 }
 
-/** No command has a blank in its name: one word with blanks is a whole line. */
+/** No command name contains a space, so a single argument with spaces is a whole command line. */
 function commandOf(words: readonly string[]): readonly string[] {
   const [line = ''] = words;
   return words.length === 1 && /\S\s+\S/.test(line) ? splitLine(line) : words;

@@ -1,6 +1,4 @@
-/**
- * The parts of the shell alone: words, options, ACLs, paths, dates, hex tables.
- */
+/** Unit tests of the shell's parts: words, options, ACLs, paths, dates and hex dumps. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -1,7 +1,7 @@
 /**
- * Shell: words in, printed results and an exit code out. It owns the client, which `connect` and
- * `close` replace, the history and the printing of watch events; where lines come from is the
- * affair of `interactive.ts` and of the one-shot form. From operations.md 4.
+ * Shell: runs a command, prints its results and returns an exit code (operations.md 4). It owns the
+ * client, which `connect` and `close` replace, the history, and the printing of watch events. Input
+ * comes from `interactive.ts` or from the command line.
  */
 
 import { isZooKeeperError, type SessionState, type WatchEvent } from '@zabra/client';
@@ -37,9 +37,9 @@ const EVENT_STATES: Readonly<Record<SessionState, string>> = {
 
 export class Shell {
   readonly printer: Printer;
-  /** Set by `quit`: no further line is wanted. */
+  /** Set by `quit` to stop reading input. */
   hasQuit = false;
-  /** Of the last command. */
+  /** The exit code of the last command. */
   exitCode: number = EXIT_OK;
   readonly #options: ShellOptions;
   readonly #openClient: OpenClient;
@@ -84,7 +84,7 @@ export class Shell {
     return `[zk: ${this.#servers}(${state}) ${this.#history.length}] `;
   }
 
-  /** Resolves when there is a session, or when every server was tried in vain. */
+  /** Resolves when there is a session, or when every server has been tried without success. */
   async reached(): Promise<void> {
     const client = this.#client;
     await client.reached().catch(() => {});
@@ -103,11 +103,11 @@ export class Shell {
   async run(words: readonly string[]): Promise<void> {
     try {
       await this.#execute(words);
-      // The code of a shell that quits is that of the command before.
+      // `quit` keeps the exit code of the previous command.
       if (!this.hasQuit) this.exitCode = EXIT_OK;
     } catch (error) {
       const line = failureLine(error);
-      // A command that has said what failed leaves nothing to add.
+      // The line is empty if the command has already printed its error.
       if (line !== '') this.printer.errorLine(line);
       const advice = limitLine(error) ?? this.#loginLine(error);
       if (advice !== null) this.printer.errorLine(advice);
@@ -115,7 +115,7 @@ export class Shell {
     }
   }
 
-  /** Ends the session without a word; one that owns an ephemeral is left to its timeout. */
+  /** Closes the session silently. A session that owns an ephemeral is left to time out. */
   async leave(): Promise<void> {
     this.#stopListening();
     if (this.#hasEphemeral) this.#client.abandon();
@@ -150,7 +150,7 @@ export class Shell {
     if (isConnected) login.onConnected();
     if (!this.#printsWatches) return;
     this.printer.sessionEvent(EVENT_STATES[state]);
-    // The original logs in behind this event, ours before it.
+    // ZooKeeper's shell logs in after this event, whereas this client logs in before it.
     if (isConnected && login.isActive) this.printer.sessionEvent('SaslAuthenticated');
   }
 
@@ -227,7 +227,7 @@ export class Shell {
     this.#stopListening();
     this.#servers = servers ?? this.#servers;
     this.#client = this.#open();
-    // Whether it came to be is told by the events, not by this command.
+    // The events, not this command, report whether the connection succeeded.
     await this.reached();
   }
 
@@ -251,7 +251,7 @@ export class Shell {
     if (line === undefined) throw new ShellFailure('Command index out of range');
     const words = splitLine(line);
     if (words[0] === 'redo') throw new ShellFailure('No redoing redos');
-    // What it ran stands in its own place.
+    // Record the repeated command in the history instead of `redo`.
     this.#history[last] = line;
     await this.#execute(words);
   }

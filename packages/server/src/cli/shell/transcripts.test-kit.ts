@@ -1,7 +1,7 @@
 /**
- * Recorded sessions of ZooKeeper's own shell, and the way to run ours against the same words. The
- * recordings stand in test/golden and are exact: a command line, standard output, standard error,
- * exit code.
+ * Loads recorded sessions of ZooKeeper's shell from test/golden, and runs the same commands in
+ * Zabra's shell. A recording has the exact command line, standard output, standard error and exit
+ * code.
  */
 
 import { readFileSync } from 'node:fs';

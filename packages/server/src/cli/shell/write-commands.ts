@@ -14,7 +14,7 @@ import { checkNewPath, checkPath, subtreePaths } from './znode-paths.ts';
 
 const TTL_MAX = 1099511627775n;
 
-/** Znodes that one transaction of deleteall deletes, unless told otherwise. */
+/** The default number of znodes that deleteall deletes per transaction. */
 const DELETE_BATCH_DEFAULT = 1000;
 /** Leaves room below 1 MiB for a chroot before each path. */
 const DELETE_BATCH_BYTES_MAX = 768 * 1024;
@@ -132,7 +132,7 @@ function createMode({ options }: Arguments) {
   return { ephemeral, sequential, container, ttlMs: Number(ttl) };
 }
 
-/** An ACL that is refused has a line more, and no path when it was empty and never sent. */
+/** An invalid ACL prints an extra line, without a path if the ACL was empty and never sent. */
 function createFailure(
   error: unknown,
   isEmptyAcl: boolean,
@@ -148,7 +148,7 @@ function createFailure(
   return new ShellFailure(`Acl is not valid : ${path}`);
 }
 
-/** Strictly: a lenient reader would store something else than what was meant. */
+/** Decodes strictly, because a lenient decoder could store unintended data. */
 function base64Bytes(text: string): Buffer {
   const bytes = Buffer.from(text, 'base64');
   const isWhole = bytes.toString('base64').replace(/=+$/, '') === text.replace(/=+$/, '');
@@ -156,7 +156,7 @@ function base64Bytes(text: string): Buffer {
   return bytes;
 }
 
-/** False when some of the transactions failed; the others are done all the same. */
+/** Returns false if any transaction failed; the others are still applied. */
 async function deleteInBatches(
   client: ShellClient,
   paths: readonly string[],
@@ -232,7 +232,7 @@ function membersIn(file: string): string {
   return lines.filter((line) => /^(?:server|group|weight)\./.test(line)).join(',');
 }
 
-/** A reconfiguration has no path, and the line ends where one would stand. */
+/** A reconfiguration has no path, so the error line ends where the path would be. */
 function withoutPath(error: unknown): never {
   if (!isZooKeeperError(error) || error.path !== null) throw error;
   throw new ShellFailure(failureLine(error).replace(/null$/, ''));

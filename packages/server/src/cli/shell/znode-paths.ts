@@ -1,7 +1,6 @@
 /**
- * Paths as the shell judges them before it asks a server, in the words of ZooKeeper's own shell
- * (operations.md 4.5), and walks over a znode and all below it. The rule itself is the protocol's;
- * only the sentences are the shell's.
+ * Validates paths before the shell sends a request, and traverses subtrees. The validation rules
+ * come from the protocol module; the messages match ZooKeeper's shell (operations.md 4.5).
  */
 
 import { isZooKeeperError, type WatchEvent } from '@zabra/client';
@@ -15,7 +14,7 @@ export function checkPath(path: string): void {
   if (fault !== null) throw new ShellFailure(fault);
 }
 
-/** The path of a create: that of a sequential znode may end where its number begins. */
+/** Validates the path of a create. For a sequential znode, the last name may be empty. */
 export function checkNewPath(path: string, isSequential: boolean): void {
   checkPath(isSequential ? `${path}1` : path);
 }
@@ -35,7 +34,7 @@ function faultOf(path: string): string | null {
 
 function wordsFor(path: string, reason: string): string {
   const [, what = '', place = ''] = /^(.*) at (\d+)$/.exec(reason) ?? [];
-  // The original counts to the character that makes the name a bad one: of `..` the second.
+  // ZooKeeper reports the index of the offending character, which for `..` is the second dot.
   const at = path.startsWith('..', Number(place)) ? Number(place) + 1 : place;
   if (what === 'empty name') return `empty node name specified @${at}`;
   if (what === 'relative name') return `relative paths not allowed @${at}`;

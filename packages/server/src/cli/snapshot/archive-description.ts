@@ -10,7 +10,7 @@ import { columns } from '../terminal/table.ts';
 
 type Say = (line: string) => void;
 
-/** By the manifest and the sizes of the files; `verify` reads them. */
+/** Uses only the manifest and the file sizes; `verify` reads the contents. */
 export function describeArchive(archive: string, maxAge: number | null, say: Say): void {
   const ranges = readManifest(archive);
   const rows = ranges.flatMap(({ id, snapshots }) =>
@@ -23,7 +23,7 @@ export function describeArchive(archive: string, maxAge: number | null, say: Say
   );
   say(columns([['zxid', 'time', 'size', 'snapshot'], ...rows], [2]));
   const earlier = earlierBackupOf(archive);
-  if (earlier !== null) say(`Earlier moments are in "${earlier}"`);
+  if (earlier !== null) say(`Earlier backups are in "${earlier}"`);
   for (const [index, range] of ranges.entries()) {
     const before = ranges[index - 1];
     if (before !== undefined) say(breakText(before, range));
@@ -34,7 +34,7 @@ export function describeArchive(archive: string, maxAge: number | null, say: Say
       .filter((file) => isMissingOrCut(archive, range, file))
       .map((file) => pathOf(archive, range, file)),
   );
-  if (short.length > 0) throw new Error(['Missing or cut short:', ...short].join('\n  '));
+  if (short.length > 0) throw new Error(['Missing or truncated:', ...short].join('\n  '));
   const last = ranges.at(-1);
   if (last === undefined) throw new Error(`Nothing was recorded in "${archive}" yet`);
   const ageSeconds = Math.round((Date.now() - last.untilMs) / 1000);

@@ -12,10 +12,14 @@ function archiveMetrics(ranges: readonly Range[]): string {
   const range = ranges.at(-1);
   const seconds = (timeMs = 0): number => timeMs / 1000;
   const gauges = [
-    ['complete_timestamp_seconds', 'Nothing is missing up to this time', seconds(range?.untilMs)],
+    [
+      'complete_timestamp_seconds',
+      'Time up to which the archive is complete',
+      seconds(range?.untilMs),
+    ],
     ['last_transaction_timestamp_seconds', 'Time of the last transaction', seconds(range?.lastMs)],
-    ['gaps', 'Gaps between the ranges that are kept', Math.max(0, ranges.length - 1)],
-    ['timeline', 'Rises when the ensemble is restored or replaced', range?.timeline ?? 0],
+    ['gaps', 'Number of gaps between the retained ranges', Math.max(0, ranges.length - 1)],
+    ['timeline', 'Increases when the ensemble is restored or replaced', range?.timeline ?? 0],
   ] as const;
   const lines = gauges.map(([suffix, help, value]) => {
     const name = `zabra_backup_${suffix}`;
@@ -32,7 +36,7 @@ export async function serveMetrics(
   const server = boundedServer({ ...LIMITS, onError: say }, (request, response) => {
     const isKnown = request.url?.split('?')[0] === '/metrics';
     response.writeHead(isKnown ? 200 : 404, { 'content-type': 'text/plain; version=0.0.4' });
-    response.end(isKnown ? archiveMetrics(ranges()) : 'Only /metrics is here\n');
+    response.end(isKnown ? archiveMetrics(ranges()) : 'Not found: only /metrics is served\n');
     return Promise.resolve();
   });
   const { port } = await listenAt(server, at);

@@ -1,4 +1,4 @@
-/** A history that is cut behind any transaction is the state that the server had then. */
+/** Tests that a history cut after any transaction yields the server's state at that point. */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -84,7 +84,9 @@ describe('loadHistory', () => {
     assert.ok((same?.zxid ?? 0) >= 30);
     const { cut: older } = await loadHistory(home, { timeMs: timeMs - 1 });
     assert.ok((older?.timeMs ?? timeMs) < timeMs);
-    await assert.rejects(loadHistory(home, { timeMs: 1 }), { message: /nothing there is as old$/ });
+    await assert.rejects(loadHistory(home, { timeMs: 1 }), {
+      message: /all of its data is newer$/,
+    });
   });
 
   it('refuses a log that was damaged, and one that has a gap', async () => {

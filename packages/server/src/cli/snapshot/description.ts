@@ -28,7 +28,7 @@ export async function describe(backup: string, maxAge: number | null, say: Say):
   checkExists(backup);
   const archive = archiveAt(backup);
   if (archive === null && maxAge !== null) {
-    throw new Error(`Cannot use --max-age with "${backup}": only a schedule knows its age`);
+    throw new Error(`Cannot use --max-age with "${backup}": it requires a scheduled backup`);
   }
   if (archive !== null) describeArchive(archive, maxAge, say);
   else if (isHistory(backup)) describeDirectory(backup, say);

@@ -47,7 +47,7 @@ export async function restoreFiles(
     const epochs = { [at(ACCEPTED_EPOCH_FILE)]: `${epoch}`, [at(CURRENT_EPOCH_FILE)]: `${epoch}` };
     replaceFiles(epochs, { flush: true });
     syncPath(directories.snap);
-    if (ended > 0) say(`Ended ${counted(ended, 'session')}, and deleted their ephemerals`);
+    if (ended > 0) say(`Closed ${counted(ended, 'session')} and deleted their ephemerals`);
     say(`Restored into "${directories.snap}". Do the same for each member, then start them`);
     say(`The new epoch is ${epoch}. It must be the same on all members: use --epoch if it is not`);
   } finally {
@@ -69,7 +69,7 @@ function emptyDirectories(to: string): DataDirectories {
   throw new Error(`Cannot restore into "${to}": it has data. ${remedy}`);
 }
 
-/** Of the directory above: whoever restores as root does not run the server as root. */
+/** Gives the files the parent directory's owner, because root may restore for another user. */
 function giveToOwner({ log, snap }: DataDirectories): void {
   if (process.getuid?.() !== 0) return;
   for (const directory of new Set([log, snap])) {

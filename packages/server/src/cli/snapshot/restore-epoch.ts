@@ -30,7 +30,7 @@ interface RestoreRecord {
 export interface EpochQuestion {
   readonly backup: string;
   readonly dataDir: string;
-  /** That is restored, and the highest epoch that the backup shows. */
+  /** The zxid to restore, and the highest epoch in the backup. */
   readonly zxid: number;
   readonly knownEpoch: number;
   readonly askedEpoch: number | null;
@@ -69,7 +69,7 @@ export function claimEpoch(question: EpochQuestion, say: (line: string) => void)
     replaceFiles({ [shared]: text }, { flush: true });
   } catch (error) {
     const remedy = `To restore it again onto new disks, add --epoch ${epoch + 2 * EPOCH_LEAP}`;
-    say(`Cannot note this restore beside the backup: ${(error as Error).message}. ${remedy}`);
+    say(`Cannot record this restore next to the backup: ${(error as Error).message}. ${remedy}`);
   }
   return epoch;
 }
@@ -86,7 +86,7 @@ function readRecord(file: string): RestoreRecord | null {
   return Number.isInteger(found?.epoch) && Array.isArray(found?.members) ? found : null;
 }
 
-/** Of a `version-2` that was renamed within the data directory. */
+/** The epoch of a `version-2` that was renamed within the data directory. */
 function epochMovedAside(dataDir: string): number {
   const epochs = fs.readdirSync(dataDir).map((name) => {
     const file = path.join(dataDir, name, ACCEPTED_EPOCH_FILE);

@@ -19,7 +19,7 @@ export interface RestoreFlags extends SessionFlags, Wanted, FilesFlags, CopyFlag
   readonly yes?: boolean;
 }
 
-/** Without a port. */
+/** Matches a host without a port. */
 const ADDRESS = /^(?:localhost|\d+(?:\.\d+){3})(?:[,/]|$)/;
 
 type Say = (line: string) => void;
@@ -35,10 +35,10 @@ export async function restore(
   const root = path.replace(/(?<=.)\/$/, '');
   const isLive = /^[^/]*:\d+(?:[,/]|$)/.test(to) && !isExistingFile(to);
   if (!isLive && root !== '/') {
-    throw new Error(`Cannot restore "${root}" alone into files: name servers`);
+    throw new Error(`Cannot restore only "${root}" into files: a subtree requires running servers`);
   }
   if (isLive && (flags.epoch !== undefined || flags.keepSessions === true)) {
-    throw new Error('Cannot use --epoch or --keep-sessions over running servers');
+    throw new Error('Cannot use --epoch or --keep-sessions with running servers');
   }
   if (!isLive && ADDRESS.test(to)) {
     throw new Error(`Cannot restore: "${to}" has no port. Write HOST:PORT/PATH, or "./${to}"`);
@@ -52,7 +52,7 @@ export async function restore(
   const { state, timeMs, notes, damage } = stored;
   const when = timeMs === null ? '' : ` of ${timeText(timeMs)}`;
   say(`Read "${file}" up to its transaction ${hex(state.lastProcessedZxid)}${when}`);
-  for (const text of damage) say(`Warning: ${text}. This moment does not depend on it`);
+  for (const text of damage) say(`Warning: ${text}. The requested state does not depend on it`);
   for (const note of notes) say(note);
   if (isLive) await restoreOver(stored, root, to, flags, say);
   else {
@@ -82,12 +82,13 @@ async function restoreOver(
       brief: true,
       isHalfMoveAccepted: flags.acceptInexact === true,
     };
-    await copy(from, target, how, new Progress('Looked at'), (text) => say(text.trimEnd()));
-    if (dryRun) say('Nothing has changed. Add --yes to do it');
+    await copy(from, target, how, new Progress('Processed'), (text) => say(text.trimEnd()));
+    if (dryRun) say('Nothing has changed. Add --yes to apply the changes');
   } catch (error) {
     if (!(error instanceof MovingError)) throw error;
     const reason = `a move had deleted a part of "${error.path}" at that moment`;
-    const remedy = 'Choose another, or add --accept-inexact if the target has none of that part';
+    const remedy =
+      'Choose another time, or add --accept-inexact if the target has none of that part';
     throw new Error(`Cannot restore: ${reason}. ${remedy}`, { cause: error });
   } finally {
     await target.tree.close();

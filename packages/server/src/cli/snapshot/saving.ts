@@ -33,7 +33,7 @@ export async function save(from: string, to: string, flags: SaveFlags, say: Say)
   };
   if (!isStored && /^[./]/.test(from)) refuse('there is no such file');
   if (!isStored && (flags.moment !== null || flags.timeline !== undefined)) {
-    refuse('--at and --timeline need a backup; running servers have only the present');
+    refuse('--at and --timeline require a backup or a data directory, not running servers');
   }
   if (!isStored && from.includes('/')) say('Ignoring the chroot: a backup holds the whole tree');
   if (schedule !== undefined) {
@@ -48,7 +48,7 @@ export async function save(from: string, to: string, flags: SaveFlags, say: Say)
   const zxid = state.lastProcessedZxid;
   const file = fileFor(to, zxid);
   if (file !== to && hasOtherState(file, state)) {
-    refuse(`"${file}" has the same zxid and other data. Name another directory`);
+    refuse(`"${file}" has the same zxid but different data. Name another directory`);
   }
   await writeSnapshot(file, state);
   say(`Saved ${hex(zxid)}, ${state.database.tree.nodes.count} znodes, to "${file}"`);
@@ -56,7 +56,8 @@ export async function save(from: string, to: string, flags: SaveFlags, say: Say)
 
 function fileFor(to: string, zxid: number): string {
   const isDirectory = to.endsWith('/') || fs.statSync(to, { throwIfNoEntry: false })?.isDirectory();
-  if (/\.snappy$/i.test(to)) throw new Error(`Cannot write "${to}": only .gz is compressed`);
+  if (/\.snappy$/i.test(to))
+    throw new Error(`Cannot write "${to}": only .gz compression is supported`);
   if (isDirectory !== true) return to;
   if (archiveAt(to) !== null) {
     throw new Error(`Cannot save into "${to}": a schedule records there. Name another directory`);

@@ -45,7 +45,7 @@ export async function record(
   };
   const lock = await lockData({ log: archive, snap: archive }, { log: say, onLost });
   for (const name of ['SIGINT', 'SIGTERM'] as const) process.on(name, () => over.abort());
-  // Nobody asked it to stop: a terminal was closed, or a reload was meant.
+  // SIGHUP is not a request to stop: a terminal was closed, or a reload was intended.
   process.on('SIGHUP', () => onLost('The schedule has stopped recording: it received SIGHUP'));
   const undo: (() => unknown)[] = [() => lock.release()];
   try {
@@ -83,7 +83,7 @@ class Schedule {
   readonly #parts: Parts;
   readonly #over: AbortSignal;
   #recordedMs = performance.now();
-  /** Since the working directory was last emptied. */
+  /** Whether anything was recorded since the working directory was last emptied. */
   #hasRecorded = true;
   #isAnnounced = false;
 
@@ -106,12 +106,12 @@ class Schedule {
     }
   }
 
-  /** Returns why the recorder is of no more use; null after a signal. */
+  /** Returns why the recorder must be replaced, or null after a signal. */
   async #runRecorder(): Promise<string | null> {
     const { servers, directory, flags, writer, say } = this.#parts;
     const recording = new LiveRecording(servers, directory, flags);
     const deadline = new Deadline(flags.timeout * 1000, say);
-    const giveUp = (): void => deadline.giveUp('Ended by a signal');
+    const giveUp = (): void => deadline.giveUp('Interrupted by a signal');
     this.#over.addEventListener('abort', giveUp);
     try {
       // The leader may replace the files as soon as the recorder connects.
@@ -142,7 +142,7 @@ class Schedule {
         throw new Error('the archive was moved or deleted');
       }
       if (isLast) return null;
-      if (outcome === 'astray') return 'the recorder has another history than the ensemble';
+      if (outcome === 'astray') return 'the recorder has diverged from the ensemble';
       if (outcome === 'recorded') this.#onRecorded(recording);
       else if (performance.now() - this.#recordedMs > flags.timeout * 1000) {
         throw new Error(`nothing was recorded for ${flags.timeout} s: ${recording.trouble}`);
@@ -161,9 +161,7 @@ class Schedule {
     if (this.#isAnnounced) return;
     this.#isAnnounced = true;
     const kept = flags.keep === 0 ? 'all' : flags.keep;
-    say(
-      `Follows into "${directory}": a snapshot each ${flags.schedule} s, ${kept} of them are kept`,
-    );
+    say(`Recording into "${directory}": a snapshot every ${flags.schedule} s, keeping ${kept}`);
   }
 
   #archiveCommitted({ work }: LiveRecording): void {

@@ -20,7 +20,7 @@ export async function verify(backup: string, wanted: Wanted, say: Say): Promise<
   refuseDamage(backup, damage);
   const { nodes } = state.database.tree;
   const size = `${nodes.count} znodes, ${sizeText(nodes.contentBytes)}`;
-  say(`"${backup}" is whole up to ${hex(state.lastProcessedZxid)}: ${size}`);
+  say(`"${backup}" is intact up to ${hex(state.lastProcessedZxid)}: ${size}`);
   for (const note of notes) say(note);
 }
 

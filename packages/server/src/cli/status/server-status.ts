@@ -1,7 +1,7 @@
 /**
- * `zabra status`: whether the server of a zoo.cfg serves, and as what, in the words and with the
- * exit codes of `zkServer.sh status` of Apache ZooKeeper. It finds the client port as the server
- * does.
+ * `zabra status` for a zoo.cfg: reports whether its server is serving and in which mode, with the
+ * output and exit codes of Apache's `zkServer.sh status`. It finds the client port in the same way
+ * as the server.
  */
 
 import process from 'node:process';
@@ -45,13 +45,15 @@ async function modeOf(host: string, port: number, isSecure: boolean): Promise<st
     const answer = await askWord(host, port, 'srvr', ASK_MS_MAX, wordTls(isSecure));
     return /^Mode: .*$/m.exec(answer)?.[0] ?? '';
   } catch (error) {
-    // That nobody listens is said anyway; over TLS there are more reasons.
+    // The caller reports an unreachable server. TLS can fail for other reasons, so print the error.
     if (isSecure) process.stderr.write(`${(error as Error).message}\n`);
     return '';
   }
 }
 
-/** The plain port where there is one, at an address to ask; null when clients have none at all. */
+/**
+ * Returns the client address to query, preferring the plain port; null if there is no client port.
+ */
 export function findClients(
   file: string,
   say: Say,
@@ -91,9 +93,7 @@ function ownLine(values: ConfigValues, say: Say): Member | null {
   });
 }
 
-/**
- * Null for a configuration that cannot be read: it may have been spoilt since the server started.
- */
+/** Returns null if the configuration is invalid; it may have changed since the server started. */
 function orComplain<T>(action: () => T): T | null {
   const found = tried(action);
   if (!(found instanceof ConfigError)) return found;

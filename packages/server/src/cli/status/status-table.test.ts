@@ -1,4 +1,4 @@
-/** What is said of members, by what each of them has said. */
+/** Tests the status table and its messages for given member states. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
@@ -46,11 +46,11 @@ describe('judge', () => {
       [member(1), member(2, { nonVotingCount: 2 }), member(3)],
       [/^zk2:2181 has 2 followers without a vote/],
     ],
-    ['that nobody leads', [member(1), member(3)], [/^There are 0 leaders, wanted 1$/]],
+    ['that nobody leads', [member(1), member(3)], [/^There are 0 leaders, expected 1$/]],
     [
       'a disk that is soon full',
       [member(1, { diskFreeBytes: GIB / 2 }), member(2), member(3)],
-      [/^zk1:2181 has 512.0 MiB of disk left, wanted 1.0 GiB$/],
+      [/^zk1:2181 has 512.0 MiB of disk left, expected 1.0 GiB$/],
     ],
     [
       'whose data differs, at a zxid that all have',

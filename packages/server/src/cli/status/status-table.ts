@@ -1,6 +1,4 @@
-/**
- * All members in one table, and what is wrong with them in sentences. Pure: states in, text out.
- */
+/** Formats the table of members and the messages about their problems. All functions are pure. */
 
 import { counterOf, epochOf, zxidToHex } from '@zabra/protocol';
 import { counted, sizeText } from '../../host/amount-text.ts';
@@ -10,7 +8,7 @@ import type { LimitRatios, MemberState } from '../../remote/member-state.ts';
 import { addressOf } from '../../remote/members.ts';
 import { columns } from '../terminal/table.ts';
 
-/** Less than this part of what a member holds is soon full: a snapshot alone takes as much. */
+/** Free disk space should be this multiple of the data size; one snapshot takes the full size. */
 const DISK_FACTOR = 4;
 const DISK_BYTES_MIN = 1 << 30;
 
@@ -42,7 +40,7 @@ export function judge(states: readonly MemberState[]): Judgement {
     const wanted = Math.max(DISK_BYTES_MIN, DISK_FACTOR * (dataBytes ?? 0));
     if (diskFreeBytes !== null && diskFreeBytes < wanted) {
       faults.push(
-        `${address} has ${sizeText(diskFreeBytes)} of disk left, wanted ${sizeText(wanted)}`,
+        `${address} has ${sizeText(diskFreeBytes)} of disk left, expected ${sizeText(wanted)}`,
       );
     }
   }
@@ -51,7 +49,7 @@ export function judge(states: readonly MemberState[]): Judgement {
   // Without the configuration, the leader may be among the members that were not asked.
   const isUnseen = !isAlone && leaders.length === 0 && states[0]?.place.sid === null;
   if (!isAlone && !isUnseen && leaders.length !== 1)
-    faults.push(`There are ${leaders.length} leaders, wanted 1`);
+    faults.push(`There are ${leaders.length} leaders, expected 1`);
   const digest = compareDigests(states);
   const wrong = [...digest].filter(([, text]) => text.startsWith('differs'));
   if (wrong.length > 0) {
@@ -118,7 +116,7 @@ function judgeLimits(states: readonly MemberState[]): Pick<Judgement, 'faults' |
 }
 
 function integrityFaults({ place, role, integrity }: MemberState): string[] {
-  // For a member that does not serve, this is its reason.
+  // For a member that is not serving, this is already reported as the reason.
   if (role === null || integrity === null) return [];
   const address = addressOf(place);
   return [
@@ -154,8 +152,8 @@ function uncheckedOf(state: MemberState, isCompared: boolean): string[] {
 }
 
 /**
- * Each member is compared at the newest zxid that it shares with the most others. Of two that
- * differ, neither is right.
+ * Compares each member at the newest zxid that it shares with the most others. If only two are
+ * compared and they differ, neither counts as correct.
  */
 function compareDigests(states: readonly MemberState[]): ReadonlyMap<MemberState, string> {
   const verdicts = new Map<MemberState, string>();
@@ -175,7 +173,7 @@ function compareDigests(states: readonly MemberState[]): ReadonlyMap<MemberState
   return verdicts;
 }
 
-/** Transactions behind the newest member; in words where an epoch lies between. */
+/** The number of transactions by which a member lags, or a phrase if the epochs differ. */
 function behind(state: MemberState, states: readonly MemberState[]): string {
   const newest = Math.max(...states.map(({ zxid }) => zxid));
   if (epochOf(state.zxid) !== epochOf(newest)) return 'an epoch';
@@ -215,7 +213,7 @@ export function statusTable(states: readonly MemberState[], judgement: Judgement
     ];
   });
   const silent = states.some(({ role, watchCount }) => role !== null && watchCount === null);
-  const hint = silent ? 'For "-" let members answer: 4lw.commands.whitelist=srvr,mntr,hash\n' : '';
+  const hint = silent ? 'To fill in "-", set 4lw.commands.whitelist=srvr,mntr,hash\n' : '';
   const said = [
     ...faults,
     ...warnings.map((what) => `Warning: ${what}`),

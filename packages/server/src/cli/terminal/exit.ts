@@ -2,7 +2,7 @@
 
 import process from 'node:process';
 
-/** Runs a command; what it throws is said, and the process ends with the code. */
+/** Runs a command. If it throws, prints the error and sets the exit code. */
 export async function endWith(exitCode: number, run: () => unknown): Promise<void> {
   try {
     await run();

@@ -1,6 +1,6 @@
 /**
- * Progress: what a command that works through many znodes tells a person: how far it is, now and
- * then, on standard error, and a word about how to go on when it is interrupted.
+ * Progress: periodically reports on standard error how many znodes a command has processed, and
+ * explains how to resume if the command is interrupted.
  */
 
 import process from 'node:process';
@@ -20,20 +20,20 @@ export class Progress {
   #bytes = 0;
   readonly #describe = (): string => this.#text();
 
-  /** `what` is done to znodes, in the past tense. */
+  /** `what` is a past-tense verb for the work, such as "Processed". */
   constructor(what: string) {
     this.#what = what;
     for (const name of ['SIGINT', 'SIGTERM'] as const) {
       process.once(name, () => {
         process.exitCode = EXIT_SIGNALS[name];
         const done = this.#text().replace(/^./, (letter) => letter.toLowerCase());
-        const reason = `Ended by ${name}, ${done}; run the same command to continue`;
+        const reason = `Interrupted by ${name}, ${done}; run the same command to continue`;
         this.#abort.abort(new Error(reason));
       });
     }
   }
 
-  /** Aborted when the command is to end; its reason is the error to end with. */
+  /** Aborted when the command is interrupted; its reason is the error to report. */
   get signal(): AbortSignal {
     return this.#abort.signal;
   }

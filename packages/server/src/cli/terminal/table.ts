@@ -3,7 +3,7 @@
 /** One long path must not widen every row of a table. */
 const COLUMN_WIDTH_MAX = 256;
 
-/** Columns of equal width; the last one may be of any. Columns of numbers stand to the right. */
+/** Pads every column except the last to a fixed width. Numeric columns are right-aligned. */
 export function columns(
   rows: readonly (readonly string[])[],
   right: readonly number[] = [],

@@ -1,6 +1,7 @@
 /**
- * `zkSnapshotComparer.sh`: which znodes of two snapshots differ much in size or in number, depth by
- * depth, in the lines of ZooKeeper's SnapshotComparer (operations.md 5.3).
+ * `zkSnapshotComparer.sh`: lists, depth by depth, the subtrees of two snapshots whose size or znode
+ * count differs by more than a threshold. The output matches ZooKeeper's SnapshotComparer
+ * (operations.md 5.3).
  */
 
 import path from 'node:path';
@@ -37,7 +38,7 @@ const MENU = `- Press enter to move to print current depth layer;
 
 interface Node {
   readonly path: string;
-  /** Its data and all below. */
+  /** The data size of the znode and its descendants. */
   readonly bytes: number;
   readonly descendants: number;
 }
@@ -46,7 +47,7 @@ interface Limits {
   readonly bytes: number;
   readonly nodes: number;
   readonly isDebug: boolean;
-  /** What is below the limits is printed as well. */
+  /** Also prints znodes below the thresholds. */
   readonly showsFiltered: boolean;
 }
 
@@ -162,7 +163,7 @@ function load(file: string): readonly (readonly Node[])[] {
 function layersOf(tree: DataTree): Node[][] {
   const layers: Node[][] = [];
   for (const { ref, depth, bytes, descendants } of subtreeTotals(tree, tree.nodes.root)) {
-    // That of the root is empty in Java.
+    // In Java, the root's name is empty.
     const name = depth === 0 ? '' : tree.nodes.path(ref);
     layers[depth] ??= [];
     layers[depth]?.push({ path: name, bytes, descendants });
@@ -181,7 +182,7 @@ function describe(layers: readonly (readonly Node[])[]): void {
   say('');
 }
 
-/** Both lists go by path. */
+/** Both lists are sorted by path. */
 function compare(left: readonly Node[], right: readonly Node[], limits: Limits): void {
   let [i, j] = [0, 0];
   while (i < left.length || j < right.length) {

@@ -1,6 +1,6 @@
 /**
- * `zkSnapShotToolkit.sh` and `zkSnapshotRecursiveSummaryToolkit.sh`: what is in a snapshot, in the
- * lines of ZooKeeper's SnapshotFormatter and SnapshotRecursiveSummary (operations.md 5.3).
+ * `zkSnapShotToolkit.sh` and `zkSnapshotRecursiveSummaryToolkit.sh`: print the contents of a
+ * snapshot like ZooKeeper's SnapshotFormatter and SnapshotRecursiveSummary (operations.md 5.3).
  */
 
 import process from 'node:process';
@@ -36,7 +36,7 @@ export function runSnapshotToolkit(args: readonly string[]): void {
   for (const line of lines) process.stdout.write(line);
 }
 
-/** The last zxid is that of the name or the newest in the tree, whatever stands at the end. */
+/** The last zxid comes from the file name or the tree, regardless of the end of the file. */
 function* details({ tree, sessions, name }: SnapshotFile, showsData: boolean): Generator<string> {
   const { nodes } = tree;
   let last = zxidOfSnapshotName(name);

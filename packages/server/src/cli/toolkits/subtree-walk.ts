@@ -12,7 +12,7 @@ export interface Visit {
 }
 
 export interface Totals extends Visit {
-  /** Of its own data and that of all descendants. */
+  /** The data size of the znode and all its descendants. */
   bytes: number;
   descendants: number;
 }
@@ -30,7 +30,7 @@ export function* preorder({ nodes }: DataTree, root: number): Generator<Visit> {
   }
 }
 
-/** Of each znode, in preorder. */
+/** The totals of each znode, in preorder. */
 export function subtreeTotals(tree: DataTree, root: number): readonly Totals[] {
   const all: Totals[] = [];
   const ancestors: Totals[] = [];

@@ -20,6 +20,6 @@ export async function runTool([name = '', ...args]: readonly string[]): Promise<
     return;
   }
   const known = Object.keys(TOOLS).join(', ');
-  process.stderr.write(`There is no tool "${name}"; there are ${known}\n`);
+  process.stderr.write(`Unknown tool "${name}", expected one of ${known}\n`);
   process.exitCode = EXIT_INVALID_CONFIG;
 }

@@ -1,7 +1,7 @@
 /**
- * `zkTxnLogToolkit.sh`: shows a log file, mends its checksums, or cuts it at a transaction, with
- * the options and lines of ZooKeeper's TxnLogToolkit (operations.md 5.3). It writes beside the
- * file, never into it.
+ * `zkTxnLogToolkit.sh`: prints a log file, repairs its checksums, or truncates it at a transaction,
+ * with the options and output of ZooKeeper's TxnLogToolkit (operations.md 5.3). It writes a new
+ * file and never modifies the original.
  */
 
 import fs from 'node:fs';
@@ -178,7 +178,7 @@ function zxidOf({ payload }: TxnEntry): number {
   return zxidOfPayload(new DataView(payload.buffer, payload.byteOffset, payload.length), 0);
 }
 
-/** Ends the process with a word when the last one is not all there. */
+/** Fails with a message if the last entry is incomplete. */
 function* entriesOf(file: TxnFile): Generator<TxnEntry> {
   for (let entry = file.next(); entry !== null; entry = file.next()) {
     yield entry;

@@ -1,6 +1,6 @@
 /**
- * A transaction as ZooKeeper's TxnLogToolkit prints it (operations.md 5.3): `Record.toString` of
- * Java for most types, words of its own for others.
+ * Formats a transaction like ZooKeeper's TxnLogToolkit (operations.md 5.3): as Java's
+ * `Record.toString` for most types, and in the toolkit's own format for the others.
  */
 
 import {
@@ -30,7 +30,7 @@ const DATE = new Intl.DateTimeFormat(undefined, { dateStyle: 'short', timeStyle:
 export function txnText(payload: Uint8Array): string {
   const r = new JuteReader(payload.length).reset(payload, 0, payload.length);
   const { clientHi, clientLo, cxid, zxid, timeMs, type } = readTxnHeader(r);
-  // Newer ICUs put a narrow blank before AM and PM, Java does not.
+  // Newer ICU versions put a narrow space before AM and PM, and Java does not.
   const date = DATE.format(timeMs).replaceAll('\u202f', ' ');
   return (
     `${date} session 0x${int64Hex(clientHi, clientLo)} cxid 0x${(cxid >>> 0).toString(16)} ` +
@@ -38,7 +38,7 @@ export function txnText(payload: Uint8Array): string {
   );
 }
 
-/** `isPart`: of a multi, where some have other words. */
+/** `isPart`: the operation is part of a multi, where some types are printed differently. */
 function bodyText(type: number, r: JuteReader, isPart = false): string {
   switch (type) {
     case OpCode.create:
@@ -102,7 +102,7 @@ function aclText({ perms, scheme, id }: Acl): string {
   return `${perms},s{${quoted(scheme)},${quoted(id ?? '')}}`;
 }
 
-/** A text within a record: what would end it stands as its number. */
+/** Formats a string within a record, with delimiters escaped by their character codes. */
 function quoted(text: string): string {
   const escaped = text.replaceAll(/[\0\n\r,}%]/g, (character) => {
     return `%${character.charCodeAt(0).toString(16).padStart(2, '0').toUpperCase()}`;

@@ -8,7 +8,7 @@ export function aclWord({ scheme, id, perms }: Acl): string {
   return `${scheme}:${id ?? ''}:${(perms & ~Perms.ALL) === 0 ? formatPerms(perms) : perms}`;
 }
 
-/** Throws what is wrong with it. The id may contain commas, as an X.509 name does. */
+/** Throws if the entry is invalid. The ID may contain commas, as an X.509 name does. */
 export function aclOfWord(word: string): Acl {
   const [, scheme, id = '', letters = ''] = /^([^:]+):(.*):([^:]*)$/s.exec(word) ?? [];
   const refuse = (reason: string): never => {

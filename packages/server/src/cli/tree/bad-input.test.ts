@@ -1,6 +1,6 @@
 /**
- * What goes wrong with copies and texts: one clear line each, and nothing half done that a second
- * run does not finish.
+ * Tests errors in copies and imports: each prints one clear line, and a second run completes any
+ * partial work.
  */
 
 import assert from 'node:assert/strict';
@@ -42,7 +42,7 @@ async function run(...args: readonly string[]): Promise<string> {
 }
 
 describe('zabra tree', () => {
-  const LOGIN = 'Say who you are by --auth digest:USER:PASSWORD';
+  const LOGIN = 'Authenticate with --auth digest:USER:PASSWORD';
   const rows: readonly (readonly [name: string, args: readonly string[], says: string])[] = [
     [
       'a wrong password',
@@ -52,7 +52,7 @@ describe('zabra tree', () => {
     [
       'a login without a scheme',
       ['ls', 'HERE/', '--auth', 'bob'],
-      '1 Cannot use --auth: wanted scheme:who, as digest:USER:PASSWORD\n',
+      '1 Cannot use --auth: expected scheme:id, such as digest:USER:PASSWORD\n',
     ],
     [
       'a znode that is not there',
@@ -82,12 +82,12 @@ describe('zabra tree', () => {
     [
       'a place that cannot be written to',
       ['cp', 'HERE/app', './a.yaml'],
-      '1 Cannot write to "./a.yaml": it is a file, wanted servers as zk1:2181/path\n',
+      '1 Cannot write to "./a.yaml": it is a file, expected servers such as zk1:2181/path\n',
     ],
     [
       'a pattern that is none',
       ['grep', '(', 'HERE/app'],
-      '2 Cannot look for "(": Invalid regular expression: /(/u: Unterminated group\n',
+      '2 Cannot search for "(": Invalid regular expression: /(/u: Unterminated group\n',
     ],
   ];
   for (const [name, args, says] of rows) {

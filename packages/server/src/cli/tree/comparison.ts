@@ -1,4 +1,4 @@
-/** What makes two znodes different, and the children that two trees are compared by. */
+/** Compares znodes, and selects the children by which two trees are compared. */
 
 import { type Acl, OPEN_ACL_UNSAFE, Perms } from '@zabra/client';
 import { pathAt, type Subtree, type Znode } from './znode.ts';
@@ -18,15 +18,15 @@ export class MovingError extends Error {
 
   constructor(path: string) {
     const marker = pathAt(path, `/${MOVING_NAME}`);
-    const remedy = `Finish that move, or delete "${marker}" if it was given up`;
+    const remedy = `Finish that move, or delete "${marker}" if it was abandoned`;
     super(`Cannot copy "${path}": an interrupted move has deleted a part of it. ${remedy}`);
     this.path = path;
   }
 }
 
 /**
- * What `to` lacks to be as `from`. A counter that has gone on is none: no number comes twice. Nor
- * is the kind: no server says which znodes are containers or have a time to live.
+ * Lists how `to` differs from `from`. A higher counter in `to` is not a difference, because no
+ * number is reused. Neither is the kind, because servers do not report containers or TTLs.
  */
 export function differences(from: Znode, to: Znode): readonly Difference[] {
   const found: Difference[] = [];
@@ -42,7 +42,7 @@ export function isOtherData(one: Znode, other: Znode): boolean {
   return Buffer.compare(one.data, other.data) !== 0;
 }
 
-/** One of which nothing is said is no other. */
+/** An unspecified ACL does not count as different. */
 export function isOtherAcl(one: readonly Acl[], other: readonly Acl[]): boolean {
   return one.length > 0 && other.length > 0 && aclKey(one) !== aclKey(other);
 }
@@ -62,7 +62,7 @@ export function aclKey(acl: readonly Acl[]): string {
   return JSON.stringify(acl.map(({ perms, scheme, id }) => [perms, scheme, id]).toSorted());
 }
 
-/** Null for one that is not there, or only as long as a session is. */
+/** Returns null for a missing or ephemeral znode. */
 export function lasting(znode: Znode | null | undefined): Znode | null {
   return znode === undefined || znode?.kind === 'ephemeral' ? null : znode;
 }
@@ -73,7 +73,7 @@ export function withoutSystemZnode(subtree: Subtree): Subtree {
   return isWhole ? withoutChild(subtree, SYSTEM_NAME, false) : subtree;
 }
 
-/** The subtree as if its root lacked that child. `isCounted`: it has raised the counter. */
+/** Hides one child of the root. `isCounted`: creating that child raised the root's counter. */
 export function withoutChild({ tree, root }: Subtree, name: string, isCounted: boolean): Subtree {
   const hide = (znode: Znode | null): Znode | null => {
     if (znode === null || !znode.children.includes(name)) return znode;

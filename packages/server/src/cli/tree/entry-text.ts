@@ -16,7 +16,7 @@ export type Value = string | Uint8Array | null | undefined | ReadonlyMap<string,
 export interface Entry {
   readonly path: string;
   readonly value: Value;
-  /** In the text that it was read from. */
+  /** The position in the source text. */
   readonly offset: number;
 }
 

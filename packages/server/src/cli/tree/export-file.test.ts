@@ -92,7 +92,7 @@ describe('readExport', () => {
     const text = await textOf(new PlainTree({ '/a': { data: Buffer.from([0, 1, 2]) }, '/b': {} }));
     for (let length = text.indexOf('\n') + 1; length < text.trimEnd().length; length++) {
       await assert.rejects(read(`# ticket 12\n${text.slice(0, length)}`), {
-        message: /its end is missing|no znode/,
+        message: /it is truncated|no znode/,
       });
     }
   });

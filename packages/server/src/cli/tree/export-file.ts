@@ -16,7 +16,7 @@ import type { Subtree } from './znode.ts';
 
 const ORIGIN = 'by zabra tree export';
 const END = '# end';
-/** Parsed at once. YAML aliases work within a part. */
+/** The amount of text that is parsed at once. YAML aliases work only within one part. */
 const PART_LENGTH = 1 << 16;
 /** A znode of 64 MiB in base64, with room to spare. */
 const ENTRY_LENGTH_MAX = 1 << 28;
@@ -34,7 +34,8 @@ export function exportToFile(
   file: string,
   beforeEnd?: () => Promise<void>,
 ): Promise<void> {
-  if (/\.snappy$/i.test(file)) throw new Error(`Cannot write "${file}": only .gz is compressed`);
+  if (/\.snappy$/i.test(file))
+    throw new Error(`Cannot write "${file}": only .gz compression is supported`);
   checkOutputName(file, false);
   return writeNewFile(file, exportTree(subtree, place, new Progress('Wrote'), beforeEnd));
 }
@@ -87,7 +88,9 @@ export async function readExport(
     for await (const { text, isLast } of partsOf(textsOf(chunks, name), name)) {
       if (line === 1) tree.isExport = hasExportHeader(text);
       if (isLast && tree.isExport && !text.trimEnd().endsWith(`\n${END}`)) {
-        throw new Error(`Cannot use "${name}": its end is missing, expected "${END}" last`);
+        throw new Error(
+          `Cannot use "${name}": it is truncated, expected "${END}" as the last line`,
+        );
       }
       addPart(tree, text, onZnode, (offset, reason) => {
         const at = line + lineEndsIn(text.slice(0, offset));
@@ -95,7 +98,7 @@ export async function readExport(
       });
       line += lineEndsIn(text);
     }
-    // As a mirror it would delete everything.
+    // Importing an empty file with `--mirror` would delete everything.
     if (tree.isEmpty) throw new Error(`Cannot use "${name}": there is no znode in it`);
     return tree;
   } catch (error) {
@@ -119,7 +122,7 @@ function lineEndsIn(text: string): number {
   return count;
 }
 
-/** Cut where an entry begins. */
+/** Splits the text at entry boundaries. */
 async function* partsOf(texts: AsyncIterable<string>, name: string) {
   let part = '';
   let lastCharacter = '';

@@ -1,4 +1,4 @@
-/** What a command over trees ran into, as a person can use it. */
+/** Turns an error of a tree command into a message for the user. */
 
 import { isZooKeeperError } from '@zabra/client';
 
@@ -8,10 +8,10 @@ export function hasCode(error: unknown, code: string): boolean {
   return isZooKeeperError(error) && error.code === code;
 }
 
-/** Throws it again, with what helps. */
+/** Rethrows the error with advice added. */
 export function sayClearly(error: unknown): never {
   if (!isZooKeeperError(error)) throw error;
   const message = error.message.replace(IN_MULTI, 'C');
-  const remedy = error.code === 'NOAUTH' ? '. Say who you are by --auth digest:USER:PASSWORD' : '';
+  const remedy = error.code === 'NOAUTH' ? '. Authenticate with --auth digest:USER:PASSWORD' : '';
   throw new Error(message + remedy, { cause: error });
 }

@@ -1,13 +1,13 @@
 /**
- * LiveTree: the tree of running servers, Apache's or ours, read over one session. Servers do not
- * tell clients which znodes are containers or have a time to live: here these are persistent.
+ * LiveTree: the tree of running Zabra or Apache servers, read over one session. Servers do not
+ * report which znodes are containers or have a TTL, so these appear as persistent.
  */
 
 import type { DataResult, Stat, ZooKeeperClient } from '@zabra/client';
 import { isZooKeeperError, retry } from '@zabra/client';
 import type { TreeSource, Znode } from './znode.ts';
 
-/** With data as long as servers take by default, an answer is shorter than clients take. */
+/** With the servers' default maximum data size, the reply stays within the client's limit. */
 const BATCH_COUNT = 50;
 
 const LOCKED: Znode = {
@@ -26,7 +26,7 @@ export class LiveTree implements TreeSource {
   readonly hasSystemZnode = true;
   readonly client: ZooKeeperClient;
   readonly #readsAcls: boolean;
-  /** What this session may not read; where ACLs are not read either, it is looked over. */
+  /** The number of znodes that this session may not read. They are skipped unless ACLs are read. */
   lockedCount = 0;
   firstLocked = '';
 
@@ -47,10 +47,11 @@ export class LiveTree implements TreeSource {
     await this.client.close();
   }
 
-  /** In one request: that is many times as fast as one for each. */
+  /** Reads the paths in one request, which is many times faster than one request each. */
   async #readBatch(paths: readonly string[]): Promise<readonly (Znode | null)[]> {
     const reads = paths.map((path) => ({ op: 'getData', path }) as const);
-    // What is too much for one answer is read one by one, and says itself what is wrong with it.
+    // If the reply would be too large, read the znodes one by one, so that each reports its own
+    // error.
     const results = await this.client.multiRead(reads).catch(() => []);
     return await Promise.all(
       paths.map((path, index) => {
@@ -78,7 +79,7 @@ export class LiveTree implements TreeSource {
     }
   }
 
-  /** Its parent says that it is there, and nobody says more. */
+  /** A placeholder for a znode that its parent lists but this session cannot read. */
   #locked(path: string): Znode {
     if (this.lockedCount++ === 0) this.firstLocked = path;
     return LOCKED;
@@ -86,9 +87,9 @@ export class LiveTree implements TreeSource {
 
   async #acl(path: string): Promise<Znode['acl']> {
     const { acl } = await this.client.getACL(path);
-    // Servers hide digests from who may read a znode and not set its ACL.
+    // Servers hide digests from clients that may read a znode but not set its ACL.
     if (acl.some(({ scheme, id }) => scheme === 'digest' && id?.endsWith(':x') === true)) {
-      const wanted = 'wanted the permission "a" on it, see --auth';
+      const wanted = 'which requires the permission "a"; see --auth';
       throw new Error(
         `Cannot read the ACL of "${path}": the server hides its passwords, ${wanted}`,
       );
@@ -99,7 +100,7 @@ export class LiveTree implements TreeSource {
 
 function factsOf(stat: Stat): Pick<Znode, 'kind' | 'ttlMs' | 'counter' | 'version' | 'mtimeMs'> {
   const { version, mtimeMs, cversion, numChildren } = stat;
-  // What clients see counts deletions as well; sequential names count what was created.
+  // The cversion that clients see also counts deletions, but sequence numbers count only creations.
   const kind = stat.ephemeralOwner === 0n ? 'persistent' : 'ephemeral';
   return { kind, ttlMs: 0, counter: ((cversion + numChildren) >>> 0) / 2, version, mtimeMs };
 }

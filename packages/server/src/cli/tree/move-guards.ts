@@ -1,4 +1,7 @@
-/** What a move must not overwrite at its target: it deletes the source, so nothing is left. */
+/**
+ * Checks that keep a move from overwriting data at its target. A move deletes its source, so no
+ * other copy would remain.
+ */
 
 import { type Acl, Perms } from '@zabra/client';
 import {
@@ -14,9 +17,9 @@ import { everyChild, walk } from './walk.ts';
 import { pathAt, type Subtree, type Znode } from './znode.ts';
 
 /**
- * A znode that was created after deleting began may stand in the place of one that has moved. If it
- * is empty and open, like the parents that clients create, the copy keeps its data and ACL. An ACL
- * that protects it is never dropped.
+ * A znode created after deleting began may have replaced one that has already moved. If it is empty
+ * and open, like the parents that clients create, the target keeps its data and ACL. An ACL that
+ * protects the new znode is never dropped.
  */
 export function sparingCopies(
   { tree, root }: Subtree,
@@ -37,7 +40,7 @@ export function sparingCopies(
     // An interrupted copy leaves a protected znode empty until its children are there.
     if (aclKey(znode.acl) !== OPEN_KEY && (isEmpty(copied) || isSameData)) return znode;
     const remedy = 'Both are kept. Delete one of them, and run the command again';
-    const reason = `it was created during the move, and "${at}" has other data`;
+    const reason = `it was created during the move, and "${at}" has different data`;
     throw new Error(`Cannot move "${path}": ${reason}. ${remedy}`);
   };
   const read: typeof tree.read = async (paths) =>

@@ -55,7 +55,7 @@ export async function move(
   await refuseNested(from, to, flags);
   await refuseMovingAncestor(from);
   await refuseMovingTarget(to);
-  /** Where deleting began. */
+  /** The zxid at which deleting began. */
   let sinceZxid: bigint | null = null;
   let hasMarked = false;
   const isRepeat = await hasReceipt(from, to);
@@ -69,7 +69,7 @@ export async function move(
     const found = await client.exists(marker);
     const isResumed = found !== null;
     if (hasMarked && !isResumed) {
-      throw new Error(`Cannot finish: "${marker}" was deleted, so the move was given up`);
+      throw new Error(`Cannot finish: "${marker}" was deleted, so the move was abandoned`);
     }
     if (isResumed) await refuseOtherTarget(from, marker, to);
     if ((isResumed || isReceived) && sinceZxid === null) {
@@ -161,7 +161,7 @@ async function refuseMovingTarget({ tree, root }: Target): Promise<void> {
 }
 
 function movingTarget(path: string): Error {
-  const remedy = `Finish that move, or delete "${pathAt(path, `/${MOVING_NAME}`)}" to give it up`;
+  const remedy = `Finish that move, or delete "${pathAt(path, `/${MOVING_NAME}`)}" to abandon it`;
   return new Error(`Cannot move to "${path}": it is the source of an unfinished move. ${remedy}`);
 }
 
@@ -194,7 +194,7 @@ async function refuseUnmarkable({ tree, root }: Target, marker: string): Promise
   throw new Error(`Cannot mirror "${root}": its ACL forbids "${marker}". Omit --mirror`);
 }
 
-/** False if the ACL does not allow it and the move is safe without. */
+/** Returns false if the ACL forbids the marker and the move is safe without it. */
 async function mark(
   { tree }: Target,
   marker: string,
@@ -210,7 +210,7 @@ async function mark(
   }
 }
 
-/** Everything below the root, which is returned. */
+/** Deletes everything below the root, and returns the root. */
 async function deleteCopied(
   from: Target,
   source: Subtree,

@@ -1,4 +1,4 @@
-/** From a place, as somebody typed it, to the tree that is there. */
+/** Opens the tree at a location given on the command line. */
 
 import fs from 'node:fs';
 import process from 'node:process';
@@ -18,7 +18,7 @@ import type { Subtree, TreeSource } from './znode.ts';
 const SNAPSHOT_MAGIC = 'ZKSN';
 
 export interface SourceFlags extends SessionFlags {
-  /** A snapshot that mixes several moments is used with a warning. */
+  /** Accepts a fuzzy snapshot with a warning. */
   readonly acceptInexact?: boolean;
 }
 
@@ -37,20 +37,22 @@ export function placeOfFile(text: string): string {
   return text.includes(':/') && !fs.existsSync(text) ? text : `${text}:/`;
 }
 
-/** Throws for a place that cannot be written to. */
+/** Throws if the location is not writable. */
 export async function openTarget(
   text: string,
   flags: SessionFlags,
 ): Promise<Subtree & { readonly tree: LiveTree }> {
   const place = parsePlace(text);
   if (place.file === '') return { tree: await openLive(place, flags, true), root: place.path };
-  throw new Error(`Cannot write to "${text}": it is a file, wanted servers as zk1:2181/path`);
+  throw new Error(
+    `Cannot write to "${text}": it is a file, expected servers such as zk1:2181/path`,
+  );
 }
 
 async function openLive({ servers }: Place, flags: SessionFlags, readsAcls: boolean) {
   const client = await openSession(servers, flags);
   try {
-    // What another command has written is there, whichever member this is.
+    // Sync, so that earlier commands' writes are visible on whichever member this is.
     await client.sync();
   } catch (error) {
     client.abandon();

@@ -10,9 +10,9 @@ export const Field = {
   FIRST_CHILD: 1,
   NEXT_SIBLING: 2,
   NEXT_IN_BUCKET: 3,
-  /** In the names; the name of the previous number ends where it begins. */
+  /** The end offset in the name buffer. A name starts where that of the previous number ends. */
   NAME_END: 4,
-  /** The owner's, like those below. */
+  /** This field and the following ones belong to the user of the index. */
   COUNTER: 5,
   RECORD_BYTES: 6,
   POSITION_HI: 7,

@@ -1,4 +1,4 @@
-/** Places as people write them, and what is refused of them. */
+/** Tests the parsing and validation of locations. */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -33,7 +33,7 @@ for (const [text, servers, file, path] of ROWS) {
 for (const text of ['', 'zk1:2181/a//b', 'zk1:2181/a/../b', 'http://zk1:8080/']) {
   it(`"${text}" is refused by its name`, () => {
     assert.throws(() => parsePlace(text), {
-      message: new RegExp(`^Cannot use the place "${text}": `),
+      message: new RegExp(`^Cannot use the location "${text}": `),
     });
   });
 }

@@ -1,9 +1,9 @@
 /**
- * Where a command finds a tree, as people write it:
+ * Parses the location of a tree:
  *
- *   zk1:2181,zk2:2181/app    on servers, from a znode down; /app alone is on 127.0.0.1:2181
- *   backup.yaml:/app         in a file: an export, a snapshot, or a data directory
- *   ./backup.yaml            the whole of it
+ *   zk1:2181,zk2:2181/app    a subtree on servers; /app alone is on 127.0.0.1:2181
+ *   backup.yaml:/app         a subtree in an export, a snapshot or a data directory
+ *   ./backup.yaml            the whole tree in that file
  */
 
 import fs from 'node:fs';
@@ -13,7 +13,7 @@ import { MARK_FILE } from '../../offline/archive/archive-layout.ts';
 import { isConfiguration } from '../../offline/stored-history.ts';
 
 export interface Place {
-  /** A connect string; empty for a place in a file. */
+  /** A connect string; empty for a location in a file. */
   readonly servers: string;
   readonly file: string;
   readonly path: string;
@@ -23,15 +23,15 @@ const SERVERS_DEFAULT = '127.0.0.1:2181';
 /** A time of day in a file's name has two digits after its colon. */
 const ADDRESS = /^[^/]+:\d{3,5}(?:[,/]|$)/;
 
-/** Throws with what is wrong with it. */
+/** Throws if the location is invalid. */
 export function parsePlace(text: string): Place {
   const place = split(text);
   const reason = validatePath(place.path);
   if (text !== '' && reason === null) return place;
-  throw new Error(`Cannot use the place "${text}": ${reason ?? 'it is empty'}`);
+  throw new Error(`Cannot use the location "${text}": ${reason ?? 'it is empty'}`);
 }
 
-/** Whether a file has that name. Throws if it could as well be the address of servers. */
+/** Whether a file has that name. Throws if the name could also be a server address. */
 export function isExistingFile(text: string): boolean {
   if (!fs.existsSync(text)) return false;
   if (!ADDRESS.test(text)) return true;
@@ -44,12 +44,12 @@ export function checkOutputName(name: string, isSnapshot: boolean): void {
   const refuse = (reason: string): never => {
     throw new Error(`Cannot write "${name}": ${reason}`);
   };
-  if (ADDRESS.test(name)) refuse(`it is the address of servers. For a file, write "./${name}"`);
+  if (ADDRESS.test(name)) refuse(`it is a server address. For a file, write "./${name}"`);
   refuseArchived(name);
   if (!fs.statSync(name, { throwIfNoEntry: false })?.isFile()) return;
   const isSnapshotName = /(?:^|[./])snapshot(?:\.[0-9a-f]+)?(?:\.gz)?$/.test(name);
   if (isConfiguration(name) || (isSnapshotName && !isSnapshot)) {
-    refuse('it exists, and its name is that of another kind of file');
+    refuse('it exists, and its name indicates another kind of file');
   }
 }
 
@@ -60,7 +60,7 @@ export function refuseArchived(name: string): void {
   }
 }
 
-/** `FILE:/path`; null for any other place. */
+/** Parses `FILE:/path`; returns null for any other location. */
 export function insideFile(text: string): Pick<Place, 'file' | 'path'> | null {
   const [, file, path] = /^([^]*?[^/]):(\/[^]*)$/.exec(text) ?? [];
   // `zk1:2181/a:/b` is a znode whose name ends with a colon.
@@ -76,7 +76,7 @@ function split(text: string): Place {
   if (isFile) return { servers: '', file: text, path: '/' };
   const slash = text.indexOf('/');
   const [servers, path] = slash < 0 ? [text, '/'] : [text.slice(0, slash), text.slice(slash)];
-  // As the shell of a system completes them.
+  // Remove a trailing slash, such as shell completion adds.
   const plain = path.length > 1 ? path.replace(/\/$/, '') : path;
   return { servers: servers || SERVERS_DEFAULT, file: '', path: plain };
 }

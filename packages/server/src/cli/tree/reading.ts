@@ -21,7 +21,9 @@ export interface ListFlags {
   readonly limit: number;
 }
 
-/** Names, or paths from the place on. Long lists come in pages: `after` is the last name of one. */
+/**
+ * Lists names, or paths relative to the location. `after` is the last name of the previous page.
+ */
 export async function list(subtree: Subtree, flags: ListFlags, say: Say): Promise<void> {
   const { after, limit, long = false, recursive = false } = flags;
   let count = 0;
@@ -30,7 +32,7 @@ export async function list(subtree: Subtree, flags: ListFlags, say: Say): Promis
     return everyChild(visit).filter((name) => visit.path !== '' || name > after);
   };
   if (!long && !recursive) {
-    // Nothing has to be known of the children but their names.
+    // Only the names of the children are needed.
     const [znode] = await subtree.tree.read([subtree.root]);
     const names = (await there(subtree, znode)).children.filter((name) => name > after).toSorted();
     for (const name of names.slice(0, limit)) say(`${name}\n`);
@@ -62,7 +64,7 @@ function longLine({ kind, data, children, version, mtimeMs }: Znode): string {
   return [kind.padEnd(10), ...numbers, time.padEnd(20)].join(' ');
 }
 
-/** Writes the data to standard output; `isText`: unpacked, and JSON indented. */
+/** Writes the data to standard output. With `isText`, it is decompressed and JSON is indented. */
 export async function get(subtree: Subtree, isText: boolean): Promise<void> {
   const [znode] = await subtree.tree.read([subtree.root]);
   const { data } = await there(subtree, znode);
@@ -71,11 +73,11 @@ export async function get(subtree: Subtree, isText: boolean): Promise<void> {
 }
 
 export interface FindFlags {
-  /** With `*` and `?`. */
+  /** A pattern with `*` and `?`. */
   readonly name?: string;
   readonly kind?: string;
   readonly larger?: number;
-  /** Changed in so many seconds before now. */
+  /** Matches znodes that changed within this many seconds. */
   readonly newer?: number;
   readonly long?: boolean;
 }
@@ -106,11 +108,11 @@ function globPattern(glob: string): RegExp {
 
 export interface GrepFlags {
   readonly ignoreCase?: boolean;
-  /** Paths alone. */
+  /** Prints only the paths. */
   readonly files?: boolean;
 }
 
-/** Lines of data that match, as `grep` prints them; whether there were any. */
+/** Prints matching lines of data like `grep`, and returns whether there were any. */
 export async function grep(
   pattern: string,
   subtree: Subtree,
@@ -121,7 +123,9 @@ export async function grep(
   try {
     wanted = new RegExp(pattern, ignoreCase ? 'iu' : 'u');
   } catch (error) {
-    throw new Error(`Cannot look for "${pattern}": ${(error as Error).message}`, { cause: error });
+    throw new Error(`Cannot search for "${pattern}": ${(error as Error).message}`, {
+      cause: error,
+    });
   }
   let isFound = false;
   for await (const { path, found } of walk([subtree], everyChild)) {
@@ -140,12 +144,12 @@ export async function grep(
   return isFound;
 }
 
-/** Without what would steer a terminal. */
+/** Makes terminal control characters harmless. */
 function plain(line: string): string {
   return line.replaceAll(/(?!\t)\p{Cc}/gu, '\ufffd');
 }
 
-/** Unpacked, where it is packed by gzip. */
+/** Decompresses gzip data. */
 function readable(data: Uint8Array | null): Buffer {
   const bytes = Buffer.from(data ?? []);
   if (bytes[0] !== 0x1f || bytes[1] !== 0x8b) return bytes;
@@ -159,11 +163,11 @@ function readable(data: Uint8Array | null): Buffer {
 interface Family {
   readonly path: string;
   readonly childCount: number;
-  /** Of the data of its children. */
+  /** The total data size of its children. */
   bytes: number;
 }
 
-/** The largest znodes, and those whose children are the most together. */
+/** Lists the largest znodes, and those whose children have the most data in total. */
 export async function top(
   subtree: Subtree,
   limit: number,
@@ -204,10 +208,10 @@ export async function top(
     family.childCount.toLocaleString('en'),
     at(family),
   ]);
-  say(`\n${columns([['data', 'children', 'largest families'], ...many], [0, 1])}`);
+  say(`\n${columns([['data', 'children', 'parents with the most data'], ...many], [0, 1])}`);
 }
 
-/** A line for each difference; whether there were any. */
+/** Prints one line per difference, and returns whether there were any. */
 export async function diff(
   from: Subtree,
   to: Subtree,

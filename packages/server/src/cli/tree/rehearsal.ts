@@ -1,4 +1,4 @@
-/** What a copy would do, in lines: for `--dry-run`. */
+/** Prints the changes that a copy would make, for `--dry-run`. */
 
 import type { Acl } from '@zabra/client';
 import type { Change, TreeTarget } from './tree-writer.ts';

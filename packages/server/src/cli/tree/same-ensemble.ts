@@ -6,8 +6,8 @@ import { hasCode } from './failure.ts';
 
 /**
  * `path` is where the second session is about to write. Ensembles that look alike, such as one and
- * its restored backup, are told apart by an ephemeral there. Null: it takes that probe to tell,
- * and `mayWrite` is false.
+ * its restored backup, are distinguished by creating an ephemeral there. Returns null if that probe
+ * is needed but `mayWrite` is false.
  */
 export async function isSameEnsemble(
   first: ZooKeeperClient,
@@ -28,7 +28,7 @@ export async function isSameEnsemble(
     if (hasCode(error, 'NOAUTH')) return true;
     throw error;
   } finally {
-    // If this fails, it ends with the session.
+    // If this fails, the ephemeral is deleted with the session.
     await second.delete(probe).catch(() => {});
   }
 }
@@ -43,7 +43,7 @@ async function rootOf(client: ZooKeeperClient): Promise<bigint | null> {
   return stat?.pzxid ?? null;
 }
 
-/** Below the deepest znode of the path that exists. */
+/** Creates the probe below the deepest existing znode of the path. */
 async function createProbe(client: ZooKeeperClient, path: string): Promise<string> {
   for (let parent = path === '/' ? '' : path; ; parent = parent.slice(0, parent.lastIndexOf('/'))) {
     try {

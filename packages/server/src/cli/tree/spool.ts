@@ -23,7 +23,7 @@ export class Spool {
     this.size += record.length;
   }
 
-  /** Of one record. */
+  /** Reads within one record. */
   read(position: number, length: number): Buffer {
     const bytes = Buffer.allocUnsafe(length);
     const inTail = position - this.#fileBytes;
@@ -44,7 +44,7 @@ export class Spool {
       if (this.#fd < 0) this.#fd = openUnnamed();
       fs.writeFileSync(this.#fd, bytes);
     } catch (error) {
-      const reason = `${(error as Error).message}. Set TMPDIR to a directory with more room`;
+      const reason = `${(error as Error).message}. Set TMPDIR to a directory with more free space`;
       throw new Error(`Cannot write a temporary file: ${reason}`, { cause: error });
     }
     this.#fileBytes += bytes.length;

@@ -1,4 +1,4 @@
-/** StoredTree: the tree of a snapshot, or what a server's files come to, in memory. */
+/** StoredTree: an in-memory tree, loaded from a snapshot or recovered from a server's files. */
 
 import { JuteWriter } from '@zabra/protocol';
 import type { DataTree } from '../../tree/data-tree.ts';

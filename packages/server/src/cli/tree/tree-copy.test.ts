@@ -1,4 +1,4 @@
-/** Copies to a real server: the same in the end, however often they were interrupted. */
+/** Tests that copies to a real server give the same result however often they are interrupted. */
 
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
@@ -112,7 +112,7 @@ describe('TreeCopy', () => {
     await client.create(`${from}/e`, 'x', { ephemeral: true });
     const source = { tree: new PlainTree({ '/e': {} }), root: '/' };
     await assert.rejects(copy(source, { tree, root: from }, {}, progress, silent), {
-      message: `Cannot copy to "${from}/e": there is an ephemeral`,
+      message: `Cannot copy to "${from}/e": an ephemeral znode exists there`,
     });
   });
 });

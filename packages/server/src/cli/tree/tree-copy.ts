@@ -1,8 +1,8 @@
 /**
- * TreeCopy: makes a subtree as another one is, whatever was there before: what differs is written
- * and the rest left alone, so that a copy that was interrupted goes on when it is begun again. Of a
- * znode with children the ACL comes last, since it may forbid to create below it; until then the
- * znode has no data either. Ephemerals are left out: they belong to sessions.
+ * TreeCopy: makes a target subtree equal to a source. It writes only the differences, so repeating
+ * an interrupted copy resumes it. A parent's ACL is set last, because it may forbid creating
+ * children; until then, the parent has no data either. Ephemerals are skipped, because they belong
+ * to sessions.
  */
 
 import { type Acl, OPEN_ACL_UNSAFE } from '@zabra/client';
@@ -28,9 +28,9 @@ export interface CopyOptions {
   readonly from: Subtree;
   readonly to: Subtree;
   readonly target: TreeTarget;
-  /** Of a znode that is being filled. */
+  /** The temporary ACL of a znode whose children are being created. */
   readonly meanwhileAcl: readonly Acl[];
-  /** What only the target has is deleted. */
+  /** Deletes znodes that exist only at the target. */
   readonly isMirror: boolean;
   /** A source that a move has partly deleted is not refused. */
   readonly isHalfMoveAccepted?: boolean;
@@ -41,7 +41,7 @@ export interface CopyOptions {
    * at the version that was read, so that a copy that was suspended overwrites nothing newer.
    */
   readonly syncSource?: (() => Promise<unknown>) | undefined;
-  /** That protected znode is open to everybody until its children are written. */
+  /** Called for a protected znode that is open to everyone until its children are written. */
   readonly onOpen?: (path: string) => void;
   /** Throws unless these source znodes are the ones that were read, and none is being moved. */
   readonly confirm: (znodes: readonly ReadZnode[]) => Promise<void>;
@@ -61,19 +61,19 @@ export interface Copied {
   deletedCount: number;
   sameCount: number;
   ephemeralCount: number;
-  /** What a mirror could not delete, because ephemerals are below it. */
+  /** Paths that a mirror could not delete because they have ephemeral descendants. */
   readonly kept: string[];
-  /** What could not be copied, as sentences. Everything else was. */
+  /** Messages about the znodes that could not be copied. All others were copied. */
   readonly failures: string[];
 }
 
 interface Place {
   readonly path: string;
-  /** Null: it is to be deleted. */
+  /** Null if the target znode is to be deleted. */
   readonly from: Znode | null;
-  /** Null: there was none. */
+  /** Null if the target znode did not exist. */
   readonly to: Znode | null;
-  /** Data and ACL are still to come. */
+  /** The data and the ACL have not been written yet. */
   readonly isHeldBack: boolean;
   createdBelow: number;
   hasEphemeralBelow: boolean;
@@ -131,10 +131,12 @@ export class TreeCopy {
     const from = lasting(source);
     if (source !== null && from === null) this.#counts.ephemeralCount++;
     if (present?.kind === 'ephemeral') {
-      // It belongs to a session of the target, and ends with that.
+      // An ephemeral belongs to a session at the target, and is deleted with that session.
       this.#keepParent();
       if (from === null) return;
-      this.#counts.failures.push(`Cannot copy to "${this.#at(path)}": there is an ephemeral`);
+      this.#counts.failures.push(
+        `Cannot copy to "${this.#at(path)}": an ephemeral znode exists there`,
+      );
       return;
     }
     if (from !== null && present !== null) await this.#change(path, from, present);
@@ -219,7 +221,7 @@ export class TreeCopy {
     });
   }
 
-  /** All below it is written. */
+  /** Called when all descendants have been written. */
   async #leave(place: Place): Promise<void> {
     const { path, from, to, isHeldBack, createdBelow } = place;
     const { target } = this.#options;

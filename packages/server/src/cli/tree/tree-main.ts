@@ -1,6 +1,6 @@
 /**
- * `zabra tree`: znodes on servers, Apache's or ours, in snapshots and in texts: listed, searched,
- * compared, copied. See `place` for how one is written.
+ * `zabra tree`: lists, searches, compares and copies znodes on Zabra or Apache servers, in
+ * snapshots and in export files. `place.ts` describes the syntax of locations.
  */
 
 // oxlint-disable import/max-dependencies -- it connects every subcommand to its implementation
@@ -26,7 +26,7 @@ import { type CopyFlags, copy, guardAgainstMoves, put } from './writing.ts';
 import type { Subtree } from './znode.ts';
 
 const EXIT_FAILED = 1;
-/** Of `diff` and `grep`, as of the programs of those names. */
+/** The exit codes of `diff` and `grep` match the Unix programs. */
 const EXIT_OTHERWISE = 1;
 const EXIT_TROUBLE = 2;
 
@@ -180,7 +180,7 @@ function addWriting(program: Command): void {
       return run(() =>
         using(openTarget(from, flags), (one) =>
           using(openTarget(to, ofSecond(flags)), (other) => {
-            return move(one, other, flags, new Progress('Looked at'), say);
+            return move(one, other, flags, new Progress('Processed'), say);
           }),
         ),
       );
@@ -198,13 +198,13 @@ function copyTo(from: string, to: string, flags: TwoFlags<CopyFlags>): Promise<v
   return run(() =>
     using(openSubtree(from, flags), (one) =>
       using(openTarget(to, ofSecond(flags)), (other) => {
-        return copy(one, other, flags, new Progress('Looked at'), say);
+        return copy(one, other, flags, new Progress('Processed'), say);
       }),
     ),
   );
 }
 
-/** A password of one ensemble is not told to the other, where that has one of its own. */
+/** If the second ensemble has its own credentials, those of the first are not sent to it. */
 function ofSecond(flags: TwoFlags): SessionFlags {
   return flags.toAuth.length > 0 ? { ...flags, auth: flags.toAuth } : flags;
 }
@@ -225,11 +225,11 @@ function look(
   );
 }
 
-/** Of what a session may not read the rest is shown, and nobody takes that for all. */
+/** Reports unreadable znodes, so that partial output is not mistaken for the whole tree. */
 function sayLocked({ tree, root }: Subtree): void {
   if (!(tree instanceof LiveTree) || tree.lockedCount === 0) return;
   const { lockedCount, firstLocked } = tree;
-  const remedy = 'Say who you are by --auth digest:USER:PASSWORD';
+  const remedy = 'Authenticate with --auth digest:USER:PASSWORD';
   const refused = `Cannot read "${firstLocked}": this session lacks the permission`;
   if (firstLocked === root) throw new Error(`${refused}. ${remedy}`);
   const more = lockedCount === 1 ? '' : `, nor ${counted(lockedCount - 1, 'more znode')}`;
@@ -240,7 +240,7 @@ function run(work: () => Promise<void>, exitCode = EXIT_FAILED): Promise<void> {
   return endWith(exitCode, () => work().catch(sayClearly));
 }
 
-/** The tree is closed, whatever comes of the work. */
+/** Closes the tree even if the work fails. */
 async function using<T extends Subtree>(
   opening: Promise<T>,
   work: (subtree: T) => Promise<void>,

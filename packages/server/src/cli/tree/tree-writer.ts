@@ -1,6 +1,6 @@
 /**
- * TreeWriter: changes to the tree of running servers, in their order: many in one transaction, and
- * several transactions under way. What one ran into is thrown by a later call, `end` at the latest.
+ * TreeWriter: applies changes to running servers in order. It batches them into transactions and
+ * keeps several in flight. An error is thrown by a later call, at the latest by `end`.
  */
 
 import type { Acl, CreateOp, DeleteOp, SetDataOp, ZooKeeperClient } from '@zabra/client';
@@ -19,12 +19,12 @@ export interface TreeTarget {
   checkAcl(path: string, acl: readonly Acl[]): Promise<void>;
   /** The znode's next sequential child gets a number that is higher by `count`. */
   raiseCounter(path: string, count: number, onStep: () => void): Promise<void>;
-  /** All of it is written. */
+  /** Resolves when all changes are written. */
   end(): Promise<void>;
 }
 
 const OPS_MAX = 200;
-/** Far below what servers take in one request. */
+/** Far below the servers' request size limit. */
 const BYTES_MAX = 256 * 1024;
 const UNDER_WAY_MAX = 8;
 const COUNTING_NAME = 'zabra-counter';
@@ -65,7 +65,7 @@ export class TreeWriter implements TreeTarget {
     });
   }
 
-  /** Servers count what is created below a znode, and nothing else moves that counter. */
+  /** Only creating a child advances the counter. */
   async raiseCounter(path: string, count: number, onStep: () => void): Promise<void> {
     const child = pathAt(path, `/${COUNTING_NAME}`);
     for (let done = 0; done < count; done++) {
@@ -89,7 +89,7 @@ export class TreeWriter implements TreeTarget {
     await Promise.all(this.#underWay);
   }
 
-  /** In one transaction. */
+  /** Adds changes that must be in the same transaction. */
   async #add(changes: readonly Change[]): Promise<void> {
     const bytes = changes.reduce((sum, change) => sum + bytesOf(change), 0);
     const isFull = this.#changes.length + changes.length > OPS_MAX;
@@ -127,7 +127,7 @@ export class TreeWriter implements TreeTarget {
       await this.#client.multi([{ op: 'check', path: this.#guard, version: -1 }, ...changes]);
       return;
     }
-    // One that fills a request has no room for a transaction around it.
+    // A change near the request size limit would not fit into a multi.
     if (changes.length === 1 && only !== undefined) await this.#runAlone(only);
     else await this.#client.multi(changes);
   }

@@ -1,4 +1,4 @@
-/** Trees out of nothing, for tests of what is done with them. */
+/** Builds synthetic trees for tests of the tree commands. */
 
 import { type Acl, OPEN_ACL_UNSAFE, Perms } from '@zabra/client';
 import fc from 'fast-check';

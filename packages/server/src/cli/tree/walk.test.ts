@@ -1,4 +1,4 @@
-/** Each znode once, parents first, in few trips. */
+/** Tests that a walk visits each znode once, parents first, in few round trips. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';

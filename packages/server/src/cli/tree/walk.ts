@@ -1,15 +1,15 @@
 /**
- * A walk over one tree, or over several side by side: each znode before its children, those by
- * name. Many are read at once, also below different parents, so that a far server costs a trip for
- * some hundred znodes and not for each.
+ * Traverses one tree, or several in parallel, visiting parents before children and children in name
+ * order. Reads are batched, even across parents, so that one round trip fetches several hundred
+ * znodes.
  */
 
 import { pathAt, type Subtree, type Znode } from './znode.ts';
 
 export interface Visit {
-  /** From the roots on; empty for these. */
+  /** The path relative to the roots; empty for the roots themselves. */
   readonly path: string;
-  /** What is there in each tree. */
+  /** The znode at this path in each tree. */
   readonly found: readonly (Znode | null)[];
 }
 
@@ -22,7 +22,7 @@ interface Step {
   next: Step | Siblings | null;
 }
 
-/** Children that nobody has come to: of long lists there are names alone until then. */
+/** Children that have not been visited yet. Until then, only their names are stored. */
 interface Siblings {
   readonly parent: string;
   readonly names: readonly string[];
@@ -33,12 +33,12 @@ interface Siblings {
 
 const READ_MIN = 16;
 const READ_MAX = 1024;
-/** Of the data that one round reads, as long as its znodes are like those of the last. */
+/** The target data size of one round of reads, estimated from the previous round. */
 const ROUND_BYTES = 4 << 20;
 
 /**
- * `childrenOf` names the children that the walk goes on with, in any order. With `beforeFirst`, the
- * first subtree is read after the others, and after that call.
+ * `childrenOf` returns the children to visit, in any order. With `beforeFirst`, the first subtree
+ * is read after the others, and after that call.
  */
 export async function* walk(
   subtrees: readonly Subtree[],
@@ -58,7 +58,7 @@ export async function* walk(
     while (first !== null && first.found !== null) {
       const visit = first as Visit & Step;
       first = stepBehind(first);
-      // Whoever still holds one that is over must not hold all behind it.
+      // Unlink the visit, so that a reference to it does not keep all later visits in memory.
       visit.next = null;
       yield visit;
     }
@@ -95,7 +95,7 @@ function stepBehind(step: Step): Step | null {
   return step.next as Step | null;
 }
 
-/** How many bytes of data came. */
+/** Returns the number of data bytes read. */
 async function readAll(
   subtrees: readonly Subtree[],
   steps: readonly Step[],
@@ -129,16 +129,16 @@ function insertChildren(step: Step, children: readonly string[]): void {
   step.next = { parent: step.path, names, sides, at: 0, next: step.next };
 }
 
-/** For a walk that has something to do behind the last znode below another. */
+/** Tracks ancestors, for a walk that acts on a znode after its last descendant. */
 export class Ancestors<T extends { readonly path: string }> {
   readonly #open: T[] = [];
 
-  /** The one above the next znode. */
+  /** The parent of the next znode. */
   get parent(): T | undefined {
     return this.#open.at(-1);
   }
 
-  /** The highest first. */
+  /** Ordered from the root down. */
   get all(): readonly T[] {
     return this.#open;
   }
@@ -147,7 +147,7 @@ export class Ancestors<T extends { readonly path: string }> {
     this.#open.push(znode);
   }
 
-  /** Those that the walk has left when it comes to `path`, the lowest first; null: it is over. */
+  /** Yields the ancestors that the walk leaves at `path`, deepest first. Null ends the walk. */
   *left(path: string | null): Generator<T, void, void> {
     for (let last = this.parent; last !== undefined; last = this.parent) {
       if (path?.startsWith(`${last.path}/`) === true) return;

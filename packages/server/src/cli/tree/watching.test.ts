@@ -1,4 +1,4 @@
-/** `zabra tree watch` tells of each change below a znode, until it is told to end. */
+/** Tests that `zabra tree watch` prints each change in a subtree until it is interrupted. */
 
 import assert from 'node:assert/strict';
 import { it } from 'node:test';

@@ -1,4 +1,6 @@
-/** Who watches a tree, and what is to be seen there: `watch` and `watchers`. */
+/**
+ * `zabra tree watch` and `watchers`: print the changes in a subtree and the clients that watch it.
+ */
 
 import process from 'node:process';
 import { askWord } from '../../remote/four-letter-word.ts';
@@ -10,15 +12,15 @@ import type { Say, Target } from './writing.ts';
 
 const ASK_MS_MAX = 5000;
 
-/** Until the process is told to end. */
+/** Runs until the process is interrupted. */
 export async function watch({ tree, root }: Target, say: Say): Promise<void> {
   const events = await tree.client.addWatch(root, { recursive: true });
   for (const name of ['SIGINT', 'SIGTERM'] as const) process.once(name, () => void events.close());
   const stopListening = tree.client.onState((state, reason) => {
-    // Of what changes meanwhile nobody tells.
+    // Changes during a disconnection are not reported.
     if (state === 'CONNECTING' && reason !== '') process.stderr.write(`Not connected: ${reason}\n`);
   });
-  process.stderr.write(`Watching "${root}" and what is below it; Ctrl-C ends\n`);
+  process.stderr.write(`Watching "${root}" and its descendants; press Ctrl-C to stop\n`);
   for await (const { type, path, zxid } of events) {
     const when = zxid < 0n ? '' : `  0x${zxid.toString(16)}`;
     say(`${new Date().toISOString()}  ${type.replace('Node', '').padEnd(15)}  ${path}${when}\n`);
@@ -26,10 +28,10 @@ export async function watch({ tree, root }: Target, say: Say): Promise<void> {
   stopListening();
 }
 
-/** Watches are a member's own, so each is asked. */
+/** Each member has its own watches, so all are queried. */
 export async function tellWatchers(text: string, flags: SessionFlags, say: Say): Promise<void> {
   const { servers, path } = parsePlace(text);
-  if (servers === '') throw new Error(`Cannot ask "${text}" who watches: it is a file`);
+  if (servers === '') throw new Error(`Cannot list the watchers of "${text}": it is a file`);
   const tls = wordTlsOf(flags);
   const rows: string[][] = [];
   for (const member of await findMembers(servers, flags)) {
@@ -37,14 +39,14 @@ export async function tellWatchers(text: string, flags: SessionFlags, say: Say):
       return askWord(member.host, member.port, word, ASK_MS_MAX, tls);
     };
     const [cons, wchp] = await Promise.all([ask('cons'), ask('wchp')]).catch((error: Error) => {
-      // The others know who is on them.
+      // Continue with the other members, which can still report their watchers.
       process.stderr.write(`${error.message}\n`);
       process.exitCode = 1;
       return ['', ''];
     });
     if (`${cons}${wchp}`.includes('is not executed')) {
-      const wanted = 'wanted 4lw.commands.whitelist=wchp,cons in its zoo.cfg';
-      throw new Error(`Cannot ask ${addressOf(member)} who watches: ${wanted}`);
+      const wanted = 'expected 4lw.commands.whitelist=wchp,cons in its zoo.cfg';
+      throw new Error(`Cannot list the watchers on ${addressOf(member)}: ${wanted}`);
     }
     const clients = addressesOf(cons);
     for (const { at, session } of watchesOf(wchp)) {
@@ -61,7 +63,7 @@ function addressesOf(cons: string): ReadonlyMap<string, string> {
   return new Map([...found].map(([, address = '', session = '']) => [session, address]));
 }
 
-/** A path in a line of its own, below it the sessions behind a tab. */
+/** Parses `wchp`: each path is on its own line, followed by its sessions, indented by a tab. */
 function* watchesOf(wchp: string): Generator<{ readonly at: string; readonly session: string }> {
   let at = '';
   for (const line of wchp.split('\n')) {

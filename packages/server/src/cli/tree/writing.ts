@@ -22,7 +22,7 @@ export type Target = Subtree & { readonly tree: LiveTree };
 
 export interface CopyFlags {
   readonly dryRun?: boolean;
-  /** What only the target has is deleted. */
+  /** Deletes znodes that exist only at the target. */
   readonly mirror?: boolean;
   /** A dry run prints only the totals. */
   readonly brief?: boolean;
@@ -30,7 +30,7 @@ export interface CopyFlags {
   readonly isHalfMoveAccepted?: boolean;
   /** The source will be deleted. */
   readonly isMove?: boolean;
-  /** False: sequence counters are left as they come. */
+  /** If false, sequence counters are not adjusted. */
   readonly counters?: boolean;
   readonly counterLimit?: number;
 }
@@ -80,7 +80,10 @@ export async function copy(
   await checkUnmoved?.();
 }
 
-/** Rejects within a half-moved subtree. The result rejects if a move has overtaken the reader. */
+/**
+ * Rejects within a partly moved subtree. The returned check rejects if a move has overtaken the
+ * reader.
+ */
 export async function guardAgainstMoves(source: Subtree): Promise<() => Promise<void>> {
   const { tree, root } = source;
   if (!(tree instanceof LiveTree)) {
@@ -105,7 +108,10 @@ export async function guardAgainstMoves(source: Subtree): Promise<() => Promise<
   };
 }
 
-/** Rejects unless the target is a complete copy afterwards. `live`: the servers behind `from`. */
+/**
+ * Rejects unless the target is a complete copy afterwards. `live` is the source, if it is on
+ * servers.
+ */
 export async function copyOnce(
   from: Subtree & { readonly live: Target | null },
   to: Target,
@@ -219,8 +225,8 @@ function summary(copied: Copied): string {
     counted(createdCount, 'znode').concat(' created'),
     `${changedCount.toLocaleString('en')} changed`,
     `${deletedCount.toLocaleString('en')} deleted`,
-    `${sameCount.toLocaleString('en')} were the same`,
-    ...(ephemeralCount === 0 ? [] : [`${ephemeralCount} ephemerals left out`]),
+    `${sameCount.toLocaleString('en')} unchanged`,
+    ...(ephemeralCount === 0 ? [] : [`${ephemeralCount} ephemerals skipped`]),
   ].join(', ');
 }
 

@@ -16,7 +16,7 @@ const COUNTER_MAX = 2 ** 31 - 1;
 const UINT32_SPAN = 2 ** 32;
 const NEWLINE = 0x0a;
 
-/** A record is these as a line of JSON, and then the data. */
+/** A record consists of these fields as a line of JSON, followed by the data. */
 type Facts = Partial<Pick<Znode, 'acl' | 'kind' | 'ttlMs' | 'isDataOmitted'>> & { data?: null };
 
 const DEFAULTS = {

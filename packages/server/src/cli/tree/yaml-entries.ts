@@ -16,7 +16,7 @@ const BINARY: ScalarTag = {
   },
 };
 
-/** All scalars are texts, as typed, except null and binary data. */
+/** All scalars are read as literal strings, except null and binary data. */
 const YAML: DocumentOptions & ParseOptions & SchemaOptions = {
   schema: 'failsafe',
   customTags: ['null', BINARY],
@@ -47,7 +47,7 @@ export function readYaml(text: string, fail: Fail): readonly Entry[] {
   });
 }
 
-/** A quote that is never closed is reported at the end; the entry that it is in says more. */
+/** An unclosed quote is reported at the end of the text, so locate the entry that contains it. */
 function offsetOfFault(text: string): number | null {
   let offset = 0;
   for (const entry of text.split(ENTRY_START)) {

@@ -1,6 +1,6 @@
 /**
- * A znode as the commands over trees see it, wherever the tree is: on servers, in a snapshot or in
- * a text. Only what can be made again somewhere else is compared and copied.
+ * The representation of a znode in the tree commands, whether it comes from servers, a snapshot or
+ * an export file. Only properties that can be recreated elsewhere are compared and copied.
  */
 
 import type { Acl } from '@zabra/client';
@@ -10,10 +10,10 @@ export type ZnodeKind = 'persistent' | 'ephemeral' | 'container' | 'ttl';
 
 export interface Znode {
   readonly data: Uint8Array | null;
-  /** Empty where nobody asked for it, or nothing is said of it. */
+  /** Empty if the ACL was not requested or is not specified. */
   readonly acl: readonly Acl[];
   readonly kind: ZnodeKind;
-  /** How long an unused one lives; 0 unless its kind is `ttl`. */
+  /** The time to live; 0 unless the kind is `ttl`. */
   readonly ttlMs: number;
   /** Number of the next sequential child. */
   readonly counter: number;
@@ -23,16 +23,16 @@ export interface Znode {
   readonly czxid?: bigint;
   /** Names. */
   readonly children: readonly string[];
-  /** An export does not say what its data is, so a copy leaves that alone. */
+  /** The export omits the data, so a copy leaves the target's data unchanged. */
   readonly isDataOmitted: boolean;
 }
 
 export interface TreeSource {
   /** Its `/zookeeper` is that of an ensemble, not an application's. */
   readonly hasSystemZnode: boolean;
-  /** About how much a read of the path would return, if that is known beforehand. */
+  /** The approximate size of a read of the path, if it is known in advance. */
   bytesOf?(path: string): number;
-  /** Null for those that are not there. */
+  /** Returns null for znodes that do not exist. */
   read(paths: readonly string[]): Promise<readonly (Znode | null)[]>;
   close(): Promise<void>;
 }
@@ -53,13 +53,13 @@ const KINDS: Readonly<Record<NodeKind, ZnodeKind>> = {
 /** The lower 40 bits of the owner of a znode with a TTL. */
 const TTL_HI_MASK = 0xff;
 
-/** Out of the halves of an ephemeralOwner. */
+/** Decodes the kind from the two halves of an ephemeralOwner. */
 export function kindOf(hi: number, lo: number): Pick<Znode, 'kind' | 'ttlMs'> {
   const kind = KINDS[nodeKind(hi, lo, true)];
   return { kind, ttlMs: kind === 'ttl' ? (hi & TTL_HI_MASK) * 2 ** 32 + (lo >>> 0) : 0 };
 }
 
-/** `below` is a path from the root of a subtree on: empty for that itself. */
+/** `below` is relative to the root of a subtree, and empty for the root itself. */
 export function pathAt(root: string, below: string): string {
   return root === '/' ? below || '/' : root + below;
 }

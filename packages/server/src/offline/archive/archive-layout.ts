@@ -13,10 +13,10 @@ import { MANIFEST_FILE } from './manifest.ts';
 const ARCHIVE = 'archive';
 const EARLIER = 'earlier';
 const WORK = 'version-2';
-/** Shows that there was an archive, so that the working files never pass for the backup. */
+/** Records that an archive existed, so that the working files are never mistaken for the backup. */
 export const MARK_FILE = 'zabra.archived';
 
-/** The archive in that place, or that place itself if it is one; null if there is none. */
+/** Returns the archive in this location, the location itself if it is one, or null. */
 export function archiveAt(place: string): string | null {
   const isArchive = (directory: string): boolean =>
     fs.existsSync(path.join(directory, MANIFEST_FILE));
@@ -44,14 +44,14 @@ export async function prepareDirectory(
   if (fs.existsSync(path.join(archive, MANIFEST_FILE))) return archive;
   if (fs.existsSync(path.join(directory, MARK_FILE))) {
     const reason =
-      'its archive or the manifest is gone. Bring the newest back, or name another directory';
+      'its archive or the manifest is missing. Restore the newest one, or name another directory';
     throw new Error(`Cannot record into "${directory}": ${reason}`);
   }
   const servers =
     /^(?:myid|version-2|conf|zoo\.cfg|manifest\.json|zabra\.lock|currentEpoch|log\..+)$/;
   const found = fs.readdirSync(directory).find((name) => servers.test(name));
   if (found !== undefined && !isRecorders(directory)) {
-    const reason = `it has "${found}", which no schedule has made. Name an empty directory`;
+    const reason = `it has "${found}", which a schedule did not create. Name an empty directory`;
     throw new Error(`Cannot record into "${directory}": ${reason}`);
   }
   if (fs.existsSync(workOf(directory)) && !fs.existsSync(archive))
@@ -60,12 +60,12 @@ export async function prepareDirectory(
   return archive;
 }
 
-/** Once the archive has its manifest. */
+/** Call this once the archive has its manifest. */
 export function markArchived(directory: string): void {
   fs.writeFileSync(path.join(directory, MARK_FILE), '', { flush: true });
 }
 
-/** By settings that every schedule writes for its recorder, and that no member has. */
+/** Recognizes a recorder's directory by settings that every recorder has and no member has. */
 function isRecorders(directory: string): boolean {
   const file = path.join(directory, 'conf/zoo.cfg');
   if (!fs.existsSync(file)) return false;

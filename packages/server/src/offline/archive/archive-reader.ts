@@ -79,11 +79,11 @@ function chooseRange(
     range === undefined ? 'it was not recorded' : 'several timelines have it; add --timeline';
   const list = ranges.length === 0 ? ['nothing yet'] : ranges.map(rangeText);
   throw new Error(
-    [`Cannot go to that moment in "${archive}": ${why}. It has`, ...list].join('\n  '),
+    [`Cannot reach that point in "${archive}": ${why}. It has`, ...list].join('\n  '),
   );
 }
 
-/** What is wrong with the files, and with the history that intact ones hold. */
+/** Checks the files of a range, and the history in those that are intact. */
 export function verifyRange(archive: string, range: Range): string[] {
   const files = [...range.snapshots, ...range.segments];
   const damage = files.flatMap((file) => whyDamaged(archive, range, file) ?? []);
@@ -98,9 +98,9 @@ export function verifyRange(archive: string, range: Range): string[] {
 
 class RangeReplay {
   readonly state: ReplicatedState;
-  /** Of the last transaction; null if the range begins here. */
+  /** The time of the last transaction; null if the range begins here. */
   timeMs: number | null;
-  /** Found after the moment. */
+  /** Damage that was found after the requested point. */
   readonly damage: string[] = [];
   readonly #archive: string;
   readonly #range: Range;

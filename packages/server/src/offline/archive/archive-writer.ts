@@ -33,7 +33,7 @@ import { setTailAside } from './unlisted-tail.ts';
 export class ArchiveWriter {
   readonly directory: string;
   ranges: Range[];
-  /** Has the end of the log that the manifest did not list at the start. */
+  /** The file with the log tail that the manifest did not list at startup. */
   readonly tailFile: string | null;
   #open: { readonly file: HashedFile; readonly listed: ArchivedSegment } | null = null;
   /** Where the last transaction begins in the working directory. */
@@ -99,13 +99,13 @@ export class ArchiveWriter {
     writeManifest(this.directory, this.ranges);
   }
 
-  /** What was not saved does not count. */
+  /** Discards anything that was not saved. */
   close(): void {
     this.#open?.file.close();
     this.#open = null;
   }
 
-  /** Whether the files that its end needs are still there. Only `verify` reads them. */
+  /** Whether the files needed for the end of the range still exist. Only `verify` reads them. */
   #isRestorable(range: Range): boolean {
     const snapshot = range.snapshots.at(-1) ?? range.snapshots[0];
     const segments = range.segments.filter(({ lastZxid }) => lastZxid > snapshot.zxid);

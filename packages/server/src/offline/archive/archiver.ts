@@ -37,9 +37,9 @@ export interface ArchivePolicy {
   readonly keep: number;
 }
 
-/** A log is written within moments, so after this many steps the missing part is damaged. */
+/** Logs are written promptly, so data that is still missing after this many steps is damaged. */
 const STALLED_STEPS_MAX = 10;
-/** Steps in which the ensemble is behind the recorder before that counts as a rollback. */
+/** The number of steps for which the ensemble may lag the recorder before a rollback is assumed. */
 const AHEAD_STEPS_MAX = 5;
 
 export class Archiver {
@@ -66,7 +66,7 @@ export class Archiver {
     this.#dueMs = (writer.range?.snapshots.at(-1)?.timeMs ?? 0) + policy.scheduleMs;
   }
 
-  /** `astray`: the recorder holds another history than the ensemble, and must start empty. */
+  /** `astray`: the recorder's history differs from the ensemble's, so it must restart empty. */
   async step(): Promise<'recorded' | 'waiting' | 'astray'> {
     const recording = this.#recording;
     const askedMs = recording.nowMs();

@@ -27,14 +27,14 @@ export class HashedFile {
     if (this.#bytes - this.#writtenBytes > BUFFERED_BYTES_MAX) this.#write();
   }
 
-  /** Returns what the manifest may say of it from now on. */
+  /** Returns the size and hash that the manifest may now record. */
   sync(): { readonly bytes: number; readonly sha256: string } {
     this.#write();
     fs.fdatasyncSync(this.#fd);
     return { bytes: this.#bytes, sha256: this.#hash.copy().digest('hex') };
   }
 
-  /** False if the file was deleted or cut since the last write, so that appending is in vain. */
+  /** False if the file was deleted or truncated since the last write, so appending is useless. */
   get isIntact(): boolean {
     const { nlink, size } = fs.fstatSync(this.#fd);
     return nlink > 0 && size === this.#writtenBytes;

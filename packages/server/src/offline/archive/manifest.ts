@@ -1,6 +1,6 @@
 /**
- * The manifest of an archive (ADR 36; the format is in docs/formats.md). It is the only file there
- * that is ever replaced, and nothing counts that it does not list.
+ * The manifest of an archive (ADR 36; the format is in docs/formats.md). It is the only file of an
+ * archive that is ever replaced, and data that it does not list is ignored.
  */
 
 import { createHash } from 'node:crypto';
@@ -38,7 +38,7 @@ export interface Range {
   readonly id: number;
   /** Rises when the ensemble was restored or replaced. */
   readonly timeline: number;
-  /** Of the ensemble; 0 under Apache's leaders. */
+  /** The history ID of the ensemble; 0 under an Apache leader. */
   readonly historyId: number;
   snapshots: [ArchivedSnapshot, ...ArchivedSnapshot[]];
   segments: ArchivedSegment[];
@@ -94,7 +94,7 @@ function checksumOf(ranges: readonly Range[]): string {
   return createHash('sha256').update(JSON.stringify(ranges)).digest('hex');
 }
 
-/** A quick check, by its size. */
+/** A quick check that uses only the file size. */
 export function isMissingOrCut(archive: string, range: Range, file: ArchivedFile): boolean {
   const stats = fs.statSync(pathOf(archive, range, file), { throwIfNoEntry: false });
   return (stats?.size ?? -1) < file.bytes;
@@ -125,7 +125,7 @@ export function whyDamaged(archive: string, range: Range, file: ArchivedFile): s
   }
 }
 
-/** A restore and a recovery both skip many epochs; other replacements show by id or zxid. */
+/** A restore or a recovery skips many epochs. Other replacements are detected by ID or zxid. */
 export function nextTimeline(last: Range | undefined, zxid: number, historyId: number): number {
   if (last === undefined) return 1;
   const isOther = historyId !== 0 && last.historyId !== 0 && historyId !== last.historyId;

@@ -11,7 +11,7 @@ import { pathOf, type Range } from './manifest.ts';
 
 const CHUNK_BYTES = 1 << 20;
 
-/** Moves it into a file of its own, which is returned. Null if there is none. */
+/** Moves the tail to a separate file and returns that file, or null if there is no tail. */
 export function setTailAside(directory: string, range: Range): string | null {
   const segment = range.segments.at(-1);
   if (segment === undefined) return null;

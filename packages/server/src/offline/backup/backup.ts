@@ -18,7 +18,7 @@ export function checkExists(place: string): void {
   if (!fs.existsSync(place)) throw new Error(`Cannot read "${place}": there is no such file`);
 }
 
-/** Exactly the state of that moment; otherwise it rejects with the reason. */
+/** Loads exactly the state at the requested point, or rejects with the reason. */
 export async function loadBackup(place: string, wanted: Wanted): Promise<StoredState> {
   checkExists(place);
   const { moment, timeline = null } = wanted;

@@ -1,7 +1,7 @@
 /**
- * A directory without a manifest as a backup: a server's, that of an earlier release's schedule, or
- * one with saved snapshots. Crash recovery loads it, and whatever that would pass over in silence
- * is refused or noted here.
+ * Reads a directory without a manifest as a backup: a server's data directory, a scheduled backup
+ * of an earlier release, or a directory of saved snapshots. Crash recovery loads it, and anything
+ * that recovery would silently skip is refused or reported here.
  */
 
 import fs from 'node:fs';
@@ -21,7 +21,7 @@ import { historyAt, isConfiguration, loadHistory } from '../stored-history.ts';
 import { loadSaved } from './saved-snapshots.ts';
 import type { Wanted } from './snapshot-backup.ts';
 
-/** A directory of backups is no backup, and a server's files must not hide saves beside them. */
+/** Refuses a directory of several backups, or a server's files next to saved snapshots. */
 function refuseSeveral(place: string, { snap }: DataDirectories): void {
   if (isConfiguration(place) || snap === path.resolve(place)) return;
   const names = fs.readdirSync(place).sort();
@@ -30,13 +30,14 @@ function refuseSeveral(place: string, { snap }: DataDirectories): void {
   };
   if (fs.existsSync(snap) && fs.readdirSync(snap).length > 0) {
     const saved = names.find((name) => /(?:^|\.)snapshot(?:\.|$)|\.gz$/.test(name));
-    if (saved !== undefined) refuse(`it has the save "${saved}" and a server's files in "${snap}"`);
+    if (saved !== undefined)
+      refuse(`it has the saved snapshot "${saved}" and a server's files in "${snap}"`);
   }
   const newest = names.findLast((name) => /^zookeeper-\d{8}T/.test(name));
   if (newest !== undefined) refuse(`it holds backups, of which "${newest}" is the newest`);
 }
 
-/** Throws unless the place has snapshots, and shows where its log is. */
+/** Throws unless the location has snapshots and its log directory can be determined. */
 export function directoriesOf(place: string): DataDirectories {
   const directories = historyAt(place);
   const missing = [directories.snap, directories.log].find((one) => !fs.existsSync(one));
@@ -93,7 +94,7 @@ async function loadWithLog(
   if (moment !== null) {
     const next = withReader(directories, (reader) => firstBehind(reader, zxid));
     const doubt = whyUncertain(moment, zxid, cut, next);
-    if (doubt !== null) throw new Error(`Cannot go to that moment in "${place}": ${doubt}`);
+    if (doubt !== null) throw new Error(`Cannot reach that point in "${place}": ${doubt}`);
   } else if (newest !== undefined && newest.zxid > zxid && counterOf(newest.zxid) > 0) {
     const reason = `"${newest.name}" is damaged, and the log ends before it, at ${hex(zxid)}`;
     throw new Error(`Cannot use "${place}": ${reason}. To restore that, add --at ${hex(zxid)}`);

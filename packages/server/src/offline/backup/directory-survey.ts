@@ -1,4 +1,4 @@
-/** Reads every snapshot and log of a directory: what is damaged, and what is continuous. */
+/** Reads every snapshot and log of a directory to find damage and the contiguous zxid ranges. */
 
 import { counterOf, ZXID_MAX, ZXID_NONE } from '@zabra/protocol';
 import type { DataDirectories } from '../../config/data-directories.ts';
@@ -19,7 +19,7 @@ import { ReadProgress } from '../read-progress.ts';
 const GZIP_MAGIC = 0x1f8b;
 
 export interface CheckedSnapshot extends NamedFile {
-  /** By its digest section where it has one, otherwise by its name. */
+  /** From the digest section if there is one, otherwise from the file name. */
   readonly heldZxid: number;
   readonly fault: string | null;
 }
@@ -55,7 +55,7 @@ export function surveyBackup(directories: DataDirectories): DirectorySurvey {
   }
 }
 
-/** Saves may have any name. Until its contents say otherwise, such a file may be the newest. */
+/** Saved snapshots may have any name, so such a file may be the newest until it has been read. */
 function namedByHand(reader: DiskReader, { snapNames, snapshots }: Survey): NamedFile[] {
   const isSnapshot = (name: string): boolean => {
     if (name.startsWith('.') || snapshots.some((one) => one.name === name)) return false;
@@ -89,7 +89,7 @@ class LogScan {
   readonly #intactZxids: readonly number[];
   #run: Run | null = null;
   #last = { zxid: ZXID_NONE as number, name: '' };
-  /** A gap after damage that was reported is no news. */
+  /** A gap that follows reported damage is not reported again. */
   #isReported = false;
 
   constructor(snapshots: readonly CheckedSnapshot[]) {

@@ -1,4 +1,6 @@
-/** A directory of single saves as a backup. It stands for its newest, if that can be known. */
+/**
+ * Reads a directory of saved snapshots as a backup. The newest is used, if it can be determined.
+ */
 
 import fs from 'node:fs';
 import path from 'node:path';
@@ -28,7 +30,7 @@ export function loadSaved(
   if (snapshots.length === 0) throw new Error(`Cannot read "${place}": it has no snapshot`);
   if (chosen === undefined) {
     const held = snapshots.map(({ heldZxid }) => hex(heldZxid)).join(', ');
-    throw new Error(`Cannot go to that moment in "${place}": without a log it holds only ${held}`);
+    throw new Error(`Cannot reach that point in "${place}": without a log it holds only ${held}`);
   }
   if (chosen.fault !== null) {
     throw new Error(`Cannot use "${place}": ${chosen.fault}. To use another snapshot, name it`);
@@ -40,14 +42,14 @@ export function loadSaved(
   return { ...stored, notes: [...stored.notes, ...unread(directories.snap, snapshots)], damage };
 }
 
-/** A save whose first bytes are damaged looks like any other file. */
+/** A snapshot whose first bytes are damaged looks like any other file. */
 function unread(directory: string, snapshots: readonly CheckedSnapshot[]): string[] {
   const known = new Set(snapshots.map(({ name }) => name));
   return fs
     .readdirSync(directory, { withFileTypes: true })
     .filter((entry) => !entry.isDirectory() && !known.has(entry.name))
     .filter(({ name }) => !SERVER_FILE.test(name))
-    .map(({ name }) => `Not checked: "${name}" is no snapshot. If it was a save, it is damaged`);
+    .map(({ name }) => `Not checked: "${name}" is not a snapshot. If it was one, it is damaged`);
 }
 
 function whyNotNewest(
@@ -58,7 +60,8 @@ function whyNotNewest(
   const nested = fs
     .readdirSync(directory)
     .find((name) => BACKUP_PARTS.some((part) => fs.existsSync(path.join(directory, name, part))));
-  if (nested !== undefined) return `it has the save "${chosen.name}" and the backup "${nested}"`;
+  if (nested !== undefined)
+    return `it has the snapshot "${chosen.name}" and the backup "${nested}"`;
   const intact = others.filter(({ fault }) => fault === null);
   if (intact.length === 0) return null;
   const treeOf = ({ name }: CheckedSnapshot): DataTree =>
@@ -73,7 +76,7 @@ function whyNotNewest(
     return zxid <= own.zxid || !descends(tree, otherTree, other.heldZxid);
   });
   if (later === undefined) return null;
-  const reason = `"${later.name}" has later data, of another history`;
+  const reason = `"${later.name}" has later data, from a different history`;
   return `"${chosen.name}" has the highest zxid, but ${reason}`;
 }
 

@@ -1,4 +1,4 @@
-/** One snapshot as a backup. Its contents say which moment it holds, whatever its name is. */
+/** Reads one snapshot as a backup. Its contents, not its name, determine its zxid. */
 
 import { counterOf, DIGEST_VERSION, epochOf } from '@zabra/protocol';
 import { isUnknown } from '../../log/snapshot-format.ts';
@@ -11,7 +11,7 @@ export interface Wanted {
   /** Null: the end of the backup. */
   readonly moment: Moment | null;
   readonly timeline?: number | undefined;
-  /** A snapshot that mixes several moments is not refused. */
+  /** Accepts a fuzzy snapshot. */
   readonly acceptInexact?: boolean | undefined;
   /** Only the znodes are used, so it does not matter if neither file nor name gives the zxid. */
   readonly isTreeOnly?: boolean;
@@ -30,9 +30,9 @@ export function loadSnapshot(file: string, wanted: Wanted): StoredState {
     // At the start of an epoch, Apache's digest is that of the last transaction before it.
     const isEpochStart = counterOf(named) === 0 && named > digest.zxid;
     if (!isEpochStart) state.lastProcessedZxid = digest.zxid;
-  } else notes.push(`Not checked: "${file}" has no digest, so it may mix several moments`);
+  } else notes.push(`Not checked: "${file}" has no digest, so it may be a fuzzy snapshot`);
   if (!isExact) {
-    const reason = 'it is not the state of one moment, as when Apache writes a snapshot under load';
+    const reason = 'it is a fuzzy (inconsistent) snapshot, such as Apache writes under load';
     const remedy = 'Name its data directory, whose log completes it, or add --accept-inexact';
     if (acceptInexact !== true) throw new Error(`Cannot use "${file}": ${reason}. ${remedy}`);
     notes.push(`Warning: ${reason}. Some of its last transactions are applied only in part`);
@@ -40,7 +40,7 @@ export function loadSnapshot(file: string, wanted: Wanted): StoredState {
   }
   const zxid = state.lastProcessedZxid;
   if (moment !== null && !('zxid' in moment && moment.zxid === zxid)) {
-    throw new Error(`Cannot go to that moment in "${file}": it holds only ${hex(zxid)}`);
+    throw new Error(`Cannot reach that point in "${file}": it holds only ${hex(zxid)}`);
   }
   return { state, timeMs: null, epoch: epochOf(zxid), notes, damage: [] };
 }

@@ -1,6 +1,4 @@
-/**
- * A state in memory as a snapshot, the file from which any server of ZooKeeper starts, to anywhere.
- */
+/** Writes an in-memory state to any output as a snapshot that any ZooKeeper server can load. */
 
 import path from 'node:path';
 import { zxidToHex } from '@zabra/protocol';
@@ -16,7 +14,7 @@ import type { ReplicatedState } from '../../ops/replicated-state.ts';
 const SLICE_BYTES = 1 << 20;
 const NOTHING: DiskReader = { list: () => [], sizeBytes: () => -1, read: () => 0 };
 
-/** Writes it, and reads it again: a backup that cannot be read is none. `-` is standard output. */
+/** Writes the snapshot and verifies it by reading it back. `-` is standard output. */
 export async function writeSnapshot(file: string, state: ReplicatedState): Promise<void> {
   await writeNewFile(file, snapshotBytes(state), (written) => {
     const directory = path.dirname(written);
@@ -24,11 +22,12 @@ export async function writeSnapshot(file: string, state: ReplicatedState): Promi
     const check = new SnapshotCheck(new SnapshotSource(reader, path.basename(written)));
     const found = check.step(Number.POSITIVE_INFINITY);
     reader.close();
-    if (found !== 'good') throw new Error(`Cannot write "${file}": it does not read back`);
+    if (found !== 'good')
+      throw new Error(`Cannot write "${file}": it fails verification when read back`);
   });
 }
 
-/** In order. Streams take parts ahead, and the writer fills its buffers again: each is a copy. */
+/** Yields copies, because streams read ahead and the writer reuses its buffers. */
 function* snapshotBytes(state: ReplicatedState): Generator<Uint8Array, void, void> {
   const requests: DiskRequest[] = [];
   const port = new DiskPort(NOTHING, (request) => requests.push(request));

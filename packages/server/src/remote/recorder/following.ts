@@ -15,7 +15,7 @@ import { Recorder } from './recorder.ts';
 
 export interface FollowFlags extends SessionFlags {
   readonly config: string;
-  /** Of the recorder, like its ports; by default free ones are chosen. */
+  /** The recorder's server ID. Like its ports, it defaults to a free one. */
   readonly id?: number | undefined;
   readonly quorumPort?: number | undefined;
   readonly electionPort?: number | undefined;
@@ -53,7 +53,7 @@ export async function follow(
   }
 }
 
-/** Everything that was committed before the call. Works in a temporary directory below `parent`. */
+/** Copies everything committed before the call, using a temporary directory below `parent`. */
 export async function takeCopy(
   servers: string,
   parent: string,

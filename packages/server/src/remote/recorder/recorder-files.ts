@@ -1,4 +1,4 @@
-/** The configuration of a recorder: the members' shared settings, and its own above them. */
+/** The configuration of a recorder: the members' shared settings, overridden by its own. */
 
 import fs from 'node:fs';
 import path from 'node:path';
@@ -12,11 +12,11 @@ import type { EnsembleConfig } from '../../zab/ensemble-config.ts';
 import { formatEnsembleText } from '../../zab/ensemble-text.ts';
 
 export interface RecorderOptions {
-  /** Its configuration is written to `conf` in there. */
+  /** The configuration is written to its subdirectory `conf`. */
   readonly dataDir: string;
   /** The settings that members share, for TLS or SASL between servers; empty: none. */
   readonly config: string;
-  /** No member may have it. */
+  /** Must differ from the ID of every member. */
   readonly id: number;
   readonly quorumPort: number;
   readonly electionPort: number;
@@ -27,7 +27,7 @@ export interface RecorderOptions {
 const MEMBER_KEYS =
   /^(?:clientPort|secureClientPort|metricsProvider\.|admin\.|snapshot\.compression)/;
 
-/** Its zoo.cfg, whose path is returned, and its myid. */
+/** Writes the recorder's zoo.cfg and myid, and returns the path of zoo.cfg. */
 export function writeFiles(
   members: EnsembleConfig,
   options: RecorderOptions,
@@ -58,7 +58,7 @@ export function writeFiles(
     'DigestAuthenticationProvider.superDigest': digestIdentity(login, 'SHA1', nodeHashes),
     'DigestAuthenticationProvider.digestAlg': 'SHA1',
   };
-  // Nobody connects to a server that is in no list.
+  // No member connects to a server that is not in the member list.
   const place = { host: '127.0.0.1', quorumPort, electionPort, role: 'observer' };
   const text = zooCfgText(own, [...listed, serverLine(id, place)]);
   const isReplaced = (key: string): boolean =>

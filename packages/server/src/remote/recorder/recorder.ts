@@ -27,7 +27,7 @@ export class Recorder {
   readonly #exited: Promise<unknown>;
   readonly #login = `super:${randomUUID()}`;
   readonly #log: string[] = [];
-  /** Of its health port and its AdminServer; empty until it has logged them. */
+  /** The URLs of its health port and its AdminServer; empty until it has logged them. */
   #healthUrl = '';
   #adminAddress = '';
   #reason = 'it is starting';
@@ -94,7 +94,7 @@ export class Recorder {
     }
   }
 
-  /** Writes one among its files, and returns its zxid; null if it cannot now. */
+  /** Makes the recorder write a snapshot. Returns its zxid, or null if that is not possible now. */
   async takeSnapshot(timeoutMs: number): Promise<number | null> {
     try {
       const url = `http://${this.#adminAddress}/commands/snapshot?streaming=false`;
@@ -136,6 +136,6 @@ interface QuorumView extends Pick<RecorderStatus, 'acceptedEpoch' | 'divergence'
 }
 
 function hasReached({ isServing, zxid, acceptedEpoch }: RecorderStatus, wanted: number): boolean {
-  // The start of an epoch is no transaction, and a learner need not show it.
+  // The start of an epoch is not a transaction, so a learner may not report that zxid.
   return isServing && (counterOf(wanted) === 0 ? acceptedEpoch >= epochOf(wanted) : zxid >= wanted);
 }

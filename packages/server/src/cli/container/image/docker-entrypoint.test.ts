@@ -1,4 +1,4 @@
-/** `bin/docker-entrypoint.sh`: what it writes, what it leaves alone, what it becomes. */
+/** Tests which files `bin/docker-entrypoint.sh` writes or preserves, and what it executes. */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -80,6 +80,6 @@ describe('docker-entrypoint.sh', () => {
       ...variables(),
       JMXPORT: '1',
     });
-    assert.deepEqual([code, err], [0, 'INFO JMXPORT: of no effect, there is no JVM\n']);
+    assert.deepEqual([code, err], [0, 'INFO JMXPORT: ignored, because there is no JVM\n']);
   });
 });

@@ -1,4 +1,4 @@
-/** What becomes of the variables of docker-library's, bitnami's and Confluent's images. */
+/** Tests the translation of the variables of docker-library's, Bitnami's and Confluent's images. */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -240,11 +240,11 @@ describe('logins from variables', () => {
 });
 
 const REFUSALS: readonly [variables: Variables, message: RegExp][] = [
-  [{ ZOO_SERVERS: 'a:2888' }, /^Cannot read the server "a:2888": wanted server\.ID=HOST/],
-  [{ ZOO_MY_ID: 'one' }, /^Cannot use "one" as the id of a server: wanted 0 to 255$/],
-  [{ ZOO_REPLICAS: 'x' }, /^Cannot read "ZOO_REPLICAS=x": wanted 1 to 255$/],
-  [{ ZOO_REPLICAS: '3' }, /the host name is "box", wanted one that ends in an ordinal/],
-  [{ ALLOW_ANONYMOUS_LOGIN: 'no' }, /^Cannot start: ALLOW_ANONYMOUS_LOGIN says no/],
+  [{ ZOO_SERVERS: 'a:2888' }, /^Cannot read the server "a:2888": expected server\.ID=HOST/],
+  [{ ZOO_MY_ID: 'one' }, /^Cannot use "one" as a server ID: expected 0 to 255$/],
+  [{ ZOO_REPLICAS: 'x' }, /^Cannot read "ZOO_REPLICAS=x": expected 1 to 255$/],
+  [{ ZOO_REPLICAS: '3' }, /the host name is "box", expected one that ends in an ordinal/],
+  [{ ALLOW_ANONYMOUS_LOGIN: 'no' }, /^Cannot start: ALLOW_ANONYMOUS_LOGIN is "no"/],
   [{ ZOO_ENABLE_AUTH: 'yes' }, /ZOO_SERVER_USERS has 0 names, ZOO_SERVER_PASSWORDS 0/],
   [
     { ZOO_ENABLE_AUTH: 'yes', ZOO_SERVER_USERS: 'u', ZOO_SERVER_PASSWORDS: 'a"b' },

@@ -1,6 +1,6 @@
 /**
- * From the variables of an image to what its entry point writes and passes on; nothing is read or
- * written here but secrets that variables name.
+ * Translates an image's environment variables into the files and flags of its entry point. The only
+ * I/O here is reading the secrets that variables refer to.
  */
 
 import { refusal } from '../../../config/config-error.ts';
@@ -19,10 +19,10 @@ import { ImageVariables, MAIN_LINES, MORE_LINES } from './image-variables.ts';
 
 export type ImageConfig = ReturnType<typeof imageConfig>;
 
-/** What Apache's scripts give a server that is not told otherwise. */
+/** The default heap size of Apache's scripts. */
 const HEAP_DEFAULT = '1000M';
 const METRICS_PORT = '7000';
-/** About the JVM alone. */
+/** Prefixes of variables that only configure the JVM. */
 const IGNORED_PREFIXES = ['JMX', 'KAFKA_JMX', 'KAFKA_GC', 'KAFKA_JVM', 'KAFKA_LOG4J'] as const;
 
 export function imageConfig(environment: Variables, hostName: HostName, memoryLimitBytes: number) {
@@ -33,7 +33,7 @@ export function imageConfig(environment: Variables, hostName: HostName, memoryLi
   const { lines: servers, id } = imageServers(variables, hostName);
   const main = new Map(MAIN_LINES.map((line) => [line[0], variables.setting(line)]));
   const more = MORE_LINES.map((line) => [line[0], variables.setting(line)] as const);
-  // Values as they are: people write them for zoo.cfg, escapes and all.
+  // Values are not escaped, because users already write them in zoo.cfg syntax.
   const asLine = ([key, value]: readonly [string, string]) => `${key}=${value}`;
   const lines = [
     ...[...main].map(asLine),
@@ -54,7 +54,7 @@ export function imageConfig(environment: Variables, hostName: HostName, memoryLi
     id,
     /** For SERVER_JVMFLAGS. */
     flags: serverFlags(variables, jaas === '' ? '' : `${confDir}/zoo_jaas.conf`, memoryLimitBytes),
-    /** What is set and means nothing here. */
+    /** Variables that are set but have no effect. */
     ignored: IGNORED_PREFIXES.flatMap((prefix) => variables.namesOf(prefix)),
   };
 }
@@ -68,7 +68,7 @@ function keyedLines(variables: ImageVariables): readonly string[] {
   );
 }
 
-/** There are no two ports: metrics are on the health port. */
+/** Metrics are served on the health port, not on a separate one. */
 function metricsLines(variables: ImageVariables): readonly string[] {
   if (!variables.isOn('ZOO_ENABLE_PROMETHEUS_METRICS')) return [];
   const port = variables.text('ZOO_PROMETHEUS_METRICS_PORT_NUMBER') || METRICS_PORT;
@@ -90,8 +90,8 @@ function serverFlags(
 }
 
 /**
- * Bitnami counts in MiB, and the default of its chart exceeds that chart's memory limit, so it is
- * made to fit. Confluent has the flags of a JVM, of which the server takes its own.
+ * Bitnami's value is in MiB. Its chart's default exceeds the chart's memory limit, so the value is
+ * capped. Confluent's variable holds JVM flags, from which the server picks those it supports.
  */
 function heapFlag(variables: ImageVariables, limitBytes: number): string {
   const mib = variables.text('ZOO_HEAP_SIZE');
@@ -125,7 +125,7 @@ function imageServers(
   const lines = serverLines(variables, hostName, port);
   const ids = lines.map((line) => Number(SERVER_LINE.exec(line)?.[1]));
   const id = ownId(variables, hostName, ids);
-  // Nobody else is named: it stands alone, whatever it is called.
+  // No other server is listed, so this one is standalone, whatever its name.
   if (lines.length === 0) lines.push(serverLine(id, { host: 'localhost', clientPort: port }));
   return { lines, id };
 }
@@ -150,7 +150,7 @@ function bareLine(word: string, position: number, port: string): string {
   const [, host, quorumPort, electionPort, role, id = position] = BARE.exec(word) ?? [];
   if (host === undefined || quorumPort === undefined || electionPort === undefined) {
     const wanted = 'server.ID=HOST:PORT:PORT;PORT or HOST:PORT:PORT::ID';
-    throw refusal(`Cannot read the server "${word}": wanted ${wanted}`);
+    throw refusal(`Cannot read the server "${word}": expected ${wanted}`);
   }
   return serverLine(id, { host, quorumPort, electionPort, role, clientPort: port });
 }
@@ -158,19 +158,19 @@ function bareLine(word: string, position: number, port: string): string {
 function replicaLines(replicas: string, hostName: HostName, port: string, first: number): string[] {
   const count = /^\d{1,3}$/.test(replicas) ? Number(replicas) : 0;
   if (count < 1 || count > REPLICAS_MAX) {
-    throw refusal(`Cannot read "ZOO_REPLICAS=${replicas}": wanted 1 to ${REPLICAS_MAX}`);
+    throw refusal(`Cannot read "ZOO_REPLICAS=${replicas}": expected 1 to ${REPLICAS_MAX}`);
   }
   const { hosts, firstId } = podIdentity(hostName, count, first);
   return hosts.map((host, index) => serverLine(firstId + index, { host, clientPort: port }));
 }
 
-/** As told; else by the ordinal of a pod, if such a server is listed; else 1. */
+/** The configured ID; otherwise the one from the pod's ordinal, if it is listed; otherwise 1. */
 function ownId(variables: ImageVariables, { short }: HostName, ids: readonly number[]): number {
   const text = variables.text('ZOO_SERVER_ID', 'ZOOKEEPER_SERVER_ID', 'ZOO_MY_ID');
   if (text !== '') {
     const id = /^\d{1,3}$/.test(text) ? Number(text) : -1;
     if (id >= 0 && id <= ID_MAX) return id;
-    throw refusal(`Cannot use "${text}" as the id of a server: wanted 0 to ${ID_MAX}`);
+    throw refusal(`Cannot use "${text}" as a server ID: expected 0 to ${ID_MAX}`);
   }
   const id = Number(/-(\d{1,3})$/.exec(short)?.[1] ?? Number.NaN) + 1;
   return ids.length > 1 && ids.includes(id) ? id : 1;
@@ -199,7 +199,7 @@ function keyLines(variables: ImageVariables, which: string, prefix: string): rea
     ['clientAuth', of('AUTH') || of('CLIENT_AUTH')],
   ] as const;
   if (rows[0][1] === '') {
-    throw refusal(`Cannot switch TLS on: ZOO_TLS_${which}_KEYSTORE_FILE is not set`);
+    throw refusal(`Cannot enable TLS: ZOO_TLS_${which}_KEYSTORE_FILE is not set`);
   }
   return rows.flatMap(([key, value]) => (value === '' ? [] : [`${prefix}.${key}=${value}`]));
 }

@@ -8,9 +8,9 @@ const PROVIDER = 'org.apache.zookeeper.server.auth.SASLAuthenticationProvider';
 const QUORUM_KEYS = ['enableSasl', 'learnerRequireSasl', 'serverRequireSasl'];
 
 interface Logins {
-  /** The text of the JAAS file; empty for none. Only it has the passwords. */
+  /** The text of the JAAS file, or empty. Passwords appear only here. */
   readonly jaas: string;
-  /** Of zoo.cfg. */
+  /** Lines for zoo.cfg. */
   readonly lines: readonly string[];
 }
 
@@ -25,9 +25,7 @@ export function logins(variables: ImageVariables): Logins {
 function clientLogins(variables: ImageVariables): Logins {
   if (!variables.isOn('ZOO_ENABLE_AUTH')) {
     if (!variables.isOff('ALLOW_ANONYMOUS_LOGIN')) return NONE;
-    throw refusal(
-      'Cannot start: ALLOW_ANONYMOUS_LOGIN says no and ZOO_ENABLE_AUTH does not say yes',
-    );
+    throw refusal('Cannot start: ALLOW_ANONYMOUS_LOGIN is "no", but ZOO_ENABLE_AUTH is not "yes"');
   }
   const users = usersOf(variables, 'ZOO_SERVER');
   const user = variables.text('ZOO_CLIENT_USER');
@@ -41,7 +39,7 @@ function clientLogins(variables: ImageVariables): Logins {
   };
 }
 
-/** Members may have different learners, so a login that this one does not accept is no error. */
+/** Members may use different learner logins, so this server need not accept its own. */
 function quorumLogins(variables: ImageVariables): Logins {
   if (!variables.isOn('ZOO_ENABLE_QUORUM_AUTH')) return NONE;
   const users = usersOf(variables, 'ZOO_QUORUM_SERVER');

@@ -1,7 +1,7 @@
 /**
- * `zabra image-files`: what `docker-entrypoint.sh` does before a server starts: zoo.cfg, the JAAS
- * file and `myid`, each only where there is none. Standard output is the flags of the server, for
- * the script; what a person reads goes to standard error.
+ * `zabra image-files`: run by `docker-entrypoint.sh` before a server starts. It writes zoo.cfg, the
+ * JAAS file and `myid`, each only if it does not exist. It prints the server's flags on standard
+ * output for the script, and messages on standard error.
  */
 
 import fs from 'node:fs';
@@ -24,7 +24,7 @@ export function runImageFiles(): Promise<void> {
     const config = imageConfig(process.env, ownHostName(), memoryLimitBytes());
     writeImageFiles(config);
     if (config.ignored.length > 0) {
-      process.stderr.write(`INFO ${config.ignored.join(', ')}: of no effect, there is no JVM\n`);
+      process.stderr.write(`INFO ${config.ignored.join(', ')}: ignored, because there is no JVM\n`);
     }
     process.stdout.write(`${config.flags.join(' ')}\n`);
   });
@@ -33,12 +33,12 @@ export function runImageFiles(): Promise<void> {
 function writeImageFiles(config: ImageConfig): void {
   const { confDir, dataDir, jaas, zooCfg } = config;
   writeMissing(path.join(confDir, 'zoo.cfg'), zooCfg + extraLines(confDir), PLAIN_MODE);
-  // What a variable says of passwords is true of each start.
+  // Rewritten at each start, so that it always has the current passwords.
   if (jaas !== '') write(path.join(confDir, 'zoo_jaas.conf'), jaas, SECRET_MODE);
   writeMissing(path.join(dataDir, 'myid'), `${config.id}\n`, PLAIN_MODE);
 }
 
-/** The files of a directory for lines that no variable has, in the order of their names. */
+/** Reads extra zoo.cfg lines from the files of a directory, in name order. */
 function extraLines(confDir: string): string {
   const directory = path.join(confDir, EXTRA_DIRECTORY);
   if (!fs.existsSync(directory)) return '';

@@ -1,7 +1,7 @@
 /**
- * The variables of the three images that people run ZooKeeper from: docker-library's, bitnami's and
- * Confluent's. One row a line of zoo.cfg; where several images have a name for it, the first that
- * is set wins. docker-library's names come last, because its image gives them values of its own.
+ * The variables of three common ZooKeeper images: docker-library's, Bitnami's and Confluent's. Each
+ * row produces one line of zoo.cfg. If a row has several variables, the first one that is set wins.
+ * docker-library's variables come last, because its image sets defaults for them.
  */
 
 import fs from 'node:fs';
@@ -9,7 +9,7 @@ import { attempt } from '../../../config/attempt.ts';
 import { refusal } from '../../../config/config-error.ts';
 import type { Variables } from '../pod/pod-options.ts';
 
-/** A key of zoo.cfg, what it is unless told otherwise, and the variables that tell. */
+/** A zoo.cfg key, its default value, and the variables that override it. */
 type Line = readonly [key: string, fallback: string, ...names: string[]];
 
 /** In docker-library's order; every image writes these. */
@@ -65,7 +65,7 @@ export class ImageVariables {
     this.#variables = variables;
   }
 
-  /** Of the first name that is set, else empty. `NAME_FILE` is a file that holds the value. */
+  /** The value of the first variable that is set, or empty. `NAME_FILE` names a file with it. */
   text(...names: readonly string[]): string {
     for (const name of names) {
       const value = this.#variables[name] ?? '';
@@ -78,13 +78,13 @@ export class ImageVariables {
     return '';
   }
 
-  /** A value as zoo.cfg has it: bitnami says yes and no. */
+  /** The value in zoo.cfg syntax; Bitnami writes booleans as yes and no. */
   setting([, fallback, ...names]: Line): string {
     const value = this.text(...names);
     return YES_NO[value.toLowerCase()] ?? (value === '' ? fallback : value);
   }
 
-  /** Throws a ConfigError for a value that is neither: it may have been meant to protect data. */
+  /** Throws a ConfigError unless the value is a boolean, because it may be a security setting. */
   isOn(name: string): boolean {
     const value = this.text(name);
     if (ON.has(value.toLowerCase())) return true;
@@ -96,7 +96,7 @@ export class ImageVariables {
     return this.text(name) !== '' && !this.isOn(name);
   }
 
-  /** Those that begin so and are set, in the order of their names. */
+  /** The sorted names of the variables that are set and have this prefix. */
   namesOf(prefix: string): readonly string[] {
     const names = Object.keys(this.#variables).filter((name) => name.startsWith(prefix));
     return names.filter((name) => this.#variables[name] !== '').toSorted();
@@ -108,7 +108,7 @@ export class ImageVariables {
 
   #oneLine(name: string, value: string): string {
     if (!/[\r\n]/.test(value.trim())) return value.trim();
-    // ZOO_SERVERS of a compose file may stand on several lines.
+    // In a compose file, ZOO_SERVERS may span several lines.
     if (!this.#isSecret(name)) return value.trim().split(/\s+/).join(' ');
     throw refusal(`Cannot use ${name}: it has several lines`);
   }

@@ -43,7 +43,7 @@ export function runLeave(flags: LeaveFlags): Promise<void> {
 
 export function runJoin(flags: JoinFlags): Promise<void> {
   return change(flags, async (view, options) => {
-    // A plain port in its line would open one on an ensemble that has none.
+    // A plain port in the server line would open that port on a TLS-only ensemble.
     const { members } = await view.config();
     const isPlain = wordTlsOf(flags) === null || members.every(({ client }) => client !== null);
     const clientPort = isPlain ? flags.clientPort : 0;
@@ -57,7 +57,7 @@ export function runScale(flags: ScaleFlags): Promise<void> {
     return `${hostOfPod(flags, index)}:${port}`;
   }).join(',');
   return withDeadline(flags, (deadline) => {
-    // Only now: the upgrade that follows may be the one that creates the passwords.
+    // Connect lazily: the upgrade that follows may be the one that creates the passwords.
     const open = () => {
       useLogins(process.env);
       deadline.awaits(`a connection to ${server}`);
@@ -71,7 +71,7 @@ export function runScale(flags: ScaleFlags): Promise<void> {
   });
 }
 
-/** Rejects unless DNS says that the name exists, or that it does not. */
+/** Rejects unless DNS gives a definite answer. */
 async function resolves(host: string): Promise<boolean> {
   try {
     await lookup(`${host}.`);
@@ -109,7 +109,7 @@ async function withDeadline(
   run: (deadline: Deadline) => Promise<void>,
 ): Promise<void> {
   const deadline = new Deadline(timeout * 1000, say);
-  // What was begun is taken back before the process ends.
+  // On a signal, clean up unfinished work before exiting.
   deadline.giveUpOnSignals();
   await endWith(1, () => run(deadline));
   deadline.end();

@@ -1,7 +1,7 @@
 /**
- * `zabra k8s`: a server as a pod, and the members of an ensemble as pods come and go. `start` is
- * what a pod runs. `leave`, `join` and `scale` change who votes, with checks, and never call the
- * Kubernetes API. Only what a command needs is loaded.
+ * `zabra k8s`: runs a server in a pod, and changes the members as pods are added and removed. A pod
+ * runs `start`. `leave`, `join` and `scale` change the voters after safety checks, and never call
+ * the Kubernetes API. Each command's code is loaded on demand.
  */
 
 import process from 'node:process';
@@ -71,7 +71,7 @@ export function k8sCommand(): Command {
   return withExamples(program, EXAMPLES);
 }
 
-/** Ids go by ordinals, whichever is the first. */
+/** Server IDs derive from pod ordinals, regardless of the first ordinal. */
 function withFirstOrdinal(command: Command): Command {
   return command.addOption(
     new Option('--first-ordinal <n>', 'The .spec.ordinals.start of the voting StatefulSet')
@@ -81,7 +81,7 @@ function withFirstOrdinal(command: Command): Command {
   );
 }
 
-/** Which pod this is, and who the first members are. */
+/** Adds the options for this pod's identity and the initial members. */
 function withPod(command: Command): Command {
   return withPorts(withFirstOrdinal(command))
     .option('--members <count>', 'Initial number of voters', count, 3)
@@ -96,7 +96,7 @@ function withPod(command: Command): Command {
     .option('--domain <name>', 'Domain of this pod (default: hostname -d)');
 }
 
-/** What all pods of a set share. */
+/** Adds the options that all pods of a StatefulSet share. */
 function withPorts(command: Command): Command {
   return command
     .option('--client-port <port>', 'Plain client port; 0 disables it', count, 2181)
@@ -105,7 +105,7 @@ function withPorts(command: Command): Command {
     .option('--admin-password-file <file>', 'File with the password of super', PASSWORD_FILE);
 }
 
-/** How a running ensemble is looked at and changed. */
+/** Adds the options for connecting to a running ensemble and changing it. */
 function withChange(command: Command): Command {
   withSession(command)
     .option('--server <hosts>', 'Servers to connect to, as host:port,host:port', '127.0.0.1:2181')

@@ -1,4 +1,4 @@
-/** Who leaves when a set becomes smaller, and when nobody may. */
+/** Tests which members are removed when a StatefulSet shrinks, and when removal is refused. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
@@ -64,16 +64,16 @@ describe('judgeLeaving', () => {
       [1, 2, 3],
       { 1: 9, 2: -1, 3: 9 },
       3,
-      /of the 2 voters .* 1 serve, .*server 2: nobody answers/,
+      /of the 2 remaining voters, 1 serve, .*server 2: nobody answers/,
     ],
     [
       'too few of the rest',
       [1, 2, 3, 4, 5],
       { 1: 9, 2: -1, 3: -1, 4: 9, 5: 9 },
       5,
-      /2 serve, which is no quorum/,
+      /2 serve, which is not a quorum/,
     ],
-    ['it is the last one', [1], { 1: 9 }, 1, /nobody would be left to vote/],
+    ['it is the last one', [1], { 1: 9 }, 1, /no voter would remain/],
   ];
   for (const [name, voters, zxids, sid, wanted] of rows) {
     it(`${wanted === null ? 'lets it go' : 'refuses'}: ${name}`, () => {

@@ -1,6 +1,6 @@
 /**
- * Who leaves an ensemble when its StatefulSet becomes smaller, in which order, and whether one of
- * them may go now: judged by who serves, before anything is changed. Values in, sentences out.
+ * Plans the removal of members when a StatefulSet shrinks: which ones, in which order, and whether
+ * the next removal is safe given the members that are serving. It performs no I/O.
  */
 
 import { zxidToHex } from '@zabra/protocol';
@@ -9,7 +9,7 @@ import { hostOf } from '../../../remote/members.ts';
 import type { EnsembleConfig, Member } from '../../../zab/ensemble-config.ts';
 import { makeVerifier } from '../../../zab/quorum-verifier.ts';
 
-/** Ids of a set: one hundred from its first one, so that observers of another set are no part. */
+/** Each StatefulSet owns 100 IDs from its first one, which excludes observers of other sets. */
 const IDS_PER_SET = 100;
 
 export interface SetSize {
@@ -19,7 +19,7 @@ export interface SetSize {
   readonly replicas: number;
 }
 
-/** Members of the set whose ordinals have no pod among so many, the highest first. */
+/** The members whose pods do not exist at the new size, highest ID first. */
 export function leavingMembers(
   { members }: EnsembleConfig,
   { firstId, firstOrdinal, replicas }: SetSize,
@@ -29,14 +29,14 @@ export function leavingMembers(
   return members.filter(leaves).toReversed();
 }
 
-/** The same without one of them. */
+/** The configuration without one member. */
 export function without(config: EnsembleConfig, sid: number): EnsembleConfig {
   return { ...config, members: config.members.filter((member) => member.sid !== sid) };
 }
 
 /**
- * Whether those that would be left make a quorum by themselves: the voters among them, those that
- * serve, and why not; null when it may go.
+ * Checks whether the remaining members form a quorum. Returns the remaining voters, those that are
+ * serving, and the reason for a refusal, which is null if the removal is safe.
  */
 export function judgeLeaving(config: EnsembleConfig, sid: number, states: MemberStates) {
   const next = without(config, sid);
@@ -45,18 +45,18 @@ export function judgeLeaving(config: EnsembleConfig, sid: number, states: Member
   const serving = voters.filter((voter) => isServing(states.get(voter)));
   const verdict = { serving, voters };
   if (voters.length === 0) {
-    return { ...verdict, refusal: `Cannot remove server ${sid}: nobody would be left to vote` };
+    return { ...verdict, refusal: `Cannot remove server ${sid}: no voter would remain` };
   }
   if (verifier.isQuorum((voter) => serving.includes(voter))) return { ...verdict, refusal: null };
   const missing = voters.filter((voter) => !serving.includes(voter));
   const reasons = missing.map((voter) => `server ${voter}: ${states.get(voter)?.reason ?? '?'}`);
   const refusal =
-    `Cannot remove server ${sid}: of the ${voters.length} voters that would be left ` +
-    `${serving.length} serve, which is no quorum. ${reasons.join('. ')}. Bring them back first`;
+    `Cannot remove server ${sid}: of the ${voters.length} remaining voters, ` +
+    `${serving.length} serve, which is not a quorum. ${reasons.join('. ')}. Bring them back first`;
   return { ...verdict, refusal };
 }
 
-/** Voters that would be left and have all up to that zxid make a quorum. */
+/** Whether a quorum of the remaining voters has reached that zxid. */
 export function haveCaughtUp(
   config: EnsembleConfig,
   sid: number,
@@ -74,7 +74,7 @@ export function highestZxid(states: MemberStates): number {
   return Math.max(0, ...[...states.values()].map(({ zxid }) => zxid));
 }
 
-/** One line for each member: who it is, where, what it does. */
+/** One line per member, with its ID, address and state. */
 export function describeMembers(config: EnsembleConfig, states: MemberStates): string {
   const lines = config.members.map((member) => {
     const state = states.get(member.sid);

@@ -69,7 +69,7 @@ describe('join', () => {
     );
     assert.equal(
       error,
-      'Gave up after 0.6 s of waiting for the leader to take the change: ' +
+      'Gave up after 0.6 s of waiting for the leader to accept the change: ' +
         'NEWCONFIGNOQUORUM, says the leader',
     );
     assert.deepEqual(said, [`Adding ${LINE}`]);
@@ -104,7 +104,7 @@ describe('leave', () => {
     );
     assert.equal(
       error,
-      'Gave up after 0.3 s of waiting for a quorum of those that stay to reach 0x12',
+      'Gave up after 0.3 s of waiting for a quorum of the remaining voters to reach 0x12',
     );
     assert.equal(ensemble.attemptCount, 0);
   });

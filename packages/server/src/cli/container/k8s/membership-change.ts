@@ -1,7 +1,7 @@
 /**
- * Members that leave or join as pods go and come, one at a time, each behind a check. What is done
- * is said before it is done. Every step begins with what is committed, so that a command that was
- * interrupted is run again.
+ * Adds or removes members one at a time, each after a safety check. Each action is printed before
+ * it is taken. Every step starts from the committed configuration, so an interrupted command can be
+ * run again.
  */
 
 import { isZooKeeperError } from '@zabra/client';
@@ -22,21 +22,21 @@ import {
 } from './leave-plan.ts';
 
 export interface ChangeOptions {
-  /** Of all of it. */
+  /** The time limit of the whole change. */
   readonly deadline: Deadline;
   readonly dryRun: boolean;
   readonly say: (line: string) => void;
 }
 
 export interface LeaveOptions extends ChangeOptions, SetSize {
-  /** Its name; by default, what the members' host names say. */
+  /** The name of the StatefulSet; by default it is derived from the members' host names. */
   readonly set?: string;
 }
 
 /** SET-ORDINAL.SERVICE.NAMESPACE.svc */
 const POD_HOST = /^([^.]+)-\d+(?:\.[^.]+\.([^.]+)\.svc)?(?:\.|$)/;
 
-/** Refusals of a reconfiguration that pass by themselves. */
+/** Reconfiguration errors that are transient. */
 const PASSING: ReadonlySet<string> = new Set([
   'RECONFIGINPROGRESS',
   'NEWCONFIGNOQUORUM',
@@ -49,14 +49,14 @@ export async function leave(view: ChangingMembers, options: LeaveOptions): Promi
   const { say, replicas } = options;
   const { members } = await removeSurplus(view, options);
   const left = members.map(({ sid }) => sid).join(', ');
-  say(`${options.dryRun ? 'Would be left' : 'Left'}: servers ${left}. Now take the pods away:`);
+  say(`${options.dryRun ? 'Would remain' : 'Remaining'}: servers ${left}. Now remove the pods:`);
   const own = members.find(({ sid }) => sid >= options.firstId);
   const [, set = 'zk', namespace = 'default'] = POD_HOST.exec(own ? hostOf(own) : '') ?? [];
   const where = namespace === 'default' ? '' : ` --namespace=${namespace}`;
   say(`kubectl scale statefulset/${options.set ?? set} --replicas=${replicas}${where}`);
 }
 
-/** Removes the members above so many pods, the highest first. Rejects when one may not go. */
+/** Removes the members beyond the new size, highest ID first. Rejects if a removal is unsafe. */
 export async function removeSurplus(
   view: ChangingMembers,
   options: ChangeOptions & SetSize,
@@ -72,7 +72,7 @@ export async function removeSurplus(
     const { refusal, serving, voters } = judgeLeaving(config, member.sid, states);
     if (refusal !== null) throw new Error(refusal);
     const mode = states.get(member.sid)?.mode ?? 'it does not serve';
-    const counts = `${serving.length} of the ${voters.length} voters that are left serve`;
+    const counts = `${serving.length} of the ${voters.length} remaining voters are serving`;
     say(`Removing server ${member.sid} at ${hostOf(member)} (${mode}): ${counts}`);
     if (options.dryRun) config = without(config, member.sid);
     else config = await removeOne(view, config, member.sid, states, options);
@@ -90,7 +90,7 @@ async function removeOne(
   const zxid = highestZxid(before);
   let states = before;
   while (!haveCaughtUp(config, sid, states, zxid)) {
-    await deadline.pause(`a quorum of those that stay to reach 0x${zxidToHex(zxid)}`);
+    await deadline.pause(`a quorum of the remaining voters to reach 0x${zxidToHex(zxid)}`);
     states = await view.states(config);
   }
   const next = await attempt(view, { leaving: [String(sid)], version: config.version }, deadline);
@@ -100,7 +100,7 @@ async function removeOne(
   return next;
 }
 
-/** Makes a server that follows already a member, by its line `server.N=…`. */
+/** Adds a server that is already following as a member, given its `server.N=…` line. */
 export async function join(
   view: ChangingMembers,
   { say, line, deadline, dryRun }: ChangeOptions & { readonly line: string },
@@ -110,7 +110,7 @@ export async function join(
   let config = await view.config();
   const present = find(config);
   if (present !== undefined) {
-    say(`Server ${id} is a member already, ${present.role}`);
+    say(`Server ${id} is already a member, ${present.role}`);
     return;
   }
   say(`Adding ${line}`);
@@ -121,7 +121,7 @@ export async function join(
   say(`Added server ${id}; version 0x${zxidToHex(config.version)} is committed`);
 }
 
-/** What is committed then: the change, or after a refusal that passes what there is. */
+/** Returns the committed configuration: the new one, or the current one after a transient error. */
 async function attempt(
   view: ChangingMembers,
   change: MemberChange,
@@ -131,7 +131,7 @@ async function attempt(
     return await view.reconfigure(change);
   } catch (error) {
     if (!isZooKeeperError(error) || !PASSING.has(error.code)) throw error;
-    await deadline.pause(`the leader to take the change: ${error.message}`);
+    await deadline.pause(`the leader to accept the change: ${error.message}`);
     return await view.config();
   }
 }

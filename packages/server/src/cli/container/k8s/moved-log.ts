@@ -1,4 +1,7 @@
-/** A server that starts without its log has lost everything since its last snapshot. */
+/**
+ * Detects a changed log directory. A server that starts without its log loses everything after its
+ * last snapshot.
+ */
 
 import fs from 'node:fs';
 import { orElse } from '../../../config/attempt.ts';

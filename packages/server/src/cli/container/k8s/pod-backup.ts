@@ -16,14 +16,14 @@ export interface BackupOptions extends FollowFlags {
   readonly servers: string;
   /** Directory of all backups. */
   readonly to: string;
-  /** How many are kept, the newest; 0: all. */
+  /** Number of newest backups to keep; 0 keeps all. */
   readonly keep: number;
   readonly dryRun?: boolean;
 }
 
 type Say = (line: string) => void;
 
-/** Rejects when there is no backup; nothing is left of one that was begun. */
+/** Rejects if the backup fails, and leaves no partial backup. */
 export async function backUp(options: BackupOptions, deadline: Deadline, say: Say): Promise<void> {
   const { servers, to } = options;
   if (options.dryRun === true) {
@@ -54,6 +54,6 @@ function dropOld({ to, keep }: BackupOptions, newest: string, say: Say): void {
   const others = fs.readdirSync(to).filter(isOther).sort().reverse();
   for (const name of keep === 0 ? [] : others.slice(keep - 1)) {
     fs.rmSync(path.join(to, name), { recursive: true });
-    say(`Removed the old "${path.join(to, name)}"`);
+    say(`Removed the old backup "${path.join(to, name)}"`);
   }
 }

@@ -1,4 +1,4 @@
-/** The zoo.cfg of pods: first members, joiners, observers, and lists that the ensemble has left. */
+/** Tests the zoo.cfg of pods: initial members, joiners, observers and stored member lists. */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

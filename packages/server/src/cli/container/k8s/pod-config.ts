@@ -1,8 +1,8 @@
 /**
- * The zoo.cfg of a pod: what the operator has written for all pods, and who the members are. The
- * first list of members is counted from the name of the set. Whatever the ensemble has decided
- * since stands in a file on the volume, and wins: how many pods there are says nothing about who
- * votes. Texts in, texts out.
+ * Builds a pod's zoo.cfg from the shared configuration and the member list. The initial list is
+ * derived from the name of the StatefulSet. Later reconfigurations are stored in a file on the
+ * volume, which takes precedence: the number of pods does not determine the voters. It performs no
+ * I/O.
  */
 
 import { ConfigError } from '../../../config/config-error.ts';
@@ -14,9 +14,9 @@ import { ownHostName } from '../pod/pod-identity.ts';
 export interface PodPlan {
   /** Host name up to the first dot, `zk-0`. */
   readonly name: string;
-  /** What follows it; empty where names have none. */
+  /** The rest of the host name; empty if it has no domain. */
   readonly domain: string;
-  /** Set of the first members, `zk`; empty: the one of this pod. */
+  /** The StatefulSet of the initial members, such as `zk`; empty for this pod's set. */
   readonly memberSet: string;
   /** How many members the ensemble begins with. */
   readonly memberCount: number;
@@ -38,12 +38,12 @@ export interface PodFlags extends Omit<PodPlan, 'name' | 'domain' | 'memberCount
   readonly members: number;
 }
 
-/** Ids are a byte of session ids, and the highest marks TTL znodes. */
+/** A server ID is one byte of a session ID, and 255 marks TTL znodes. */
 const ID_MAX = 254;
 /** Keeps the ensemble's last list for a pod that is not in it. */
 export const FORMER_KEY = 'zabra.formerConfigFile';
 
-/** What is not told, the machine says. Throws a ConfigError for a host that is no pod. */
+/** Missing values come from the host name. Throws a ConfigError if it is not a pod's name. */
 export function planOf({ host, domain, members, ...flags }: PodFlags): PodPlan {
   const own = host === undefined || domain === undefined ? ownHostName() : null;
   const plan = {
@@ -68,7 +68,7 @@ export function podIdentity({ name, firstId }: PodPlan): {
   if (set === '' || id > ID_MAX) {
     const wanted = `one that ends in an ordinal, up to "-${ID_MAX - firstId}"`;
     throw new ConfigError(
-      `Cannot tell which server this is: its host is named "${name}", wanted ${wanted}`,
+      `Cannot determine the server ID: the host name is "${name}", expected ${wanted}`,
     );
   }
   return { set, ordinal, id };
@@ -87,8 +87,8 @@ export function podZooCfg(
   const rest = withoutKeys(base, (key) => {
     if (!/^(?:server\.|dynamicConfigFile$|clientPort$)/.test(key)) return false;
     throw new ConfigError(
-      `Cannot use "${key}" in the configuration of all pods: members and the client port are ` +
-        'told to "zabra k8s start"',
+      `Cannot use "${key}" in the shared configuration: members and the client port are ` +
+        'options of "zabra k8s start"',
     );
   });
   const head = rest === '' || rest.endsWith('\n') ? rest : `${rest}\n`;
@@ -101,13 +101,13 @@ export function podZooCfg(
     lines.push(propertyLine('dynamicConfigFile', listed.file));
   } else {
     if (listed !== null) lines.push(propertyLine(FORMER_KEY, listed.file));
-    // A server outside the list follows, and votes when a reconfiguration has let it in.
+    // An unlisted server follows without voting until a reconfiguration adds it.
     lines.push(...members, ...(own === undefined ? [ownLine(plan)] : []));
   }
   return `${head}${lines.join('\n')}\n`;
 }
 
-/** This pod as a reconfiguration names it. */
+/** This pod's server line, for a reconfiguration. */
 export function ownLine(plan: PodPlan): string {
   return lineOf(plan, podIdentity(plan).id, plan.name, plan.role);
 }
@@ -115,7 +115,7 @@ export function ownLine(plan: PodPlan): string {
 function firstMembers(plan: PodPlan): string[] {
   if (plan.memberCount === 0) {
     throw new ConfigError(
-      'Cannot tell who the members are: this volume has no member list, and the ensemble is ' +
+      'Cannot determine the members: this volume has no member list, and the ensemble is ' +
         'stopped. Start it with "helm upgrade --set replicaCount=N", not with "kubectl scale"',
     );
   }
@@ -141,14 +141,14 @@ function lineOf(plan: SetPlan, id: number, name: string, role: string): string {
   return serverLine(id, { host, quorumPort, electionPort, role, ...clients });
 }
 
-/** Without a list this server would be an ensemble of its own, with the data of the other one. */
+/** Without a member list, this server would form its own ensemble with the old ensemble's data. */
 function membersIn({ file, text }: { readonly file: string; readonly text: string }): string[] {
   const members = readProperties(text).filter(({ key }) => isDynamicKey(key));
   if (members.some(({ key }) => key.startsWith('server.'))) {
     return members.map(({ key, value }) => propertyLine(key, value));
   }
   throw new ConfigError(
-    `Cannot tell who the members are: "${file}", which the ensemble wrote last, has no server ` +
+    `Cannot determine the members: "${file}", which the ensemble wrote last, has no server ` +
       'line. Copy the file of another member',
   );
 }

@@ -1,4 +1,4 @@
-/** SASL for pods and jobs, from the variables that the images take: the chart sets them. */
+/** Configures SASL for pods and jobs from the images' variables, which the chart sets. */
 
 import { attempt } from '../../../config/attempt.ts';
 import { parseProperties } from '../../../config/properties-file.ts';
@@ -18,7 +18,7 @@ export function withLoginLines(base: string, environment: Variables): string {
   return `${missing.map((line) => `${line}\n`).join('')}${base}`;
 }
 
-/** Writes the JAAS file, if there are logins, and names it to this process and its children. */
+/** Writes the JAAS file if there are logins, and sets it for this process and its children. */
 export function useLogins(environment: Record<string, string | undefined>): void {
   const { jaas } = logins(new ImageVariables(environment));
   if (jaas === '') return;

@@ -1,7 +1,7 @@
 /**
- * `zabra k8s start`: the start of a server in a pod of a StatefulSet: it says who it is by its host
- * name, writes `myid` and `conf/zoo.cfg` on the volume, and goes on as `zabra server`. Only the
- * volume and nothing else is written to, so the root file system may be read-only.
+ * `zabra k8s start`: starts a server in a pod of a StatefulSet. It derives the server ID from the
+ * host name, writes `myid` and `conf/zoo.cfg` on the volume, and continues as `zabra server`. It
+ * writes only to the volume, so the root file system can be read-only.
  */
 
 import fs from 'node:fs';
@@ -34,7 +34,7 @@ export interface PodStart {
 
 const MEMORY_KEY = 'zabra.memory';
 
-/** Writes the files of the pod; the arguments of `zabra server`. Throws a ConfigError. */
+/** Writes the pod's files and returns the arguments of `zabra server`. Throws a ConfigError. */
 export function preparePod(start: PodStart): string[] {
   const { plan, config, home, adminPasswordFile, memoryLimitBytes } = start;
   const base = withLoginLines(readBase(config), start.environment);
@@ -46,7 +46,9 @@ export function preparePod(start: PodStart): string[] {
   const text = podZooCfg(base, plan, listedIn(zooCfg));
   const dataDir = parseProperties(base).get('dataDir') ?? '';
   if (!path.isAbsolute(dataDir)) {
-    throw new ConfigError(`Cannot use "${config}": dataDir is "${dataDir}", wanted a full path`);
+    throw new ConfigError(
+      `Cannot use "${config}": dataDir is "${dataDir}", expected an absolute path`,
+    );
   }
   if (fs.existsSync(zooCfg)) refuseMovedLog(readConfigText(zooCfg), base);
   writeMyid(dataDir, podIdentity(plan).id);
@@ -64,13 +66,13 @@ function listedIn(zooCfg: string): { readonly file: string; readonly text: strin
   return { file, text: readConfigText(file) };
 }
 
-/** An id that is there already is a volume of another pod: never overwritten. */
+/** Never overwrites a different ID, which means that the volume belongs to another pod. */
 function writeMyid(dataDir: string, id: number): void {
   const file = path.join(dataDir, 'myid');
   const found = readMyid(dataDir);
   if (found === null) writeWhole(file, `${id}\n`);
   else if (found !== id) {
-    const what = `"${file}" says that this volume is of server ${found}`;
+    const what = `"${file}" says that this volume belongs to server ${found}`;
     throw new ConfigError(
       `Cannot start server ${id}: ${what}. Give the pod its own volume`,
       EXIT_DATA_DIRECTORY,
@@ -81,7 +83,7 @@ function writeMyid(dataDir: string, id: number): void {
 function writeWhole(file: string, text: string): void {
   const write = () => {
     makeDirectory(path.dirname(file));
-    // As it was read, and as the server will read it.
+    // Use the encoding in which it was read, and in which the server will read it.
     replaceFiles({ [file]: text }, 'latin1');
   };
   attempt(`Cannot write "${file}"`, write, EXIT_DATA_DIRECTORY);

@@ -10,8 +10,8 @@ import { nodeHashes } from '../../../io/hashes.ts';
 import { digestIdentity } from '../../../ops/digest-provider.ts';
 
 /**
- * What a client authenticates with by scheme `digest`: the password of the user `super`, as the
- * pods' secret holds it: UTF-8, without the blanks around it. Null without a password.
+ * The `digest` credentials of the user `super`, or null without a password. The password comes from
+ * the pods' secret, as UTF-8 with surrounding whitespace removed.
  */
 export function adminLogin(file: string): string | null {
   if (file === '' || !fs.existsSync(file)) return null;
@@ -20,7 +20,7 @@ export function adminLogin(file: string): string | null {
   return password === '' ? null : `super:${password}`;
 }
 
-/** Flags of a server with that `zoo.cfg` and environment, so that it knows the password. */
+/** The flags that give a server with this `zoo.cfg` and environment the super user's digest. */
 export function superDigestFlags(
   login: string | null,
   zooCfg: string,

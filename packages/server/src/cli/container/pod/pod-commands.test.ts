@@ -1,4 +1,4 @@
-/** The commands beside `start-zookeeper`: probes, metrics, the older names, the generator. */
+/** Tests the other commands of the tutorial image: probes, metrics, old names and the generator. */
 
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
@@ -146,7 +146,7 @@ describe('zkGenConfig.sh', () => {
   });
 
   it('wants to know how many servers there are', async () => {
-    const wanted = 'Cannot make a configuration: ZK_REPLICAS is not set, wanted how many servers\n';
+    const wanted = 'Cannot configure: ZK_REPLICAS is not set, expected the number of servers\n';
     assert.deepEqual(await bed.outcome('zkGenConfig.sh', [], variables()), [1, '', wanted]);
   });
 });

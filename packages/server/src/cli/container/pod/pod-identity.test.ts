@@ -1,4 +1,4 @@
-/** Who a pod is: by the ordinal of its host name, or by its place in a list. */
+/** Tests how a pod's server ID is derived from its ordinal or its position in a host list. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
@@ -19,14 +19,16 @@ describe('podIdentity', () => {
 
   for (const short of ['zk', '', '-0', 'zk-', 'zk-a', 'zk-255', 'zk-0-x']) {
     it(`refuses the host name "${short}"`, () => {
-      const message = new RegExp(`the host name is "${short}", wanted one that ends in an ordinal`);
+      const message = new RegExp(
+        `the host name is "${short}", expected one that ends in an ordinal`,
+      );
       assert.throws(() => podIdentity({ short, domain: 'd' }, 3, 0), { message, exitCode: 1 });
     });
   }
 
   it('refuses a pod beyond the servers, but for servers that stand alone', () => {
     const name = { short: 'zk-3', domain: 'd' };
-    const message = /^Cannot start "zk-3": the 3 servers are "zk-0" to "zk-2"; .* as replicas$/;
+    const message = /^Cannot start "zk-3": the 3 servers are "zk-0" to "zk-2"; .* replica count$/;
     assert.throws(() => podIdentity(name, 3, 0), { message });
     assert.equal(podIdentity(name, 1, 0).id, 4);
   });
@@ -48,7 +50,7 @@ describe('podIdentity, of a set that begins with another ordinal', () => {
 
   it('is told by a variable', () => {
     assert.deepEqual([undefined, '', '0', '7'].map(firstOrdinal), [0, 0, 0, 7]);
-    const message = /^Cannot read "ZABRA_FIRST_ORDINAL=one": wanted \.spec\.ordinals\.start of/;
+    const message = /^Cannot read "ZABRA_FIRST_ORDINAL=one": expected \.spec\.ordinals\.start of/;
     assert.throws(() => firstOrdinal('one'), { message, exitCode: 1 });
   });
 });
@@ -62,7 +64,7 @@ describe('listedIdentity', () => {
   });
 
   it('refuses a machine that is not listed', () => {
-    const message = 'Cannot tell who this server is: the host name "d" is not among a.x, b.x, c';
+    const message = 'Cannot determine the server ID: the host name "d" is not among a.x, b.x, c';
     assert.throws(() => listedIdentity({ short: 'd', domain: 'x' }, hosts), { message });
   });
 });

@@ -1,9 +1,9 @@
 /**
- * PodIdentity: who a pod of a StatefulSet is and who the others are, from its host name: `zk-0` is
- * server 1, and all have the same domain. The domain is that of the machine and never a constant.
+ * PodIdentity: derives a pod's server ID and the names of its peers from its host name. `zk-0` is
+ * server 1, and all pods share a domain, which is read from the machine and never hard-coded.
  *
- * A set whose `.spec.ordinals.start` is not 0 begins with another pod. Kubernetes tells a pod its
- * own ordinal alone, so a variable says where the set begins.
+ * If `.spec.ordinals.start` is not 0, the first pod has another ordinal. Kubernetes gives a pod
+ * only its own ordinal, so an environment variable supplies the first one.
  */
 
 import { spawnSync } from 'node:child_process';
@@ -22,7 +22,7 @@ export interface PodIdentity {
 export interface HostName {
   /** As `hostname -s` prints it. */
   readonly short: string;
-  /** As `hostname -d` does; empty where the machine knows none. */
+  /** As `hostname -d` prints it; empty if the machine has no domain. */
   readonly domain: string;
 }
 
@@ -30,15 +30,15 @@ const ORDINAL_MAX = 254;
 /** `.spec.ordinals.start` of the set whose pods are the members; 0 without it. */
 export const FIRST_ORDINAL_VARIABLE = 'ZABRA_FIRST_ORDINAL';
 
-/** Throws a ConfigError for what is no ordinal. */
+/** Throws a ConfigError if the text is not an ordinal. */
 export function firstOrdinal(text = ''): number {
   if (text === '') return 0;
   if (/^\d{1,3}$/.test(text) && Number(text) <= ORDINAL_MAX) return Number(text);
   const wanted = `.spec.ordinals.start of the StatefulSet, 0 to ${ORDINAL_MAX}`;
-  throw refusal(`Cannot read "${FIRST_ORDINAL_VARIABLE}=${text}": wanted ${wanted}`);
+  throw refusal(`Cannot read "${FIRST_ORDINAL_VARIABLE}=${text}": expected ${wanted}`);
 }
 
-/** Throws a ConfigError when the name is not that of one of so many pods of a StatefulSet. */
+/** Throws a ConfigError unless the host name is that of a pod within the StatefulSet's size. */
 export function podIdentity(
   { short, domain }: HostName,
   servers: number,
@@ -48,19 +48,23 @@ export function podIdentity(
   const ordinal = Number(digits);
   if (set === '' || ordinal > ORDINAL_MAX) {
     const wanted = `one that ends in an ordinal from 0 to ${ORDINAL_MAX}, as "zk-0" does`;
-    throw refusal(`Cannot tell who this server is: the host name is "${short}", wanted ${wanted}`);
+    throw refusal(
+      `Cannot determine the server ID: the host name is "${short}", expected ${wanted}`,
+    );
   }
   if (servers > 1 && (ordinal < first || ordinal >= first + servers)) {
     const last = first + servers - 1;
     const others = `the ${servers} servers are "${set}-${first}" to "${set}-${last}"`;
-    throw refusal(`Cannot start "${short}": ${others}; there must be as many as replicas`);
+    throw refusal(
+      `Cannot start "${short}": ${others}; the server count must equal the replica count`,
+    );
   }
   const suffix = domain === '' ? '' : `.${domain}`;
   const hosts = Array.from({ length: servers }, (_, index) => `${set}-${first + index}${suffix}`);
   return { id: ordinal + 1, hosts, firstId: first + 1 };
 }
 
-/** By a list that names this machine, in its short or its full form. */
+/** Finds this machine's short or full name in a list of hosts. */
 export function listedIdentity({ short, domain }: HostName, hosts: readonly string[]): PodIdentity {
   const whole = hosts.findIndex((host) =>
     [short, `${short}.${domain}`].some((name) => isSameHost(host, name)),
@@ -69,10 +73,10 @@ export function listedIdentity({ short, domain }: HostName, hosts: readonly stri
     whole < 0 ? hosts.findIndex((host) => isSameHost(host.split('.', 1)[0] ?? '', short)) : whole;
   if (found >= 0) return { id: found + 1, hosts, firstId: 1 };
   const list = hosts.join(', ');
-  throw refusal(`Cannot tell who this server is: the host name "${short}" is not among ${list}`);
+  throw refusal(`Cannot determine the server ID: the host name "${short}" is not among ${list}`);
 }
 
-/** Of this machine, by its command of that name; without a domain it says nothing or fails. */
+/** Runs `hostname`. Without a domain, that command prints nothing or fails. */
 export function ownHostName(): HostName {
   return { short: hostnameSays('-s'), domain: hostnameSays('-d') };
 }

@@ -1,7 +1,7 @@
 /**
- * `zabra pod-files`: what `start-zookeeper` and `zkGenConfig.sh` do before a server starts: read
- * flags or variables, find out who this pod is, write the files. Standard output is for the script
- * that called; what a person reads goes to standard error.
+ * `zabra pod-files`: run by `start-zookeeper` and `zkGenConfig.sh` before a server starts. It reads
+ * flags or variables, determines the pod's identity, and writes the files. Standard output is for
+ * the calling script; messages go to standard error.
  */
 
 import fs from 'node:fs';
@@ -38,14 +38,14 @@ import {
   readOptions,
 } from './pod-options.ts';
 
-/** The words that the image of the tutorial answers: all but those that list every watch. */
+/** The four-letter words of the tutorial's image: all except those that list every watch. */
 const TUTORIAL_WORDS = 'conf,cons,crst,dirs,dump,envi,gtmk,isro,mntr,ruok,srst,srvr,stat,stmk,wchs';
 
-/** Young objects and code need as much, whatever the budget of the data is. */
+/** The minimum for temporary objects and code, regardless of the memory budget for data. */
 const OLD_SPACE_MIB_MIN = 64;
 const MIB = 1024 * 1024;
 
-/** What the caller goes on by when the usage was all that was wanted. */
+/** Tells the calling script that only the usage was requested. */
 const EXIT_USAGE = 64;
 
 export function runPodFiles(args: readonly string[]): Promise<void> {
@@ -68,7 +68,7 @@ function fromFlags(args: readonly string[]): void {
   process.stdout.write(`${startLines(settings, heap).join('\n')}\n`);
 }
 
-/** What the script goes on with, a line each: directory, limit of the old space, JVM flags. */
+/** Output for the calling script, one line each: directory, old space limit and JVM flags. */
 function startLines({ confDir, logFormat }: PodSettings, heap: Heap): readonly string[] {
   const flags = [
     `-Dzookeeper.4lw.commands.whitelist=${TUTORIAL_WORDS}`,
@@ -93,7 +93,7 @@ function fromVariables(): void {
   process.stdout.write(files['zoo.cfg'] ?? '');
 }
 
-/** By the ordinal in the name of this machine. */
+/** Derives the identity from the ordinal in the host name. */
 function identityOf({ servers }: PodSettings): PodIdentity {
   return podIdentity(ownHostName(), servers, firstOrdinal(process.env[FIRST_ORDINAL_VARIABLE]));
 }
@@ -134,7 +134,7 @@ function javaEnv({ logDir }: PodSettings, heap: string): string {
   return `ZOO_LOG_DIR=${logDir}\nJVMFLAGS="-Xmx${heap} -Xms${heap}"\n`;
 }
 
-/** The level in it is the server's. */
+/** The server takes its log level from this file. */
 function log4jProperties({ logLevel }: PodSettings): string {
   return [
     'zookeeper.root.logger=CONSOLE',
@@ -150,8 +150,8 @@ function log4jProperties({ logLevel }: PodSettings): string {
 }
 
 /**
- * Texts by the names of the files. They are those of the tutorial's image, key by key and in its
- * order, but for the key of the purge interval, which the image misspells.
+ * The contents of the files, by name. They match the tutorial's image key by key and in order,
+ * except for the purge interval, whose key the image misspells.
  */
 export function podFiles(
   settings: PodSettings,
@@ -166,9 +166,9 @@ export function podFiles(
 }
 
 /**
- * Judges all before anything is written; throws a ConfigError and leaves what was there, or writes
- * everything, each file whole. A `myid` of another server is never replaced: its data are that
- * server's.
+ * Validates everything before it writes. It either throws a ConfigError and changes nothing, or
+ * replaces each file atomically. The `myid` of another server is never replaced, because the data
+ * belongs to that server.
  */
 function writePodFiles(
   { confDir, dataDir, dataLogDir, logDir }: PodSettings,
@@ -189,7 +189,7 @@ function writePodFiles(
   if (isEnsemble && !hasMyid) replaceIn(dataDir, { myid: `${id}\n` });
 }
 
-/** Whether it is there. */
+/** Returns whether the file exists. */
 function checkMyid(file: string, id: number): boolean {
   if (!fs.existsSync(file)) return false;
   const found = attempt(`Cannot read "${file}"`, () => fs.readFileSync(file, 'utf8')).trim();
@@ -205,5 +205,5 @@ function replaceIn(directory: string, files: Readonly<Record<string, string>>): 
 }
 
 function makeAll(directory: string): void {
-  attempt(`Cannot make "${directory}"`, () => makeDirectory(directory));
+  attempt(`Cannot create "${directory}"`, () => makeDirectory(directory));
 }

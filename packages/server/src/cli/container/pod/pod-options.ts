@@ -1,16 +1,16 @@
 /**
- * What the tutorial's commands can be told: the flags of `start-zookeeper` and, for the same
- * values, the variables of `zkGenConfig.sh`, in one table. Names and defaults are those of the
- * tutorial's images, so that their manifests keep working; `--log_format` is ours.
+ * One table of the flags of `start-zookeeper` and the equivalent variables of `zkGenConfig.sh`.
+ * Names and defaults match the Kubernetes tutorial's images, so that their manifests keep working.
+ * Only `--log_format` is specific to Zabra.
  */
 
 import { refusal } from '../../../config/config-error.ts';
 
 interface PodOption<T> {
   readonly flag: string;
-  /** Of `zkGenConfig.sh`; empty where it has none. */
+  /** The variable of `zkGenConfig.sh`; empty if there is none. */
   readonly variable: string;
-  /** As it would be typed; empty where it depends on others. */
+  /** The default as text; empty if it depends on other options. */
   readonly fallback: string;
   /** Throws a ConfigError; `name` is the flag or the variable as the user knows it. */
   readonly read: (text: string, name: string) => T;
@@ -28,7 +28,7 @@ const LEVELS = ['FATAL', 'ERROR', 'WARN', 'INFO', 'DEBUG', 'TRACE'] as const;
 type Row<T> = (flag: string, variable: string, fallback: string, meaning: string) => PodOption<T>;
 
 const directory = rowOf((text, name) => {
-  // The files they go to are read by shells as well.
+  // Shells also read the files that contain these paths.
   if (/^\/[\w./+@:%,=-]*$/.test(text)) return text;
   const wanted = 'an absolute path of letters, digits and . / + @ : % , = _ -';
   throw unreadable(text, name, wanted);
@@ -42,32 +42,37 @@ export const POD_OPTIONS = {
     'servers',
     'ZK_REPLICAS',
     '1',
-    'Servers of the ensemble; as many as the StatefulSet has replicas.',
+    'Number of servers; must equal the replicas of the StatefulSet.',
   ),
-  dataDir: directory('data_dir', 'ZK_DATA_DIR', '/var/lib/zookeeper/data', 'Snapshots and myid.'),
+  dataDir: directory(
+    'data_dir',
+    'ZK_DATA_DIR',
+    '/var/lib/zookeeper/data',
+    'Directory for snapshots and myid.',
+  ),
   dataLogDir: directory(
     'data_log_dir',
     'ZK_DATA_LOG_DIR',
     '/var/lib/zookeeper/log',
-    'Transaction logs.',
+    'Directory for transaction logs.',
   ),
   logDir: directory(
     'log_dir',
     'ZK_LOG_DIR',
     '/var/log/zookeeper',
-    'Where a server in the background puts its output.',
+    'Directory for the output of a background server.',
   ),
   confDir: directory(
     'conf_dir',
     'ZK_CONF_DIR',
     '/opt/zookeeper/conf',
-    'Where zoo.cfg, java.env and log4j.properties are written.',
+    'Directory for the generated zoo.cfg, java.env and log4j.properties.',
   ),
   clientPort: port('client_port', 'ZK_CLIENT_PORT', '2181', 'Port for clients.'),
   electionPort: port('election_port', 'ZK_ELECTION_PORT', '3888', 'Port for elections.'),
   serverPort: port('server_port', 'ZK_SERVER_PORT', '2888', 'Port for the other servers.'),
-  tickTime: positive('tick_time', 'ZK_TICK_TIME', '2000', 'Length of a tick, ms.'),
-  initLimit: positive('init_limit', 'ZK_INIT_LIMIT', '10', 'Ticks to join a leader.'),
+  tickTime: positive('tick_time', 'ZK_TICK_TIME', '2000', 'Length of a tick in ms.'),
+  initLimit: positive('init_limit', 'ZK_INIT_LIMIT', '10', 'Ticks allowed to join a leader.'),
   syncLimit: positive('sync_limit', 'ZK_SYNC_LIMIT', '5', 'Ticks that a learner may lag.'),
   heap: rowOf((text, name) => {
     if (/^[0-9]{1,9}[kmgKMG]?$/.test(text) && Number.parseInt(text, 10) > 0) return text;
@@ -76,42 +81,42 @@ export const POD_OPTIONS = {
     'heap',
     'ZK_HEAP_SIZE',
     '2G',
-    'Memory, as -Xmx takes it; by default no more than 3/4 of what the container may have.',
+    'Memory budget in -Xmx syntax; by default at most 3/4 of the container limit.',
   ),
   maxClientCnxns: natural(
     'max_client_cnxns',
     'ZK_MAX_CLIENT_CNXNS',
     '60',
-    'Connections of one client address; 0 is no limit.',
+    'Maximum connections per client address; 0 means no limit.',
   ),
   snapRetainCount: natural(
     'snap_retain_count',
     'ZK_SNAP_RETAIN_COUNT',
     '3',
-    'Snapshots that purging keeps; at least 3 are kept.',
+    'Number of snapshots that a purge keeps; at least 3.',
   ),
   purgeInterval: natural('purge_interval', 'ZK_PURGE_INTERVAL', '0', 'Hours between purges.'),
   maxSessionTimeout: positive(
     'max_session_timeout',
     'ZK_MAX_SESSION_TIMEOUT',
     '',
-    'Longest session timeout, ms; 20 ticks by default.',
+    'Maximum session timeout in ms; 20 ticks by default.',
   ),
   minSessionTimeout: positive(
     'min_session_timeout',
     'ZK_MIN_SESSION_TIMEOUT',
     '',
-    'Shortest session timeout, ms; 2 ticks by default.',
+    'Minimum session timeout in ms; 2 ticks by default.',
   ),
   logLevel: rowOf((text, name) => {
     const level = LEVELS.find((word) => word === text.toUpperCase());
     if (level === undefined) throw unreadable(text, name, `one of ${LEVELS.join(', ')}`);
     return level;
-  })('log_level', 'ZK_LOG_LEVEL', 'INFO', `Least level of the log: ${LEVELS.join(', ')}.`),
+  })('log_level', 'ZK_LOG_LEVEL', 'INFO', `Minimum log level: ${LEVELS.join(', ')}.`),
   logFormat: rowOf((text, name) => {
     if (text === 'log4j' || text === 'json') return text;
     throw unreadable(text, name, 'log4j or json');
-  })('log_format', '', 'log4j', 'Form of the log: log4j or json.'),
+  })('log_format', '', 'log4j', 'Log format: log4j or json.'),
 } as const;
 
 type Options = typeof POD_OPTIONS;
@@ -119,7 +124,7 @@ export type PodSettings = {
   readonly [K in keyof Options]: Options[K] extends PodOption<infer T> ? T : never;
 };
 
-/** What a pod was told: texts by flag, and how its user spells the name of an option. */
+/** A pod's raw option values by flag, and the option names as the user wrote them. */
 export interface PodWords {
   readonly texts: ReadonlyMap<string, string>;
   readonly nameOf: (option: PodOption<unknown>) => string;
@@ -128,8 +133,9 @@ export interface PodWords {
 const OPTIONS: readonly PodOption<unknown>[] = Object.values(POD_OPTIONS);
 
 /**
- * The command line of `start-zookeeper`: `--name=value` alone. A misspelt flag must not start a
- * server with defaults, so whatever is unknown is refused. Null when the usage is asked for.
+ * Parses the arguments of `start-zookeeper`, which all have the form `--name=value`. Unknown flags
+ * are refused, so that a misspelling cannot start a server with defaults. Returns null if the usage
+ * is requested.
  */
 export function podFlags(args: readonly string[]): PodWords | null {
   const texts = new Map<string, string>();
@@ -141,7 +147,7 @@ export function podFlags(args: readonly string[]): PodWords | null {
       throw refusal(`${what} ${argument}: see start-zookeeper -h`);
     }
     if (value === undefined) {
-      throw refusal(`Cannot read "${argument}": wanted ${argument}=VALUE`);
+      throw refusal(`Cannot read "${argument}": expected ${argument}=VALUE`);
     }
     texts.set(name as string, value);
   }
@@ -153,13 +159,13 @@ export function podUsage(): string {
     const shown = fallback === '' ? '' : ` Default: ${fallback}.`;
     return `    ${`--${flag}=`.padEnd(FLAG_WIDTH)}${meaning}${shown}\n`;
   });
-  const head = 'Usage: start-zookeeper [OPTIONS]\nStarts a server as the pod of a StatefulSet.\n';
+  const head = 'Usage: start-zookeeper [OPTIONS]\nStarts a server in a pod of a StatefulSet.\n';
   return head + rows.join('');
 }
 
 export type Variables = Readonly<Record<string, string | undefined>>;
 
-/** Those of `zkGenConfig.sh`; an empty one counts as unset. */
+/** Reads the variables of `zkGenConfig.sh`; an empty one counts as unset. */
 export function podVariables(variables: Variables): PodWords {
   const texts = new Map<string, string>();
   for (const { flag, variable } of OPTIONS) {
@@ -170,12 +176,12 @@ export function podVariables(variables: Variables): PodWords {
   const hosts = ensembleHosts(variables);
   if (hosts.length > 0) texts.set(servers, String(hosts.length));
   if (!texts.has(servers)) {
-    throw refusal('Cannot make a configuration: ZK_REPLICAS is not set, wanted how many servers');
+    throw refusal('Cannot configure: ZK_REPLICAS is not set, expected the number of servers');
   }
   return { texts, nameOf: ({ variable, flag }) => variable || flag };
 }
 
-/** The hosts that the first form of `zkGenConfig.sh` names; the later one counts them. */
+/** The first version of `zkGenConfig.sh` takes a list of hosts; the later one takes a count. */
 export function ensembleHosts({ ZK_ENSEMBLE = '' }: Variables): readonly string[] {
   return ZK_ENSEMBLE.split(';').filter((host) => host !== '');
 }
@@ -188,7 +194,7 @@ export function printedVariables(settings: PodSettings, id: number): string {
   return [...rows.slice(0, 1), `MY_ID=${id}\n`, ...rows.slice(1)].join('');
 }
 
-/** Throws a ConfigError for the first value that cannot be. */
+/** Throws a ConfigError for the first invalid value. */
 export function readOptions({ texts, nameOf }: PodWords): PodSettings {
   const read = <T>(option: PodOption<T>, fallback: string | number = option.fallback): T =>
     option.read(texts.get(option.flag) ?? String(fallback), nameOf(option));
@@ -212,7 +218,7 @@ function checkTogether(settings: PodSettings): void {
   const { minSessionTimeout: min, maxSessionTimeout: max } = settings;
   if (min > max) {
     const timeouts = `session timeouts from ${min} to ${max} ms`;
-    throw refusal(`Cannot use ${timeouts}: the least is above the most`);
+    throw refusal(`Cannot use ${timeouts}: the minimum exceeds the maximum`);
   }
 }
 
@@ -229,5 +235,5 @@ function numberRow(min: number, max: number): Row<number> {
 }
 
 function unreadable(text: string, name: string, wanted: string): Error {
-  return refusal(`Cannot read "${name}=${text}": wanted ${wanted}`);
+  return refusal(`Cannot read "${name}=${text}": expected ${wanted}`);
 }

@@ -1,4 +1,4 @@
-/** The commands of a pod as programs, with a host name and directories of their own. */
+/** Runs a pod's commands as processes, with their own host name and directories. */
 
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';

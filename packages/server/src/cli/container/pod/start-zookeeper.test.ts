@@ -1,4 +1,4 @@
-/** `bin/start-zookeeper` as a program: what it starts, what ends it, what it refuses. */
+/** Tests `bin/start-zookeeper` as a process: startup, shutdown and errors. */
 
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
@@ -135,22 +135,22 @@ interface Refusal {
 
 const REFUSALS: readonly Refusal[] = [
   { why: 'an unknown flag', flags: ['--replicas=3'], message: /^Unknown option --replicas=3: see/ },
-  { why: 'a host name without an ordinal', hostName: 'web', message: /the host name is "web", wa/ },
-  { why: 'a bad number', flags: ['--tick_time=2s'], message: /^Cannot read "--tick_time=2s": wan/ },
+  { why: 'a host name without an ordinal', hostName: 'web', message: /the host name is "web", ex/ },
+  { why: 'a bad number', flags: ['--tick_time=2s'], message: /^Cannot read "--tick_time=2s": exp/ },
   {
     why: 'a conf directory that cannot be written',
     flags: ['--conf_dir=/proc/conf'],
-    message: /^Cannot make "\/proc\/conf": ENOENT/,
+    message: /^Cannot create "\/proc\/conf": ENOENT/,
   },
   {
     why: 'a conf directory that is none',
     prepare: () => fs.writeFileSync(bed.at('conf'), 'mine'),
-    message: /^Cannot make ".*\/conf": EEXIST/,
+    message: /^Cannot create ".*\/conf": EEXIST/,
   },
   {
     why: 'a data directory that cannot be written',
     flags: ['--data_dir=/proc/data'],
-    message: /^Cannot make "\/proc\/data": ENOENT/,
+    message: /^Cannot create "\/proc\/data": ENOENT/,
   },
   {
     why: 'the id of another server',
