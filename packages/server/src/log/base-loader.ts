@@ -1,7 +1,8 @@
 /**
- * BaseLoader: the base of recovery: the newest snapshot that loads whole, seals and all. Each try
- * begins with a fresh state, so that nothing of a broken file survives it. A snapshot of our own is
- * exact, so it must reproduce its digest. One of Apache's may be fuzzy: a mismatch is only logged.
+ * BaseLoader: loads the base of recovery, the newest snapshot that loads completely with valid
+ * checksums. Each attempt starts from a fresh state, so nothing from a damaged file remains. A
+ * Zabra snapshot is exact and must match its digest. An Apache snapshot may be fuzzy, so a mismatch
+ * is only logged.
  */
 
 import { DIGEST_VERSION, int64Equal, int64Hex, ZXID_MAX } from '@zabra/protocol';
@@ -46,7 +47,7 @@ export class BaseLoader {
     return this.#file as NamedFile;
   }
 
-  /** Goes on by about `bytesMax` bytes; `none`: not one of them is whole. */
+  /** Continues by about `bytesMax` bytes; `none`: not one of them is whole. */
   step(bytesMax: number): 'more' | 'loaded' | 'none' {
     const snapshot = this.#snapshot ?? this.#openNext();
     if (snapshot === null) return 'none';
@@ -103,13 +104,13 @@ export class BaseLoader {
     if (isOff || isUnknown(stored) || int64Equal(hi | 0, lo | 0, stored.hi, stored.lo)) return null;
     const found = `0x${int64Hex(hi | 0, lo | 0)}`;
     const wanted = `0x${int64Hex(stored.hi, stored.lo)}`;
-    return `gives the digest ${found}, its writer had ${wanted}`;
+    return `gives the digest ${found}, expected ${wanted}`;
   }
 }
 
 /**
- * From which transaction on digests are those of the state. A file that a server wrote in the midst
- * of its work says how far ahead it was; one of a state that came from an Apache leader does not.
+ * The first zxid from which the state's digests are exact. A fuzzy snapshot records how far ahead
+ * it is, unless its state came from an Apache leader.
  */
 function exactFrom(zxid: number, digest: SnapshotDigest | null): number {
   if (digest === null || zxid === 0) return zxid;

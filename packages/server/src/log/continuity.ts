@@ -33,5 +33,5 @@ export function whySkipsSnapshot(
 }
 
 function gapText(last: number, next: number): string {
-  return `the log goes on with zxid 0x${zxidToHex(next)} after 0x${zxidToHex(last)}`;
+  return `the log continues with zxid 0x${zxidToHex(next)} after 0x${zxidToHex(last)}`;
 }

@@ -1,6 +1,7 @@
 /**
- * The power goes at every request of every undertaking, in many ways; then the next process must
- * find a history that holds everything acknowledged and nothing that never was, and go on with it.
+ * Cuts the power at every disk request of every operation, in several ways. The next process must
+ * recover a history that has every acknowledged transaction and no invented one, and must be able
+ * to continue it.
  */
 
 import assert from 'node:assert/strict';

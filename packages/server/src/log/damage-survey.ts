@@ -1,7 +1,7 @@
 /**
- * DamageSurvey: an upper bound of what a server with a damaged history may have acknowledged
- * (ADR 31). The server votes with this bound, so it never helps to elect a leader that has less.
- * The watermark alone is only a lower bound; the end of the newest log file is the evidence.
+ * DamageSurvey: computes an upper bound on what a server with a damaged history may have
+ * acknowledged (ADR 31). The server votes with this bound, so it never helps to elect a leader that
+ * has less. The watermark is only a lower bound, so the end of the newest log file is examined.
  */
 
 import { COUNTER_MAX, counterOf, makeZxid, ZXID_NONE } from '@zabra/protocol';
@@ -25,7 +25,7 @@ export interface HistoryDamage {
 /** What recovery has read before it found the damage. */
 export interface Evidence {
   readonly survey: Survey;
-  /** Null: no watermark is in force. */
+  /** Null: no watermark is valid. */
   readonly slot: WatermarkSlot | null;
   readonly epochs: Epochs;
   /** The log had this transaction; ZXID_NONE: not known. */

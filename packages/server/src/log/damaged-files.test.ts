@@ -1,7 +1,7 @@
 /**
- * Every file of a member's directories, empty, torn, full of zeros or missing, as power cuts and
- * mistakes leave them. The history comes back whole, or the start is refused with what to do about
- * it; no epoch is lower than it was.
+ * Makes each of a member's files empty, torn, zeroed or missing, as power cuts and operator errors
+ * do. The server must recover the complete history, or refuse to start and name a remedy. No epoch
+ * may decrease.
  */
 
 import assert from 'node:assert/strict';
@@ -14,7 +14,8 @@ import { MemoryDisk } from './memory-disk.test-kit.ts';
 const DAMAGES = ['empty', 'torn', 'zeros', 'missing'] as const;
 type Damage = (typeof DAMAGES)[number];
 
-const REMEDY = 'If the other members serve, move "version-2" away: the leader sends it anew';
+const REMEDY =
+  'If the other members are serving, move "version-2" away: the leader sends a new copy';
 const ENTRY_COUNT = 35;
 
 interface Row {
@@ -153,6 +154,6 @@ describe('Storage, with no snapshot that is whole', () => {
     const asMember = new Host(disk).recover();
     assert.match(asMember ?? '', /^No snapshot found, but there are log entries.*version-2/);
     const alone = new Host(disk, { isEnsemble: false }).recover();
-    assert.match(alone ?? '', /or set snapshot\.trust\.empty=true if the first log file is there/);
+    assert.match(alone ?? '', /or set snapshot\.trust\.empty=true if the first log file exists/);
   });
 });

@@ -1,7 +1,7 @@
 /**
- * The shape of a decompressor, by which compressed snapshots are read. Synchronous and bounded per
- * call, so that recovery stays sliced and the same everywhere: what Node has for that is either a
- * stream that answers later or inflates a whole file at once.
+ * The interface for decompressing snapshots. It is synchronous and does bounded work per call, so
+ * that recovery stays incremental and deterministic. Node offers only asynchronous streams and
+ * functions that inflate a whole file at once.
  */
 
 export type Compression = 'none' | 'gz' | 'snappy';
@@ -9,7 +9,7 @@ export type Compression = 'none' | 'gz' | 'snappy';
 export interface Decompressor {
   /** The next compressed bytes; only when `read` has nothing more to give. Not kept. */
   push(buffer: Uint8Array, start: number, end: number): void;
-  /** Writes up to `length` plain bytes at `offset`; 0: push more, or it is over. */
+  /** Writes up to `length` uncompressed bytes at `offset`; 0: push more, or it is over. */
   read(target: Uint8Array, offset: number, length: number): number;
   /** The stream is complete, or could be: it is cut off when the file ends while this is false. */
   readonly ended: boolean;

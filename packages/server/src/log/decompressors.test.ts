@@ -1,6 +1,6 @@
 /**
- * The decompressors against Node's zlib, against blocks made by hand, and against damage. That they
- * read what Apache wrote is shown by the golden sets.
+ * Tests the decompressors against Node's zlib, constructed blocks and damaged input. The golden
+ * tests check that they read what Apache wrote.
  */
 
 import assert from 'node:assert/strict';

@@ -1,11 +1,11 @@
 /**
- * DiskPort: where the log room's requests leave and their completions come back. It numbers the
- * requests, remembers who waits for each, and stops everything at the first failure: no request is
- * sent and no completion is believed after it, because nothing that follows could be relied upon.
- * A read or a draft that fails is reported only to its caller.
+ * DiskPort: submits this module's disk requests and dispatches their completions. It numbers the
+ * requests and remembers the callback of each. After the first failure it sends no request and
+ * ignores all completions, because later results cannot be trusted. A failed read or draft write is
+ * reported only to its caller.
  *
- * Requests of one directory are carried out in the order of the calls; a caller that needs order
- * across the two directories waits for the completion in between.
+ * Requests for one directory are executed in call order. A caller that needs ordering across the
+ * two directories must wait for the first completion.
  */
 
 import type { DiskDirectory, DiskReader, DiskRequest, ReadFile } from './disk.ts';
@@ -45,7 +45,7 @@ export class DiskPort {
     return this.#waiting.size + this.#drafts.size;
   }
 
-  /** A number for a promise that is kept by several requests. */
+  /** Allocates a token for an operation that consists of several requests. */
   newToken(): number {
     return ++this.#lastToken;
   }
@@ -108,7 +108,7 @@ export class DiskPort {
     else this.#send({ kind: 'remove', token: this.#expect(onDone), directory, names });
   }
 
-  /** Makes durable which names there are: the end of a removal, of a file that nobody has. */
+  /** Syncs the directory entries, by removing a file that does not exist. */
   syncNames(directory: DiskDirectory, onDone: OnDone): void {
     this.remove(directory, [NO_FILE], onDone);
   }

@@ -1,16 +1,17 @@
 /**
- * The shape of a disk as the machine sees it: requests that leave through a lane, completions
- * that come back, and bounded synchronous reads for recovery. `io/disk/file-disk` and
- * `sim/world/sim-disk` implement it and pass one contract suite (`test/contracts/disk-contract`).
+ * The disk interface of the state machine: requests that are submitted through a lane, their
+ * completions, and bounded synchronous reads for recovery. `io/disk/file-disk` and
+ * `sim/world/sim-disk` implement it and pass the same contract suite
+ * (`test/contracts/disk-contract`).
  *
- * Requests of one channel are carried out and completed strictly in the order of submission;
- * the two channels ('log' and 'snap') are independent. A request completes only when all it
- * promises is on stable storage, directory entries included. A failed request is never retried:
- * the completion carries the error and the process ends (ADR 6). The exception is a request that
+ * Requests on one channel are executed and completed strictly in submission order; the two channels
+ * ('log' and 'snap') are independent. A request completes only when everything that it guarantees
+ * is on stable storage, including directory entries. A failed request is never retried: the
+ * completion carries the error and the process exits (ADR 6). The exception is a request with
  * `mayFail`: nothing relies on its file yet, so the caller removes the file and continues.
  *
- * Reads that a serving machine asks for are requests as well, and stand beside the channels: they
- * hold up no write and wait for none, and one that fails says nothing about what is written.
+ * A serving server also reads through requests. Reads are independent of the channels: they neither
+ * block writes nor wait for them, and a failed read implies nothing about writes.
  */
 
 /** Two directories: transaction logs, and everything else (snapshots, epochs, side files). */
@@ -82,7 +83,7 @@ export interface SyncFile extends DiskRequestBase {
 
 /**
  * Read from `position` on into `target`, as far as the file goes. What writes that have completed
- * left is seen; of one under way, any part may be.
+ * left is seen; of one in progress, any part may be.
  */
 export interface ReadFile extends DiskRequestBase {
   readonly kind: 'read';

@@ -1,4 +1,4 @@
-/** The epoch files as they are read, and what they are taken for when one of them is lost. */
+/** Tests how the epoch files are read, and which values are used when one is lost. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -1,13 +1,13 @@
 /**
- * acceptedEpoch and currentEpoch: reading them, and what they are at start (quorum-protocol.md 4.3,
- * storage-and-config.md 12.2). Each file is the decimal number and nothing else. One that is lost,
- * or that the history proves to be older than itself, is made anew where that breaks no promise:
+ * Reads acceptedEpoch and currentEpoch, and determines their values at startup (quorum-protocol.md
+ * 4.3, storage-and-config.md 12.2). Each file contains only a decimal number. A file that is lost,
+ * or that the history proves to be stale, is recreated if that breaks no promise:
  *
- *   accepted  a promise to follow no leader of a lower epoch. Too high costs an epoch, too low
- *             lets two leaders have one. So: the bound that the watermark knows, or a leap.
- *   current   whose history this is. Too high puts it before one that has more, and so does too
- *             low when there were two epochs since. Where one epoch at most is in doubt, the lower
- *             one is right: whoever has a history of that epoch has all of ours.
+ *   accepted  a promise not to follow a leader of a lower epoch. Too high a value wastes an epoch;
+ *             too low a value lets two leaders share one. Use the watermark's bound, or leap ahead.
+ *   current   the epoch of this history. Too high a value ranks it above a longer history, and a
+ *             value that is two epochs too low also misorders them. If at most one epoch is in
+ *             doubt, the lower is safe: any history of that epoch contains all of ours.
  */
 
 import { assert, EPOCH_MAX, epochOf, utf8Decode } from '@zabra/protocol';
@@ -17,8 +17,8 @@ import { ACCEPTED_EPOCH_FILE, CURRENT_EPOCH_FILE } from './file-names.ts';
 /** Longest file that is looked at: no epoch has more digits. */
 const FILE_BYTES_MAX = 64;
 /**
- * More than the elections that a server can have taken part in without a trace in its history, and
- * few enough that the others find nothing strange in it.
+ * Larger than the number of elections that a server can have joined without a trace in its history,
+ * but small enough for other members to accept.
  */
 export const EPOCH_LEAP = 1024;
 
@@ -50,9 +50,9 @@ export function readEpochs(reader: DiskReader): Epochs {
 }
 
 /**
- * What the epochs are, given the last zxid of the history and the epoch above which none was
- * accepted, null when that is not known; the caller writes those that differ. A string says why the
- * server must not start.
+ * Determines the epochs from the last zxid and the upper bound of accepted epochs (null if
+ * unknown). The caller writes those that changed. A string is the reason why the server must not
+ * start.
  */
 export function settleEpochs(
   found: Epochs,
@@ -64,7 +64,7 @@ export function settleEpochs(
   const isStale = found.accepted !== null && found.accepted < lastEpoch;
   const current = isStale && (found.current ?? 0) < lastEpoch ? null : found.current;
   const floor = Math.max(lastEpoch, current ?? 0);
-  // The history of a server alone, or one that somebody has put here.
+  // The history of a standalone server, or one that somebody has put here.
   const isNew = found.accepted === null && current === null && found.damage === null;
   const highest = isStale ? null : found.accepted;
   if (highest !== null && highest < floor) {
@@ -78,7 +78,7 @@ export function settleEpochs(
   if (current !== null) return { accepted, current: floor };
   if (bound !== null && bound <= lastEpoch + 1) return { accepted, current: lastEpoch };
   const range = bound === null ? `${lastEpoch} or more` : `${lastEpoch} to ${bound}`;
-  return `Cannot tell the current epoch, which was ${range}: ${found.damage ?? 'it is lost'}`;
+  return `Cannot determine the current epoch, which was ${range}: ${found.damage ?? 'it is lost'}`;
 }
 
 /** The whole ensemble would adopt an absurd acceptedEpoch, and could then run out of epochs. */
@@ -131,5 +131,5 @@ function readEpoch(reader: DiskReader, name: string): number | null | string {
   const line = utf8Decode(bytes, 0, Math.max(0, got)).split('\n')[0] as string;
   const epoch = /^\d+$/.test(line) ? Number(line) : Number.NaN;
   if (epoch <= EPOCH_MAX) return epoch;
-  return `"${name}" holds "${line.replaceAll('\0', '\\0')}", wanted a number up to ${EPOCH_MAX}`;
+  return `"${name}" holds "${line.replaceAll('\0', '\\0')}", expected a number up to ${EPOCH_MAX}`;
 }

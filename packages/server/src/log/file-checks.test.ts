@@ -1,6 +1,6 @@
 /**
- * Properties of links and of the readers that look for damage: whatever the entries, the chunks and
- * the flipped bit, they agree with what was written.
+ * Property tests for links and for the readers that detect damage: for any entries, chunk sizes and
+ * flipped bit, their results agree with what was written.
  */
 
 import assert from 'node:assert/strict';

@@ -78,7 +78,7 @@ export class SnapshotFileCheck implements FileCheck {
 }
 
 export interface LogExpectation {
-  /** Zabra wrote the file, so it ends with a whole entry. Apache's may end torn. */
+  /** Zabra wrote the file, so it ends with a complete entry. Apache's may end torn. */
   readonly isOwn: boolean;
   /** The file is still being written after this zxid; Infinity: it is complete. */
   readonly untilZxid: number;
@@ -94,7 +94,7 @@ export class LogFileCheck implements FileCheck {
   link = ZXID_NONE;
   readonly #expected: LogExpectation;
   #stage: 'header' | 'entries' | 'padding' = 'header';
-  /** Bytes that are not a whole entry yet, and how many it takes to continue. */
+  /** Bytes that are not a complete entry yet, and how many it takes to continue. */
   #held: Uint8Array[] = [];
   #heldBytes = 0;
   #neededBytes = LOG_HEADER_BYTES;
@@ -163,7 +163,7 @@ export class LogFileCheck implements FileCheck {
   }
 
   #parseHeader(view: DataView): number {
-    const reason = 'the file does not start as a transaction log';
+    const reason = 'the file has no transaction log header';
     if (!isLogMagic(view.getInt32(0))) this.#onDamage({ kind: 'bad', reason });
     this.link = readLink(view, 0);
     this.#stage = 'entries';
@@ -184,7 +184,8 @@ export class LogFileCheck implements FileCheck {
 
   #checkPadding(bytes: Uint8Array): void {
     if (!this.#expected.isOwn) this.isDone = true;
-    else if (!areZeros(bytes)) this.#onDamage({ kind: 'bad', reason: 'bytes follow its end' });
+    else if (!areZeros(bytes))
+      this.#onDamage({ kind: 'bad', reason: 'there is data after its end' });
   }
 
   #onDamage({ kind, reason }: Damage): void {
@@ -196,8 +197,8 @@ export class LogFileCheck implements FileCheck {
 }
 
 /**
- * Why an intact log file of ours does not fill its place between its name and the next file. That
- * shows a cut between two entries, another file's content, and a missing file.
+ * Why an intact Zabra log file does not cover the range from its name to the next file. This
+ * detects truncation at an entry boundary, another file's content, and a missing file.
  */
 export function whyOutOfPlace(
   reader: DiskReader,

@@ -1,7 +1,7 @@
 /**
- * Names in `version-2`, and what may be read out of them (storage-and-config.md 2 and 5.4). Apache
- * takes any name that starts right: `snapshot.4b.tmp` and `log.4C.fixed` take part in recovery and
- * purge. Our own side files therefore start with neither prefix.
+ * File names in `version-2` and how they are parsed (storage-and-config.md 2 and 5.4). Apache
+ * accepts any name with the right prefix, so recovery and purge include `snapshot.4b.tmp` and
+ * `log.4C.fixed`. Zabra's side files therefore use neither prefix.
  */
 
 import { ZXID_MAX, ZXID_NONE, zxidFromHex, zxidToHex } from '@zabra/protocol';
@@ -11,7 +11,7 @@ import type { Compression } from './decompressor.ts';
 export const SNAPSHOT_TEMPORARY = 'zabra.snapshot';
 /** A snapshot received from a leader, until it has replaced what was there. */
 export const RECEIVED_SNAPSHOT = 'zabra.received';
-/** What a truncation or installation under way is about to do; see `intent`. */
+/** What a truncation or installation in progress is about to do; see `intent`. */
 export const INTENT_FILE = 'zabra.intent';
 /** Lower bound of what was acknowledged as synced; see `watermark`. */
 export const WATERMARK_FILE = 'zabra.watermark';

@@ -1,6 +1,4 @@
-/**
- * Storage taking over a leader's history: TRUNC, which cuts, and SNAP, which replaces everything.
- */
+/** Tests how Storage adopts a leader's history: TRUNC truncates, and SNAP replaces everything. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -1,6 +1,7 @@
 /**
- * Data directories of real servers (test/golden/apache-3.8.0): each is recovered as the server that
- * wrote it recovered it, or refused where the newer server refuses; nothing in it is harmed.
+ * Tests data directories from Apache servers (test/golden/apache-3.8.0). Each is recovered as the
+ * server that wrote it recovered it, or rejected if the newer Apache server rejects it. No data is
+ * harmed.
  */
 
 import assert from 'node:assert/strict';

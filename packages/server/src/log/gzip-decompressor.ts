@@ -21,7 +21,7 @@ export class GzipDecompressor implements Decompressor {
   readonly #inflate = new Inflate();
   /** The header, until it is complete; null afterwards. */
   #header: Uint8Array | null = new Uint8Array(0);
-  /** Compressed bytes that came behind the end of the DEFLATE stream. */
+  /** Compressed bytes that came after the end of the DEFLATE stream. */
   #behind: Uint8Array = new Uint8Array(0);
   #crc = 0;
   #plainBytes = 0;
@@ -42,7 +42,7 @@ export class GzipDecompressor implements Decompressor {
     this.#header = header;
     const headerEnd = this.#headerEnd(header);
     if (headerEnd < 0) {
-      if (header.length > HEADER_BYTES_MAX) this.#error ??= 'the gzip header does not end';
+      if (header.length > HEADER_BYTES_MAX) this.#error ??= 'the gzip header is too long';
       return;
     }
     this.#header = null;
@@ -62,9 +62,10 @@ export class GzipDecompressor implements Decompressor {
     const trailer = joined(this.#inflate.rest(), this.#behind);
     if (trailer.length < TRAILER_BYTES) return;
     const view = new DataView(trailer.buffer, trailer.byteOffset, TRAILER_BYTES);
-    if (view.getUint32(0, true) !== this.#crc) this.#error = 'the CRC of the plain bytes is wrong';
+    if (view.getUint32(0, true) !== this.#crc)
+      this.#error = 'the CRC of the uncompressed data is wrong';
     else if (view.getUint32(4, true) !== this.#plainBytes >>> 0) {
-      this.#error = 'the count of the plain bytes is wrong';
+      this.#error = 'the size of the uncompressed data is wrong';
     } else this.ended = true;
   }
 
@@ -73,7 +74,7 @@ export class GzipDecompressor implements Decompressor {
     if (bytes.length < HEADER_BYTES) return -1;
     const isGzip = bytes[0] === 0x1f && bytes[1] === 0x8b && bytes[2] === DEFLATE_METHOD;
     if (!isGzip) {
-      this.#error = 'the file does not start as gzip';
+      this.#error = 'the file has no gzip header';
       return -1;
     }
     const flags = bytes[3] as number;
@@ -89,7 +90,7 @@ export class GzipDecompressor implements Decompressor {
   }
 }
 
-/** Behind the zero that ends the text; beyond the bytes when it is not there. */
+/** The offset after the text's terminating zero; beyond the bytes if there is no terminator. */
 function endOfText(bytes: Uint8Array, start: number): number {
   const zero = bytes.indexOf(0, start);
   return zero < 0 ? bytes.length + 1 : zero + 1;

@@ -1,7 +1,7 @@
 /**
- * Inflate: DEFLATE (RFC 1951) as a machine that takes compressed bytes cut anywhere and gives plain
- * bytes as they are asked for. A step that runs out of input is undone and taken again when there
- * is more, so that no state lies between two symbols. Knows nothing of gzip around it.
+ * Inflate: an incremental DEFLATE decoder (RFC 1951) that accepts input split at any byte and
+ * produces output on demand. A step that runs out of input is rolled back and retried later, so no
+ * partial symbol has to be stored. It does not handle the gzip framing.
  */
 
 import { CODE_BITS_MAX, HuffmanTable } from './huffman-table.ts';
@@ -9,7 +9,7 @@ import { CODE_BITS_MAX, HuffmanTable } from './huffman-table.ts';
 /** A power of two, twice the farthest a copy may reach back. */
 const WINDOW_BYTES = 1 << 16;
 const WINDOW_MASK = WINDOW_BYTES - 1;
-/** Plain bytes made ahead of what was taken; the rest of the window is history. */
+/** Uncompressed bytes made ahead of what was taken; the rest of the window is history. */
 const AHEAD_BYTES_MAX = 1 << 15;
 const MATCH_BYTES_MAX = 258;
 const END_OF_BLOCK = 256;
@@ -47,7 +47,7 @@ export class Inflate {
   #bits = 0;
   #bitCount = 0;
   readonly #window = new Uint8Array(WINDOW_BYTES);
-  /** Plain bytes made and taken since the start. */
+  /** Uncompressed bytes made and taken since the start. */
   #made = 0;
   #taken = 0;
   #state: State = 'block';
@@ -64,7 +64,7 @@ export class Inflate {
     return this.#state === 'ended' && this.#made === this.#taken;
   }
 
-  /** The bytes of the input that lie behind the stream, once it has ended. */
+  /** The bytes of the input that lie after the stream, once it has ended. */
   rest(): Uint8Array {
     const unused = this.#bitCount >>> 3;
     return this.#input.subarray(this.#position - unused);
@@ -79,7 +79,7 @@ export class Inflate {
     this.#position = 0;
   }
 
-  /** Up to `length` plain bytes; 0: no more without more input, or never. */
+  /** Up to `length` uncompressed bytes; 0: no more without more input, or never. */
   read(target: Uint8Array, offset: number, length: number): number {
     let done = 0;
     for (;;) {
@@ -100,7 +100,7 @@ export class Inflate {
     return count;
   }
 
-  /** Makes plain bytes until the window is full or the input is used up. */
+  /** Makes uncompressed bytes until the window is full or the input is used up. */
   #run(): void {
     this.#isStarved = false;
     while (!this.#isStarved && this.error === null && this.#state !== 'ended') {
@@ -211,7 +211,7 @@ export class Inflate {
     const distance = (DISTANCE_BASES[symbol] ?? 0) + this.#nextBits(DISTANCE_BITS[symbol] ?? 0);
     if (this.#isStarved || this.error !== null) return;
     if (length < 3 || distance === 0 || distance > this.#made) {
-      this.error = 'a copy from before the start';
+      this.error = 'a back reference before the start of the data';
       return;
     }
     for (let index = 0; index < length; index++) {
@@ -250,7 +250,7 @@ export class Inflate {
       return 0;
     }
     if (entry === 0) {
-      this.error ??= 'a code that means nothing';
+      this.error ??= 'an invalid code';
       return 0;
     }
     this.#bits >>>= length;

@@ -1,7 +1,7 @@
 /**
- * Intent: what makes a truncation or the installation of a received snapshot atomic. Before the
- * first file changes, `zabra.intent` says what will be done; from then on it is done, whatever
- * crashes in between, by the running server or by the next one that starts (`roll-forward`).
+ * Intent: makes a truncation or the installation of a received snapshot atomic. `zabra.intent`
+ * records the operation before any file changes. From then on the operation is always completed, by
+ * the running server or after a crash by the next one (`roll-forward`).
  *
  *   zabra.intent = a side record (`side-record`) with
  *     int  kind            1 truncate, 2 install
@@ -15,8 +15,8 @@
  *                          names; ZXID_NONE: they go (version 2)
  *     int  repairNumber    install: above 0, they stay as files of that repair (version 3)
  *
- * The two lists are its signature (ADR 8): a log file or snapshot that is not in them was
- * written by another server since, and the intent is void.
+ * The two lists are the intent's signature (ADR 8). A log file or snapshot that they do not list
+ * was written later by another server, which invalidates the intent.
  */
 
 import { type JuteReader, type JuteWriter, ZXID_NONE } from '@zabra/protocol';
@@ -73,8 +73,8 @@ export function readIntent(reader: DiskReader): Intent | null {
 }
 
 /**
- * Why nobody may start from what is there: an intent that cannot be read. Null when it can, or when
- * there is none. It is written aside and renamed, so no crash leaves half of one.
+ * Returns why the server must not start if the intent is unreadable, else null. The intent is
+ * written to a temporary file and renamed, so a crash cannot leave a partial one.
  */
 export function whyIntentUnread(reader: DiskReader): string | null {
   const bytes = readFile(reader);
@@ -82,9 +82,9 @@ export function whyIntentUnread(reader: DiskReader): string | null {
   const why = whyUnread(RECORD, bytes, 0) ?? (decodeIntent(bytes) === null ? DAMAGED : null);
   return why === null
     ? null
-    : `Cannot finish what "${INTENT_FILE}" has begun: ${why}. The history may be half changed. ` +
-        'Start the version that wrote it once; if that cannot be, move the history of this ' +
-        'server away, so that its leader sends it another';
+    : `Cannot finish the change in "${INTENT_FILE}": ${why}. It may be partly applied. ` +
+        'Start the version that wrote the file once. If that is impossible, move the history of ' +
+        'this server away, so that the leader sends it a new copy';
 }
 
 /** False for an intent that only a later version can read. */

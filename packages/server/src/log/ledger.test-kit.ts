@@ -1,7 +1,7 @@
 /**
- * Ledger: the smallest state that tells whether a history came back whole: the list of transactions
- * applied, each by zxid and checksum. Its snapshot body is that list. With it a `Host`, which does
- * with a `Storage` what a peer does: turns, appends, snapshots, completions.
+ * Ledger: a minimal state that shows whether a history was recovered completely. It lists the
+ * applied transactions by zxid and checksum, and that list is its snapshot body. `Host` drives a
+ * `Storage` as a peer does, with turns, appends, snapshots and completions.
  */
 
 import assert from 'node:assert/strict';

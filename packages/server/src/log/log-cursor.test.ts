@@ -1,6 +1,6 @@
 /**
- * Older history out of log files, for a learner: what a cursor gives, where it stops, and what
- * happens to the files meanwhile.
+ * Tests reading older history from log files for a learner: what a cursor returns, where it stops,
+ * and what happens to the files meanwhile.
  */
 
 import assert from 'node:assert/strict';
@@ -182,7 +182,7 @@ test('LogCursor ends at a gap, and none begins there any more', () => {
   assert.equal(cursor.state, 'failed');
   assert.match(
     cursor.failure,
-    /in "log.100000004": the log goes on with zxid 0x100000004 after 0x100000002/,
+    /reading "log.100000004": the log continues with zxid 0x100000004 after 0x100000002/,
   );
   cursor.close();
   assert.equal(host.storage.openHistory(z(1, 1), z(1, 8)), null);
@@ -194,10 +194,10 @@ test('LogCursor ends at a gap, and none begins there any more', () => {
 test('LogCursor ends at rotten bytes, a lost end and a file that is no log', () => {
   const rows: [string, (bytes: Uint8Array) => Uint8Array, RegExp][] = [
     ['a flipped bit', flipped(-20), /checksum of an entry is wrong/],
-    ['a wrong magic', flipped(0), /does not start as a transaction log/],
+    ['a wrong magic', flipped(0), /has no transaction log header/],
     ['a file of nothing', (bytes) => bytes.subarray(0, 3), /shorter than a header/],
     ['an entry cut off', (bytes) => bytes.subarray(0, bytes.length - 9), /inside an entry/],
-    ['an end of zeros', (bytes) => bytes.fill(0, 16), /goes on with zxid/],
+    ['an end of zeros', (bytes) => bytes.fill(0, 16), /continues with zxid/],
     ['an impossible length', lengthened, /length of/],
   ];
   for (const [name, change, wanted] of rows) {

@@ -1,13 +1,14 @@
 /**
- * LogCursor: the transactions behind a zxid out of our own log files, oldest first, while the
- * server goes on: for a learner that lacks more than memory holds. It reads by requests, one window
- * at a time, and asks for the next one only when somebody wants what is in it. So it never holds
- * more than a window or one entry, and nobody waits for it.
+ * LogCursor: reads the transactions after a given zxid from the local log files, oldest first,
+ * while the server keeps running. It serves learners that need more history than memory holds. It
+ * reads asynchronously, one window at a time and only on demand, so it holds at most one window or
+ * entry and never blocks the server.
  *
- * At first it searches: is the zxid in the log, so that what follows is all that the learner lacks?
- * An entry counts when it is whole and follows the one before; whatever else it meets ends it. Our
- * files are complete when the next one is there, and the newest is good up to what is synced. So an
- * end or a damage is believed only of bytes that were read after that was known.
+ * It first searches for the zxid, to confirm that the following entries are exactly what the
+ * learner lacks. An entry is accepted if it is intact and follows the previous one; anything else
+ * stops the cursor. A Zabra log file is complete once the next one exists, and the newest is valid
+ * up to the synced position. An end of file or damage is therefore trusted only in bytes that were
+ * read after that was known.
  */
 
 import { counterOf, epochOf, TXN_HEADER_BYTES, ZXID_NONE, zxidToHex } from '@zabra/protocol';
@@ -37,7 +38,7 @@ export interface CursorOwner {
   onClosed(cursor: LogCursor): void;
 }
 
-/** What stands at the present position. */
+/** What stands at the current position. */
 type Found = 'entry' | 'end' | 'unread' | 'damage';
 
 export class LogCursor {
@@ -46,7 +47,7 @@ export class LogCursor {
   readonly #owner: CursorOwner;
   readonly #afterZxid: number;
   #segment: NamedFile;
-  /** The file behind the present one, once there is one. */
+  /** The file after the current one, once there is one. */
   #next: NamedFile | null = null;
   #window: Uint8Array = new Uint8Array(WINDOW_BYTES);
   #view: DataView;
@@ -94,7 +95,7 @@ export class LogCursor {
     this.#read();
   }
 
-  /** Of the file that is being read: it and all behind it have to stay. */
+  /** Of the file that is being read: it and all after it have to stay. */
   get segmentZxid(): number {
     return this.#segment.zxid;
   }
@@ -143,7 +144,7 @@ export class LogCursor {
     }
     this.#next = nextOf(this.#port, this.#segment);
     if (this.#next === null) {
-      return this.#fail(`the log ends behind zxid 0x${zxidToHex(this.#lastZxid)}`);
+      return this.#fail(`the log ends after zxid 0x${zxidToHex(this.#lastZxid)}`);
     }
     this.#readAnew();
     return true;
@@ -179,7 +180,7 @@ export class LogCursor {
       return this.#isFileEnd ? this.#damaged('the file is shorter than a header') : 'unread';
     }
     if (!isLogMagic(this.#view.getInt32(this.#at))) {
-      return this.#damaged('the file does not start as a transaction log');
+      return this.#damaged('the file has no transaction log header');
     }
     this.#isHeaderRead = true;
     this.#link = readLink(this.#view, this.#at);
@@ -221,7 +222,7 @@ export class LogCursor {
     return gap ?? (isUnproven ? 'it begins an epoch and has no link to the previous one' : null);
   }
 
-  /** What was read last is the first behind the zxid; `before` came before it. */
+  /** Handles the first entry after the zxid; `before` is the zxid that precedes it. */
   #onFirst(before: number): void {
     this.state = this.#isJoint(before) ? 'found' : 'absent';
     this.#isFirstHeld = true;
@@ -230,7 +231,7 @@ export class LogCursor {
   #isJoint(before: number): boolean {
     const after = this.#afterZxid;
     if (before === after) return true;
-    // An epoch mark is no transaction: whoever stands at it holds all of the epochs before.
+    // An epoch mark is not a transaction: a learner at the mark has all earlier epochs.
     if (before !== ZXID_NONE && counterOf(after) === 0) return true;
     // It holds what our log does not reach back to; the leader of an epoch is one.
     return before === ZXID_NONE && this.zxid === after + 1 && epochOf(this.zxid) === epochOf(after);
@@ -257,13 +258,13 @@ export class LogCursor {
     this.#read();
   }
 
-  /** Bytes of what stands at the present position, as far as they are known. */
+  /** Bytes of what stands at the current position, as far as they are known. */
   #wantedBytes(): number {
     if (!this.#isHeaderRead || this.#windowEnd - this.#at < ENTRY_HEAD_BYTES) return WINDOW_BYTES;
     return Math.max(WINDOW_BYTES, this.#view.getInt32(this.#at + 8) + ENTRY_OVERHEAD_BYTES);
   }
 
-  /** The window begins at the present position; what of that was read is kept. */
+  /** The window begins at the current position; what of that was read is kept. */
   #moveWindow(bytes: number): void {
     const kept = this.#windowEnd - this.#at;
     if (this.#window.length === bytes) {
@@ -293,7 +294,7 @@ export class LogCursor {
 
   #fail(reason: string): false {
     this.state = 'failed';
-    this.failure = `Cannot read on in "${this.#segment.name}": ${reason}`;
+    this.failure = `Cannot continue reading "${this.#segment.name}": ${reason}`;
     this.#owner.onFailed(this);
     return false;
   }

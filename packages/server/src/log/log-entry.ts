@@ -1,6 +1,6 @@
 /**
- * LogEntry: whether one entry of a log file (`log-format`) is whole, and what its header says. For
- * everybody who reads log files, however the bytes came.
+ * LogEntry: validates one log entry (`log-format`) and decodes its header. All readers of log files
+ * use it.
  */
 
 import { adler32, EPOCH_MAX, epochOf, TXN_HEADER_BYTES, zxidFrom } from '@zabra/protocol';

@@ -1,7 +1,4 @@
-/**
- * The example of storage-and-config.md 3.3, byte for byte: what we write is what is printed there,
- * and what is printed there is read.
- */
+/** Tests that the example in storage-and-config.md 3.3 is written and read byte for byte. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

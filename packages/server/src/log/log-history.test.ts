@@ -1,6 +1,6 @@
 /**
- * Which log files may serve learners: ours, without a hole, and not longer than a part of a
- * snapshot.
+ * Tests which log files may be sent to learners: they must be written by Zabra, have no gap, and
+ * not exceed a fraction of the snapshot size.
  */
 
 import assert from 'node:assert/strict';
@@ -108,7 +108,7 @@ test('LogHistory begins anew after Apache has gone on with our log', () => {
   disk.put('log', 'zabra.watermark', watermark);
   disk.put('snap', 'zabra.log-elsewhere', mark);
   const next = restarted(disk, ROLLING);
-  assert.ok(next.messages.some((message) => message.includes('another log')));
+  assert.ok(next.messages.some((message) => message.includes('a different log')));
   write(next, 2);
   assert.equal(oldestServed(next), 6);
 });

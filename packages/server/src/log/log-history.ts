@@ -1,11 +1,11 @@
 /**
- * LogHistory: the history in our log files, for whoever wants older transactions than memory holds:
- * whether the files may be used for that, and who reads in them, so that they stay meanwhile.
+ * LogHistory: provides transactions from the log files that are no longer in memory. It decides
+ * whether the files may be used, and tracks readers so that their files are not removed.
  *
- * They may be used from the first file on that is ours and behind which there is no hole
- * (`watermark`), and where reading them is worth more than a snapshot would be: as in Apache
- * (quorum-protocol.md 7, upstream `ZKDatabase.calculateTxnLogSizeLimit`), the files behind the one
- * in which to begin must not be longer, padding and all, than a part of the newest snapshot.
+ * Files may be used starting with the first one that Zabra wrote and after which there is no gap
+ * (`watermark`), and only if that is cheaper than a snapshot. As in Apache (quorum-protocol.md 7,
+ * upstream `ZKDatabase.calculateTxnLogSizeLimit`), the files after the starting file, including
+ * padding, must not exceed a fraction of the newest snapshot's size.
  */
 
 import { ZXID_MAX, ZXID_NONE } from '@zabra/protocol';

@@ -1,6 +1,6 @@
 /**
- * Marks: small files in the snapshot directory that outlive the loss of the log and its watermark.
- * Without them, an old snapshot would pass for the whole history.
+ * Marks: small files in the snapshot directory that survive the loss of the log and its watermark.
+ * Without them, an old snapshot would look like the complete history.
  *
  *   zabra.newest-log     in an ensemble: a side record with the zxid of the newest log file
  *   zabra.log-elsewhere  with two directories: the watermark's sequence when that file began
@@ -25,7 +25,7 @@ interface MarkOptions {
 export class LogMarks {
   readonly #port: DiskPort;
   readonly #options: MarkOptions;
-  /** What they say; null until this process has written them for the present history. */
+  /** What they say; null until this process has written them for the current history. */
   #written: { readonly zxid: number; readonly sequence: number } | null = null;
   #pendingCount = 0;
 

@@ -1,7 +1,7 @@
 /**
- * MemoryDisk: a disk for the tests of this room. Requests wait until `completeOne`; each is carried
- * out in steps, and a crash stops in the middle of one, then keeps, loses or tears every sector and
- * every name that no sync has covered. It can also be filled from a directory of real files.
+ * MemoryDisk: a disk for this module's tests. Requests wait for `completeOne` and are executed in
+ * steps. A crash interrupts a request, and then keeps, loses or tears each unsynced sector and
+ * directory entry. The disk can also be loaded from a directory of real files.
  */
 
 import assert from 'node:assert/strict';

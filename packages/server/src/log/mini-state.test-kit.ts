@@ -1,7 +1,7 @@
 /**
  * MiniState: a tree and sessions as plain objects, with just enough of the replay rules
- * (storage-and-config.md 5.1, 7 and 9) to tell whether a data directory of a real server was read
- * as that server read it. An oracle for the tests of this room, which must not know the real tree.
+ * (storage-and-config.md 5.1, 7 and 9) to check that an Apache data directory is read as Apache
+ * reads it. It is the oracle for this module's tests, which must not depend on the real tree.
  */
 
 import {

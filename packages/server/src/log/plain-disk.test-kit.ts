@@ -1,8 +1,7 @@
 /**
- * PlainDisk: two directories in memory that never fail, for tests and for runs of a million
- * transactions: files grow in place, nothing is reserved for them, and what is removed is gone.
- * Requests are carried out when they complete, and they complete when the test says so. What disks
- * do wrong is the affair of `MemoryDisk` and of the simulator.
+ * PlainDisk: two in-memory directories that never fail, for tests and for runs of a million
+ * transactions. Files grow in place without preallocation, and removed files are freed. Requests
+ * are executed when the test completes them. `MemoryDisk` and the simulator model disk faults.
  */
 
 import type { DiskDirectory, DiskReader, DiskRequest } from './disk.ts';

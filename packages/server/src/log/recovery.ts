@@ -1,19 +1,20 @@
 /**
- * Recovery: from what the directories hold to a state in memory that equals it, in slices. The
- * order of events:
+ * Recovery: incrementally rebuilds the in-memory state from the data directories. The steps are:
  *
- *   1 an intent that was on stable storage is carried out (`roll-forward`)
- *   2 the newest snapshot that loads whole is the base; none: an empty state, if that is believable
- *   3 the log is replayed from there (`replay`)
- *   4 the history must reach what was acknowledged and what any snapshot proves to have existed
- *   5 the disk is repaired: the torn tail cut, leftovers removed, what was read made durable, the
- *     watermark and the epoch files brought up to date
+ *   1 Execute any intent that is on stable storage (`roll-forward`).
+ *   2 Load the newest intact snapshot as the base, or use an empty state if that is plausible.
+ *   3 Replay the log from there (`replay`).
+ *   4 Check that the history reaches what was acknowledged and what any snapshot proves existed.
+ *   5 Repair the disk: truncate a torn tail, remove leftovers, sync what was read, and update the
+ *     watermark and the epoch files.
  *
- * A refusal because of damage is a failure, unless the server awaits a repair. Then recovery ends
- * with an empty state and an upper bound of the history (`damage-survey`), and changes no file.
+ * A history that is rejected as damaged is a fatal failure, unless the server can wait for a
+ * repair. In that case, recovery ends with an empty state and an upper bound of the history
+ * (`damage-survey`), and changes no file.
  *
- * Only when all of 5 is on stable storage may anybody hear of the history: a vote promises it.
- * From storage-and-config.md 8 and quorum-protocol.md 4.3; where Apache guesses, it refuses.
+ * The server must not advertise its history until step 5 is on stable storage, because a vote is a
+ * promise that it has that history. Based on storage-and-config.md 8 and quorum-protocol.md 4.3.
+ * Where Apache guesses, Zabra refuses to start.
  */
 
 import { ZXID_MAX, ZXID_NONE, zxidToHex } from '@zabra/protocol';
@@ -61,7 +62,7 @@ export interface Recovered {
   readonly snapshotZxid: number;
   readonly newestSegmentZxid: number;
   readonly epochs: SettledEpochs;
-  /** Replayed behind the snapshot. */
+  /** Replayed after the snapshot. */
   readonly entryCount: number;
   /** A snapshot was skipped because it is damaged. */
   readonly hasSkipped: boolean;
@@ -79,7 +80,7 @@ export class Recovery {
   readonly #knownEpochs: SettledEpochs | null;
   readonly #sink: RecoverySink;
   #phase: Phase = 'begin';
-  /** Requests of the present phase are on their way. */
+  /** Requests of the current phase are in flight. */
   #isWaiting = false;
   #survey: Survey = { logNames: [], snapNames: [], segments: [], snapshots: [] };
   #slot: WatermarkSlot | null = null;
@@ -87,7 +88,7 @@ export class Recovery {
   #epochsOnDisk = this.#epochs;
   /** A log file with this zxid was written; ZXID_NONE: not known. */
   #newestLogZxid = ZXID_NONE;
-  /** From a watermark that is void only by its epoch: no leader truncates what was committed. */
+  /** From a watermark that is invalid only by its epoch: no leader truncates what was committed. */
   #committedZxid = ZXID_NONE;
   /** Damage that hides where the history ended, found before anything was loaded. */
   #lostEnd: string | null = null;
@@ -140,7 +141,7 @@ export class Recovery {
     const { logNames, snapNames } = this.#survey;
     this.#phase = 'survey';
     if (intent === null || lost !== null || !isOfThisDirectory(intent, logNames, snapNames)) return;
-    this.#log('info', `Finishing to ${intent.kind} to zxid 0x${zxidToHex(intent.zxid)}`);
+    this.#log('info', `Resuming an interrupted ${intent.kind} at zxid 0x${zxidToHex(intent.zxid)}`);
     watermark.adopt(intent.isWatermarked ? readWatermark(port.reader) : null, 0);
     this.#isWaiting = true;
     new RollForward(this.#parts, intent, () => {
@@ -170,7 +171,7 @@ export class Recovery {
     if (plausible.length > 0) this.#beginLoad(plausible);
     else if (this.#firstLoggedZxid !== ZXID_NONE) this.#beginWithoutSnapshot();
     else if (snapshots.some(({ zxid }) => zxid > 0)) {
-      this.#refuse('There are snapshots, none of them whole, and no log entries: history was lost');
+      this.#refuse('The history is lost: all snapshots are damaged and there are no log entries');
     } else if (options.isEnsemble && this.#mayHaveHadHistory) {
       const { current, damage } = this.#epochs;
       const sign = damage ?? `currentEpoch is ${current}`;
@@ -218,7 +219,7 @@ export class Recovery {
     if (options.isEnsemble && reason === null && slot?.isLegacy !== true)
       this.#newestLogZxid = readNewestLog(port.reader);
     if (reason !== null) {
-      this.#log('warn', `The watermark speaks of another log and is ignored: ${reason}`);
+      this.#log('warn', `Ignoring the watermark, which describes a different log: ${reason}`);
     }
   }
 
@@ -241,8 +242,8 @@ export class Recovery {
   }
 
   /**
-   * The log holds all that there ever was: the snapshot of the state before the first transaction
-   * is there, if damaged, and goes before any log file; or the log has the first zxid of all.
+   * Whether the log goes back to the beginning: either the snapshot of the initial state exists,
+   * even if damaged, and precedes all log files, or the log contains the very first zxid.
    */
   get #hasWholeLog(): boolean {
     return this.#survey.snapshots.at(-1)?.zxid === 0 || this.#firstLoggedZxid === 1;
@@ -253,7 +254,7 @@ export class Recovery {
     const mayStart = dbAutocreate || initializeMarker;
     this.#log(
       'info',
-      mayStart ? 'Starting without history' : 'No history and no leave to make one',
+      mayStart ? 'Starting without history' : 'No history, and creating one is not allowed',
     );
     this.#sink.begin();
     this.#startReplay(mayStart ? 0 : ZXID_NONE);
@@ -276,7 +277,7 @@ export class Recovery {
     this.#findings = loader.findings;
     if (result === 'none') {
       if (this.#hasWholeLog) this.#beginWithoutSnapshot();
-      else this.#refuse('None of the snapshots is whole');
+      else this.#refuse('All snapshots are damaged');
       return;
     }
     this.#base = loader.file;
@@ -310,7 +311,7 @@ export class Recovery {
       return;
     }
     if (replay.cut !== null && this.#parts.port.reader.errors.has(replay.cut.name)) {
-      this.#refuse(`Cannot tell where "${replay.cut.name}" ends`);
+      this.#refuse(`Cannot determine where "${replay.cut.name}" ends`);
       return;
     }
     const missing = this.#whatIsMissing(replay.lastZxid) ?? this.#whyOpenLogIsShort(replay);
@@ -362,7 +363,7 @@ export class Recovery {
     const { damage } = this.#epochs;
     if (damage !== null && isEnsemble) {
       const { accepted, current } = settled;
-      this.#log('warn', `${damage}: taking accepted epoch ${accepted}, current epoch ${current}`);
+      this.#log('warn', `${damage}: using accepted epoch ${accepted}, current epoch ${current}`);
     }
     this.#repair(replay, settled);
   }
@@ -376,7 +377,7 @@ export class Recovery {
     const plan: RepairPlan = {
       cut,
       lastZxid,
-      // Without syncs a file may end anywhere, and nobody would see that it did not always.
+      // Without syncs, a file may have lost its end undetectably.
       isWhole: replay.isJoined && options.forceSync,
       snapshotName: this.#base?.name ?? null,
       segments: this.#survey.segments,

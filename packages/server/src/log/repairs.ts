@@ -1,8 +1,8 @@
 /**
- * Repairs: what recovery does to the disk once it knows the history: it cuts the torn tail, removes
- * leftovers, and makes durable what it has only read, names too, since a process that died may have
- * left its last writes in the page cache. After it the log ends where the state in memory does, for
- * good.
+ * Repairs: the disk changes that recovery makes once the history is known. It truncates a torn
+ * tail, removes leftover files, and syncs the files and directory entries that it has read, because
+ * a crashed process may have left its last writes in the page cache. Afterwards the log durably
+ * ends at the same zxid as the in-memory state.
  */
 
 import { ZXID_MAX, ZXID_NONE } from '@zabra/protocol';
@@ -29,7 +29,7 @@ const LEFTOVERS = [SNAPSHOT_TEMPORARY, RECEIVED_SNAPSHOT, INTENT_FILE];
 export interface RepairPlan {
   readonly cut: Cut | null;
   readonly lastZxid: number;
-  /** What older log files hold and what comes from now on is one history without a hole. */
+  /** The older log files and all future entries form one history without a gap. */
   readonly isWhole: boolean;
   /** The base; null without one. */
   readonly snapshotName: string | null;
@@ -67,7 +67,7 @@ export class Repairs {
   }
 
   start(): void {
-    // One more than there are requests, so that nothing is over before all of them are sent.
+    // Start at one, so that the count cannot reach zero before all requests are sent.
     this.#pendingCount = 1;
     this.#repairLog();
     this.#repairSnapshots();

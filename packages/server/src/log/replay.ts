@@ -1,14 +1,15 @@
 /**
- * Replay: the log from a base zxid on, file after file, entry after entry, into a sink; and the
- * judgement of whatever is not whole (storage-and-config.md 8.1 and 8.4, ADR 8). The history it
- * hands on has no gap (`continuity`). Where Apache would continue over a gap or a doubtful end, it
- * refuses: guessing here loses writes.
+ * Replay: feeds the log, from a base zxid on, into a sink, and decides how to handle damage
+ * (storage-and-config.md 8.1 and 8.4, ADR 8). The delivered history has no gap (`continuity`).
+ * Where Apache would continue past a gap or a doubtful end, replay fails, because guessing loses
+ * writes.
  *
- * The end of the newest file is judged by the watermark:
+ * How the end of the newest file is handled depends on the watermark:
  *   in force      nothing acknowledged is missing: cut, unless a whole entry follows the damage and
  *                 no torn write explains it
  *   not in force  what Apache takes for the end of the file is cut, the rest refused
- * In older files a torn end is normal where Apache wrote them; ours were synced before the next.
+ * In older files, a torn end is normal only if Apache wrote them. Zabra syncs each file before it
+ * starts the next.
  */
 
 import { counterOf, int64Hex, ZXID_NONE, zxidToHex } from '@zabra/protocol';
@@ -20,14 +21,14 @@ import type { NamedFile } from './survey.ts';
 import { isTornWrite, TailScan } from './tail-scan.ts';
 import type { Checkpoint } from './watermark.ts';
 
-/** Most bytes behind the last whole entry that are searched for missing sectors. */
+/** Most bytes after the last complete entry that are searched for missing sectors. */
 const DOUBTFUL_BYTES_MAX = 4 << 20;
 
 /** What is known of the log before it is read. */
 export interface ReplayBounds {
-  /** Where the history ends that the log is to go on with. */
+  /** Where the history ends that the log is to continue with. */
   readonly baseZxid: number;
-  /** Null: no watermark is in force. */
+  /** Null: no watermark is valid. */
   readonly syncedZxid: number | null;
   /** Files from this one on were written by us. */
   readonly ownSinceZxid: number;
@@ -69,13 +70,13 @@ export class Replay {
   #isReading = false;
   #scan: TailScan | null = null;
   #isFirst = true;
-  /** Entries read from the present file, applied or not. */
+  /** Entries read from the current file, applied or not. */
   #entryCount = 0;
   /** Last entry seen, applied or not. */
   seenZxid = ZXID_NONE;
   /**
-   * The log goes on where the base ends. False: what is in older entries may not be all that the
-   * base holds, or it is not known.
+   * The log continues where the base ends. If false, the older entries may not cover everything in
+   * the base.
    */
   isJoined = true;
   /** Last entry applied, or the base. */
@@ -86,7 +87,7 @@ export class Replay {
   refusal: string | null = null;
   /** The refusal is that the checkpoint does not match. */
   isUnreproduced = false;
-  /** File and position behind the last entry that counts; null: none was seen. */
+  /** File and position after the last entry that counts; null: none was seen. */
   end: { readonly segmentZxid: number; readonly bytes: number } | null = null;
 
   constructor(
@@ -104,7 +105,7 @@ export class Replay {
     this.#verifyCheckpoint();
   }
 
-  /** Goes on by about `bytesMax` bytes. */
+  /** Continues by about `bytesMax` bytes. */
   step(bytesMax: number): 'more' | 'done' | 'refused' {
     let done = 0;
     while (this.refusal === null) {

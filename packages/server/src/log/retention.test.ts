@@ -1,5 +1,6 @@
 /**
- * autopurge, row by row as Apache decides (storage-and-config.md 10.2), and as Storage does it.
+ * Tests autopurge case by case against Apache's rules (storage-and-config.md 10.2), and as Storage
+ * runs it.
  */
 
 import assert from 'node:assert/strict';

@@ -1,8 +1,8 @@
 /**
- * Retention: which files autopurge removes (storage-and-config.md 10.2), as Apache decides it. The
- * newest snapshots that pass the quick test are kept, and the log files that replay from the oldest
- * of them needs. A name with the right start and no zxid counts as older than everything and goes
- * too; any other name is left alone.
+ * Retention: selects the files that autopurge removes, by Apache's rules (storage-and-config.md
+ * 10.2). It keeps the newest snapshots that pass the quick test, and the log files needed to replay
+ * from the oldest of them. A name with the right prefix but no zxid counts as the oldest and is
+ * removed. Other names are ignored.
  */
 
 import { ZXID_MAX } from '@zabra/protocol';
@@ -15,7 +15,7 @@ import {
 } from './file-names.ts';
 import { plausibleSnapshots, surveyDirectories } from './survey.ts';
 
-/** Fewer are not believed to be meant. */
+/** Smaller counts are assumed to be mistakes. */
 export const RETAIN_COUNT_MIN = 3;
 
 export interface PurgePlan {

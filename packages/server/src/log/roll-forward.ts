@@ -1,12 +1,12 @@
 /**
- * RollForward: carries out an intent, step by step, each on stable storage before the next. Every
- * step may be repeated, so that a crash between any two is followed by doing all of them again.
+ * RollForward: executes an intent step by step, making each step durable before the next. Every
+ * step is idempotent, so all steps are simply repeated after a crash.
  *
  *   truncate   snapshots above the zxid go, log files behind the cut go, the cut is made
  *   install    all log files go, the received snapshot gets its name, all other snapshots go;
  *              or they all stay, under the names of a kept history
  *
- * Then the watermark says what the log is now, and the intent goes.
+ * Finally, the watermark is rewritten for the new log and the intent is removed.
  */
 
 import { ZXID_MAX, ZXID_NONE } from '@zabra/protocol';
@@ -40,9 +40,9 @@ export class RollForward {
   }
 
   /**
-   * Also at start, when the intent was found on disk: after a kill it, or its name, may have been
-   * read from the page cache only, and so may what is to take the place of the history. Nothing is
-   * removed on their word before they are on stable storage.
+   * Also runs at startup for an intent found on disk. After a kill, the intent, its directory entry
+   * and the replacement history may exist only in the page cache, so they are synced before
+   * anything is removed.
    */
   start(): void {
     this.#syncReplacement(() => {
@@ -76,8 +76,8 @@ export class RollForward {
   }
 
   /**
-   * All names are those of the intent, whether the files are still there or not: after a kill they
-   * may be gone for everybody who looks, and be back once the power has gone.
+   * Removes all names in the intent, even if the files seem to be gone: after a kill, an unsynced
+   * removal could be undone by a power cut.
    */
   #removeSnapshots(next: () => void): void {
     const { snapshotNames } = this.#intent;

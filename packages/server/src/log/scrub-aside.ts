@@ -1,7 +1,8 @@
 /**
- * Which files a repair by the scrub sets aside. What stays must be a history without a gap: after a
- * rollback, Apache would replay across one and send followers a DIFF across it. So a damaged log
- * file takes all older ones with it, and the snapshots that need them.
+ * Selects the files that a scrub repair sets aside. The remaining history must have no gap, because
+ * after a rollback Apache would replay across the gap and send followers a DIFF across it. A
+ * damaged log file is therefore set aside with all older log files and the snapshots that need
+ * them.
  */
 
 import { ZXID_NONE } from '@zabra/protocol';

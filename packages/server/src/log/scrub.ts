@@ -224,7 +224,7 @@ export class Scrub {
       ? `. The files that it replaces are kept as "${asideName(repair, '*')}"`
       : '';
     const snapshot = snapshotName(this.#writtenZxid);
-    this.#parts.log('warn', 'Scrub', `Repaired: recovery starts from "${snapshot}" now${kept}`);
+    this.#parts.log('warn', 'Scrub', `Repaired: recovery now starts from "${snapshot}"${kept}`);
     this.#isSettingAside = false;
     this.#findings = [];
     this.stats.repairCount++;

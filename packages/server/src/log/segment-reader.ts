@@ -1,8 +1,7 @@
 /**
- * SegmentReader: the entries of one log file, one after another, by bounded reads (format in
- * `log-format`). It verifies each entry and names what is wrong with the first one that is not
- * whole; what to make of that is the affair of recovery. Each buffer it reads into is a new one and
- * never written again, so that whoever gets a payload may keep it.
+ * SegmentReader: reads the entries of one log file in order, with bounded reads (see `log-format`).
+ * It verifies each entry and describes the first damaged one; recovery decides what to do about it.
+ * Read buffers are never reused, so callers may keep payloads.
  */
 
 import { ZXID_NONE } from '@zabra/protocol';
@@ -108,7 +107,7 @@ export class SegmentReader {
     if (headerBytes < LOG_HEADER_BYTES) {
       this.#damaged(kind, `the file has ${headerBytes} bytes, less than a header`);
     } else if (!isLogMagic(this.#view.getInt32(0))) {
-      this.#damaged(kind, 'the file does not start as a transaction log');
+      this.#damaged(kind, 'the file has no transaction log header');
     } else {
       this.link = readLink(this.#view, 0);
       this.position = LOG_HEADER_BYTES;

@@ -1,6 +1,6 @@
 /**
- * Files that a repair has set aside, `zabra.damaged.<number>.<name>`. Nothing reads them; they stay
- * for the operator. Those of the latest repair always stay, earlier ones within fixed limits.
+ * Files that a repair has set aside as `zabra.damaged.<number>.<name>`. They are kept only for the
+ * operator. Those from the latest repair are always kept, and earlier ones up to fixed limits.
  */
 
 import type { DiskDirectory, DiskReader } from './disk.ts';

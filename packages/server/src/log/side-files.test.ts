@@ -1,6 +1,6 @@
 /**
- * Side files: the watermark, its slots and its signature; the intent; the frame they share; names
- * and epoch files. An interlude of Apache makes them void.
+ * Tests side files: the watermark with its slots and signature, the intent, their common framing,
+ * file names and epoch files. Running Apache on the directory invalidates them.
  */
 
 import assert from 'node:assert/strict';

@@ -1,20 +1,20 @@
 /**
- * Frame of what our side files hold (ADR 8): never torn without being noticed, and read
- * by the format before and the format after.
+ * The record framing of Zabra's side files (ADR 8). It detects torn writes, and can be read by the
+ * previous and the next format version.
  *
  *   record = int magic, int version, int oldest version whose reader may use it,
  *            int length, payload of that length, int CRC-32 of all before it
  *
- * A later version may only append fields to the payload unless it raises the third field; a reader
- * takes the fields that it knows. What cannot be read is never guessed at: `whyUnread` says whether
- * it is damaged or of a later version, and who needs it decides (ADR 19).
+ * A later version may only append fields to the payload, unless it raises the third field. A reader
+ * uses the fields that it knows and never guesses: `whyUnread` reports whether an unreadable record
+ * is damaged or too new, and the caller decides what to do (ADR 19).
  */
 
 import { crc32, JuteReader, JuteWriter } from '@zabra/protocol';
 
 const HEAD_BYTES = 16;
 const CHECKSUM_BYTES = 4;
-/** Longest payload that is believed, bytes. */
+/** Longest payload that is accepted, bytes. */
 const PAYLOAD_BYTES_MAX = 1 << 20;
 
 /** The watermark is written after most syncs, so its buffer is reused. */
@@ -58,7 +58,7 @@ export function whyUnread(kind: RecordKind, bytes: Uint8Array, start: number): s
   const oldestReader = r.int();
   if (oldestReader <= kind.version) return null;
   return (
-    `it has format ${version}, which wants a reader of format ${oldestReader} at least, ` +
+    `it has format ${version}, which requires a reader of format ${oldestReader} or later, ` +
     `and this version reads format ${kind.version}`
   );
 }

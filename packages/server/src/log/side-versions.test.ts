@@ -1,7 +1,7 @@
 /**
- * Side files of other versions (ADR 19): each by name, from the future, from the past, and rubbish.
- * What can be done without is set aside with one line and made anew, what cannot ends the start and
- * says what to do, and what is not ours to know stays where it is.
+ * Tests each side file with newer, older and garbage content (ADR 19). An optional file is set
+ * aside with one log line and recreated. A required file stops the startup with advice. Unknown
+ * files are left alone.
  */
 
 import assert from 'node:assert/strict';
@@ -118,8 +118,8 @@ describe('zabra.watermark', () => {
 
   const later = ofFuture(WATERMARK, 5, payloadOf(own));
   const rows: [string, Uint8Array, RegExp][] = [
-    ['of a later format', slots(later), /format 9, which wants a reader of format 5 at least/],
-    ['of a later format beside an older slot', slots(own, later), /format 9, which wants/],
+    ['of a later format', slots(later), /format 9, which requires a reader of format 5 or later/],
+    ['of a later format beside an older slot', slots(own, later), /format 9, which requires/],
     ['of rubbish', Buffer.from('Lorem ipsum dolor sit amet'), /it is damaged/],
     ['without a byte', new Uint8Array(0), /it is damaged/],
     ['of zeros', slots(), /it is damaged/],
@@ -154,7 +154,11 @@ describe('zabra.intent', () => {
   const whole = sealed(FIRST.intent);
   const unknownKind = sealed(FIRST.intent.replace('00000044 00000001', '00000044 00000007'));
   const rows: [string, Uint8Array, RegExp][] = [
-    ['of a later format', ofFuture(INTENT, 4, payloadOf(whole)), /format 9, which wants a reader/],
+    [
+      'of a later format',
+      ofFuture(INTENT, 4, payloadOf(whole)),
+      /format 9, which requires a reader/,
+    ],
     ['of rubbish', Buffer.from('Lorem ipsum dolor sit amet'), /it is damaged/],
     ['that ends early', whole.subarray(0, 40), /it is damaged/],
     ['without a byte', new Uint8Array(0), /it is damaged/],
@@ -169,9 +173,9 @@ describe('zabra.intent', () => {
       const before = disk.submittedCount;
       const host = new Host(disk);
       const failure = host.recover() ?? '';
-      assert.match(failure, /^Cannot finish what "zabra.intent" has begun: /);
+      assert.match(failure, /^Cannot finish the change in "zabra.intent": /);
       assert.match(failure, why);
-      assert.match(failure, /Start the version that wrote it once; if that cannot be, /);
+      assert.match(failure, /Start the version that wrote the file once\. If that is impossible, /);
       assert.equal(host.storage.failure?.code, 1);
       assert.equal(disk.submittedCount, before);
     });

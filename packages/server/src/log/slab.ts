@@ -1,13 +1,13 @@
 /**
- * SlabWriter: one encoding, three readers. Entries are encoded one behind another, in the format of
- * the log, into append-only slabs; the disk takes a contiguous range of them, learners get views of
- * the payloads, DIFF keeps (slab, start, end). A slab is never reused nor changed where it was
- * written, so nobody counts references; the collector does.
+ * SlabWriter: encodes each transaction once, in log format, into append-only slabs that three
+ * consumers share. The disk writes a contiguous range, learners get views of the payloads, and DIFF
+ * keeps (slab, start, end). Written bytes are never changed or reused, so the garbage collector
+ * frees slabs and no reference counting is needed.
  *
- * A payload is written where it will lie: `begin` gives the writer, `end` completes the entry. One
- * that outgrows what was expected takes the slab's present content along into a larger one.
+ * A payload is encoded in place: `begin` returns the writer and `end` completes the entry. If a
+ * payload outgrows its estimate, the slab's current content is copied into a larger slab.
  *
- * Invariant: an entry lies in one slab, whole; `position` is where the next one starts.
+ * Invariant: an entry never spans slabs; `position` is where the next one starts.
  */
 
 import { adler32, JuteWriter } from '@zabra/protocol';
@@ -30,7 +30,7 @@ export class SlabWriter {
     return this.#writer.buffer;
   }
 
-  /** Takes the payload of the next entry, of about so many bytes. */
+  /** Takes the payload of the next entry, of about this many bytes. */
   begin(payloadBytes: number): JuteWriter {
     const bytes = payloadBytes + ENTRY_OVERHEAD_BYTES;
     // A slab that has grown is not filled, or it would grow again at its end, without bound.
@@ -43,7 +43,7 @@ export class SlabWriter {
   }
 
   /**
-   * Completes the entry begun last. Its bytes end at `position` of the present slab; returns where
+   * Completes the entry begun last. Its bytes end at `position` of the current slab; returns where
    * they start. The payload starts ENTRY_HEAD_BYTES later.
    */
   end(): number {

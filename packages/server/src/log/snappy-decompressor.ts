@@ -1,11 +1,12 @@
 /**
- * SnappyDecompressor: the stream of snappy-java, as Apache writes compressed snapshots.
+ * SnappyDecompressor: decodes the snappy-java stream format, which Apache uses for compressed
+ * snapshots.
  *
  *   stream = 82 53 4E 41 50 50 59 00, int version, int compatible version, chunk*
  *   chunk  = int length, raw snappy block of that length
  *
- * It has no end of its own and no checksum: the file ends it, and the snapshot's seals are in the
- * plain bytes.
+ * The stream has no terminator and no checksum. It ends with the file, and the snapshot's seals are
+ * in the uncompressed data.
  */
 
 import type { Decompressor } from './decompressor.ts';
@@ -13,7 +14,7 @@ import type { Decompressor } from './decompressor.ts';
 export const SNAPPY_START = [0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0];
 const STREAM_HEADER_BYTES = 16;
 const CHUNK_HEADER_BYTES = 4;
-/** Largest block that is believed, plain or compressed; writers use 32 KiB. */
+/** Largest block that is accepted, plain or compressed; writers use 32 KiB. */
 const BLOCK_BYTES_MAX = 16 << 20;
 
 export class SnappyDecompressor implements Decompressor {
@@ -76,7 +77,7 @@ export class SnappyDecompressor implements Decompressor {
   #takeHeader(): boolean {
     if (this.#input.length < STREAM_HEADER_BYTES) return false;
     if (SNAPPY_START.some((byte, index) => this.#input[index] !== byte)) {
-      this.error = 'the file does not start as a snappy stream';
+      this.error = 'the file has no snappy header';
       return false;
     }
     this.#position = STREAM_HEADER_BYTES;
@@ -86,8 +87,8 @@ export class SnappyDecompressor implements Decompressor {
 }
 
 /**
- * The plain bytes of one raw block: a varint of their count, then literals and copies. The two low
- * bits of a tag say which: 0 literal, 1 to 3 copies whose distance has 11, 16 or 32 bits.
+ * The uncompressed bytes of one raw block: a varint of their count, then literals and copies. The
+ * two low bits of a tag say which: 0 literal, 1 to 3 copies whose distance has 11, 16 or 32 bits.
  */
 export function snappyBlock(bytes: Uint8Array, start: number, end: number): Uint8Array | string {
   const block = new BlockReader(bytes, start, end);
@@ -100,7 +101,7 @@ export function snappyBlock(bytes: Uint8Array, start: number, end: number): Uint
     const kind = tag & 3;
     let count = tag >>> 2;
     if (kind === 0) {
-      // Up to 60 the count is in the tag, above it in one to four bytes behind the tag.
+      // Up to 60 the count is in the tag, above it in one to four bytes after the tag.
       count = 1 + (count < 60 ? count : block.number(count - 59));
       if (count > end - block.position || count > length - made) return 'a literal is too long';
       plain.set(bytes.subarray(block.position, block.position + count), made);
@@ -110,7 +111,7 @@ export function snappyBlock(bytes: Uint8Array, start: number, end: number): Uint
         kind === 1 ? ((tag >>> 5) << 8) | block.number(1) : block.number(kind * 2 - 2);
       count = kind === 1 ? 4 + ((tag >>> 2) & 7) : 1 + count;
       if (block.failed || distance === 0 || distance > made || count > length - made) {
-        return 'a copy leads out of the block';
+        return 'a back reference points outside the block';
       }
       for (let index = made; index < made + count; index++) {
         plain[index] = plain[index - distance] as number;

@@ -1,6 +1,6 @@
 /**
- * The example of storage-and-config.md 5.3, byte for byte, and every other tail that a server may
- * write; and that no damage passes for a snapshot.
+ * Tests the example in storage-and-config.md 5.3 byte for byte, every other trailer that a server
+ * may write, and that damaged snapshots are rejected.
  */
 
 import assert from 'node:assert/strict';

@@ -9,9 +9,10 @@
  *   digest  = long zxid, int version, long tree digest
  *   zxid    = long last processed zxid
  *
- * A seal's checksum is the Adler-32 of every plain byte before the checksum itself. The tail does
- * not say which sections it has; the count of bytes behind the first seal does. Apache's reader
- * goes by its own flags instead, so a writer never emits the zxid section without the digest.
+ * A seal's checksum is the Adler-32 of all uncompressed bytes before it. The trailer does not list
+ * its sections; they are inferred from the number of bytes after the first seal. Apache's reader
+ * relies on its own settings instead, so the writer never emits the zxid section without the
+ * digest.
  */
 
 import {
@@ -76,7 +77,7 @@ export interface SnapshotTail {
 }
 
 /**
- * Reads everything behind the body. `sum` is the Adler-32 up to there. A string says what is wrong.
+ * Reads everything after the body. `sum` is the Adler-32 up to there. A string says what is wrong.
  */
 export function readTail(r: JuteReader, sum: number): SnapshotTail | string {
   const seals = new SealReader(r, sum);

@@ -1,7 +1,7 @@
 /**
- * SnapshotJob: one snapshot from its first byte to the name under which recovery finds it: either
- * one beside the log, or one received from a leader that replaces everything there was (S9). The
- * second kind becomes the history in one atomic step, when its intent is on stable storage.
+ * SnapshotJob: writes one snapshot and gives it its final name. The snapshot is either a regular
+ * one that accompanies the log, or one from a leader that replaces the whole history (S9). The
+ * replacement takes effect atomically when its intent is on stable storage.
  */
 
 import { ZXID_NONE, zxidToHex } from '@zabra/protocol';

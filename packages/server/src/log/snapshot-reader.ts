@@ -1,7 +1,7 @@
 /**
- * SnapshotReader: loads one snapshot file into a sink, in slices, and verifies every seal before
- * the sink is told that its state is good. A snapshot is whole or worthless: whatever is wrong with
- * it, the next older one is tried.
+ * SnapshotReader: incrementally loads one snapshot file into a sink, and verifies every seal before
+ * it tells the sink that the state is valid. After any error, the snapshot is discarded and the
+ * next older one is tried.
  */
 
 import { adler32, EMPTY_BYTES, JuteReader, ZXID_NONE } from '@zabra/protocol';
@@ -38,7 +38,7 @@ export class SnapshotReader {
   error: string | null = null;
   /** See `zxidInHeader`. */
   headerZxid: number = ZXID_NONE;
-  /** The sections behind the body, once it is loaded. */
+  /** The sections after the body, once it is loaded. */
   tail: SnapshotTail | null = null;
 
   constructor(source: SnapshotSource, sink: BodySink) {
@@ -46,7 +46,7 @@ export class SnapshotReader {
     this.#sink = sink;
   }
 
-  /** Goes on by up to `bytesMax` plain bytes, or a little more. */
+  /** Continues by up to `bytesMax` uncompressed bytes, or a little more. */
   step(bytesMax: number): 'more' | 'loaded' | 'bad' {
     let done = 0;
     while (this.error === null && !this.#sink.ended) {
@@ -85,7 +85,7 @@ export class SnapshotReader {
     }
     const r = new JuteReader().reset(this.#chunk, 0, this.#end);
     if (this.#end < SNAPSHOT_HEADER_BYTES || r.int() !== SNAPSHOT_MAGIC) {
-      this.error = 'the file does not start as a snapshot';
+      this.error = 'the file has no snapshot header';
       return false;
     }
     this.headerZxid = zxidInHeader(this.#chunk);
@@ -99,7 +99,7 @@ export class SnapshotReader {
     this.#start += count;
   }
 
-  /** What remains of the chunk, and a little of the file behind it. */
+  /** What remains of the chunk, and a little of the file after it. */
   #readTail(): void {
     const tail = new Uint8Array(TAIL_BYTES_MAX);
     const held = this.#chunk.subarray(this.#start, Math.min(this.#end, this.#start + tail.length));
@@ -128,7 +128,7 @@ export class SealCheck {
   #header: Uint8Array = EMPTY_BYTES;
   #sum = 1;
 
-  /** The next plain bytes. */
+  /** The next uncompressed bytes. */
   push(bytes: Uint8Array): void {
     const missing = SNAPSHOT_HEADER_BYTES - this.#header.length;
     if (missing > 0) this.#header = Uint8Array.of(...this.#header, ...bytes.subarray(0, missing));

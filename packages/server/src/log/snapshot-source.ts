@@ -1,6 +1,7 @@
 /**
- * SnapshotSource: the plain bytes of one snapshot file, in order, whatever way it is compressed.
- * Knows nothing of what they mean. Also the quick test, which looks at a few bytes of the file.
+ * SnapshotSource: returns the uncompressed bytes of one snapshot file in order, without
+ * interpreting them. This file also has the quick test, which checks only a few bytes of a
+ * snapshot.
  */
 
 import type { Decompressor } from './decompressor.ts';
@@ -32,7 +33,9 @@ export class SnapshotSource {
     this.#compressed = new Uint8Array(this.#decompressor === null ? 0 : COMPRESSED_READ_BYTES);
   }
 
-  /** Writes up to `length` plain bytes, at most 1 MiB, at `offset`; 0 at the end or in error. */
+  /**
+   * Writes up to `length` uncompressed bytes, at most 1 MiB, at `offset`; 0 at the end or in error.
+   */
   read(target: Uint8Array, offset: number, length: number): number {
     const decompressor = this.#decompressor;
     if (decompressor === null) return this.#readFile(target, offset, length);

@@ -1,7 +1,7 @@
 /**
- * SnapshotTrigger: when the log rolls and a snapshot is due (storage-and-config.md 4.4): after
- * between half and all of `snapCount` entries, or of a count of bytes, drawn anew each time so that
- * the members of an ensemble do not all write at once.
+ * SnapshotTrigger: decides when to roll the log and take a snapshot (storage-and-config.md 4.4).
+ * The threshold is between half and all of `snapCount` entries, or of a byte limit. It is
+ * randomized each time, so that the members of an ensemble do not all write snapshots at once.
  */
 
 import type { Prng } from '@zabra/protocol';
@@ -26,7 +26,7 @@ export class SnapshotTrigger {
     this.reset();
   }
 
-  /** Counts on from so many entries since the last snapshot, towards new limits. */
+  /** Counts on from this many entries since the last snapshot, towards new limits. */
   reset(entries = 0): void {
     const half = Math.floor(this.#snapCount / 2);
     this.#entries = entries;

@@ -1,10 +1,10 @@
 /**
- * SnapshotWriter: one snapshot from a stream of the state to a temporary file, in slices: header,
- * body, seals and sections as `snapshot-format` has them. Two buffers take turns, so that one is
- * filled while the other is written and a slow disk holds back the stream, not the memory. What was
- * written is synced every few megabytes, lest one big sync at the end delays the log's.
+ * SnapshotWriter: incrementally writes a state stream to a temporary snapshot file, with the
+ * header, body, seals and sections of `snapshot-format`. It fills one of two buffers while the
+ * other is written, so a slow disk throttles the stream instead of increasing memory use. It syncs
+ * every few megabytes, so that one large final sync does not delay log syncs.
  *
- * It ends when everything is written; who names the file, and when, is the owner's affair.
+ * It finishes when everything is written. The owner renames the file.
  */
 
 import { adler32, JuteWriter, ZXID_NONE } from '@zabra/protocol';
@@ -57,7 +57,7 @@ export class SnapshotWriter {
     return this.#position;
   }
 
-  /** Whether no write is under way: then the file may be renamed or removed. */
+  /** Whether no write is in progress: then the file may be renamed or removed. */
   get isIdle(): boolean {
     return this.#free.length === BUFFER_COUNT;
   }
@@ -75,7 +75,7 @@ export class SnapshotWriter {
     return this.isIdle ? 'written' : 'wait';
   }
 
-  /** The stream is given up. */
+  /** Aborts the stream. */
   abort(): void {
     if (!this.#isComplete && !this.#isAborted) this.#parts.stream.close();
     this.#isAborted = true;

@@ -1,6 +1,4 @@
-/**
- * What the parts of storage share: the way to the disk, what is known of the log, and the log.
- */
+/** The objects that the parts of storage share: the disk port, the log's metadata, and the log. */
 
 import type { DiskPort } from './disk-port.ts';
 import type { SnapshotTrigger } from './snapshot-trigger.ts';

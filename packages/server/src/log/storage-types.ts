@@ -1,7 +1,7 @@
 /**
- * The words that `Storage` and its users share: options, what recovery pours the history into, what
- * a snapshot is drawn from, what comes back. This is all that the log room knows of a tree: a body
- * of bytes that somebody else understands, and transactions as ranges of bytes.
+ * The types that `Storage` shares with its users: options, the sink for recovery, the source for
+ * snapshots, and results. To this module, a tree is an opaque snapshot body and transactions are
+ * byte ranges.
  */
 
 import type { JuteWriter } from '@zabra/protocol';
@@ -26,7 +26,9 @@ export interface StorageOptions {
   readonly forceSync: boolean;
   /** Longest log entry and longest field that recovery accepts, bytes. */
   readonly recordBytesMax: number;
-  /** Most of a snapshot's size that log files may have which are read instead; 0: any; <0: none. */
+  /**
+   * Limit for log files sent instead of a snapshot, as a fraction of its size; 0: any; <0: none.
+   */
   readonly snapshotSizeFactor: number;
   /** `snapshot.trust.empty`: entries without any snapshot are replayed from an empty state. */
   readonly snapshotTrustEmpty: boolean;
@@ -49,9 +51,9 @@ export interface StorageListener {
   /** Everything that the command which returned this token promised is on stable storage. */
   onStored(token: number): void;
   /**
-   * The cut that `truncate` began is over. True: the log ends at the zxid, on disk for good, and
-   * the caller recovers again into a fresh state. False: it turned out to be impossible, nothing on
-   * disk has changed, and only a snapshot of the leader can help.
+   * The truncation has finished. True: the log durably ends at the zxid, and the caller must
+   * recover into a fresh state. False: it was impossible, nothing on disk has changed, and a
+   * snapshot from the leader is needed.
    */
   onTruncated(done: boolean): void;
 }
@@ -59,7 +61,7 @@ export interface StorageListener {
 /** What must last cannot be written: the disk is full, read-only or broken. */
 export const EXIT_WRITE = 10;
 
-/** Why storage cannot go on; the process ends with this exit code. Never retried. */
+/** Why storage cannot continue; the process ends with this exit code. Never retried. */
 export interface StorageFailure {
   /** 1 recovery, 3 data directories mixed up, 10 see `EXIT_WRITE`. */
   readonly code: number;
@@ -72,7 +74,7 @@ export interface StorageFailure {
  */
 export type RecoveryStep = 'more' | 'wait' | 'done' | 'failed';
 
-/** Where recovery pours the history into. */
+/** The receiver of the recovered history. */
 export interface RecoverySink {
   /** An empty state: the four built-in znodes, zxid 0. Called again when a snapshot was bad. */
   begin(): void;
@@ -84,19 +86,18 @@ export interface RecoverySink {
   readonly ended: boolean;
   readonly error: string | null;
   /**
-   * The body was complete and its checksums were right: it is the state as of `zxid`, and may hold
-   * later changes up to `exactZxid`, when a server wrote it that went on working meanwhile;
-   * ZXID_MAX: nobody knows up to where.
+   * The body is complete and its checksums are valid. It is the state as of `zxid`, but a fuzzy
+   * snapshot may include later changes up to `exactZxid` (ZXID_MAX: unknown).
    */
   installBody(zxid: number, exactZxid: number): void;
   /**
    * The next transaction of the log: header, body, digest, checksum verified. The range stays
-   * unchanged for ever, so that it may be kept for learners; it pins up to 2 MiB of memory.
+   * unchanged forever, so that it may be kept for learners; it pins up to 2 MiB of memory.
    */
   applyTxn(buffer: Uint8Array, start: number, end: number): void;
   /** Not null: the last transaction was not decodable as its type says. Recovery refuses then. */
   readonly txnError: string | null;
-  /** Digest of the present state, for messages. */
+  /** Digest of the current state, for messages. */
   readonly digest: TreeDigest;
 }
 
@@ -105,11 +106,11 @@ export interface TreeDigest {
   readonly lo: number;
 }
 
-/** The state as of one zxid on its way to disk: sessions, ACL table, znodes, terminator. */
+/** The state as of one zxid in flight to disk: sessions, ACL table, znodes, terminator. */
 export interface BodyStream {
   /** Appends up to about `bytesMax` bytes; false when the last was written. */
   next(w: JuteWriter, bytesMax: number): boolean;
-  /** The copy was given up (memory bound): what came is worthless. */
+  /** The copy was aborted (memory bound): what came is worthless. */
   readonly failed: boolean;
   close(): void;
 }

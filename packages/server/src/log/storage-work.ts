@@ -1,7 +1,7 @@
 /**
- * StorageWork: what runs beside the log, one at a time: a snapshot, the installation of a received
- * one, a truncation; and the purge, which may run beside a snapshot. It decides when a snapshot is
- * due and what the log has to wait for, and it ends all of this when a role ends.
+ * StorageWork: the background work of storage. Snapshots, installations of received snapshots and
+ * truncations run one at a time; a purge may run concurrently with a snapshot. It decides when a
+ * snapshot is due and when the log must wait, and ends all work when a role ends.
  */
 
 import { ZXID_NONE, zxidToHex } from '@zabra/protocol';
@@ -30,14 +30,14 @@ export interface StorageWorkOwner {
   fail(failure: StorageFailure): void;
 }
 
-/** An installation that waits or is under way. */
+/** An installation that waits or is in progress. */
 interface Installation {
   readonly stream: BodyStream;
   readonly zxid: number;
   readonly digest: TreeDigest | null;
   readonly onStored: () => void;
   readonly replaced: Replaced;
-  /** Where the log stood, for an installation that is given up. */
+  /** Where the log stood, for an installation that is aborted. */
   readonly before: LogPosition;
   isStarted: boolean;
 }
@@ -61,10 +61,10 @@ export class StorageWork {
   snapshotZxid = ZXID_NONE;
   /** Regular snapshots in a row that the disk did not take. */
   failedSnapshotCount = 0;
-  /** A role has ended: whatever is given up now was not wanted any more. */
+  /** A role has ended: whatever is aborted now was not wanted any more. */
   #isSettling = false;
   #settled: (() => void)[] = [];
-  /** While the log ends there, no snapshot is wanted that could wait; NaN: it is. */
+  /** While the log ends at this zxid, optional snapshots are suppressed; NaN: they are not. */
   #quietZxid = Number.NaN;
 
   constructor(parts: StorageParts, owner: StorageWorkOwner) {
@@ -109,7 +109,7 @@ export class StorageWork {
     this.lacksSnapshot = !hasHistory && txnLog.lastLoggedZxid !== ZXID_NONE;
     this.#isSnapshotDue = snapshotZxid === ZXID_NONE && entryCount > 0;
     this.#quietZxid = Number.NaN;
-    // Who restarts often would else never come to a snapshot, and replay more each time.
+    // Otherwise a server that restarts often would never take a snapshot.
     this.#parts.trigger.reset(entryCount);
     txnLog.hold(this.lacksSnapshot);
   }
@@ -141,7 +141,7 @@ export class StorageWork {
     replaced: Replaced,
     onStored: () => void,
   ): void {
-    // A regular snapshot under way is of the history that is about to go.
+    // A regular snapshot in progress is of the history that is about to go.
     this.#job?.abort();
     this.#history.closeAll();
     this.scrub.restart();
@@ -207,7 +207,7 @@ export class StorageWork {
     return this.scrub.tick(nowMs, this.snapshotZxid, epochs);
   }
 
-  /** Calls back when nothing runs any more; what can be given up is given up. */
+  /** Aborts what can be aborted, and calls back when nothing is running. */
   settle(onSettled: () => void): void {
     this.#isSettling = true;
     this.#quietZxid = this.#parts.txnLog.lastLoggedZxid;
@@ -261,7 +261,7 @@ export class StorageWork {
     this.#job = null;
     this.snapshotZxid = job.kind === 'install' ? job.zxid : Math.max(this.snapshotZxid, job.zxid);
     log('info', 'Storage', `Wrote a ${job.title}, ${job.sizeBytes} bytes`);
-    // A regular snapshot that could not be given up any more leaves a waiting installation alone.
+    // A regular snapshot that could not be aborted any more leaves a waiting installation alone.
     const installation = job.kind === 'install' ? this.#installation : null;
     if (installation !== null) {
       this.#installation = null;
@@ -285,7 +285,7 @@ export class StorageWork {
       this.#onJobFailed(job, job.error);
       return;
     }
-    this.#parts.log('warn', 'Storage', `Gave up a ${job.title}`);
+    this.#parts.log('warn', 'Storage', `Aborted the ${job.title}`);
     if (job.kind === 'install') {
       if (this.#isSettling) this.#stepBack(this.#installation as Installation);
       else {
@@ -319,7 +319,7 @@ export class StorageWork {
     this.#installation = null;
   }
 
-  /** Starts what waited for the end of something else, and tells who waited for the end of all. */
+  /** Starts any waiting work, and notifies those who wait for all work to finish. */
   #goOn(): void {
     const installation = this.#installation;
     if (this.#job === null && installation !== null && !installation.isStarted) {

@@ -1,6 +1,6 @@
 /**
- * Storage as its user sees it: what comes back after a restart, what is promised when, and what
- * the files are called.
+ * Tests Storage through its public interface: what survives a restart, when durability is reported,
+ * and file names.
  */
 
 import assert from 'node:assert/strict';

@@ -1,16 +1,17 @@
 /**
- * Storage: everything durable of one server as one machine, and the peer's only door to its disk.
+ * Storage: the state machine for all durable state of one server, and the peer's only interface to
+ * the disk.
  *
- * Life: `recover`, then `step` until it says `done` (calling again each turn on `more`, after the
- * next completion on `wait`). Then, when `wantsSnapshot` (an empty directory has none, and nothing
- * is promised before there is one), `startSnapshot`; `append` as transactions come, `flush` at the
- * end of each turn, `stepWork` in each turn. `onDisk` takes every completion; `failure` is looked
- * at after it and after `step`. When a role ends: `settle`, and after its token `recover` again if
- * the state in memory is to be rebuilt.
+ * Usage: call `recover`, then `step` until it returns `done` (in the next turn after `more`, after
+ * the next completion after `wait`). If `wantsSnapshot` is then set, call `startSnapshot`: an empty
+ * directory has no snapshot, and nothing may be acknowledged until it has one. Call `append` for
+ * each transaction, `stepWork` in each turn, and `flush` at the end of each turn. Pass every
+ * completion to `onDisk`, and check `failure` after it and after `step`. When a role ends, call
+ * `settle`; once its token completes, call `recover` again if the in-memory state must be rebuilt.
  *
- * Snapshots are started by the caller, who alone knows that a state holds nothing uncommitted. All
- * knowledge of files lies in the parts: `recovery`, `txn-log`, `snapshot-job`, `truncation`,
- * `retention`, `watermark`.
+ * The caller starts snapshots, because only it knows that the state has no uncommitted changes. The
+ * files are handled by `recovery`, `txn-log`, `snapshot-job`, `truncation`, `retention` and
+ * `watermark`.
  */
 
 import { assert, type Prng, ZXID_NONE } from '@zabra/protocol';
@@ -56,19 +57,19 @@ export class Storage {
   /** Where transactions are appended. */
   readonly txnLog: TxnLog;
   readonly #work: StorageWork;
-  /** Where the recovery under way pours the history into; null: none is under way. */
+  /** Where the recovery in progress pours the history into; null: none is in progress. */
   #sink: RecoverySink | null = null;
   /** Null while it waits for what still runs. */
   #recovery: Recovery | null = null;
   #epochs: SettledEpochs | null = null;
   /** Tokens to be reported when the log is synced up to a zxid, in the order of the calls. */
   readonly #syncWaiters: { readonly zxid: number; readonly onSynced: () => void }[] = [];
-  /** Promises that need a snapshot to stand on, until there is the first one. */
+  /** Operations that are deferred until the first snapshot exists. */
   #untilSnapshot: (() => void)[] = [];
   /** Stores of an epoch that were asked for and are not complete. */
   #epochStoresPending = 0;
   readonly #untilEpochs: (() => void)[] = [];
-  /** Promises kept and not yet told. */
+  /** Tokens that are complete but not yet reported. */
   #keptTokens: number[] = [];
   /** The state in memory is not the one that the files give. */
   #isReplacing = false;
@@ -166,7 +167,7 @@ export class Storage {
     this.#work.scrub.restart();
   }
 
-  /** Goes on with recovery, reading about `bytesMax` bytes. */
+  /** Continues with recovery, reading about `bytesMax` bytes. */
   step(bytesMax: number): RecoveryStep {
     if (this.failure !== null) return 'failed';
     const recovery = this.#recovery ?? this.#openRecovery();
@@ -185,7 +186,7 @@ export class Storage {
   }
 
   /**
-   * Transactions behind a zxid out of our log files, for a learner; null when they cannot serve up
+   * Transactions after a zxid out of our log files, for a learner; null when they cannot serve up
    * to `untilZxid`. Whatever changes the history, or ends the role, closes it.
    */
   openHistory(afterZxid: number, untilZxid: number): ReturnType<StorageWork['openHistory']> {
@@ -200,7 +201,7 @@ export class Storage {
     this.#watermark.flush(this.txnLog.isBusy);
   }
 
-  /** Returns a token; memory changes at once, the word may be spoken at `onStored(token)`. */
+  /** Returns a token. Memory changes at once, but the epoch may be sent only after `onStored`. */
   storeAcceptedEpoch(epoch: number): number {
     assert(epoch >= this.acceptedEpoch, `Cannot lower acceptedEpoch to ${epoch}`);
     this.#epochs = { accepted: epoch, current: this.currentEpoch };
@@ -212,20 +213,20 @@ export class Storage {
     });
   }
 
-  /** Whose history it is from here on; on stable storage with what is written next. */
+  /** Sets the history's origin. It becomes durable with the next write. */
   nameOrigin(origin: HistoryOrigin): void {
     this.#watermark.nameOrigin(origin, this.#watermark.fields.currentEpoch, () => undefined);
   }
 
-  /** As `nameOrigin`: those write it now. */
+  /** Like `nameOrigin`, but sets only the voters that now write the history. */
   nameVoters(voters: readonly number[]): void {
     this.nameOrigin({ id: this.historyId, voters });
   }
 
   /**
-   * Waits for the first snapshot: an epoch's history must have something to stand on. Where it
-   * comes from is on stable storage before it. The voters stay those of the last epoch that served,
-   * unless others are named: this one may come to nothing.
+   * Waits for the first snapshot, because an epoch's history needs a base. The origin is stored
+   * before the epoch. Unless other voters are given, those of the last epoch that served are kept,
+   * because this epoch may never serve.
    */
   storeCurrentEpoch(
     epoch: number,
@@ -276,7 +277,10 @@ export class Storage {
 
   /** TRUNC. `started`: nothing may be appended until `listener.onTruncated`. */
   truncate(zxid: number): 'started' | 'impossible' {
-    assert(this.#sink === null && !this.#work.isTruncating, 'Storage truncates at rest');
+    assert(
+      this.#sink === null && !this.#work.isTruncating,
+      'Cannot truncate while storage is busy',
+    );
     return this.#work.truncate(zxid) ? 'started' : 'impossible';
   }
 
@@ -317,10 +321,9 @@ export class Storage {
   }
 
   /**
-   * After SNAP: the state of the stream becomes the whole durable history, all older snapshots and
-   * log files go, in one atomic switch, or stay under names that nothing reads.
-   * Returns a token. What is appended meanwhile waits for it, and it waits for what was appended
-   * before.
+   * After SNAP: atomically makes the stream's state the whole durable history. All older snapshots
+   * and log files are removed, or renamed so that nothing reads them. Returns a token. The
+   * installation is ordered after earlier appends and before later ones.
    */
   installSnapshot(
     stream: BodyStream,
@@ -338,7 +341,7 @@ export class Storage {
     });
   }
 
-  /** Goes on with what runs beside, about `bytesMax` bytes; true: call again soon. */
+  /** Continues with what runs beside, about `bytesMax` bytes; true: call again soon. */
   stepWork(bytesMax: number): boolean {
     return this.failure === null && this.#sink === null && this.#stepRest(bytesMax);
   }
@@ -361,7 +364,7 @@ export class Storage {
   }
 
   #openRecovery(): Recovery | null {
-    assert(this.#sink !== null, 'There is no recovery to go on with');
+    assert(this.#sink !== null, 'There is no recovery to continue');
     if (!this.txnLog.isSynced || !this.#work.isIdle || this.#epochStoresPending > 0) return null;
     // The epochs of a damaged history are only upper bounds.
     return new Recovery(this.#parts, this.damage === null ? this.#epochs : null, this.#sink);

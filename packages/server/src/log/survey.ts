@@ -1,6 +1,7 @@
 /**
- * Survey: what the two directories hold at start, sorted, and whether the watermark speaks of the
- * log that is there (ADR 8). It reads names and a few bytes; it changes nothing.
+ * Survey: lists and sorts the contents of the two directories at startup, and checks whether the
+ * watermark describes the existing log (ADR 8). It reads only names and a few bytes, and changes
+ * nothing.
  */
 
 import { ZXID_NONE } from '@zabra/protocol';
@@ -73,7 +74,7 @@ export function whyLogLost(reader: DiskReader, { logNames }: Survey): string | n
   const remedy =
     'a member without both version-2 directories gets the data from the others, and a ' +
     'standalone server needs a backup or "zabra recover --merge"';
-  return `The log directory (dataLogDir) ${what}. Bring it back; if it is lost, ${remedy}`;
+  return `The log directory (dataLogDir) ${what}. Restore it; if it is lost, ${remedy}`;
 }
 
 /** Up to `count` newest snapshots that are worth loading. */
@@ -91,8 +92,8 @@ export function plausibleSnapshots(
 }
 
 /**
- * Log files that matter for replay from `baseZxid` on: those that start behind it and the newest
- * one that starts at or before the first entry wanted.
+ * Log files that matter for replay from `baseZxid` on: those that start after it and the newest one
+ * that starts at or before the first entry wanted.
  */
 export function segmentsFrom(segments: readonly NamedFile[], baseZxid: number): NamedFile[] {
   const first = segments.findLastIndex(({ zxid }) => zxid <= baseZxid + 1);
@@ -113,7 +114,7 @@ export function firstLoggedZxid(
   return ZXID_NONE;
 }
 
-/** What a watermark must say of the newest log file to speak of this log. */
+/** What a watermark must say of the newest log file to describe this log. */
 export interface LogSignature {
   readonly segmentZxid: number;
   readonly segmentChecksum: number;
@@ -137,9 +138,9 @@ export function readSignature(
 }
 
 /**
- * Null when the watermark is in force, else why it is void. A newest log file older than the one it
- * names does not make it void: that file was lost, or never came into being; whether anything that
- * was acknowledged is missing is told by the end of the history.
+ * Returns why the watermark is invalid, or null. It stays valid if the newest log file is older
+ * than the one that it names: that file was lost or never created, and the end of the history shows
+ * whether acknowledged data is missing.
  */
 export function whyVoid(
   slot: WatermarkSlot,
@@ -147,7 +148,7 @@ export function whyVoid(
   acceptedEpoch: number,
 ): string | null {
   if (acceptedEpoch > slot.acceptedEpochMax) {
-    return `acceptedEpoch is ${acceptedEpoch}, it knows ${slot.acceptedEpochMax}`;
+    return `acceptedEpoch is ${acceptedEpoch}, but the watermark has ${slot.acceptedEpochMax}`;
   }
   if (signature.segmentZxid > slot.segmentZxid) return 'another server has written a newer log';
   const isSame = signature.segmentZxid === slot.segmentZxid;

@@ -1,7 +1,7 @@
 /**
- * TailScan: what lies behind the last whole entry of a log file. Three things matter there: whether
- * it is anything but zeros, whether a whole entry follows, and whether a write that the power cut
- * off explains it (ADR 8). A sliced search, since a preallocated rest may be 64 MiB.
+ * TailScan: examines the bytes after the last intact entry of a log file. It determines whether any
+ * are nonzero, whether an intact entry follows, and whether a torn write explains them (ADR 8). The
+ * scan is incremental, because the preallocated remainder may be 64 MiB.
  */
 
 import { adler32, EPOCH_MAX, epochOf, TXN_HEADER_BYTES, ZXID_NONE } from '@zabra/protocol';
@@ -18,7 +18,7 @@ import {
 } from './log-format.ts';
 import { READ_BYTES_MAX, readFully } from './segment-reader.ts';
 
-/** What a disk writes whole or not at all; smaller than that of most, which errs the safe way. */
+/** The unit of atomic writes. Most disks have larger sectors, so this errs on the safe side. */
 const SECTOR_BYTES = 512;
 /** What must be seen of an entry before its checksum is worth computing. */
 const CANDIDATE_BYTES = ENTRY_HEAD_BYTES + TXN_HEADER_BYTES;
@@ -36,7 +36,7 @@ export class TailScan {
   #position: number;
   /** Nothing but zeros, or nothing, from the start of the search on. */
   isClean = true;
-  /** Zxid of the first whole entry that follows, ZXID_NONE when none does. */
+  /** Zxid of the first complete entry that follows, ZXID_NONE when none does. */
   followingZxid = ZXID_NONE;
   /** Where that entry starts. */
   followingPosition = 0;
@@ -132,10 +132,10 @@ export class TailScan {
 }
 
 /**
- * Whether sectors that never reached the medium explain why the entry at `position` is not whole.
- * Such a sector, or the part of it that is missing, still holds the zeros that were there before
- * the write; rotten bytes are not zeros up to a border of their sector. `bytes` is what lies
- * between `position` and the next whole entry.
+ * Whether unwritten sectors explain why the entry at `position` is damaged. An unwritten sector, or
+ * its missing part, still holds the zeros from before the write, whereas corruption does not
+ * produce zeros up to a sector boundary. `bytes` is the data between `position` and the next intact
+ * entry.
  */
 export function isTornWrite(position: number, bytes: Uint8Array): boolean {
   if (position === 0) return isTornHeader(bytes.subarray(0, LOG_HEADER_BYTES));

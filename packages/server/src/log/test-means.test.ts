@@ -1,5 +1,5 @@
 /**
- * The tests' own means, put to the test: a disk that never loses anything would prove nothing.
+ * Tests the test fixtures themselves: a simulated disk that never loses data would prove nothing.
  */
 
 import assert from 'node:assert/strict';

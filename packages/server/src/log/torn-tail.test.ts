@@ -1,7 +1,6 @@
 /**
- * What becomes of a log whose end is not whole (ADR 8 and the damage table of
- * storage-and-config.md 8.4): every way to damage it, with a watermark below, with one above, and
- * without any.
+ * Tests recovery of a log with a damaged end (ADR 8 and the damage table in storage-and-config.md
+ * 8.4). Each kind of damage is tested with a watermark below it, above it, and without one.
  */
 
 import assert from 'node:assert/strict';
@@ -292,7 +291,7 @@ test('a gap is refused: within a file, between files, behind the snapshot, befor
   for (const [name, files] of rows) {
     const { count, message } = outcomeOf(files, null);
     assert.equal(count, null, name);
-    assert.match(message, /the log goes on with zxid/, name);
+    assert.match(message, /the log continues with zxid/, name);
   }
   const whole = { 'log.1': first, 'log.100000001': logFile(2, 60, makeZxid(1, 1)).bytes };
   assert.equal(outcomeOf(whole, null).count, 5);

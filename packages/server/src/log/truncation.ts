@@ -1,8 +1,9 @@
 /**
- * Truncation: TRUNC of a leader. First it makes sure, reading only, that the history up to the zxid
- * is whole on this disk without what is to go: an older snapshot whose seals verify, and the log
- * from there on without a gap. Only then the intent is written and carried out. So nothing changes
- * unless the result is certain, and snapshots that hold what is undone go with it (scenario S2).
+ * Truncation: executes a leader's TRUNC. It first verifies, without writing, that the history up to
+ * the zxid can be recovered from the files that will remain: an older snapshot with valid seals,
+ * and a log without gaps from there. Only then is the intent written and executed, so nothing
+ * changes unless success is certain. Snapshots that contain truncated transactions are removed too
+ * (scenario S2).
  */
 
 import { counterOf, ZXID_MAX, ZXID_NONE } from '@zabra/protocol';
@@ -90,7 +91,7 @@ export class Truncation {
     const intent: Intent = {
       kind: 'truncate',
       zxid: lastZxid,
-      // Without an entry that stays, what goes are files that start behind the base.
+      // Without an entry that stays, what goes are files that start after the base.
       keptSegmentZxid: end?.segmentZxid ?? lastZxid + 1,
       keptBytes: end?.bytes ?? 0,
       isWatermarked: this.#parts.watermark.isInForce,

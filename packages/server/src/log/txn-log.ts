@@ -1,11 +1,11 @@
 /**
- * TxnLog: appends transactions to log files with group commit: one sync is in flight, what comes
- * meanwhile gathers in the slab and goes in the next write, one contiguous range of it. There is no
- * delay to tune and no batch size.
+ * TxnLog: appends transactions to log files with group commit. One sync is in flight at a time.
+ * Entries that arrive meanwhile accumulate in the slab and form the next write, as one contiguous
+ * range. There is no delay or batch size to tune.
  *
- * After recovery and after a roll no file is open; the next entry makes `log.<its zxid>`, with
- * header and first entries in one request, and existing files are never appended to (Apache's
- * rules, storage-and-config.md 4.2). Before a file appears, the watermark names it.
+ * No file is open after recovery or a roll. The next entry creates `log.<its zxid>`, with the
+ * header and first entries in one request; existing files are never appended to (Apache's rules,
+ * storage-and-config.md 4.2). The watermark names each file before it is created.
  *
  * Invariant: syncedZxid <= lastLoggedZxid; entries are handed to the disk in the order of `append`.
  */
@@ -24,12 +24,12 @@ import type { Watermark } from './watermark.ts';
 const GROW_AHEAD_BYTES = 4096;
 
 /**
- * Bytes after which a write takes no further range, while more may have gathered: what is written
- * can be acknowledged, and a disk of 5 MB/s does not seem to be stuck.
+ * A write takes no more ranges beyond this size, so that progress can be acknowledged and a 5 MB/s
+ * disk does not appear stuck.
  */
 const WRITE_BYTES = 4 << 20;
 
-/** Entries that lie one behind another in one slab and go to one file. */
+/** Entries that lie one after another in one slab and go to one file. */
 interface Range {
   readonly buffer: Uint8Array;
   readonly start: number;
@@ -109,7 +109,7 @@ export class TxnLog {
 
   /** History as recovery, TRUNC or SNAP left it, all of it on stable storage; no file is open. */
   reset(lastZxid: number, newestSegmentZxid: number): void {
-    assert(this.isSynced, 'The log is only reset when nothing is on its way to the disk');
+    assert(this.isSynced, 'Cannot reset the log while writes are in flight');
     this.lastLoggedZxid = lastZxid;
     this.syncedZxid = lastZxid;
     this.#newestSegmentZxid = newestSegmentZxid;
@@ -123,8 +123,8 @@ export class TxnLog {
   }
 
   /**
-   * The history up to `zxid` is about to come from elsewhere: what is appended from now on waits
-   * for it, and nothing counts as synced. Returns where the log stood.
+   * The history up to `zxid` is about to be installed from elsewhere. Later appends wait for it,
+   * and nothing counts as synced. Returns the log's previous position.
    */
   standAside(zxid: number): LogPosition {
     const { lastLoggedZxid, syncedZxid } = this;
@@ -141,7 +141,7 @@ export class TxnLog {
     this.#isHeld = false;
   }
 
-  /** It was given up: what was appended since is forgotten. */
+  /** The installation was aborted: discards the entries appended since. */
   stepBack(before: LogPosition): void {
     this.#ranges.clear();
     this.#lastRange = null;
@@ -150,7 +150,7 @@ export class TxnLog {
     this.reset(before.lastLoggedZxid, before.newestSegmentZxid);
   }
 
-  /** Nothing is on its way to the disk. */
+  /** Nothing is in flight to the disk. */
   get isSynced(): boolean {
     return this.unsyncedBytes === 0;
   }
@@ -165,7 +165,7 @@ export class TxnLog {
     return this.#finishedBytes + this.#sizeBytes - this.#countedBytes;
   }
 
-  /** Takes the next transaction, of about so many bytes, where it will lie; `end` follows. */
+  /** Takes the next transaction, of about this many bytes, where it will lie; `end` follows. */
   begin(bytes: number): JuteWriter {
     return this.#slabs.begin(bytes);
   }

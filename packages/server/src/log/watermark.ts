@@ -1,7 +1,7 @@
 /**
- * Watermark: a lower bound, kept beside the log, of what was acknowledged as synced. It tells a
- * torn tail from corruption (ADR 8): what is damaged above it was never promised to anybody and
- * is cut; what is damaged at or below it is refused.
+ * Watermark: a lower bound, stored next to the log, on what was acknowledged as synced. It
+ * distinguishes a torn tail from corruption (ADR 8). Damage above it affects nothing known to be
+ * acknowledged and is truncated; damage at or below it is rejected.
  *
  *   zabra.watermark = slot at 0, slot at 4096, each a side record (`side-record`) with
  *     long   sequence        the higher of two valid slots counts
@@ -21,14 +21,15 @@
  *     zxid   checkpoint      a committed transaction, -1: none (version 4)
  *     long   digest          of this server's tree after that transaction (version 4)
  *
- * Those from segment to acceptedEpoch are the signature of the log it speaks of (ADR 8): Apache
- * appends to new files only and raises acceptedEpoch before it is told to truncate, so after an
- * interlude of it they no longer fit, and the watermark is void. wholeSince is for the one hole
- * that zxids do not show: a snapshot that goes beyond the log, and then a new epoch (ADR 20).
+ * The fields from segment to acceptedEpoch are the signature of the log that it describes (ADR 8).
+ * Apache appends only to new files and raises acceptedEpoch before it truncates, so after Apache
+ * has run, the signature no longer matches and the watermark is invalid. wholeSince covers the one
+ * gap that zxids do not reveal: a snapshot that extends past the log, followed by a new epoch (ADR
+ * 20).
  *
- * Writes follow the log's writes in the same channel and mostly without a sync: after each
- * completed sync when the log is idle, every few syncs when it is not. The slot that is known to be
- * on stable storage is never overwritten, so that a torn write loses one step, not the watermark.
+ * The watermark is written after log writes on the same channel, usually without a sync: after each
+ * completed sync if the log is idle, and every few syncs otherwise. The slot that is known to be on
+ * stable storage is never overwritten, so a torn write loses only the latest update.
  */
 
 import { EMPTY_BYTES, type JuteReader, ZXID_MAX, ZXID_NONE } from '@zabra/protocol';
@@ -41,7 +42,7 @@ import { DAMAGED, type RecordKind, readRecord, whyUnread, writeRecord } from './
 const RECORD: RecordKind = { magic: 0x5a424d4b, version: 4, oldestReader: 1 };
 /** A slot has a sector of its own on every disk. */
 const SLOT_BYTES = 4096;
-/** Under load, one write of the watermark per so many syncs of the log. */
+/** Under load, one write of the watermark per this many syncs of the log. */
 const SYNCS_PER_WRITE = 8;
 /** One synced write of the watermark per so many of its writes. */
 const WRITES_PER_SYNC = 32;
@@ -56,7 +57,7 @@ const SID_BYTES = 8;
 export interface HistoryOrigin {
   /** Given when it began, the same at all members; 0: not known. */
   readonly id: number;
-  /** Who voted where it was written last; nobody: a server alone wrote it; null: not known. */
+  /** The voters that last wrote it; empty: a standalone server; null: unknown. */
   readonly voters: readonly number[] | null;
 }
 
@@ -99,7 +100,7 @@ export class Watermark {
   readonly #port: DiskPort;
   /** With `forceSync=no` nothing is known to be synced, so nothing is claimed. */
   readonly #claims: boolean;
-  /** A file is in place that speaks of the present log. */
+  /** A file is in place that describes the current log. */
   #isInForce = false;
   #fields = { ...NO_FIELDS };
   #sequence = 0;
@@ -137,16 +138,16 @@ export class Watermark {
     return this.#isInForce ? this.#fields.ownSinceZxid : ZXID_MAX;
   }
 
-  /** Log files from this one on are ours and hold a history without a hole; ZXID_MAX: none does. */
+  /** Log files from this one on are ours and hold a history without a gap; ZXID_MAX: none does. */
   get historySinceZxid(): number {
     if (!this.#isInForce) return ZXID_MAX;
     return Math.max(this.#fields.ownSinceZxid, this.#fields.wholeSinceZxid);
   }
 
   /**
-   * A file that cannot be read is kept under another name, and what to log is returned. It can be
-   * done without, as in a directory that Apache wrote; with the next log file there is one again.
-   * What is asked of the directory later is carried out later.
+   * Renames an unreadable watermark and returns a message to log. The server works without one, as
+   * in a directory that Apache wrote, and writes a new one with the next log file. Later requests
+   * for the directory are executed after the rename.
    */
   setUnreadAside(): string | null {
     const why = whyWatermarkUnread(this.#port.reader);
@@ -155,7 +156,7 @@ export class Watermark {
     return `Setting "${WATERMARK_FILE}" aside as "${WATERMARK_ASIDE}": ${why}`;
   }
 
-  /** What recovery found to be in force; null: no file, or one that speaks of another log. */
+  /** What recovery found to be in force; null: no file, or one that describes another log. */
   adopt(slot: WatermarkSlot | null, epochMax: number): void {
     const marked = readLogMark(this.#port.reader);
     this.#isInForce = slot !== null;
@@ -347,8 +348,8 @@ export function readWatermark(reader: DiskReader): WatermarkSlot | null {
 }
 
 /**
- * Why nothing can be known from the file; null when something can, or when there is none. One slot
- * of a later version is enough: the other one is older, and the log has gone on.
+ * Why the file is unusable; null if it is usable or absent. One slot of a later version makes it
+ * unusable, because the other slot is older and the log has advanced since.
  */
 export function whyWatermarkUnread(reader: DiskReader): string | null {
   if (reader.sizeBytes('log', WATERMARK_FILE) < 0) return null;

@@ -1,8 +1,8 @@
 /**
- * The fix-up of an ACL that a client sends with create or setACL: duplicates go, every entry is
- * checked, and entries of scheme `auth` become one entry for each identity that the writer has
- * authenticated as. From client-protocol.md 13.2 (ZooKeeper's `fixupACL`): nothing is deduplicated
- * again after the expansion, and perms are never looked at, whatever their value.
+ * Normalizes the ACL in a create or setACL request: removes duplicates, validates each entry, and
+ * expands entries of scheme `auth` into one entry per authenticated identity of the writer. Based
+ * on client-protocol.md 13.2 (ZooKeeper's `fixupACL`). Duplicates are not removed again after the
+ * expansion, and perms are never validated.
  */
 
 import { type Acl, ErrorCode, type Id } from '@zabra/protocol';

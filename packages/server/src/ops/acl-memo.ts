@@ -1,8 +1,8 @@
 /**
- * AclMemo: reads vectors of ACLs and remembers the last one. Nearly all creates of a client bring
- * the same few bytes, so the memo compares them instead of decoding, and gives the same list object
- * again, by which others notice that nothing is new. Jute is prefix-free: equal bytes at the cursor
- * are the whole vector. The lists are shared and must not be changed.
+ * AclMemo: decodes ACL vectors and caches the last one. Nearly all creates from a client have the
+ * same ACL bytes, so the memo compares bytes instead of decoding and returns the same list object,
+ * which lets callers detect repeats by identity. Jute is prefix-free, so equal bytes at the cursor
+ * are the whole vector. The lists are shared and must not be modified.
  */
 
 import {

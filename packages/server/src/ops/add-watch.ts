@@ -1,6 +1,6 @@
 /**
- * addWatch (106): a watch that stays, on a path that need not exist, be valid or be readable
- * (client-protocol.md 11.1). Its success has a body of four zero bytes (trap 16).
+ * addWatch (106): sets a persistent watch on a path that need not exist, be valid or be readable
+ * (client-protocol.md 11.1). A successful reply has a body of four zero bytes (trap 16).
  *
  *   request  path, mode
  *   reply    err

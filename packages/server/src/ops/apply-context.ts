@@ -1,7 +1,7 @@
 /**
- * ApplyContext: the context in which a committed transaction changes the state. One object, filled
- * for each transaction. It knows the transaction's header and a cursor over its body; who asked for
- * it, and whether anybody waits for a reply, is not its affair (storage-and-config.md 3.4 and 9).
+ * ApplyContext: the context in which a committed transaction is applied. One object is reused for
+ * all transactions. It holds the transaction's header and a cursor over its body, but nothing about
+ * the requester or the reply (storage-and-config.md 3.4 and 9).
  */
 
 import { JUTE_BYTES_MAX_DEFAULT, JuteReader } from '@zabra/protocol';
@@ -12,7 +12,7 @@ import type { Database } from './database.ts';
 
 export class ApplyContext {
   readonly database: Database;
-  /** Stands on the body; each operation reads its own and leaves the cursor behind it. */
+  /** Stands on the body; each operation reads its own and leaves the cursor after it. */
   readonly reader: JuteReader;
   readonly aclMemo = new AclMemo();
   readonly result: ApplyResult;

@@ -1,7 +1,7 @@
 /**
- * AuthProvider: what an authentication scheme must answer. A provider knows nothing of requests
- * and sessions; connections collect identities, ACLs name them, and the provider says which
- * matches which. From client-protocol.md 13.3 (ZooKeeper's `AuthenticationProvider`).
+ * AuthProvider: the interface of an authentication scheme. Providers do not deal with requests or
+ * sessions. Connections collect identities, ACLs name them, and the provider decides whether they
+ * match. Based on client-protocol.md 13.3 (ZooKeeper's `AuthenticationProvider`).
  */
 
 import type { Id } from '@zabra/protocol';

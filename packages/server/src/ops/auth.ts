@@ -1,8 +1,8 @@
 /**
  * The registry of authentication schemes, and the `auth` operation (client-protocol.md 13.5). ACLs
- * know two schemes more that are no providers: `world`, whose one id is anyone, and `auth`, which
- * stands for the identities of whoever writes the ACL. `super` is an identity only: it passes
- * every check and cannot be named in an ACL.
+ * have two more schemes without providers: `world`, whose only id is anyone, and `auth`, which
+ * stands for the identities of the ACL's writer. `super` is only an identity: it passes every check
+ * and cannot appear in an ACL.
  */
 
 import { ErrorCode, type Id } from '@zabra/protocol';

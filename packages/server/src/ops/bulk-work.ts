@@ -7,9 +7,9 @@
 
 /** Work in one turn from which the turn is a long one: some tens of milliseconds on an idle CPU. */
 export const LONG_TURN_WORK = 10_000;
-/** So many names are listed, znodes visited or watches removed in the time of one unit. */
+/** This many names are listed, znodes visited or watches removed in the time of one unit. */
 const VISITS_PER_UNIT = 16;
-/** So many bytes are copied, checksummed and sent in the time of one unit. */
+/** This many bytes are copied, checksummed and sent in the time of one unit. */
 const BYTES_PER_UNIT = 1024;
 /** A transaction up to this size is ordinary. */
 const ORDINARY_BYTES_MAX = 1 << 20;

@@ -1,6 +1,7 @@
 /**
- * checkNotExists (501) of ClickHouse Keeper: that there is no znode, or none of that version. In a
- * multi it leaves what a check leaves, which changes nothing; on its own it is a read.
+ * checkNotExists (501) from ClickHouse Keeper: asserts that a znode does not exist, or does not
+ * exist with the given version. In a multi it is logged as a check, which changes nothing. On its
+ * own it is a read.
  *
  *   request  path, version
  *   txn      path, version       as type check

@@ -1,7 +1,7 @@
 /**
- * checkWatches (17) and removeWatches (18): does this connection have such a watch, and away with
- * it (client-protocol.md 11.6). Neither has a body in its reply, and the server tells nobody that a
- * watch was removed.
+ * checkWatches (17) and removeWatches (18): test for and remove a watch of this connection
+ * (client-protocol.md 11.6). Neither reply has a body, and the server sends no event for a removed
+ * watch.
  *
  *   request  path, type
  */

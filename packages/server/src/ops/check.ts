@@ -1,7 +1,7 @@
 /**
- * check (13): an assertion about a znode's version, only inside a multi (client-protocol.md 8.5).
- * Its transaction changes nothing; the version it carries is one more than the znode's, which
- * nobody uses (storage-and-config.md 3.4).
+ * check (13): asserts a znode's version, only inside a multi (client-protocol.md 8.5). Its
+ * transaction changes nothing. The version in the transaction is the znode's plus one, and is never
+ * used (storage-and-config.md 3.4).
  *
  *   request  path, version
  *   txn      path, version

@@ -1,9 +1,9 @@
 /**
- * closeSession (-11): the end of a session and of its ephemerals, asked for by the client or by the
- * leader when the session expires (client-protocol.md 8.7). The transaction lists what dies: the
- * committed ephemerals, less those about to be deleted, plus those about to be created. Whatever
- * the list leaves out dies all the same when it is applied (storage-and-config.md 9), so a list
- * that would make the record too long for a Java server to read back is simply cut short.
+ * closeSession (-11): closes a session and deletes its ephemerals, at the request of the client or,
+ * on expiry, of the leader (client-protocol.md 8.7). The transaction lists the committed
+ * ephemerals, minus pending deletes, plus pending creates. Applying it also deletes unlisted
+ * ephemerals (storage-and-config.md 9), so the list is truncated if the record would be too long
+ * for an Apache server to read.
  *
  *   request  anything
  *   txn      paths          nothing at all when `closeSessionTxn` is off
@@ -65,7 +65,7 @@ function ephemeralsOf(p: PrepareContext): PendingNode[] {
   pending.forEachOwned(sessionHi, sessionLo, (node) => {
     if (!listed.has(node.path)) doomed.push(node);
   });
-  // One order, however much of it is committed already: the same history gives the same bytes.
+  // Sort, so that the same history gives the same bytes, however much of it is committed.
   return doomed.sort((a, b) => (a.path < b.path ? -1 : 1));
 }
 

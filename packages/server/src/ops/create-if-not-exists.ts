@@ -1,8 +1,8 @@
 /**
- * createIfNotExists (502) of ClickHouse Keeper: a create that is content with a znode that is there
- * already, whatever its data. It asks for what a create asks for, also when nothing is created, and
- * makes no sequential znodes. Its transaction is that of create, or one that changes nothing; the
- * reply does not tell which.
+ * createIfNotExists (502) from ClickHouse Keeper: a create that also succeeds if the znode exists,
+ * whatever its data. It has the same requirements as create even if it creates nothing, and does
+ * not support sequential znodes. Its transaction is a create or a no-op; the reply does not show
+ * which.
  *
  *   request  path, data, acl, flags
  *   reply    path
@@ -43,7 +43,7 @@ function prepare(p: PrepareContext): number {
   return prepareParts(p, () => prepareNothing(p, path ?? '', ANY_VERSION));
 }
 
-/** Behind the path: data and ACL, then what is returned. */
+/** After the path: data and ACL, then what is returned. */
 function skipToFlags(r: JuteReader): number {
   r.range();
   skipAcl(r);

@@ -1,7 +1,7 @@
 /**
- * createSession (-10): a session becomes known to the whole ensemble. The servers ask for it among
- * themselves when a client connects; a client that sends the number is refused (client-protocol.md
- * trap 30). The new session's id is the one in the request and in the transaction's header.
+ * createSession (-10): registers a session with the whole ensemble. Servers issue it internally
+ * when a client connects; a client that sends this opcode is rejected (client-protocol.md trap 30).
+ * The new session's id is in the request and in the transaction header.
  *
  *   request  timeout
  *   txn      timeout

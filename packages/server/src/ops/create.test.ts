@@ -1,5 +1,5 @@
 /**
- * create and its kin: the order of the checks, the kinds of znodes, what they reply
+ * Tests create and its variants: the order of checks, the kinds of znodes, and the replies
  * (client-protocol.md 7.4, 8.1; traps 27, 28, 31, 32, 36, 41).
  */
 

@@ -1,7 +1,7 @@
 /**
  * create (1), create2 (15), createContainer (19) and createTTL (21): one operation with four
- * numbers. What kind of znode comes out is decided by number and flags together, and differently
- * inside a multi (client-protocol.md 8.1 and 9, ZooKeeper's `pRequest2TxnCreate`).
+ * opcodes. The opcode and flags together determine the kind of znode, with different rules inside a
+ * multi (client-protocol.md 8.1 and 9, ZooKeeper's `pRequest2TxnCreate`).
  *
  *   request  path, data, acl, flags [, ttl]         ttl only in createTTL
  *   txn      path, data, acl, ephemeral, parentCversion       create, create2

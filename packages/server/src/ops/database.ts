@@ -1,7 +1,7 @@
 /**
- * Database: what every operation may reach of the replicated state: tree, sessions, watches, and
- * how they were configured. Tree and sessions are variable because loading a snapshot replaces
- * them.
+ * Database: the parts of the replicated state that operations can access: tree, sessions, watches
+ * and their configuration. The tree and sessions fields are mutable because loading a snapshot
+ * replaces them.
  */
 
 import { type Acl, type Id, Perms } from '@zabra/protocol';
@@ -37,7 +37,7 @@ export class Database {
   readonly providers: AuthProviders;
   /** The end of a session took an ephemeral with it; for the audit log. */
   onEphemeralGone: ((ownerHi: number, ownerLo: number, path: string) => void) | null = null;
-  /** Whether memory allows so many more watches, whose paths have so many bytes together. */
+  /** Whether memory allows this many more watches, whose paths have this many bytes together. */
   admitsWatches: (watcherId: number, pathBytes: number, count: number) => boolean = () => true;
   /** Whether memory allows an encoded child list of that size. */
   admitsList: (bytes: number) => boolean = () => true;
@@ -56,7 +56,7 @@ export class Database {
   readonly keeper: KeeperNodes | null;
   sessions = new SessionTable();
   tree: DataTree;
-  /** Judges reconfig requests; null where nobody may propose one: on a server that stands alone. */
+  /** Validates reconfig requests; null on a standalone server, where none may be proposed. */
   reconfigJudge: ReconfigJudge | null = null;
 
   constructor(options: StateOptions, hashes: Hashes) {
@@ -87,7 +87,7 @@ export class Database {
     return nodes.totalPathBytes + nodes.count * DELETE_LOG_BYTES;
   }
 
-  /** Others in place of the present ones, of which the tree may not be used any more. */
+  /** Replaces the tree and sessions. The old tree must not be used afterwards. */
   replace(tree: DataTree, sessions: SessionTable): void {
     this.tree.dispose();
     this.tree = tree;

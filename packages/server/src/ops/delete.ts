@@ -1,6 +1,6 @@
 /**
- * delete (2), and deleteContainer (20), by which the leader sweeps away containers and TTL znodes
- * that nobody uses any more (client-protocol.md 8.2, 8.6 and trap 29: no client may ask for it).
+ * delete (2), and deleteContainer (20), which the leader uses to remove unused containers and TTL
+ * znodes. Clients may not send deleteContainer (client-protocol.md 8.2, 8.6 and trap 29).
  *
  *   request  path, version        delete
  *            path                 deleteContainer
@@ -68,7 +68,7 @@ function apply(a: ApplyContext): number {
   return a.reader.failed ? ErrorCode.MARSHALLINGERROR : uproot(a, path);
 }
 
-/** Takes one znode out of the tree, with everything that hangs on its going. */
+/** Removes one znode from the tree, with all side effects of the deletion. */
 export function uproot(a: ApplyContext, path: string): number {
   const { database } = a;
   const { nodes } = database.tree;

@@ -1,6 +1,7 @@
 /**
- * DigestAgreement: what the digests in transactions say about this server's tree (ADR 32). A
- * mismatch alone does not tell who is wrong, the tree or the proposer, so this only keeps evidence.
+ * DigestAgreement: records whether this server's tree matches the digests in transactions (ADR 32).
+ * A mismatch does not show whether this server or the proposer is wrong, so this class only
+ * collects evidence.
  */
 
 import { epochOf, ZXID_NONE } from '@zabra/protocol';
@@ -35,7 +36,7 @@ export class DigestAgreement {
   readonly agreed = { ...NOWHERE };
   /** We led this epoch, or copied its leader's tree: its digests prove nothing about ours. */
   dependentEpoch = -1;
-  /** A mismatch is put to the other members, so it does not count against us. */
+  /** A mismatch is referred to the other members, so it does not count against this server. */
   isDisputable = false;
   /** Our digest differs from another member's, and nobody has said yet who is wrong. */
   isDisputed = false;

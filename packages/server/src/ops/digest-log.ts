@@ -1,6 +1,7 @@
 /**
- * DigestLog: the digest of the tree after every 128th zxid, for the word `hash`, by which operators
- * compare servers (storage-and-config.md 7, operations.md 1.4; ZooKeeper's `DataTree.digestLog`).
+ * DigestLog: the tree digest after every 128th zxid, for the four-letter word `hash`, which
+ * operators use to compare servers (storage-and-config.md 7, operations.md 1.4; ZooKeeper's
+ * `DataTree.digestLog`).
  */
 
 import { int64Decimal, zxidToHex } from '@zabra/protocol';

@@ -1,6 +1,6 @@
 /**
- * DIGEST-MD5, the server's side: an exchange that Apache's server and client held, and what
- * Apache's server 3.9.5 takes and refuses, token by token.
+ * Tests the server side of DIGEST-MD5 with an exchange recorded between Apache's server and client,
+ * and with the tokens that Apache 3.9.5 accepts and rejects.
  */
 
 import assert from 'node:assert/strict';

@@ -1,7 +1,7 @@
 /**
- * DigestMd5: the server's side of one DIGEST-MD5 exchange (RFC 2831), as ZooKeeper's clients hold
- * it: realm and server name `zk-sasl-md5`, service `zookeeper`, quality of protection `auth`
- * (client-protocol.md 13.6). Servers hold the same one among themselves under names of its own
+ * DigestMd5: the server side of one DIGEST-MD5 exchange (RFC 2831) as ZooKeeper clients use it:
+ * realm and server name `zk-sasl-md5`, service `zookeeper`, quality of protection `auth`
+ * (client-protocol.md 13.6). Servers use the same exchange with each other, with different names
  * (quorum-protocol.md 16).
  *
  *   client  anything, by custom nothing
@@ -10,10 +10,10 @@
  *           digest-uri="zookeeper/zk-sasl-md5",response=...,qop=auth
  *   server  rspauth=...
  *
- * One attempt: a failure is final, and so is a token behind the last one. An authorization id that
- * the client names takes part in the hashes and is otherwise ignored, as Apache ignores it: whoever
- * proves to be bob is bob. Of a server it must be the user, again as in Apache. It knows nothing of
- * requests and identities.
+ * There is one attempt: a failure is final, and a token after the last one is a failure. A client's
+ * authorization id is included in the hashes and otherwise ignored, as in Apache, so the identity
+ * is always the authenticated user. A server's authorization id must equal the user, also as in
+ * Apache. This class does not deal with requests or identities.
  */
 
 import {

@@ -1,9 +1,9 @@
 /**
- * Scheme `digest`: the connection sends "user:password" and becomes `user:base64(hash(text))`, by
- * default with SHA-1; another hash makes other identities, so that stored ACLs stop to match.
- * Nothing is checked, so that it never fails with a wrong password; the identity then simply
- * matches no ACL (client-protocol.md 13.3 and trap 39). The identity that equals the configured
- * super digest makes the connection super as well.
+ * Scheme `digest`: the client sends "user:password" and gets the identity
+ * `user:base64(hash(text))`. The default hash is SHA-1; a different hash yields different
+ * identities, which no longer match stored ACLs. Authentication never fails: with a wrong password,
+ * the identity simply matches no ACL (client-protocol.md 13.3 and trap 39). An identity that equals
+ * the configured super digest also makes the connection super.
  */
 
 import { base64, type Id, utf8Decode, utf8Write } from '@zabra/protocol';

@@ -1,13 +1,13 @@
 /**
- * Whether a text is a distinguished name as Java reads it, which decides what may stand in an ACL
- * of scheme `x509` (client-protocol.md 13.3). It is the grammar of RFC 1779, 2253 and 4514 at once:
+ * Checks whether a string is a distinguished name that Java accepts, as required for ACL ids of
+ * scheme `x509` (client-protocol.md 13.3). The grammar combines RFC 1779, 2253 and 4514:
  *
  *   name       = [ rdn *( ( "," | ";" ) rdn ) ]
  *   rdn        = pair *( "+" pair )
  *   pair       = ( keyword | [ "OID." ] oid ) "=" ( "#" hex pairs | '"' quoted '"' | plain )
  *   escape     = "\" ( two hex digits | special )
  *
- * Only the form is judged: ACLs are compared with identities as texts.
+ * Only the syntax is checked. ACL ids and identities are compared as strings.
  */
 
 import { bytesFromHex } from '@zabra/protocol';

@@ -1,6 +1,6 @@
 /**
- * Ends every session of a state that has gone back in time (ADR 36). Its clients may hold locks and
- * watches from the history that was discarded, and only an expiry tells them so.
+ * Closes every session of a state that was restored to an earlier time (ADR 36). Its clients may
+ * hold locks and watches from the discarded history, and only a session expiry tells them so.
  */
 
 import { JuteWriter, OpCode, writeTxnHeader } from '@zabra/protocol';

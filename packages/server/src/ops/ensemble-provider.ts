@@ -1,8 +1,8 @@
 /**
- * Scheme `ensemble`: no proof of anything, but a question. A client says the name of the ensemble
- * that it looks for, and a server that belongs to another one closes the connection without a word,
- * so that the client tries the next address instead of giving up (client-protocol.md 13.3, upstream
- * `EnsembleAuthenticationProvider`). It adds no identity and stands in no ACL.
+ * Scheme `ensemble`: checks the ensemble's name instead of authenticating. The client sends the
+ * name that it expects. A server of another ensemble closes the connection without a reply, so that
+ * the client tries the next address instead of giving up (client-protocol.md 13.3, upstream
+ * `EnsembleAuthenticationProvider`). The scheme adds no identity and cannot be used in ACLs.
  */
 
 import { type Id, utf8Decode } from '@zabra/protocol';

@@ -1,7 +1,7 @@
 /**
- * Whether a write asks for an ephemeral, so that its session must be known to the whole ensemble
- * (quorum-protocol.md 11.4, ZooKeeper's `checkUpgradeSession`). It looks at what is asked for, not
- * at whether that can succeed: a create that will fail counts as well.
+ * Determines whether a write requests an ephemeral znode, which requires a global session
+ * (quorum-protocol.md 11.4, ZooKeeper's `checkUpgradeSession`). Only the request is examined, so a
+ * create that will fail also counts.
  */
 
 import { isEphemeralMode, type JuteReader, OpCode } from '@zabra/protocol';

@@ -1,9 +1,9 @@
 /**
- * filteredList (500) and filteredListWithStatsAndData (506) of ClickHouse Keeper: getChildren2 of
- * some of the children, and with what getData would say of each. Who may read the parent may know
- * the names; anything else of a child is for those who may read that child, and one that may not be
- * read fails the whole (Keeper's `ZooKeeperListRequest`). The watch is that of getChildren,
- * whatever the list leaves out.
+ * filteredList (500) and filteredListWithStatsAndData (506) from ClickHouse Keeper: getChildren2
+ * with a filter, optionally with each child's getData result. Names require READ on the parent.
+ * Anything else about a child requires READ on that child, and one unreadable child fails the whole
+ * request (Keeper's `ZooKeeperListRequest`). The watch is the same as for getChildren, regardless
+ * of the filter.
  */
 
 import { ErrorCode, type JuteWriter, ListType, OpCode, Perms } from '@zabra/protocol';

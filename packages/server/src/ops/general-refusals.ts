@@ -1,42 +1,42 @@
 /**
- * How a request may be refused beside what its operation says of itself: for its bytes, for its
- * session, for the state of its connection or of the server. The peer has no code of its own but
- * these and those of `peer-operations.ts`, which the compiler sees to; docs/protocol.md is written
- * from here, and every reply that a client of a test gets is held to it. From client-protocol.md 5.
+ * The errors that a request can get in addition to those of its operation, because of its encoding,
+ * its session, or the state of the connection or server. The compiler ensures that the peer uses
+ * only these codes and those in `peer-operations.ts`. docs/protocol.md is generated from this
+ * table, and tests check every reply against it. Based on client-protocol.md 5.
  */
 
 import type { ErrorCode, ErrorName } from '@zabra/protocol';
 
 /**
- * Which requests may meet it. `foreign`: of a number that no client may use, or not here. `write`:
- * a sync is none. `create`: whatever may make an ephemeral. `none`: it never leaves the server, or
- * only within the body of a reply.
+ * Which requests can get the error. `foreign`: an opcode that clients may not use, at least on this
+ * server. `write`: excludes sync. `create`: any request that may create an ephemeral. `none`: the
+ * code is never sent, or only inside a reply body.
  */
 export type Refused = 'any' | 'foreign' | 'write' | 'write or sync' | 'create' | 'none';
 
 export interface GeneralRefusal {
   readonly of: Refused;
-  /** As docs/protocol.md says it, behind "the server itself says it to". */
+  /** The description in docs/protocol.md of when the server itself returns the code. */
   readonly when: string;
 }
 
 export const GENERAL_REFUSALS = {
   RUNTIMEINCONSISTENCY: {
     of: 'none',
-    when: 'no request: it is the result of each part of a multi behind the one that failed',
+    when: 'never a whole request: each operation of a multi after the one that failed',
   },
   MARSHALLINGERROR: {
     of: 'any',
-    when: 'what does not decode, makes no sense, or would be too long to log or to answer',
+    when: 'a request that is malformed, invalid, or too large to log or to answer',
   },
   UNIMPLEMENTED: {
     of: 'foreign',
     when:
-      'a number that no client may use, then the connection ends; ' +
-      "a write of ClickHouse Keeper's that the leader does not know",
+      'an opcode that clients may not use (the connection is then closed); ' +
+      'a ClickHouse Keeper write that the leader does not support',
   },
-  SESSIONEXPIRED: { of: 'write', when: 'a write that the end of its session overtakes' },
-  SESSIONMOVED: { of: 'none', when: 'nothing: the connection ends instead' },
+  SESSIONEXPIRED: { of: 'write', when: 'a write whose session is closed first' },
+  SESSIONMOVED: { of: 'none', when: 'never: the connection is closed instead' },
   NOTREADONLY: { of: 'write or sync', when: 'a write or sync in read-only mode' },
   EPHEMERALONLOCALSESSION: {
     of: 'create',
@@ -44,9 +44,9 @@ export const GENERAL_REFUSALS = {
   },
   SESSIONCLOSEDREQUIRESASLAUTH: {
     of: 'any',
-    when: 'what comes before the client has authenticated as it must, then the connection ends',
+    when: 'a request sent before required authentication (the connection is then closed)',
   },
-  THROTTLEDOP: { of: 'any', when: 'what was held too long' },
+  THROTTLEDOP: { of: 'any', when: 'a request that was queued for too long' },
   OPERATIONTIMEOUT: {
     of: 'any',
     when: 'a write or a new watch for which there is not enough memory or disk space',

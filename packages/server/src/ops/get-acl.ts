@@ -1,5 +1,5 @@
 /**
- * getACL (6): allowed with READ or ADMIN. Who lacks ADMIN sees digest ids without their hashes
+ * getACL (6): requires READ or ADMIN. Without ADMIN, the hashes in digest ids are hidden
  * (client-protocol.md 10).
  *
  *   request  path

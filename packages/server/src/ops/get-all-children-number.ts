@@ -1,6 +1,6 @@
 /**
- * getAllChildrenNumber (104): how many znodes lie below one, however deep. Only READ on that one is
- * asked for; below the root this counts /zookeeper as well (client-protocol.md 10).
+ * getAllChildrenNumber (104): counts all descendants of a znode. It requires READ only on that
+ * znode. For the root, the count includes /zookeeper (client-protocol.md 10).
  *
  *   request  path
  *   reply    totalNumber
@@ -24,7 +24,7 @@ function read(c: ReadContext, w: JuteWriter): number {
   if (code !== ErrorCode.OK) return code;
   const { nodes } = c.database.tree;
   // A found path this short is the root: counting what is known need not walk the tree. Under its
-  // alias the root counts as its own descendant, as in the reference.
+  // alias the root counts as its own descendant, as in Apache.
   if (c.pathLength > ROOT_PATH_BYTES) w.int(descendantCount(c));
   else w.int(c.pathLength === 0 ? nodes.count : nodes.count - 1);
   return ErrorCode.OK;

@@ -1,6 +1,6 @@
 /**
- * getEphemerals (103): the ephemerals of the asking session whose paths begin with a text, which
- * need not end at a name. No permission is needed (client-protocol.md 10).
+ * getEphemerals (103): lists the session's ephemerals whose paths start with a prefix, which may
+ * end within a name. No permission is required (client-protocol.md 10).
  *
  *   request  prefixPath
  *   reply    paths
@@ -13,7 +13,7 @@ import type { ReadContext } from './read-context.ts';
 const SPACE = 0x20;
 const TOO_LONG =
   'Refusing getEphemerals: the reply exceeds zabra.clientOutputBytesMax, or the free memory ' +
-  '(see zabra.memoryLimit). Ask with a longer prefix';
+  '(see zabra.memoryLimit). Use a longer prefix';
 
 function read(c: ReadContext, w: JuteWriter): number {
   const prefix = c.reader.string() ?? '';

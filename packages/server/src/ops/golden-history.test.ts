@@ -1,8 +1,8 @@
 /**
- * The histories of real ZooKeeper servers, transaction by transaction: each one's digest must be
- * that of our tree after it, and at the end every znode must be what the server showed its clients
- * (test/golden/apache-3.8.0 and its README). Files are read with the least that finds the
- * transactions in an undamaged log; recovery as such is tested where it lives.
+ * Replays histories from Apache servers (test/golden/apache-3.8.0 and its README). After each
+ * transaction, the tree digest must match the logged one. At the end, every znode must match what
+ * the server showed its clients. A minimal reader parses the undamaged logs; recovery is tested in
+ * `log`.
  */
 
 import assert from 'node:assert/strict';

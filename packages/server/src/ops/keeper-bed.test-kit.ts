@@ -1,6 +1,6 @@
 /**
- * A StateBed whose server speaks ClickHouse Keeper's extensions under a leader that orders them,
- * and bodies of Keeper's requests. It has no tests itself.
+ * A StateBed with ClickHouse Keeper's extensions enabled and a leader that supports them, and
+ * builders for Keeper's request bodies.
  */
 
 import {

@@ -1,7 +1,7 @@
 /**
- * ClickHouse Keeper's writes inside a multi: their results stand where they were asked for,
- * whatever number of transactions they became, and a server without the extensions refuses them as
- * Apache refuses what it cannot decode.
+ * Tests ClickHouse Keeper's writes inside a multi. Results are in request order, however many
+ * sub-transactions each write produces. A server without the extensions rejects them as Apache
+ * rejects undecodable requests.
  */
 
 import assert from 'node:assert/strict';

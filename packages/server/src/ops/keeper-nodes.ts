@@ -1,9 +1,8 @@
 /**
- * KeeperNodes: the znodes below /keeper by which ClickHouse Keeper tells its clients what it can
- * do. They are in no tree and in no log: each server that speaks Keeper's extensions shows its own
- * to whoever reads them, before any znode that the tree may have there; writes know nothing of
- * them. What they say depends on the leader, since a leader of another kind orders none of Keeper's
- * writes.
+ * KeeperNodes: the virtual znodes below /keeper through which ClickHouse Keeper advertises its
+ * features. They are not in the tree or the log. Each server with Keeper's extensions serves its
+ * own; they hide real znodes at those paths from reads, and do not affect writes. Their content
+ * depends on the leader, because other kinds of leaders do not support Keeper's writes.
  */
 
 import {
@@ -18,7 +17,7 @@ import {
 } from '@zabra/protocol';
 
 export interface KeeperOptions {
-  /** Data of /keeper/availability_zone, which is not there when this is empty. */
+  /** Data of /keeper/availability_zone, which does not exist when this is empty. */
   readonly availabilityZone: string;
 }
 
@@ -57,7 +56,7 @@ export class KeeperNodes {
     this.#nodes = this.#build();
   }
 
-  /** Whether the present leader orders Keeper's writes. */
+  /** Whether the current leader orders Keeper's writes. */
   get takesWrites(): boolean {
     return this.#takesWrites;
   }

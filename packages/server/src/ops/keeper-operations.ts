@@ -1,6 +1,6 @@
 /**
- * The operations of ClickHouse Keeper. The reads exist only where its extensions are on; the writes
- * everywhere, for members that forward them.
+ * The operations of ClickHouse Keeper. Reads exist only if the extensions are enabled. Writes exist
+ * on every server, because other members may forward them.
  */
 
 import { checkNotExists, checkNotExistsAlone } from './check-not-exists.ts';

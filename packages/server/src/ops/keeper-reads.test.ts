@@ -1,6 +1,4 @@
-/**
- * The reads of ClickHouse Keeper, its multiRead, and the znodes below /keeper that are in no tree.
- */
+/** Tests ClickHouse Keeper's reads, its multiRead, and the virtual znodes below /keeper. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -1,8 +1,8 @@
 /**
- * Reads of the znodes that are in no tree (`keeper-nodes.ts`): each read that a server has is put
- * behind a look at its path. Everybody may read them and nobody may write them; their Stats say
- * nothing but lengths. A watch on one is kept and never fires. Who reads them is a client of
- * Keeper: each of those begins with the feature flags.
+ * Reads of the virtual znodes (`keeper-nodes.ts`). Each read operation is wrapped in a check of its
+ * path. Anyone may read these znodes and nobody may write them. Their Stats contain only lengths. A
+ * watch on one is registered but never fires. A client that reads them is treated as a Keeper
+ * client, because all Keeper clients start by reading the feature flags.
  */
 
 import {

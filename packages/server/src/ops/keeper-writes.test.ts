@@ -1,6 +1,6 @@
 /**
- * createIfNotExists and removeRecursive of ClickHouse Keeper on their own: what they answer, what
- * they log, and that nothing they log is of a kind that Apache's servers do not know.
+ * Tests ClickHouse Keeper's createIfNotExists and removeRecursive outside a multi: their replies,
+ * their transactions, and that they log only types that Apache servers know.
  */
 
 import assert from 'node:assert/strict';

@@ -1,7 +1,8 @@
 /**
- * What ClickHouse Keeper's writes have in common: their transactions are Apache's, so that a server
- * that never heard of Keeper reads our logs and follows our leaders. One that changes nothing is
- * logged as a check, which does nothing when it is applied; outside a multi, as a multi of it.
+ * Code shared by ClickHouse Keeper's writes. They are logged as Apache transactions, so that
+ * servers without the extensions can read Zabra's logs and follow its leaders. A write that changes
+ * nothing is logged as a check, which is a no-op when applied; outside a multi, it is logged as a
+ * multi with one check.
  */
 
 import { ErrorCode, OpCode } from '@zabra/protocol';
@@ -12,7 +13,7 @@ export function applyNothing(): number {
   return ErrorCode.MARSHALLINGERROR;
 }
 
-/** The body of a check; the version that it carries is nobody's affair. */
+/** Writes the body of a check. Its version is never used. */
 export function prepareNothing(p: PrepareContext, path: string, version: number): number {
   p.txnType = OpCode.check;
   p.entry.string(path);
@@ -20,7 +21,7 @@ export function prepareNothing(p: PrepareContext, path: string, version: number)
   return p.fits() ? ErrorCode.OK : ErrorCode.MARSHALLINGERROR;
 }
 
-/** Runs what prepares parts of a multi, as one that nobody asked for when there is none yet. */
+/** Runs `prepare`, which adds parts to a multi. Outside a multi, an implicit one is created. */
 export function prepareParts(p: PrepareContext, prepare: () => number): number {
   if (p.inMulti) return prepare();
   const { subs } = p;

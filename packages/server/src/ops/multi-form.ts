@@ -1,8 +1,8 @@
 /**
- * The form of a multi's body: whether it decodes, and if not, whether its failure takes a place in
- * the log. The reference gives a zxid to nearly every multi that it cannot decode, unlike to any
- * other write; only a create without an ACL vector, when it is the first fault, gets none. From
- * observation of 3.9.5; the operations themselves are client-protocol.md 9.
+ * Checks whether a multi's body can be decoded and, if not, whether the failure is logged. Unlike
+ * for other writes, Apache assigns a zxid to nearly every multi that it cannot decode. The
+ * exception is a multi whose first fault is a create without an ACL vector. This was observed in
+ * 3.9.5; client-protocol.md 9 describes the operations.
  */
 
 import { isCreateMode, isTtlMode, type JuteReader, OpCode } from '@zabra/protocol';

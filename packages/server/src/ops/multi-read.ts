@@ -1,10 +1,10 @@
 /**
- * multiRead (22): several getData and getChildren in one request. Each fails alone, and none sets a
- * watch, whatever its flag says (client-protocol.md 9 and trap 53). A request that has anything
- * else in it, or no end, is undecodable as a whole. Where Keeper's extensions are on, its other
- * reads may stand there too. For a client of Keeper all set the watches that they ask for, and one
- * that fails has its own number, the code in its header, and no body, which such clients insist on
- * as those of Apache do on the other form.
+ * multiRead (22): several getData and getChildren operations in one request. Each fails
+ * independently, and none sets a watch, regardless of its flag (client-protocol.md 9 and trap 53).
+ * Any other operation, or a missing terminator, makes the whole request undecodable. If Keeper's
+ * extensions are enabled, its other reads are allowed too. For a Keeper client, the operations do
+ * set watches, and a failed one is reported with its own opcode, the error code in its header and
+ * no body. Keeper and Apache clients each require their own form.
  *
  *   request  { MultiHeader, request }..., MultiHeader(done)
  *   reply    { MultiHeader, body }..., MultiHeader(done)
@@ -17,7 +17,7 @@ import type { ReadContext } from './read-context.ts';
 
 const HEADER_BYTES = 9;
 
-/** Bytes of a request behind path and watch flag, by what may stand in Apache's multiRead. */
+/** Bytes of a request after path and watch flag, by what may stand in Apache's multiRead. */
 const APACHE_READS: ReadonlyMap<number, number> = new Map([
   [OpCode.getData, 0],
   [OpCode.getChildren, 0],
@@ -58,7 +58,7 @@ function read(
     r.int();
     if (done) break;
     const op = lookup.findRead(type);
-    // A read that nobody can make sense of spoils the whole, and so does one too many.
+    // An invalid read, or one read too many, fails the whole request.
     if (op === undefined || !readOne(c, op, isKeeper, w)) return ErrorCode.MARSHALLINGERROR;
     if (c.isTooLong(w)) return ErrorCode.MARSHALLINGERROR;
   }

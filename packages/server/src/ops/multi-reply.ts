@@ -1,8 +1,8 @@
 /**
- * MultiReply: the results of a multi, one for each operation that was asked for, from those of the
- * sub-transactions that it became (client-protocol.md 9). The two go together in order; only a
- * removeRecursive has as many sub-transactions as it removed znodes, of which the last is the
- * delete of its own path.
+ * MultiReply: builds the results of a multi, one per requested operation, from the results of its
+ * sub-transactions (client-protocol.md 9). They correspond in order, one to one, except that a
+ * removeRecursive has one sub-transaction per removed znode, ending with the delete of its own
+ * path.
  *
  *   reply    { MultiHeader, body }..., MultiHeader(done)
  */
@@ -15,7 +15,7 @@ import type { OpRequest } from './request.ts';
 const HEADER_BYTES = 9;
 /** What is read again was within the bounds the first time. */
 const BYTES_MAX = 0x7fffffff;
-/** Offset of a Stat that is not there. */
+/** Offset of a Stat that does not exist. */
 export const NO_STAT = -1;
 
 /** Types of sub-transactions that an operation of another type may become. */

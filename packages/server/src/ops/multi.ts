@@ -1,15 +1,16 @@
 /**
- * multi (14): several operations as one transaction, all or nothing (client-protocol.md 9). Each is
- * judged against what those before it will leave behind; the first refusal undoes them all. A
- * refused multi is a complete transaction too: the bodies before the refusal, then error entries
- * with its code and -2 (storage-and-config.md 3.5).
+ * multi (14): several operations as one atomic transaction (client-protocol.md 9). Each is
+ * validated against the state after the preceding ones, and the first failure rolls back all of
+ * them. A failed multi is also logged as a transaction: the bodies before the failure, then error
+ * entries with the failure's code and -2 (storage-and-config.md 3.5).
  *
  *   request  { MultiHeader, request }..., MultiHeader(done)
  *   txn      vector of { type, body as buffer }
  *   reply    { MultiHeader, body }..., MultiHeader(done)
  *
- * A create2 is logged as create, since old Java servers drop a multi that has the other number, and
- * Keeper's operations are logged as Apache's, so what the results are is taken from the request.
+ * A create2 is logged as a create, because old Apache servers drop a multi that contains create2,
+ * and Keeper's operations are logged as Apache's. The result types are therefore taken from the
+ * request.
  */
 
 import { ErrorCode, type JuteReader, OpCode } from '@zabra/protocol';
@@ -105,7 +106,7 @@ export class Multi {
     }
     p.pending.rollBack();
     p.refusal = refusal;
-    // What no operation can make sense of spoils the whole, and is no result of one of them.
+    // A marshalling error fails the whole multi and is not the result of a single operation.
     if (refusal !== ErrorCode.MARSHALLINGERROR && p.fits()) return ErrorCode.OK;
     w.reset(bodyStart);
     return ErrorCode.MARSHALLINGERROR;

@@ -1,7 +1,4 @@
-/**
- * What the operations say of themselves, for the tests that hold them to it: every reply that a bed
- * gets is checked here. It has no tests itself.
- */
+/** Checks every reply that a test fixture receives against the operation's declared metadata. */
 
 import assert from 'node:assert/strict';
 import {

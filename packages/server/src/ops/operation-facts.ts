@@ -1,7 +1,6 @@
 /**
- * What every operation says of itself beside its functions: its number, what it asks of the
- * requester, and how it refuses. Its tests hold it to that, and docs/protocol.md is written from
- * it.
+ * The metadata that every operation declares: its opcode, the permissions that it requires, and its
+ * error codes. Tests verify it, and docs/protocol.md is generated from it.
  */
 
 import type { CONFIG_PATH, ErrorCode } from '@zabra/protocol';
@@ -17,6 +16,6 @@ export interface OperationFacts {
   readonly opcode: number;
   /** What the requester must be permitted; `parts`: what each operation inside of it asks for. */
   readonly permission: Permission | 'parts' | null;
-  /** How it refuses what was decoded, of a session that lives, in the order of its checks. */
+  /** The errors for a decodable request from a live session, in the order of the checks. */
   readonly errors: readonly ErrorCode[];
 }

@@ -1,10 +1,9 @@
 /**
- * The forms of an operation: a write has five moments (skip, prepare, apply, reply, and who may ask
- * for it), a read has two. Each operation's file exports one constant of such a form, and
- * `table.ts` lists them. Functions take contexts that are made once and filled anew for each
- * request, so that nothing is allocated for the call itself. Beside its functions each says what it
- * asks of the requester and how it refuses: its tests hold it to that, and docs/protocol.md is
- * written from it.
+ * The interfaces of operations. A write has five parts (skip, prepare, apply, reply, and who may
+ * request it), and a read has two. Each operation's file exports one such constant, and `table.ts`
+ * lists them. The functions take reusable contexts, so calls allocate nothing. Each operation also
+ * declares its required permissions and error codes; tests verify these, and docs/protocol.md is
+ * generated from them.
  */
 
 import type { JuteReader, JuteWriter } from '@zabra/protocol';
@@ -30,9 +29,9 @@ export interface WriteOperation extends OperationFacts {
   /** Steps over the body of a request; false when it cannot be decoded and must get no zxid. */
   skip(r: JuteReader): boolean;
   /**
-   * Decodes the request at `p.reader`, judges it, and when it is fit writes the transaction's body
-   * to `p.entry` and announces the changes. Returns OK or the first refusal, having changed nothing
-   * then. A body that cannot be decoded is left to `p.reader.failed`.
+   * Decodes and validates the request at `p.reader`. If it is valid, writes the transaction's body
+   * to `p.entry` and records the pending changes. Returns OK, or the first error with nothing
+   * changed. An undecodable body is reported through `p.reader.failed`.
    */
   prepare(p: PrepareContext): number;
   /** Decodes the body of a transaction at `a.reader` and changes the tree; a code of the result. */
@@ -43,7 +42,7 @@ export interface WriteOperation extends OperationFacts {
 
 export interface ReadOperation extends OperationFacts {
   /**
-   * Decodes the request at `c.reader`, leaving the cursor behind it whatever comes out; writes a
+   * Decodes the request at `c.reader`, leaving the cursor after it whatever comes out; writes a
    * body only when it returns OK.
    */
   read(c: ReadContext, w: JuteWriter): number;
@@ -52,7 +51,7 @@ export interface ReadOperation extends OperationFacts {
 /** What multi needs of the table that lists it. */
 export interface WriteLookup {
   find(opcode: number): WriteOperation | undefined;
-  /** False of Keeper's operations on a server that does not speak them to its clients. */
+  /** False for Keeper's operations on a server that does not offer them to its clients. */
   isSpoken(opcode: number): boolean;
 }
 

@@ -1,7 +1,6 @@
 /**
- * What the operations say of themselves is what they do: each code that one lists can be had from
- * it, and each permission that it names is what it asks for. That no other code comes is checked at
- * every reply of a bed.
+ * Tests that operations behave as they declare: each listed error code can occur, and each listed
+ * permission is required. The fixture checks on every reply that no other code occurs.
  */
 
 import assert from 'node:assert/strict';

@@ -1,6 +1,6 @@
 /**
- * The TTL encoding of a znode's owner, written by createTTL; what the other values mean is known
- * to the tree (storage-and-config.md 6.2).
+ * The TTL encoding of a znode's owner, which createTTL writes. The tree interprets the other values
+ * (storage-and-config.md 6.2).
  */
 
 import { numberHi, numberLo } from '@zabra/protocol';

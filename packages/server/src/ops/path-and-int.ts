@@ -1,6 +1,6 @@
 /**
- * The commonest form of a request: a path and one number behind it, a version mostly. Whether a
- * body has it is asked before a write gets a zxid.
+ * The most common request format: a path followed by one integer, usually a version. A write's body
+ * is checked against it before the write gets a zxid.
  */
 
 import type { JuteReader } from '@zabra/protocol';

@@ -1,6 +1,6 @@
 /**
- * Which part of the rules for paths a write applies, and when: some ask for the full rule at once,
- * some only for a slash and no NUL, because the name is not final yet or because an odd path will
+ * The path validation rules for writes. Some writes validate the full path at once. Others check
+ * only for a slash and for NUL, because the name is not final yet or because an invalid path would
  * not be found anyway (client-protocol.md 7.2).
  */
 
@@ -16,7 +16,7 @@ import {
 
 const LIMITS_TAIL = '/zookeeper_limits';
 
-/** A null path breaks it too, though it is an undecodable one to other writes. */
+/** A null path also fails this check, although other writes treat it as undecodable. */
 export function checkFullRule(path: string | null): number {
   if (path === null || validatePath(path) !== null) return ErrorCode.BADARGUMENTS;
   return ErrorCode.OK;
@@ -34,8 +34,9 @@ export function checkDeletable(path: string): number {
 }
 
 /**
- * Limits where no path is left that they could speak of. Apache's servers end when such a znode is
- * created or deleted, and again whenever they read of it in their log: no leader may propose it.
+ * Whether this is a quota limits znode that refers to no path. Apache servers exit when such a
+ * znode is created or deleted, and again whenever they replay that from their log, so no leader may
+ * propose it.
  */
 export function isFatalToApache(path: string): boolean {
   if (!path.endsWith(LIMITS_TAIL) || !path.startsWith(ZOOKEEPER_PATH)) return false;

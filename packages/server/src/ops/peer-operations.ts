@@ -1,7 +1,6 @@
 /**
- * The operations that the peer answers by itself, because they are about the connection or about
- * time and ask nothing of the tree: `auth`, `sasl`, `ping` and `sync`. All that is here is what is
- * said of every operation.
+ * The metadata of the operations that the peer handles itself, because they concern the connection
+ * or timing and do not access the tree: `auth`, `sasl`, `ping` and `sync`.
  */
 
 import { ErrorCode, OpCode } from '@zabra/protocol';

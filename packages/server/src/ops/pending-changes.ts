@@ -1,9 +1,9 @@
 /**
- * PendingChanges: the overlay of what was prepared and not applied yet, so that each write is
- * judged against the state that all writes before it will leave behind (client-protocol.md 6, trap
- * 33; ZooKeeper's `outstandingChanges`). One record per path, changed in place; a queue of
- * (record, zxid) says when a record may be dropped. The root has one key. The tree digest runs
- * along, so that every transaction can carry the digest of the tree after it.
+ * PendingChanges: an overlay of the changes that are prepared but not yet applied, so that each
+ * write is validated against the state after all earlier writes (client-protocol.md 6, trap 33;
+ * ZooKeeper's `outstandingChanges`). There is one record per path, updated in place, and a queue of
+ * (record, zxid) determines when a record can be dropped. The root has a single key. A running tree
+ * digest lets every transaction carry the digest of the tree after it.
  *
  * Invariants: a record is in the map iff `held`, and then the queue has it under its `zxid`; the
  * running digest is meaningful iff the queue is not empty, else the tree's is the current one.
@@ -161,8 +161,8 @@ export class PendingChanges {
   }
 
   /**
-   * A znode is new after `zxid`, and its parent has a child more. What is returned is under change:
-   * who owns it, who may do what with it and its data are still to be said.
+   * Adds a znode as of `zxid` and increments its parent's child count. The caller must still set
+   * the owner, ACL and data of the returned node.
    */
   add(
     path: string,

@@ -1,8 +1,8 @@
 /**
- * PendingNode: what prepare knows of one znode, either read from the committed tree just now or
- * held in the overlay of pending changes. Of the data it keeps only the length and the checksum
- * over path and data, which is all that the node digest and the quota need: the digest's CRC runs
- * over path, data, then 60 bytes of stat, so a changed stat continues from that checksum
+ * PendingNode: the view of one znode during prepare, either read from the committed tree or held in
+ * the overlay of pending changes. Instead of the data it keeps the length and the checksum of path
+ * and data, which suffice for quotas and the node digest. The digest's CRC covers path, data and
+ * then 60 bytes of stat, so it can be continued from that checksum when the stat changes
  * (storage-and-config.md 7).
  */
 

@@ -1,7 +1,7 @@
 /**
- * The permission check (client-protocol.md 13.4): passes when some entry of the ACL grants one of
- * the wanted bits to anyone or to an identity of the connection. No ACL at all grants everything,
- * and so does an identity of scheme `super`.
+ * The permission check (client-protocol.md 13.4). It passes if an ACL entry grants one of the
+ * required bits to anyone or to an identity of the connection. A missing ACL grants everything, and
+ * so does an identity of scheme `super`.
  */
 
 import type { Acl, Id } from '@zabra/protocol';

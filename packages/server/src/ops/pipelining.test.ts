@@ -1,8 +1,8 @@
 /**
- * The property that pending changes exist for: requests prepared several at a time, before any of
- * them is applied, give the same transactions, replies and digests as requests prepared and applied
- * one by one; and the transactions alone, replayed, give the same tree. The requests are Apache's
- * and Keeper's; who replays knows none of Keeper's.
+ * Tests the purpose of pending changes: preparing several requests before applying any gives the
+ * same transactions, replies and digests as preparing and applying them one by one. Replaying the
+ * transactions gives the same tree. The requests include Keeper's, and the replaying state has no
+ * Keeper extensions.
  */
 
 import assert from 'node:assert/strict';

@@ -1,7 +1,7 @@
 /**
- * PrepareContext: the context in which a write is judged and its transaction written. One object,
- * filled for each request. It holds the request, the pending changes, and the writer of the log
- * entry, and offers the checks that several operations share.
+ * PrepareContext: the context in which a write is validated and its transaction is encoded. One
+ * object is reused for all requests. It holds the request, the pending changes and the writer for
+ * the log entry, and provides the checks that several operations share.
  */
 
 import {
@@ -33,7 +33,7 @@ export class PrepareContext {
   readonly fixUp: AclFixUp;
   /** The parts of a transaction that is a multi. */
   readonly subs = new SubTransactions();
-  /** Where the transaction goes; its body begins behind the header. */
+  /** Where the transaction goes; its body begins after the header. */
   entry = new JuteWriter(64);
   entryStart = 0;
   sessionHi = 0;
@@ -76,7 +76,7 @@ export class PrepareContext {
     this.#isOversized = false;
   }
 
-  /** OK or NOAUTH; MARSHALLINGERROR for a znode whose ACL nobody knows, as in the reference. */
+  /** OK or NOAUTH; MARSHALLINGERROR for a znode whose ACL nobody knows, as in Apache. */
   checkPermission(node: PendingNode, wanted: number): number {
     if (node.acl === null) return ErrorCode.MARSHALLINGERROR;
     const { options, providers } = this.database;
@@ -85,9 +85,9 @@ export class PrepareContext {
   }
 
   /**
-   * False when the transaction has grown beyond what every member can read. As in the reference the
-   * limit is one of the whole entry: header, body and digest, which is the data of a learner's
-   * packet. `packetBytes` are those that such a packet has in front of it.
+   * False when the transaction has grown beyond what every member can read. As in Apache the limit
+   * is one of the complete entry: header, body and digest, which is the data of a learner's packet.
+   * `packetBytes` are those that such a packet has in front of it.
    */
   fits(packetBytes = 0): boolean {
     const bodyBytes = this.entry.position - this.entryStart;

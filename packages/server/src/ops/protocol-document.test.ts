@@ -1,4 +1,4 @@
-/** What docs/protocol.md names of the code exists: tests, and an operation for each number. */
+/** Checks that the tests named in docs/protocol.md exist, and that each opcode has an operation. */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

@@ -1,6 +1,6 @@
 /**
- * The tables of docs/protocol.md, from the tables of the protocol, from what the operations say of
- * themselves, and from the names of the tests that show each of them.
+ * Generates the tables of docs/protocol.md from the protocol's tables, the operations' metadata,
+ * and the names of the tests that cover each operation.
  */
 
 import {

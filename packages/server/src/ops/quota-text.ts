@@ -1,12 +1,13 @@
 /**
- * The text in the znodes of a quota (client-protocol.md 14): limits as people set them, usage as
- * the server keeps it. Pairs of key and number, apart by commas or semicolons; an odd `=` stands
- * before the hard limits, for parsers that did not know them. What stands behind a second `=` in a
- * pair is ignored.
+ * The text format of quota znodes (client-protocol.md 14), for both the limits that users set and
+ * the usage that the server maintains. It consists of key-number pairs separated by commas or
+ * semicolons. An extra `=` precedes the hard limits, for older parsers that do not know them.
+ * Anything after a second `=` in a pair is ignored.
  *
  *   count=<n>,bytes=<n>[=;byteHardLimit=<n>;countHardLimit=<n>]
  *
- * Clients can write nothing else there. What older servers let through is passed over by pairs.
+ * Clients cannot write anything else to these znodes. Invalid pairs that older servers accepted are
+ * skipped.
  */
 
 import { utf8Decode } from '@zabra/protocol';
@@ -19,7 +20,7 @@ export interface QuotaNumbers {
   readonly bytes: number;
   readonly countHardLimit: number;
   readonly byteHardLimit: number;
-  /** All pairs but those of count and bytes, as they stand behind these. */
+  /** All pairs but those of count and bytes, as they stand after these. */
   readonly others: string;
 }
 

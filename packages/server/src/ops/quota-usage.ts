@@ -1,8 +1,8 @@
 /**
- * QuotaUsage: which subtrees have a quota, and what they use in the committed tree
- * (client-protocol.md 14, storage-and-config.md 6.4). Usage is the text of a znode, rewritten
- * behind the back of its Stat with every write below the quota; it is not logged, and recounted
- * after a load. Only the deepest quota above a path is looked at.
+ * QuotaUsage: tracks which subtrees have a quota, and their usage in the committed tree
+ * (client-protocol.md 14, storage-and-config.md 6.4). The usage is stored as the text of a znode,
+ * which every write below the quota updates without changing its Stat. It is not logged, and is
+ * recomputed after a load. Only the deepest quota above a path applies.
  */
 
 import { baseName, JuteWriter, parentPath, QUOTA_PATH, utf8Write } from '@zabra/protocol';
@@ -149,8 +149,8 @@ export class QuotaUsage implements QuotaIndex {
 }
 
 /**
- * True for limits or usage that say nothing, or nothing of any path. Apache's servers before 3.10
- * refuse every write below such limits, and end at the first below such usage.
+ * True for limits or usage that are invalid or refer to no path. Apache servers before 3.10 reject
+ * every write below such limits, and exit on the first write below such usage.
  */
 export function isBadQuota(path: string, data: Uint8Array, start: number, length: number): boolean {
   if (!path.startsWith(QUOTA_PREFIX)) return false;
@@ -163,7 +163,7 @@ function isLimitsPath(path: string): boolean {
   return path.startsWith(QUOTA_PREFIX) && baseName(path) === LIMITS_NAME;
 }
 
-/** The path that a znode of the quota tree speaks of; empty for the root, which has no quota. */
+/** The path that a znode of the quota tree describes; empty for the root, which has no quota. */
 function quotedPath(path: string): string {
   return parentPath(path).slice(QUOTA_PATH.length);
 }

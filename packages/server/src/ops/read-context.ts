@@ -1,7 +1,7 @@
 /**
- * ReadContext: a read under way. One object, filled for each request. It holds the request and
- * whose watches it may set, and offers the lookup that most reads begin with: the path as bytes, so
- * that no string is made unless a watch is set (client-protocol.md 10).
+ * ReadContext: the context of a read. One object is reused for all requests. It holds the request
+ * and the watcher, and provides the lookup that most reads start with. The lookup uses the path's
+ * bytes, so no string is created unless a watch is set (client-protocol.md 10).
  */
 
 import {
@@ -53,7 +53,7 @@ export class ReadContext {
   cost = 0;
   /** The request wanted a watch that memory does not allow, so it fails as a whole. */
   isWatchRefused = false;
-  /** What was judged last for this request; null: nothing. Many znodes have the same ACL. */
+  /** What was checked last for this request; null: nothing. Many znodes have the same ACL. */
   #judgedAclId: number | null = null;
   #judgedPerms = 0;
   #judgement: number = ErrorCode.OK;
@@ -79,8 +79,8 @@ export class ReadContext {
   }
 
   /**
-   * True when the reply is longer than any client is given. A few bytes can ask for gigabytes, so
-   * whoever gathers the data of many znodes looks before each of them.
+   * True if the reply exceeds the limit for any client. A small request can ask for gigabytes, so
+   * reads that collect many znodes must check before each one.
    */
   isTooLong(w: JuteWriter): boolean {
     const bytesMax = Math.min(this.#replyBytesMax, this.database.replyRoomBytes);
@@ -122,7 +122,7 @@ export class ReadContext {
     return database.permits(acl, wanted, request.identities) ? ErrorCode.OK : ErrorCode.NOAUTH;
   }
 
-  /** Must precede a walk over so many znodes. */
+  /** Must precede a walk over this many znodes. */
   willVisit(count: number): void {
     this.cost += count;
     this.database.bulk.beforeVisits(count);
@@ -182,7 +182,7 @@ export class ReadContext {
     const { watches } = this.database;
     this.isWatchRefused ||= !this.database.admitsWatches(watcherId, this.pathLength, 1);
     if (this.isWatchRefused) return;
-    // What is no UTF-8 has more than one spelling: whoever removes the watch says it by the text.
+    // Invalid UTF-8 has several encodings of the same string, and watches are removed by string.
     if (isAscii(buffer, this.pathStart, this.pathEnd)) {
       watches.addBytes(buffer, this.pathStart, this.pathEnd, watcherId, mode);
     } else {

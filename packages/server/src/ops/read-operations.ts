@@ -1,6 +1,6 @@
 /**
- * The operations that only look: at the tree or at the connection; except multiRead, which is made
- * of them.
+ * The operations that only read the tree or the connection, except multiRead, which is composed of
+ * them.
  */
 
 import { exists } from './exists.ts';

@@ -1,4 +1,4 @@
-/** Refusals of reconfig, in ZooKeeper's order, and what one that is fit leads to. */
+/** Tests the errors of reconfig, in ZooKeeper's order, and the effect of a valid request. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';

@@ -1,7 +1,7 @@
 /**
- * reconfig (16): a change of the ensemble's configuration, judged in ZooKeeper's order
- * (client-protocol.md 16). The transaction is a setData of the configuration's znode, and is
- * applied as such; that it changes the ensemble as well is the affair of whoever agrees on it.
+ * reconfig (16): changes the ensemble's configuration, with checks in ZooKeeper's order
+ * (client-protocol.md 16). The transaction is a setData on the configuration znode and is applied
+ * as one. The consensus layer applies the change to the ensemble.
  *
  *   request  joiningServers, leavingServers, newMembers, curConfigId
  *   txn      path, data, version
@@ -37,7 +37,7 @@ const ERRORS = [
   ErrorCode.NOAUTH,
 ] as const;
 
-/** What whoever judges the request may say. */
+/** What whoever validates the request may say. */
 export type ReconfigCode = GeneralCode | (typeof ERRORS)[number];
 
 /** Of /zookeeper/config, always. */

@@ -1,8 +1,8 @@
 /**
- * removeRecursive (503) of ClickHouse Keeper: a znode and everything below it, all or nothing. Its
- * transaction is a multi of the deletes that Apache would need, children before parents, and asks
- * for the permissions of those deletes. More znodes than the client allows, or than one transaction
- * holds, are NOTEMPTY; a znode that is not there is as good as removed.
+ * removeRecursive (503) from ClickHouse Keeper: atomically deletes a znode and its descendants. Its
+ * transaction is a multi of ordinary deletes, children before parents, and it requires the
+ * permissions for those deletes. It returns NOTEMPTY if there are more znodes than the client's
+ * limit or than fit in one transaction. A missing znode counts as success.
  *
  *   request  path, int most znodes
  */
@@ -49,12 +49,12 @@ function prepare(p: PrepareContext): number {
   }
   code = prepareParts(p, () => writeDeletes(p, doomed));
   if (code !== ErrorCode.OK) return code;
-  // A parent was changed by the going of its children: each is looked up when its turn comes.
+  // Deleting children changes their parent, so each znode is looked up again.
   for (const node of doomed) p.pending.remove(p.pending.find(node.path) ?? node, p.zxid);
   return ErrorCode.OK;
 }
 
-/** As deletes of it and of its children would be judged. */
+/** As deletes of it and of its children would be checked. */
 function checkDoomed(p: PrepareContext, node: PendingNode): number {
   const code = checkDeletable(node.path);
   if (code !== ErrorCode.OK || node.childCount === 0) return code;
@@ -79,7 +79,7 @@ function writeDeletes(p: PrepareContext, doomed: readonly PendingNode[]): number
 function collect(p: PrepareContext, root: PendingNode, nodesMax: number): PendingNode[] | null {
   const found = new Found(Math.min(nodesMax, Math.floor(p.txnBytesMax / DELETE_BYTES_MIN)), p);
   const isWhole = found.addCommitted(root.path) && found.addPending(root.path);
-  // One order, however much of it is committed already: the same history gives the same bytes.
+  // Sort, so that the same history gives the same bytes, however much of it is committed.
   return isWhole ? found.nodes.sort((a, b) => (a.path < b.path ? 1 : -1)) : null;
 }
 

@@ -1,5 +1,5 @@
 /**
- * Transactions that others wrote: damaged, old, doubled, from another leader
+ * Tests transactions written by other servers: damaged, old, duplicated, or from another leader
  * (storage-and-config.md 3.4 to 3.6, 4.1, 9; T15 to T17).
  */
 

@@ -1,6 +1,7 @@
 /**
- * The doors of the replicated state: what is admitted, what is logged for what, digests, damaged
- * and foreign transactions (client-protocol.md 4, 6; storage-and-config.md 3.4 to 3.6, 7, 9).
+ * Tests the entry points of the replicated state: which requests are admitted, what they log,
+ * digests, and damaged and foreign transactions (client-protocol.md 4, 6; storage-and-config.md 3.4
+ * to 3.6, 7, 9).
  */
 
 import assert from 'node:assert/strict';

@@ -1,10 +1,10 @@
 /**
- * ReplicatedState: the tree, the sessions and the watches of one server, as the peer sees them. A
- * write goes through two doors: `prepare` judges it against everything that is already on its way
- * and writes its transaction; `apply` changes the state when the ensemble has agreed, and fires the
- * watches before it returns, so that events go out before the reply. It knows neither who agreed
- * nor what is on disk. From client-protocol.md 6 and storage-and-config.md 3 to 9; upstream the
- * same work is done by PrepRequestProcessor, FinalRequestProcessor and ZKDatabase.
+ * ReplicatedState: the peer's interface to the tree, sessions and watches of one server. A write
+ * has two phases. `prepare` validates it against all writes in flight and encodes its transaction.
+ * `apply` changes the state after the commit, and fires watches before it returns, so that events
+ * precede the reply. This class does not depend on consensus or storage. Based on
+ * client-protocol.md 6 and storage-and-config.md 3 to 9; the upstream counterparts are
+ * PrepRequestProcessor, FinalRequestProcessor and ZKDatabase.
  */
 
 import {
@@ -78,7 +78,7 @@ export class ReplicatedState implements LoadOwner {
     return this.agreement.firstMismatchZxid;
   }
 
-  /** False of a write that the present leader would not know: it must not reach it. */
+  /** False for a write that the current leader does not support, and so must not receive. */
   isOrderable(opcode: number): boolean {
     return !isKeeperOp(opcode) || this.database.keeper?.takesWrites === true;
   }
@@ -97,7 +97,7 @@ export class ReplicatedState implements LoadOwner {
   }
 
   /**
-   * Judges a write and appends its transaction to `entry`: header, body and, where there is one,
+   * Validates a write and appends its transaction to `entry`: header, body and, where there is one,
    * the digest of the tree after it. A refused write becomes an error transaction, a refused multi
    * a multi of errors; either way exactly one is written. `sessionError` is OK, SESSIONEXPIRED or
    * SESSIONMOVED, from the session tracker; `ephemeralError` is what it says of a session that is
@@ -181,7 +181,7 @@ export class ReplicatedState implements LoadOwner {
     const isMulti = result.type === OpCode.multi;
     if (result.code !== ErrorCode.OK && !isMulti) return result.code;
     const op = this.operations.find(opcode);
-    assert(op !== undefined, 'Cannot reply to an operation that is no write');
+    assert(op !== undefined, 'Cannot reply to an operation that is not a write');
     return op.reply(this.database, result, w, request);
   }
 
@@ -193,10 +193,10 @@ export class ReplicatedState implements LoadOwner {
   read(request: OpRequest, watcher: Watcher | null, w: JuteWriter): number {
     const op = this.operations.findRead(request.opcode);
     if (op === undefined) return ErrorCode.UNIMPLEMENTED;
-    // Its events could not get before the reply any more, nor before its watches change.
+    // Pending events must be delivered before the reply and before the watches change.
     assert(
       watcher === null || this.database.events.isCaughtUp(watcher),
-      'Cannot read before events',
+      'Cannot read before pending events are delivered',
     );
     const start = w.position;
     this.#reading.begin(request, watcher, start);
@@ -264,7 +264,7 @@ export class ReplicatedState implements LoadOwner {
     return new StateBody(this.database, this.lastProcessedZxid);
   }
 
-  /** Another state, built aside; the present one stays until `install`. */
+  /** Another state, built aside; the current one stays until `install`. */
   beginLoad(): StateLoad {
     return new StateLoad(this, this.database);
   }
@@ -289,7 +289,9 @@ export class ReplicatedState implements LoadOwner {
     this.#fuzzyUntilZxid = digestZxid;
   }
 
-  /** All that the loaded state may have been ahead by was applied; if nobody knew how much. */
+  /**
+   * For a fuzzy snapshot of unknown extent: all transactions that it may include are now applied.
+   */
   assumeExact(): void {
     if (this.#fuzzyUntilZxid === ZXID_MAX) this.#fuzzyUntilZxid = this.lastProcessedZxid;
   }

@@ -1,6 +1,6 @@
 /**
- * Reads that gather the data of many znodes: a request of a megabyte can ask for a terabyte, so
- * what is too long for any client is refused while it is written, and not when it is done.
+ * Tests reads that collect the data of many znodes. A one-megabyte request can ask for a terabyte,
+ * so an oversized reply must be rejected while it is being written, not afterwards.
  */
 
 import assert from 'node:assert/strict';

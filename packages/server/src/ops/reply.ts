@@ -1,6 +1,6 @@
 /**
- * The four bodies of a write's reply (client-protocol.md 4). The Stat is read from the tree as it
- * is now, which is right because a reply is written before the next transaction is applied.
+ * The four reply bodies of writes (client-protocol.md 4). The Stat is read from the current tree,
+ * which is correct because a reply is written before the next transaction is applied.
  */
 
 import { assert, ErrorCode, type JuteWriter } from '@zabra/protocol';
@@ -31,6 +31,6 @@ export function replyPathAndStat(database: Database, result: ApplyResult, w: Jut
 export function writeStatOf(database: Database, path: string, w: JuteWriter): void {
   const { nodes } = database.tree;
   const ref = nodes.find(path);
-  assert(ref !== 0, 'Cannot reply with the Stat of a znode that the transaction did not leave');
+  assert(ref !== 0, 'Cannot reply with the Stat of a znode that no longer exists');
   nodes.writeStat(ref, w, database.options.extendedTypes);
 }

@@ -1,7 +1,7 @@
 /**
- * OpRequest: one request of a client as the operations see it. The body stays where it arrived and
- * is read by a cursor; nothing of it may be kept beyond the call that was given the request, since
- * the buffer belongs to the connection (or to the packet of the learner that forwarded it).
+ * OpRequest: one client request as operations see it. The body stays in the receive buffer and is
+ * read through a cursor. It must not be retained after the call, because the buffer belongs to the
+ * connection (or to the packet of the learner that forwarded it).
  */
 
 import type { Id } from '@zabra/protocol';
@@ -14,7 +14,7 @@ export interface OpRequest {
   readonly cxid: number;
   /** One of `OpCode`. */
   readonly opcode: number;
-  /** The body behind the request header is buffer[start, end). */
+  /** The body after the request header is buffer[start, end). */
   readonly buffer: Uint8Array;
   readonly start: number;
   readonly end: number;
@@ -22,7 +22,7 @@ export interface OpRequest {
   readonly identities: readonly Id[];
 }
 
-/** The request under the cursor: one object per server, filled anew for each frame. */
+/** The request under the cursor: one object per server, filled again for each frame. */
 export class CurrentRequest implements OpRequest {
   sessionHi = 0;
   sessionLo = 0;

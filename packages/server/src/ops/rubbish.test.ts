@@ -1,6 +1,6 @@
 /**
- * Requests and transactions of damaged bytes: whatever comes, there is a code for it, nothing is
- * thrown, and what was there before is still in order.
+ * Tests requests and transactions with corrupted bytes: each yields an error code, nothing throws,
+ * and the existing state stays consistent.
  */
 
 import assert from 'node:assert/strict';

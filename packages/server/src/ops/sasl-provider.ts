@@ -1,8 +1,8 @@
 /**
- * Scheme `sasl`: identities that the SASL exchange of the connection proved, never the `auth`
- * operation (client-protocol.md 13.3). An ACL names one as a Kerberos principal is spelled, or by a
- * bare name. Two ids stand above others: an identity `super` is meant by every ACL of the scheme,
- * and a configured ACL id means every identity.
+ * Scheme `sasl`: identities established by the connection's SASL exchange, never by the `auth`
+ * operation (client-protocol.md 13.3). An ACL names one as a Kerberos principal or a bare name.
+ * There are two special cases: the identity `super` matches every ACL of this scheme, and one
+ * configurable ACL id matches every identity.
  */
 
 import type { AuthProvider } from './auth-provider.ts';

@@ -1,6 +1,6 @@
 /**
- * The schemes `x509` and `sasl`: which ids may stand in an ACL, whom an ACL means, and who is super
- * (client-protocol.md 13.3). The verdicts are those of Apache 3.9.5.
+ * Tests the schemes `x509` and `sasl`: which ids are valid in an ACL, which identities they match,
+ * and who is super (client-protocol.md 13.3). The expected results are those of Apache 3.9.5.
  */
 
 import assert from 'node:assert/strict';

@@ -1,6 +1,6 @@
 /**
- * What a znode counts of its children, and the names that come of it (client-protocol.md 7.3 and
- * 7.6; traps 23 to 25).
+ * Tests a znode's child counters and the sequential names derived from them (client-protocol.md 7.3
+ * and 7.6; traps 23 to 25).
  */
 
 import assert from 'node:assert/strict';

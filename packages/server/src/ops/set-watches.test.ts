@@ -1,6 +1,6 @@
 /**
- * setWatches and setWatches2: what a client that comes back is told (client-protocol.md 11.5; traps
- * 46, 49 and 50).
+ * Tests setWatches and setWatches2: the events that a reconnecting client receives
+ * (client-protocol.md 11.5; traps 46, 49 and 50).
  */
 
 import assert from 'node:assert/strict';

@@ -1,9 +1,9 @@
 /**
- * setWatches (101) and setWatches2 (105): a client that has reconnected sets all its watches again,
- * and is told what it missed since the zxid that it saw last: at once, by events that no
- * transaction caused, instead of the watch (client-protocol.md 11.5). Whoever may not read the
- * znode is told nothing and has no watch any more, as if the connection had never ended. The lists
- * are processed in order and nothing is merged across them. Persistent watches catch up on nothing.
+ * setWatches (101) and setWatches2 (105): a reconnected client registers its watches again
+ * (client-protocol.md 11.5). If a znode has changed since the client's last zxid, the client
+ * immediately gets a synthetic event instead of the watch. If it may not read the znode, it gets no
+ * event and loses the watch, as it would have without the disconnection. The lists are processed in
+ * order, and events are not merged across them. Persistent watches get no missed events.
  *
  *   request  relativeZxid, data, exist, child [, persistent, recursive]
  */
@@ -39,7 +39,7 @@ function read(c: ReadContext, hasPersistent: boolean): number {
   const bytes = c.request.end - c.request.start;
   c.isWatchRefused = count > 0 && !c.database.admitsWatches(watcherId, bytes, count);
   if (c.isWatchRefused) return ErrorCode.OK;
-  // A null list is found out only when its turn comes, as in the reference.
+  // A null list is found out only when its turn comes, as in Apache.
   if (data === null) return ErrorCode.MARSHALLINGERROR;
   for (const path of data) catchUpData(c, watcher, path, relativeZxid);
   if (exist === null) return ErrorCode.MARSHALLINGERROR;

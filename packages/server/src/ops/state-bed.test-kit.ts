@@ -1,6 +1,6 @@
 /**
- * StateBed: a replicated state on its own, driven as a peer drives it, for the tests of this room.
- * It numbers transactions, keeps their bytes, and gives replies as records. It has no tests itself.
+ * StateBed: a fixture that drives a replicated state as a peer does, for this module's tests. It
+ * assigns zxids, keeps the transactions' bytes, and decodes replies into records.
  */
 
 import assert from 'node:assert/strict';

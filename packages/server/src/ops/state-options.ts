@@ -1,6 +1,6 @@
 /**
- * What the state is told from outside, once: the switches that ZooKeeper reads as system
- * properties, and what this floor may not import of cryptography.
+ * The options that the state receives at construction: the switches that ZooKeeper reads from
+ * system properties, and the cryptographic functions that this layer may not import.
  */
 
 import type { PathHash } from '../tree/path-hash.ts';
@@ -30,7 +30,7 @@ export interface StateOptions {
   readonly replyBytesMax?: number;
   /** Watch events written at once in one turn; the rest follows. A bound of ours if absent. */
   readonly eventsAtOnceMax?: number;
-  /** Under which paths are indexed: a seeded one, so that no client can make them fall together. */
+  /** Under which paths are indexed: a seeded one, so that no client can make them collide. */
   readonly pathHash?: PathHash;
   /** Authentication schemes beyond those that always exist; none if absent. */
   readonly schemes?: SchemeOptions;
@@ -40,11 +40,11 @@ export interface StateOptions {
 
 /** What a reconfig request asks for. */
 export interface ReconfigRequest {
-  /** `server.N=...` entries, parted by commas. */
+  /** `server.N=...` entries, separated by commas. */
   readonly joining: string | null;
-  /** Server ids, parted by commas. */
+  /** Server ids, separated by commas. */
   readonly leaving: string | null;
-  /** All members, parted by commas or newlines; then nothing else counts. */
+  /** All members, separated by commas or newlines; then nothing else counts. */
   readonly newMembers: string | null;
   /** The configuration that the client started from, a zxid; -1 is any. */
   readonly fromVersion: number;

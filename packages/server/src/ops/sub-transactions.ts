@@ -1,6 +1,6 @@
 /**
- * SubTransactions: the body of a multi's transaction while it is written: a count, then type,
- * length and body of each part (storage-and-config.md 3.5). One operation may leave several parts.
+ * SubTransactions: encodes the body of a multi's transaction: a count, then the type, length and
+ * body of each part (storage-and-config.md 3.5). One operation may produce several parts.
  */
 
 import { JuteWriter, OpCode } from '@zabra/protocol';

@@ -1,10 +1,10 @@
 /**
- * The table of operations: which number is which operation. What is not in it does not exist for
- * clients, and a transaction of a type that is not in it cannot be applied. `error` is no request,
- * and what the peer answers by itself is not found here.
+ * The table that maps opcodes to operations. Clients cannot use an opcode that is not in it, and a
+ * transaction of such a type cannot be applied. `error` is not a request, and operations that the
+ * peer handles itself are not listed.
  *
- * Keeper's writes are in the table of every server, since any may lead members that speak them to
- * their clients; whether this one does decides only what its own clients may ask.
+ * Keeper's writes are in every server's table, because any server may lead members that offer them.
+ * This server's setting only determines what its own clients may request.
  */
 
 import { assert, isKeeperOp, type JuteReader, OpCode } from '@zabra/protocol';
@@ -40,7 +40,7 @@ const OPCODE_MAX = OpCode.filteredListWithStatsAndData;
 export class OperationTable implements WriteLookup {
   readonly #writes: (WriteOperation | undefined)[];
   readonly #reads: (ReadOperation | undefined)[];
-  /** What has transactions of its own type: none has the number of an operation of Keeper's. */
+  /** Operations by transaction type. No transaction has the opcode of a Keeper operation. */
   readonly #logged: (WriteOperation | undefined)[];
   readonly #kinds: RequestKind[];
   readonly #multi: Multi;

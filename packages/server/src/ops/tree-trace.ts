@@ -1,6 +1,6 @@
 /**
- * TreeTrace: what is kept of a tree that was released to make room for a received snapshot: enough
- * to tell afterwards whether the snapshot continues it. It takes 8 bytes for each znode.
+ * TreeTrace: a summary of a tree that was released to free memory for a received snapshot. It is
+ * enough to check afterwards whether the snapshot continues that tree, and takes 8 bytes per znode.
  */
 
 import { zxidHi, zxidLo } from '@zabra/protocol';

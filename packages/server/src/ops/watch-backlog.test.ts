@@ -1,6 +1,6 @@
 /**
- * The backlog of watch events: whatever is told late, in whatever pieces, each watcher hears what
- * it would have heard at once, in the same order, and its watches are used up as they would be.
+ * Tests the backlog of watch events. However delivery is delayed or split, each watcher gets the
+ * same events in the same order as with immediate delivery, and the same watches are consumed.
  */
 
 import assert from 'node:assert/strict';

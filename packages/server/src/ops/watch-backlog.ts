@@ -1,15 +1,15 @@
 /**
- * WatchBacklog: what has happened and not been told yet. A change that many watch would keep the
- * server from everything else while it is told to all of them, so it is written down and told bit
- * by bit, watcher by watcher: one turn tells a few watchers all that they have missed, and each
- * gets it in one write. Nobody can see the difference: whoever is about to get a reply, or to
- * change its watches or its identities, is told first of everything it has missed (`catchUp`).
+ * WatchBacklog: changes whose watch events have not been delivered yet. Notifying all watchers of a
+ * popular path at once would block the server, so the change is queued and delivered incrementally.
+ * Each turn sends a few watchers all their pending events, in one write each. Clients cannot
+ * observe the delay, because a watcher gets its pending events (`catchUp`) before any reply and
+ * before its watches or identities change.
  *
- * Changes are numbered, and a watcher has a number up to which it has been told. Which of its
- * watches a change meets, and uses up, is found out when it is told, and not before.
+ * Changes are numbered, and each watcher has the number of the last change delivered to it. Which
+ * of its watches a change triggers and consumes is determined at delivery.
  *
- * Invariant: since the first change that a watcher has not been told of, its watches have changed
- * by what it was told only; so the path refs of that change still mean the same for it.
+ * Invariant: since a watcher's first undelivered change, only deliveries have changed its watches,
+ * so the path refs in that change are still valid for it.
  */
 
 import type { Acl } from '@zabra/protocol';
@@ -38,11 +38,11 @@ const EVENT_COST = 16;
 const WRITE_COST = 300;
 /** Of one turn: about a fifth of a millisecond, and three times that in code that is cold. */
 const TURN_COST = 8_000;
-/** A round that takes longer gets twice as much of each turn, and so on, this many times. */
+/** If a round takes longer than this, its budget per turn doubles, repeatedly up to a limit. */
 const PATIENCE_MS = 1000;
 const DOUBLINGS_MAX = 6;
 const PROBED_CHANGES = 256;
-/** A watcher of few paths is told by its watches, unless they meet more changes than this. */
+/** For a watcher of few paths, changes are looked up by watch, unless more than this many match. */
 const COLLECTED_MAX = 4096;
 /** With its site and its place in the index. */
 const FIRING_BYTES = 400;
@@ -61,7 +61,7 @@ export class WatchBacklog {
   /** Numbers of changes by the path refs of their sites, up to `#indexedTo`. */
   readonly #byRef = new Map<number, number[]>();
   #indexedTo = 0;
-  /** The round under way tells everybody of what is before `#goal`. */
+  /** The round in progress tells everybody of what is before `#goal`. */
   #round: IterableIterator<Cursor> | null = null;
   #current: Cursor | null = null;
   #goal = 0;
@@ -191,7 +191,7 @@ export class WatchBacklog {
     this.#indexedTo = this.#first;
   }
 
-  /** Tells the watcher of what it has missed until that has cost so much; returns what it did. */
+  /** Delivers the watcher's pending events until `costMax` is reached; returns the cost. */
   #advance(cursor: Cursor, costMax: number): number {
     const end = this.#end;
     const watchCount = this.#watches.watchCountOf(cursor.watcherId);

@@ -1,10 +1,11 @@
 /**
- * WatchEvents: from a change of the tree to the frames that watchers get. Which watchers a change
- * reaches, and what that does to their watches, is the watch table's affair; who hides behind a
- * number, and whether READ lets the event through, is decided here, at the moment of delivery. A
- * watch whose event is held back is consumed all the same (client-protocol.md 11.3 and 11.4).
+ * WatchEvents: turns changes of the tree into event frames for watchers. The watch table determines
+ * which watchers a change triggers and which watches it consumes. This class maps watcher numbers
+ * to connections and checks the READ permission at delivery. A watch is consumed even if its event
+ * is suppressed (client-protocol.md 11.3 and 11.4).
  *
- * Few watchers are told at once. What many watch, and whatever follows it, waits in the backlog.
+ * A change with few watchers is delivered immediately. A change with many watchers, and all changes
+ * after it, go through the backlog.
  */
 
 import { type Acl, assert, EventType, type Id, parentPath } from '@zabra/protocol';
@@ -71,7 +72,7 @@ export class WatchEvents {
 
   add(watcher: Watcher): void {
     const { watcherId } = watcher;
-    assert(!this.#watchers.has(watcherId), `Cannot add watcher ${watcherId}: it is there already`);
+    assert(!this.#watchers.has(watcherId), `Cannot add watcher ${watcherId}: it already exists`);
     this.#watchers.set(watcherId, watcher);
     this.#backlog.join(watcherId);
   }

@@ -1,6 +1,4 @@
-/**
- * The operations about watches: they change nothing but what one connection has asked for.
- */
+/** The watch operations, which change only the watches of one connection. */
 
 import { addWatch } from './add-watch.ts';
 import { checkWatches, removeWatches } from './check-watches.ts';

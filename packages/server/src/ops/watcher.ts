@@ -1,7 +1,7 @@
 /**
- * Watcher: the face that a client connection shows to the state. The watch table knows watchers by
- * number only; the state keeps the map from number to watcher. Watches belong to the connection,
- * never to the session, and die with it (client-protocol.md 11.1).
+ * Watcher: the interface through which the state sees a client connection. The watch table
+ * identifies watchers by number, and the state maps numbers to watchers. Watches belong to the
+ * connection, not the session, and are removed when it closes (client-protocol.md 11.1).
  */
 
 import type { Id, JuteWriter } from '@zabra/protocol';

@@ -1,6 +1,4 @@
-/**
- * The state as a stream, out and in (storage-and-config.md 5.1, 6.4, 7; ADR 5).
- */
+/** Tests saving and loading the state as a stream (storage-and-config.md 5.1, 6.4, 7; ADR 5). */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -224,7 +222,7 @@ test('a load that fails or is given up leaves the present state alone', () => {
   const garbage = new Uint8Array(64).fill(0xff);
   pushAll(load, garbage, 64);
   assert.ok(load.error !== null);
-  assert.throws(() => load.install(1), /not whole/);
+  assert.throws(() => load.install(1), /incomplete state/);
   load.abandon();
   load.abandon();
   assert.deepEqual(bed.dump(), before);

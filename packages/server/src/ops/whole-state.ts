@@ -1,7 +1,8 @@
 /**
- * The replicated state as one stream of bytes, out and in: what snapshots and the synchronisation
- * of a learner carry (storage-and-config.md 5.1, items 2 to 5). The stream is a point in time; a
- * load builds a tree aside and takes the present one's place only when it is complete.
+ * Saves and loads the replicated state as one byte stream, for snapshots and for the
+ * synchronization of learners (storage-and-config.md 5.1, items 2 to 5). The stream is a
+ * point-in-time view. A load builds a separate tree, which replaces the current one only when it is
+ * complete.
  */
 
 import { assert, counterOf, JUTE_BYTES_MAX_DEFAULT } from '@zabra/protocol';
@@ -66,9 +67,9 @@ export class StateLoad {
   }
 
   /**
-   * Whether what was loaded can have come out of the present state, which is that of `zxid`: then
-   * its oldest znode was there already. False as well where all znodes were deleted and others
-   * created since, which nothing tells from another history.
+   * Whether the loaded state can descend from the current state, which is at `zxid`. If so, its
+   * oldest znode already exists here. The result is also false if all znodes have since been
+   * replaced, which is indistinguishable from a different history.
    */
   continues(zxid: number): boolean {
     const present = this.#database.tree;
@@ -110,7 +111,7 @@ export class StateLoad {
    * of their names.
    */
   install(zxid: number, digestZxid = zxid): void {
-    assert(this.ended && !this.#isOver, 'Cannot install a state that is not whole');
+    assert(this.ended && !this.#isOver, 'Cannot install an incomplete state');
     this.#isOver = true;
     this.#database.replace(this.#tree, this.#sessions);
     this.#owner.onInstalled(zxid, digestZxid);

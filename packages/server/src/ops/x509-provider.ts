@@ -1,8 +1,8 @@
 /**
- * Scheme `x509`: a connection over TLS is the subject of its client's certificate, which the
- * handshake has verified before the protocol began (client-protocol.md 13.3). So the identity is
- * there from the start, and `auth` adds nothing to it: it succeeds for who has one and fails for
- * others. Subjects are compared as text, in the one form that Java gives them.
+ * Scheme `x509`: the identity of a TLS connection is the subject of the client certificate that the
+ * handshake verified (client-protocol.md 13.3). The identity exists from the start, so `auth` adds
+ * nothing: it succeeds if the connection has one and fails otherwise. Subjects are compared as
+ * strings, in Java's format.
  */
 
 import type { Id } from '@zabra/protocol';

@@ -1,6 +1,6 @@
 /**
- * The table of ACLs: equal lists share an id, an id lives as long as a record holds it, and what a
- * snapshot brings is counted like the rest.
+ * Tests the ACL table: equal lists share an id, an id lives as long as a record references it, and
+ * lists loaded from a snapshot are counted like any other.
  */
 
 import assert from 'node:assert/strict';

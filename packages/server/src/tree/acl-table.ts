@@ -1,9 +1,9 @@
 /**
- * AclTable: the ACLs that znodes have, each list once, under small numbers that the records carry.
- * Two lists are the same when their entries are, in the same order (storage-and-config.md T22). A
- * list is counted by the records that name it, kept copies for readers included, and its number
- * is free again when nobody does. Numbers mean nothing outside one server: the loader of a snapshot
- * gives its lists numbers of our own. From ZooKeeper's `ReferenceCountedACLCache`.
+ * AclTable: stores each distinct ACL once, under a small id that znode records refer to. Two lists
+ * are equal if they have the same entries in the same order (storage-and-config.md T22). Lists are
+ * reference-counted by records, including copies retained for readers, and an id is freed when its
+ * count reaches zero. Ids are local to one server, so the snapshot loader assigns new ones. Based
+ * on ZooKeeper's `ReferenceCountedACLCache`.
  *
  * Invariant: an entry of `#ids` is the key of exactly one live slot; slot 0 is never used.
  */
@@ -52,7 +52,7 @@ export class AclTable {
     return this.#ids.has(keyOf(acl));
   }
 
-  /** The id of the list, which counts one record more; `release` gives it back. */
+  /** Returns the list's id and increments its reference count; `release` decrements it. */
   retain(acl: readonly Acl[]): number {
     if (acl !== this.#lastAcl) {
       this.#lastId = this.#idOf(acl);
@@ -62,12 +62,12 @@ export class AclTable {
     return this.#lastId;
   }
 
-  /** One more record names `id`. */
+  /** Increments the reference count of `id`. */
   retainId(id: number): void {
     if (id !== ACL_ID_OPEN) this.#counts[id] = (this.#counts[id] as number) + 1;
   }
 
-  /** One record less names `id`. */
+  /** Decrements the reference count of `id`. */
   release(id: number): void {
     if (id === ACL_ID_OPEN) return;
     const count = (this.#counts[id] as number) - 1;
@@ -81,7 +81,7 @@ export class AclTable {
     return this.#newId(undefined);
   }
 
-  /** The id of a list of a snapshot, uncounted; `dropUnused` removes it if no record comes. */
+  /** Adds a snapshot's list without a reference; `dropUnused` removes it if no record uses it. */
   load(acl: readonly Acl[]): number {
     return this.#idOf(acl);
   }
@@ -135,7 +135,7 @@ export class AclTable {
   }
 }
 
-/** Lengths stand before the texts, so that no text can imitate another entry. */
+/** Strings are length-prefixed, so that different lists cannot have the same key. */
 function keyOf(acl: readonly Acl[]): string {
   let key = '';
   for (const { perms, scheme, id } of acl) {

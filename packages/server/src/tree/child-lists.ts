@@ -1,7 +1,7 @@
 /**
- * ChildLists: encoded child lists that have not changed since they were last read. The tree drops a
- * list when a child comes or goes, so a list that is here is current. The least recently used lists
- * make room. The bytes are never modified, so that any number of replies can refer to them.
+ * ChildLists: an LRU cache of encoded child lists. The tree invalidates a list when a child is
+ * added or removed, so a cached list is always current. The bytes are never modified, so any number
+ * of replies can refer to them.
  */
 
 import { copyBytes } from '@zabra/protocol';

@@ -1,6 +1,6 @@
 /**
- * Changes of the tree as transactions make them: parents' counters that only grow, ephemerals and
- * their owners, the znodes that servers change by themselves (storage-and-config.md 6 and 9).
+ * Tests how transactions change the tree: monotonic parent counters, ephemerals and their owners,
+ * and the znodes that each server updates locally (storage-and-config.md 6 and 9).
  */
 
 import assert from 'node:assert/strict';

@@ -1,11 +1,11 @@
 /**
- * DataTree: the replicated tree of znodes and what committed transactions do to it
- * (client-protocol.md 7.4, storage-and-config.md 9; ZooKeeper's `DataTree`). It answers with
- * protocol codes and never judges a request: versions, permissions and the emptiness of a znode
- * were checked when the transaction was prepared. Every rule is safe against a change that is
- * already there, since the log is replayed over snapshots that may be ahead of it.
+ * DataTree: the replicated tree of znodes, and the effect of committed transactions on it
+ * (client-protocol.md 7.4, storage-and-config.md 9; ZooKeeper's `DataTree`). It returns protocol
+ * error codes but does not validate requests: versions, permissions and the absence of children
+ * were checked when the transaction was prepared. Every method tolerates a change that has already
+ * been applied, because the log is replayed over snapshots that may be ahead of it.
  *
- * It knows no sessions, no watches and no quotas.
+ * It does not depend on sessions, watches or quotas.
  */
 
 import {
@@ -92,8 +92,8 @@ export class DataTree {
   }
 
   /**
-   * Zxid of the oldest trace that a client's write has left in a tree that stands at `zxid`; 0:
-   * nobody has written here. What servers write by themselves, /zookeeper/config, does not count.
+   * The oldest zxid that a client write has left in the tree, whose last zxid is `zxid`; 0 if no
+   * client has written. The servers' own writes to /zookeeper/config do not count.
    */
   writtenSince(zxid: number): number {
     const { nodes } = this;
@@ -103,7 +103,7 @@ export class DataTree {
       if (created > 0 && (since === 0 || created < since)) since = created;
     }
     if (since > 0) return since;
-    // All of that is deleted, or only built-in znodes were changed: when, not all of them tell.
+    // All client znodes were deleted, or only built-in znodes changed. Not all of them record when.
     const isChanged = [ROOT_PATH, ZOOKEEPER_PATH, QUOTA_PATH].some((path) => {
       const ref = path === ROOT_PATH ? nodes.root : nodes.find(path);
       return ref !== 0 && nodes.pzxid(ref) + nodes.mzxid(ref) + nodes.aversion(ref) > 0;
@@ -114,9 +114,9 @@ export class DataTree {
   // Transactions.
 
   /**
-   * OK, NONODE without a parent, BADARGUMENTS for a path that has none by its form, NODEEXISTS:
-   * then the znode stays and takes this ACL. `dataLength` is -1 for null data; `parentCversion` -1
-   * stands for one more than the parent has.
+   * Returns OK, NONODE if the parent is missing, BADARGUMENTS if the path cannot have a parent, or
+   * NODEEXISTS, in which case the existing znode gets this ACL. `dataLength` is -1 for null data. A
+   * `parentCversion` of -1 means the parent's cversion plus one.
    */
   createNode(
     path: string,
@@ -151,16 +151,19 @@ export class DataTree {
     return ErrorCode.OK;
   }
 
-  /** Of the znode at `path`, if it is there: what a creation below it does, if that is larger. */
+  /**
+   * Updates the counters of the znode at `path`, if it exists, as a create below it would. They
+   * never decrease.
+   */
   raiseParent(path: string, parentCversion: number, zxid: number): void {
     const ref = this.nodes.find(path);
     if (ref !== 0) this.#raise(ref, parentCversion, zxid);
   }
 
   /**
-   * OK, NONODE, or BADARGUMENTS for a path without a parent. The parent's pzxid rises in both of
-   * the first cases. What is still below the znode goes with it: only the replay of a log over a
-   * snapshot that is ahead of it meets that, and will create it again.
+   * Returns OK, NONODE, or BADARGUMENTS for a path without a parent. The parent's pzxid is raised
+   * in the first two cases. Remaining descendants are deleted too. They exist only when a log is
+   * replayed over a snapshot that is ahead of it, and the replay recreates them.
    */
   deleteNode(path: string, zxid: number): number {
     const { nodes } = this;
@@ -204,7 +207,7 @@ export class DataTree {
     return ErrorCode.OK;
   }
 
-  /** Only the data and dataLength change: quota usage. Nothing when the znode is not there. */
+  /** Only the data and dataLength change: quota usage. Nothing when the znode does not exist. */
   setDataSilently(path: string, data: Uint8Array): void {
     const { nodes } = this;
     const ref = nodes.find(path);
@@ -252,7 +255,7 @@ export class DataTree {
     for (const path of paths) visit(path);
   }
 
-  /** The sessions with ephemerals; goes on while the tree changes. */
+  /** The sessions with ephemerals; continues while the tree changes. */
   ephemeralOwners(): IterableIterator<readonly [ownerHi: number, ownerLo: number]> {
     return this.#owned.ephemerals.keys();
   }
@@ -261,7 +264,9 @@ export class DataTree {
     return this.#owned.ephemerals.size;
   }
 
-  /** What a session owns as of now, but for what goes meanwhile; goes on while the tree changes. */
+  /**
+   * Yields the session's current ephemerals, skipping any that are deleted during the iteration.
+   */
   *ephemeralsOf(ownerHi: number, ownerLo: number): Generator<string> {
     for (const ref of this.#owned.ephemerals.get(ownerHi, ownerLo)?.copySlots() ?? []) {
       const isThere = ref !== 0 && this.#owned.ephemerals.get(ownerHi, ownerLo)?.has(ref) === true;
@@ -342,7 +347,7 @@ export class DataTree {
   /** Open readers fail; nothing may be called after this. */
   dispose(): void {
     this.nodes.dispose();
-    // Walks that go on find nothing more.
+    // Walks that continue find nothing more.
     this.#owned.clear();
     this.childLists.clear();
   }

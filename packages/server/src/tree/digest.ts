@@ -1,8 +1,8 @@
 /**
- * The digests of storage-and-config.md 7. A node's is one CRC-32 over its path ("/" as empty), its
- * data and sixty bytes of its stat in an order of their own; the tree's is their sum modulo 2^64
- * over all znodes that all servers have alike. The part over path and data is kept with each znode,
- * so that a changed stat costs sixty bytes, however long the data.
+ * The digests of storage-and-config.md 7. A znode's digest is a CRC-32 over its path ("/" as
+ * empty), its data and 60 bytes of its stat in a special field order. The tree digest is the sum,
+ * modulo 2^64, over all znodes that are identical on every server. The CRC of path and data is
+ * cached in each znode, so a stat change hashes only 60 bytes, regardless of the data size.
  */
 
 import { crc32, utf8Encode } from '@zabra/protocol';

@@ -1,6 +1,6 @@
 /**
- * EncodedPath: the UTF-8 of one path at a time, in a buffer that is used again. Index and tables
- * are keyed by bytes; operations that have a string come through here.
+ * EncodedPath: encodes one path at a time as UTF-8 into a reusable buffer. The index and tables are
+ * keyed by bytes, so operations that have a string convert it here.
  */
 
 import { utf8Write } from '@zabra/protocol';

@@ -1,8 +1,8 @@
 /**
- * Extents: byte strings that are too long for a block of a slab, each in a buffer of exactly its
- * size, under a number that fits in a record. A record and the copies of it that readers need may
- * share one, so they are counted. The buffers are not shared memory, because V8 counts only its own
- * when it decides to collect, and long strings come and go.
+ * Extents: byte strings that are too long for a slab block. Each has a buffer of exactly its size
+ * and an id that fits in a record. A record and its copies for readers may share an extent, so
+ * extents are reference-counted. The buffers are not shared memory, because V8 ignores shared
+ * memory when it decides to collect garbage, and long strings are allocated and freed often.
  *
  * Invariant: number 0 is never used; `#counts` is positive exactly for the numbers in use.
  */

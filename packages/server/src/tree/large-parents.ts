@@ -5,8 +5,8 @@
  */
 
 /**
- * A list is measured when as many names of the newest one's size would take this many bytes. A
- * list that is never measured is less than ten times as long, whatever the sizes of its names.
+ * A list is measured once its estimated size, the child count times the size of the newest name,
+ * reaches this many bytes. An unmeasured list is less than ten times this size, whatever its names.
  */
 const MEASURED_BYTES_MIN = 16 * 1024;
 /** Before each name in a reply. */

@@ -1,6 +1,6 @@
 /**
- * LongMap: a map by 64-bit numbers, which come as two halves. Two levels of maps, because neither a
- * BigInt nor a string key is as cheap.
+ * LongMap: a map keyed by 64-bit numbers that are passed as two halves. It uses two levels of maps,
+ * which is cheaper than BigInt or string keys.
  *
  * Invariant: no inner map is empty.
  */
@@ -48,14 +48,14 @@ export class LongMap<V> {
     }
   }
 
-  /** Goes on while the map changes. */
+  /** Continues while the map changes. */
   *keys(): Generator<readonly [hi: number, lo: number]> {
     for (const [hi, byLo] of this.#byHi) {
       for (const lo of byLo.keys()) yield [hi, lo];
     }
   }
 
-  /** Goes on while the map changes. */
+  /** Continues while the map changes. */
   *values(): Generator<V> {
     for (const byLo of this.#byHi.values()) yield* byLo.values();
   }

@@ -1,8 +1,8 @@
 /**
- * NaiveTree: what `DataTree` does, said in the plainest way: one object for each znode in one map,
- * and everything else computed when it is asked for. It is the oracle of tests, here and in other
- * rooms, and shares no code with what it checks: the checksum goes bit by bit, the digest starts
- * from nothing. From client-protocol.md 7 and storage-and-config.md 6, 7 and 9.
+ * NaiveTree: the simplest possible implementation of `DataTree`: one object per znode in one map,
+ * with everything else computed on demand. Tests in this and other modules use it as an oracle. It
+ * shares no code with the real tree: it computes the checksum bit by bit and the digest from
+ * scratch. Based on client-protocol.md 7 and storage-and-config.md 6, 7 and 9.
  */
 
 import { type Acl, ErrorCode, OPEN_ACL_UNSAFE, READ_ACL_UNSAFE } from '@zabra/protocol';

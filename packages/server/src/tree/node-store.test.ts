@@ -1,6 +1,6 @@
 /**
- * The packed records of znodes: found by path text and path bytes, shown to clients with the fields
- * that differ from the stored ones, kept at one ref through data of any size, and small.
+ * Tests packed znode records: lookup by string and by bytes, the fields that clients see
+ * differently from the stored ones, stable refs for data of any size, and memory use.
  */
 
 import assert from 'node:assert/strict';

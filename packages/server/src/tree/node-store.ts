@@ -1,10 +1,10 @@
 /**
- * NodeStore: all znodes by path. It joins the records, the index over their paths and the retention
- * for readers; reading a znode makes no object, and a request's path is looked up in the bytes it
- * came in. A `ref` names a znode until it is deleted or moved. What a transaction means is the
- * affair of `DataTree`, the only caller of the methods under "Changes".
+ * NodeStore: stores all znodes by path. It combines the records, the path index and the retention
+ * for readers. Reading a znode allocates no object, and a path is looked up directly in the
+ * request's bytes. A `ref` identifies a znode until it is deleted or moved. Transaction semantics
+ * belong to `DataTree`, the only caller of the methods under "Changes".
  *
- * Paths are kept as UTF-8, the root's as the empty string, for which "/" is another name.
+ * Paths are stored as UTF-8. The root's path is the empty string, and "/" is an alias for it.
  *
  * Invariant: every znode but the root is in the index once, and among its parent's children once.
  */
@@ -193,7 +193,7 @@ export class NodeStore {
     return this.#records.dataBytes(ref);
   }
 
-  /** CRC-32 over path and data, from which the node digest goes on; 0 without a digest. */
+  /** CRC-32 over path and data, from which the node digest continues; 0 without a digest. */
   contentCrc(ref: number): number {
     return this.#records.word(ref, CONTENT_CRC);
   }

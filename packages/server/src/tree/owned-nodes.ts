@@ -1,7 +1,7 @@
 /**
- * OwnedNodes: which znodes are ephemeral and whose, which are containers, and which have a TTL. All
- * follows from the stored ephemeralOwner, so none of it is in a snapshot (storage-and-config.md
- * 6.1); it is kept beside the znodes for the end of a session and for the sweep.
+ * OwnedNodes: indexes of ephemeral znodes by owner, of containers, and of TTL znodes. They are
+ * derived from the stored ephemeralOwner, so snapshots do not include them (storage-and-config.md
+ * 6.1). They are used to close sessions and to sweep containers and TTL znodes.
  */
 
 import { LongMap } from './long-map.ts';

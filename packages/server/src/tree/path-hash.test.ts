@@ -1,4 +1,7 @@
-/** The hash of paths: the same wherever they stand, spread well, and another with another seed. */
+/**
+ * Tests the path hash: it is independent of the buffer offset, well distributed, and depends on the
+ * seed.
+ */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

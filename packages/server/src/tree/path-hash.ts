@@ -1,10 +1,10 @@
 /**
- * PathHash: the hash under which paths are indexed. With a seed that no client knows, none can
- * choose paths that fall together and so make every look-up among them a walk.
+ * PathHash: the hash function of the path index. Its seed is secret, so clients cannot choose
+ * colliding paths that would make lookups linear.
  *
- * Each step takes two bytes and not four: the flip of the highest of 32 bits would survive any
- * multiplication, whatever the seed, and the next step could take it back. This costs 5 ns for a
- * path of 30 bytes, of the 250 and more that a look-up takes in a tree of a million znodes.
+ * Each step consumes two bytes rather than four. With four, a flip of the highest of the 32 bits
+ * would survive any multiplication, whatever the seed, and the next step could cancel it. This
+ * costs 5 ns for a 30-byte path, out of at least 250 ns for a lookup among a million znodes.
  */
 
 import type { Prng } from '@zabra/protocol';
@@ -48,10 +48,10 @@ export class PathHash {
   }
 }
 
-/** Where nobody means harm. */
+/** An unseeded hash, for paths that no attacker chooses. */
 export const PLAIN_PATH_HASH = new PathHash(0, MULTIPLIER);
 
-/** One that nobody can foresee who does not know the seed of `prng`. */
+/** Returns a hash that is unpredictable without the seed of `prng`. */
 export function drawPathHash(prng: Prng): PathHash {
   const seed = prng.uint32();
   let multiplier = prng.uint32();

@@ -1,6 +1,4 @@
-/**
- * The index of paths against a map, also when all hashes fall together.
- */
+/** Compares the path index with a Map, including when all hashes collide. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

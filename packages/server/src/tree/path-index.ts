@@ -1,12 +1,12 @@
 /**
- * PathIndex: from the bytes of a path to the ref of the record that has it. Open addressing with
- * linear probing, in 1024 segments by the highest bits of the hash, each of which grows alone: no
- * insertion ever moves more than a thousandth of the entries. A slot is a pair of words, hash and
- * ref; ref 0 is empty. A deletion shifts the entries behind it back, so there are no tombstones. It
- * knows records only through `PathHolder`, and takes hashes as they are given.
+ * PathIndex: maps the bytes of a path to the ref of its record. It uses open addressing with linear
+ * probing, in 1024 segments chosen by the highest bits of the hash. Each segment grows
+ * independently, so no insertion moves more than a thousandth of the entries. A slot is a pair of
+ * words, hash and ref; ref 0 means empty. Deletion shifts the following entries back, so there are
+ * no tombstones. Records are accessed only through `PathHolder`, and the caller supplies hashes.
  *
- * A segment's capacity need not be a power of two: an entry's home is its hash scaled to the
- * capacity, so growth by a quarter keeps the load between three fifths and three quarters.
+ * A segment's capacity need not be a power of two: an entry's home slot is its hash scaled to the
+ * capacity. Growing by a quarter keeps the load factor between 0.6 and 0.75.
  *
  * Invariant: between an entry's home and its slot no slot is empty.
  */
@@ -30,11 +30,11 @@ const SLOTS_MIN = 4;
 /** A segment grows beyond three quarters. */
 const LOAD_NUMERATOR = 3;
 const LOAD_DENOMINATOR = 4;
-/** A segment of at least so many slots is halved when less than a quarter is in use. */
+/** A segment of at least this many slots is halved when less than a quarter is in use. */
 const SHRINK_SLOTS_MIN = 64;
 const SHRINK_DIVISOR = 4;
 
-/** Stands for every segment without entries: one empty slot. */
+/** Stands forevery segment without entries: one empty slot. */
 const EMPTY_SEGMENT = new Int32Array(2);
 
 /** Offset of the slot where an entry of `hash` belongs, in words. */
@@ -146,7 +146,7 @@ function place(segment: Int32Array, hash: number, ref: number): void {
   segment[at + 1] = ref;
 }
 
-/** Moves back every entry behind the hole that may stand in it, until a slot is empty anyway. */
+/** Shifts later entries back into the hole where allowed, up to the next empty slot. */
 function closeHole(segment: Int32Array, from: number): void {
   const words = segment.length;
   let hole = from;
@@ -157,7 +157,7 @@ function closeHole(segment: Int32Array, from: number): void {
     const ref = segment[at + 1] as number;
     if (ref === 0) break;
     const home = homeOf(segment[at] as number, words);
-    // The entry may move if its home is not behind the hole, seen along the ring up to `at`.
+    // The entry may move if its home is not after the hole, seen along the ring up to `at`.
     const distance = at >= home ? at - home : at - home + words;
     const gap = at >= hole ? at - hole : at - hole + words;
     if (distance < gap) continue;

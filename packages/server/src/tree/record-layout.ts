@@ -1,5 +1,5 @@
 /**
- * The bytes of one znode: where each field stands in its block.
+ * The layout of a znode record within its block.
  *
  *   offset bytes
  *    0     68    Stat in wire order, big-endian, but with the stored cversion and ephemeralOwner
@@ -16,7 +16,7 @@
  *  104      4    older            ref of the copy of an older version, 0 for none
  *  108           path, then data
  *
- * All integers behind the Stat are little-endian.
+ * All integers after the Stat are little-endian.
  */
 
 /** Offsets in the record; the first ones are those of a Stat. */

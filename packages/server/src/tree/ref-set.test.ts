@@ -1,6 +1,4 @@
-/**
- * RefSet against the Set that it stands for, and what it holds when it is empty again.
- */
+/** Compares RefSet with a Set, and checks its memory use after it is emptied. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -1,16 +1,16 @@
 /**
- * RefSet: a set of positive uint32 in one typed array: open addressing, linear probing, deletion by
- * shifting back. Sets of znodes by owner are many and some are big, and the collector looks at none
- * of this. The order of a walk is that of the slots; the same calls give the same order.
+ * RefSet: a set of positive uint32 values in one typed array, with open addressing, linear probing
+ * and backward-shift deletion. There are many sets of znodes by owner and some are large, so this
+ * keeps them away from the garbage collector. Iteration follows slot order and is deterministic.
  *
- * Invariant: at least a quarter of the slots is empty (0), and between a member's home and its slot
- * none is.
+ * Invariant: at least a quarter of the slots are empty (0), and no slot between a member's home
+ * slot and its actual slot is empty.
  */
 
 const SLOTS_MIN = 4;
 const LOAD_NUMERATOR = 3;
 const LOAD_DENOMINATOR = 4;
-/** A set gives storage back when it fills less than one slot in so many. */
+/** The set shrinks when less than this fraction (1/n) of its slots is in use. */
 const SHRINK_DIVISOR = 8;
 
 const MULTIPLIER = 0x9e3779b1 | 0;
@@ -21,7 +21,9 @@ export interface RefsView {
   has(ref: number): boolean;
   /** The set must not change meanwhile. */
   forEach(visit: (ref: number) => void): void;
-  /** The members as they are now, with zeros among them: for walks that go on while it changes. */
+  /**
+   * The members as they are now, with zeros among them: for walks that continue while it changes.
+   */
   copySlots(): Uint32Array;
 }
 

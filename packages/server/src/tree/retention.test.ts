@@ -1,6 +1,6 @@
 /**
- * Copies on write: what a reader of a past state still needs is kept, and nothing else, for as long
- * as it is needed.
+ * Tests copy-on-write: exactly what a reader of a past state needs is retained, and only for as
+ * long as it is needed.
  */
 
 import assert from 'node:assert/strict';

@@ -1,21 +1,21 @@
 /**
- * Retention: keeps what readers of a past state still need while the tree goes on (ADR 5).
- * Time is counted in epochs, a new one for each reader that is opened. A record carries the
- * epoch of its last change. Before the first change of an epoch that an open reader must not see,
- * the record is copied and the copy chained behind it (`older`); a deleted record stays in its
- * place among its siblings as a ghost. So one mechanism serves any number of readers, and without
- * readers it costs one comparison for each change.
+ * Retention: copy-on-write that preserves past states for readers while the tree changes (ADR 5).
+ * Time is counted in epochs; opening a reader starts a new one. A record stores the epoch of its
+ * last change. Before the first change in an epoch that an open reader must not see, the record is
+ * copied and the copy is linked from it (`older`). A deleted record stays in its sibling list as a
+ * "ghost". This supports any number of readers, and costs one comparison per change when there are
+ * none.
  *
- * Copies and ghosts are retired in order of epochs and freed in that order, a few with each change,
- * as soon as no open reader is older. What the oldest reader keeps alive is bounded: beyond the
- * bound that reader fails.
+ * Copies and ghosts are retired and freed in epoch order, a few per change, as soon as no open
+ * reader is older. The memory retained for the oldest reader is limited; above the limit, that
+ * reader fails.
  *
- * The version of a record for a reader of epoch S is the newest of its chain whose epoch is at
- * most S; a record without one did not exist for it, and neither did anything below it.
+ * A reader of epoch S sees the newest version in a record's chain whose epoch is at most S. If
+ * there is none, the record and its descendants did not exist for that reader.
  *
- * Invariants: a retired record carries the epoch of its retirement in place of the content's
- * checksum, and the queue holds it once, ascending by that epoch; a ghost leaves its siblings after
- * all its children did; no reader's cursor stands on a freed record.
+ * Invariants: a retired record stores its retirement epoch in place of the content checksum, and
+ * appears once in the queue, which is sorted by that epoch; a ghost is unlinked only after all its
+ * children; no reader's cursor points to a freed record.
  */
 
 import { assert, RingQueue } from '@zabra/protocol';
@@ -28,7 +28,7 @@ const EPOCH_MAX = 0xffffffff;
 const FREED_PER_CHANGE = 4;
 const FREED_PER_TURN = 2048;
 
-/** What this room needs to see of a reader. */
+/** What this module needs to see of a reader. */
 export interface RetainedReader {
   /** The state it reads is the one at the end of this epoch. */
   readonly epoch: number;
@@ -72,7 +72,7 @@ export class Retention {
 
   /** Ends the epoch; the reader must carry its number. */
   admit(reader: RetainedReader): void {
-    assert(this.#epoch < EPOCH_MAX, 'Cannot open a reader: the epochs are used up');
+    assert(this.#epoch < EPOCH_MAX, 'Cannot open a reader: the epoch counter is exhausted');
     assert(reader.epoch === this.#epoch, `Cannot admit a reader of epoch ${reader.epoch}`);
     this.#readers.push(reader);
     this.#retiredBefore.push(this.#retiredBytes);
@@ -93,7 +93,7 @@ export class Retention {
     while (this.#readers.length > 0) this.#failOldest();
   }
 
-  /** A record that belongs to the present epoch from its birth. */
+  /** A record that belongs to the current epoch from its birth. */
   onCreated(ref: number): void {
     this.#records.setWord(ref, EPOCH, this.#epoch);
     this.reclaim(FREED_PER_CHANGE);

@@ -1,7 +1,7 @@
 /**
- * SessionTable: the global sessions that the transactions created and did not close yet, each with
- * its timeout in ms. It is the part of the session state that every server holds and that snapshots
- * carry (storage-and-config.md 5.1); connections, expiry and ownership are not its affair.
+ * SessionTable: the open global sessions, each with its timeout in ms. This is the part of the
+ * session state that every server holds and that snapshots contain (storage-and-config.md 5.1).
+ * Connections, expiry and ownership are handled elsewhere.
  */
 
 import { LongMap } from './long-map.ts';

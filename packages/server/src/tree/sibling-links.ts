@@ -1,7 +1,6 @@
 /**
- * The children of a znode as a list of records, each linked to the next and the one before, in the
- * order in which they came. The first child's `prev` is the last child, so that a child joins at
- * the end and leaves from anywhere in constant time, however many siblings it has.
+ * The children of a znode as a doubly linked list of records, in insertion order. The first child's
+ * `prev` is the last child, so appending and removing take constant time.
  */
 
 import { FIRST_CHILD, NEXT, PARENT, PREV } from './record-layout.ts';

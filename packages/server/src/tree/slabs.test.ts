@@ -1,6 +1,4 @@
-/**
- * Blocks of slabs never overlap, and the memory of freed ones serves any size.
- */
+/** Tests that slab blocks never overlap, and that freed memory can be reused for any size. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -1,14 +1,14 @@
 /**
- * Slabs: memory for many small records outside the JavaScript heap, so that the collector never
- * looks at a znode. Blocks are whole units of 16 bytes, and there are few sizes: each number of
- * units up to 16, then four for each doubling. A slab has up to 256 KiB and holds blocks of one
- * size. An empty slab is released, so that its memory can be used for anything else (ADR 33).
+ * Slabs: an allocator for many small records outside the JavaScript heap, so that the garbage
+ * collector never scans znodes. Block sizes are multiples of a 16-byte unit: every size up to 16
+ * units, then four sizes per doubling. A slab has up to 256 KiB and holds blocks of one size. Empty
+ * slabs are released, so that their memory can be reused for anything else (ADR 33).
  *
- * A ref names a block: `slab * 2^14 + offset / 16`, 0 for none, so 32 bits reach 64 GiB. Nothing
- * here knows what the blocks hold.
+ * A ref identifies a block: `slab * 2^14 + offset / 16`, 0 for none, so 32 bits address 64 GiB. The
+ * contents of blocks are opaque to this file.
  *
- * The first slabs of each size are small, since most trees are. Each slab has one view for its
- * whole life: resizable buffers and views by the record cost ten times as much.
+ * The first slabs of each size are small, because most trees are small. Each slab keeps one view
+ * for its lifetime: resizable buffers and per-record views cost ten times as much.
  *
  * Invariants: a free block's first word is the ref of the next free block of its slab, 0 at the
  * end. A slab with a free block is its size's `current`, is among its `partial`, or `isDraining`.
@@ -40,7 +40,7 @@ export function offsetOf(ref: number): number {
   return (ref & UNIT_MASK) << UNIT_SHIFT;
 }
 
-/** The smallest of the sizes that holds so many bytes. */
+/** The smallest of the sizes that holds this many bytes. */
 export function unitsFor(bytes: number): number {
   const units = (bytes + UNIT_BYTES - 1) >>> UNIT_SHIFT;
   if (units <= EXACT_UNITS_MAX) return units;

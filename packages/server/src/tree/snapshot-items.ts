@@ -1,7 +1,7 @@
 /**
- * ItemSizes: how long a record of a snapshot's body is, found by its lengths alone before anything
- * of it is believed. The answer is a number of bytes, `INCOMPLETE` when what is there does not tell
- * or does not suffice, or `INVALID`, with the reason in `error`.
+ * ItemSizes: determines the size of a record in a snapshot body from its length fields, before any
+ * of its content is trusted. The result is a byte count, `INCOMPLETE` if more input is needed, or
+ * `INVALID` with the reason in `error`.
  */
 
 import { STAT_PERSISTED_BYTES } from '@zabra/protocol';

@@ -1,7 +1,7 @@
 /**
- * The Stat of a record and its two forms outside: what clients see, and what snapshots store. They
- * differ in cversion and ephemeralOwner and in which fields they have (storage-and-config.md 6.1);
- * the rest is a copy of bytes.
+ * Converts between a record's Stat and its two external forms: the one that clients see and the one
+ * that snapshots store. They differ in cversion, in ephemeralOwner and in which fields they have
+ * (storage-and-config.md 6.1). All other bytes are copied.
  */
 
 import { type JuteWriter, STAT_BYTES, STAT_PERSISTED_BYTES } from '@zabra/protocol';

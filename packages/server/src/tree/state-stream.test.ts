@@ -1,6 +1,5 @@
 /**
- * The body of a snapshot as a point in time: its content, its slices, and what is left behind when
- * it is closed.
+ * Tests the point-in-time snapshot body: its content, its slices, and cleanup when it is closed.
  */
 
 import assert from 'node:assert/strict';

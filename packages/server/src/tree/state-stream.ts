@@ -1,9 +1,8 @@
 /**
- * StateStream: the whole replicated state as it was when the stream was made, in the form of the
- * body of a snapshot (storage-and-config.md 5.1, items 2 to 5), a slice at a time: what goes into a
- * snapshot file, and to a learner that is too far behind. Sessions and the table of ACLs are few
- * and copied at once; znodes are read through a reader of the past. What precedes and follows the
- * body is not its affair.
+ * StateStream: serializes the replicated state as of the stream's creation, one slice at a time, as
+ * a snapshot body (storage-and-config.md 5.1, items 2 to 5). It is used for snapshot files and for
+ * learners that are too far behind. Sessions and the ACL table are small and are copied up front;
+ * znodes are read through a `TreeReader`. The caller writes the header and trailer.
  */
 
 import { type Acl, type JuteWriter, ROOT_PATH, writeAclVector } from '@zabra/protocol';
@@ -41,7 +40,7 @@ export class StateStream {
     this.#reader = tree.openReader();
   }
 
-  /** True once too much had to be kept alive for the stream; it must be begun anew. */
+  /** True once too much had to be kept alive for the stream; it must be begun again. */
   get failed(): boolean {
     return this.#reader.failed;
   }

@@ -1,6 +1,6 @@
 /**
- * Bodies of snapshots taken apart: the annotated example of storage-and-config.md 5.3, bodies cut
- * anywhere, and those that are none, each with its reason.
+ * Tests the parsing of snapshot bodies: the annotated example in storage-and-config.md 5.3, bodies
+ * split at any byte, and invalid bodies with their error messages.
  */
 
 import assert from 'node:assert/strict';
@@ -91,8 +91,8 @@ test('TreeLoader refuses what is no body, with the reason', () => {
     ['an orphan', bodyOf([], [ROOT, { path: '/a/b' }]), /"\/a\/b" comes before its parent/],
     ['a child before the root', bodyOf([], [{ path: '/a' }]), /"\/a" comes before its parent/],
     ['no root', bodyOf([], []), /The root is missing/],
-    ['two roots', bodyOf([], [ROOT, ROOT]), /"" is there twice/],
-    ['a znode twice', bodyOf([], [ROOT, { path: '/a' }, { path: '/a' }]), /"\/a" is there twice/],
+    ['two roots', bodyOf([], [ROOT, ROOT]), /"" appears twice/],
+    ['a znode twice', bodyOf([], [ROOT, { path: '/a' }, { path: '/a' }]), /"\/a" appears twice/],
     ['a path without a slash', bodyOf([], [ROOT, { path: 'a' }]), /"a" has no "\/"/],
     ['a null path', bodyOf([], [ROOT, { path: null }]), /without a path/],
     ['a bad length', bodyOf([], [ROOT, { path: '/a', dataLength: -2 }]), /A length of -2/],

@@ -1,15 +1,15 @@
 /**
- * TreeLoader: reads the body of a snapshot, items 2 to 5 of storage-and-config.md 5.1, out of bytes
- * that come in pieces of any size, and fills a fresh tree and a session table:
+ * TreeLoader: parses a snapshot body (storage-and-config.md 5.1, items 2 to 5) from chunks of any
+ * size into a new tree and session table:
  *
  *   body    = int count, session*, int count, acl*, node*, "/"
  *   session = long id, int timeoutMs
  *   acl     = long id, vector of ACL
  *   node    = ustring path, buffer data, long aclId, StatPersisted
  *
- * A record that is cut is held until the rest comes; none is longer than its lengths allow. ACL ids
- * of the file are replaced by our own, since they mean nothing beyond it; one that the file does
- * not explain is kept as an ACL that nobody knows. What stands behind the body is not touched.
+ * A partial record is buffered until the rest arrives; its length fields bound its size. The file's
+ * ACL ids are only valid within the file and are replaced by local ones. An id that the file does
+ * not define is kept as an unknown ACL. Bytes after the body are not consumed.
  */
 
 import { copyInto, EMPTY_BYTES, JuteReader, readAclVector, utf8Decode } from '@zabra/protocol';
@@ -92,7 +92,7 @@ export class TreeLoader {
     return this.#error === null && this.#phase !== Phase.END;
   }
 
-  /** Moves bytes behind those held until they make a record; returns the position behind it. */
+  /** Moves bytes after those held until they make a record; returns the position after it. */
   #completeHeld(buffer: Uint8Array, start: number, end: number): number {
     let position = start;
     while (position < end && this.#heldBytes > 0) {
@@ -198,7 +198,7 @@ export class TreeLoader {
     const parent = this.#findParent(buffer, pathStart, pathEnd);
     if (this.#error !== null) return;
     if (nodes.findBytes(buffer, pathStart, pathEnd) !== 0) {
-      this.#fail(buffer, pathStart, pathEnd, 'is there twice');
+      this.#fail(buffer, pathStart, pathEnd, 'appears twice');
       return;
     }
     const ref = this.#tree.loadNode(

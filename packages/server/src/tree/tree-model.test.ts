@@ -1,7 +1,7 @@
 /**
- * The tree against a model: any sequence of changes leaves `DataTree` equal to `NaiveTree`; readers
- * opened in between, several at once and read in slices of any size, see the state at their
- * opening; what a stream writes, a loader turns into the same state, however the bytes are cut.
+ * Model-based tests of the tree. Any sequence of changes leaves `DataTree` equal to `NaiveTree`.
+ * Concurrent readers see the state at the time they were opened, for any slice size. Loading a
+ * stream's output reproduces the state, however the bytes are split.
  */
 
 import assert from 'node:assert/strict';

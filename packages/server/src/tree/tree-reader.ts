@@ -1,8 +1,8 @@
 /**
- * TreeReader: writes the znodes as they were when it was opened, parents before children, in the
- * form of a snapshot (storage-and-config.md 5.1, item 4), a slice at a time while the tree changes.
- * It is a cursor along the records' links and holds no state of its own beyond that; what makes the
- * past visible is `retention.ts`. The terminator behind the last znode is not its affair.
+ * TreeReader: serializes the znodes as of the time it was opened, parents before children, in
+ * snapshot format (storage-and-config.md 5.1, item 4), one slice at a time while the tree changes.
+ * Its only state is a cursor that follows the records' links; `retention.ts` preserves the past
+ * versions. The caller writes the terminator after the last znode.
  */
 
 import { type JuteWriter, STAT_PERSISTED_BYTES } from '@zabra/protocol';

@@ -1,7 +1,8 @@
 /**
- * The modes of a watch, one bit each, so that what one connection wants of one path is one number.
- * ZooKeeper has two tables, and a mode says in which of them the watch stands (client-protocol.md
- * 11.1): exists and getData watches are the same thing, and a persistent watch stands in both.
+ * Watch modes, one bit each, so that all of a connection's watches on a path fit in one number.
+ * ZooKeeper has a data table and a child table, and the mode determines which holds the watch
+ * (client-protocol.md 11.1): exists and getData watches are the same, and a persistent watch is in
+ * both tables.
  */
 
 import { WatcherType } from '@zabra/protocol';
@@ -13,7 +14,7 @@ export const WatchMode = {
   CHILD: 2,
   /** Both tables. */
   PERSISTENT: 4,
-  /** Data table; also fires for every path below. */
+  /** Data table; also fires forevery path below. */
   RECURSIVE: 8,
 } as const;
 

@@ -1,7 +1,7 @@
 /**
- * WatchRecords: the bytes behind the watch table. Each watched path is kept once, in one block,
- * with its first watcher inside; further watchers of the path are blocks of their own in a list. A
- * watcher appears as a small number, its slot, together with its modes in one word.
+ * WatchRecords: the packed storage of the watch table. Each watched path is stored once, in a block
+ * that also holds its first watcher. Further watchers have their own blocks in a linked list. A
+ * watcher is stored as a small number, its slot, in the same word as its modes.
  *
  *   path block          offset bytes
  *                        0      4   slot << 4 | modes of the first watcher, 0 for none
@@ -14,8 +14,8 @@
  *                        8      4   ref of the one before, 0 for the first
  *                       12      4   ref of the path block
  *
- * An edge names a pair of path and watcher: twice the ref of the path block for its first watcher,
- * twice the ref of the further watcher's block plus one otherwise.
+ * An edge identifies a (path, watcher) pair. For the first watcher, it is twice the ref of the path
+ * block. For the others, it is twice the ref of the watcher's block plus one.
  */
 
 import { bytesEqual, copyInto, utf8Decode } from '@zabra/protocol';

@@ -1,8 +1,8 @@
 /**
- * WatchReport: the data table of the watches, as the four-letter words `wchs`, `wchc` and `wchp`
- * show it (operations.md 1.4; ZooKeeper's `WatchManager`). Watches are many, so it is read in
- * parts, between which the table may change: what comes or goes meanwhile is shown or not.
- * A watched path may be a megabyte long; `pathBytesMax` limits how much of it is decoded.
+ * WatchReport: the data watches as the four-letter words `wchs`, `wchc` and `wchp` show them
+ * (operations.md 1.4; ZooKeeper's `WatchManager`). The table can be large, so it is read in parts,
+ * and watches that are added or removed meanwhile may or may not appear. A watched path can be a
+ * megabyte long; `pathBytesMax` limits how much of it is decoded.
  */
 
 import { PATH_INDEX_PARTS } from './path-index.ts';
@@ -50,7 +50,7 @@ export class WatchReport {
     return this.#entries.keys();
   }
 
-  /** What a watcher watches, a path at a time; null for what is not there any more, or child's. */
+  /** Yields a watcher's paths one at a time; null for a removed watch or a child watch. */
   *pathsOf(watcherId: number, pathBytesMax?: number): Generator<string | null> {
     const entry = this.#entries.get(watcherId);
     if (entry === undefined) return;
@@ -110,7 +110,7 @@ export class WatchReport {
     return watcherIds;
   }
 
-  /** The edge or the first behind it that stands in the data table; 0 when there is none. */
+  /** The edge or the first after it that stands in the data table; 0 when there is none. */
   #dataEdge(edge: number): number {
     let next = edge;
     while (next !== 0 && !this.#isData(next)) next = this.#records.nextEdge(next);

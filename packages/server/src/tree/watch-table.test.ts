@@ -1,6 +1,6 @@
 /**
- * The watch table against two naive tables after any history, and row by row what fires, what is
- * used up, and what is removed (client-protocol.md 11).
+ * Compares the watch table with two naive tables after arbitrary operations, and checks case by
+ * case which watches fire, are consumed and are removed (client-protocol.md 11).
  */
 
 import assert from 'node:assert/strict';

@@ -1,14 +1,14 @@
 /**
- * WatchTable: who wants to hear of which path, and in which mode (client-protocol.md 11;
- * ZooKeeper's two `WatchManager`s in one). Paths are any text, whether a znode is there or not, and
- * "" is not "/". A watcher is a connection's number; its watches die with it. Firing only says who
- * is to be told: what the event looks like, and whether the watcher may see it, is decided
- * elsewhere.
+ * WatchTable: records which watcher watches which path in which mode (client-protocol.md 11; it
+ * combines ZooKeeper's two `WatchManager`s). A path is any string, whether or not the znode exists,
+ * and "" differs from "/". A watcher is a connection number, and its watches are removed with the
+ * connection. Triggering only selects the watchers to notify; the event's encoding and the
+ * permission check are handled elsewhere.
  *
- * Watches are as many as znodes times clients, so they are packed (ADR 4): about 39 bytes for
- * one beside the path's own bytes when nobody else watches the path, and about 25 when others do.
+ * There can be as many watches as znodes times clients, so they are packed (ADR 4). A path's only
+ * watch takes about 39 bytes plus the path, and each further watch about 25.
  *
- * Invariant: an edge is on its path's list and among its watcher's edges, or nowhere.
+ * Invariant: an edge is either in both its path's list and its watcher's edges, or in neither.
  */
 
 import { EventType } from '@zabra/protocol';
@@ -53,7 +53,7 @@ export class WatchTable {
     return this.#records.pathCount;
   }
 
-  /** Watchers that watch something; counted anew at each call. */
+  /** Watchers that watch something; counted again at each call. */
   get watcherCount(): number {
     let count = 0;
     for (const { edges } of this.#entries.values()) if (edges.size > 0) count++;
@@ -76,7 +76,7 @@ export class WatchTable {
     return bytes;
   }
 
-  /** Once more is the same as once. */
+  /** Adding the same watch twice has no effect. */
   add(path: string, watcherId: number, mode: WatchMode): void {
     const { bytes, length } = this.#encoded.set(path);
     this.addBytes(bytes, 0, length, watcherId, mode);
@@ -163,7 +163,7 @@ export class WatchTable {
     return true;
   }
 
-  /** Null when nothing is watched there. Good for a watcher until its watches change. */
+  /** Null if nothing is watched there. Valid for a watcher until its watches change. */
   site(type: number, path: string): WatchSite | null {
     const records = this.#records;
     if (records.pathCount === 0) return null;
@@ -264,7 +264,7 @@ export class WatchTable {
     }
   }
 
-  /** Length of the path above the first so many bytes of the encoded one; 0 when there is none. */
+  /** Length of the parent of the encoded path's first `pathBytes` bytes; 0 if there is none. */
   #endAbove(pathBytes: number): number {
     if (pathBytes <= 1) return 0;
     const slash = this.#encoded.lastSlash(pathBytes);
@@ -303,7 +303,7 @@ export class WatchTable {
     this.#told.push(entry.id);
   }
 
-  /** Without modes the edge goes, and with the last edge its path, unless the caller sees to it. */
+  /** Removes the edge if no mode is left, and the path with its last edge if `dropsPath` is set. */
   #setModes(edge: number, modes: number, dropsPath = true): void {
     const records = this.#records;
     this.#count(records.modes(edge), modes);
@@ -340,13 +340,13 @@ export class WatchTable {
   }
 }
 
-/** Modes that an event of the type tells. */
+/** The modes that an event of this type triggers. */
 function tableModesOf(type: number): number {
   if (type === EventType.NODE_CHILDREN_CHANGED) return CHILD_TABLE_MODES;
   return type === EventType.NODE_DELETED ? DATA_TABLE_MODES | CHILD_TABLE_MODES : DATA_TABLE_MODES;
 }
 
-/** Those among them that it uses up. */
+/** The modes that an event of this type consumes. */
 function standardModesOf(type: number): number {
   if (type === EventType.NODE_CHILDREN_CHANGED) return WatchMode.CHILD;
   return type === EventType.NODE_DELETED ? WatchMode.DATA | WatchMode.CHILD : WatchMode.DATA;

@@ -1,6 +1,4 @@
-/**
- * The edges of one watcher against a map, while others come and go.
- */
+/** Compares one watcher's edges with a Map while other watchers are added and removed. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

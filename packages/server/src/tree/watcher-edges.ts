@@ -1,14 +1,14 @@
 /**
- * WatcherEdges: the edges of one watcher, found by path, in one typed array: open addressing with
- * linear probing, deletion by shifting back, growth by a quarter. With the path kept once
- * elsewhere, what a watch costs its watcher is one word and the room that hashing wants.
+ * WatcherEdges: a hash table of one watcher's edges, keyed by path, in one typed array. It uses
+ * open addressing with linear probing and backward-shift deletion, and grows by a quarter. Paths
+ * are stored elsewhere, so a watch costs one word here plus the table's free slots.
  *
- * Each table has an order of its own, by its salt: when a watcher goes, its paths are freed in the
- * order of its table and given out again in that order, and a table that is filled in its own order
- * is one long cluster until it has grown (quadratic, as Rust's hash maps once were).
+ * Each table has its own salt, and so its own order. When a watcher is removed, its paths are freed
+ * in table order and reallocated in that order. A table that is filled in its own order forms one
+ * long cluster until it grows, which takes quadratic time (as it once did in Rust's hash maps).
  *
- * Invariant: no slot between an edge's home, which its path determines, and its slot is empty (0);
- * at least a quarter of the slots is.
+ * Invariant: no slot between an edge's home slot, which its path determines, and its actual slot is
+ * empty (0); at least a quarter of the slots are empty.
  */
 
 import type { WatchRecords } from './watch-records.ts';
@@ -16,7 +16,7 @@ import type { WatchRecords } from './watch-records.ts';
 const SLOTS_MIN = 4;
 const LOAD_NUMERATOR = 3;
 const LOAD_DENOMINATOR = 4;
-/** Storage is given back when less than one slot in so many is in use. */
+/** The table shrinks when less than this fraction (1/n) of its slots is in use. */
 const SHRINK_DIVISOR = 4;
 
 const MULTIPLIER = 0x9e3779b1 | 0;
@@ -53,7 +53,9 @@ export class WatcherEdges {
     return this.#records.isReadable(edge) && this.find(this.#records.pathOf(edge)) === edge;
   }
 
-  /** The edges as they are now, with zeros among them: for walks that go on while they change. */
+  /**
+   * The edges as they are now, with zeros among them: for walks that continue while they change.
+   */
   copySlots(): Uint32Array {
     return this.#slots.slice();
   }

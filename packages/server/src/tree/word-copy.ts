@@ -1,6 +1,6 @@
 /**
- * Copying a short range between two views, a word at a time: for what a reply takes out of a record
- * it beats `set(subarray())`, which makes an object for every call.
+ * Copies a short range between two views, one word at a time. For the ranges that a reply copies
+ * from a record, this is faster than `set(subarray())`, which allocates an object per call.
  */
 
 /** Above this the native copy is faster, bytes. */

@@ -1,11 +1,11 @@
 /**
- * ZnodeRecords: the bytes of one znode in one block, so that a read costs one cache miss and not
- * seven objects (design decision 4). It makes, changes, copies and frees single records, and knows
- * neither the index nor what the links mean.
+ * ZnodeRecords: stores each znode in one block, so that a read costs one cache miss instead of
+ * touching seven objects (design decision 4). It creates, changes, copies and frees individual
+ * records, and does not depend on the index or on the meaning of the links.
  *
- * Data lies behind the path where it fits, which is decided by its length alone; longer data has a
- * block, and above BLOCK_DATA_BYTES_MAX an extent. So a change never moves a record; only
- * `compaction` does, between transactions.
+ * Data is stored inline after the path if it fits, which depends only on its length. Longer data
+ * gets its own block, or an extent above BLOCK_DATA_BYTES_MAX. A change therefore never moves a
+ * record; only `compaction` does, between transactions.
  */
 
 import {
@@ -71,7 +71,7 @@ export class ZnodeRecords implements PathHolder {
     return this.views[slabOf(ref)] as DataView;
   }
 
-  /** Of a field behind the Stat, as a uint32. */
+  /** Of a field after the Stat, as a uint32. */
   word(ref: number, field: number): number {
     return this.view(ref).getUint32(offsetOf(ref) + field, true);
   }
@@ -363,7 +363,7 @@ export class ZnodeRecords implements PathHolder {
     this.#foundEnd = this.#foundBytes.length;
   }
 
-  /** What was located, from byte `from` of it on, behind its length. */
+  /** What was located, from byte `from` of it on, after its length. */
   #writeFound(w: JuteWriter, from: number): void {
     const start = this.#foundStart + from;
     const bytes = this.#foundEnd - start;
@@ -385,7 +385,7 @@ export class ZnodeRecords implements PathHolder {
     return this.statInt(ref, DATA_LENGTH);
   }
 
-  /** Room for data behind the path, bytes. */
+  /** Room for data after the path, bytes. */
   #capacity(ref: number): number {
     return this.blockBytes(ref) - HEADER_BYTES - this.#pathInlineBytes(ref);
   }

@@ -1,7 +1,8 @@
 /**
- * The last committed transactions in memory: what a DIFF is served from (quorum-protocol.md 7). A
- * contiguous suffix of what was delivered, also while the log is replayed at start; a gap clears
- * it, so that it can never serve a history with a hole (scenario S14). Bounded by count and bytes.
+ * The most recently committed transactions in memory, from which a DIFF is served
+ * (quorum-protocol.md 7). They are a contiguous suffix of the delivered transactions, including
+ * during log replay at startup. A gap clears the log, so it never serves a history with a gap
+ * (scenario S14). It is bounded by count and by bytes.
  */
 
 import { assert, counterOf, epochOf } from '@zabra/protocol';

@@ -1,24 +1,23 @@
 /**
- * How members of our own kind know each other: trailing bytes behind what FOLLOWERINFO,
- * OBSERVERINFO, LEADERINFO and each notification of an election carry. Apache's members read their
- * record and ignore the rest, so who does not declare itself is treated as Java, with all its
- * known faults.
+ * The declaration by which Zabra members recognize each other: trailing bytes in FOLLOWERINFO,
+ * OBSERVERINFO, LEADERINFO and each election notification. Apache members ignore trailing bytes. A
+ * member without a declaration is treated as an Apache server, with all its known bugs.
  *
  *   declaration = int magic "ZABR", int version
  *
- * Who declares a version understands all that came with it and before it, so two members speak as
- * the older one of them can: nobody is sent what came with a version above its own (ADR 19). Bytes
- * behind the declaration belong to later versions and are passed over.
+ * A member supports everything up to its declared version and is never sent anything newer, so two
+ * members use the lower of their versions (ADR 19). Unknown bytes after the declaration belong to
+ * later versions and are skipped.
  *
- *   1  the declaration itself; TRUNC is taken; what a leader says of a state is exact
- *   2  the packets of hand-over (`own-packets`), pauses in PINGs (`heartbeat`), the declaration in
- *      notifications
- *   3  behind the declaration in notifications: `string proposed`, the text of a configuration that
- *      waits for its commit, empty mostly (`peer/member/pending-config`); kept sessions are told,
- *      so that planned hand-over keeps the clients of observers behind followers
- *   4  behind that: `zxid since, long id` of the sender's history (`other-histories`), and the id
- *      behind the declaration in LEADERINFO; DIFF and TRUNC carry the `joint` of two histories
- *   5  behind that in notifications: `zxid gap` (`peer/member/candidacy`); DIGEST and DIVERGED;
+ *   1  the declaration itself; TRUNC is supported; the leader's description of a state is exact
+ *   2  the packets for leadership transfer (`own-packets`), pause lengths in PINGs (`heartbeat`),
+ *      the declaration in notifications
+ *   3  after the declaration in notifications: `string proposed`, the text of an uncommitted
+ *      configuration, usually empty (`peer/member/pending-config`); kept sessions are reported,
+ *      so that a leadership transfer keeps the clients of observers behind followers
+ *   4  after that: `zxid since, long id` of the sender's history (`other-histories`), and the id
+ *      after the declaration in LEADERINFO; DIFF and TRUNC carry the `joint` of two histories
+ *   5  after that in notifications: `zxid gap` (`peer/member/candidacy`); DIGEST and DIVERGED;
  *      SNAP carries the leader's `testimony`
  *   6  HEADROOM and REFUSALS
  */
@@ -31,7 +30,7 @@ const MAGIC = 0x5a414252;
 /** Raised when Zabra members agree on something new. */
 export const ZABRA_VERSION = 6;
 
-/** The version from which on a member has it. */
+/** The version that introduced each feature. */
 export const Since = {
   DECLARATION: 1,
   HAND_OVER: 2,
@@ -46,7 +45,7 @@ export const Since = {
 
 const DECLARATION_BYTES = 8;
 
-/** Nothing is written for version 0: so an Apache member is. */
+/** Writes nothing for version 0, like an Apache member. */
 export function declare(w: JuteWriter, version: number = ZABRA_VERSION): void {
   if (version < Since.DECLARATION) return;
   w.int(MAGIC);
@@ -54,8 +53,8 @@ export function declare(w: JuteWriter, version: number = ZABRA_VERSION): void {
 }
 
 /**
- * The version that the bytes behind a record declare, also one above ours; 0 for an Apache member.
- * A negative one is nobody's.
+ * Returns the version declared after a record, which may be above ours; 0 for an Apache member.
+ * Negative versions are invalid.
  */
 export function readDeclaration(r: JuteReader): number {
   const isOurs = r.remaining() >= DECLARATION_BYTES && r.int() === MAGIC;

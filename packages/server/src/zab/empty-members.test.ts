@@ -1,6 +1,6 @@
 /**
- * Elections among members without a history (ADR 11): by majority as in Apache, or only when every
- * voter was heard and has none either.
+ * Tests elections among members without history (ADR 11): by majority as in Apache, or only after
+ * every voter has reported that it has no history either.
  */
 
 import assert from 'node:assert/strict';

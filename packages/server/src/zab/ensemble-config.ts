@@ -1,7 +1,7 @@
 /**
- * The members of an ensemble as a configuration says it: who votes, who observes, where each is
- * reached. Addresses are lists; names are resolved at each dial, never here. The text form is
- * `ensemble-text.ts`. From quorum-protocol.md 15.1 and storage-and-config.md 12.3.
+ * The configured members of an ensemble: voters, observers and their addresses. A member may have
+ * several addresses. Host names are resolved on each dial, never here. `ensemble-text.ts`
+ * implements the text format. Based on quorum-protocol.md 15.1 and storage-and-config.md 12.3.
  */
 
 import type { HostPort } from '@zabra/protocol';

@@ -1,6 +1,4 @@
-/**
- * The text of configurations: what is read, how it is written, and what each error says.
- */
+/** Tests the text format of configurations: parsing, formatting and error messages. */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
@@ -84,16 +82,16 @@ test('each wrong text gives one sentence that says what is wrong', () => {
     ['server.1=a:1:2;2181;2182;2183', /more than two client parts/],
     ['server.1=a:1:2:observer', /every server is an observer/],
     [`${one}version=xyz`, /version "xyz"/],
-    [`${one}version=0\nversion=0`, /wanted one hex number/],
+    [`${one}version=0\nversion=0`, /expected one hex number/],
     [`${one}clientPort=2181`, /key "clientPort"/],
-    [`${one}groupies=1`, /wanted group\.<number>/],
+    [`${one}groupies=1`, /expected group\.<number>/],
     [`${one}group.1=1\ngroup.1=1`, /group 1: it is given twice/],
     [`${one}group.1=x`, /"x" is not a server id/],
     [`${one}group.1=2`, /server 1 is in 0 of them/],
     [`${one}group.1=1\ngroup.2=1`, /server 1 is in 2 of them/],
     [`${one}weight.1=2`, /server 1 is in 0 of them/],
-    [`${one}group.1=1\nweight.1=-1`, /a weight is a number/],
-    [`${one}group.1=1\nweights=1`, /wanted weight\.<server id>/],
+    [`${one}group.1=1\nweight.1=-1`, /expected a weight of 0 or more/],
+    [`${one}group.1=1\nweights=1`, /expected weight\.<server id>/],
   ];
   for (const [text, wanted] of rows) {
     const { config, error } = parseEnsembleText(text);

@@ -1,16 +1,16 @@
 /**
- * Configurations as text: `server.N`, `group.N`, `weight.N` and `version` lines, joined by newlines
- * without one at the end. The form of /zookeeper/config, of notifications, of NEWLEADER, and, as
- * entries without a version, of zoo.cfg. The order of lines says nothing. From
- * storage-and-config.md 12.3 to 12.5 and quorum-protocol.md 14 and 15.1.
+ * The text format of configurations: `server.N`, `group.N`, `weight.N` and `version` lines in any
+ * order, joined by newlines, with no trailing newline. It is used in /zookeeper/config,
+ * notifications and NEWLEADER, and without a version in zoo.cfg. Based on storage-and-config.md
+ * 12.3 to 12.5 and quorum-protocol.md 14 and 15.1.
  *
  *   server.<sid> = addr *( '|' addr ) [ ';' [ client ] [ ';' [ client ] ] ]       the second by TLS
  *   addr         = host ':' quorumPort ':' electionPort [ ':' role ]
  *   client       = [ host ':' ] port
  *   group.<gid>  = sid *( ':' sid )      weight.<sid> = number      version = hex zxid
  *
- * Apache's members before 3.10 cannot read the second client part. A wrong text gives one sentence
- * that names the line, never an exception.
+ * Apache members before 3.10 cannot parse the second client part. Invalid input yields an error
+ * message that names the line, never an exception.
  */
 
 import { formatHostPort, isIpv6, javaHost, zxidFromHex, zxidToHex } from '@zabra/protocol';
@@ -45,7 +45,7 @@ export function parseEnsembleText(text: string): ParsedEnsemble {
     }
     version = zxidFromHex(value);
     if (versionSeen || Number.isNaN(version) || version < 0) {
-      return fail(`Cannot read version "${value}" of the configuration: wanted one hex number`);
+      return fail(`Cannot read version "${value}" of the configuration: expected one hex number`);
     }
     versionSeen = true;
   }
@@ -86,10 +86,10 @@ class EnsembleDraft {
 
   add(key: string, value: string): string | null {
     if (key.startsWith('server.')) return this.#addMember(key, value);
-    // As in Apache any key that begins so switches to hierarchical quorums, and must then be right.
+    // As in Apache, any key with this prefix enables hierarchical quorums and must be valid.
     if (key.startsWith('group')) return this.#addGroup(key, value);
     if (key.startsWith('weight')) return this.#addWeight(key, value);
-    return `Cannot read key "${key}" of the configuration: wanted server., group. or weight.`;
+    return `Cannot read key "${key}" of the configuration: expected server., group. or weight.`;
   }
 
   check(): string | null {
@@ -103,7 +103,7 @@ class EnsembleDraft {
       let count = 0;
       for (const sids of this.groups.values()) if (sids.includes(sid)) count += 1;
       if (count !== 1) {
-        return `Cannot form quorum groups: server ${sid} is in ${count} of them, wanted one`;
+        return `Cannot form quorum groups: server ${sid} is in ${count} of them, expected one`;
       }
     }
     return null;
@@ -135,7 +135,7 @@ class EnsembleDraft {
 
   #addGroup(key: string, value: string): string | null {
     const gid = key.startsWith('group.') ? parseNumber(key.slice('group.'.length)) : -1;
-    if (gid < 0) return `Cannot read "${key}": wanted group.<number>`;
+    if (gid < 0) return `Cannot read "${key}": expected group.<number>`;
     if (this.groups.has(gid)) return `Cannot add group ${gid}: it is given twice`;
     const sids: number[] = [];
     for (const part of value.split(':')) {
@@ -149,10 +149,10 @@ class EnsembleDraft {
 
   #addWeight(key: string, value: string): string | null {
     const sid = key.startsWith('weight.') ? parseNumber(key.slice('weight.'.length), SID_MAX) : -1;
-    if (sid < 0) return `Cannot read "${key}": wanted weight.<server id>`;
+    if (sid < 0) return `Cannot read "${key}": expected weight.<server id>`;
     if (this.weights.has(sid)) return `Cannot add weight of server ${sid}: it is given twice`;
     const weight = parseNumber(value);
-    if (weight < 0) return `Cannot read "${key}=${value}": a weight is a number from 0 on`;
+    if (weight < 0) return `Cannot read "${key}=${value}": expected a weight of 0 or more`;
     this.weights.set(sid, weight);
     return null;
   }
@@ -197,7 +197,7 @@ function parseAddress(text: string): ParsedAddress | string {
   if (quorumPort === electionPort) return 'its quorum port and election port are the same';
   const role = match[5] === undefined ? null : match[5].trim().toLowerCase();
   if (role !== null && role !== 'participant' && role !== 'observer') {
-    return `"${match[5]}" is not a role, wanted participant or observer`;
+    return `"${match[5]}" is not a role, expected participant or observer`;
   }
   return { address: { host, quorumPort, electionPort }, role };
 }
@@ -236,7 +236,7 @@ function formatMember(member: Member): string {
   return `server.${member.sid}=${text.replace(/;+$/, '')}`;
 }
 
-/** Of every participant, also where it is the one that goes without saying. */
+/** Writes the weight of every participant, including default weights. */
 function formatWeights({ members, weights }: EnsembleConfig): string[] {
   const all = new Map(weights);
   for (const { sid, role } of members) {

@@ -1,6 +1,6 @@
 /**
- * Fast failure detection between members of our own kind, from both ends, and that Apache's members
- * see nothing of it.
+ * Tests fast failure detection between Zabra members on both ends, and that it is invisible to
+ * Apache members.
  */
 
 import assert from 'node:assert/strict';
@@ -68,7 +68,7 @@ describe('a leader with fast failure detection', () => {
     pass(rig, DETECTION_MS - NOTICE_MS);
     assert.equal(two.closedFor, null);
     pass(rig, 20);
-    assert.match(two.closedFor ?? '', /nothing was heard of it for 580 ms/);
+    assert.match(two.closedFor ?? '', /it sent nothing for 580 ms/);
     assert.match(rig.host.takeDeeds().at(-1) ?? '', /a quorum of followers no longer answers/);
     assert.equal(rig.host.pace.silenceCount, 1);
   });
@@ -171,7 +171,7 @@ describe('a learner with fast failure detection', () => {
     assert.deepEqual(rig.host.takeDeeds(), []);
     passLearner(rig, 20);
     assert.deepEqual(rig.host.takeDeeds(), [
-      'leave: nothing was heard of the leader for 580 ms (zabra.failureDetectionMs)',
+      'leave: the leader sent nothing for 580 ms (zabra.failureDetectionMs)',
     ]);
   });
 

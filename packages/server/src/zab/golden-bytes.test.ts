@@ -1,7 +1,7 @@
 /**
- * What our leader and learner put on the wire, byte for byte beside the captures of real servers in
- * quorum-protocol.md 20. Members of our own kind declare themselves behind FOLLOWERINFO, LEADERINFO
- * and notifications: the declaration is all that may differ.
+ * Compares the bytes that the leader and learner send with the captures from Apache servers in
+ * quorum-protocol.md 20. The only permitted difference is the declaration that Zabra members append
+ * to FOLLOWERINFO, LEADERINFO and notifications.
  */
 
 import assert from 'node:assert/strict';

@@ -1,13 +1,13 @@
 /**
- * Hearing: how much time a learner has lost, in which it could not hear its clients, or could not
- * say so: its answers to PINGs carry what it has heard, and come late when it is not let run. Its
- * sessions get that time back. Times are those of a clock that stands still while we are late
- * ourselves (`MemberPace.lostMs`), so that a pause of ours is none of the learner's.
+ * Hearing: measures how long a learner was unable to hear from its clients or to report their
+ * activity. A learner reports activity in its replies to PINGs, which are late when its process is
+ * paused. Its sessions are extended by that time. The clock used here stops during this server's
+ * own pauses (`MemberPace.lostMs`), so they are not attributed to the learner.
  */
 
 /**
- * What may pass between two answers without a loss, ms: members of our own kind, and no others are
- * asked, answer several times as often.
+ * The longest gap between two replies that is not a loss, ms. Only Zabra members are measured, and
+ * they reply several times as often.
  */
 const REST_MS = 500;
 
@@ -26,7 +26,7 @@ export class Hearing {
     this.#heardMs = -1;
   }
 
-  /** In all, with what it loses just now. */
+  /** The total lost time, including the current delay. */
   lostMs(ranMs: number): number {
     if (this.#heardMs < 0) return this.#lostMs;
     return this.#lostMs + Math.max(0, ranMs - this.#heardMs - REST_MS);

@@ -1,15 +1,15 @@
 /**
- * Heartbeat: when something was last heard on a connection between two members of our own kind, and
- * when its silence means that nobody is there. Both ends must have agreed to judge each other fast:
- * the leader by data in its PINGs, the learner by data behind its touch table. Apache's members do
- * neither, and keep Java's time.
+ * Heartbeat: tracks the last activity on a connection between two Zabra members, and decides when
+ * silence means that the peer has failed. Both ends must opt in to fast failure detection: the
+ * leader by data in its PINGs, the learner by data after its touch table. Apache members do
+ * neither, and keep Apache's timeouts.
  *
  *   data of a PING = int floorMs          (Apache's: null)
  *   data of its answer = touch table, int floorMs
  *
- * `floorMs` is the sender's `MemberPace.floorMs`: its own pauses may last half of that. Our own
- * pauses are no silence of the other end: what came meanwhile has not been read yet. Before a long
- * turn either end sends a PING out of schedule, with a floor of syncLimit (ADR 34).
+ * `floorMs` is the sender's `MemberPace.floorMs`; the sender's pauses may last half that long.
+ * Local pauses do not count as silence, because packets that arrived meanwhile have not been read
+ * yet. Before a long turn, either end sends an extra PING with a floor of syncLimit (ADR 34).
  */
 
 import type { MemberPace } from './member-pace.ts';

@@ -1,6 +1,7 @@
 /**
- * History ids tell apart what only looks alike: each new ensemble counts from epoch 1, and a
- * recovered one continues a history that others may have continued as well. 0 means not known.
+ * History ids distinguish histories whose zxids look the same: every new ensemble starts at epoch
+ * 1, and a recovered ensemble continues a history that others may also have continued. 0 means
+ * unknown.
  */
 
 const SIDS = 256;

@@ -1,15 +1,15 @@
 /**
- * Joint: the transaction at which a learner's history goes on as its leader's, as DIFF and TRUNC
- * carry it among members of our own kind. A zxid alone does not tell that the two are one history:
- * an ensemble that lost its volumes begins with epoch 1 again, and would be mixed with what a
- * survivor has.
+ * Joint: the match point, that is, the transaction after which a learner continues with its
+ * leader's history. Between Zabra members, DIFF and TRUNC include it. A zxid alone does not prove
+ * that two histories are the same: an ensemble that lost its volumes restarts at epoch 1, and its
+ * history would be mixed with that of a surviving member.
  *
  *   joint = header of the transaction: long session, int cxid, zxid, long time, int type
  */
 
 import type { CommittedLog } from './committed-log.ts';
 
-/** The same transaction may differ behind its header, as servers of other versions write it. */
+/** The same transaction may differ after its header, as servers of other versions write it. */
 const HEADER_BYTES = 32;
 
 /** Null where memory does not hold that transaction, or there is none, as at an epoch's mark. */

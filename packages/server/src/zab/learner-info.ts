@@ -1,6 +1,6 @@
 /**
- * Data of the packets by which leader and learner introduce themselves: FOLLOWERINFO, OBSERVERINFO
- * and LEADERINFO with the declaration behind their records, and ACKEPOCH (quorum-protocol.md 5.2).
+ * The data of the handshake packets: FOLLOWERINFO, OBSERVERINFO and LEADERINFO, each followed by
+ * the declaration, and ACKEPOCH (quorum-protocol.md 5.2).
  */
 
 import {

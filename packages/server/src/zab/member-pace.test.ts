@@ -1,4 +1,4 @@
-/** How a process measures its own pauses, and what it makes of them. */
+/** Tests how a process measures its own pauses and what it derives from them. */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';

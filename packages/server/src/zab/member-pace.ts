@@ -1,18 +1,18 @@
 /**
- * MemberPace: how evenly this process runs, as its peers must expect: how late turns come and how
- * long syncs of the log take. Fast failure detection rests on it: nobody is taken for dead for a
- * silence that its own pauses, or ours, explain. It belongs to the process and outlives roles.
+ * MemberPace: measures the pauses that peers must expect from this process: late turns and slow log
+ * syncs. Fast failure detection uses it, so that no member is declared dead for a silence that
+ * pauses on either side explain. It belongs to the process and outlives roles.
  *
- * Every tenth of a second counts once, with the longest pause in it, so that a pause is not lost
- * among thousands of quick turns. The measure covers the last two to three minutes.
+ * Each 100 ms interval contributes one sample, its longest pause, so that a pause is not hidden
+ * among thousands of fast turns. The window covers the last two to three minutes.
  */
 
 /** What a turn may come after the last one without being late, ms. */
 const TURN_MS = 25;
 const SLOT_MS = 100;
-/** No turn is so late unless somebody else has the processor, ms. */
+/** A turn is this late only if the process did not get the CPU, ms. */
 const LATE_MS = 100;
-/** Slots of one generation; the measure covers the present one and the one before. */
+/** Slots of one generation; the measure covers the current one and the one before. */
 const GENERATION_SLOTS = 1024;
 
 /**
@@ -31,15 +31,17 @@ function boundsUpTo(most: number): number[] {
 }
 
 export class MemberPace {
-  /** A silent member of our own kind is noticed within this, ms; 0: in Java's time only. */
+  /**
+   * The time within which a silent Zabra member is detected, ms; 0: only Apache's timeouts apply.
+   */
   readonly detectionMs: number;
-  /** How late the present turn is, ms. */
+  /** How late the current turn is, ms. */
   lagMs = 0;
   /** All time that the machine did not let this process run, ms: what makes turns clearly late. */
   lostMs = 0;
   /** The silence that is tolerated from and by this member, ms: measured or announced. */
   floorMs = 0;
-  /** Connections that were closed because of a silence that Java would have borne. */
+  /** Connections closed by fast failure detection that Apache would have kept. */
   silenceCount = 0;
   /** Twice the pause that is exceeded once in a thousand slots, ms. */
   #measuredMs = 0;
@@ -69,7 +71,7 @@ export class MemberPace {
     return isNew && this.detectionMs > 0;
   }
 
-  /** Time between two PINGs to a learner of our own kind, ms: several are lost before it counts. */
+  /** Time between two PINGs to a Zabra learner, ms: several are lost before it counts. */
   get pingMs(): number {
     return Math.max(Math.floor(this.detectionMs / 6), 1);
   }

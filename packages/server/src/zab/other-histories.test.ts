@@ -1,4 +1,4 @@
-/** Which histories members have, as far as their votes tell. */
+/** Tests what members learn about each other's histories from votes. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

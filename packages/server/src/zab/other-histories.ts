@@ -1,8 +1,8 @@
 /**
- * OtherHistories: which history the other members have, and since when clients have written to it,
- * as far as their votes tell. New servers, and those whose volumes came back empty, are a majority
- * at times. They must not begin a history of their own while one member has data, and they give
- * theirs up for it as long as no client has written to it (ADR 25).
+ * OtherHistories: tracks, from votes, which history each other member has and since when clients
+ * have written to it. New servers and servers that lost their volumes can form a majority. They
+ * must not start a new history while another member has data, and they abandon their own history
+ * for that member's if no client has written to theirs (ADR 25).
  */
 
 import { epochOf, ServerState, SID_NONE, ZXID_NONE } from '@zabra/protocol';
@@ -43,7 +43,7 @@ export class OtherHistories {
     return history.since > 0;
   }
 
-  /** An epoch serves: who had nothing when it was elected has everything now, or is away. */
+  /** An epoch is serving, so members that were empty at the election are now in sync or absent. */
   onServing(): void {
     for (const [sid, { since }] of this.#told) if (since <= 0) this.#told.delete(sid);
   }
@@ -65,9 +65,9 @@ export class OtherHistories {
   }
 
   /**
-   * A member with data of another history than ours, which nobody has written to, has that `id` and
-   * ends at `lastZxid`; SID_NONE for nobody. Where an id is not known, only what cannot be one
-   * history counts as two.
+   * Returns a member that has data from a different history, or SID_NONE. Our history has no client
+   * writes, has this `id` and ends at `lastZxid`. If an id is unknown, two histories count as
+   * different only if they contradict each other.
    */
   strangerTo(id: number, lastZxid: number): number {
     for (const [sid, told] of this.#told) {
@@ -84,7 +84,9 @@ function isOther(one: number, other: number): boolean {
   return one !== 0 && other !== 0 && one !== other;
 }
 
-/** Only a server alone writes in epoch 0; and up to our last transaction nobody has written. */
+/**
+ * Only a standalone server writes in epoch 0; and up to our last transaction nobody has written.
+ */
 function isContradiction(since: number, lastZxid: number): boolean {
   const epoch = epochOf(since);
   return epoch === 0 || (epoch === epochOf(lastZxid) && since <= lastZxid);

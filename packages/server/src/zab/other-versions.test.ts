@@ -1,6 +1,6 @@
 /**
- * Members of our own kind and of other versions (`declaration`): one of a later version, which says
- * more than we know, one of the first, which knows less, and one that declares nothing.
+ * Tests members of other versions (`declaration`): a later version that sends unknown data, the
+ * first version, and a member without a declaration.
  */
 
 import assert from 'node:assert/strict';
@@ -78,7 +78,7 @@ describe('a leader', () => {
   });
 
   for (const [name, version, why] of [
-    ['of the first version', 1, '3 is of version 1, which has no hand-over'],
+    ['of the first version', 1, '3 has protocol version 1, which cannot transfer leadership'],
     ['that declares nothing', 0, '3 is an Apache member'],
   ] as const) {
     it(`sends a learner ${name} nothing that it does not know`, () => {

@@ -1,6 +1,6 @@
 /**
- * Packets that only members of our own kind send to each other. Apache's members log a type that
- * they do not know and go on; none is ever sent to one.
+ * Packets that only Zabra members exchange. They are never sent to Apache members, which would log
+ * the unknown type and continue.
  *
  *   PREPARE             leader to a follower: it is to lead next         no data
  *   READY               the follower's answer                            no data
@@ -19,8 +19,8 @@
  *                                                                        data = `testimony`
  *   DIVERGED            leader to a learner that disputes: it is wrong   no data
  *
- * All but the last two follow UPTODATE. A follower says HAND_OVER, SESSION_MOVED and REFUSALS to
- * its observers, and hears KEPT_SESSION, as a leader would.
+ * All but the last two are sent only after UPTODATE. Like a leader, a follower sends HAND_OVER,
+ * SESSION_MOVED and REFUSALS to its observers and accepts KEPT_SESSION from them.
  */
 
 export const OwnPacket = {

@@ -1,6 +1,6 @@
 /**
- * Quorum packets and forwarded requests, as the roles are given them. Each is good during the call
- * alone: its buffer belongs to the connection.
+ * Quorum packets and forwarded requests as they are passed to the roles. Each is valid only during
+ * the call, because its buffer belongs to the connection.
  */
 
 import type { Id, JuteReader } from '@zabra/protocol';
@@ -21,8 +21,8 @@ export function readData(r: JuteReader, { buffer, start, end }: Packet): JuteRea
 }
 
 /**
- * A client's request on its way from a learner to the leader: its body is buffer[start, end). It
- * has the shape of the `OpRequest` of `ops`, a room that this one does not know.
+ * A client's request in flight from a learner to the leader: its body is buffer[start, end). It has
+ * the shape of the `OpRequest` of `ops`, a module that this one does not know.
  */
 export interface ForwardedRequest {
   readonly sessionHi: number;

@@ -1,4 +1,7 @@
-/** A transaction on its way: `buffer[start, end)` is header, body and digest, never changed. */
+/**
+ * An in-flight transaction: `buffer[start, end)` holds its header, body and digest, and is never
+ * modified.
+ */
 export interface Proposal {
   readonly zxid: number;
   readonly buffer: Uint8Array;

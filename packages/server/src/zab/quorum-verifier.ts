@@ -1,7 +1,7 @@
 /**
- * When a set of acknowledgements is enough (quorum-protocol.md 14). A verifier is a pure rule over
- * sids, built once per configuration; observers and unknown sids never count. Rules about two
- * configurations at once (committed and proposed) are `hasQuorumOfAll`.
+ * Decides whether a set of acknowledgements is a quorum (quorum-protocol.md 14). A verifier is a
+ * pure function of sids, built once per configuration. Observers and unknown sids never count.
+ * `hasQuorumOfAll` checks two configurations at once (committed and proposed).
  */
 
 import type { EnsembleConfig } from './ensemble-config.ts';

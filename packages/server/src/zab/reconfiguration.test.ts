@@ -1,7 +1,6 @@
 /**
- * Reconfigurations as a leader and a learner carry them out (quorum-protocol.md 15.5): both
- * quorums, activation, whoever leads from then on, and the end of a reign that is not its own any
- * more.
+ * Tests reconfiguration in leaders and learners (quorum-protocol.md 15.5): both quorums,
+ * activation, the choice of the next leader, and how a replaced leader steps down.
  */
 
 import assert from 'node:assert/strict';
@@ -101,7 +100,7 @@ test('a leader whose place is taken commits nothing more, and goes after its lea
   rig.after(1);
   assert.equal(rig.leader.isOver, false);
   const stranger = rig.connect();
-  assert.equal(stranger.closedFor, 'the leader is leaving');
+  assert.equal(stranger.closedFor, 'the leader is stepping down');
   for (const sid of [2, 3]) rig.leader.onLearnerClosed(links.get(sid) as ScriptLink);
   rig.after(1);
   assert.equal(rig.host.takeDeeds().at(-1), 'leave: another leads');
@@ -155,7 +154,7 @@ test('a member of the configuration that is to be counts as one', () => {
   rig.hello(4, 5);
   rig.host.now += rig.host.limits.initLimitTicks * rig.host.limits.tickTimeMs + 1;
   rig.hello(4, 5);
-  assert.match(rig.host.takeDeeds().at(-1) ?? '', /member 4 has promised epoch 5/);
+  assert.match(rig.host.takeDeeds().at(-1) ?? '', /member 4 has accepted epoch 5/);
 });
 
 test('whoever is furthest leads next, if it is there to hear of it', () => {

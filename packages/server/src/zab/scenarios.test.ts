@@ -1,7 +1,7 @@
 /**
- * The scenarios of quorum-protocol.md 22 that this room decides, by name. Those of the disk (S9,
- * S11, S12), of the server between its roles (S3, S16, S17), of reconfiguration (S22), of dumps
- * (S23) and of SASL (S24) have their tests where they are decided.
+ * Tests the scenarios of quorum-protocol.md 22 that concern this module. Those about the disk (S9,
+ * S11, S12), the server between roles (S3, S16, S17), reconfiguration (S22), dumps (S23) and SASL
+ * (S24) are tested in the responsible modules.
  */
 
 import assert from 'node:assert/strict';
@@ -361,5 +361,5 @@ test('S11: a TRUNC that the disk cannot do is never taken for done', () => {
   rig.host.holds([z(1, 5)], 1);
   rig.discover();
   rig.hear(TRUNC, z(1, 2));
-  assert.throws(() => rig.learner.onTruncated(true), /TRUNC ended elsewhere/);
+  assert.throws(() => rig.learner.onTruncated(true), /TRUNC ended at another zxid/);
 });

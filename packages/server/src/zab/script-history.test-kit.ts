@@ -1,4 +1,4 @@
-/** Log files of a member whose learners are played by hand: they answer when the test says so. */
+/** Scripted log files for tests with scripted learners. Reads complete when the test says so. */
 
 import { txn } from './script-host.test-kit.ts';
 import type { HistoryStream } from './zab-host.ts';

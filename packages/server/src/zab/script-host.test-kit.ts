@@ -1,7 +1,6 @@
 /**
- * Hosts and links for tests that play one side of the protocol by hand: what a leader or a learner
- * sends is read back packet by packet, disk completions come when the test says so, time stands
- * still until it is moved.
+ * Hosts and links for tests that script one side of the protocol. The test reads what a leader or
+ * learner sends packet by packet, and controls disk completions and time.
  */
 
 import assert from 'node:assert/strict';

@@ -1,6 +1,6 @@
 /**
- * What a role under test asks about configurations, played by hand: a transaction whose text begins
- * with a server line proposes that configuration, and a change ends the role when the test says so.
+ * A scripted `ReconfigHost`. A transaction whose text begins with a server line proposes that
+ * configuration, and the test decides whether a change ends the role.
  */
 
 import { utf8Decode, zxidToHex } from '@zabra/protocol';

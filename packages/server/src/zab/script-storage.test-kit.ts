@@ -1,4 +1,4 @@
-/** The disk of a member that is played by hand: completions come when the test says so. */
+/** A scripted disk. Requests complete when the test says so. */
 
 import assert from 'node:assert/strict';
 import { zxidToHex } from '@zabra/protocol';

@@ -1,5 +1,6 @@
 /**
- * What members tell each other about their trees, in DIGEST packets and with SNAP (ADR 32).
+ * Testimony: the evidence about their trees that members exchange in DIGEST packets and with SNAP
+ * (ADR 32).
  *
  *   testimony = long digest, int standing, point copied, point agreed, int opinion
  *   point     = zxid, long digest
@@ -74,7 +75,7 @@ export function isSameDigest(a: Digest, b: Digest): boolean {
   return a.hi === b.hi && a.lo === b.lo;
 }
 
-/** A copy is a witness against a member only if it was taken while that member still agreed. */
+/** A copied tree is evidence against a member only if it was copied while that member agreed. */
 export function isIndependent({ copied }: TreeWitness, { agreed }: TreeWitness): boolean {
   return copied.zxid === 0 || copied.zxid < agreed.zxid || isSameDigest(copied, agreed);
 }

@@ -1,6 +1,6 @@
 /**
- * Votes of fast leader election and their order (quorum-protocol.md 3.2): epoch, then zxid, then
- * sid. A notification of the wire is a vote with more beside it.
+ * Votes in fast leader election and their order (quorum-protocol.md 3.2): epoch, then zxid, then
+ * sid. A notification on the wire is a vote with additional fields.
  */
 
 import { ServerState } from '@zabra/protocol';
@@ -42,8 +42,9 @@ export function sameLookingVote(a: Vote, b: Vote): boolean {
 }
 
 /**
- * While somebody is LOOKING every field counts. Settled members may have learnt of their leader at
- * different rounds (scenario S19): then the leader counts, and out of our own round its epoch.
+ * While a member is LOOKING, all fields are compared. Settled members may have learned of their
+ * leader in different rounds (scenario S19), so only the leader is compared, plus its epoch outside
+ * our own round.
  */
 export function supports(other: Vote, vote: Vote, epochCounts: boolean): boolean {
   if (other.state === ServerState.LOOKING || vote.state === ServerState.LOOKING) {

@@ -1,23 +1,23 @@
 /**
- * The face between agreement and the server around it: links to send on, durable storage, a state
- * to apply commits to, a clock. `peer/` implements every interface here and calls the roles;
- * `zab/` owns their meaning and never learns what is inside a transaction, a log or a tree: they
- * are opaque byte ranges and opaque streams. SNAP and configurations cross the rooms here too.
+ * The interfaces between Zab and the rest of the server: links, durable storage, the state to which
+ * commits are applied, and a clock. `peer/` implements all of them and calls the roles. `zab/`
+ * defines their semantics, and treats transactions, logs and trees as opaque byte ranges and
+ * streams. Snapshots and configurations also pass through these interfaces.
  *
- * Who calls what, when. The peer makes a role object on entering the role and drops it on leaving
- * (`new Leader`, `new Learner`, then `start`). Every input is one call that runs to completion:
- * `onPacket`, `onDialed`, `onLinkClosed`, `onStored`, `onSynced` and so on, and `tick` at least
- * every 20 ms, after the other inputs of the turn. A role speaks only from within these calls. No
- * method of a host calls back into the role before it returned, with one exception: `commits`,
- * `onEstablished`, `onServing` and `onLearnerRequest` may call `LeaderBroadcast.propose` and
- * `sync`, `Learner.forward` and `Learner.revalidate`. A role ends exactly once: by its own
- * `ZabHost.leave`, after it has closed its links, or by the peer's `stop`. After that every input
- * is ignored, so a completion that arrives late does no harm (scenario S8).
+ * Calling rules: the peer creates a role object when it enters the role (`new Leader` or `new
+ * Learner`, then `start`) and discards it when it leaves. Every input is one call that runs to
+ * completion: `onPacket`, `onDialed`, `onLinkClosed`, `onStored`, `onSynced` and so on. `tick` is
+ * called at least every 20 ms, after the turn's other inputs. A role produces output only within
+ * these calls. Host methods do not re-enter the role, except that `commits`, `onEstablished`,
+ * `onServing` and `onLearnerRequest` may call `LeaderBroadcast.propose` and `sync`,
+ * `Learner.forward` and `Learner.revalidate`. A role ends exactly once, either by calling
+ * `ZabHost.leave` after closing its links, or when the peer calls `stop`. It then ignores all
+ * inputs, so late completions are harmless (scenario S8).
  *
- * After a role ended the peer follows quorum-protocol.md 8.3: settle the disk (flush and sync what
- * is held), make memory equal to the disk, then `FastLeaderElection.start`; the election is silent
- * (`stop`) meanwhile. `FastLeaderElection.onEpochEstablished` follows `onEstablished` and
- * `onServing`. Snapshots are published only between those two and the end of the role (S2).
+ * After a role ends, the peer follows quorum-protocol.md 8.3: it flushes and syncs pending writes,
+ * makes memory match the disk, and calls `FastLeaderElection.start`. The election is stopped
+ * (`stop`) until then. `FastLeaderElection.onEpochEstablished` is called after `onEstablished` and
+ * `onServing`. Snapshots are published only from then until the role ends (S2).
  */
 
 import type { HostPort, Id, JuteWriter, Notification } from '@zabra/protocol';
@@ -50,7 +50,7 @@ export interface PacketLink {
   readonly unsentBytes: number;
   /** No packet is delivered from here on, not even of the chunk at hand, and reading stops. */
   pause(): void;
-  /** Goes on; packets held meanwhile may be delivered before it returns. */
+  /** Continues; packets held meanwhile may be delivered before it returns. */
   resume(): void;
   /** Closes at once; what was not yet taken is dropped. What is sent later goes nowhere. */
   close(reason: string): void;
@@ -92,7 +92,7 @@ export interface ZabLimits {
 export const QUEUE_BYTES_MAX_DEFAULT = 64 * 1024 * 1024;
 
 export interface ZabStorage {
-  /** They change at once when a store begins; a word is spoken only at its completion. */
+  /** These change when a store begins, but may be sent to others only after it completes. */
   readonly acceptedEpoch: number;
   readonly currentEpoch: number;
   /** Given when the history began that is on disk; 0 where that is not known. */
@@ -103,11 +103,11 @@ export interface ZabStorage {
   readonly lastLoggedZxid: number;
   /** Everything of the history up to here that this process appended is on stable storage. */
   readonly syncedZxid: number;
-  /** Of what was appended and is not there yet: in memory until it is. */
+  /** Bytes that are appended but not yet synced, and so still held in memory. */
   readonly unsyncedBytes: number;
   /** Each returns a token, never 0; `onStored(token)` of the role follows when it is durable. */
   storeAcceptedEpoch(epoch: number): number;
-  /** `historyId`: of the history that the epoch goes on with, 0 where that is not known. */
+  /** `historyId`: of the history that the epoch continues with, 0 where that is not known. */
   storeCurrentEpoch(epoch: number, historyId: number): number;
   /**
    * By then all that was appended, or read back by recovery (perhaps from the page cache only), is
@@ -120,7 +120,7 @@ export interface ZabStorage {
 export interface TransactionLog {
   /**
    * Copies the transaction into the log, which is flushed at the end of the turn; `onSynced` of the
-   * role follows. Returns the range in the log's own memory, valid for ever.
+   * role follows. Returns the range in the log's own memory, valid forever.
    */
   append(zxid: number, buffer: Uint8Array, start: number, end: number): Proposal;
   /** Up to here the history is committed, and applied. */
@@ -155,8 +155,8 @@ export interface ZabHost {
   /** A learner's commits begin before `onServing`: no client may see their effects before that. */
   readonly commits: CommitSink;
   /**
-   * The role is about to be over by a hand-over: `leave` follows at once. `successorSid` leads from
-   * here, and nobody has to be elected; nothing is outstanding, and `zxid` is committed last.
+   * A leadership transfer is ending the role; `leave` follows immediately. `successorSid` leads
+   * next, without an election. No proposal is outstanding, and `zxid` is the last commit.
    */
   onHandOver(successorSid: number, zxid: number): void;
   /** Our state is wrong and must be replaced: `leave` follows at once. */
@@ -166,27 +166,27 @@ export interface ZabHost {
 }
 
 /**
- * A point-in-time copy of the state on its way to a learner: sessions, ACL table, znodes and their
- * terminator (quorum-protocol.md 5.4). The signature behind it is ours.
+ * A point-in-time copy of the state in flight to a learner: sessions, ACL table, znodes and their
+ * terminator (quorum-protocol.md 5.4). The signature after it is ours.
  */
 export interface SnapshotStream {
   /** `lastProcessedZxid` at the moment the stream was opened. */
   readonly zxid: number;
   /** Appends about `bytesMax` bytes of the body; false when the last part was written. */
   next(w: JuteWriter, bytesMax: number): boolean;
-  /** True when the copy was given up (memory bound): the learner is dropped. */
+  /** True when the copy was aborted (memory bound): the learner is dropped. */
   readonly failed: boolean;
   close(): void;
 }
 
 /**
- * Transactions out of our own log files, oldest first: those behind a learner's last zxid, if the
- * files hold that. It is itself the transaction that `next` came to.
+ * Reads the transactions after a learner's last zxid from the local log files, oldest first. The
+ * stream's own fields describe the transaction that `next` reached.
  */
 export interface HistoryStream extends Proposal {
   /**
-   * `searching` until it is known whether the files hold what comes behind the learner's last zxid:
-   * `found` or `absent`. `failed`: they cannot be read, or have a hole. `closed`: by `close`, or
+   * `searching` until it is known whether the files hold what comes after the learner's last zxid:
+   * `found` or `absent`. `failed`: they cannot be read, or have a gap. `closed`: by `close`, or
    * because the history is about to be changed.
    */
   readonly state: 'searching' | 'found' | 'absent' | 'failed' | 'closed';
@@ -216,15 +216,15 @@ export interface LeaderHost extends ZabHost {
   readonly ensembleText: string;
   openSnapshot(): SnapshotStream;
   /**
-   * Searches the log files for what comes behind `afterZxid`; null when they may not be used for
-   * it. `untilZxid` is where memory begins.
+   * Searches the log files for what comes after `afterZxid`; null when they may not be used for it.
+   * `untilZxid` is where memory begins.
    */
   openHistory(afterZxid: number, untilZxid: number): HistoryStream | null;
   /** ACK(e:0) of a quorum: serve clients, call `propose` from e:1 on. */
   onEstablished(epoch: number): void;
-  /** A reconfiguration ends the reign: nothing more may be proposed; `leave` follows soon. */
+  /** A reconfiguration ends the term: nothing more may be proposed; `leave` follows soon. */
   onRetiring(): void;
-  /** True: nothing may be proposed, for a moment; false: after all, the reign goes on. */
+  /** True: proposals are paused. False: the transfer was cancelled and the term continues. */
   onDraining(isDraining: boolean): void;
   /**
    * A learner's REQUEST, never a sync, which the leader answers itself. It must be answered by
@@ -233,8 +233,8 @@ export interface LeaderHost extends ZabHost {
    */
   onLearnerRequest(learner: LearnerOwner, request: ForwardedRequest): void;
   /**
-   * A session that lives is touched, for the timeout that its client now has, and belongs to that
-   * learner from here on. `answer` is called, now or later, with whether it lives.
+   * If the session is alive, touches it with the client's current timeout and makes the learner its
+   * owner. `answer` is called, now or later, with whether it is alive.
    */
   onRevalidate(
     learner: LearnerOwner,
@@ -244,8 +244,9 @@ export interface LeaderHost extends ZabHost {
     answer: (valid: boolean) => void,
   ): void;
   /**
-   * A learner has kept the client of that session across a hand-over: it is its own, unless another
-   * has claimed it in this reign. `answer` is called, now or later, with whether it is.
+   * A learner has kept this session's client across a leadership transfer. It owns the session
+   * unless another server has claimed it in this term. `answer` is called, now or later, with the
+   * result.
    */
   onKeptSession(
     learner: LearnerOwner,
@@ -254,8 +255,8 @@ export interface LeaderHost extends ZabHost {
     answer: (isItsOwn: boolean) => void,
   ): void;
   /**
-   * Whose quorum committed our history where it was written last; null where that was this server
-   * alone or is not known, and where nobody has written anything.
+   * The quorum rule under which our history was last written. Null if it was written standalone, if
+   * the rule is unknown, or if nothing was written.
    */
   readonly historyVerifier: QuorumVerifier | null;
   /** Given when the history began that we lead. */
@@ -308,8 +309,8 @@ export interface LearnerHost extends ZabHost {
   /** Set by LEADERINFO: the Zabra version of the leader, 0 for an Apache member. */
   leaderVersion: number;
   /**
-   * Nobody has written to our history, and it is not that of a member which has data: it counts as
-   * none, and the leader sends a snapshot.
+   * Our history has no client writes and differs from that of a member with data. It is treated as
+   * empty, and the leader sends a snapshot.
    */
   readonly yieldsHistory: boolean;
   /** Ticks until there must be a connection; at most initLimit. */
@@ -336,18 +337,19 @@ export interface LearnerHost extends ZabHost {
   /** The snapshot to come replaces a history that is not the leader's: its files are to be kept. */
   keepHistory(): void;
   /**
-   * What was received would replace something that clients have written, in a history without an
-   * id. It has one from now on, and is told of in the next election. True at most once.
+   * Called when the received snapshot would replace client writes in a history without an id. Gives
+   * that history an id, which the next election advertises. Returns true at most once.
    */
   nameLostHistory(): boolean;
   /**
-   * Makes what was received the state and the durable base of the log, older log segments fenced
-   * (S9). Returns a token; at `onStored` disk and memory stand at the SNAP's zxid. When the role
-   * ends before, the peer makes memory what the disk then says (S3). The link is paused meanwhile.
+   * Installs the received snapshot as the state and as the durable base of the log, and fences
+   * older log segments (S9). Returns a token; at `onStored`, disk and memory are at the SNAP's
+   * zxid. If the role ends first, the peer makes memory match the disk (S3). The link is paused
+   * meanwhile.
    */
   installSnapshot(): number;
   /**
-   * Behind `commit`: observers that we serve are told. `leaderSid` is who leads from a
+   * After `commit`: observers that we serve are told. `leaderSid` is who leads from a
    * reconfiguration on, -1 for any other transaction.
    */
   inform(proposal: Proposal, leaderSid: number): void;
@@ -379,7 +381,7 @@ export interface ElectionHost {
   readonly pollMaxMs: number;
   /** Empty volumes (ADR 11): an ensemble whose proposal is empty needs every voter's word. */
   readonly emptyNeedsAllVoters: boolean;
-  /** A voter has data: nobody who has none is elected over its head, however long it is silent. */
+  /** A voter has data, so no empty member is elected, however long that voter is silent. */
   readonly awaitsData: boolean;
   nowMs(): number;
   log(level: LogLevel, source: string, message: string): void;
@@ -393,9 +395,9 @@ export interface ElectionHost {
   onDecided(vote: Vote): void;
 }
 
-/** What a notification says of its sender behind what Apache's members read. */
+/** What a notification says of its sender after what Apache members read. */
 export interface DeclaredVoter {
-  /** It is one of our own kind. */
+  /** It is a Zabra member. */
   readonly isZabra: boolean;
   readonly pendingText: string;
   /** Null where it does not tell. */

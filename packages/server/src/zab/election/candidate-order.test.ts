@@ -1,4 +1,4 @@
-/** Who is to lead, of two candidates: the rows of Apache's order. */
+/** Tests the order of candidates against Apache's rules. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -1,6 +1,6 @@
 /**
- * CandidateOrder: which of two candidates is to lead: epoch, zxid and sid decide, as in Apache's
- * members. It also knows of which kind the others are, as far as they were heard.
+ * CandidateOrder: compares two candidates by epoch, zxid and sid, as Apache does. It also records
+ * whether each member that it has heard from runs Zabra or Apache.
  */
 
 import { SID_NONE } from '@zabra/protocol';
@@ -15,7 +15,7 @@ export interface Candidate {
 }
 
 export class CandidateOrder {
-  /** We have a vote and could not lead: a candidate has to have all that we have. */
+  /** This server votes but cannot lead, so a candidate must have all of its history. */
   standsBack = false;
   readonly #ownSid: number;
   /** Of each sid that was ever heard, whether its last notification declared our own kind. */
@@ -38,8 +38,8 @@ export class CandidateOrder {
   }
 
   /**
-   * A candidate without weight never wins; any real one wins over a server without a vote. What we
-   * hold ourselves we know better than an echo of what we said in an earlier election.
+   * A candidate without weight never wins, and any real candidate beats a non-voter. Our current
+   * history takes precedence over an echo of our vote from an earlier election.
    */
   beats(one: Candidate, other: Candidate, verifiers: readonly QuorumVerifier[]): boolean {
     const { leader, zxid, peerEpoch } = one;
@@ -50,9 +50,9 @@ export class CandidateOrder {
   }
 
   /**
-   * A vote that proposes us for a history that we had and have no more: of a lost volume, or an
-   * older copy of it; or to lead, where we stand back. Others may be as sure of that as they can
-   * be, and would never look back.
+   * Whether a vote proposes this server with a history that it no longer has (after a volume was
+   * lost or rolled back), or although it cannot lead. Other members would never drop such a vote by
+   * themselves.
    */
   isOutdated({ leader, zxid, peerEpoch }: Candidate, own: Candidate): boolean {
     if (leader !== this.#ownSid) return false;

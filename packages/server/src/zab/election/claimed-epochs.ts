@@ -1,7 +1,7 @@
 /**
- * ClaimedEpochs: the epoch of the history that each server voted for itself with, the newest word
- * of each. A leader that a quorum follows cannot meet a history of a later epoch than its own:
- * whoever has one was in another ensemble, or has its disk from there (quorum-protocol.md 3.1).
+ * ClaimedEpochs: for each server, the epoch in its latest vote for itself. Once a quorum follows a
+ * leader, no member of the ensemble can have a history from a later epoch. A server that claims
+ * one, or its disk, is from another ensemble (quorum-protocol.md 3.1).
  */
 
 import { ServerState } from '@zabra/protocol';

@@ -1,6 +1,6 @@
 /**
- * ElectionBed: one election with its host played by hand: votes in, what was sent and decided out,
- * as text, and a clock that a test moves.
+ * ElectionBed: a fixture for one election with a scripted host. Tests feed it votes, advance its
+ * clock, and read its messages and decisions as text.
  */
 
 import { ServerState } from '@zabra/protocol';

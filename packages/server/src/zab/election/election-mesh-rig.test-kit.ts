@@ -1,6 +1,4 @@
-/**
- * An election mesh under test with its links played by hand.
- */
+/** A fixture for an election mesh with scripted links. */
 
 import assert from 'node:assert/strict';
 import {

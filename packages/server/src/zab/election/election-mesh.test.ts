@@ -1,6 +1,4 @@
-/**
- * The election mesh of one member (quorum-protocol.md 2), its links played by hand.
- */
+/** Tests one member's election mesh (quorum-protocol.md 2) with scripted links. */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
@@ -48,14 +46,14 @@ test('where servers authenticate, a dial is no connection before that has succee
     assert.equal(link.finishedFor, sid < 2 ? 'the larger sid dials back' : null);
     assert.deepEqual(said(link), sid < 2 ? [] : ['vote 7']);
     host.mesh.onAuthenticated(link);
-    assert.equal(link.closedFor, 'this dial was given up');
+    assert.equal(link.closedFor, 'the connection attempt was abandoned');
   }
   const host = new Host(3, false, undefined, true);
   host.mesh.send(2, vote(7));
   const { link } = host.lastDial;
   host.mesh.onDialed(link);
   host.after(1000);
-  assert.equal(link.closedFor, 'the dial takes too long');
+  assert.equal(link.closedFor, 'the connection attempt timed out');
   host.after(99);
   assert.equal(host.dials.length, 1, 'not in a tight loop');
 });
@@ -89,7 +87,7 @@ test('the larger sid calls back whoever knocks, at the address that it names', (
   // It knocks again: whatever connection we believe in is gone at its end.
   const second = host.accept(init(1));
   assert.notEqual(second.finishedFor, null);
-  assert.match(String(host.dials[0]?.link.closedFor), /its other end asks for a new one/);
+  assert.match(String(host.dials[0]?.link.closedFor), /the peer requested a new connection/);
   assert.equal(host.dials.length, 2);
 });
 
@@ -203,7 +201,9 @@ test('a member out of reach is told of once for each reason, and named until it 
   assert.deepEqual(host.mesh.unreachable(), ['server 1 at script:1: no such name']);
   host.after(3000);
   host.after(5000);
-  assert.deepEqual(host.mesh.unreachable(), ['server 1 at script:1: the dial takes too long']);
+  assert.deepEqual(host.mesh.unreachable(), [
+    'server 1 at script:1: the connection attempt timed out',
+  ]);
   host.after(3000);
   host.mesh.onDialed(host.lastDial.link);
   assert.deepEqual(host.mesh.unreachable(), []);
@@ -264,7 +264,7 @@ test('a dial that hangs is given up after its time', () => {
   host.after(1);
   assert.deepEqual(
     host.dials.map(({ link }) => link.closedFor),
-    Array(3).fill('the dial takes too long'),
+    Array(3).fill('the connection attempt timed out'),
   );
   const late = host.dials[0]?.link as ScriptLink;
   host.mesh.onDialed(late);
@@ -280,8 +280,8 @@ test('connections that stay silent time out, and only so many may wait', () => {
   host.after(999);
   assert.equal(silent.closedFor, null);
   host.after(1);
-  assert.equal(silent.closedFor, 'it did not say INIT in time');
-  assert.equal(slow.closedFor, 'it did not say INIT in time');
+  assert.equal(silent.closedFor, 'it did not send INIT in time');
+  assert.equal(slow.closedFor, 'it did not send INIT in time');
   const links = Array.from({ length: 70 }, () => host.accept());
   assert.equal(links.filter((link) => link.closedFor !== null).length, 6);
   assert.notEqual(links[0]?.closedFor, null, 'the oldest goes first');
@@ -291,8 +291,8 @@ test('what does not begin with INIT is closed', () => {
   const rows: [string, RegExp][] = [
     ['ffffffffffff0002 0000000000000001 00000001 61', /did not begin with INIT/],
     ['ffffffffffff0000 0000000000000001 00000000', /did not begin with INIT/],
-    ['ffffffffffff0000 0000000000000003 00000003 613a31', /its sid is ours/],
-    ['ffffffffffff0000 ffffffffffffffff 00000003 613a31', /its sid is ours, or none/],
+    ['ffffffffffff0000 0000000000000003 00000003 613a31', /the same as ours/],
+    ['ffffffffffff0000 ffffffffffffffff 00000003 613a31', /its sid is invalid/],
   ];
   for (const [hex, wanted] of rows) {
     const host = new Host(3);

@@ -1,14 +1,14 @@
 /**
- * ElectionMesh: one connection between each pair of members for notifications (quorum-protocol.md
- * 2; upstream `QuorumCnxManager`). Links are abstract: bytes in, bytes out, closed. It knows who
- * dials whom, the INIT that opens a connection, frames, and the one-place queues; what a vote means
- * is the affair of `fast-leader-election.ts`.
+ * ElectionMesh: maintains one connection for notifications between each pair of members
+ * (quorum-protocol.md 2; upstream `QuorumCnxManager`). Links are abstract byte streams. The mesh
+ * handles dialing, the INIT that opens a connection, framing and the single-message queues.
+ * `fast-leader-election.ts` interprets the votes.
  *
- * Of a pair the larger sid dials. When the smaller one wants a connection it dials too, says INIT
- * and hangs up: the larger calls back, where INIT or the configuration says, or else where the
- * knock came from. Both ends close that first connection on purpose (T4).
- * Whoever is outside the configuration is answered when it asks: its votes are passed on with its
- * sid, which counts nowhere.
+ * In each pair, the member with the larger sid dials. If the smaller one needs a connection, it
+ * dials, sends INIT and disconnects. The larger one then dials back to the address in INIT or the
+ * configuration, or else to the source address. Both ends close that first connection deliberately
+ * (T4). Servers outside the configuration get replies, and their votes are passed on with their
+ * sid, which never counts towards a quorum.
  */
 
 import {
@@ -37,7 +37,7 @@ export interface MeshOptions {
   readonly connectTimeoutMs: number;
   /** How long an accepted connection may take for its INIT: syncLimit * tickTime. */
   readonly helloTimeoutMs: number;
-  /** We authenticate behind INIT: `onAuthenticated` follows, within as long. */
+  /** We authenticate after INIT: `onAuthenticated` follows, within as long. */
   readonly authenticates: boolean;
 }
 
@@ -77,8 +77,8 @@ export class ElectionMesh implements ElectionPeerOwner {
   }
 
   /**
-   * From here on these are the members. Connections stay: with new members they are made when there
-   * is something to say, with former ones they live as those of any stranger.
+   * Replaces the member list. Existing connections stay open. New members are dialed when there is
+   * a message for them, and former members are treated like any unknown server.
    */
   setMembers(members: readonly Member[]): void {
     const former = new Set(this.#peers.values());
@@ -181,7 +181,7 @@ export class ElectionMesh implements ElectionPeerOwner {
   onDialed(link: ElectionLink): void {
     const peer = this.#owners.get(link.id);
     if (peer === undefined || peer.dialing !== link) {
-      link.close('this dial was given up');
+      link.close('the connection attempt was abandoned');
       return;
     }
     const host = this.#host;
@@ -196,11 +196,11 @@ export class ElectionMesh implements ElectionPeerOwner {
     }
   }
 
-  /** Whoever we dialed believes us, or does not ask. */
+  /** The dialed server has accepted our authentication, or does not require any. */
   onAuthenticated(link: ElectionLink): void {
     const peer = this.#owners.get(link.id);
     if (peer === undefined || peer.dialing !== link) {
-      link.close('this dial was given up');
+      link.close('the connection attempt was abandoned');
       return;
     }
     if (this.#host.sid < peer.sid) {
@@ -246,7 +246,7 @@ export class ElectionMesh implements ElectionPeerOwner {
     for (const hello of this.#hellos.values()) {
       if (now < hello.untilMs) continue;
       this.#hellos.delete(hello.link.id);
-      hello.link.close('it did not say INIT in time');
+      hello.link.close('it did not send INIT in time');
     }
     for (const peer of this.#peers.values()) {
       peer.flush();
@@ -279,7 +279,7 @@ export class ElectionMesh implements ElectionPeerOwner {
     const notification = readNotification(r);
     if (notification === null) {
       // S20: one bad message costs itself, not the connection.
-      this.#host.log('warn', 'QuorumCnxManager', `Ignored a malformed vote of ${peer.sid}`);
+      this.#host.log('warn', 'QuorumCnxManager', `Ignored a malformed vote from ${peer.sid}`);
       return;
     }
     const version = readDeclaration(r);
@@ -326,8 +326,8 @@ export class ElectionMesh implements ElectionPeerOwner {
     const own = this.#host.sid;
     if (announcedSid === own || announcedSid < 0) {
       const who = announcedSid === own ? `${own}: each server needs its own myid` : announcedSid;
-      this.#host.log('warn', 'QuorumCnxManager', `${link.remote} says that it is ${who}`);
-      link.close('its sid is ours, or none');
+      this.#host.log('warn', 'QuorumCnxManager', `${link.remote} claims to be server ${who}`);
+      link.close('its sid is invalid or the same as ours');
       return null;
     }
     const isAnonymous = announcedSid === SID_ANONYMOUS;
@@ -337,9 +337,9 @@ export class ElectionMesh implements ElectionPeerOwner {
       this.#adopt(peer, link);
       return peer;
     }
-    // It knocked, so whatever connection we believed in is gone at its end.
+    // It requested a call back, so it no longer has the connection that we hold.
     link.finish('the larger sid dials back');
-    this.#dropLink(peer, 'its other end asks for a new one');
+    this.#dropLink(peer, 'the peer requested a new connection');
     peer.redialAtMs = 0;
     const from = parseHostPort(link.remote);
     if (from !== null) peer.onKnocked(from.host);
@@ -387,12 +387,12 @@ export class ElectionMesh implements ElectionPeerOwner {
     const link = peer.dialing;
     if (link === null) return;
     this.#owners.delete(link.id);
-    this.#onUnreachable(peer, link, 'the dial takes too long');
+    this.#onUnreachable(peer, link, 'the connection attempt timed out');
     peer.onDialOver(true, this.#host.nowMs(), this.#prng);
-    link.close('the dial takes too long');
+    link.close('the connection attempt timed out');
   }
 
-  /** Once for each way of being out of reach: peers that come up later are the normal start. */
+  /** Logs each distinct failure once, because peers that start later are normal. */
   #onUnreachable(peer: ElectionPeer, link: ElectionLink, reason: string): void {
     const isNew = peer.onUnreachable(link.remote, reason);
     this.#host.log(

@@ -1,11 +1,11 @@
 /**
- * ElectionPeer: what the mesh keeps about one other member: the one connection, the newest message
- * for it, and when it may be dialled again. The queue has one place: while the network does not
- * take a message, a newer one replaces it, and the last message goes out once more on a new
- * connection (quorum-protocol.md 2.3).
+ * ElectionPeer: the mesh's state for one other member: the connection, the latest message for it,
+ * and the earliest time to dial again. The queue holds one message. A newer message replaces one
+ * that the network has not accepted yet, and the last message is resent on a new connection
+ * (quorum-protocol.md 2.3).
  *
- * Invariant: at most one of `link` and `dialing` is set by a dial of ours; `link` is the adopted
- * connection, and every other connection of that sid is closed.
+ * Invariant: an outgoing dial sets at most one of `link` and `dialing`; `link` is the adopted
+ * connection, and every other connection with that sid is closed.
  */
 
 import {
@@ -23,7 +23,9 @@ const UNSENT_BYTES_MAX = 64 * 1024;
 const BACK_OFF_MIN_MS = 100;
 /** The cap is this and up to as much again, so that two members do not dial in step. */
 const BACK_OFF_MAX_MS = 1000;
-/** Ways of being out of reach that are remembered as told; addresses come from others. */
+/**
+ * How many logged dial failures are remembered. Other servers supply addresses, hence the limit.
+ */
 const TOLD_MAX = 8;
 
 export interface ElectionPeerOwner {
@@ -46,20 +48,20 @@ export class ElectionPeer {
   silentPollCount = 0;
   /** Where and why the last dial failed; null once there is a connection. */
   unreachable: string | null = null;
-  /** What was said of that since the last connection, so that it is said once. */
+  /** The failures logged since the last connection, so that each is logged once. */
   #told: string[] = [];
   /** From configuration. */
   #configured: readonly HostPort[];
   /** From its INIT, tried first. */
   #announced: readonly HostPort[] = [];
-  /** Where it knocked from, with the port of the others; tried last, and once for each knock. */
+  /** The source of its call-back request, with its known port; tried last, once per request. */
   #knockedFrom: HostPort | null = null;
   /** Where we dialled it last; null once it has come to us. */
   #dialledAt: HostPort | null = null;
   #addressIndex = 0;
   #backOffMs: number = BACK_OFF_MIN_MS;
   #last: Uint8Array | null = null;
-  /** The last message has not been written to the present connection. */
+  /** The last message has not been written to the current connection. */
   #queued = false;
   #reader: FrameReader | null = null;
   readonly #owner: ElectionPeerOwner;
@@ -93,8 +95,7 @@ export class ElectionPeer {
   }
 
   /**
-   * The connection of this member from here on. What it was told last waits, to be said once more
-   * if nothing newer is.
+   * Makes this the member's connection. The last message is resent unless a newer one replaces it.
    */
   adopt(link: ElectionLink): void {
     if (this.link !== null && this.link !== link) this.link.close('replaced by a newer connection');
@@ -168,8 +169,8 @@ export class ElectionPeer {
   }
 
   /**
-   * It waits for a call, and may be where its name does not lead yet: a pod has a name only once it
-   * is ready. Kept no longer than for a call, since the address may be another's later.
+   * It requested a call back, and its name may not resolve yet: a pod gets a name only once it is
+   * ready. The address is kept for one dial only, because it may be reassigned later.
    */
   onKnocked(host: string): void {
     const [named] = [...this.#announced, ...this.#configured];

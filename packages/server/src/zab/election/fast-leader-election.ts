@@ -1,18 +1,18 @@
 /**
- * Fast leader election (quorum-protocol.md 3; upstream `FastLeaderElection`): notifications in,
- * notifications out, and one decision a round. It knows votes, rounds and quorum rules; it does
- * not know sockets: the election mesh delivers what it sends and redials what is broken.
+ * Fast leader election (quorum-protocol.md 3; upstream `FastLeaderElection`). It receives and sends
+ * notifications and makes one decision per round. It handles votes, rounds and quorum rules, but
+ * not sockets: the election mesh delivers its messages and reconnects broken links.
  *
- * A round ends in one of two ways. LOOKING voters agree on a proposal and nobody better shows up
- * for FINALIZE_WAIT_MS: decide; at once when every voter has spoken and agrees, or every voter with
- * a connection, all of them are of our own kind, and the others have spoken before. Or members that
- * already follow a leader answer with their vote: a quorum of them, with the leader's own word that
- * it leads, decides too; this is how a late joiner finds an established ensemble.
+ * A round ends in one of two ways. First, LOOKING voters agree on a proposal and no better one
+ * arrives within FINALIZE_WAIT_MS. The wait is skipped if all voters agree, or if all connected
+ * voters agree, all are Zabra members, and the others were heard from earlier. Second, a quorum of
+ * members replies that it already follows a leader, and that leader confirms it. This is how a late
+ * joiner finds an established ensemble.
  *
- * Between `stop` and `start` it says nothing: a member that is putting its disk in order
- * neither looks nor follows, and a stale word of its old role would mislead the others. What others
- * say meanwhile is kept for a moment: who lost the same leader a little earlier would not repeat it
- * before its next poll.
+ * Between `stop` and `start` it sends nothing: a member that is making its disk consistent is
+ * neither looking nor following, and a stale vote from its old role would mislead the others. Votes
+ * that arrive meanwhile are buffered briefly, because a member that lost the same leader slightly
+ * earlier would not resend its vote until its next poll.
  */
 
 import { ServerState, SID_NONE, ZXID_MIN, ZXID_NONE, zxidToHex } from '@zabra/protocol';
@@ -49,7 +49,7 @@ export class FastLeaderElection {
   #toldAtMs = 0;
   /** When the proposal, which has its quorum, wins; -1 while it has none. */
   #finalizeAtMs = -1;
-  /** The vote last decided, or that of our start: what members that ask are told. */
+  /** The last decided vote, or our initial one. This is the reply to non-voters. */
   #remembered: Candidate;
   #rememberedRound = 0;
   #state: ServerState = ServerState.LOOKING;
@@ -77,8 +77,8 @@ export class FastLeaderElection {
   }
 
   /**
-   * Enters LOOKING with the vote that our own disk justifies (invariant I13). A voter that may not
-   * lead proposes nobody until it hears of a candidate that has all that it has itself.
+   * Enters LOOKING with the vote that the local disk justifies (invariant I13). A voter that may
+   * not lead proposes no candidate until it hears of one that has all of its history.
    */
   start(lastZxid: number, currentEpoch: number, mayLead = true): void {
     const { sid, isObserver, verifiers } = this.#host;
@@ -107,8 +107,8 @@ export class FastLeaderElection {
   }
 
   /**
-   * A role that no election gave: `leader` is known to all (a hand-over, a reconfiguration). Who
-   * asks is told of it as if we had elected it.
+   * Takes a role without an election, after a leadership transfer or a reconfiguration has named
+   * `leader`. Queries are answered as if it had been elected.
    */
   appoint(leader: number, zxid: number, peerEpoch: number): Vote {
     this.#settle({ leader, zxid, peerEpoch });
@@ -128,8 +128,8 @@ export class FastLeaderElection {
   }
 
   /**
-   * A new election connection: tell that voter our vote of now, whatever it may have got. One that
-   * comes back would count what we said in an election that is over, and elect somebody by that.
+   * Sends the current vote on a new election connection. Otherwise a returning voter could count
+   * our vote from an earlier election and elect a leader with it.
    */
   onConnected(sid: number): void {
     if (this.#mode === 'silent' || !isVoterOfAny(this.#host.verifiers, sid)) return;
@@ -146,13 +146,13 @@ export class FastLeaderElection {
     }
     if (now < this.#pollAtMs) return;
     this.#host.connectAll();
-    // Who voted when we last heard may be gone, and an observer of then may lead by now.
+    // Former voters may be gone, and a former observer may be the leader by now.
     this.#broadcast(this.#pollMs > POLL_MIN_MS ? this.#host.memberSids : []);
     this.#pollMs = Math.min(this.#pollMs * 2, this.#host.pollMaxMs);
     this.#pollAtMs = now + this.#pollMs;
   }
 
-  /** `isZabra`: the notification declared its sender a member of our own kind. */
+  /** `isZabra`: the notification declared its sender a Zabra member. */
   onNotification(sid: number, vote: Vote, isZabra = false): void {
     const host = this.#host;
     const isVoter = isVoterOfAny(host.verifiers, sid);
@@ -167,15 +167,15 @@ export class FastLeaderElection {
       if (vote.state === ServerState.LOOKING) host.sendVote(sid, this.finalVote);
       return;
     }
-    // Apache's members decide when nothing was said for a moment, so we keep still. But whoever
-    // came late has to hear of us, however often it speaks itself.
+    // Apache members decide only after a short silence, so we stay quiet. A late voter must still
+    // get our vote, however often it sends its own.
     const now = host.nowMs();
     this.#pollAtMs = Math.min(now + this.#pollMs, this.#toldAtMs + host.pollMaxMs);
     if (vote.state === ServerState.LOOKING) this.#onLooking(sid, vote);
     else if (vote.state !== ServerState.OBSERVING) this.#onSettled(sid, vote);
   }
 
-  /** Whoever has no vote only asks. It is told what was decided last, not the running proposal. */
+  /** A notification from a non-voter is a query. It gets the last decision, not the proposal. */
   #answer(sid: number, question: Vote): void {
     if (question.state !== ServerState.LOOKING) return;
     const host = this.#host;
@@ -193,21 +193,21 @@ export class FastLeaderElection {
     if (this.#initial.zxid === ZXID_NONE || vote.zxid === ZXID_NONE) return;
     const isCandidate = isVoterOfAny(this.#host.verifiers, vote.leader);
     if (vote.electionEpoch < this.#clock) {
-      // Apache's members would not look up to our round while we propose nobody in it.
+      // Apache members would not advance to our round while we propose no candidate.
       const isFirst = this.#order.standsBack && this.#proposal.leader === SID_NONE;
       if (isFirst && isCandidate && this.#beats(vote, this.#proposal)) this.#propose(vote);
       return;
     }
     if (this.#order.isOutdated(vote, this.#initial)) {
-      // Only a round that has not seen that vote yet can do without it.
+      // Only a new round can discard that vote.
       this.#clock = vote.electionEpoch + 1;
       this.#received.clear();
       this.#propose(this.#initial);
       return;
     }
     if (vote.electionEpoch > this.#clock) {
-      // Also when it proposes nobody: a voter by a configuration that it has not heard of will not
-      // look back at our round, and yet we need its vote.
+      // Advance even if it proposes no candidate. It may be a voter in a configuration that it does
+      // not know yet; it will not return to our round, but we need its vote.
       this.#clock = vote.electionEpoch;
       this.#received.clear();
       if (isCandidate) this.#received.set(sid, vote);
@@ -232,16 +232,16 @@ export class FastLeaderElection {
     }
     this.#outOfElection.set(sid, vote);
     if (this.#isSettled(this.#outOfElection, vote, true)) {
-      // Apache's members say -1 when a reconfiguration has named their leader.
+      // Apache members say -1 when a reconfiguration has named their leader.
       this.#clock = Math.max(vote.electionEpoch, 0);
       this.#decide(vote);
     }
   }
 
   /**
-   * Enough members follow that leader, and it leads. Whom to follow may be known from either of two
-   * configurations: the other one may never have come to be, or have no members left. Whoever leads
-   * needs a quorum of both, and sees to that by itself.
+   * Whether a quorum follows that leader, and the leader confirms it. A quorum of either
+   * configuration suffices, because the other may never have taken effect or may have no members
+   * left. The leader itself ensures a quorum of both.
    */
   #isSettled(votes: ReadonlyMap<number, Vote>, vote: Vote, epochCounts: boolean): boolean {
     const { verifiers, sid } = this.#host;
@@ -319,10 +319,10 @@ export class FastLeaderElection {
   }
 
   /**
-   * Nobody better can show up: every other voter that we have a connection with is of our own kind
-   * and votes for the same. Who has lost its leader, or ends, has lost its connection as well. But
-   * who was never heard may be about to come: where all start at once, two of three would elect one
-   * of themselves while the other one of them hears of a better one.
+   * Whether no better vote can arrive: every other connected voter is a Zabra member and agrees. A
+   * member that exits, such as a lost leader, also loses its connection. A voter that was never
+   * heard from may still be starting, though: if three start at once, two could elect one of
+   * themselves while one of them learns of a better candidate.
    */
   #isAllThatCanCome(): boolean {
     const host = this.#host;
@@ -338,8 +338,8 @@ export class FastLeaderElection {
   }
 
   /**
-   * Every voter was heard in this round, and none has a history: it would vote for that. They need
-   * not agree: a voter without weight stays with itself where its sid is the largest.
+   * Whether every voter was heard in this round and none voted for a history. They need not agree:
+   * a voter without weight keeps voting for itself if it has the largest sid.
    */
   #isEverybodyEmpty(): boolean {
     return this.#host.verifiers.every((verifier) =>
@@ -375,7 +375,7 @@ export class FastLeaderElection {
     else if (isObserver) this.#state = ServerState.OBSERVING;
     this.#remembered = { leader, zxid, peerEpoch };
     this.#rememberedRound = this.#clock;
-    // What was heard before is of the reign that is over, or of this election.
+    // What was heard before is of the term that is over, or of this election.
     this.#ahead.clear();
   }
 

@@ -1,4 +1,4 @@
-/** When a voter without history may hear whose history others vote for (ADR 11). */
+/** Tests when the votes of other members are released to a voter without history (ADR 11). */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';

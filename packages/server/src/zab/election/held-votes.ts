@@ -1,9 +1,10 @@
 /**
- * HeldVotes: what LOOKING members vote for, as a voter without history may hear it where such a one
- * has no say (ADR 11). Its disk may be a new one, and the lost one may have held what was
- * committed. Then its vote could bring a member to lead that lacks it, while the one that has it is
- * away. So it votes for nobody's history until it has heard every voter in one round, since the
- * best of all has everything; or somebody leads, and it follows.
+ * HeldVotes: withholds the votes of LOOKING members from a voter without history, where such a
+ * voter must not decide elections (ADR 11). Its disk may have replaced one that held committed
+ * transactions. Its vote could then elect a member that lacks them while the member that has them
+ * is down. It therefore adopts no vote until it has heard from every voter in one round, because
+ * the best of all voters has every committed transaction. If a leader already exists, it follows
+ * that leader.
  */
 
 import { type Notification, ServerState, SID_NONE } from '@zabra/protocol';
@@ -12,7 +13,7 @@ import type { QuorumVerifier } from '../quorum-verifier.ts';
 export interface HeardVote {
   readonly sid: number;
   readonly vote: Notification;
-  /** It was declared a member of our own kind. */
+  /** It was declared a Zabra member. */
   readonly isZabra: boolean;
 }
 
@@ -25,7 +26,7 @@ export class HeldVotes {
     this.#ownSid = ownSid;
   }
 
-  /** What may be counted now of what was heard. */
+  /** Returns the votes that may be counted now. */
   onHeard(
     heard: HeardVote,
     verifiers: readonly QuorumVerifier[],
@@ -34,12 +35,12 @@ export class HeldVotes {
     const { sid, vote } = heard;
     const isLooking = vote.state === ServerState.LOOKING;
     if (!isLooking && vote.leader !== this.#ownSid) {
-      // Whoever leads may be followed; what it voted for before is no more.
+      // An existing leader may be followed. The sender's earlier vote is obsolete.
       this.#heard.delete(sid);
       return [heard];
     }
     const hasHistory = vote.zxid > 0 || vote.peerEpoch > 0;
-    // It speaks of the member that we were, and does not tell what others have.
+    // A vote for this server's lost history says nothing about what the others have.
     const isOutdated = hasHistory && vote.leader === this.#ownSid;
     if (isOutdated) this.#heard.delete(sid);
     else this.#heard.set(sid, heard);
@@ -47,7 +48,7 @@ export class HeldVotes {
     if (!isOutdated && this.#isComplete(round, verifiers, isConnected)) {
       return [...this.#heard.values()].filter((other) => other.vote.electionEpoch === round);
     }
-    // That others follow us already makes us no leader: they may have heard a voter that we cannot.
+    // Having followers does not make us the leader: they may have heard a voter that we cannot.
     if (!isLooking) return [];
     // It still tells which round it is.
     return hasHistory ? [{ ...heard, vote: { ...vote, leader: SID_NONE } }] : [heard];

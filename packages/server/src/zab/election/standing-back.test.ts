@@ -1,6 +1,6 @@
 /**
- * Elections of a voter that could not lead, because learners could not reach it. It is not elected,
- * and what it has is not lost.
+ * Tests elections with a voter that cannot lead because learners cannot reach it. It is not
+ * elected, and its history is not lost.
  */
 
 import assert from 'node:assert/strict';

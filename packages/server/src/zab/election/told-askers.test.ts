@@ -1,4 +1,6 @@
-/** Servers that take each other for askers: every question is answered, and no answer is. */
+/**
+ * Tests servers that each regard the other as a non-voter: queries get replies, but replies do not.
+ */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';

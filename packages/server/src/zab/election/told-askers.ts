@@ -1,9 +1,9 @@
 /**
- * ToldAskers: whoever has no vote asks, and is told; but of two servers each may think that the
- * other one asks, removed or not added as they are, or of different configurations. Each
- * would answer the other's answer for ever. So the same question gets the same answer once, until
- * as much time has passed as lies between two questions of one server. Apache's servers always
- * answer.
+ * ToldAskers: suppresses repeated replies to non-voters. A notification from a non-voter is a query
+ * and gets a reply. Two servers that were removed, were not yet added, or have different
+ * configurations may each regard the other as a non-voter, and would reply to each other forever.
+ * The same query therefore gets the same reply only once per query interval. Apache servers always
+ * reply.
  */
 
 import { sameLookingVote, type Vote } from '../vote.ts';
@@ -22,7 +22,7 @@ interface Told {
 export class ToldAskers {
   readonly #told = new Map<number, Told>();
 
-  /** Whether to answer; an answer that is worth it counts as given. */
+  /** Whether to reply. If so, the reply is recorded as sent. */
   isNews(sid: number, question: Vote, answer: Vote, nowMs: number): boolean {
     const told = this.#told.get(sid);
     if (

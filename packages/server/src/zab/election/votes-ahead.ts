@@ -1,8 +1,8 @@
 /**
- * VotesAhead: what LOOKING voters said while we did not look. Of two members that lose the same
- * leader one notices first; its vote finds the other still in its role, or putting its disk in
- * order, and would not come again before the sender's next poll. Kept by sid, the newest only, and
- * not for long: whoever voted a while ago may have settled since.
+ * VotesAhead: buffers votes from LOOKING voters while this server is not LOOKING. When two members
+ * lose the same leader, one notices first. Its vote arrives while the other is still in its role or
+ * making its disk consistent, and is not resent until the sender's next poll. Only the latest vote
+ * per sid is kept, and only briefly, because its sender may since have found a leader.
  */
 
 import { ServerState } from '@zabra/protocol';
@@ -19,13 +19,15 @@ interface Heard {
 export class VotesAhead {
   readonly #heard = new Map<number, Heard>();
 
-  /** A word of a member that does not look any more makes its earlier ones void. */
+  /** A notification from a member that is no longer LOOKING cancels its earlier votes. */
   onNotification(sid: number, vote: Vote, nowMs: number): void {
     if (vote.state === ServerState.LOOKING) this.#heard.set(sid, { vote, atMs: nowMs });
     else this.#heard.delete(sid);
   }
 
-  /** Those that are still worth something, in the order of their sids' first word; none is kept. */
+  /**
+   * Removes all votes and returns the unexpired ones, in the order their senders were first heard.
+   */
   take(nowMs: number): [sid: number, vote: Vote][] {
     const fresh: [number, Vote][] = [];
     for (const [sid, { vote, atMs }] of this.#heard) {

@@ -1,9 +1,9 @@
 /**
- * Who leads from a reconfiguration on (quorum-protocol.md 15.5): the leader itself while it is a
- * voter at the same quorum addresses, else the voter of the new configuration that is furthest, so
- * that as little as possible of what was proposed behind the reconfiguration is lost. Everybody is
- * told, and no election takes place unless that voter fails. A pure rule over what was
- * acknowledged.
+ * Chooses the leader after a reconfiguration (quorum-protocol.md 15.5). The current leader stays if
+ * it is still a voter with the same quorum addresses. Otherwise the most up-to-date voter of the
+ * new configuration is chosen, so that as few as possible of the later proposals are lost. All
+ * learners are told, and no election is held unless that voter fails. The choice is a pure function
+ * of the acknowledgements.
  */
 
 import { placeKey } from '@zabra/protocol';
@@ -11,7 +11,7 @@ import { type EnsembleConfig, memberOf } from '../ensemble-config.ts';
 import { makeVerifier } from '../quorum-verifier.ts';
 
 export interface Acknowledgements {
-  /** Highest zxid that the voter has acknowledged in this reign; -1 for none. */
+  /** Highest zxid that the voter has acknowledged in this term; -1 for none. */
   ackedBy(sid: number): number;
   /** True while it follows, so that it will hear of its appointment. */
   follows(sid: number): boolean;
@@ -32,7 +32,7 @@ export function designateLeader(
     if (voter === sid || verifier.weightOf(voter) === 0 || acks.ackedBy(voter) < zxid) continue;
     if (best < 0 || isBetter(voter, best, acks)) best = voter;
   }
-  // Without another that could, it goes on itself, at its new address.
+  // If no other voter can lead, the leader continues at its new address.
   return best < 0 ? sid : best;
 }
 

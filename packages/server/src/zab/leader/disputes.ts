@@ -1,6 +1,7 @@
 /**
- * Disputes: who is wrong when a follower's tree differs from the leader's (ADR 32). The follower
- * waits without acknowledging anything, so a leader that no quorum agrees with never serves.
+ * Disputes: decides which member has diverged when a follower's tree differs from the leader's (ADR
+ * 32). The follower acknowledges nothing while it waits, so a leader never serves unless a quorum
+ * agrees with it.
  *
  *   1 A quorum that reached one digest independently is right.
  *   2 If every voter has answered and there is no such quorum, the better standing wins. Where
@@ -61,7 +62,7 @@ export class Disputes {
       const verdict = claim === null ? null : this.#judge(claim);
       if (verdict === 'leader') {
         const where = `at zxid 0x${zxidToHex(claim?.zxid ?? 0)}`;
-        return `the other members have found its data wrong ${where}`;
+        return `the other members found that its data diverged ${where}`;
       }
       if (verdict === 'follower') handler.link.send(OwnPacket.DIVERGED, claim?.zxid ?? 0, null);
       if (verdict !== 'open') this.#open.delete(handler);
@@ -111,7 +112,9 @@ export class Disputes {
   }
 }
 
-/** Followers that refused a snapshot stand at different zxids, and only share where they parted. */
+/**
+ * Followers that refused a snapshot are at different zxids, and share only the divergence point.
+ */
 function isSameClaim(a: Testimony, b: Testimony): boolean {
   if (a.zxid === b.zxid) return isSameDigest(a, b);
   return a.standing < 0 && b.standing < 0 && a.agreed.zxid === b.agreed.zxid;

@@ -1,4 +1,4 @@
-/** Planned hand-over, from both ends (`hand-over`, `learner-hand-over`). */
+/** Tests leadership transfer on both ends (`hand-over`, `learner-hand-over`). */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
@@ -67,7 +67,7 @@ describe('a leader that hands over', () => {
     assert.deepEqual(rig.host.takeDeeds(), [`commit ${zxidToHex(zxid)}`]);
     rig.ack(three, zxid);
     rig.after(1);
-    const reason = 'leave: handed over to 3';
+    const reason = 'leave: transferred leadership to 3';
     assert.deepEqual(rig.host.takeDeeds(), [`hand over to 3 at ${zxidToHex(zxid)}`, reason]);
     for (const link of [two, three]) {
       assert.deepEqual(told(link).slice(-2), [`COMMIT ${zxidToHex(zxid)}`, handOver(3, zxid)]);
@@ -108,7 +108,7 @@ describe('a leader that hands over', () => {
     assert.deepEqual(alone.rig.host.takeDeeds(), [
       'draining',
       `hand over to 1 at ${zxidToHex(z(1, 0))}`,
-      'leave: handed over to 1',
+      'leave: transferred leadership to 1',
     ]);
     assert.deepEqual(told(alone.three), [handOver(1, z(1, 0))]);
     assert.deepEqual(told(three), []);
@@ -126,7 +126,7 @@ describe('a leader that hands over', () => {
     rig.after(1);
     assert.deepEqual(rig.host.takeDeeds(), ['gone 3', 'leading on', 'request of 2: 0.5 6 1 a ']);
     assert.equal(rig.leader.isHandingOver, false);
-    assert.match(rig.host.warnings.at(-1) ?? '', /hand-over to 3 came to nothing: 3 is gone/);
+    assert.match(rig.host.warnings.at(-1) ?? '', /leadership transfer to 3: 3 disconnected/);
     commit(rig, [two], zxid);
     assert.deepEqual(rig.host.takeDeeds(), [`commit ${zxidToHex(zxid)}`]);
   });
@@ -190,9 +190,9 @@ describe('a leader that hands over', () => {
     assert.equal(rig.leader.handOver(-1), '4 is an Apache member');
     const between = ensemble();
     between.rig.host.verifiers = [...between.rig.host.verifiers, ...between.rig.host.verifiers];
-    assert.equal(between.rig.leader.handOver(-1), 'a reconfiguration is under way');
+    assert.equal(between.rig.leader.handOver(-1), 'a reconfiguration is in progress');
     const fresh = new LeaderRig();
-    assert.equal(fresh.leader.handOver(-1), 'this server does not lead');
+    assert.equal(fresh.leader.handOver(-1), 'this server is not the leader');
     assert.equal(fresh.leader.drainAway(), false);
   });
 
@@ -225,7 +225,7 @@ describe('a leader that hands over', () => {
     rig.packet(three, OwnPacket.READY, 0);
     rig.after(SETTLED_MS);
     rig.after(1);
-    assert.deepEqual(rig.host.takeDeeds().slice(-1), ['leave: handed over to 3']);
+    assert.deepEqual(rig.host.takeDeeds().slice(-1), ['leave: transferred leadership to 3']);
     assert.deepEqual(told(three).slice(-1), [handOver(3, z(1, 0))]);
     assert.deepEqual(told(java), []);
     assert.notEqual(java.finishedFor, null);
@@ -294,7 +294,7 @@ describe('an epoch that runs out of zxids', () => {
     assert.deepEqual(ends(rig), [
       'draining',
       `hand over to 1 at ${zxid}`,
-      'leave: handed over to 1',
+      'leave: transferred leadership to 1',
     ]);
   });
 
@@ -312,7 +312,7 @@ describe('an epoch that runs out of zxids', () => {
     for (let count = 1; count < 64; count++) rig.propose();
     assert.deepEqual(ends(rig), []);
     rig.propose();
-    assert.deepEqual(ends(rig), ['leave: the zxid counter is used up']);
+    assert.deepEqual(ends(rig), ['leave: the zxid counter is exhausted']);
   });
 });
 
@@ -348,7 +348,7 @@ describe('a learner whose leader hands over', () => {
     rig.hear(OwnPacket.HAND_OVER, z(2, 1), sidData(7));
     assert.deepEqual(rig.host.takeDeeds(), [
       `hand over to 7 at ${zxidToHex(z(2, 1))}`,
-      'leave: the leader hands over to 7',
+      'leave: the leader is transferring leadership to 7',
     ]);
     assert.deepEqual(rig.host.warnings, []);
   });
@@ -359,7 +359,7 @@ describe('a learner whose leader hands over', () => {
     rig.hear(OwnPacket.HAND_OVER, z(2, 0), sidData(7));
     assert.deepEqual(rig.host.takeDeeds(), [
       `hand over to 7 at ${zxidToHex(0)}`,
-      'leave: the leader hands over to 7',
+      'leave: the leader is transferring leadership to 7',
     ]);
   });
 
@@ -375,7 +375,7 @@ describe('a learner whose leader hands over', () => {
     empty.hear(OwnPacket.HAND_OVER, z(2, 1));
     for (const [rig, why] of [
       [open, /with proposals outstanding/],
-      [lost, /hands over at 0x200000002, beyond 0x200000001/],
+      [lost, /HAND_OVER is at 0x200000002, beyond 0x200000001/],
       [short, /HAND_OVER is too short/],
       [empty, /HAND_OVER is too short/],
     ] as const) {
@@ -399,6 +399,6 @@ describe('a learner whose leader hands over', () => {
   it('gives up a leader that sends it what only learners send', () => {
     const rig = learner();
     rig.hear(OwnPacket.READY, 0);
-    assert.match(rig.host.takeDeeds().join(), /leave: .*for leaders/);
+    assert.match(rig.host.takeDeeds().join(), /leave: .*only a leader accepts/);
   });
 });

@@ -1,21 +1,20 @@
 /**
- * HandOver: how a leader ends its reign on purpose, among members of our own kind, so that nothing
- * is lost and nobody has to be elected. It is no part of Zab: the next leader goes through
- * discovery and synchronisation like any other, under a new epoch. What it saves is the search for
- * the leader, the undoing of what was under way, and the connections of clients.
+ * HandOver: a planned leadership transfer between Zabra members, without an election and without
+ * losing requests. It is not part of Zab: the next leader goes through discovery and
+ * synchronization as usual, in a new epoch. The transfer avoids the election, discarding in-flight
+ * requests, and disconnecting clients.
  *
  *   idle -> preparing -> draining -> over
  *
- * Preparing: the follower that is to lead opens its quorum port and says READY; learners that are
- * being synchronised come to their end, for they may keep clients of the last reign. Draining:
- * nothing is proposed; what is proposed is committed, and the next leader has acknowledged all of
- * it. Then everybody is told HAND_OVER, behind the last COMMIT on each link: what a learner has
- * forwarded and not seen committed by then was never proposed, and it forwards that again. Until
- * the last moment the leader may go on as if nothing had been: what learners asked meanwhile is
- * kept.
+ * Preparing: the successor opens its quorum port and sends READY. Learners that are synchronizing
+ * finish first, because they may have kept clients from the previous leader. Draining: nothing new
+ * is proposed, outstanding proposals are committed, and the successor acknowledges all of them.
+ * HAND_OVER is then sent on each link after the last COMMIT. A forwarded request that a learner has
+ * not seen committed by then was never proposed, so the learner forwards it again. The leader can
+ * cancel until the last moment, because it queues the requests that arrive meanwhile.
  *
- * A leader whose epoch runs out of zxids hands over to itself. Where Apache's members follow there
- * is nobody to tell: the leader drains, and closes the connections behind the last COMMIT.
+ * A leader whose epoch runs out of zxids transfers leadership to itself. Apache followers cannot be
+ * notified, so with them the leader drains and closes the connections after the last COMMIT.
  */
 
 import { copyBytes } from '@zabra/protocol';
@@ -28,16 +27,16 @@ import type { LeaderHost, PacketLink } from '../zab-host.ts';
 
 /** How long the next leader may take to be ready, ms. */
 const PREPARE_MS = 1000;
-/** A follower that has acknowledged something within this, or all that there is, keeps up. */
+/** A follower keeps up if it has acknowledged everything, or anything within this time. */
 const KEEPS_UP_MS = 100;
-/** How long is waited for learners that are on their way to being served, ms. */
+/** How long to wait for learners that are still joining, ms. */
 const JOIN_MS = 300;
 /**
- * So long after UPTODATE a learner is still on its way: it says which clients it has kept, and lets
- * its observers in, which may have kept some as well.
+ * A learner counts as joining for this long after UPTODATE, while it reports the clients that it
+ * kept and admits its observers, which may also have kept some.
  */
 const SETTLE_MS = 100;
-/** How long writes may stand still before the leader goes on instead, ms. */
+/** How long writes may be paused before the transfer is cancelled, ms. */
 const DRAIN_MS = 1000;
 
 export interface HandOverOwner {
@@ -47,7 +46,7 @@ export interface HandOverOwner {
   readonly isDrained: boolean;
   /** For a request that was deferred: as if it came now. */
   onPacket(link: PacketLink, packet: Packet): void;
-  /** The reign is over. */
+  /** The term is over. */
   leave(reason: string): void;
 }
 
@@ -79,7 +78,7 @@ export class HandOver {
     return this.#stage === 'idle';
   }
 
-  /** The reign has ended by it. */
+  /** The term has ended by it. */
   get isDone(): boolean {
     return this.#stage === 'over';
   }
@@ -89,7 +88,7 @@ export class HandOver {
     return this.#stage === 'draining';
   }
 
-  /** Begins; -1 lets us choose who is to lead. Why it cannot be is returned, or null. */
+  /** Starts a transfer; -1 selects the successor automatically. Returns why it cannot, or null. */
   begin(wantedSid: number): string | null {
     const { sid } = this.#host;
     if (this.#stage !== 'idle') return null;
@@ -102,12 +101,12 @@ export class HandOver {
     this.#isReady = successor === null;
     this.#sinceMs = this.#host.nowMs();
     this.#untilMs = this.#sinceMs + PREPARE_MS;
-    this.#log('info', `Handing over to ${this.#successorSid}`);
+    this.#log('info', `Transferring leadership to ${this.#successorSid}`);
     successor?.send(OwnPacket.PREPARE, this.#owner.lastProposed);
     return null;
   }
 
-  /** Ends the reign behind what is proposed, and leaves it to the others to elect a leader. */
+  /** Drains the outstanding proposals and steps down, so that the others elect a leader. */
   drainAway(): void {
     if (this.#stage !== 'idle') return;
     this.#successorSid = NOBODY;
@@ -127,16 +126,16 @@ export class HandOver {
     this.#deferredBytes += end;
     // More than our learners may have in process.
     const isTooMuch = this.#deferredBytes > this.#host.limits.queueBytesMax;
-    if (isTooMuch) this.#cancel('too much is asked meanwhile');
+    if (isTooMuch) this.#cancel('too many requests are queued');
   }
 
-  /** Once a turn, behind what the turn has committed. */
+  /** Once a turn, after what the turn has committed. */
   tick(): void {
     if (this.#stage !== 'preparing' && this.#stage !== 'draining') return;
     const isAlone = this.#successorSid === this.#host.sid || this.#successorSid === NOBODY;
     const successor = isAlone ? null : this.#handlerOf(this.#successorSid);
     if (!isAlone && successor === null) {
-      this.#cancel(`${this.#successorSid} is gone`);
+      this.#cancel(`${this.#successorSid} disconnected`);
       return;
     }
     if (this.#stage === 'preparing' && this.#isReady && !this.#isAwaitingLearners) this.#drain();
@@ -146,24 +145,25 @@ export class HandOver {
         return;
       }
     }
-    if (this.#host.nowMs() >= this.#untilMs) this.#cancel(`it takes too long (${this.#stage})`);
+    if (this.#host.nowMs() >= this.#untilMs) this.#cancel(`it timed out (${this.#stage})`);
   }
 
   #objection(): string | null {
     const { verifiers } = this.#host;
-    if (verifiers.length !== 1) return 'a reconfiguration is under way';
+    if (verifiers.length !== 1) return 'a reconfiguration is in progress';
     for (const handler of this.#owner.handlers.values()) {
       const { sid, zabraVersion } = handler;
       if (handler.has(Since.HAND_OVER) || !handler.isForwarded) continue;
       if (zabraVersion === 0) return `${sid} is an Apache member`;
-      return `${sid} is of version ${zabraVersion}, which has no hand-over`;
+      return `${sid} has protocol version ${zabraVersion}, which cannot transfer leadership`;
     }
     return null;
   }
 
   /**
-   * The largest sid among those that keep up: an update of pods begins with it, so that whoever
-   * leads next is not about to end itself. If nobody does, who has acknowledged most.
+   * Chooses the largest sid among the followers that keep up: a rolling update of pods starts with
+   * it, so it is not about to restart. If none keeps up, chooses the one that has acknowledged
+   * most.
    */
   #choose(wantedSid: number): LearnerHandler | null {
     const { verifiers } = this.#host;
@@ -220,20 +220,20 @@ export class HandOver {
     told.sort((a, b) => Number(b.sid === successorSid) - Number(a.sid === successorSid));
     for (const handler of told) {
       if (isAnnounced) handler.handOver(successorSid, lastProposed);
-      handler.finish('the leader hands over');
+      handler.finish('leadership is being transferred');
     }
     for (const handler of handlers.values()) {
-      if (handler.state !== 'broadcast') handler.close('the leader hands over');
+      if (handler.state !== 'broadcast') handler.close('leadership is being transferred');
     }
     handlers.clear();
     if (isAnnounced) this.#host.onHandOver(successorSid, lastProposed);
-    this.#owner.leave(isAnnounced ? `handed over to ${successorSid}` : 'drained');
+    this.#owner.leave(isAnnounced ? `transferred leadership to ${successorSid}` : 'drained');
   }
 
   #cancel(why: string): void {
     const wasDraining = this.#stage === 'draining';
     this.#stage = 'idle';
-    this.#log('warn', `Leading on, the hand-over to ${this.#successorSid} came to nothing: ${why}`);
+    this.#log('warn', `Cancelled the leadership transfer to ${this.#successorSid}: ${why}`);
     if (!wasDraining) return;
     this.#host.onDraining(false);
     const deferred = this.#deferred;

@@ -67,7 +67,7 @@ test('who acknowledges a snapshot that has not left yet is let go, and the leade
   link.unsentBytes = 1 << 20;
   rig.ackEpoch(link, 0, z(1, 1));
   rig.ack(link, rig.epochStart);
-  assert.equal(link.closedFor, 'it acknowledges a history that has not left yet');
+  assert.equal(link.closedFor, 'it acknowledged a history that has not been sent yet');
   assert.equal(rig.leader.established, true);
 });
 
@@ -77,7 +77,7 @@ test('a snapshot that was given up costs the learner its connection', () => {
   rig.establish();
   rig.host.snapshotFails = true;
   const link = rig.join(3, 0);
-  assert.equal(link.closedFor, 'its snapshot was given up');
+  assert.equal(link.closedFor, 'its snapshot was aborted');
   assert.deepEqual(rig.host.takeDeeds(), ['snapshot closed', 'gone 3']);
 });
 
@@ -129,7 +129,7 @@ test('ACKs that count nothing: of observers, of strangers, of e:0, of what is co
   rig.ack(two, zxid);
   assert.deepEqual(rig.host.takeDeeds(), []);
   rig.ack(two, zxid + 1);
-  assert.match(String(two.closedFor), /never proposed/);
+  assert.match(String(two.closedFor), /never sent/);
 });
 
 test('S6: a learner may acknowledge the history of this epoch that its DIFF brought', () => {
@@ -146,7 +146,7 @@ test('S6: a learner may acknowledge the history of this epoch that its DIFF brou
   rig.ack(three, zxid);
   assert.equal(three.closedFor, null);
   rig.ack(three, zxid + 1);
-  assert.match(String(three.closedFor), /never proposed/);
+  assert.match(String(three.closedFor), /never sent/);
 });
 
 test('a proposal needs a quorum of the committed and of the proposed configuration', () => {
@@ -237,7 +237,7 @@ test('a second server of an id is refused while the first one, which is in step,
   rig.packet(two, PacketType.PING, -1, new Uint8Array(0));
   rig.after(0);
   assert.equal(two.closedFor, null);
-  assert.match(String(second.closedFor), /^\S+ has the id 2 as well and is in step/);
+  assert.match(String(second.closedFor), /^\S+ also has the id 2 and is in sync/);
 });
 
 test('a connection that broke without a word gives way to the next one of its server', () => {
@@ -247,7 +247,7 @@ test('a connection that broke without a word gives way to the next one of its se
   rig.after(rig.host.limits.tickTimeMs);
   assert.equal(two.closedFor, null);
   rig.after(rig.host.limits.tickTimeMs);
-  assert.match(String(two.closedFor), /it connected anew/);
+  assert.match(String(two.closedFor), /it reconnected/);
   assert.deepEqual(
     second.take().map((line) => line.split(' ')[0]),
     ['LEADERINFO'],
@@ -281,7 +281,7 @@ test('a learner that does not take what it is sent is closed (T35)', () => {
   rig.ack(three, z(1, 0));
   three.unsentBytes = 5000;
   rig.propose();
-  assert.match(String(three.closedFor), /5000 bytes wait for it/);
+  assert.match(String(three.closedFor), /5000 bytes are queued for it/);
   assert.equal(two.closedFor, null);
 });
 
@@ -337,7 +337,7 @@ test('who stores a large state may have more waiting, and gets it piece by piece
   const wanted = Array.from({ length: 49 }, (_, index) => zxidToHex(z(1, index + 1)));
   assert.deepEqual(zxids, wanted);
   for (let count = 0; count < 20; count++) commit(text);
-  assert.match(String(greedy.closedFor), /bytes wait for it/);
+  assert.match(String(greedy.closedFor), /bytes are queued for it/);
 });
 
 test('what nobody has committed yet waits for all, and closes none', () => {
@@ -354,7 +354,11 @@ test('what nobody has committed yet waits for all, and closes none', () => {
   rig.leader.broadcast?.onSynced(z(1, 9));
   rig.ack(two, z(1, 9));
   assert.equal(two.closedFor, null);
-  assert.match(String(three.closedFor), /9000 bytes wait for it/, 'the others went on without it');
+  assert.match(
+    String(three.closedFor),
+    /9000 bytes are queued for it/,
+    'the others went on without it',
+  );
 });
 
 test('a history larger than half the queue goes out as a snapshot', () => {
@@ -386,7 +390,7 @@ test('observers beyond ten snapshots at once are turned away, voters are not', (
   for (let sid = 20; sid < 30; sid++) slow(rig.hello(sid, 0, PacketType.OBSERVERINFO));
   assert.match(
     String(slow(rig.hello(30, 0, PacketType.OBSERVERINFO)).closedFor),
-    /10 snapshots are on their way/,
+    /10 snapshots are already being sent/,
   );
   assert.equal(slow(rig.hello(3)).closedFor, null);
 });

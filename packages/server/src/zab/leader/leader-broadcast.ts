@@ -1,11 +1,11 @@
 /**
- * Synchronisation and broadcast on the leader's side (Zab's phases 2 and 3; quorum-protocol.md 6.3,
- * 7 and 9; Zab.tla actions `LeaderSyncFollower`, `LeaderBroadcastTxn`, `LeaderProcessACK`): what
- * each learner is sent, and when a proposal is committed. It begins with the epoch mark e:0 and
- * dies with the reign; who is connected, alive or late is the affair of `leader.ts`.
+ * Synchronization and broadcast on the leader's side (Zab phases 2 and 3; quorum-protocol.md 6.3, 7
+ * and 9; Zab.tla actions `LeaderSyncFollower`, `LeaderBroadcastTxn`, `LeaderProcessACK`): what each
+ * learner is sent, and when a proposal is committed. The object lives from the epoch mark e:0 to
+ * the end of the leader's term. `leader.ts` tracks connections, liveness and timeouts.
  *
- * One turn covers the sync decision, the history and the registration for forwarding (S15), and
- * likewise position and queues of a proposal (B1), so nothing falls between.
+ * The sync decision, the history and the registration for forwarding happen in one turn (S15), as
+ * do ordering and queueing a proposal (B1), so no transaction can be missed in between.
  */
 
 import { counterOf, epochOf, JuteWriter, makeZxid, PacketType, utf8Encode } from '@zabra/protocol';
@@ -20,11 +20,11 @@ import type { LeaderHost } from '../zab-host.ts';
 import type { Proposal } from '../proposal.ts';
 
 export interface BroadcastOwner extends LearnerSyncOwner {
-  /** True once the reign is over: nothing is sent or committed any more. */
+  /** True once the term is over: nothing is sent or committed any more. */
   readonly isOver: boolean;
-  /** A reconfiguration that was just committed ends the reign. */
+  /** A reconfiguration that was just committed ends the term. */
   retire(reason: string): void;
-  /** The reign is over. */
+  /** The term is over. */
   leave(reason: string): void;
 }
 
@@ -37,7 +37,7 @@ export class LeaderBroadcast {
   readonly #epochStart: number;
   /** The reconfiguration that waits for its commit; there is at most one (I19). */
   #reconfigZxid: number = Number.POSITIVE_INFINITY;
-  /** Another leads from the last commit on: what follows it is for the next epoch to decide. */
+  /** Another server leads after the last commit; the next epoch decides about later proposals. */
   #isRetired = false;
 
   constructor(host: LeaderHost, owner: BroadcastOwner, epoch: number) {
@@ -49,12 +49,12 @@ export class LeaderBroadcast {
     this.#proposals = new Proposals(this.#epochStart);
   }
 
-  /** Nobody follows, votes or observes but us, nor ever may without a reconfiguration. */
+  /** This server is the only member, and only a reconfiguration can change that. */
   get isAlone(): boolean {
     return this.#host.ensemble.members.length === 1;
   }
 
-  /** The next proposal has the zxid behind it. */
+  /** The next proposal has the zxid after it. */
   get lastProposed(): number {
     return this.#proposals.lastProposed;
   }
@@ -86,14 +86,13 @@ export class LeaderBroadcast {
       handler.send(OwnPacket.DIGEST, processed, encodeTestimony(witness));
     }
     if (kind === 'DIFF') handler.keptZxid = handler.lastZxid;
-    // What it acknowledged before and has no more, or loses now, must not count: it is proposed
-    // again below.
+    // Discard its ACKs for proposals that it has lost or is about to lose. They are resent below.
     this.#proposals.limitAcks(handler.sid, handler.keptZxid);
     if (!handler.isObserver) {
       handler.lastSentZxid = Math.max(this.#epochStart, handler.keptZxid);
     }
-    // A reconfiguration that is only proposed follows UPTODATE, as if it had been proposed later:
-    // Apache's learners take what NEWLEADER carries for committed, and forget what came before it.
+    // An uncommitted reconfiguration is sent after UPTODATE, as if it had been proposed later.
+    // Apache learners treat the configuration in NEWLEADER as committed and forget earlier ones.
     this.#queueOutstanding(handler, this.#epochStart, this.#reconfigZxid);
     handler.sendNewLeader(this.#epochStart, utf8Encode(this.#host.ensembleText));
     this.#queueOutstanding(handler, this.#reconfigZxid, Number.POSITIVE_INFINITY);
@@ -112,7 +111,7 @@ export class LeaderBroadcast {
   }
 
   /**
-   * Sends a transaction that was just logged to everybody who follows. Ends the reign when the
+   * Sends a transaction that was just logged to everybody who follows. Ends the term when the
    * counter of the epoch is used up (S21).
    */
   propose(proposal: Proposal): void {
@@ -131,7 +130,7 @@ export class LeaderBroadcast {
       this.#checkQueue(handler);
     }
     const isUsedUp = counterOf(zxid) >= this.#host.limits.zxidsPerEpoch;
-    if (isUsedUp) this.#owner.leave('the zxid counter is used up');
+    if (isUsedUp) this.#owner.leave('the zxid counter is exhausted');
   }
 
   /** A session that was `owner`'s belongs to another server now. */
@@ -169,7 +168,7 @@ export class LeaderBroadcast {
     if (zxid > handler.lastSentZxid) {
       // Apache's older learners acknowledge the history of a DIFF as well, if it is of this epoch.
       if (zxid <= this.#proposals.lastCommitted) return;
-      this.#owner.drop(handler, 'it acknowledges what was never proposed to it');
+      this.#owner.drop(handler, 'it acknowledged a proposal that it was never sent');
       return;
     }
     const now = this.#host.nowMs();
@@ -180,7 +179,7 @@ export class LeaderBroadcast {
     this.#commitReady();
   }
 
-  /** Our own log is on stable storage up to `zxid`: our own word counts. */
+  /** The local log is durable up to `zxid`, so the leader's own ACK counts. */
   onSynced(zxid: number): void {
     if (epochOf(zxid) !== this.#epoch) return;
     this.#proposals.onAck(this.#host.sid, zxid);
@@ -193,7 +192,7 @@ export class LeaderBroadcast {
   }
 
   #commitReady(): void {
-    // Followers are a quorum without us, and what our disk has not taken stays in memory.
+    // Followers can form a quorum without us, while our unsynced entries pile up in memory.
     if (this.#host.storage.unsyncedBytes > this.#host.limits.queueRoomBytes()) return;
     while (!this.#owner.isOver && !this.#isRetired) {
       const proposal = this.#proposals.takeCommitted(this.#host.verifiers);
@@ -248,6 +247,6 @@ export class LeaderBroadcast {
   #checkQueue(handler: LearnerHandler): void {
     const { outstandingBytes } = this.#proposals;
     if (!handler.isOverfull(this.#host.limits, outstandingBytes)) return;
-    this.#owner.drop(handler, `${handler.queuedBytes} bytes wait for it`);
+    this.#owner.drop(handler, `${handler.queuedBytes} bytes are queued for it`);
   }
 }

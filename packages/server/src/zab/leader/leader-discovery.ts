@@ -1,13 +1,13 @@
 /**
- * Discovery on the leader's side (Zab's phase 1; quorum-protocol.md 4.4 and 6.1; Zab.tla actions
- * `LeaderProcessCEPOCH` and `LeaderProcessACKEPOCH`): which epoch begins, and who promised to
- * follow nobody older. It knows sids and epochs, no connections.
+ * Discovery on the leader's side (Zab phase 1; quorum-protocol.md 4.4 and 6.1; Zab.tla actions
+ * `LeaderProcessCEPOCH` and `LeaderProcessACKEPOCH`): chooses the new epoch, and tracks who has
+ * promised not to follow an older one. It handles sids and epochs, not connections.
  *
  *   promises -> storing-accepted -> epoch-acks -> syncing-log -> storing-current -> done
  *
- * Persist before you speak: the epoch is told to nobody before our own acceptedEpoch is stored; we
- * count ourselves only for what is on our disk. Our whole log is synced before currentEpoch is
- * stored, because a tail that was read back from the page cache may still be lost (T18).
+ * Persist before sending: the epoch is announced only after the local acceptedEpoch is stored, and
+ * the leader counts itself only for what is on its disk. The whole log is synced before
+ * currentEpoch is stored, because a tail that was read from the page cache may still be lost (T18).
  */
 
 import { EPOCH_MAX } from '@zabra/protocol';
@@ -17,9 +17,9 @@ import type { LeaderHost } from '../zab-host.ts';
 /** A learner that accepted an epoch this far beyond ours is broken or lies. */
 const EPOCH_JUMP_MAX = 1 << 16;
 const MOST_VOLUMES_LOST =
-  'most of the members that wrote this history came back with empty volumes, and what only they ' +
-  'had is gone. Give them their volumes back; if that cannot be, stop all members, look for the ' +
-  'one with the highest zxid, and go on from there with "zabra recover" (docs/operating.md)';
+  'most of the members that wrote this history restarted with empty volumes, so data that ' +
+  'only they had is missing. Restore their volumes. If that is impossible, stop all members ' +
+  'and run "zabra recover" on the one with the highest zxid (docs/operating.md)';
 
 export type DiscoveryStage =
   | 'promises'
@@ -34,14 +34,14 @@ export class LeaderDiscovery {
   #stage: DiscoveryStage = 'promises';
   /** Each stage has initLimit; "done" too, for the ACKs of NEWLEADER. */
   #deadlineMs: number;
-  /** The epoch of this reign; -1 until a quorum has promised. */
+  /** The epoch of this term; -1 until a quorum has promised. */
   #epoch = -1;
   #acceptedEpochMax: number;
   readonly #promised: Set<number>;
   readonly #acked = new Set<number>();
-  /** Whose history is ahead of ours. */
+  /** Members whose history is ahead of ours. */
   readonly #refused = new Set<number>();
-  /** Who has none. */
+  /** Members without a history. */
   readonly #empty = new Set<number>();
   #isLossTold = false;
   /** Token of the store that the stage waits for; 0 for none. */
@@ -87,7 +87,7 @@ export class LeaderDiscovery {
     return this.#stage !== 'promises' && this.#stage !== 'storing-accepted';
   }
 
-  /** Why that accepted epoch is not believable, or null. */
+  /** Why that accepted epoch is implausible, or null. */
   objectionTo(acceptedEpoch: number): string | null {
     if (acceptedEpoch >= EPOCH_MAX) return `its accepted epoch is ${EPOCH_MAX} or more`;
     if (acceptedEpoch - this.#acceptedEpoch <= EPOCH_JUMP_MAX) return null;
@@ -113,7 +113,8 @@ export class LeaderDiscovery {
 
   /** ACKEPOCH. False: its history is ahead of ours, it cannot be led by us. */
   onEpochAck(sid: number, currentEpoch: number, lastZxid: number, isObserver: boolean): boolean {
-    // -1: it had promised this epoch before, which is no promise to us. Later nothing is compared.
+    // -1: it had already promised this epoch, which is not a promise to us. Histories are not
+    // compared in later stages.
     if (this.#stage !== 'epoch-acks' || currentEpoch < 0) return true;
     const isLater = currentEpoch > this.#currentEpoch;
     if (isLater || (currentEpoch === this.#currentEpoch && lastZxid > this.#lastZxid)) {
@@ -127,8 +128,8 @@ export class LeaderDiscovery {
   }
 
   /**
-   * So many of those who wrote this history with us came back without it that they may have
-   * committed what we lack. New members of a growing ensemble have no part in that.
+   * Whether so many of the voters that wrote this history returned without it that they may have
+   * committed transactions that we lack. Newly added members do not count.
    */
   get #isHistoryLost(): boolean {
     const { sid: own, historyVerifier } = this.#host;
@@ -139,8 +140,8 @@ export class LeaderDiscovery {
   }
 
   /**
-   * So many are ahead of us that the others are no quorum. They voted for the member that we were
-   * before our disk was lost, perhaps.
+   * Whether the members that are not ahead of us are too few for a quorum. The others may have
+   * voted for the history that this server had before it lost its disk.
    */
   get isHopeless(): boolean {
     return !hasQuorumOfAll(this.#host.verifiers, (sid) => !this.#refused.has(sid));

@@ -1,7 +1,7 @@
 /**
- * The end of a reign by a reconfiguration (quorum-protocol.md 15.5): the leader commits and
- * proposes nothing more, and stays until its learners, who have been told, have gone by themselves.
- * If it closed their connections it might cut off what tells them where to go. One tick is enough.
+ * Ends a leader's term after a reconfiguration (quorum-protocol.md 15.5). The leader stops
+ * committing and proposing, and waits for its learners to disconnect. Closing their connections
+ * could cut off the packet that names the next leader. One tick is enough.
  */
 
 export class LeaderRetirement {
@@ -24,7 +24,7 @@ export class LeaderRetirement {
     this.#untilMs = nowMs + this.#graceMs;
   }
 
-  /** Why the reign is over now; null while it is not, at least to the end of the turn. */
+  /** Why the term is over now; null while it is not, at least to the end of the turn. */
   reasonToLeave(learnerCount: number, nowMs: number): string | null {
     const isAlone = learnerCount === 0 && nowMs > this.#sinceMs;
     return isAlone || nowMs >= this.#untilMs ? this.#reason : null;

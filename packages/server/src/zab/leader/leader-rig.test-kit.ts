@@ -1,7 +1,4 @@
-/**
- * A leader under test with learners played by hand: the steps that most tests need on their way to
- * the one that they are about.
- */
+/** A fixture for a leader with scripted learners, with the setup steps that most tests share. */
 
 import assert from 'node:assert/strict';
 import {

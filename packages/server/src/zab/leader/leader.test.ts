@@ -87,7 +87,7 @@ test('what a learner says first decides whether it is let in', () => {
     ['a Zabra follower', (rig) => rig.hello(3), null],
     ['an Apache follower', (rig) => rig.javaHello(3), null],
     ['a server outside the configuration', (rig) => rig.javaHello(77), null],
-    ['our own sid', (rig) => rig.hello(1), /its sid is ours/],
+    ['our own sid', (rig) => rig.hello(1), /it has the same sid as this server/],
     ['an old protocol', (rig) => rig.javaHello(3, 1), /older than 3\.4/],
     ['a newer configuration', (rig) => rig.javaHello(3, 0x10000, z(1, 1)), /newer than ours/],
     ['an epoch far beyond', (rig) => rig.hello(3, 65537), /accepted epoch 65537 is far beyond/],
@@ -146,7 +146,7 @@ test('a reign that only those could follow who are ahead of it ends at once', ()
   rig.ackEpoch(two, 3, z(3, 4));
   assert.equal(rig.leader.isOver, false, 'another may be less far');
   rig.ackEpoch(three, 3, z(3, 4));
-  assert.match(rig.host.takeDeeds().join(), /leave: too many are ahead of us/);
+  assert.match(rig.host.takeDeeds().join(), /leave: too many members are ahead of this server/);
 });
 
 test('requests, sessions and touches of learners reach the server whole', () => {
@@ -201,11 +201,11 @@ test('malformed packets cost the learner its connection', () => {
   const rig = new LeaderRig();
   const link = rig.hello(2);
   rig.ackEpoch(link, 0, 0);
-  assert.match(String(link.closedFor), /before its turn/);
+  assert.match(String(link.closedFor), /too early/);
   const other = rig.hello(3);
   rig.stored();
   rig.packet(other, PacketType.ACKEPOCH, 0, new Uint8Array(3));
-  assert.match(String(other.closedFor), /wanted a whole ACKEPOCH/);
+  assert.match(String(other.closedFor), /expected a complete ACKEPOCH/);
 });
 
 test('pings come every half tick, on every whole one the quorum is counted', () => {
@@ -251,7 +251,7 @@ test('a follower that is being synchronised counts as live for initLimit and syn
     'gone 2',
     'leave: a quorum of followers no longer answers',
   ]);
-  assert.match(String(again.closedFor), /no word from it/);
+  assert.match(String(again.closedFor), /it did not respond/);
 });
 
 test('learners that are late are closed', () => {
@@ -272,14 +272,14 @@ test('learners that are late are closed', () => {
   rig.ack(two, z(1, 1));
   answer();
   rig.after(50);
-  assert.match(String(three.closedFor), /leaves a proposal without its ACK/);
+  assert.match(String(three.closedFor), /did not acknowledge a proposal/);
   assert.equal(two.closedFor, null);
   for (let ms = 0; ms < 500; ms += 50) {
     answer();
     rig.after(50);
   }
-  assert.match(String(mute.closedFor), /no word from it in "hello"/);
-  assert.match(String(half.closedFor), /no word from it in "sync"/);
+  assert.match(String(mute.closedFor), /it did not respond in state "hello"/);
+  assert.match(String(half.closedFor), /it did not respond in state "sync"/);
   for (let ms = 0; ms < 550; ms += 50) rig.after(50);
   assert.match(String(two.closedFor), /it was silent for 550 ms/);
   assert.equal(rig.leader.phase, 'over');
@@ -330,7 +330,7 @@ test('stop closes every learner, and later inputs do nothing', () => {
   rig.stored();
   rig.after(100_000);
   assert.deepEqual(rig.host.takeDeeds(), []);
-  assert.equal(rig.connect().closedFor, 'the leader is leaving');
+  assert.equal(rig.connect().closedFor, 'the leader is stepping down');
 });
 
 test('an anonymous learner is led under a sid of its own', () => {
@@ -381,7 +381,7 @@ test('a member with a history of a later epoch is of another ensemble, and ends 
   rig.host.claimedEpochs.onVote(3, { ...VOTE, leader: 3, peerEpoch: 5 });
   for (let ms = 0; ms <= 3000; ms += 100) {
     const link = rig.hello(3, 5);
-    assert.match(String(link.closedFor), /its history of epoch 5 is not of this ensemble/);
+    assert.match(String(link.closedFor), /its history of epoch 5 is from another ensemble/);
     assert.deepEqual(link.take(), []);
     rig.packet(two, PacketType.PING, 0, new Uint8Array(0));
     rig.after(100);
@@ -389,7 +389,7 @@ test('a member with a history of a later epoch is of another ensemble, and ends 
   }
   const empty = rig.hello(3, 0);
   rig.ackEpoch(empty, 9, 0);
-  assert.match(String(empty.closedFor), /its history of epoch 9 is not of this ensemble/);
+  assert.match(String(empty.closedFor), /its history of epoch 9 is from another ensemble/);
   // Its disk was emptied: it is a member like any other.
   rig.host.claimedEpochs.onVote(3, { ...VOTE, leader: 3, peerEpoch: 0 });
   assert.equal(rig.hello(3, 0).closedFor, null);

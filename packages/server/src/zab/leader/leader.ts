@@ -1,12 +1,13 @@
 /**
  * The leader of one epoch (upstream `Leader` and `LearnerHandler`; quorum-protocol.md 6, 9 and 19).
- * One object per reign: no field survives into the next. Here are the connections, whose turn it is
- * to speak and the phases; which epoch begins is `leader-discovery.ts`, what learners are sent and
- * when it is committed `leader-broadcast.ts`, what time does to all that `reign-timers.ts`.
+ * There is one object per term, so no state carries over. This file handles connections, phases and
+ * the expected order of packets. `leader-discovery.ts` chooses the epoch, `leader-broadcast.ts`
+ * sends and commits proposals, and `reign-timers.ts` handles timeouts.
  *
- * Persist before you speak: LEADERINFO leaves only after acceptedEpoch is stored, our own ACK of
- * NEWLEADER counts only after log and currentEpoch are, our own ACK of a proposal only after the
- * sync of our log. These words are spoken in the completion handlers `onStored` and `onSynced`.
+ * Persist before sending: LEADERINFO is sent only after acceptedEpoch is stored. The leader's own
+ * ACK of NEWLEADER counts only after the log and currentEpoch are stored, and its own ACK of a
+ * proposal only after the log is synced. All of this happens in the completion handlers `onStored`
+ * and `onSynced`.
  */
 
 import {
@@ -107,7 +108,7 @@ export class Leader implements BroadcastOwner, ReignTimersOwner {
   /** The quorum port accepted a connection. */
   onLearnerConnected(link: PacketLink): void {
     if (this.isOver || this.#clock.isRetiring) {
-      link.close('the leader is leaving');
+      link.close('the leader is stepping down');
       return;
     }
     const { tickTimeMs, initLimitTicks, syncLimitTicks } = this.#host.limits;
@@ -137,7 +138,7 @@ export class Leader implements BroadcastOwner, ReignTimersOwner {
       case 'contested':
       case 'epoch':
       case 'synced-wait':
-        this.drop(handler, `it sent ${packetName(packet.type)} before its turn`);
+        this.drop(handler, `it sent ${packetName(packet.type)} too early`);
         return;
       case 'sync':
         this.#onPacketInSync(handler, packet);
@@ -184,15 +185,15 @@ export class Leader implements BroadcastOwner, ReignTimersOwner {
   }
 
   /**
-   * Begins to hand over, to `wantedSid` or, for -1, to whoever is best; to ourselves when it is our
-   * sid. Why it cannot be is returned, or null.
+   * Starts a leadership transfer to `wantedSid`, which may be this server, or to the best follower
+   * for -1. Returns why it cannot, or null.
    */
   handOver(wantedSid: number): string | null {
-    if (!this.established || this.#clock.isRetiring) return 'this server does not lead';
+    if (!this.established || this.#clock.isRetiring) return 'this server is not the leader';
     return this.#clock.handOver.begin(wantedSid);
   }
 
-  /** Ends the reign behind what is proposed, without a successor; false when we do not lead. */
+  /** Ends the term after what is proposed, without a successor; false when we do not lead. */
   drainAway(): boolean {
     if (!this.established || this.#clock.isRetiring) return false;
     this.#clock.handOver.drainAway();
@@ -203,14 +204,14 @@ export class Leader implements BroadcastOwner, ReignTimersOwner {
     return !this.#clock.handOver.isIdle;
   }
 
-  /** A reconfiguration ends the reign: learners go where they were told, and then we do. */
+  /** Ends the term after a reconfiguration, once the learners have left for the new leader. */
   retire(reason: string): void {
     this.#host.log('info', 'Leader', `Giving up epoch ${this.epoch}: ${reason}`);
     this.#clock.retire(reason);
     this.#host.onRetiring();
   }
 
-  /** Ends the reign: closes every learner. The peer settles the disk. */
+  /** Ends the term: closes every learner. The peer settles the disk. */
   stop(reason: string): void {
     this.#phase = 'over';
     for (const handler of this.handlers.values()) handler.close(reason);
@@ -247,7 +248,7 @@ export class Leader implements BroadcastOwner, ReignTimersOwner {
     if (this.#discovery.mayAnnounce) this.#sendLeaderInfo(handler);
     if (!isOutgrown || !this.#clock.onOutgrown()) return;
     this.#host.onOutgrown(acceptedEpoch);
-    const reason = `member ${sid} has promised epoch ${acceptedEpoch}, beyond ours`;
+    const reason = `member ${sid} has accepted epoch ${acceptedEpoch}, which is later than ours`;
     if (this.handOver(this.#host.sid) !== null) this.leave(reason);
     else this.#host.log('warn', 'Leader', `Beginning a new epoch: ${reason}`);
   }
@@ -265,14 +266,14 @@ export class Leader implements BroadcastOwner, ReignTimersOwner {
     const r = readData(this.#reader, packet);
     const currentEpoch = readAckEpochData(r);
     if (type !== PacketType.ACKEPOCH || r.failed || zxid < ZXID_NONE) {
-      this.drop(handler, `it sent ${packetName(type)}, wanted a whole ACKEPOCH`);
+      this.drop(handler, `it sent ${packetName(type)}, expected a complete ACKEPOCH`);
       return;
     }
     handler.lastZxid = zxid;
     handler.state = 'synced-wait';
     if (!this.#discovery.onEpochAck(handler.sid, currentEpoch, zxid, handler.isObserver)) {
       this.drop(handler, 'its history is ahead of ours');
-      if (this.#discovery.isHopeless) this.leave('too many are ahead of us');
+      if (this.#discovery.isHopeless) this.leave('too many members are ahead of this server');
       return;
     }
     if (currentEpoch > this.epoch) this.drop(handler, strangeHistory(currentEpoch));
@@ -298,7 +299,7 @@ export class Leader implements BroadcastOwner, ReignTimersOwner {
 
   #onPacketInSync(handler: LearnerHandler, { type, zxid }: Packet): void {
     if (type !== PacketType.ACK) {
-      this.drop(handler, `it sent ${packetName(type)}, wanted ACK`);
+      this.drop(handler, `it sent ${packetName(type)}, expected ACK`);
       return;
     }
     if (zxid !== makeZxid(this.epoch, 0)) {
@@ -332,11 +333,11 @@ export class Leader implements BroadcastOwner, ReignTimersOwner {
     for (const handler of this.handlers.values()) this.#broadcast?.completeSync(handler);
   }
 
-  /** The reign is over. */
+  /** The term is over. */
   leave(reason: string): void {
     if (this.isOver) return;
     const level = this.#clock.handOver.isDone ? 'info' : 'warn';
-    this.#host.log(level, 'Leader', `Stopping to lead epoch ${this.epoch}: ${reason}`);
+    this.#host.log(level, 'Leader', `Stepping down as leader of epoch ${this.epoch}: ${reason}`);
     this.stop(reason);
     this.#host.leave(reason);
   }
@@ -344,5 +345,5 @@ export class Leader implements BroadcastOwner, ReignTimersOwner {
 
 /** Of a later epoch than one that a quorum has entered: see `ClaimedEpochs`. */
 function strangeHistory(epoch: number): string {
-  return `its history of epoch ${epoch} is not of this ensemble`;
+  return `its history of epoch ${epoch} is from another ensemble`;
 }

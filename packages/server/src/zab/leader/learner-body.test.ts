@@ -1,6 +1,6 @@
 /**
- * A learner that lacks more than memory holds, and the log files that have it: what it is sent,
- * in which order, and what happens when they do not have it after all.
+ * Tests a learner that needs history from the log files: what it is sent, in which order, and what
+ * happens if the files do not contain that history after all.
  */
 
 import assert from 'node:assert/strict';
@@ -117,7 +117,7 @@ describe('a learner that lacks more than memory holds', () => {
     pass(initLimitMs - 50);
     assert.equal(link.closedFor, null);
     pass(100);
-    assert.equal(link.closedFor, 'no word from it in "sync" within initLimit');
+    assert.equal(link.closedFor, 'it did not respond in state "sync" within initLimit');
     assert.equal(history.state, 'closed');
   });
 
@@ -185,7 +185,7 @@ describe('a learner that lacks more than memory holds', () => {
     history.state = 'found';
     rig.after(1);
     rig.ack(link, rig.epochStart);
-    assert.equal(link.closedFor, 'it acknowledges a history that has not left yet');
+    assert.equal(link.closedFor, 'it acknowledged a history that has not been sent yet');
   });
 
   it('is served alike when it observes', () => {

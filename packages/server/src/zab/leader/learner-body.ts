@@ -1,7 +1,7 @@
 /**
- * LearnerBody: what leaves for a learner in front of everything else, as fast as the network takes
- * it and no faster: the whole state, or history that begins in log files. What comes later waits
- * behind it (`learner-handler`).
+ * LearnerBody: the bulk data that a learner is sent first, under back pressure: either a snapshot
+ * or history that starts in the log files. Later packets are queued until it has been sent
+ * (`learner-handler`).
  */
 
 import { JuteWriter, PacketType, zxidToHex } from '@zabra/protocol';
@@ -12,7 +12,7 @@ import type { Proposal } from '../proposal.ts';
 /** A body is written on while the network holds less than this. */
 const UNSENT_BYTES_MAX = 1 << 20;
 const SLICE_BYTES = 256 * 1024;
-/** Behind every snapshot body, as a string. */
+/** After every snapshot body, as a string. */
 const SNAPSHOT_SIGNATURE = 'BenWasHere';
 
 /** `waits`: nothing could be written, for the network or for the disk. */
@@ -30,7 +30,7 @@ export interface LearnerBody {
 /** Sessions, ACLs, znodes; then the signature. */
 export class SnapshotBody implements LearnerBody {
   readonly isSnapshot = true;
-  readonly failure = 'its snapshot was given up';
+  readonly failure = 'its snapshot was aborted';
   readonly #stream: SnapshotStream;
   readonly #slice = new JuteWriter(256);
 

@@ -1,4 +1,4 @@
-/** Who connects to a leader and says nothing costs it little. */
+/** Tests that idle connections to a leader use few resources. */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
@@ -10,6 +10,6 @@ test('connections that say nothing are few: the oldest gives way', () => {
   const silent = Array.from({ length: 64 }, () => rig.connect());
   assert.ok(silent.every(({ closedFor }) => closedFor === null));
   rig.connect();
-  assert.equal(silent[0]?.closedFor, 'too many connections say nothing');
+  assert.equal(silent[0]?.closedFor, 'too many connections have sent nothing');
   assert.deepEqual([silent[1]?.closedFor, follower.closedFor], [null, null]);
 });

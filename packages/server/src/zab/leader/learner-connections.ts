@@ -1,7 +1,7 @@
 /**
- * LearnerConnections: the connections of whoever serves learners, a leader or a follower with
- * observers behind it: how each begins, ends and is given up, the time it has, and snapshots
- * and long histories on their way. What is said on them is the affair of the owner.
+ * LearnerConnections: manages the learner connections of a leader, or of a follower that serves
+ * observers: opening, closing, timeouts, and snapshots and long histories in flight. The owner
+ * interprets the packets.
  */
 
 import { LearnerHandler } from './learner-handler.ts';
@@ -41,7 +41,7 @@ export class LearnerConnections {
     const silent = [...this.byLinkId.values()].filter(({ state }) => state === 'hello');
     const [oldest] = silent;
     if (oldest !== undefined && silent.length >= SILENT_MAX) {
-      this.#remove(oldest, 'too many connections say nothing');
+      this.#remove(oldest, 'too many connections have sent nothing');
     }
     const now = this.#host.nowMs();
     const handler = new LearnerHandler(link, now, this.deadlineMs(), graceUntilMs);
@@ -60,7 +60,9 @@ export class LearnerConnections {
     this.#remove(handler, why);
   }
 
-  /** Whoever says hello again has given up its older connection, even if nothing told us. */
+  /**
+   * A new hello means that the learner has abandoned its older connection, even if we saw no close.
+   */
   dropOlder(handler: LearnerHandler, why: string): void {
     for (const other of this.byLinkId.values()) {
       if (other !== handler && other.sid === handler.sid) this.drop(other, why);
@@ -68,11 +70,10 @@ export class LearnerConnections {
   }
 
   /**
-   * Whether a learner that said hello is the only one of its sid by now; until then it says
-   * nothing else. One that is in step and still speaks stays, and the newcomer is closed: they are
-   * two servers of one id, and would push each other out for ever. One that is silent is a
-   * connection that broke without a word, and gives way. What was on its way at the hello proves
-   * nothing.
+   * Whether this is now the only connection with its sid; until then, the learner sends nothing
+   * else. If an existing connection is in sync and still active, the new one is closed, because two
+   * servers with the same id would displace each other forever. If it is silent, it is assumed
+   * broken and is replaced. Packets that were in flight at the time of the hello prove nothing.
    */
   isAlone(handler: LearnerHandler): boolean {
     const { tickTimeMs } = this.#host.limits;
@@ -80,17 +81,17 @@ export class LearnerConnections {
     for (const other of this.byLinkId.values()) {
       if (other === handler || other.sid !== handler.sid || other.state !== 'broadcast') continue;
       if (other.lastPacketMs > helloMs + tickTimeMs / 2) {
-        const why = `${other.link.remote} has the id ${other.sid} as well and is in step`;
-        this.drop(handler, `${why}. Give each server a myid of its own`);
+        const why = `${other.link.remote} also has the id ${other.sid} and is in sync`;
+        this.drop(handler, `${why}. Give each server a unique myid`);
         return false;
       }
       if (this.#host.nowMs() < helloMs + CONTEST_TICKS * tickTimeMs) return false;
     }
-    this.dropOlder(handler, `it connected anew from ${handler.link.remote}`);
+    this.dropOlder(handler, `it reconnected from ${handler.link.remote}`);
     return true;
   }
 
-  /** Sends on with the body that is on its way; its time runs while it comes forward. */
+  /** Continues sending the body. Progress extends the learner's deadline. */
   stream(handler: LearnerHandler): void {
     const moved = handler.stream();
     if (typeof moved === 'string') this.drop(handler, moved);
@@ -98,12 +99,12 @@ export class LearnerConnections {
   }
 
   /**
-   * ACK of NEWLEADER stands for a state that is stored. Of one that is still leaving it is a fault,
-   * and costs the connection: false.
+   * An ACK of NEWLEADER means that the state is stored. If the state is still being sent, this
+   * closes the connection and returns false.
    */
   mayAckNewLeader(handler: LearnerHandler): boolean {
     if (!handler.isStreaming) return true;
-    this.drop(handler, 'it acknowledges a history that has not left yet');
+    this.drop(handler, 'it acknowledged a history that has not been sent yet');
     return false;
   }
 

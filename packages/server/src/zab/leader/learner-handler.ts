@@ -1,12 +1,13 @@
 /**
- * The leader's view of one learner: its place between FOLLOWERINFO and broadcast, its marks, and
- * the order in which packets reach it (quorum-protocol.md 6.2, upstream `LearnerHandler`). The
- * leader decides when it moves on; the handler knows what goes straight out and what waits.
+ * The leader's state for one learner: its step between FOLLOWERINFO and broadcast, its progress
+ * markers, and the order of its outgoing packets (quorum-protocol.md 6.2, upstream
+ * `LearnerHandler`). The leader advances the state; the handler decides which packets are sent at
+ * once and which are queued.
  *
- * Order on the wire: op packet, history, outstanding proposals, NEWLEADER, then UPTODATE. While the
- * body of a SNAP or a long DIFF streams, later packets wait behind it. Proposals and commits that
- * would follow NEWLEADER wait for UPTODATE: released Java learners lose a COMMIT that arrives in
- * that window (scenario S7), and UPTODATE is never far.
+ * Order on the wire: op packet, history, outstanding proposals, NEWLEADER, then UPTODATE. Later
+ * packets are queued while the body of a SNAP or a long DIFF is streamed. Proposals and commits
+ * that would follow NEWLEADER are held until UPTODATE, which follows soon, because released Apache
+ * learners lose a COMMIT that arrives in that window (scenario S7).
  */
 
 import { assert, JuteWriter, PacketType, ZXID_NONE } from '@zabra/protocol';
@@ -25,7 +26,7 @@ import type {
   ZabLimits,
 } from '../zab-host.ts';
 
-/** How many times the usual bound may wait for a learner that is being brought in step. */
+/** The factor by which the queue limit is raised while a learner synchronizes. */
 const JOINING_PATIENCE = 16;
 /** Any memory has room for this much, so an ordinary write need not ask. */
 const AFFORDABLE_BYTES = 1 << 20;
@@ -120,7 +121,7 @@ export class LearnerHandler implements LearnerOwner {
     return this.state === 'sync' || this.state === 'acked' || this.state === 'broadcast';
   }
 
-  /** It is of our kind, and of a version from which on its members have `since` (`Since`). */
+  /** It is a Zabra member, and of a version from which on its members have `since` (`Since`). */
   has(since: number): boolean {
     return this.zabraVersion >= since;
   }
@@ -138,14 +139,14 @@ export class LearnerHandler implements LearnerOwner {
     return this.state === 'synced-wait' && this.search !== null;
   }
 
-  /** Bytes on their way to it, wherever they wait. */
+  /** Bytes in flight to it, wherever they wait. */
   get queuedBytes(): number {
     return this.link.unsentBytes + this.#behindBody.bytes + this.#untilUpToDate.bytes;
   }
 
   /**
-   * More waits for it than it may have: it does not take what it is sent (T35). What is outstanding
-   * is on its way to everybody, and no fault of its own.
+   * Whether its queue exceeds the limit because it is not reading (T35). Outstanding proposals are
+   * queued forevery learner and do not count.
    */
   isOverfull(limits: ZabLimits, outstandingBytes: number): boolean {
     const behindBytes = this.queuedBytes - outstandingBytes;
@@ -195,8 +196,8 @@ export class LearnerHandler implements LearnerOwner {
   }
 
   /**
-   * Writes on with what is long, as far as the network takes it. Returns whether it came forward,
-   * or why the learner must be dropped.
+   * Sends as much bulk data as the network accepts. Returns whether there was progress, or why the
+   * learner must be dropped.
    */
   stream(): boolean | string {
     const body = this.#body;
@@ -241,8 +242,8 @@ export class LearnerHandler implements LearnerOwner {
   }
 
   /**
-   * Whoever leads from here, behind the last transaction of this reign. An Apache member is not
-   * told: it looks for the next leader by itself.
+   * Announces the successor, after the last transaction of this term. Apache members are not
+   * notified and look for the next leader themselves.
    */
   handOver(successorSid: number, zxid: number): void {
     if (!this.has(Since.HAND_OVER)) return;

@@ -1,8 +1,7 @@
 /**
- * LearnerHello: the first packet of a learner, FOLLOWERINFO or OBSERVERINFO, as its leader, or
- * the follower that it observes, takes it
- * (`LeaderProcessCEPOCH`; quorum-protocol.md 5.2 and 6): who it is, of which kind, what it has
- * promised, and why it cannot be led.
+ * LearnerHello: parses and validates a learner's first packet, FOLLOWERINFO or OBSERVERINFO, for a
+ * leader or an observer master (`LeaderProcessCEPOCH`; quorum-protocol.md 5.2 and 6). It yields the
+ * learner's identity, kind and accepted epoch, or the reason to reject it.
  */
 
 import { epochOf, LEARNER_PROTOCOL_VERSION, packetName, PacketType } from '@zabra/protocol';
@@ -12,7 +11,7 @@ import { decodeLearnerInfo } from '../learner-info.ts';
 import type { Packet } from '../packet.ts';
 import type { LeaderHost } from '../zab-host.ts';
 
-/** Whoever has an epoch, and knows which promise of a learner stands against it. */
+/** Validates a learner's accepted epoch against the owner's epoch. */
 export interface EpochJudge {
   objectionTo(acceptedEpoch: number): string | null;
 }
@@ -36,11 +35,11 @@ export class LearnerHello {
     return memberOf(ensemble, sid) !== null || memberOf(reconfig.lastSeen, sid) !== null;
   }
 
-  /** The handler knows who it is from then on; why it must be closed is returned, or null. */
+  /** Records the learner's identity in the handler. Returns why it must be closed, or null. */
   onHello(handler: LearnerHandler, packet: Packet): string | null {
     const { type, zxid } = packet;
     if (type !== PacketType.FOLLOWERINFO && type !== PacketType.OBSERVERINFO) {
-      return `its first packet is ${packetName(type)}, wanted FOLLOWERINFO`;
+      return `its first packet is ${packetName(type)}, expected FOLLOWERINFO`;
     }
     const info = decodeLearnerInfo(packet);
     handler.sid = info.sid >= 0 ? info.sid : this.#anonymousNext--;
@@ -51,7 +50,7 @@ export class LearnerHello {
   }
 
   #objectionTo(handler: LearnerHandler, protocol: number, configVersion: number): string | null {
-    if (handler.sid === this.#host.sid) return 'its sid is ours';
+    if (handler.sid === this.#host.sid) return 'it has the same sid as this server';
     if (protocol < LEARNER_PROTOCOL_VERSION) return `its protocol ${protocol} is older than 3.4`;
     const { version } = this.#host.reconfig.lastSeen;
     if (configVersion > version) return 'its configuration is newer than ours';

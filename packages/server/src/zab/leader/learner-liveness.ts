@@ -1,7 +1,7 @@
 /**
- * Whether learners are alive, as the leader sees it (quorum-protocol.md 9, "slow-learner checks",
- * and 19): which one must be closed because it is late, and whether those that are left make a
- * quorum. Rules over the marks of the handlers alone.
+ * The leader's liveness checks (quorum-protocol.md 9, "slow-learner checks", and 19): which
+ * learners have timed out, and whether the rest form a quorum. They depend only on the handlers'
+ * state.
  */
 
 import { type EnsembleConfig, memberOf } from '../ensemble-config.ts';
@@ -23,7 +23,7 @@ export function lateness(
     case 'ack-epoch':
     case 'sync':
       return nowMs > handler.deadlineMs
-        ? `no word from it in "${handler.state}" within initLimit`
+        ? `it did not respond in state "${handler.state}" within initLimit`
         : null;
     case 'broadcast': {
       const silentMs = nowMs - handler.lastPacketMs;
@@ -31,10 +31,10 @@ export function lateness(
       const tooLongMs = handler.heartbeat.tooLongMs(pace, nowMs);
       if (tooLongMs > 0) {
         pace.silenceCount++;
-        return `nothing was heard of it for ${tooLongMs} ms (zabra.failureDetectionMs)`;
+        return `it sent nothing for ${tooLongMs} ms (zabra.failureDetectionMs)`;
       }
       const isStuck = handler.unackedSinceMs >= 0 && nowMs - handler.unackedSinceMs > syncLimitMs;
-      return isStuck ? 'it leaves a proposal without its ACK beyond syncLimit' : null;
+      return isStuck ? 'it did not acknowledge a proposal within syncLimit' : null;
     }
     default:
       // It waits for us.
@@ -61,9 +61,9 @@ export function hasLiveQuorum(
 }
 
 /**
- * True when the followers that are up to date, and we, are a quorum. Observers do not count, nor
- * followers that have not heard yet that they are to observe (Apache counts these): they would take
- * part neither in the vote on the configuration nor in an election that it has a say in.
+ * Whether the up-to-date followers and this server form a quorum. Observers do not count. Unlike in
+ * Apache, neither do followers that have not learned yet that they are becoming observers: they
+ * would vote neither on the configuration nor in an election under it.
  */
 export function hasSyncedQuorum(
   ownSid: number,

@@ -1,8 +1,7 @@
 /**
- * What learners ask of an established leader, or of the follower that they observe, between their
- * ACKs: requests and syncs of their clients, sessions that move (REVALIDATE), and the touch table
- * in the answer to a PING (quorum-protocol.md 9, 11 and 13). It decodes and encodes the packets'
- * data.
+ * Handles the packets other than ACKs that learners send to an established leader or observer
+ * master: client requests and syncs, session moves (REVALIDATE), and the touch table in the reply
+ * to a PING (quorum-protocol.md 9, 11 and 13). It decodes and encodes the packets' data.
  */
 
 import {
@@ -88,7 +87,7 @@ export class LearnerRequests {
         this.#onLeadershipWanted(handler);
         return;
       default:
-        // Both sides of upstream log an unknown packet and go on.
+        // Both sides of upstream log an unknown packet and continue.
         this.#host.log(
           'warn',
           'LearnerHandler',
@@ -111,12 +110,12 @@ export class LearnerRequests {
   #onLeadershipWanted({ sid }: LearnerHandler): void {
     const objection = this.#handOver?.begin(sid) ?? null;
     if (objection === null) return;
-    this.#host.log('warn', 'LearnerHandler', `${sid} wants to lead, which cannot be: ${objection}`);
+    this.#host.log('warn', 'LearnerHandler', `Cannot transfer leadership to ${sid}: ${objection}`);
   }
 
   /**
-   * The sessions that the learner heard of since the last PING; none is an empty buffer. A member
-   * of our own kind may say behind them how long its pauses are.
+   * The sessions that the learner heard of since the last PING; none is an empty buffer. A Zabra
+   * member may say after them how long its pauses are.
    */
   #onPing(handler: LearnerHandler, { buffer, start, end }: Packet): void {
     const restBytes = (end - start) % TOUCH_BYTES;
@@ -128,7 +127,7 @@ export class LearnerRequests {
     const tableEnd = end - restBytes;
     if (hasFloor) {
       handler.heartbeat.onAgreed(this.#reader.reset(buffer, tableEnd, end).int());
-      // Whoever has not agreed to that may be silent for syncLimit, and dead.
+      // A learner without fast failure detection could be dead for up to syncLimit unnoticed.
       handler.hearing.onHeard(this.#host.nowMs() - this.#host.pace.lostMs);
     }
     const r = this.#reader.reset(buffer, start, tableEnd);
@@ -166,7 +165,7 @@ export class LearnerRequests {
   /** The answer travels in the queue of the COMMITs, so all that came before is ahead of it. */
   #answerTo(handler: LearnerHandler): (() => void) | null {
     if (handler.syncsWaiting >= SYNCS_MAX) {
-      this.#owner.drop(handler, `${SYNCS_MAX} of its syncs wait`);
+      this.#owner.drop(handler, `${SYNCS_MAX} of its sync requests are pending`);
       return null;
     }
     handler.syncsWaiting += 1;

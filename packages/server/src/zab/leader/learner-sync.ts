@@ -1,8 +1,7 @@
 /**
- * How whoever serves learners brings one to its own history, once it has decided to: the op packet,
- * then the transactions that the learner lacks, or the whole state (quorum-protocol.md 6.2 and 7).
- * A leader does that for all learners, a follower for the observers behind it. And how observers
- * hear of what is committed from then on.
+ * Synchronizes a learner by sending the op packet, followed by the missing transactions or a
+ * snapshot (quorum-protocol.md 6.2 and 7). A leader does this for all learners, and a follower for
+ * its observers. This file also informs observers of later commits.
  */
 
 import { JuteWriter, PacketType, zxidToHex } from '@zabra/protocol';
@@ -15,7 +14,7 @@ import { planSync, SNAP_PLAN, type SyncPlan } from './synchronization.ts';
 import type { LeaderHost, SyncKind } from '../zab-host.ts';
 import type { Proposal } from '../proposal.ts';
 
-/** Snapshots on their way at once; voters are exempt, as in Apache. */
+/** Snapshots in flight at once; voters are exempt, as in Apache. */
 const SNAPSHOTS_MAX = 10;
 const SID_BYTES = 8;
 /** The search in log files may take this part of initLimit: so long the learner hears nothing. */
@@ -41,10 +40,9 @@ export class LearnerSync {
   }
 
   /**
-   * Queues the op packet and what belongs to it; how is returned, or null when the learner had to
-   * be dropped. `search`: the log files are asked first, nothing is decided, and this is to be
-   * called again in each turn while `handler.isSearching`. `processed` and `lastProposed` are those
-   * of `planSync`.
+   * Queues the op packet and its data. Returns the kind of synchronization, or null if the learner
+   * was dropped. `search` means that the log files must be searched first: call again in each turn
+   * while `handler.isSearching`. See `planSync` for `processed` and `lastProposed`.
    */
   begin(
     handler: LearnerHandler,
@@ -57,7 +55,7 @@ export class LearnerSync {
     const { sid, lastZxid, search } = handler;
     const isFromLog = plan.kind === 'LOG';
     const kind = plan.kind === 'LOG' ? 'DIFF' : plan.kind;
-    const how = isFromLog ? `${kind} out of the log files` : kind;
+    const how = isFromLog ? `${kind} from the log files` : kind;
     const at = zxidToHex(lastZxid);
     this.#host.log('info', 'LearnerHandler', `Synchronising ${sid} at 0x${at}: ${how}`);
     const sending = `Sending ${kind} zxid=0x${zxidToHex(plan.zxid)}  for peer sid: ${sid}`;
@@ -109,7 +107,7 @@ export class LearnerSync {
     let count = 0;
     for (const other of this.#owner.handlers.values()) if (other.isStreamingSnapshot) count += 1;
     if (handler.isObserver && count >= SNAPSHOTS_MAX) {
-      this.#owner.drop(handler, `${count} snapshots are on their way already`);
+      this.#owner.drop(handler, `${count} snapshots are already being sent`);
       return false;
     }
     handler.startSnapshot(this.#host.openSnapshot(), this.#host.witness);

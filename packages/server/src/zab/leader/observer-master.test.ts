@@ -1,6 +1,6 @@
 /**
- * A follower that serves observers, with observers played by hand: the handshake without any wait,
- * the history, INFORM, and what is refused (quorum-protocol.md 13).
+ * Tests a follower that serves scripted observers: the handshake, which never waits, the history,
+ * INFORM, and rejections (quorum-protocol.md 13).
  */
 
 import assert from 'node:assert/strict';
@@ -195,9 +195,9 @@ describe('an observer that comes to a follower', () => {
     assert.deepEqual(
       links.map(({ closedFor }) => closedFor),
       [
-        'its first packet is FOLLOWERINFO, wanted OBSERVERINFO',
-        'it has promised epoch 3, beyond our 2',
-        'it sent PING, wanted a whole ACKEPOCH',
+        'its first packet is FOLLOWERINFO, expected OBSERVERINFO',
+        'it has accepted epoch 3, later than our epoch 2',
+        'it sent PING, expected a complete ACKEPOCH',
         'its history ends at 0x300000001, beyond epoch 2',
       ],
     );
@@ -301,7 +301,7 @@ describe('an observer in step', () => {
   it('gives up an older connection by coming anew, and is let go when the role ends', () => {
     const rig = new MasterRig();
     const [first, second] = [rig.join(), rig.join()];
-    assert.equal(first.closedFor, 'it connected anew');
+    assert.equal(first.closedFor, 'it reconnected');
     const third = rig.hello(EPOCH, PacketType.OBSERVERINFO, 5);
     rig.master.stop('over');
     assert.deepEqual([second.finishedFor, third.closedFor], ['over', 'over']);

@@ -1,13 +1,13 @@
 /**
- * ObserverMaster: a follower that serves observers in its leader's stead (quorum-protocol.md 13,
- * upstream's class of that name). It belongs to one follower's role in one epoch and ends with it.
- * What an observer is sent is what a leader would send it: the same handshake, the same
- * synchronisation out of our own history, INFORM for all that is committed from there on. Nobody is
- * waited for, since our own role stands on an epoch that a quorum has taken up.
+ * ObserverMaster: lets a follower serve observers in place of its leader (quorum-protocol.md 13;
+ * upstream `ObserverMaster`). It lives as long as the follower's role in one epoch. An observer
+ * gets the same packets as from a leader: the handshake, synchronization from the local history,
+ * and INFORM for every later commit. There is no wait for a quorum, because a quorum has already
+ * accepted the epoch.
  *
- * One case is a wait all the same. An observer may come from a quicker member, with transactions of
- * this very epoch that have not reached us. Observers hold committed ones only, so these are on
- * their way to us: it is synchronised once we have them. To cut them off, as Apache does, would
+ * There is one case that waits. An observer may come from a faster member, with transactions of the
+ * current epoch that this follower has not received. Observers hold only committed transactions, so
+ * these will arrive, and the observer is synchronized then. Truncating them, as Apache does, would
  * take its clients back in time.
  *
  *   hello -> ack-epoch -> [synced-wait, while it is ahead of us] -> sync -> broadcast
@@ -93,7 +93,7 @@ export class ObserverMaster {
     this.#retained = new CommittedLog(RETAINED_COUNT_MAX, host.retainedBytesMax);
   }
 
-  /** Observers in step. */
+  /** Observers in sync. */
   get syncedCount(): number {
     let count = 0;
     for (const { state } of this.handlers.values()) if (state === 'broadcast') count++;
@@ -103,7 +103,7 @@ export class ObserverMaster {
   /** The observer-master port accepted a connection. */
   onLearnerConnected(link: PacketLink): void {
     if (this.#isOver) {
-      link.close('this server does not follow any more');
+      link.close('this server is no longer a follower');
       return;
     }
     this.#connections.add(link, this.#connections.deadlineMs());
@@ -132,7 +132,7 @@ export class ObserverMaster {
         else this.#requests.onPacket(handler, packet);
         return;
       default:
-        this.drop(handler, `it sent ${packetName(packet.type)} before its turn`);
+        this.drop(handler, `it sent ${packetName(packet.type)} too early`);
     }
   }
 
@@ -144,7 +144,7 @@ export class ObserverMaster {
       else if (handler.isForwarded) {
         inform(handler, proposal, leaderSid);
         if (handler.isOverfull(this.#host.limits, 0)) {
-          this.drop(handler, `${handler.queuedBytes} bytes wait for it`);
+          this.drop(handler, `${handler.queuedBytes} bytes are queued for it`);
         }
       }
     }
@@ -170,8 +170,8 @@ export class ObserverMaster {
   }
 
   /**
-   * Our leader hands over, and all that it has committed is told: observers may keep their clients
-   * as we do. Older ones could not say afterwards whom they have kept.
+   * Announces a leadership transfer after all commits have been sent, so that observers can keep
+   * their clients too. Older versions could not report afterwards which clients they kept.
    */
   handOver(successorSid: number, zxid: number): void {
     for (const handler of this.handlers.values()) {
@@ -197,22 +197,22 @@ export class ObserverMaster {
   /** From EpochJudge: whoever has promised a later epoch has a later leader. */
   objectionTo(acceptedEpoch: number): string | null {
     if (acceptedEpoch <= this.#epoch) return null;
-    return `it has promised epoch ${acceptedEpoch}, beyond our ${this.#epoch}`;
+    return `it has accepted epoch ${acceptedEpoch}, later than our epoch ${this.#epoch}`;
   }
 
   #onHello(handler: LearnerHandler, packet: Packet): void {
     const objection =
       packet.type === PacketType.OBSERVERINFO
         ? this.#hello.onHello(handler, packet)
-        : `its first packet is ${packetName(packet.type)}, wanted OBSERVERINFO`;
+        : `its first packet is ${packetName(packet.type)}, expected OBSERVERINFO`;
     if (objection !== null) {
       this.drop(handler, objection);
       return;
     }
-    this.#connections.dropOlder(handler, 'it connected anew');
+    this.#connections.dropOlder(handler, 'it reconnected');
     handler.state = 'ack-epoch';
     handler.deadlineMs = this.#connections.deadlineMs();
-    // What is passed on goes through us: the older one of the two sets the bounds.
+    // Packets are relayed through this server, so the lower of the two versions applies.
     const version = Math.min(ZABRA_VERSION, this.#host.leaderVersion);
     const info = encodeLeaderInfo(version, this.#host.historyId);
     handler.send(PacketType.LEADERINFO, makeZxid(this.#epoch, 0), info);
@@ -223,7 +223,7 @@ export class ObserverMaster {
     const r = readData(this.#reader, packet);
     readAckEpochData(r);
     if (type !== PacketType.ACKEPOCH || r.failed || zxid < 0) {
-      this.drop(handler, `it sent ${packetName(type)}, wanted a whole ACKEPOCH`);
+      this.drop(handler, `it sent ${packetName(type)}, expected a complete ACKEPOCH`);
       return;
     }
     if (epochOf(zxid) > this.#epoch) {
@@ -255,13 +255,13 @@ export class ObserverMaster {
   /** Nobody else has to acknowledge it: the observer is up to date at once. */
   #onAckNewLeader(handler: LearnerHandler, { type, zxid }: Packet): void {
     if (type !== PacketType.ACK || zxid !== makeZxid(this.#epoch, 0)) {
-      this.drop(handler, `it sent ${packetName(type)} of 0x${zxidToHex(zxid)}, wanted ACK`);
+      this.drop(handler, `it sent ${packetName(type)} of 0x${zxidToHex(zxid)}, expected ACK`);
       return;
     }
     if (this.#connections.mayAckNewLeader(handler)) handler.sendUpToDate(this.#host.nowMs());
   }
 
-  /** Apache's observers acknowledge UPTODATE like NEWLEADER, and no transaction ever. */
+  /** Apache observers acknowledge UPTODATE like NEWLEADER, and no transaction ever. */
   #onAck(handler: LearnerHandler, zxid: number): void {
     if (counterOf(zxid) !== 0) this.drop(handler, `it acknowledges 0x${zxidToHex(zxid)}`);
   }

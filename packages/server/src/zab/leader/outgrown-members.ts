@@ -1,7 +1,7 @@
 /**
- * Members that cannot follow an established leader because they promised a later epoch to one that
- * never came to lead. Nothing else would ever end that: when such a member has not found its way
- * elsewhere within initLimit, the leader makes room for an epoch that all can follow.
+ * Tracks members that cannot follow an established leader because they promised a later epoch to a
+ * candidate that never became leader. This would never resolve itself, so if such a member has not
+ * joined within initLimit, the leader moves to an epoch that all members can accept.
  */
 
 export class OutgrownMembers {
@@ -13,7 +13,9 @@ export class OutgrownMembers {
     this.#patienceMs = patienceMs;
   }
 
-  /** One came, again perhaps; true when the leader has waited long enough. */
+  /**
+   * Records that such a member has connected. Returns true once the leader has waited long enough.
+   */
   onCame(nowMs: number): boolean {
     if (this.#sinceMs < 0) this.#sinceMs = nowMs;
     return nowMs - this.#sinceMs > this.#patienceMs;

@@ -1,7 +1,7 @@
 /**
- * PingSchedule: when a leader's PINGs are due and when it asks itself whether a quorum still
- * follows (quorum-protocol.md 9 and 18). Apache's learners hear one every half tick, members of our
- * own kind as often as fast failure detection wants it. Half of the former are on tick boundaries,
+ * PingSchedule: decides when a leader sends PINGs and when it checks that a quorum still follows it
+ * (quorum-protocol.md 9 and 18). Apache learners get a PING every half tick, and Zabra members as
+ * often as fast failure detection requires. Every second half-tick PING falls on a tick boundary,
  * where the quorum is checked.
  */
 
@@ -50,7 +50,7 @@ export class PingSchedule {
     return isDue && this.#isFullTick;
   }
 
-  /** Tells members of our own kind the present floor, out of schedule. */
+  /** Tells Zabra members the current floor, out of schedule. */
   announce(handlers: Iterable<LearnerHandler>, lastProposed: number): void {
     const data = this.#floor(this.#host.pace.floorMs);
     for (const handler of handlers) {

@@ -58,8 +58,8 @@ test('a word that is taken back does not count', () => {
 });
 
 test('proposals without a gap, or none', () => {
-  assert.throws(() => filled(2).add(txn(start + 4)), /without a gap/);
-  assert.throws(() => filled(2).add(txn(start + 2)), /without a gap/);
+  assert.throws(() => filled(2).add(txn(start + 4)), /consecutive zxids/);
+  assert.throws(() => filled(2).add(txn(start + 2)), /consecutive zxids/);
 });
 
 test('syncs are answered behind the proposals before them, and in order', () => {

@@ -1,7 +1,8 @@
 /**
- * Proposals that wait for their quorum, and the commit rule alone (quorum-protocol.md 9: B1 to B4,
- * B9). Commits happen in zxid order; after each the next is tested again, whatever order the
- * acknowledgements came in. Syncs wait here behind the last proposal that was outstanding.
+ * The proposals that are waiting for a quorum, and the commit rule (quorum-protocol.md 9: B1 to B4,
+ * B9). Commits happen in zxid order. After each commit the next proposal is checked again,
+ * regardless of the order of the acknowledgements. A sync waits here for the last proposal that was
+ * outstanding when it arrived.
  */
 
 import { assert, RingQueue } from '@zabra/protocol';
@@ -49,7 +50,7 @@ export class Proposals {
   }
 
   add(proposal: Proposal): void {
-    assert(proposal.zxid === this.#lastProposed + 1, 'Proposals are handed out without a gap');
+    assert(proposal.zxid === this.#lastProposed + 1, 'Proposals must have consecutive zxids');
     this.#lastProposed = proposal.zxid;
     this.outstandingBytes += proposal.end - proposal.start;
     this.#outstanding.push(proposal);
@@ -70,7 +71,9 @@ export class Proposals {
     return this.#acked.get(sid) ?? -1;
   }
 
-  /** The learner holds nothing beyond `zxid`, and will be sent the rest again: its word is void. */
+  /**
+   * Discards the learner's ACKs above `zxid`. It lacks those proposals, and they will be resent.
+   */
   limitAcks(sid: number, zxid: number): void {
     if (this.ackedBy(sid) > zxid) this.#acked.set(sid, zxid);
   }

@@ -1,8 +1,8 @@
 /**
- * ReignTimers: what time does to a reign (quorum-protocol.md 9, 18 and 19): learners that are late
- * are closed, PINGs are sent, and the reign ends when a quorum does not come or no longer answers,
- * when a reconfiguration ends it, when a member cannot follow it, when its zxids run out, or when
- * it is handed over. One object per reign, asked once a turn.
+ * ReignTimers: the time-driven work of a leader (quorum-protocol.md 9, 18 and 19). It disconnects
+ * late learners and sends PINGs. It ends the term if a quorum does not form or stops responding,
+ * after a reconfiguration or a leadership transfer, if a member cannot follow the epoch, or if
+ * zxids run out. There is one object per term, polled once per turn.
  */
 
 import { HandOver, type HandOverOwner } from './hand-over.ts';
@@ -56,7 +56,7 @@ export class ReignTimers {
     if (lastProposed >= 0) this.#pulse.announce(handlers.values(), lastProposed);
   }
 
-  /** A reconfiguration ends the reign: learners go where they were told, and then we do. */
+  /** Ends the term after a reconfiguration, once the learners have left for the new leader. */
   retire(reason: string): void {
     this.#retirement.begin(reason, this.#host.nowMs());
   }
@@ -66,7 +66,7 @@ export class ReignTimers {
     return this.#outgrown.onCame(this.#host.nowMs());
   }
 
-  /** Closes who is late and says what is due; why the reign is over is returned, or null. */
+  /** Closes late learners and sends due PINGs. Returns why the term must end, or null. */
   tick(): string | null {
     const owner = this.#owner;
     const now = this.#host.nowMs();
@@ -81,14 +81,14 @@ export class ReignTimers {
     this.handOver.tick();
     if (owner.isOver) return null;
     const isFullTick = this.#pulse.beat(owner.handlers.values(), owner.lastProposed);
-    // Who went silent will not be back in a moment, as one whose connection broke may be.
+    // Unlike one whose connection broke, a silent learner is unlikely to return at once.
     if (!owner.established || !(isFullTick || hasSilence)) return null;
     const { sid, verifiers } = this.#host;
     if (hasLiveQuorum(sid, owner.handlers.values(), verifiers, now)) return null;
     return 'a quorum of followers no longer answers';
   }
 
-  /** True when one was closed for a silence that Java would have borne. */
+  /** True if fast failure detection closed a learner that Apache would have kept. */
   #closeLate(now: number): boolean {
     const { limits, pace } = this.#host;
     const { silenceCount } = pace;

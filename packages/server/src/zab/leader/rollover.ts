@@ -1,21 +1,21 @@
 /**
- * Rollover: what a leader does before its epoch runs out of zxids. The counter of an epoch has 32
- * bits; the next number would change the epoch half (scenario S21), so the reign must end before
- * it. Apache's leader gives up at the end, and an election follows. Ours hands over to itself long
- * before that: a new epoch, no election, clients stay. Where Apache's members follow, or a
- * hand-over came to nothing again and again, it drains and leaves while there still are zxids for
- * what is under way.
+ * Rollover: starts a new epoch before the current one runs out of zxids. The counter has 32 bits
+ * and would overflow into the epoch (scenario S21), so the term must end first. An Apache leader
+ * steps down at the limit, which causes an election. A Zabra leader transfers leadership to itself
+ * well before that, with no election and no disconnected clients. If it has Apache followers, or if
+ * the transfer fails repeatedly, it drains and steps down while enough zxids remain for the
+ * requests in flight.
  */
 
 import { counterOf } from '@zabra/protocol';
 import type { HandOver } from './hand-over.ts';
 import type { LeaderHost } from '../zab-host.ts';
 
-/** Zxids left when it begins: seconds of the busiest ensemble. */
+/** Rollover starts with this many zxids left, which lasts seconds on the busiest ensemble. */
 const RESERVE_MAX = 2 ** 20;
-/** Of those of an epoch that has fewer, one in so many. */
+/** For short epochs, the reserve is the epoch's size divided by this. */
 const RESERVE_ONE_IN = 4;
-/** When that many of the reserve are left the reign ends without a hand-over. */
+/** With the reserve divided by this left, the leader steps down without a transfer. */
 const LAST_ONE_IN = 16;
 /** Between two attempts, ms. */
 const RETRY_MS = 1000;
@@ -39,7 +39,7 @@ export class Rollover {
     const now = this.#host.nowMs();
     if (left > this.#reserve || !this.#handOver.isIdle) return;
     if (left <= this.#reserve / LAST_ONE_IN) {
-      this.#host.log('warn', 'Rollover', `Leaving: ${left} zxids of this epoch are left`);
+      this.#host.log('warn', 'Rollover', `Stepping down: ${left} zxids of this epoch are left`);
       this.#handOver.drainAway();
       return;
     }

@@ -1,18 +1,18 @@
 /**
- * How a leader brings a learner to its own history: DIFF, TRUNC or SNAP (quorum-protocol.md 7). A
- * pure decision over the learner's last zxid, the leader's last processed zxid and the committed
- * log; the three are frozen together because one turn of the machine reads them (scenario S15).
+ * Chooses how a leader synchronizes a learner: DIFF, TRUNC or SNAP (quorum-protocol.md 7). The
+ * choice is a pure function of the learner's last zxid, the leader's last processed zxid and the
+ * committed log. These are consistent because they are read in one turn (scenario S15).
  *
- * Where the table of the spec and this differ, it is towards SNAP, which is always right, or
- * towards what only learners of our own kind get, because they verify it. TRUNC never crosses an
- * epoch: a learner whose tail lies beyond our own last transaction of that same epoch loses the
- * tail; one whose tail is of an epoch that we do not end in gets the whole state, since nothing
- * says that it holds our last transaction. And a learner that returns with proposals of this very
- * reign that are still outstanding keeps them: it may have acknowledged them, so that to cut them
- * off would take back a word that the leader counts.
+ * It deviates from the table in the specification only in favor of SNAP, which is always correct,
+ * or of options reserved for Zabra learners, which verify them. TRUNC never crosses an epoch. If a
+ * learner's tail extends past the leader's last transaction in the same epoch, the tail is
+ * truncated. If the tail is in an epoch other than the leader's last, the learner gets SNAP,
+ * because nothing proves that it has the leader's last transaction. A learner that reconnects with
+ * outstanding proposals of the current term keeps them, because the leader may already have counted
+ * its ACKs for them.
  *
- * Whether the log files go back to where a learner stands that is older than the committed log is
- * not for this decision: it says that they may be asked.
+ * If a learner is older than the committed log, the result only says that the log files may be
+ * searched. The caller checks whether they go back far enough.
  */
 
 import { counterOf, epochOf } from '@zabra/protocol';
@@ -55,7 +55,7 @@ export function planSync(
       ? { kind: 'TRUNC', zxid: max, from: history.length }
       : SNAP_PLAN;
   }
-  // Whoever has nothing, or says so because it wants nothing else, gets the whole state.
+  // A learner that has no history, or claims so to request a snapshot, gets SNAP.
   if (empty || learnerZxid <= 0) return SNAP_PLAN;
   // Our history continues where the learner's ends, though the log does not reach back to it.
   if (learnerZxid + 1 === min && sameEpoch(learnerZxid, min)) return diff(max, 0);

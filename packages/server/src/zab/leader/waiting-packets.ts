@@ -1,7 +1,7 @@
 /**
- * WaitingPackets: what a learner is sent later, as the bytes that will leave. A learner that stores
- * a large state under writes may have much of it: so it is kept in blocks that never grow, and
- * leaves as the network takes it.
+ * WaitingPackets: the encoded packets that are queued for a learner. The queue can become large
+ * while the learner stores a large snapshot under write load, so it is kept in fixed-size blocks
+ * and sent under back pressure.
  */
 
 import {

@@ -1,8 +1,8 @@
 /**
- * LeaderDial: a learner's way to its leader's quorum port (quorum-protocol.md 2.4 and 6; upstream
- * `Learner.connectToLeader`). The leader may bind its port only after it was elected, so a refusal
- * is no verdict: it is dialled again and again for half a second, as Apache's members do in five
- * tries 100 ms apart. All addresses are dialled at once; the first that answers is kept.
+ * LeaderDial: connects a learner to its leader's quorum port (quorum-protocol.md 2.4 and 6;
+ * upstream `Learner.connectToLeader`). The leader may bind the port only after its election, so a
+ * refused connection is retried for half a second, like Apache's five attempts 100 ms apart. All
+ * addresses are dialed at once, and the first connection is kept.
  */
 
 import type { HostPort } from '@zabra/protocol';
@@ -38,7 +38,7 @@ export class LeaderDial {
     else this.#try();
   }
 
-  /** True when this is the connection to use; every other dial is given up. */
+  /** True when this is the connection to use; every other dial is aborted. */
   onDialed(link: PacketLink): boolean {
     if (!this.#dials.delete(link.id)) return false;
     this.stop('another address answered first');

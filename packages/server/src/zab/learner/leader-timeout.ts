@@ -1,7 +1,7 @@
 /**
- * LeaderTimeout: whether a learner's leader is still there (quorum-protocol.md 18 and 19):
- * initLimit until the learner has acknowledged NEWLEADER, syncLimit from then on, and once it
- * serves the shorter time of fast failure detection, if the leader has agreed to that.
+ * LeaderTimeout: detects that a learner's leader has failed (quorum-protocol.md 18 and 19). The
+ * timeout is initLimit until the learner has acknowledged NEWLEADER, then syncLimit. Once the
+ * learner serves, the shorter timeout of fast failure detection applies if the leader has opted in.
  */
 
 import { Heartbeat } from '../heartbeat.ts';
@@ -19,7 +19,7 @@ export class LeaderTimeout {
     this.#heardMs = host.nowMs();
   }
 
-  /** Of the present connection. */
+  /** Of the current connection. */
   get heartbeat(): Heartbeat {
     return this.#heartbeat;
   }
@@ -40,7 +40,7 @@ export class LeaderTimeout {
     return this.#host.nowMs() - this.#heardMs;
   }
 
-  /** Once a turn: why the leader is to be given up, or null. */
+  /** Once a turn: why the leader is to be abandoned, or null. */
   lateness(step: LearnerStep): string | null {
     const { limits, pace } = this.#host;
     const ticks = isSynchronised(step) ? limits.syncLimitTicks : limits.initLimitTicks;
@@ -53,6 +53,6 @@ export class LeaderTimeout {
     const tooLongMs = this.#heartbeat.tooLongMs(pace, this.#host.nowMs());
     if (tooLongMs === 0) return null;
     pace.silenceCount++;
-    return `nothing was heard of the leader for ${tooLongMs} ms (zabra.failureDetectionMs)`;
+    return `the leader sent nothing for ${tooLongMs} ms (zabra.failureDetectionMs)`;
   }
 }

@@ -1,7 +1,7 @@
 /**
- * LearnerHandOver: what a learner makes of the packets that only leaders of our own kind send
- * (`own-packets`): it gets ready to lead, follows whoever leads next, hears of sessions that
- * have moved on, and of writes that are refused for lack of room.
+ * LearnerHandOver: handles the packets that only Zabra leaders send (`own-packets`). The learner
+ * prepares to lead, follows the next leader, and learns of moved sessions and of writes that are
+ * refused for lack of memory or disk space.
  */
 
 import {
@@ -49,11 +49,11 @@ export class LearnerHandOver {
       case OwnPacket.REFUSALS:
         return this.#onRefusals(packet);
       default:
-        return `it sent ${packetName(type)}, which is for leaders`;
+        return `it sent ${packetName(type)}, which only a leader accepts`;
     }
   }
 
-  /** A follower asks its leader for the leadership; false when it is none that hands over. */
+  /** Asks the leader to transfer leadership to this follower; false if it does not support that. */
   requestLeadership(): boolean {
     if (this.#host.leaderVersion < Since.HAND_OVER) return false;
     this.#link.send(OwnPacket.REQUEST_LEADERSHIP, 0, null);
@@ -85,13 +85,13 @@ export class LearnerHandOver {
     const successorSid = this.#reader.reset(buffer, start, end).zxid();
     const { lastCommitted, lastSeen } = this.#history;
     // All that was proposed is committed, and we have all of it: else somebody has to be elected.
-    if (lastSeen !== lastCommitted) return 'it hands over with proposals outstanding';
+    if (lastSeen !== lastCommitted) return 'it transferred leadership with proposals outstanding';
     if (zxid > lastCommitted && counterOf(zxid) !== 0) {
-      return `it hands over at 0x${zxidToHex(zxid)}, beyond 0x${zxidToHex(lastCommitted)}`;
+      return `its HAND_OVER is at 0x${zxidToHex(zxid)}, beyond 0x${zxidToHex(lastCommitted)}`;
     }
     this.isHandedOver = true;
     this.#host.onHandOver(successorSid, lastCommitted);
-    return `the leader hands over to ${successorSid}`;
+    return `the leader is transferring leadership to ${successorSid}`;
   }
 
   #onSessionMoved({ buffer, start, end }: Packet): Outcome {

@@ -1,12 +1,12 @@
 /**
- * LearnerHistory: what a learner holds of the leader's history and in which order it may go on: the
- * contiguity of proposals, the match of commits with the oldest uncommitted one, the order of its
- * ACKs (quorum-protocol.md 8.1 and 9, rules B5 to B7). It moves transactions between three places:
- * held (received during synchronisation), logged, committed; it sends nothing.
+ * LearnerHistory: tracks a learner's copy of the leader's history and enforces its order: proposals
+ * are contiguous, each commit matches the oldest uncommitted proposal, and ACKs are ordered
+ * (quorum-protocol.md 8.1 and 9, rules B5 to B7). A transaction is held (received during
+ * synchronization), logged or committed. This class sends nothing.
  *
- * Until NEWLEADER is acknowledged nothing but what the leader marked committed is logged; from then
- * on every proposal is logged as it comes, and must be acknowledged once it is on stable storage.
- * An observer logs what is committed, and nothing else, ever.
+ * Until NEWLEADER is acknowledged, only transactions that the leader marked as committed are
+ * logged. After that, every proposal is logged on arrival and must be acknowledged once it is on
+ * stable storage. An observer only ever logs committed transactions.
  *
  * Invariant: `lastLogged <= lastSeen`, neighbours satisfy `follows`; `#pending` holds what was seen
  * and not committed, ascending.
@@ -18,8 +18,8 @@ import type { LearnerHost } from '../zab-host.ts';
 import type { Proposal } from '../proposal.ts';
 
 /**
- * How many times the bound of one queue may wait for its COMMIT: as much as an Apache leader takes
- * on at once, a thousand requests of the longest kind.
+ * The limit for uncommitted proposals, as a multiple of the queue limit. It covers what an Apache
+ * leader accepts at once: a thousand requests of maximum size.
  */
 const UNCOMMITTED_PATIENCE = 16;
 
@@ -76,7 +76,7 @@ export class LearnerHistory {
   }
 
   /**
-   * COMMIT. It must speak of the oldest proposal that waits, or of what is covered already.
+   * COMMIT. It must describe the oldest proposal that waits, or of what is covered already.
    * `leaderSid` is who leads from a reconfiguration on, -1 for any other transaction.
    */
   commit(zxid: number, leaderSid = -1): Outcome {
@@ -158,9 +158,9 @@ function sizeOf(proposal: Proposal): number {
 
 /** A leader leaves nothing of older epochs uncommitted, and proposes in no other than its own. */
 function foreign(zxid: number): string {
-  return `PROPOSAL of ${zxid.toString(16)}, which is not of the leader's epoch`;
+  return `PROPOSAL of ${zxid.toString(16)}, which is not in the leader's epoch`;
 }
 
 function gap(what: string, last: number, found: number): string {
-  return `${what} of ${found.toString(16)} where ${last.toString(16)} came last`;
+  return `${what} of ${found.toString(16)} does not follow ${last.toString(16)}`;
 }

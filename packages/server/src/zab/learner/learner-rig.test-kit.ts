@@ -1,7 +1,4 @@
-/**
- * A learner under test with its leader played by hand: the steps that most tests need on their way
- * to the one that they are about.
- */
+/** A fixture for a learner with a scripted leader, with the setup steps that most tests share. */
 
 import { makeZxid, PacketType, utf8Encode } from '@zabra/protocol';
 import { Learner } from './learner.ts';

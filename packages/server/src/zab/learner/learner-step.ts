@@ -1,6 +1,6 @@
 /**
- * The steps of a learner from the first dial to the service of clients, and the phases of Zab that
- * they belong to (quorum-protocol.md 6 and 8.1). Each step names what is awaited.
+ * The steps of a learner from connecting to serving clients, and the Zab phases that they belong to
+ * (quorum-protocol.md 6 and 8.1). Each step is named after what the learner is waiting for.
  */
 
 export type LearnerPhase = 'connecting' | 'discovery' | 'synchronization' | 'broadcast' | 'over';
@@ -39,15 +39,15 @@ export const phaseOf: Readonly<Record<LearnerStep, LearnerPhase>> = {
   over: 'over',
 };
 
-/** Behind ACK(e:0): the shorter limit of silence counts, and the log's progress is acknowledged. */
+/** After ACK(e:0): the shorter limit of silence counts, and the log's progress is acknowledged. */
 export function isSynchronised(step: LearnerStep): boolean {
   return step === 'acked' || step === 'serving';
 }
 
 /**
- * Why a learner must not follow a leader of that epoch, or null. `askedEpoch` is the one in which
- * it has asked for a snapshot and claims to have nothing, -1 when it has not: from the quorum of
- * any other epoch a leader learns who is ahead of it, and there it must not say so.
+ * Why a learner must not follow a leader of that epoch, or null. `askedEpoch` is the epoch in which
+ * it claimed an empty history to get a snapshot, or -1. It must not make that claim in any other
+ * epoch, because a new leader learns from its quorum who is ahead of it.
  */
 export function objectionToEpoch(
   epoch: number,
@@ -55,7 +55,7 @@ export function objectionToEpoch(
   askedEpoch: number,
 ): string | null {
   if (epoch < acceptedEpoch) {
-    return `its epoch ${epoch} is below ${acceptedEpoch}, which we have promised`;
+    return `its epoch ${epoch} is below ${acceptedEpoch}, which this server has accepted`;
   }
   if (askedEpoch < 0 || askedEpoch === epoch) return null;
   return `epoch ${epoch} has begun since we asked for a snapshot in ${askedEpoch}`;

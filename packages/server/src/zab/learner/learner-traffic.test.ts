@@ -1,6 +1,6 @@
 /**
- * What passes between a learner and its leader behind ACK(e:0), and what must not pass at all
- * (quorum-protocol.md 9, 11 and 12).
+ * Tests the packets between a learner and its leader after ACK(e:0), and the packets that must be
+ * rejected (quorum-protocol.md 9, 11 and 12).
  */
 
 import assert from 'node:assert/strict';
@@ -32,13 +32,13 @@ const misplaced: readonly Misplaced[] = [
     name: 'NEWLEADER of a leader before 3.4',
     from: 'connect',
     packets: [[NEWLEADER, z(1, 0)]],
-    wanted: /wanted LEADERINFO/,
+    wanted: /expected LEADERINFO/,
   },
   {
     name: 'LEADERINFO that is no epoch mark',
     from: 'connect',
     packets: [[PacketType.LEADERINFO, z(1, 1)]],
-    wanted: /wanted LEADERINFO/,
+    wanted: /expected LEADERINFO/,
   },
   {
     name: 'LEADERINFO without data',
@@ -56,13 +56,13 @@ const misplaced: readonly Misplaced[] = [
     name: 'UPTODATE first',
     from: 'discover',
     packets: [[UPTODATE, -1]],
-    wanted: /wanted DIFF, TRUNC or SNAP/,
+    wanted: /not DIFF, TRUNC or SNAP/,
   },
   {
     name: 'a snapshot of a later epoch',
     from: 'discover',
     packets: [[SNAP, z(3, 1)]],
-    wanted: /wanted DIFF, TRUNC or SNAP/,
+    wanted: /not DIFF, TRUNC or SNAP/,
   },
   {
     name: 'NEWLEADER of another epoch',
@@ -71,7 +71,7 @@ const misplaced: readonly Misplaced[] = [
       [DIFF, 0],
       [NEWLEADER, z(3, 0), 'cfg'],
     ],
-    wanted: /not of epoch 2/,
+    wanted: /expected epoch 2/,
   },
   {
     name: 'a COMMIT of what is not the oldest',
@@ -81,7 +81,7 @@ const misplaced: readonly Misplaced[] = [
       [PROPOSAL, z(2, 2), 'x'],
       [COMMIT, z(2, 2)],
     ],
-    wanted: /COMMIT of 200000002 where 200000001 came last/,
+    wanted: /COMMIT of 200000002 does not follow 200000001/,
   },
   {
     name: 'a COMMIT of what was never proposed',
@@ -99,13 +99,13 @@ const misplaced: readonly Misplaced[] = [
     name: 'a proposal of another epoch',
     from: 'serve',
     packets: [[PROPOSAL, z(3, 1), 'x']],
-    wanted: /not of the leader's epoch/,
+    wanted: /not in the leader's epoch/,
   },
   {
     name: 'an answer to no sync',
     from: 'serve',
     packets: [[PacketType.SYNC, 0]],
-    wanted: /nobody asked for/,
+    wanted: /was not requested/,
   },
   {
     name: 'a short answer to REVALIDATE',
@@ -142,7 +142,7 @@ test('the end of the connection is the end of the role', () => {
   const rig = new LearnerRig();
   rig.serve();
   rig.learner.onLinkClosed(rig.link, 'reset');
-  assert.match(left(rig), /connection ended: reset/);
+  assert.match(left(rig), /leader closed: reset/);
 });
 
 test('ACKs are one for each proposal, in order, when its log is on disk', () => {
@@ -215,7 +215,7 @@ test('an observer logs what is committed, acknowledges NEWLEADER and nothing els
   assert.deepEqual(rig.host.takeDeeds(), ['commit 200000001']);
   assert.deepEqual(rig.link.take(), ['ACK 200000000']);
   rig.hear(INFORM, z(2, 3), 'x');
-  assert.match(left(rig), /INFORM of 200000003 where 200000001 came last/);
+  assert.match(left(rig), /INFORM of 200000003 does not follow 200000001/);
 });
 
 test('an activated configuration is applied and told with the leader that is to come', () => {

@@ -1,8 +1,9 @@
 /**
- * LearnerTraffic: what passes between a learner and its leader once both know where the learner's
- * history stands: transactions, PINGs, and the requests, syncs and revalidations of our clients
- * (quorum-protocol.md 9, 11 and 12). It decodes and encodes the packets' data; which transaction
- * may come next is `learner-history.ts`, when each packet is in place is `learner.ts`.
+ * LearnerTraffic: handles the packets between a learner and its leader once both know the learner's
+ * position in the history: transactions, PINGs, and the requests, syncs and revalidations of
+ * clients (quorum-protocol.md 9, 11 and 12). It decodes and encodes their data.
+ * `learner-history.ts` checks the order of transactions, and `learner.ts` checks which packets are
+ * valid in each step.
  */
 
 import { JuteReader, JuteWriter, OpCode, packetName, PacketType, ZXID_NONE } from '@zabra/protocol';
@@ -43,7 +44,7 @@ export class LearnerTraffic {
     this.#ack = (zxid) => link.send(PacketType.ACK, zxid, null);
   }
 
-  /** A packet behind ACK(e:0); what is returned is why the connection must be closed, or null. */
+  /** A packet after ACK(e:0); what is returned is why the connection must be closed, or null. */
   onPacket(packet: Packet): Outcome {
     const { type } = packet;
     if (isOwnPacket(type)) return this.handOver.onPacket(packet);
@@ -60,18 +61,18 @@ export class LearnerTraffic {
     }
   }
 
-  /** The others commit without us, and what our disk has not taken stays in memory. */
+  /** The others commit without us, while our unsynced entries pile up in memory. */
   #whyTooSlow(): Outcome {
     const { storage, limits } = this.#host;
     if (!this.isServing || storage.unsyncedBytes <= 2 * limits.queueRoomBytes()) return null;
-    const waiting = `${storage.unsyncedBytes} bytes wait for our disk`;
+    const waiting = `${storage.unsyncedBytes} bytes are waiting to be written to disk`;
     return `${waiting}, more than memory allows (see zabra.memoryLimit)`;
   }
 
   #onPing({ zxid, buffer, start, end, auth }: Packet): void {
     const { pace } = this.#host;
     const touches = this.#host.takeTouches();
-    // A leader of our own kind says how long its pauses are, and is told the same of us.
+    // A Zabra leader says how long its pauses are, and is told the same of us.
     if (start >= 0 && end - start >= FLOOR_BYTES && pace.detectionMs > 0) {
       this.#heartbeat.onAgreed(this.#reader.reset(buffer, start, end).int());
       const w = this.#request;
@@ -85,7 +86,7 @@ export class LearnerTraffic {
     this.#link.send(PacketType.PING, zxid, touches, auth);
   }
 
-  /** Tells a leader of our own kind the present floor without being asked; no touches go along. */
+  /** Tells a Zabra leader the current floor without being asked; no touches go along. */
   announcePace(): void {
     if (!this.#heartbeat.isAgreed) return;
     // Not `#request`, which may be in use.
@@ -97,7 +98,7 @@ export class LearnerTraffic {
   /** A packet that carries or commits a transaction; any other is logged and passed over. */
   onTransaction(packet: Packet): Outcome {
     const { type, zxid } = packet;
-    // Behind UPTODATE an observer's transactions come as INFORM only.
+    // After UPTODATE an observer's transactions come as INFORM only.
     const isForVoters = this.#host.isObserver && this.isServing;
     switch (type) {
       case PacketType.PROPOSAL:
@@ -113,7 +114,7 @@ export class LearnerTraffic {
         // May come from NEWLEADER on; it is answered once our ACK of that has left (T10).
         return null;
       default:
-        this.#host.log('warn', 'Learner', `Ignored ${packetName(type)} of the leader`);
+        this.#host.log('warn', 'Learner', `Ignored ${packetName(type)} from the leader`);
         return null;
     }
   }
@@ -127,7 +128,7 @@ export class LearnerTraffic {
     return fault;
   }
 
-  /** Behind a transaction of the history that brings us up to date, and may be long. */
+  /** After a transaction of the history that brings us up to date, and may be long. */
   holdBack(): void {
     this.isHeldBack = this.#isDiskBehind;
     if (this.isHeldBack) this.#link.pause();
@@ -145,7 +146,7 @@ export class LearnerTraffic {
     return true;
   }
 
-  /** More is in memory alone than may wait for a learner. */
+  /** The unsynced bytes in memory exceed the limit of a learner's queue. */
   get #isDiskBehind(): boolean {
     const { storage, limits } = this.#host;
     return storage.unsyncedBytes > Math.min(limits.queueBytesMax, limits.queueRoomBytes());
@@ -154,7 +155,7 @@ export class LearnerTraffic {
   forward(request: ForwardedRequest): void {
     const { sessionHi, sessionLo, cxid, opcode, buffer, start, end, identities } = request;
     if (opcode === OpCode.sync) this.#syncsWaiting += 1;
-    // As Apache's learners do, which never send an empty list.
+    // As Apache learners do, which never send an empty list.
     const auth = identities.length === 0 || isOfSession(opcode) ? null : identities;
     const w = this.#request;
     w.reset();
@@ -189,7 +190,7 @@ export class LearnerTraffic {
 
   /** SYNC has no id: the k-th answers the k-th that we sent (B9, T20). */
   #onSyncAnswer(): Outcome {
-    if (this.#syncsWaiting === 0) return 'it answers a sync that nobody asked for';
+    if (this.#syncsWaiting === 0) return 'it answered a sync that was not requested';
     this.#syncsWaiting -= 1;
     this.#host.onSyncAnswer();
     return null;

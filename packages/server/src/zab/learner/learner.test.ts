@@ -142,7 +142,7 @@ test('a cut at an epoch mark may end before it, any other must end at its zxid',
   wrong.host.holds([z(1, 8), z(1, 9)], 2);
   wrong.discover(3);
   wrong.hear(TRUNC, z(1, 8));
-  assert.throws(() => wrong.learner.onTruncated(true), /TRUNC ended elsewhere/);
+  assert.throws(() => wrong.learner.onTruncated(true), /TRUNC ended at another zxid/);
 });
 
 test('T31: what cannot be truncated is replaced: the learner claims to have nothing', () => {
@@ -152,7 +152,7 @@ test('T31: what cannot be truncated is replaced: the learner claims to have noth
   const first = rig.link;
   rig.hear(TRUNC, z(1, 2));
   rig.learner.onTruncated(false);
-  assert.match(String(first.closedFor), /not in our history/);
+  assert.match(String(first.closedFor), /not in the local history/);
   assert.equal(left(rig), '', 'it stays in its role');
   assert.equal(rig.learner.phase, 'connecting');
   rig.learner.onDialed(rig.link);
@@ -263,7 +263,7 @@ test('a hole in the history of a DIFF is answered by asking for a snapshot', () 
   rig.host.storage.lastLoggedZxid = z(1, 2);
   rig.stored();
   rig.hear(PROPOSAL, z(1, 4), 'x');
-  assert.match(left(rig), /PROPOSAL of 100000004 where 100000002 came last/);
+  assert.match(left(rig), /PROPOSAL of 100000004 does not follow 100000002/);
 });
 
 test('silence ends the role: initLimit until ACK of NEWLEADER, then syncLimit', () => {

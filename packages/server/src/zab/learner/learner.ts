@@ -1,13 +1,14 @@
 /**
  * A follower or observer of one leader (upstream `Learner`, `Follower`, `Observer`;
- * quorum-protocol.md 6, 8 and 9; Zab.tla actions `Follower*`). One object per role: it connects,
- * promises the epoch, takes over the leader's history and then lives with it. Here is which packet
- * is in place when, and what must be on disk before; what passes then is `learner-traffic.ts`.
+ * quorum-protocol.md 6, 8 and 9; Zab.tla actions `Follower*`). There is one object per role. It
+ * connects, promises the epoch, synchronizes with the leader and then follows it. This file defines
+ * which packets are valid in each step and what must be on disk first. `learner-traffic.ts` handles
+ * the later traffic.
  *
- * Persist before you speak: ACKEPOCH leaves after acceptedEpoch is stored, ACK(e:0) after the whole
- * history and then currentEpoch are, ACK of a proposal after the sync of its log. These words are
- * spoken in the completion handlers. While we wait for our disk the connection is paused: what the
- * leader sends meanwhile waits in the network, so nothing can overtake the disk (scenario S7).
+ * Persist before sending: ACKEPOCH is sent after acceptedEpoch is stored, ACK(e:0) after the whole
+ * history and then currentEpoch are stored, and the ACK of a proposal after the log is synced. The
+ * completion handlers send these packets. The connection is paused while the learner waits for its
+ * disk, so no packet is processed before the write completes (scenario S7).
  */
 
 import {
@@ -47,7 +48,7 @@ export class Learner {
   #historyId = 0;
   /** The store that the step waits for; 0 for none. */
   #token = 0;
-  /** Null until disk and memory stand where the leader's history goes on. */
+  /** Null until disk and memory are at the point from which the leader's history continues. */
   #traffic: LearnerTraffic | null = null;
   #syncKind: '' | 'DIFF' | 'TRUNC' | 'SNAP' = '';
   /** Zxid of the op packet: the history sent must reach it. */
@@ -110,7 +111,7 @@ export class Learner {
   /** Also for a dial that failed. */
   onLinkClosed(link: PacketLink, reason: string): void {
     if (this.#step === 'connecting') this.#dial.onLinkClosed(link, reason);
-    else if (link === this.#link) this.#leave(`the leader's connection ended: ${reason}`);
+    else if (link === this.#link) this.#leave(`the connection to the leader closed: ${reason}`);
   }
 
   onPacket(link: PacketLink, packet: Packet): void {
@@ -162,7 +163,7 @@ export class Learner {
         this.#startHistory();
         return;
       case 'syncing-log':
-        // The data first, then the epoch that vouches for it, then the word (S10, S4).
+        // Store the data, then the epoch that vouches for it, then send the ACK (S10, S4).
         this.#step = 'storing-epoch';
         this.#storeCurrentEpoch();
         return;
@@ -182,7 +183,7 @@ export class Learner {
   onTruncated(done: boolean): void {
     if (this.#step !== 'truncating') return;
     if (done) this.#startHistory();
-    else this.#askForSnapshot('the point to truncate to is not in our history');
+    else this.#askForSnapshot('the truncation point is not in the local history');
   }
 
   /** The body of SNAP is complete, or cannot be used for this reason. */
@@ -194,7 +195,7 @@ export class Learner {
     }
     // Only a leader that tells which history it has makes way for another one.
     if (this.#historyId !== 0 && this.#host.nameLostHistory()) {
-      this.#leave('our history is another one, and holds what clients have written');
+      this.#leave('the local history is a different one and contains client writes');
       return;
     }
     const { stateCheck, witness } = this.#host;
@@ -245,7 +246,7 @@ export class Learner {
     return this.#traffic?.history.unapplied() ?? [];
   }
 
-  /** What is said to leaders of our own kind alone; null before there is a history. */
+  /** What is said to Zabra leaders alone; null before there is a history. */
   get handOver() {
     return this.#traffic?.handOver ?? null;
   }
@@ -257,7 +258,7 @@ export class Learner {
 
   #storeCurrentEpoch(): void {
     const { storage } = this.#host;
-    // A leader that does not tell goes on with our history, or has sent another one.
+    // A leader that sends no history id continues our history, unless it sent a snapshot.
     const known = this.#syncKind === 'SNAP' ? 0 : storage.historyId;
     this.#token = storage.storeCurrentEpoch(this.#epoch, this.#historyId || known);
   }
@@ -270,7 +271,7 @@ export class Learner {
   #onLeaderInfo(packet: Packet): void {
     const { type, zxid } = packet;
     if (type !== PacketType.LEADERINFO || zxid < 0 || counterOf(zxid) !== 0) {
-      this.#leave(`it sent ${packetName(type)} of ${zxidToHex(zxid)}, wanted LEADERINFO`);
+      this.#leave(`it sent ${packetName(type)} of ${zxidToHex(zxid)}, expected LEADERINFO`);
       return;
     }
     const { version, historyId } = decodeLeaderInfo(packet);
@@ -305,7 +306,7 @@ export class Learner {
     const lastZxid = this.#wantsSnapshot
       ? 0
       : (stateCheck.damagedZxidMax ?? storage.lastLoggedZxid);
-    // Else a leader that is to replace our history would take it for one that is ahead.
+    // Otherwise a leader that should replace our history would consider it ahead of its own.
     const epoch = this.#host.yieldsHistory ? Math.min(currentEpoch, 0) : currentEpoch;
     this.#link?.send(PacketType.ACKEPOCH, lastZxid, encodeEpoch(epoch));
   }
@@ -329,7 +330,7 @@ export class Learner {
       this.#syncKind = 'TRUNC';
       this.#step = 'truncating';
       link.pause();
-      if (zxid < 0) this.#askForSnapshot('it asks to truncate to no zxid');
+      if (zxid < 0) this.#askForSnapshot('its TRUNC has an invalid zxid');
       else this.#host.truncate(zxid);
     } else if (type === PacketType.SNAP && zxid >= 0 && epochOf(zxid) <= this.#epoch) {
       this.#syncKind = 'SNAP';
@@ -338,11 +339,11 @@ export class Learner {
       this.#host.stateCheck.onSnapshotAnnounced(decodeTestimony(packet));
       this.#host.receiveSnapshot(link, zxid);
     } else {
-      this.#leave(`it sent ${packetName(type)} of ${zxidToHex(zxid)}, wanted DIFF, TRUNC or SNAP`);
+      this.#leave(`it sent ${packetName(type)} of ${zxidToHex(zxid)}, not DIFF, TRUNC or SNAP`);
     }
   }
 
-  /** One that was recovered from a loss is another one, even if ours has no id. */
+  /** A history that was recovered after a loss differs from ours, even if ours has no id. */
   get #isOtherHistory(): boolean {
     const { historyId } = this.#host.storage;
     if (historyId === 0) return recoveryTimeMs(this.#historyId) !== null;
@@ -355,26 +356,26 @@ export class Learner {
     const { lastLoggedZxid, committedZxid } = storage;
     const isCut = type === PacketType.TRUNC;
     if (isCut && this.#opZxid < Math.min(committedZxid, lastLoggedZxid)) {
-      return `it asks to undo what was committed, up to ${zxidToHex(committedZxid)}`;
+      return `it asks to undo committed transactions, up to ${zxidToHex(committedZxid)}`;
     }
     const zxid = isCut ? this.#opZxid : lastLoggedZxid;
     const told = start < 0 ? EMPTY_BYTES : buffer.subarray(start, end);
     const own = jointIn(committedLog, zxid);
-    if (!isOneHistory(own, told)) return `its transaction ${zxidToHex(zxid)} is not ours`;
+    if (!isOneHistory(own, told)) return `its transaction ${zxidToHex(zxid)} differs from ours`;
     // A copy of a member's files, as a backup is, does not know what was committed.
     const isKnown = storage.historyId !== 0 || (own !== null && told.length > 0);
     const isAllUndone = isCut && !isKnown && this.#host.writtenSince > Math.max(zxid, 0);
-    return isAllUndone ? 'it asks to undo all that clients have written' : null;
+    return isAllUndone ? 'it asks to undo all client writes' : null;
   }
 
-  /** Disk and memory stand where the leader's history goes on. */
+  /** Called once disk and memory are at the point from which the leader's history continues. */
   #startHistory(): void {
     const link = this.#link as PacketLink;
     const { lastLoggedZxid } = this.#host.storage;
     if (this.#syncKind !== 'DIFF') {
       // An epoch mark is no transaction: the cut may end before it.
       const isMark = counterOf(this.#opZxid) === 0 && lastLoggedZxid <= this.#opZxid;
-      assert(isMark || lastLoggedZxid === this.#opZxid, `${this.#syncKind} ended elsewhere`);
+      assert(isMark || lastLoggedZxid === this.#opZxid, `${this.#syncKind} ended at another zxid`);
     }
     this.#traffic = new LearnerTraffic(this.#host, link, this.watch.heartbeat);
     this.#step = 'history';
@@ -407,14 +408,14 @@ export class Learner {
   }
 
   #onDiverged(zxid: number): void {
-    const reason = `the other members have found its data wrong at zxid 0x${zxidToHex(zxid)}`;
+    const reason = `the other members found that its data diverged at zxid 0x${zxidToHex(zxid)}`;
     this.#host.onDiverged(reason);
     this.#leave(reason);
   }
 
   #onNewLeader(link: PacketLink, { zxid, buffer, start, end }: Packet): void {
     if (zxid !== makeZxid(this.#epoch, 0)) {
-      this.#leave(`its NEWLEADER is of ${zxidToHex(zxid)}, not of epoch ${this.#epoch}`);
+      this.#leave(`its NEWLEADER has zxid ${zxidToHex(zxid)}, expected epoch ${this.#epoch}`);
       return;
     }
     const reached = this.#traffic?.history.lastCommitted ?? -1;
@@ -439,7 +440,7 @@ export class Learner {
     else this.#link?.resume();
   }
 
-  /** Behind ACK(e:0). */
+  /** After ACK(e:0). */
   #onUpToDate(): void {
     const traffic = this.#traffic;
     if (this.#step !== 'acked' || traffic === null) return;
@@ -478,7 +479,7 @@ export class Learner {
   #leave(reason: string): void {
     if (this.#step === 'over') return;
     const level = this.#traffic?.handOver.isHandedOver === true ? 'info' : 'warn';
-    this.#host.log(level, 'Learner', `Stopping to follow ${this.leaderSid}: ${reason}`);
+    this.#host.log(level, 'Learner', `No longer following ${this.leaderSid}: ${reason}`);
     this.stop(reason);
     this.#host.leave(reason);
   }
