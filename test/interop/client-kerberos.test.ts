@@ -209,7 +209,7 @@ describe('Kerberos in the shell and the tools', () => {
       'an unknown service is refused',
       () => login(keytab(), '-Dzookeeper.server.principal=no/body'),
       1,
-      /no Kerberos ticket for "no\/body@TEST\.LOCAL": .*not found.*Name the server's principal/,
+      /cannot get a Kerberos ticket for "no\/body@TEST\.LOCAL": .*not found.*Name the server's principal/,
     ],
     [
       'no ticket is refused',
@@ -233,7 +233,7 @@ describe('Kerberos in the shell and the tools', () => {
       "another principal's keytab is refused",
       () => login(keytab('carol', kdc.keytabOf('alice'))),
       1,
-      /"carol" gets no Kerberos ticket with the keytab .*klist -k/,
+      /"carol" cannot get a Kerberos ticket with the keytab .*klist -k/,
     ],
     ['a login of java.env is used', () => sharedLogin(keytab()), 0, ALICE],
     [

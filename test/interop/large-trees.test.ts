@@ -73,13 +73,13 @@ it(`copies ${COUNT} znodes, however often it is interrupted`, async () => {
       const broken = await zabra(['tree', 'cp', `${from}/tree`, `${to}/tree`], hasWritten);
       assert.match(
         broken.text,
-        /^Ended by SIGINT, looked at [\d,]+ znodes?,.*same command to continue$/m,
+        /^Interrupted by SIGINT, processed [\d,]+ znodes?,.*same command to continue$/m,
       );
       assert.equal(broken.code, 130);
     }
     const last = await zabra(['tree', 'cp', `${from}/tree`, `${to}/tree`]);
     assert.equal(last.code, 0, last.text);
-    assert.doesNotMatch(last.text, / 0 were the same/);
+    assert.doesNotMatch(last.text, / 0 unchanged/);
     const compared = await zabra(['tree', 'diff', `${from}/tree`, `${to}/tree`]);
     assert.equal(compared.code, 0, compared.text.slice(0, 1000));
 

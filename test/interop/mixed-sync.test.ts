@@ -47,7 +47,7 @@ const MORE_THAN_THE_RING = 700;
 const MUCH_MORE_THAN_THE_RING = 6000;
 /** What a leader writes into its log when it reads its log files for a learner. */
 const FROM_LOG = {
-  zabra: /Synchronising 1 at 0x\w+: DIFF out of the log files/,
+  zabra: /Synchronising 1 at 0x\w+: DIFF from the log files/,
   'apache-3.10.0': /Use txnlog and committedLog for peer sid: 1/,
 };
 /** No synchronization from log files. */

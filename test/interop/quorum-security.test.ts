@@ -109,7 +109,7 @@ describe('security between servers of both kinds', { concurrency: 1 }, () => {
           server.start();
           await waitForLine(
             ensemble.servers[1] ?? server,
-            /Refused .*: its user or its password is wrong/,
+            /Refused .*: its user name or password is wrong/,
           );
           assert.equal(await server.mode(), null);
           keys.useJaas('jaas.conf');

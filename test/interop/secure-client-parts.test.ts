@@ -29,7 +29,7 @@ describe('a client part for TLS', () => {
       await admin.reconfig({ joining: line });
       await admin.close();
       await ensemble.writeThrough(ours);
-      assert.match(ours.log(), new RegExp(`127.0.0.1:${port} for clients by TLS .* next start`));
+      assert.match(ours.log(), new RegExp(`127.0.0.1:${port} opens at the next restart`));
       await ours.end('SIGTERM');
       await ensemble.start(1);
       await new Promise((resolve, reject) => {

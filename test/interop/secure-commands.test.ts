@@ -119,7 +119,7 @@ for (const kind of ['zabra', 'apache-3.9.5'] as const) {
       const recorder = ensemble.begin(
         'snapshot save ZK log --schedule 1h --secure --config shared.cfg',
       );
-      await recorder.until(/^Follows into/m, PATIENCE_MS);
+      await recorder.until(/^Recording into/m, PATIENCE_MS);
       for (const [command, says] of COMMANDS) {
         assert.match(await ensemble.run(`${command} --secure`), says, command);
       }

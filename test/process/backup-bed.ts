@@ -27,7 +27,7 @@ export async function schedule(
   ...more: readonly string[]
 ): Promise<Program> {
   const program = runZabra('snapshot', 'save', servers, to, '--schedule', '1h', ...more);
-  await program.until(/^Follows into/m, PATIENCE_MS);
+  await program.until(/^Recording into/m, PATIENCE_MS);
   return program;
 }
 

@@ -68,7 +68,7 @@ it('B1, B3, B4, B15: an archive outlasts an outage, and is read strictly', () =>
       await expect(0, /Restored into/, 'snapshot', 'restore', to, target);
       fs.rmSync(join(to, 'archive'), { recursive: true });
       await expect(1, /manifest\.json/, 'snapshot', 'verify', to);
-      await expect(1, /is gone/, 'snapshot', 'save', servers, to, '--schedule', '1h');
+      await expect(1, /manifest is missing/, 'snapshot', 'save', servers, to, '--schedule', '1h');
     },
   ));
 
@@ -109,7 +109,7 @@ it('B2, B3, B4: a directory without a manifest is complete, or refused', () =>
           await expect(0, /Saved/, 'snapshot', 'save', join(other, 'zoo.cfg'), byHand);
         },
       );
-      await expect(1, /later data, of another history/, 'snapshot', 'restore', saves, target);
+      await expect(1, /later data, from a different history/, 'snapshot', 'restore', saves, target);
       fs.rmSync(byHand);
 
       const server = ensemble.server(1);
@@ -163,7 +163,7 @@ it('B1, B5: each restore ends the sessions, gets a higher epoch, and begins a ti
         for (const name of ['version-2', 'zabra.restore-epoch']) {
           fs.rmSync(join(data, name), { recursive: true, force: true });
         }
-        const text = await expect(0, /Ended \d+ sessions/, 'snapshot', 'restore', saved, data);
+        const text = await expect(0, /Closed \d+ sessions/, 'snapshot', 'restore', saved, data);
         epochs.add(Number(/new epoch is (\d+)/.exec(text)?.[1]));
       }
       assert.ok(epochs.size === 1 && Math.min(...epochs) > lastEpoch, `${[...epochs]}`);
@@ -193,7 +193,7 @@ it('B6: a schedule records large znodes, frees old files, and fails visibly', ()
       const saving = ['snapshot', 'save', servers];
       await expect(
         1,
-        /which no schedule has made/,
+        /which a schedule did not create/,
         ...saving,
         join(home, 'data'),
         '--schedule',
@@ -245,7 +245,7 @@ it('B6: a schedule records large znodes, frees old files, and fails visibly', ()
       await server.end('SIGKILL');
       assert.equal((await again.ended).code, 1);
       assert.match(again.err, /nothing was recorded for 10 s/);
-      await expect(1, /Missing or cut short/, 'snapshot', 'show', to);
+      await expect(1, /Missing or truncated/, 'snapshot', 'show', to);
       for (const [file, bytes] of lost) fs.writeFileSync(file, bytes);
       await expect(1, /more than --max-age/, 'snapshot', 'show', to, '--max-age', '5s');
       client.abandon();
@@ -267,7 +267,7 @@ it('a schedule starts anew when the ensemble is replaced by one with lower zxids
       server.start();
       await recorder.until(/timeline 2 begins/, PATIENCE_MS);
       await stop(recorder);
-      await expect(0, /whole up to 0x1/, 'snapshot', 'verify', to);
+      await expect(0, /intact up to 0x1/, 'snapshot', 'verify', to);
     },
   ));
 

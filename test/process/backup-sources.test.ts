@@ -26,7 +26,7 @@ it('tells a rebuilt ensemble from an old one whose zxid has grown by sessions', 
         },
       );
       const target = join(old.directory, 'restored');
-      await expect(1, /later data, of another history/, 'snapshot', 'restore', saves, target);
+      await expect(1, /later data, from a different history/, 'snapshot', 'restore', saves, target);
     },
   ));
 
@@ -41,7 +41,7 @@ it('copies and restores refuse a snapshot that differs from its digest', () =>
       // The same Adler-32, so every checksum of the file still holds.
       fs.writeFileSync(mixed, fs.readFileSync(saved, 'latin1').replace('VALUE', 'W?MUE'), 'latin1');
       const [from, to] = [`${mixed}:/app`, `${ensemble.connectString(1)}/copy`];
-      const refusal = /not the state of one moment/;
+      const refusal = /it is a fuzzy/;
       await expect(1, refusal, 'snapshot', 'restore', from, to, '--yes');
       await expect(1, refusal, 'tree', 'cp', from, to);
       await expect(1, refusal, 'tree', 'export', from);
@@ -68,7 +68,7 @@ it('takes no standalone server for the ensemble that it was restored from', () =
           alone.servers[0]?.configFile ?? '',
         );
         await alone.start();
-        await expect(1, /stands alone/, 'snapshot', 'save', alone.connectString, `${saved}2`);
+        await expect(1, /is standalone/, 'snapshot', 'save', alone.connectString, `${saved}2`);
         await expect(0, /standalone/, 'status', alone.connectString);
       });
     },
@@ -120,7 +120,7 @@ it('overlooks no emptied save, and replaces none by another history with its zxi
       await expect(0, /Saved/, 'snapshot', 'save', join(home, 'zoo.cfg'), saves);
       fs.mkdirSync(`${saves}version-2`);
       fs.writeFileSync(`${saves}version-2/log.1`, '');
-      await expect(1, /has the save .* and a server's files/, 'snapshot', 'verify', saves);
+      await expect(1, /has the saved snapshot .* and a server's files/, 'snapshot', 'verify', saves);
       fs.rmSync(`${saves}version-2`, { recursive: true });
       fs.writeFileSync(`${saves}newer`, '');
       await expect(0, /Not checked: "newer"/, 'snapshot', 'verify', saves);

@@ -44,7 +44,7 @@ export async function backupUnderLoad(from: ServerKind, to: ServerKind): Promise
       '--keep',
       '30',
     );
-    await recorder.until(/^Follows into/m, PATIENCE_MS);
+    await recorder.until(/^Recording into/m, PATIENCE_MS);
     const writes = await load(servers);
     const members = await zabra('status', servers);
     assert.equal(members.code, 0, members.text);

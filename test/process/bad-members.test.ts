@@ -113,10 +113,10 @@ describe('a member that is none', { concurrency: 1 }, () => {
     await undisturbed(async () => {
       for (const sid of [1, 2, LEADER]) {
         await converse(port(sid, 'election'), [initOf(sid)]);
-        await waitForLine(server(sid), new RegExp(`127\\.0\\.0\\.1:\\d+ says that it is ${sid}`));
+        await waitForLine(server(sid), new RegExp(`127\\.0\\.0\\.1:\\d+ claims to be server ${sid}`));
       }
       await converse(port(LEADER, 'quorum'), [followerInfo(LEADER, 1)]);
-      await waitForLine(server(LEADER), /Closing learner 3 .*: its sid is ours/);
+      await waitForLine(server(LEADER), /Closing learner 3 .*: it has the same sid as this server/);
     });
   });
 
@@ -130,7 +130,7 @@ describe('a member that is none', { concurrency: 1 }, () => {
         1,
         (own) => [lineOf(1, own)],
         async () => {
-          const says = /Closing learner 1 .*: \S+:\d+ has the id 1 as well and is in step/g;
+          const says = /Closing learner 1 .*: \S+:\d+ also has the id 1 and is in sync/g;
           const count = () => [...server(LEADER).log().matchAll(says)].length;
           await waitFor('it to come back', 30_000, () => count() >= 3);
         },
@@ -150,7 +150,7 @@ describe('a member that is none', { concurrency: 1 }, () => {
         );
       }
       for (const bytes of refusedBytes()) await converse(port(LEADER, 'quorum'), [bytes]);
-      await waitForLine(server(LEADER), /A quorum packet of 127/);
+      await waitForLine(server(LEADER), /A quorum packet from 127/);
     });
   });
 });
@@ -165,7 +165,7 @@ describe('a member that claims to be ahead', { concurrency: 1 }, () => {
         server(1).start();
         await waitForLine(
           server(LEADER),
-          /Closing learner 1 .*: its history of epoch 5 is not of this ensemble/,
+          /Closing learner 1 .*: its history of epoch 5 is from another ensemble/,
         );
         // Longer than the leader waits for a member that has only promised too much.
         await waitFor('initLimit to pass', 20_000, () => {
@@ -192,7 +192,7 @@ describe('a member that claims to be ahead', { concurrency: 1 }, () => {
     await undisturbed(async () => {
       const quorum = port(LEADER, 'quorum');
       await converse(quorum, [followerInfo(1, 0x7f_ffff)]);
-      await waitForLine(server(LEADER), /A quorum packet of .* has the impossible epoch 8388607/);
+      await waitForLine(server(LEADER), /A quorum packet from .* has the impossible epoch 8388607/);
       await converse(quorum, [followerInfo(1, 0x10_0000)]);
       await waitForLine(server(LEADER), /Closing learner 1 .*its accepted epoch 1048576 is far/);
       // As long as the true one is in step, nobody else of its id gets as far as this.

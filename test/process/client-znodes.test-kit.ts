@@ -72,7 +72,7 @@ function createMethods(client: () => ZooKeeperClient): void {
   });
 
   const REFUSALS: readonly [string, (zk: ZooKeeperClient) => Promise<unknown>, string, string][] = [
-    ['NODEEXISTS', (zk) => zk.create('/znodes'), '/znodes', 'it exists already'],
+    ['NODEEXISTS', (zk) => zk.create('/znodes'), '/znodes', 'it already exists'],
     ['NONODE', (zk) => zk.create('/no/a'), '/no/a', 'its parent does not exist'],
     [
       'NOCHILDRENFOREPHEMERALS',
@@ -84,7 +84,7 @@ function createMethods(client: () => ZooKeeperClient): void {
       'INVALIDACL',
       (zk) => zk.create('/znodes/x', null, { acl: [{ scheme: 'no', id: 'x', perms: 31 }] }),
       '/znodes/x',
-      'the ACL is not acceptable',
+      'the ACL is invalid',
     ],
   ];
   for (const [code, call, path, reason] of REFUSALS) {

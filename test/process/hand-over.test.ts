@@ -80,7 +80,7 @@ async function metricsOf(ensemble: TestEnsemble, server: ServerProcess): Promise
  */
 async function moveLead({ ensemble, leader }: Scene, act: () => Promise<void>): Promise<void> {
   const isMoved = async () => (await ensemble.leader()) !== leader;
-  const cancelled = () => leader.log().split('came to nothing: it takes too long').length;
+  const cancelled = () => leader.log().split(/transfer to \d+: it timed out/).length;
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
     const before = cancelled();
     const failure = await act().catch((error: unknown) => error);
@@ -97,7 +97,7 @@ async function moveLead({ ensemble, leader }: Scene, act: () => Promise<void>): 
 async function assertHandedOver({ ensemble, leader, followers }: Scene): Promise<ServerProcess> {
   const next = await ensemble.leader(PATIENCE_MS);
   assert.notEqual(next, leader);
-  await waitForLine(leader, /Leaving LEADING: handed over to \d/);
+  await waitForLine(leader, /Leaving LEADING: transferred leadership to \d/);
   for (const server of followers) {
     // Somebody may lead while the other one does not serve its clients yet.
     for (const line of [/^zabra_hand_overs 1(\.0)?$/m, /^zabra_client_pause_ms_count 1(\.0)?$/m]) {
@@ -165,7 +165,7 @@ const WAYS: readonly Way[] = [
     isToFollower: false,
     act: async ({ clientPort }) => {
       const { code, text } = await zabra('hand-over', `127.0.0.1:${clientPort}`);
-      assert.deepEqual([code, text], [0, `127.0.0.1:${clientPort} is follower now\n`]);
+      assert.deepEqual([code, text], [0, `127.0.0.1:${clientPort} is now follower\n`]);
     },
   },
   {
@@ -173,7 +173,7 @@ const WAYS: readonly Way[] = [
     isToFollower: true,
     act: async (_leader, { clientPort }) => {
       const { code, text } = await zabra('hand-over', '--to', `127.0.0.1:${clientPort}`);
-      assert.deepEqual([code, text], [0, `127.0.0.1:${clientPort} is leader now\n`]);
+      assert.deepEqual([code, text], [0, `127.0.0.1:${clientPort} is now leader\n`]);
     },
   },
 ];
@@ -200,7 +200,7 @@ describe('the leadership of three moves without an end of any', { concurrency: 1
       async ({ ensemble, leader, guest }) => {
         const { code, text } = await zabra('hand-over', `127.0.0.1:${leader.clientPort}`);
         assert.equal(code, 1);
-        assert.match(text, /does not hand over: ydld is not executed because it is not in the/);
+        assert.match(text, /cannot transfer leadership: ydld is not executed because it is not in the/);
         assert.equal(await ensemble.leader(), leader);
         await guest.close();
       },
@@ -219,7 +219,7 @@ describe('an epoch of three that runs out of zxids', { concurrency: 1 }, () => {
         await waitFor('a new epoch', PATIENCE_MS, () => /Leading epoch 2 from/.test(leader.log()));
         for (const writer of writers) await writer.progress(WRITES);
         assert.match(leader.log(), /2\d\d zxids of this epoch are left: a new epoch begins/);
-        assert.match(leader.log(), /Leaving LEADING: handed over to \d/);
+        assert.match(leader.log(), /Leaving LEADING: transferred leadership to \d/);
         assert.equal(await ensemble.leader(), leader);
         // The next epoch may end while it is asked.
         await waitFor('the zxids that are left', PATIENCE_MS, async () => {

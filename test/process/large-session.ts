@@ -41,7 +41,7 @@ export async function expireLargeSession(ensemble: TestEnsemble, count: number):
   await client.delete('/large').finally(() => client.close());
   for (const [index, server] of ensemble.servers.entries()) {
     const log = server.log().slice(logged[index]);
-    assert.doesNotMatch(log, /nothing was heard|Stopping to follow|LOOKING|Digests are not/);
+    assert.doesNotMatch(log, /sent nothing for|No longer following|LOOKING|Digests are not/);
   }
   assert.equal(await epoch(), epochBefore);
 }

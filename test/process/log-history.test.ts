@@ -93,7 +93,7 @@ describe('a follower that was away for longer than memory remembers', { concurre
       assert.equal(await howItCame(away, from), 'DIFF');
       await away.waitUntilServing(PATIENCE_MS);
       await writer.stop();
-      assert.match(leader.log(), /Synchronising \d at 0x\w+: DIFF out of the log files/);
+      assert.match(leader.log(), /Synchronising \d at 0x\w+: DIFF from the log files/);
       assert.equal(await metric(leaderPort, 'zabra_log_diffs'), 1);
       await assertSame(ensemble);
       const behind = await connect(`127.0.0.1:${away.clientPort}`, {
@@ -122,7 +122,7 @@ describe('a follower that was away for longer than memory remembers', { concurre
       const from = away.log().length;
       away.start();
       assert.equal(await howItCame(away, from), 'SNAP');
-      assert.match(leader.log(), /Closing learner \d .*Cannot read on in "log\.\w+": the checksum/);
+      assert.match(leader.log(), /Closing learner \d .*Cannot continue reading "log\.\w+": the checksum/);
       await assertSame(ensemble);
     });
   });

@@ -94,9 +94,9 @@ describe('security between three servers', { concurrency: 1 }, () => {
         await third.end('SIGTERM');
         keys.useJaas('wrong.conf');
         third.start();
-        await waitForLine(third, /Cannot authenticate to .*: it does not accept our user/);
+        await waitForLine(third, /Cannot authenticate to .*: it rejected this server's user/);
         for (const server of ensemble.servers.slice(0, 2)) {
-          await waitForLine(server, /Refused .* its user or its password is wrong/);
+          await waitForLine(server, /Refused .* its user name or password is wrong/);
         }
         assert.equal(await third.mode(), null);
         const leader = await ensemble.leader();
@@ -118,7 +118,7 @@ describe('security between three servers', { concurrency: 1 }, () => {
       async (ensemble, keys) => {
         keys.issue('member.pem');
         for (const server of ensemble.servers) {
-          await waitForLine(server, /New connections get the certificate of "CN=member.pem"/);
+          await waitForLine(server, /New connections use the certificate of "CN=member.pem"/);
         }
         await exercise(ensemble);
       },
@@ -169,7 +169,7 @@ describe('security between three servers', { concurrency: 1 }, () => {
         const sid = ensemble.servers.indexOf(leader) + 1;
         const port = portOf(leader, sid, 'quorum');
         await replyOf(port, farAhead(9, 0x7f_ffff));
-        await waitForLine(leader, /A quorum packet of .* has the impossible epoch 8388607/);
+        await waitForLine(leader, /A quorum packet from .* has the impossible epoch 8388607/);
         await replyOf(port, farAhead(9, 0x10_0000));
         await waitForLine(leader, /Closing learner 9 .*its accepted epoch 1048576 is far beyond/);
         assert.equal(await epochOf(ensemble), epochBefore);

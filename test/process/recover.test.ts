@@ -84,7 +84,7 @@ describe('a server whose two fellows are lost for good', { concurrency: 1 }, () 
       for (const server of [second, third, first]) await server.end('SIGKILL');
       const before = readdirSync(dataOf(first));
       const text = await recover(first);
-      assert.match(text, /^given up +2, 3$/m);
+      assert.match(text, /^abandoned +2, 3$/m);
       const copies = readdirSync(dirname(dataOf(first))).filter((name) => /recovery/.test(name));
       const [copy = '', record = ''] = copies.sort();
       const copied = readdirSync(join(dirname(dataOf(first)), copy, 'version-2'));

@@ -40,7 +40,7 @@ it('a leader that goes silent is replaced long before syncLimit, and comes back'
     const gapMs = longestGapMs(writer.acknowledgedMs, silentSinceMs);
     assert.ok(gapMs <= RESUME_MS_MAX, `writes stood still for ${gapMs} ms`);
     const noticed = others.map((server) => {
-      const found = /nothing was heard of the leader for (\d+) ms/.exec(server.log());
+      const found = /the leader sent nothing for (\d+) ms/.exec(server.log());
       return Number(found?.[1] ?? Number.NaN);
     });
     assert.ok(

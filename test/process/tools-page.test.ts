@@ -122,7 +122,7 @@ describe('the commands of docs/tools.md', { concurrency: 1 }, () => {
     }
     const ended = new Promise((resolve) => void recorder?.once('exit', resolve));
     await waitFor('a snapshot', 60_000, () => /snapshot of 0x/.test(log));
-    assert.match(await run('snapshot show', {}, backups), /^Restores timeline 1[^]*is whole/m);
+    assert.match(await run('snapshot show', {}, backups), /^Restores timeline 1[^]*is intact/m);
     const moment = new Date().toISOString();
     const restored = await run('--at', { '2026-12-24T10:00:05Z': moment }, backups);
     assert.match(restored, /Restored into ".*\/zookeeper\/version-2"/);
@@ -140,7 +140,7 @@ describe('the commands of docs/tools.md', { concurrency: 1 }, () => {
 
   it('measure the machine', async () => {
     const said = await run('check perf', { 'check perf': 'check perf --seconds 1' });
-    assert.match(said, /syncs in [^]*^ {2}trips: .*\n {2}writes: /m);
+    assert.match(said, /syncs in [^]*^ {2}round trips: .*\n {2}writes: /m);
   });
 
   it('are all of them', () => assert.deepEqual([...page.notTaken, ...backups.notTaken], []));

@@ -25,7 +25,7 @@ const WRITES_PER_SECOND = 50;
 const WRITES_BETWEEN = 25;
 const CHANGES_MAX = 2;
 /** The line of a member that was sent what its version does not know. */
-const UNKNOWN_PACKET = /Ignored \d+ of the leader|sent \d+: ignored/;
+const UNKNOWN_PACKET = /Ignored \d+ (?:of|from) the leader|sent \d+: ignored/;
 const SIGNALS = ['SIGTERM', 'SIGKILL'] as const;
 const CASES = RELEASES.flatMap((release) => SIGNALS.map((signal) => ({ release, signal })));
 

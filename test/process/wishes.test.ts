@@ -63,7 +63,7 @@ const WISHES: readonly Wish[] = [
     threads: 'elkozmon/zoonavigator#61',
     wish: 'nobody writes without a login where ACLs ask for one',
     command: 'echo x | zabra tree put HERE/locked',
-    says: /^1 Cannot write "\/locked": .*permission\. Say who you are by --auth/,
+    says: /^1 Cannot write "\/locked": .*permission\. Authenticate with --auth/,
   },
   {
     threads: 'elkozmon/zoonavigator#61',
@@ -142,7 +142,7 @@ const WISHES: readonly Wish[] = [
     threads: 'ksprojects/zkcopy#11',
     wish: 'ephemerals are left out',
     command: 'zabra tree cp HERE/live THERE/live && zabra tree ls THERE/live',
-    says: /^0 1 znode created.* 1 ephemerals left out, in [^\n]*\n$/,
+    says: /^0 1 znode created.* 1 ephemerals skipped, in [^\n]*\n$/,
   },
   {
     threads: 'rgs1/zk_shell#114',
@@ -154,13 +154,13 @@ const WISHES: readonly Wish[] = [
     threads: 'ClickHouse/ClickHouse#51117, apache/zookeeper#1747',
     wish: 'the largest znodes and families, live',
     command: 'zabra tree top THERE/ --limit 1 BOB',
-    says: /largest znodes\n[^\n]*\/app\/config\n[^]*largest families\n[^\n]*300,000 {2}\/many\n/,
+    says: /largest znodes\n[^\n]*\/app\/config\n[^]*parents with the most data\n[^\n]*300,000 {2}\/many\n/,
   },
   {
     threads: 'apache/zookeeper#1044, #1704, #1883',
     wish: 'snapshots, saved and looked at',
     command: 'zabra snapshot save HERE a.snapshot && zabra snapshot show a.snapshot',
-    says: /Saved 0x[^]*^zxid +0x[^]*^digest +0x[^]*largest families/m,
+    says: /Saved 0x[^]*^zxid +0x[^]*^digest +0x[^]*parents with the most data/m,
   },
   {
     threads: 'ClickHouse/ClickHouse#51117, apache/zookeeper#1747',
@@ -172,7 +172,7 @@ const WISHES: readonly Wish[] = [
     threads: 'apache/zookeeper#1044, #1704, #1883',
     wish: 'snapshots, restored',
     command: 'zabra snapshot verify a.snapshot && zabra snapshot restore a.snapshot new',
-    says: /^0 "a\.snapshot" is whole up to[^]*Restored into/,
+    says: /^0 "a\.snapshot" is intact up to[^]*Restored into/,
   },
   {
     threads: 'etcdctl check perf',

@@ -17,7 +17,7 @@ const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
 const FOREIGN =
   /^(?:\.git|data|coverage|\.cache|test\/golden)$|(?:^|\/)(?:node_modules|dist|older)$/;
 const WRITTEN_BY_TOOLS = new Set(['package-lock.json']);
-const TEXT = /\.(?:ts|mjs|js|json|md|sh|txt|yaml|yml|cfg|css|html)$|\.ci\/run$|^bin\//;
+const TEXT = /\.(?:ts|mjs|js|json|md|sh|txt|yaml|yml|cfg|css|html|svg)$|\.ci\/run$|^bin\//;
 
 /** All files, in a fixed order. */
 export function readSources(): readonly Source[] {

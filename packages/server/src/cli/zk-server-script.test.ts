@@ -189,7 +189,7 @@ describe('zkServer.sh, with other configurations', () => {
     const { code, out, err } = await run('start', path.join(root, 'bad.cfg'));
     assert.equal(code, 1);
     assert.equal(out, 'Starting zookeeper ... FAILED TO START\n');
-    assert.match(err, /"clientPort=x": wanted a decimal number/);
+    assert.match(err, /"clientPort=x": expected a decimal number/);
   });
 
   it('passes the exit code of a server in the foreground on', async () => {

@@ -1,7 +1,7 @@
 /**
- * ReadContext: a read under way. One object, filled for each request. It holds the request and
- * whose watches it may set, and offers the lookup that most reads begin with: the path as bytes, so
- * that no string is made unless a watch is set (client-protocol.md 10).
+ * ReadContext: the context of a read. One object is reused for all requests. It holds the request
+ * and the watcher, and provides the lookup that most reads start with. The lookup uses the path's
+ * bytes, so no string is created unless a watch is set (client-protocol.md 10).
  */
 
 import {
@@ -85,8 +85,8 @@ export class ReadContext {
   }
 
   /**
-   * True when the reply is longer than any client is given. A few bytes can ask for gigabytes, so
-   * whoever gathers the data of many znodes looks before each of them.
+   * True if the reply exceeds the limit for any client. A small request can ask for gigabytes, so
+   * reads that collect many znodes must check before each one.
    */
   isTooLong(w: JuteWriter): boolean {
     const bytesMax = Math.min(this.#replyBytesMax, this.database.replyRoomBytes);
@@ -133,7 +133,7 @@ export class ReadContext {
     return database.permits(acl, wanted, request.identities) ? ErrorCode.OK : ErrorCode.NOAUTH;
   }
 
-  /** Must precede a walk over so many znodes. */
+  /** Must precede a walk over this many znodes. */
   willVisit(count: number): void {
     this.cost += count;
     this.database.bulk.beforeVisits(count);

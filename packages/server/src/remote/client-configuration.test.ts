@@ -97,8 +97,8 @@ test('clientSecurity refuses what it cannot use, with exit code 2', () => {
       [SECURE, 'zookeeper.ssl.keyStore.location=/nowhere/k.pem'],
       /k.pem" \(ssl.keyStore.location\): ENOENT/,
     ],
-    [[SECURE, 'zookeeper.ssl.trustStore.location=/t.bcfks'], /BCFKS is not read, only PEM/],
-    [[SECURE, 'zookeeper.ssl.protocol=TLSv1'], /"TLSv1": wanted/],
+    [[SECURE, 'zookeeper.ssl.trustStore.location=/t.bcfks'], /BCFKS is not supported; use PEM/],
+    [[SECURE, 'zookeeper.ssl.protocol=TLSv1'], /"TLSv1": expected/],
   ];
   for (const [lines, says] of rows) {
     assert.throws(
@@ -140,10 +140,10 @@ test('an unusable JAAS file is only a warning if java.env alone names it', () =>
     warnings.push(warning),
   );
   assert.equal(sasl, null);
-  assert.match(warnings.join(), /wanted useTicketCache=true.*Connecting without SASL$/);
+  assert.match(warnings.join(), /expected useTicketCache=true.*Connecting without SASL$/);
   assert.throws(
     () => clientSecurity('', { JVMFLAGS, ZABRA_CALLER_JVMFLAGS: JVMFLAGS }),
-    /wanted useTicketCache=true/,
+    /expected useTicketCache=true/,
   );
 });
 
@@ -156,7 +156,7 @@ test('clientSecurity refuses a login that it cannot make, and shows no password'
       file,
       /"Client" of ".*jaas.conf": expected a username and a password\. To connect without SASL/,
     ],
-    [`${file} -Dzookeeper.sasl.clientconfig=Kerberos`, /wanted useTicketCache=true, or useKeyTab/],
+    [`${file} -Dzookeeper.sasl.clientconfig=Kerberos`, /expected useTicketCache=true, or useKeyTab/],
     [`${file} -Dzookeeper.sasl.clientconfig=No`, /"No" of zookeeper.*: ".*" has no such section\./],
     ['-Dzookeeper.sasl.clientconfig=No', /there is no JAAS file\./],
     ['-Djava.security.auth.login.config=/nowhere', /Cannot use the JAAS file "\/nowhere": ENOENT/],
@@ -212,7 +212,7 @@ test('clientSecurity refuses a Kerberos login that cannot work', () => {
   const rows: readonly (readonly [string, RegExp])[] = [
     ['ticketCache="/c"', /ticketCache needs useTicketCache=true/],
     ['useTicketCache=true isInitiator=false', /isInitiator is false/],
-    ['useTicketCache=true principal="*"', /wanted the name of one principal/],
+    ['useTicketCache=true principal="*"', /expected the name of one principal/],
     ['useKeyTab=true keyTab="/nowhere" principal=a', /keytab "\/nowhere" of .*ENOENT/],
   ];
   for (const [options, says] of rows) assert.throws(() => kerberos(options), says);

@@ -161,7 +161,7 @@ it('the scrub leaves no gap in the files that stay', () => {
   const drill = new DamageDrill({ scrubIntervalMs: 200 });
   const { one } = rolesOf(drill);
   drill.damage(one, 'last log of an epoch', 'flipped bit');
-  drill.waitFor('the repair', () => drill.hasSaid(one, 'Repaired: recovery starts from'));
+  drill.waitFor('the repair', () => drill.hasSaid(one, 'Repaired: recovery now starts from'));
   const names = [...drill.namesIn(one, 'log'), ...drill.namesIn(one, 'snap')];
   const epochs = names.flatMap((name) => /^(?:log|snapshot)\.(\d)/.exec(name)?.[1] ?? []);
   assert.deepEqual([...new Set(epochs)], ['4']);

@@ -36,10 +36,10 @@ function run(seed: number, plan: Plan): Seen {
   const late: string[] = [];
   const onLine = (_atUs: number, where: string, what: string): void => {
     if (!where.startsWith('server')) return;
-    const fast = /nothing was heard of (it|the leader) for (\d+) ms /.exec(what);
+    const fast = /(it|the leader) sent nothing for (\d+) ms /.exec(what);
     if (fast !== null && what.includes('Closing learner')) {
       silencesMs.learner.push(Number(fast[2]));
-    } else if (fast !== null && what.includes('Stopping to follow')) {
+    } else if (fast !== null && what.includes('No longer following')) {
       silencesMs.leader.push(Number(fast[2]));
     }
     if (/was silent for \d+ ms /.test(what)) late.push(what);

@@ -251,7 +251,7 @@ describe('a member that gets a history out of the log files', () => {
   const behind = (drill: Drill): void => withOneBehind(drill, MORE_THAN_IT_HOLDS);
   const isFromLog = (drill: Drill): void => {
     isSyncedBy(1, 'DIFF')(drill);
-    assert.equal(drill.countOf(3, /Synchronising 1 at \w+: DIFF out of the log files/), 1);
+    assert.equal(drill.countOf(3, /Synchronising 1 at \w+: DIFF from the log files/), 1);
     assert.equal(drill.countOf(3, /Leaving LEADING/), 0);
   };
 
@@ -290,9 +290,9 @@ describe('a member that gets a history out of the log files', () => {
     drill.start(1);
     drill.settle();
     isSyncedBy(1, 'SNAP')(drill);
-    assert.equal(drill.countOf(3, /Synchronising 1 at \w+: DIFF out of the log files/), 1);
+    assert.equal(drill.countOf(3, /Synchronising 1 at \w+: DIFF from the log files/), 1);
     const why =
-      /Closing learner 1 .*: Cannot read on in "log\.\w+": the checksum of an entry is wrong/;
+      /Closing learner 1 .*: Cannot continue reading "log\.\w+": the checksum of an entry is wrong/;
     assert.equal(drill.countOf(3, why), 1);
     assert.equal(drill.read(1, '/meanwhile-11'), 'x');
   });

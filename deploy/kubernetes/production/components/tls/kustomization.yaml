@@ -1,5 +1,5 @@
 # TLS for clients and between servers, from a secret of cert-manager; the plain port is gone. On an
-# ensemble that runs already go the three steps of docs/operating.md instead.
+# ensemble that runs already go the three steps of docs/upgrading.md instead.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:

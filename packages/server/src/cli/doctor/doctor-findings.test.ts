@@ -12,7 +12,7 @@ const ROWS: readonly Row[] = [
     set: 'quorum-single',
     lines: [PORT, ...MEMBER, 'ssl.quorum.context.supplier.class=a.B'],
     found: ['KEY-REFUSED'],
-    says: /supplier\.class=a\.B": there are no classes to load/,
+    says: /supplier\.class=a\.B": Java classes cannot be loaded/,
   },
   {
     name: 'a number that is none, and all that is wrong at once',
@@ -38,7 +38,7 @@ const ROWS: readonly Row[] = [
     ],
     found: ['KEY-IGNORED'],
     not: ['KEYS-WITHOUT-EFFECT'],
-    says: /httpsPort=7443": metrics are served over plain HTTP alone/,
+    says: /httpsPort=7443": metrics use plain HTTP only/,
   },
   {
     name: 'a class of their own for authentication',
@@ -57,7 +57,7 @@ const ROWS: readonly Row[] = [
       patient.write('jaas.conf', `Server { ${module}; };`);
     },
     found: ['CONFIG-REFUSED', 'PROPERTY-UNKNOWN'],
-    says: /-Dcom\.example\n[^]*wanted principal=/,
+    says: /-Dcom\.example\n[^]*expected principal=/,
   },
   {
     name: 'keys that are not there',
@@ -104,7 +104,7 @@ const ROWS: readonly Row[] = [
       'ssl.keyStore.location=/store.bcfks',
     ],
     found: ['CONFIG-REFUSED'],
-    says: /BCFKS is not read, only PEM/,
+    says: /BCFKS is not supported; use PEM/,
   },
   {
     name: 'flags in a file, one of which needs a shell',
@@ -134,21 +134,21 @@ const ROWS: readonly Row[] = [
     lines: [PORT, 'server.1=a:1:2', 'server.1=b:1:2', 'tickTime=1', '# tickTime=2'],
     found: ['KEY-TWICE'],
     not: ['KEY-BAD'],
-    says: /^The file has "server\.1" 2 times, in lines 3 and 4: the last one counts$/m,
+    says: /^The file sets "server\.1" 2 times, on lines 3 and 4: the last value is used$/m,
   },
   {
     name: 'what is meant by a key that nobody knows',
     set: 'standalone',
     lines: [PORT, '-Dzookeeper.snapCount=5', 'SERVER2=b:1:2'],
     found: ['KEY-UNKNOWN'],
-    says: /the key is "snapCount"\nThere is no key "SERVER2": server lines begin with "server\.2="/,
+    says: /the key is "snapCount"\nUnknown key "SERVER2": server lines begin with "server\.2="/,
   },
   {
     name: 'a place that depends on where the server is started',
     set: 'standalone',
     lines: [PORT, 'dataLogDir=data/log'],
     found: ['VALUE-LITERAL'],
-    says: /^dataLogDir is "\/.*\/data\/log": it depends on where the server is started/m,
+    says: /^dataLogDir is "\/.*\/data\/log": it depends on the working directory/m,
   },
   {
     name: 'an id that is no number, and the history behind it all the same',
@@ -217,7 +217,7 @@ const ROWS: readonly Row[] = [
       fs.writeFileSync(path.join(versionDir, '../snapshot.100000010'), '');
     },
     found: ['HISTORY-EMPTY'],
-    says: /, and "snapshot\.100000010" lies in ".*", not in its version-2/,
+    says: /, and "snapshot\.100000010" is in ".*" instead of version-2/,
   },
   {
     name: 'logs among the snapshots',

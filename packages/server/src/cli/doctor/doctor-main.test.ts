@@ -33,7 +33,7 @@ describe('zabra doctor', () => {
     assert.equal(warned.code, 1);
     assert.match(
       warned.out,
-      /^warning {2}KEY-UNKNOWN\n {4}There is no key "foo"\n {4}-> correct its spelling/m,
+      /^warning {2}KEY-UNKNOWN\n {4}Unknown key "foo"\n {4}-> correct its spelling/m,
     );
     patient.configure('clientPort=0', 'foo=bar', 'tickTime=fast');
     const blocked = await doctor(patient.configFile);

@@ -14,7 +14,7 @@ const DEFERENCE_MS = 1000;
 const REMINDER_MS = 30_000;
 const REMEDY =
   'Start the members that are down. If there is no majority of intact members, stop all and ' +
-  'run "zabra recover --merge" (docs/operating.md)';
+  'run "zabra recover --merge" (docs/recovery.md)';
 
 export class Candidacy {
   readonly #parts: MemberContext;
