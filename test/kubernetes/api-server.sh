@@ -91,6 +91,22 @@ says 'a new quorum password is refused' 'would refuse the new login' 'upgrade q 
 for set in serverUsers=zookeeper\;new learnerUser=new serverUsers=new; do
   check "it changes in steps: $set" helm upgrade q $CHART --reuse-values --set "auth.quorum.$set"
 done
+logins() {
+  for key in users server-password; do
+    kubectl get secret u-zookeeper-client-auth --output "jsonpath={.data.$key}" | base64 -d
+    echo
+  done
+}
+password_of_bob() { logins | sed -n 2p | cut -d , -f 2; }
+helm install u $CHART --set 'auth.client.enabled=true,auth.client.serverUsers=alice\,bob' >/dev/null
+before=$(password_of_bob)
+says 'an upgrade fails after it has written the secret' 'Forbidden' 'upgrade u --reuse-values' \
+  '--set auth.client.serverUsers=bob,persistence.size=20Gi'
+said 'the secret still pairs the user with the password' "bob"$'\n'"$before" logins
+check 'the next upgrade has the former users' helm upgrade u $CHART --reuse-values
+said 'it gives no password to another user' "$before" password_of_bob
+says 'an upgrade that renames the StatefulSet is refused' 'by an empty one' 'upgrade u' \
+  '--set nameOverride=other'
 claim() {
   kubectl apply --filename - >/dev/null <<CLAIM
 apiVersion: v1

@@ -120,7 +120,13 @@ it('overlooks no emptied save, and replaces none by another history with its zxi
       await expect(0, /Saved/, 'snapshot', 'save', join(home, 'zoo.cfg'), saves);
       fs.mkdirSync(`${saves}version-2`);
       fs.writeFileSync(`${saves}version-2/log.1`, '');
-      await expect(1, /has the saved snapshot .* and a server's files/, 'snapshot', 'verify', saves);
+      await expect(
+        1,
+        /has the saved snapshot .* and a server's files/,
+        'snapshot',
+        'verify',
+        saves,
+      );
       fs.rmSync(`${saves}version-2`, { recursive: true });
       fs.writeFileSync(`${saves}newer`, '');
       await expect(0, /Not checked: "newer"/, 'snapshot', 'verify', saves);

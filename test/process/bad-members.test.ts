@@ -113,7 +113,10 @@ describe('a member that is none', { concurrency: 1 }, () => {
     await undisturbed(async () => {
       for (const sid of [1, 2, LEADER]) {
         await converse(port(sid, 'election'), [initOf(sid)]);
-        await waitForLine(server(sid), new RegExp(`127\\.0\\.0\\.1:\\d+ claims to be server ${sid}`));
+        await waitForLine(
+          server(sid),
+          new RegExp(`127\\.0\\.0\\.1:\\d+ claims to be server ${sid}`),
+        );
       }
       await converse(port(LEADER, 'quorum'), [followerInfo(LEADER, 1)]);
       await waitForLine(server(LEADER), /Closing learner 3 .*: it has the same sid as this server/);

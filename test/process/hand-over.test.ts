@@ -200,7 +200,10 @@ describe('the leadership of three moves without an end of any', { concurrency: 1
       async ({ ensemble, leader, guest }) => {
         const { code, text } = await zabra('hand-over', `127.0.0.1:${leader.clientPort}`);
         assert.equal(code, 1);
-        assert.match(text, /cannot transfer leadership: ydld is not executed because it is not in the/);
+        assert.match(
+          text,
+          /cannot transfer leadership: ydld is not executed because it is not in the/,
+        );
         assert.equal(await ensemble.leader(), leader);
         await guest.close();
       },

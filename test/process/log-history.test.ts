@@ -122,7 +122,10 @@ describe('a follower that was away for longer than memory remembers', { concurre
       const from = away.log().length;
       away.start();
       assert.equal(await howItCame(away, from), 'SNAP');
-      assert.match(leader.log(), /Closing learner \d .*Cannot continue reading "log\.\w+": the checksum/);
+      assert.match(
+        leader.log(),
+        /Closing learner \d .*Cannot continue reading "log\.\w+": the checksum/,
+      );
       await assertSame(ensemble);
     });
   });

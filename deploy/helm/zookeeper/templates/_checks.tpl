@@ -85,6 +85,21 @@
 {{- end -}}
 {{- end -}}
 
+{{- /* Under another name, Helm would delete the StatefulSet and start one on empty volumes. */ -}}
+{{- define "zookeeper.checkName" -}}
+{{- if and .Release.IsUpgrade (not (include "zookeeper.liveSet" . | fromYaml)) -}}
+{{- $own := include "zookeeper.selector" . | fromYaml -}}
+{{- /* A parent chart may have several ensembles, under aliases. */ -}}
+{{- if not (contains "/charts/" .Template.BasePath) }}{{ $own = omit $own "app.kubernetes.io/name" }}{{ end -}}
+{{- range (lookup "apps/v1" "StatefulSet" .Release.Namespace "").items -}}
+{{- $labels := .metadata.labels | default dict -}}
+{{- if eq (toJson (mustMerge (dict) $own $labels)) (toJson $labels) -}}
+{{- fail (printf "This upgrade would replace the StatefulSet %s by an empty one, %s. Set fullnameOverride=%s. A name of more than 50 characters cannot be kept: move the data by a backup; see docs/kubernetes-migration.md" .metadata.name (include "zookeeper.fullname" $) .metadata.name) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
 {{- /* Their volumes have data and no member list. Pods on old ones could later elect each other. */ -}}
 {{- define "zookeeper.checkLeftClaims" -}}
 {{- $live := include "zookeeper.liveSet" . | fromYaml -}}

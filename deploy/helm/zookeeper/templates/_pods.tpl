@@ -49,7 +49,12 @@ securityContext: {{- include "zookeeper.securityContext" (dict "root" . "context
 {{- $_ := set $env $login.enableVariable "yes" -}}
 {{- $_ = set $env (print $login.userPrefix "_USER") $login.user -}}
 {{- $_ = set $env (print $login.userPrefix "_PASSWORD_FILE") (printf "/etc/zookeeper/%s-auth/%s" $kind $login.passwordKey) -}}
+{{- if $login.isExisting -}}
 {{- $_ = set $env (print $login.usersPrefix "_USERS") (join "," $login.users) -}}
+{{- else -}}
+{{- /* Passwords belong to users by position, so a pod must get both from one version of the secret. */ -}}
+{{- $_ = set $env (print $login.usersPrefix "_USERS_FILE") (printf "/etc/zookeeper/%s-auth/users" $kind) -}}
+{{- end -}}
 {{- $_ = set $env (print $login.usersPrefix "_PASSWORDS_FILE") (printf "/etc/zookeeper/%s-auth/%s" $kind $login.passwordsKey) -}}
 {{- if eq $kind "client" -}}
 {{- $_ = set $env "ALLOW_ANONYMOUS_LOGIN" (eq (toString $root.Values.auth.client.required) "false" | ternary "yes" "no") -}}

@@ -17,9 +17,10 @@ data:
 {{- if and $login.passwords (ne (len $login.passwords) (len $login.users)) }}
 {{- fail (printf "auth.%s.serverPasswords needs one password for each of serverUsers" $kind) }}
 {{- end }}
-{{- /* The secret does not say whose passwords it has; the running pods do. */}}
-{{- $stored := regexSplit "[,;\\s]+" (get ((lookup "v1" "Secret" $.Release.Namespace $login.secret).data | default dict) $login.passwordsKey | b64dec) -1 | compact }}
-{{- $before := get (include "zookeeper.liveVariables" $ | fromYaml) (print $login.usersPrefix "_USERS") }}
+{{- $data := (lookup "v1" "Secret" $.Release.Namespace $login.secret).data | default dict }}
+{{- $stored := regexSplit "[,;\\s]+" (get $data $login.passwordsKey | b64dec) -1 | compact }}
+{{- /* Bitnami's secret does not say whose passwords it has; their pods do. */}}
+{{- $before := get $data "users" | b64dec | default (get (include "zookeeper.liveVariables" $ | fromYaml) (print $login.usersPrefix "_USERS")) }}
 {{- $kept := dict }}
 {{- range $index, $user := regexSplit "[,;\\s]+" $before -1 | compact | default $login.users }}
 {{- if lt $index (len $stored) }}{{ $_ := set $kept $user (index $stored $index) }}{{ end }}
@@ -45,6 +46,7 @@ apiVersion: v1
 kind: Secret
 metadata: {{- include "zookeeper.metadata" (dict "root" $ "name" $login.secret) | nindent 2 }}
 data:
+  users: {{ join "," $login.users | b64enc | quote }}
   {{ $login.passwordKey }}: {{ b64enc $own | quote }}
   {{ $login.passwordsKey }}: {{ join "," $passwords | b64enc | quote }}
 {{- end }}

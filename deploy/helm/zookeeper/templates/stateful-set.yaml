@@ -1,4 +1,5 @@
 {{- include "zookeeper.checkValues" . }}
+{{- include "zookeeper.checkName" . }}
 {{- include "zookeeper.checkUpgrade" . }}
 {{- include "zookeeper.checkLeftClaims" . }}
 {{- /* Then a pod must become ready without a quorum, or the next one is never created. */}}

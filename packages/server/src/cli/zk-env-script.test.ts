@@ -102,7 +102,10 @@ describe('zkEnv.sh', () => {
   it('starts nothing without the flags of a file that no shell can read', () => {
     const { status, stdout, stderr } = sourced('java.env', Buffer.from('\ufeffA=1', 'utf16le'));
     assert.deepEqual([status, stdout], [1, '']);
-    assert.match(String(stderr), /^Cannot read ".*java\.env": it is UTF-16, expected plain text\n$/);
+    assert.match(
+      String(stderr),
+      /^Cannot read ".*java\.env": it is UTF-16, expected plain text\n$/,
+    );
   });
 });
 

@@ -156,7 +156,10 @@ test('clientSecurity refuses a login that it cannot make, and shows no password'
       file,
       /"Client" of ".*jaas.conf": expected a username and a password\. To connect without SASL/,
     ],
-    [`${file} -Dzookeeper.sasl.clientconfig=Kerberos`, /expected useTicketCache=true, or useKeyTab/],
+    [
+      `${file} -Dzookeeper.sasl.clientconfig=Kerberos`,
+      /expected useTicketCache=true, or useKeyTab/,
+    ],
     [`${file} -Dzookeeper.sasl.clientconfig=No`, /"No" of zookeeper.*: ".*" has no such section\./],
     ['-Dzookeeper.sasl.clientconfig=No', /there is no JAAS file\./],
     ['-Djava.security.auth.login.config=/nowhere', /Cannot use the JAAS file "\/nowhere": ENOENT/],

@@ -44,7 +44,10 @@ describe('checkHeapVariables', () => {
     [{ JVMFLAGS: '-Xmx1025M' }, `Cannot use "-Xmx1025M" of JVMFLAGS${LIMIT}`],
     [{ KAFKA_HEAP_OPTS: '-Xmx9g -Xms1g' }, `Cannot use "-Xmx9g" of KAFKA_HEAP_OPTS${LIMIT}`],
     [{ ZK_SERVER_HEAP: '2000' }, `Cannot use "ZK_SERVER_HEAP=2000"${LIMIT}`],
-    [{ JVMFLAGS: '-Xmxlots' }, 'Cannot read "-Xmxlots" of JVMFLAGS: expected bytes, like 512m or 2g'],
+    [
+      { JVMFLAGS: '-Xmxlots' },
+      'Cannot read "-Xmxlots" of JVMFLAGS: expected bytes, like 512m or 2g',
+    ],
   ];
   for (const [environment, message] of refused) {
     it(`refuses ${JSON.stringify(environment)}`, () => {
