@@ -96,15 +96,15 @@ function ratiosTo(name: SideName, { slices }: Comparison): number[] {
 }
 
 const HEADS = [
-  'shape',
+  'workload',
   'servers',
-  'side',
+  'system',
   'operations /s',
-  'Zabra to it',
-  'wanted',
+  'ratio',
+  'target',
   'p50 ms',
   'p99 ms',
-  'processor µs each',
+  'CPU µs each',
   'disk MB/s',
 ];
 
