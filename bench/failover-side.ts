@@ -5,10 +5,10 @@
  */
 
 import { connect } from '@zabra/client';
-import { TestEnsemble } from '../test/process/ensemble.ts';
-import { askSrvr, askWord } from '../test/process/four-letter-word.ts';
-import type { ServerKind, ServerProcess } from '../test/process/server-process.ts';
-import { waitFor } from '../test/process/wait-for.ts';
+import { TestEnsemble } from '../test/integration/process/ensemble.ts';
+import { askSrvr, askWord } from '../test/integration/process/four-letter-word.ts';
+import type { ServerKind, ServerProcess } from '../test/integration/process/server-process.ts';
+import { waitFor } from '../test/integration/process/wait-for.ts';
 import { type Acknowledgement, SteadyWriter } from './steady-writer.ts';
 
 /** SIGKILL, SIGTERM, or the word by which a server of ours gives up the lead and lives on. */

@@ -14,7 +14,7 @@ import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { cpus } from 'node:os';
 import { parseArgs } from 'node:util';
-import { ROOT as CHECKOUT, type ServerKind } from '../test/process/server-process.ts';
+import { ROOT as CHECKOUT, type ServerKind } from '../test/integration/process/server-process.ts';
 import { type FailoverEvent, type FailoverRound, FailoverSide } from './failover-side.ts';
 import { javaVersion, median, numberOf, quantile } from './figures.ts';
 
@@ -107,7 +107,10 @@ function tableOf(rows: readonly Row[]): string {
 const shown = (ms: number): string => ms.toFixed(1);
 
 async function main(): Promise<void> {
-  execFileSync('bash', ['test/interop/install-peers.sh'], { cwd: CHECKOUT, stdio: 'inherit' });
+  execFileSync('bash', ['test/integration/interop/install-peers.sh'], {
+    cwd: CHECKOUT,
+    stdio: 'inherit',
+  });
   const sides: FailoverSide[] = [];
   let failed = true;
   try {

@@ -17,7 +17,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { cpus } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { ROOT as CHECKOUT } from '../test/process/server-process.ts';
+import { ROOT as CHECKOUT } from '../test/integration/process/server-process.ts';
 import { javaVersion, median, numberOf } from './figures.ts';
 import { type Ratios, verdictsOf } from './guard.ts';
 import { LimitProcess } from './limit-process.ts';
@@ -104,7 +104,7 @@ const HEADS = [
   'target',
   'p50 ms',
   'p99 ms',
-  'CPU µs each',
+  'CPU µs per operation',
   'disk MB/s',
 ];
 
@@ -158,7 +158,10 @@ function keep(ratios: Ratios, machine: string): void {
 
 async function main(): Promise<void> {
   const kept = values.guard && !values.keep ? readKept() : null;
-  execFileSync('bash', ['test/interop/install-peers.sh'], { cwd: CHECKOUT, stdio: 'inherit' });
+  execFileSync('bash', ['test/integration/interop/install-peers.sh'], {
+    cwd: CHECKOUT,
+    stdio: 'inherit',
+  });
   const shapes = values.quick || isGuard ? QUICK_SHAPES : FULL_SHAPES;
   const comparisons = shapes.map((shape) => {
     // How far from it we are is the disk's affair as well: that no fault of ours changes.

@@ -6,7 +6,7 @@
  */
 
 import * as z from '@zabra/client';
-import { TestEnsemble } from '../test/process/ensemble.ts';
+import { TestEnsemble } from '../test/integration/process/ensemble.ts';
 import { median } from './figures.ts';
 
 const SAMPLES = 300;

@@ -7,7 +7,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { PATIENT, TestEnsemble } from '../test/process/ensemble.ts';
+import { PATIENT, TestEnsemble } from '../test/integration/process/ensemble.ts';
 import { median, medianInterval, numberOf } from './figures.ts';
 import { usageOf } from './process-usage.ts';
 import { PAUSE_SIGNAL, RESUME_SIGNAL } from './scrub-switch.ts';

@@ -6,8 +6,8 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { OpCode } from '@zabra/protocol';
-import { TestEnsemble } from '../test/process/ensemble.ts';
-import type { ServerKind, ServerProcess } from '../test/process/server-process.ts';
+import { TestEnsemble } from '../test/integration/process/ensemble.ts';
+import type { ServerKind, ServerProcess } from '../test/integration/process/server-process.ts';
 import { median, quantile } from './figures.ts';
 import { LoadConnection } from './load-connection.ts';
 import { usageOf } from './process-usage.ts';

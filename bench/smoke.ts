@@ -6,7 +6,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from '@zabra/client';
-import type { TestEnsemble } from '../test/process/ensemble.ts';
+import type { TestEnsemble } from '../test/integration/process/ensemble.ts';
 import { type BenchShape, FULL_SHAPES, pathOf } from './shapes.ts';
 import { Side } from './side.ts';
 

@@ -20,9 +20,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { connect } from '@zabra/client';
-import { TestEnsemble } from '../test/process/ensemble.ts';
-import { askWord } from '../test/process/four-letter-word.ts';
-import { ROOT as CHECKOUT, type ServerKind } from '../test/process/server-process.ts';
+import { TestEnsemble } from '../test/integration/process/ensemble.ts';
+import { askWord } from '../test/integration/process/four-letter-word.ts';
+import { ROOT as CHECKOUT, type ServerKind } from '../test/integration/process/server-process.ts';
 import { BulkWriter, multisOf } from './bulk-writer.ts';
 import { median } from './figures.ts';
 import { type Latency, PacedLoad } from './paced-load.ts';
@@ -223,7 +223,10 @@ async function run(ensemble: TestEnsemble, shape: Shape): Promise<boolean> {
 
 const kind = values.kind as ServerKind;
 if (kind !== 'zabra') {
-  execFileSync('bash', ['test/interop/install-peers.sh'], { cwd: CHECKOUT, stdio: 'inherit' });
+  execFileSync('bash', ['test/integration/interop/install-peers.sh'], {
+    cwd: CHECKOUT,
+    stdio: 'inherit',
+  });
 }
 let isGood = true;
 for (const shape of SHAPES) {

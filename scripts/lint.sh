@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Lint, floating promises and format; what no linter can see is in test/tidy.
+# Lint, floating promises and format; what no linter can see is in test/local/tidy.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 status=0

@@ -37,12 +37,12 @@ night_damage() {
 night_chaos() {
   install_peers
   part 'chaos' env ZABRA_CHAOS_SECONDS=1200 \
-    node scripts/run-tests.mjs test/chaos test/dist/chaos 1 "$FILE_MINUTES"
+    node scripts/run-tests.mjs test/integration/chaos test/dist/integration/chaos 1 "$FILE_MINUTES"
 }
 
 night_limits() {
   part 'memory limits' env ZABRA_LIMIT_MIB=512 node scripts/run-tests.mjs \
-    test/limits/memory.test.ts test/dist/limits/memory.test.js 1 "$FILE_MINUTES"
+    test/system/limits/memory.test.ts test/dist/system/limits/memory.test.js 1 "$FILE_MINUTES"
 }
 
 night_ensembles() {
@@ -52,24 +52,24 @@ night_ensembles() {
 
 night_mutations() {
   part 'mutations' env ZABRA_NIGHT=1 \
-    node scripts/run-tests.mjs test/mutations test/dist/mutations 2 "$FILE_MINUTES"
+    node scripts/run-tests.mjs test/slow/mutations test/dist/slow/mutations 2 "$FILE_MINUTES"
 }
 
 night_fuzz() {
-  part "fuzz from seed $seed" node test/dist/fuzz/main.js --seed "$seed" --count 10000000
+  part "fuzz from seed $seed" node test/dist/local/fuzz/main.js --seed "$seed" --count 10000000
 }
 
 night_recipes() {
-  part "recipes from seed $seed" node test/dist/recipes/main.js "$seed" 1000
+  part "recipes from seed $seed" node test/dist/slow/recipes/main.js "$seed" 1000
   part "contract of the recipes with seed $seed" env ZABRA_NIGHT=1 ZABRA_SEED="$seed" \
-    node scripts/run-tests.mjs test/recipes test/dist/recipes 2 "$FILE_MINUTES"
+    node scripts/run-tests.mjs test/slow/recipes test/dist/slow/recipes 2 "$FILE_MINUTES"
   part 'queue under 50 leader kills' env ZABRA_NIGHT=1 node scripts/run-tests.mjs \
-    test/process/acked-queue.test.ts test/dist/process/acked-queue.test.js 1 "$FILE_MINUTES"
+    test/integration/process/acked-queue.test.ts test/dist/integration/process/acked-queue.test.js 1 "$FILE_MINUTES"
 }
 
 night_interop() {
   install_peers
-  part 'interoperation' node scripts/run-processes.mjs 2 "$FILE_MINUTES" test/interop
+  part 'interoperation' node scripts/run-processes.mjs 2 "$FILE_MINUTES" test/integration/interop
 }
 
 night_mixed-recipes() {
@@ -82,8 +82,8 @@ night_large-trees() {
 
 night_backups() {
   part 'model of the archive' env ZABRA_SEEDS=500 \
-    node scripts/run-tests.mjs test/backups test/dist/backups 1 "$FILE_MINUTES"
-  part 'large imports' node test/dist/backups/large-import.js
+    node scripts/run-tests.mjs test/slow/backups test/dist/slow/backups 1 "$FILE_MINUTES"
+  part 'large imports' node test/dist/slow/backups/large-import.js
 }
 
 night_differential() {
@@ -92,7 +92,7 @@ night_differential() {
 
 night_kazoo-handlers() {
   install_peers
-  part 'kazoo over gevent and eventlet' node scripts/run-processes.mjs 1 "$FILE_MINUTES" test/night
+  part 'kazoo over gevent and eventlet' node scripts/run-processes.mjs 1 "$FILE_MINUTES" test/integration/night
 }
 
 night_admission() {
@@ -100,28 +100,28 @@ night_admission() {
   local server
   for server in apache-3.9.5 apache-3.10.0; do
     part "admission on $server" env ZABRA_ADMISSION_SERVER=$server \
-      node scripts/run-tests.mjs test/admission test/dist/admission 2 "$FILE_MINUTES"
+      node scripts/run-tests.mjs test/integration/admission test/dist/integration/admission 2 "$FILE_MINUTES"
   done
 }
 
 night_release() {
-  part 'release' bash test/image/release.sh
+  part 'release' bash test/system/image/release.sh
 }
 
 night_kubernetes() {
-  part 'image from source' bash test/image/from-source.sh
-  part 'kubernetes' bash test/kubernetes/tier2/run.sh
+  part 'image from source' bash test/system/image/from-source.sh
+  part 'kubernetes' bash test/system/kubernetes/run.sh
 }
 
 # interop_file NAME VARIABLE=VALUE...
 interop_file() {
   install_peers
   part "$1 with peers" env "${@:2}" node scripts/run-tests.mjs \
-    "test/interop/$1.test.ts" "test/dist/interop/$1.test.js" 1 "$FILE_MINUTES"
+    "test/integration/interop/$1.test.ts" "test/dist/integration/interop/$1.test.js" 1 "$FILE_MINUTES"
 }
 
 install_peers() {
-  [ -n "${has_peers:-}" ] || part 'peers' bash test/interop/install-peers.sh
+  [ -n "${has_peers:-}" ] || part 'peers' bash test/integration/interop/install-peers.sh
   has_peers=1
 }
 

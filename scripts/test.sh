@@ -27,12 +27,12 @@ UNIT_SUITES=(
   packages/server/src/zab
 )
 SYSTEM_SUITES=(
-  test/contracts
-  test/exports
-  test/fuzz
-  test/kubernetes
-  test/scenarios
-  test/tidy
+  test/local/contracts
+  test/local/exports
+  test/local/fuzz
+  test/local/manifests
+  test/local/scenarios
+  test/local/tidy
 )
 
 part 'build' bash scripts/build.sh

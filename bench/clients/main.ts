@@ -11,8 +11,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { connect } from '@zabra/client';
-import { TestEnsemble } from '../../test/process/ensemble.ts';
-import { CACHE, ROOT } from '../../test/process/server-process.ts';
+import { TestEnsemble } from '../../test/integration/process/ensemble.ts';
+import { CACHE, ROOT } from '../../test/integration/process/server-process.ts';
 import { median, numberOf } from '../figures.ts';
 
 const { values } = parseArgs({

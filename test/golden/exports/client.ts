@@ -1,7 +1,7 @@
 import * as c from '@zabra/client';
 import type * as s from '@zabra/client/session';
 import type * as p from '@zabra/protocol';
-import type { All, Has, Same } from '../../exports/kept.ts';
+import type { All, Has, Same } from '../../local/exports/kept.ts';
 
 export const values: readonly unknown[] = [
   c.CREATOR_ALL_ACL satisfies typeof p.CREATOR_ALL_ACL,

@@ -1,5 +1,5 @@
 import * as p from '@zabra/protocol';
-import type { All, Has, Same } from '../../exports/kept.ts';
+import type { All, Has, Same } from '../../local/exports/kept.ts';
 
 export const values: readonly unknown[] = [
   p.AUTH_BYTES_MAX satisfies number,

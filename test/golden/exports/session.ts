@@ -1,6 +1,6 @@
 import * as s from '@zabra/client/session';
 import type * as p from '@zabra/protocol';
-import type { All, Has, Same } from '../../exports/kept.ts';
+import type { All, Has, Same } from '../../local/exports/kept.ts';
 
 export const values: readonly unknown[] = [
   s.AddWatchRequest satisfies new (path: string, mode: number, watcher: s.Watcher) => s.AddWatchRequest,

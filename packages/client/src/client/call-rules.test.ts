@@ -1,7 +1,7 @@
 /**
  * Tests calls from untyped programs. A call that would produce a wrong result is rejected with the
  * name of the bad argument, sends and registers nothing, and throws only the client's own errors.
- * `test/releases` compares the accepted calls with earlier releases.
+ * `test/integration/releases` compares the accepted calls with earlier releases.
  */
 
 import assert from 'node:assert/strict';

@@ -2,7 +2,7 @@
  * The disk interface of the state machine: requests that are submitted through a lane, their
  * completions, and bounded synchronous reads for recovery. `io/disk/file-disk` and
  * `sim/world/sim-disk` implement it and pass the same contract suite
- * (`test/contracts/disk-contract`).
+ * (`test/local/contracts/disk-contract`).
  *
  * Requests on one channel are executed and completed strictly in submission order; the two channels
  * ('log' and 'snap') are independent. A request completes only when everything that it guarantees

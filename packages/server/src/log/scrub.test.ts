@@ -1,6 +1,6 @@
 /**
  * The scrub of a standalone server: its repairs, its rate, and errors that are not damage.
- * Simulated ensembles cover each kind of file and damage (`test/damage`).
+ * Simulated ensembles cover each kind of file and damage (`test/slow/damage`).
  */
 
 import assert from 'node:assert/strict';

@@ -1,5 +1,5 @@
 /**
- * Damaged disks in simulated ensembles (ADR 31). `test/damage` covers each kind of file and damage;
+ * Damaged disks in simulated ensembles (ADR 31). `test/slow/damage` covers each kind of file and damage;
  * this file has the more complex cases and regression seeds.
  */
 

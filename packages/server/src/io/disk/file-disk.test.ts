@@ -1,5 +1,5 @@
 /**
- * Tests FileDisk beyond the disk contract in `test/contracts`: it stops after a failure, leaves no
+ * Tests FileDisk beyond the disk contract in `test/local/contracts`: it stops after a failure, leaves no
  * partial file under a name that recovery reads, and reports the duration of log writes.
  */
 

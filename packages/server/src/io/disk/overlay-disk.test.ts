@@ -1,5 +1,5 @@
 /**
- * Tests the dry-run disk beyond the contract in `test/contracts`: real files can be read, truncated
+ * Tests the dry-run disk beyond the contract in `test/local/contracts`: real files can be read, truncated
  * and renamed without being modified, and the changes are recorded.
  */
 

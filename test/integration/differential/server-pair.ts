@@ -1,0 +1,103 @@
+/**
+ * ServerPair: Apache's server and ours, fresh and with the same configuration. What would happen by
+ * itself at times of its own is switched off or put off to the end of the world: sessions outlive
+ * the run, nothing sweeps containers, and no disk is waited for.
+ */
+
+import { TestEnsemble } from '../process/ensemble.ts';
+import type { ApacheKind, ServerKind } from '../process/server-process.ts';
+import { SUPER_DIGEST } from './acls.ts';
+import type { ApachePeer } from './apache-peer.ts';
+import type { Ports } from './comparison.ts';
+
+const PLAIN_CONFIGURATION: readonly string[] = [
+  'forceSync=no',
+  'minSessionTimeout=3600000',
+  'maxSessionTimeout=7200000',
+  `DigestAuthenticationProvider.superDigest=${SUPER_DIGEST}`,
+];
+export const CONFIGURATION: readonly string[] = [
+  ...PLAIN_CONFIGURATION,
+  'extendedTypesEnabled=true',
+  'enforceQuota=true',
+];
+/** It has no key in `zoo.cfg`: every JVM reads the one variable, our server the other. */
+const NO_SWEEPS = '-Dznode.container.checkIntervalMs=100000000';
+
+/** Of either ensemble: clients of one that has several members speak to one that follows. */
+const MEMBER_COUNT: Readonly<Record<ApachePeer, number>> = {
+  '3.10.0': 1,
+  '3.9.5': 1,
+  '3.9.5-follower': 2,
+  '3.9.5-plain': 1,
+  '3.8.0': 1,
+};
+
+const REAL_KIND: Readonly<Record<ApachePeer, ApacheKind>> = {
+  '3.10.0': 'apache-3.10.0',
+  '3.9.5': 'apache-3.9.5',
+  '3.9.5-follower': 'apache-3.9.5',
+  '3.9.5-plain': 'apache-3.9.5',
+  '3.8.0': 'apache-3.8.0',
+};
+
+export interface PairOptions {
+  /** Whose rules the comparison follows. */
+  readonly peer: ApachePeer;
+  /** The server that is right. */
+  readonly realKind: ServerKind;
+  /** Lines for its configuration alone. */
+  readonly realExtra: readonly string[];
+}
+
+export function apachePair(peer: ApachePeer): PairOptions {
+  return { peer, realKind: REAL_KIND[peer], realExtra: [] };
+}
+
+export class ServerPair {
+  readonly #real: TestEnsemble;
+  readonly #ours: TestEnsemble;
+  readonly ports: Ports;
+
+  private constructor(real: TestEnsemble, ours: TestEnsemble, ports: Ports) {
+    this.#real = real;
+    this.#ours = ours;
+    this.ports = ports;
+  }
+
+  static async start({ peer, realKind, realExtra }: PairOptions): Promise<ServerPair> {
+    process.env['JAVA_TOOL_OPTIONS'] = NO_SWEEPS;
+    process.env['SERVER_JVMFLAGS'] = NO_SWEEPS;
+    const lines = peer === '3.9.5-plain' ? PLAIN_CONFIGURATION : CONFIGURATION;
+    const create = async (kind: ServerKind, extra: readonly string[]): Promise<TestEnsemble> => {
+      const kinds = Array.from({ length: MEMBER_COUNT[peer] }, () => kind);
+      return await TestEnsemble.create({ kinds, extra });
+    };
+    const real = await create(realKind, [...lines, ...realExtra]);
+    const ours = await create('zabra', lines);
+    await Promise.all([real.start(), ours.start()]);
+    const ports = { real: await portOf(real), ours: await portOf(ours) };
+    if (MEMBER_COUNT[peer] === 1) return new ServerPair(real, ours, ports);
+    return new ServerPair(real, ours, { ...ports, realLeader: (await real.leader()).clientPort });
+  }
+
+  /** Prints the log of a server that has ended by itself. */
+  async end(): Promise<void> {
+    await Promise.all(
+      [this.#real, this.#ours].map((ensemble) => ensemble.end(!isRunning(ensemble))),
+    );
+  }
+}
+
+function isRunning(ensemble: TestEnsemble): boolean {
+  return ensemble.servers.every((server) => server.running);
+}
+
+/** Of a server that does not lead others. */
+async function portOf(ensemble: TestEnsemble): Promise<number> {
+  for (const server of ensemble.servers) {
+    // A server that gives no answer is of no role yet.
+    if ((await server.waitUntilServing()) !== 'leader') return server.clientPort;
+  }
+  throw new Error('All servers lead');
+}

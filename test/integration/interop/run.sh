@@ -1,0 +1,11 @@
+#!/usr/bin/env bash
+# Everything that needs more than Node: installs the peers, builds, and runs the suites against real
+# servers and clients of others. A missing peer is a failure. Ends with "N passed, N failed".
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
+. scripts/parts.sh
+
+part 'peers' bash test/integration/interop/install-peers.sh
+part 'build' bash scripts/build.sh
+part 'suites' node scripts/run-processes.mjs 2 15 test/integration/third-party test/integration/interop test/integration/differential
+parts_end

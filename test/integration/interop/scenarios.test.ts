@@ -1,0 +1,215 @@
+/**
+ * The scenarios of quorum-protocol.md 22 that can be staged from outside, in ensembles of both
+ * kinds. Servers of ours must always be equal. Those of 3.8.0 are known to lose their way under
+ * load: there it is asked only that leader and clients do not suffer.
+ */
+
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { connect } from '@zabra/client';
+import { refusedBytes, sendAndForget } from '../process/bad-peer.ts';
+import { askSrvr } from '../process/four-letter-word.ts';
+import { portOf } from '../process/quorum-security.test-kit.ts';
+import { runningMs } from '../process/running-clock.ts';
+import type { ServerProcess } from '../process/server-process.ts';
+import { waitFor } from '../process/wait-for.ts';
+import { longestGapMs, Writer } from '../process/writer.ts';
+import { MixedEnsemble } from './mixed-ensemble.ts';
+
+const SESSION_TIMEOUT_MS = 20_000;
+const WRITES_PER_SECOND = 200;
+const MORE_THAN_THE_RING = 700;
+const APACHE = 'apache-3.9.5';
+
+/** A client that writes through one server while `use` runs; nothing it was told is lost. */
+async function underLoad(server: ServerProcess, use: () => Promise<void>): Promise<void> {
+  await using zk = await connect(`127.0.0.1:${server.clientPort}`, {
+    sessionTimeoutMs: SESSION_TIMEOUT_MS,
+  });
+  const root = `/load-${server.clientPort}-${Date.now()}`;
+  await zk.create(root);
+  const writer = new Writer(zk, root);
+  writer.start(WRITES_PER_SECOND);
+  await waitFor('the first writes', 10_000, () => writer.acknowledged.length > 20);
+  await use();
+  await writer.stop();
+  const gapMs = longestGapMs(writer.acknowledgedMs, writer.startedMs);
+  assert.ok(gapMs < 5000, `no write was acknowledged for ${gapMs} ms`);
+  // The members may just have no leader.
+  const { children } = await waitFor('the list of writes', 10_000, () => zk.getChildren(root));
+  const present = new Set(children);
+  assert.deepEqual(
+    writer.acknowledged.filter((n) => !present.has(`n-${n}`)),
+    [],
+  );
+}
+
+function reignsOf(server: ServerProcess): number {
+  return [...server.log().matchAll(/Leaving LEADING/g)].length;
+}
+
+describe('scenarios with Apache, one leader for all of them', { concurrency: 1 }, () => {
+  it('S6, S7, S15: a server of 3.8.0 joins under load, and its leader stays', async () => {
+    const kinds = ['apache-3.8.0', 'zabra', 'zabra'] as const;
+    await MixedEnsemble.run({ kinds, leader: 3 }, async (ensemble) => {
+      const [first, second, third] = [1, 2, 3].map((sid) => ensemble.server(sid));
+      assert.ok(first !== undefined && second !== undefined && third !== undefined);
+      const before = reignsOf(third);
+      await underLoad(second, async () => {
+        for (let round = 0; round < 3; round++) {
+          await first.end('SIGTERM');
+          first.start();
+          await first.waitUntilServing(60_000);
+        }
+      });
+      assert.equal(reignsOf(third), before);
+      await ensemble.assertLeader(3);
+    });
+  });
+
+  it('S5, S13, S15: a server of 3.9.5 joins under load, by DIFF and by SNAP', async () => {
+    const kinds = [APACHE, 'zabra', 'zabra'] as const;
+    await MixedEnsemble.run({ kinds, leader: 3 }, async (ensemble) => {
+      const first = ensemble.server(1);
+      await ensemble.writeThroughAll();
+      await underLoad(ensemble.server(2), async () => {
+        await first.end('SIGKILL');
+        await ensemble.rejoin(first, 'DIFF');
+        await first.end('SIGKILL');
+        ensemble.wipe(first);
+        await ensemble.rejoin(first, 'SNAP');
+      });
+      await ensemble.assertLeader(3);
+      await ensemble.assertEqual();
+    });
+  });
+
+  it('S19, S20: garbage and late joiners find the leader where it is', async () => {
+    const kinds = ['zabra', APACHE, 'zabra'] as const;
+    await MixedEnsemble.run({ kinds, leader: 3 }, async (ensemble) => {
+      const before = reignsOf(ensemble.server(3));
+      await ensemble.writeThroughAll();
+      await underLoad(ensemble.server(3), async () => {
+        for (const [index, server] of ensemble.servers.entries()) {
+          const port = portOf(server, index + 1, 'election');
+          for (const bytes of refusedBytes()) await sendAndForget(port, bytes);
+        }
+        for (const sid of [1, 2]) {
+          await ensemble.server(sid).end('SIGKILL');
+          await ensemble.start(sid);
+        }
+      });
+      assert.equal(reignsOf(ensemble.server(3)), before);
+      await ensemble.assertLeader(3);
+      await ensemble.assertEqual();
+    });
+  });
+});
+
+describe('scenarios with Apache, where the leader changes', { concurrency: 1 }, () => {
+  it('S8: whose leader dies under load ends with what the others have', async () => {
+    const kinds = ['zabra', 'zabra', APACHE] as const;
+    await MixedEnsemble.run({ kinds, leader: 3 }, async (ensemble) => {
+      await ensemble.writeThroughAll();
+      for (const sid of [3, 2]) {
+        await underLoad(
+          ensemble.server(1),
+          async () =>
+            await ensemble
+              .server(sid)
+              .end('SIGKILL')
+              .then(() => undefined),
+        );
+        await ensemble.start(sid);
+      }
+      await Promise.all(ensemble.servers.map((server) => server.end('SIGKILL')));
+      await ensemble.start(1, 2, 3);
+      await ensemble.assertEqual();
+    });
+  });
+
+  it('S9: a server of 3.9.5 that had another history leads, and nobody gets that', async () => {
+    const kinds = ['zabra', 'zabra', APACHE] as const;
+    await MixedEnsemble.run({ kinds, leader: 3 }, async (ensemble) => {
+      await ensemble.writeThroughAll();
+      const third = await ensemble.leaveTailAtLeader();
+      await ensemble.start(1, 2);
+      await ensemble.server(1).end('SIGKILL');
+      await ensemble.rejoin(third, 'SNAP');
+      await ensemble.writeOften(third, MORE_THAN_THE_RING);
+      await ensemble.server(2).end('SIGKILL');
+      await ensemble.start(1);
+      await ensemble.start(2);
+      await ensemble.assertNoTail();
+      await ensemble.writeThroughAll();
+      await ensemble.assertEqual();
+    });
+  });
+
+  it('S14: what came from a leader of 3.9.5 is passed on to another server of 3.9.5', async () => {
+    const kinds = [APACHE, 'zabra', APACHE] as const;
+    await MixedEnsemble.run({ kinds, leader: 3 }, async (ensemble) => {
+      const [first, second] = [ensemble.server(1), ensemble.server(2)];
+      await ensemble.writeThroughAll();
+      await second.end('SIGKILL');
+      await ensemble.writeThrough(first);
+      await ensemble.rejoin(second, 'DIFF');
+      await first.end('SIGKILL');
+      await ensemble.writeThrough(second);
+      await ensemble.server(3).end('SIGKILL');
+      await ensemble.rejoin(first, 'DIFF');
+      await ensemble.assertLeader(2);
+      await ensemble.start(3);
+      await ensemble.assertEqual();
+    });
+  });
+
+  it('S16: a server of 3.9.5 that served readers alone has nothing of its own', async () => {
+    const environment = { JDK_JAVA_OPTIONS: '-Dreadonlymode.enabled=true' };
+    const kinds = [APACHE, 'zabra', 'zabra'] as const;
+    const extra = ['localSessionsEnabled=true', 'localSessionsUpgradingEnabled=true'];
+    await MixedEnsemble.run({ kinds, leader: 3, environment, extra }, async (ensemble) => {
+      await ensemble.writeThroughAll();
+      const first = ensemble.server(1);
+      for (const sid of [2, 3]) await ensemble.server(sid).end('SIGKILL');
+      await waitFor('read-only mode', 60_000, async () => (await first.mode()) === 'read-only');
+      const reader = await connect(`127.0.0.1:${first.clientPort}`, {
+        readOnly: true,
+        sessionTimeoutMs: SESSION_TIMEOUT_MS,
+      });
+      assert.ok((await reader.getChildren('/')).children.length > 1);
+      await ensemble.start(2, 3);
+      // Until it has found them it serves its readers on.
+      await waitFor('a follower', 60_000, async () => (await first.mode()) === 'follower');
+      await reader.close();
+      await ensemble.writeThroughAll();
+      await ensemble.assertEqual();
+    });
+  });
+
+  it('S18: a server of 3.9.5 that does not answer holds up no election', async () => {
+    const kinds = [APACHE, 'zabra', 'zabra'] as const;
+    await MixedEnsemble.run({ kinds, leader: 3 }, async (ensemble) => {
+      await ensemble.writeThroughAll();
+      ensemble.server(1).freeze(true);
+      await ensemble.server(3).end('SIGKILL');
+      const startMs = runningMs();
+      await ensemble.start(3);
+      const tookMs = runningMs() - startMs;
+      assert.ok(tookMs < 15_000, `${tookMs} ms`);
+      ensemble.server(1).freeze(false);
+      // At first it still takes itself for a follower of the dead leader: what tells the two apart
+      // is a write of the new one.
+      await ensemble.writeThrough(ensemble.server(2));
+      const leader = await ensemble.leader();
+      await waitFor('the frozen server to have caught up', 60_000, async () => {
+        const [found, wanted] = await Promise.all(
+          [ensemble.server(1), leader].map(({ clientPort }) => askSrvr(clientPort, 'Zxid')),
+        );
+        return found !== null && found === wanted;
+      });
+      await ensemble.writeThroughAll();
+      await ensemble.assertEqual();
+    });
+  });
+});

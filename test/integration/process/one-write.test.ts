@@ -1,0 +1,160 @@
+/**
+ * The way of one write: the files that a `create` enters on the leader of three, from the socket to
+ * the reply. ARCHITECTURE.md draws it. A stop is a call into another file that leads on from there:
+ * whoever only answers, counts or writes something down is none. The same call counts once. What a
+ * turn does without a write is left out, and so are `protocol/` and what lies behind the doors of
+ * `tree/`.
+ */
+
+import assert from 'node:assert/strict';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { it } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { connect } from '@zabra/client';
+import { expectTable } from '../../local/tidy/generated-table.ts';
+import { PATIENT, TestEnsemble } from './ensemble.ts';
+import type { ServerProcess } from './server-process.ts';
+import { waitFor } from './wait-for.ts';
+
+const FILES_MAX = 20;
+const STOPS_MAX = 40;
+/** Longer than the time between two PINGs, and than any timer of a turn. */
+const IDLE_MS = 3000;
+const DONE_MS = 10_000;
+/** Our own disk is done by then, while the followers stand still. */
+const OWN_DISK_MS = 1000;
+const QUIET_MS = 30_000;
+
+interface Entry {
+  readonly from: string;
+  readonly to: string;
+}
+
+/** What the server enters while `act` runs. */
+async function entriesOf(
+  { pid }: ServerProcess,
+  stops: string,
+  act: () => Promise<void>,
+): Promise<Entry[]> {
+  const file = `${stops}.${pid}`;
+  rmSync(file, { force: true });
+  process.kill(pid, 'SIGUSR2');
+  await act();
+  process.kill(pid, 'SIGUSR2');
+  await waitFor('the record of the server', DONE_MS, () =>
+    Promise.resolve(existsSync(file) || null),
+  );
+  const lines = readFileSync(file, 'utf8').split('\n');
+  return lines.map((line) => {
+    const [from = '', to = ''] = line.split('\t');
+    return { from, to };
+  });
+}
+
+/** The way of every request to the disk and back, that of the watermark as well. */
+const EACH_TURN: ReadonlySet<string> = new Set([
+  'daemon/server-process',
+  'io/disk/disk-channel',
+  'io/disk/file-disk',
+  'io/loop',
+  'log/disk-port onDisk',
+  'log/side-record',
+  'log/storage',
+  'log/watermark',
+  'peer/peer onDisk',
+  'peer/context/server-context',
+  'zab/member-pace',
+]);
+
+/** Timers that fire now and then: for the log line about our signal, and to count open files. */
+const TIMERS: ReadonlySet<string> = new Set([
+  'host/memory-limit',
+  'daemon/memory-watch',
+  'io/logging/log-pipe',
+  'io/open-files',
+]);
+
+const fileOf = (place: string): string => place.split(' ')[0] ?? '';
+/** These count the work of a request, and answer whether its connection may go on. */
+const METERS: ReadonlySet<string> = new Set([
+  'peer/context/activity',
+  'peer/context/namespace-bytes',
+  'peer/context/operation-counts',
+  'peer/context/sampler',
+  'peer/context/server-stats',
+  'peer/context/summary',
+  'peer/clients/write-window',
+  'ops/bulk-work',
+  'peer/clients/admission',
+  'peer/clients/fair-shares',
+  'peer/clients/reading',
+  'peer/headroom/headroom',
+]);
+/** Where it is only counted. */
+const isCount = ({ to }: Entry): boolean => to.startsWith('peer/view/') || METERS.has(fileOf(to));
+
+/** The stops of `entries` without what is in `idle` too, in the order of the first time. */
+function stopsOf(entries: readonly Entry[], idle: readonly Entry[]): Entry[] {
+  const usual = new Set(idle.map(({ from, to }) => `${from}>${to}`));
+  const others = entries.filter((entry) => !isCount(entry));
+  const leadingOn = new Set(others.map(({ from }) => from));
+  const seen = new Set<string>();
+  return others.filter(({ from, to }) => {
+    if (usual.has(`${from}>${to}`) || !leadingOn.has(to)) return false;
+    if (fileOf(from) === fileOf(to) || to.startsWith('tree/')) return false;
+    if (EACH_TURN.has(to) || EACH_TURN.has(fileOf(to))) return false;
+    if (fileOf(from) === 'log/watermark') return false;
+    if (TIMERS.has(fileOf(from)) || TIMERS.has(fileOf(to))) return false;
+    const call = `${fileOf(from)}>${to}`;
+    if (seen.has(call)) return false;
+    seen.add(call);
+    return true;
+  });
+}
+
+it('one write enters few files, in the order that ARCHITECTURE.md draws', async () => {
+  const recorder = new URL('./stop-recorder.js', import.meta.url).href;
+  const environment: Record<string, string> = { NODE_OPTIONS: `--import=${recorder}` };
+  const options = { kinds: ['zabra', 'zabra', 'zabra'], extra: PATIENT, environment } as const;
+  const ensemble = await TestEnsemble.create(options);
+  const record = join(ensemble.directory, 'stops');
+  for (const server of ensemble.servers) server.environment['ZABRA_STOPS'] = record;
+  let failed = true;
+  try {
+    await ensemble.start();
+    const leader = await ensemble.leader();
+    const followers = ensemble.servers.filter((server) => server !== leader);
+    const client = await connect(`127.0.0.1:${leader.clientPort}`);
+    await client.create('/before');
+    // Not while a follower has yet to acknowledge the write before.
+    const idle = await waitFor('a time without a write', QUIET_MS, async () => {
+      const entries = await entriesOf(leader, record, () => sleep(IDLE_MS));
+      return entries.some(({ to }) => to.includes('onAck')) ? null : entries;
+    });
+    const entries = await entriesOf(leader, record, async () => {
+      // Our own disk first, so that the order is always the same.
+      for (const follower of followers) follower.freeze(true);
+      const reply = client.create('/one', 'write');
+      await sleep(OWN_DISK_MS);
+      for (const follower of followers) follower.freeze(false);
+      await reply;
+    });
+    await client.close();
+    const stops = stopsOf(entries, idle);
+    const files = [...new Set(stops.map(({ to }) => fileOf(to)))];
+    const list = stops.map(({ from, to }) => `${fileOf(from)} -> ${to}`).join('\n');
+    assert.ok(files.length <= FILES_MAX, `${files.length} files, wanted ${FILES_MAX}:\n${list}`);
+    assert.ok(stops.length <= STOPS_MAX, `${stops.length} stops, wanted ${STOPS_MAX}:\n${list}`);
+    const rows = files.map((file, index) => {
+      const entered = stops.filter(({ to }) => fileOf(to) === file);
+      const functions = entered.map(({ to }) => `\`${to.split(' ')[1]}\``);
+      return `| ${index + 1} | \`${file}\` | ${[...new Set(functions)].join(', ')} |`;
+    });
+    const table = ['| | file | entered at |', '| --- | --- | --- |', ...rows].join('\n');
+    expectTable('ARCHITECTURE.md', 'one write', table);
+    failed = false;
+  } finally {
+    await ensemble.end(failed);
+  }
+});

@@ -1,0 +1,141 @@
+/**
+ * The clients of earlier releases as the oracle: a call that succeeded there succeeds now, with the
+ * same result and the same effect. The exceptions are calls that did something else than they
+ * asked.
+ */
+
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+import { connect, type ZooKeeperClient } from '@zabra/client';
+import { RELEASES } from '../process/releases.ts';
+import { CALLS, type Call, CONNECTS, type Untyped } from './client-calls.ts';
+import { type ClientLibrary, clientOf, Standalone } from './standalone.ts';
+
+/** What 0.1.0 did with the calls that are now refused, or that now do what they ask for. */
+const CORRECTED: readonly (readonly [calls: RegExp, wrongResult: string])[] = [
+  [
+    /\((?:ephemeral|sequential|container|recursive|local|readOnly): "(?:0|false)"\)$/,
+    'a flag that spells false counted as true',
+  ],
+  [/\(version: (?:true|false|NaN|0\.5|""|"true"|"false"|\{\})\)$/, 'a version was made up'],
+  [
+    /^(?:delete|setData|setACL|checkNotExists)\((?:0n?|1|NaN|0\.5|"\d+")\)$/,
+    'a version was ignored',
+  ],
+  [
+    /^(?:create|addWatch|\w+Watches|removeRec|connect\b)\w*\((?:1|0\.5|"60000")\)$/,
+    'a mode or limit was ignored',
+  ],
+  [/\((?:true|"true"|"false")\)$/, 'a flag in place of the options was ignored'],
+  [/^multiRead getData\(watch: a function\)$/, 'no watch was set'],
+  [/^createIfNotExists\((?:ttlMs: |ephemeral: )/, 'the znode was persistent'],
+  [/^getFilteredChildren\(kind: /, 'an unknown kind listed all children'],
+];
+
+/** Times, zxids and session ids differ between two runs. */
+const VARYING = /zxid$|timeMs$/;
+
+let server: Standalone;
+let serial = 0;
+
+before(async () => {
+  server = await Standalone.start('zabra', [
+    'extendedTypesEnabled=true',
+    'zabra.keeperExtensions=true',
+  ]);
+});
+after(() => server[Symbol.asyncDispose]());
+
+for (const release of RELEASES) {
+  test(`calls that worked with ${release} work in the same way`, async () => {
+    const [old, now] = [await clientOf(release), await clientOf('zabra')];
+    await using oldClient = await old.connect(server.address);
+    await using client = await now.connect(server.address);
+    const outcomes = new Map<string, readonly [string, string]>();
+    for (const call of CALLS) {
+      outcomes.set(
+        call.name,
+        await Promise.all([outcomeOf(call, oldClient), outcomeOf(call, client)]),
+      );
+    }
+    for (const [label, options] of CONNECTS) {
+      outcomes.set(
+        `connect(${label})`,
+        await Promise.all([connectOutcome(old, options), connectOutcome(now, options)]),
+      );
+    }
+    const worked = [...outcomes].filter(([, [then]]) => !then.startsWith('failed'));
+    assert.ok(worked.length > 200, `only ${worked.length} calls worked`);
+    const changed = worked.filter(([, [then, today]]) => then !== today);
+    const corrected = release === 'zabra-0.1.0' ? CORRECTED : [];
+    const broken = changed.filter(([name]) => !corrected.some(([calls]) => calls.test(name)));
+    const lines = broken.map(([name, [then, today]]) => `${name}: ${today}; was ${then}`);
+    assert.ok(lines.length === 0, lines.join('\n'));
+    for (const [calls, wrongResult] of corrected) {
+      assert.ok(
+        changed.some(([name]) => calls.test(name)),
+        `not corrected: ${wrongResult}`,
+      );
+    }
+  });
+}
+
+test('setACL with a Stat compares the version of the ACL, not that of the data', async () => {
+  await using zk = await connect(server.address);
+  await zk.create('/acl');
+  const stat = await zk.setData('/acl', 'changed');
+  const { acl } = await zk.getACL('/acl');
+  assert.equal((await zk.setACL('/acl', acl, stat)).aversion, 1);
+  await assert.rejects(zk.setACL('/acl', acl, stat), { code: 'BADVERSION' });
+  assert.equal((await zk.setACL('/acl', acl, { ...stat, version: -1 })).aversion, 2);
+});
+
+test('the result of a read, passed as options, makes a write conditional', async () => {
+  await using zk = await connect(server.address);
+  await zk.create('/read');
+  const [read, acl] = [await zk.getData('/read'), await zk.getACL('/read')];
+  const loose = zk as unknown as Untyped;
+  for (const write of [
+    async () => loose['setData']?.('/read', 'x', read),
+    async () => loose['setACL']?.('/read', acl.acl, acl),
+  ]) {
+    await write();
+    await assert.rejects(write, { code: 'BADVERSION' });
+  }
+});
+
+/** The result of the call, and the znodes and watches after it. */
+async function outcomeOf(call: Call, zk: ZooKeeperClient): Promise<string> {
+  const path = `/call-${serial++}`;
+  await Promise.all([zk.create(path), zk.create(`${path}/leaf`)]);
+  let result: unknown;
+  try {
+    result = await call.run(zk as unknown as Untyped, zk.keeper as unknown as Untyped, path);
+  } catch (error) {
+    return failure(error);
+  }
+  const { children } = await zk.getChildren(path);
+  const paths = [path, ...children.toSorted().map((name) => `${path}/${name}`)];
+  const types = ['data', 'children', 'persistent', 'persistent-recursive'] as const;
+  const effects = await Promise.all([
+    ...paths.flatMap((one) => [one, zk.getData(one), zk.getACL(one)]),
+    ...types.map((type) => zk.checkWatches(path, { type })),
+  ]);
+  return JSON.stringify([result, effects], (key, value: unknown) => {
+    if (VARYING.test(key)) return undefined;
+    return typeof value === 'bigint' ? value !== 0n : value;
+  }).replaceAll(path, '');
+}
+
+async function connectOutcome(library: ClientLibrary, options: unknown): Promise<string> {
+  try {
+    await using zk = await library.connect(server.address, options as object);
+    return JSON.stringify([zk.sessionTimeoutMs, await zk.whoAmI()]);
+  } catch (error) {
+    return failure(error);
+  }
+}
+
+function failure(error: unknown): string {
+  return `failed: ${(error as Error).message}`;
+}

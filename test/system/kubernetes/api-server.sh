@@ -1,0 +1,130 @@
+#!/usr/bin/env bash
+# Checks the manifests and the chart against a real API server, in a network namespace of its own
+# and without nodes. Needs root and micromamba. Ends with "N passed, N failed".
+set -uo pipefail
+cd "$(dirname "$0")/../../.." || exit 1
+# shellcheck source=test/system/image/lab.sh
+. test/system/image/lab.sh
+# shellcheck source=test/system/kubernetes/cluster.sh
+. test/system/kubernetes/cluster.sh
+if [ "${1:-}" != --isolated ]; then
+  if ! dpkg --status iproute2 procps openssl >/dev/null 2>&1; then
+    apt='apt-get -qq -o DPkg::Lock::Timeout=600'
+    { $apt update && $apt install -y iproute2 procps openssl; } >/dev/null || exit 1
+  fi
+  programs=$(test/system/kubernetes/install.sh) || exit 1
+  PATH=$programs:$PATH exec unshare --net bash test/system/kubernetes/api-server.sh --isolated
+fi
+
+CHART=deploy/helm/zookeeper
+GROUP=zabra-api-$$
+NODE_GROUP=$GROUP
+LAB=$(mktemp -d)
+trap 'cluster_down; rm -rf "$LAB"' EXIT
+cluster_api_up || { tail -n 5 "$LAB"/*.log; exit 1; }
+
+# custom_kind GROUP KIND: test/local/manifests/schema.test.ts checks the fields of these.
+custom_kind() {
+  local plural=${2,,}s
+  kubectl apply --filename - >/dev/null <<KIND
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata: {name: $plural.$1}
+spec:
+  group: $1
+  scope: Namespaced
+  names: {kind: $2, plural: $plural}
+  versions:
+  - name: v1
+    served: true
+    storage: true
+    schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}
+KIND
+}
+
+accepts() {
+  kubectl apply --dry-run=server --validate=strict --warnings-as-errors --filename - 2>&1
+}
+
+rendered() { helm template y $CHART "$@" | accepts; }
+
+custom_kind cert-manager.io Certificate
+custom_kind monitoring.coreos.com ServiceMonitor
+custom_kind monitoring.coreos.com PrometheusRule
+kubectl wait --for=condition=established crd --all >/dev/null
+kubectl label namespace default pod-security.kubernetes.io/warn=restricted >/dev/null
+
+for file in test/golden/manifests/*.yaml; do
+  if [ "${file##*/}" != k8s-1.20.yaml ]; then check "${file##*/} is accepted" accepts <"$file"; fi
+done
+check 'K6: a release named y, with values of Bitnami' rendered -f $CHART/values-bitnami.yaml \
+  --set podSecurityContext.enabled=true,livenessProbe.enabled=true,fullnameOverride=y
+check 'a restore' rendered --set replicaCount=0,restore.backup=latest
+matches 'a misspelt field is refused' 'unknown field' rendered --set readinessProbe.period=1
+matches 'a privileged pod is refused' PodSecurity rendered --set podSecurityContext.runAsUser=0
+
+# The API server refuses changes of immutable fields.
+for release in ac0d74e 3476f35; do
+  mkdir "$LAB/$release"
+  git archive $release $CHART | tar -x -C "$LAB/$release"
+  check "the chart of $release" helm install "r$release" "$LAB/$release/$CHART"
+  for values in --reuse-values --reset-values; do
+    check "its upgrade with $values" helm upgrade "r$release" $CHART $values --timeout 10s
+  done
+done
+
+passwords() { kubectl get secret my-zookeeper-{admin,client-auth} --output jsonpath='{..data}'; }
+check 'an install with SASL' helm install my $CHART --set auth.client.enabled=true
+before=$(passwords)
+check 'an upgrade of the same size runs no hook' helm upgrade my $CHART --reuse-values --timeout 10s
+said 'it keeps the generated passwords' "$before" passwords
+matches 'another layout is refused' 'need persistence.layout=zabra' \
+  sh -c "helm upgrade my $CHART --set persistence.layout=bitnami 2>&1"
+
+# says NAME PATTERN COMMAND [FLAGS]: without nodes, a hook that runs makes Helm time out.
+says() { matches "$1" "$2" sh -c "helm $3 $CHART --timeout 3s ${4:-} 2>&1"; }
+helm install one "$LAB/3476f35/$CHART" --set initialMembers=1 >/dev/null
+says 'pods that never joined make the hooks run' 'pre-upgrade hooks failed' 'upgrade one'
+helm install q $CHART --set auth.quorum.enabled=true >/dev/null
+says 'a new quorum password is refused' 'would refuse the new login' 'upgrade q --reuse-values' \
+  '--set auth.quorum.learnerPassword=new'
+for set in serverUsers=zookeeper\;new learnerUser=new serverUsers=new; do
+  check "it changes in steps: $set" helm upgrade q $CHART --reuse-values --set "auth.quorum.$set"
+done
+logins() {
+  for key in users server-password; do
+    kubectl get secret u-zookeeper-client-auth --output "jsonpath={.data.$key}" | base64 -d
+    echo
+  done
+}
+password_of_bob() { logins | sed -n 2p | cut -d , -f 2; }
+helm install u $CHART --set 'auth.client.enabled=true,auth.client.serverUsers=alice\,bob' >/dev/null
+before=$(password_of_bob)
+says 'an upgrade fails after it has written the secret' 'Forbidden' 'upgrade u --reuse-values' \
+  '--set auth.client.serverUsers=bob,persistence.size=20Gi'
+said 'the secret still pairs the user with the password' "bob"$'\n'"$before" logins
+check 'the next upgrade has the former users' helm upgrade u $CHART --reuse-values
+said 'it gives no password to another user' "$before" password_of_bob
+says 'an upgrade that renames the StatefulSet is refused' 'by an empty one' 'upgrade u' \
+  '--set nameOverride=other'
+claim() {
+  kubectl apply --filename - >/dev/null <<CLAIM
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: {name: $1}
+spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 8Gi}}}
+CLAIM
+}
+members() { kubectl get configmap s-zookeeper --output 'jsonpath={.data.members}'; }
+helm install s $CHART --set initialMembers=1 >/dev/null
+said 'an empty pod waits for all pods, whatever initialMembers says' 3 members
+claim data-s-zookeeper-2
+for _ in 1 2; do helm upgrade s $CHART --set replicaCount=0 >/dev/null; done
+said 'an empty pod of a stopped ensemble has no members' 0 members
+says 'a stopped ensemble does not start smaller' 'stopped with 3 pods' 'upgrade s' \
+  '--set replicaCount=1'
+says 'it starts with its size' 'pre-upgrade hooks failed' 'upgrade s' '--set replicaCount=3'
+claim data-old-zookeeper-1
+says 'a claim from a larger size stops a takeover' 'could start a second ensemble' 'install old' \
+  "-f $CHART/values-bitnami.yaml"
+lab_end

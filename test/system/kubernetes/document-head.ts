@@ -1,0 +1,41 @@
+/** The beginning of docs/kubernetes-tutorial-run.md: what ran, on what, when, with what outcome. */
+
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { ROOT } from '../../integration/process/server-process.ts';
+import type { Bed } from './bed.ts';
+
+async function firstLine(bed: Bed, command: string): Promise<string> {
+  return (await bed.said(command)).trim().split('\n')[0] ?? '';
+}
+
+export async function documentHead(bed: Bed, passed: number, failed: number): Promise<string> {
+  const { version } = JSON.parse(
+    readFileSync(join(ROOT, 'packages/server/package.json'), 'utf8'),
+  ) as { version: string };
+  const commit = await firstLine(bed, `git -C '${ROOT}' rev-parse --short=12 HEAD`);
+  const node = 'kubectl get nodes -o jsonpath="{.items[0].status.nodeInfo';
+  const kubelet = await firstLine(bed, `${node}.kubeletVersion}"`);
+  const runtime = await firstLine(bed, `${node}.containerRuntimeVersion}"`);
+  const system = await firstLine(bed, `${node}.osImage}"`);
+  const kernel = (await firstLine(bed, `${node}.kernelVersion}"`)).replace(/-.*/, '');
+  const etcd = await firstLine(bed, 'etcd --version');
+  const date = new Date().toISOString().replace('T', ' ').slice(0, 16);
+  return `# The tutorial, run on Kubernetes
+
+What each step of the [tutorial](kubernetes-tutorial.md) showed when it ran last.
+\`ZABRA_REWRITE=1 npm run test:kubernetes\` runs it again, prints all commands and outputs, and
+writes this page.
+
+| | |
+| --- | --- |
+| run | ${date} UTC, commit ${commit} |
+| outcome | **${passed} passed, ${failed} failed** |
+| image | Zabra ${version}, built by \`deploy/image/build.sh\` |
+| Kubernetes | ${kubelet} from conda-forge; four kubelets on one machine |
+| beside it | ${runtime.replace('://', ' ')}, ${etcd.replace(' Version:', '')} |
+| machine | ${system}, Linux ${kernel} |
+
+Only \`image\` is changed in the manifest, as the tutorial says.
+`;
+}

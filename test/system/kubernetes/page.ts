@@ -1,0 +1,29 @@
+/**
+ * Page: the commands of docs/kubernetes-tutorial.md. The run may only give commands that stand
+ * there, and must give all of them, so that the page and what is tried cannot part.
+ */
+
+import { ManualPage } from '../manual/manual-page.ts';
+
+const PAGE = 'docs/kubernetes-tutorial.md';
+
+export class Page {
+  readonly #commands: ReadonlySet<string>;
+  readonly #given = new Set<string>();
+
+  constructor() {
+    const { lines } = new ManualPage(PAGE);
+    this.#commands = new Set(lines.filter((line) => /^(?:kubectl|for) /.test(line)));
+  }
+
+  /** The same, when the page has it, with `<node>` replaced. */
+  command(text: string, node = ''): string {
+    if (!this.#commands.has(text)) throw new Error(`${PAGE} does not say "${text}"`);
+    this.#given.add(text);
+    return text.replace('<node>', node);
+  }
+
+  get notGiven(): readonly string[] {
+    return [...this.#commands].filter((command) => !this.#given.has(command));
+  }
+}

@@ -1,0 +1,102 @@
+/** Release: a Helm release in a namespace of its own, which enforces the restricted standard. */
+
+import { join } from 'node:path';
+import { ROOT } from '../../integration/process/server-process.ts';
+import { ADDRESS, type Bed } from './bed.ts';
+import type { Ran } from './commands.ts';
+import { Load } from './load.ts';
+import { Pods } from './pods.ts';
+import type { CommandOptions, Step } from './transcript.ts';
+
+export const CHART = join(ROOT, 'deploy/helm/zookeeper');
+export const SECONDS_MAX = 400;
+
+export class Release {
+  readonly bed: Bed;
+  readonly name: string;
+  readonly namespace: string;
+  /** Of the StatefulSet and the clients' service. */
+  readonly set: string;
+  readonly pods: Pods;
+  #load: Load | null = null;
+
+  private constructor(bed: Bed, name: string, namespace: string) {
+    this.bed = bed;
+    this.name = name;
+    this.namespace = namespace;
+    this.set = `${name}-zookeeper`;
+    this.pods = new Pods(bed.shell, 'app.kubernetes.io/component=zookeeper', namespace);
+  }
+
+  static async run(
+    bed: Bed,
+    [name, namespace]: readonly [string, string],
+    volumeCount: number,
+    body: (release: Release) => Promise<void>,
+  ): Promise<void> {
+    await bed.makeVolumes(namespace, volumeCount);
+    await bed.said(`kubectl create namespace ${namespace}`);
+    await bed.said(
+      `kubectl label namespace ${namespace} pod-security.kubernetes.io/enforce=restricted`,
+    );
+    const release = new Release(bed, name, namespace);
+    try {
+      await body(release);
+    } finally {
+      release.#load?.abandon();
+      await release.pods.close();
+    }
+    await bed.said(`kubectl delete namespace ${namespace}`, SECONDS_MAX);
+    await bed.removeVolumes();
+  }
+
+  get service(): string {
+    return `${this.set}.${this.namespace}.svc.cluster.local`;
+  }
+
+  helm(step: Step, args: string, options: CommandOptions = {}): Promise<Ran> {
+    return step.command(`helm -n ${this.namespace} ${args}`, {
+      secondsMax: SECONDS_MAX,
+      ...options,
+    });
+  }
+
+  kubectl(step: Step, args: string, options: CommandOptions = {}): Promise<Ran> {
+    return step.command(`kubectl -n ${this.namespace} ${args}`, {
+      secondsMax: SECONDS_MAX,
+      ...options,
+    });
+  }
+
+  /** Our chart, with the values of the last upgrade and these. */
+  upgrade(step: Step, sets: string, options: CommandOptions = {}): Promise<Ran> {
+    return this.helm(step, `upgrade ${this.name} ${CHART} --reuse-values --set ${sets}`, options);
+  }
+
+  exec(step: Step, ordinal: number, command: string, options: CommandOptions = {}): Promise<Ran> {
+    return this.kubectl(step, `exec ${this.set}-${ordinal} -- ${command}`, options);
+  }
+
+  async rolledOut(step: Step, count: number): Promise<void> {
+    await this.kubectl(step, `rollout status sts/${this.set}`);
+    await this.pods.untilReady(count, SECONDS_MAX);
+  }
+
+  /** As the manual advises: behind a service, a connection can wait for a pod that is gone. */
+  async beginLoad(port: number, security = {}): Promise<void> {
+    const domain = `${this.set}-headless.${this.namespace}.svc.cluster.local`;
+    const servers = [0, 1, 2].map((ordinal) => `${this.set}-${ordinal}.${domain}:${port}`);
+    this.#load = await Load.begin(this.bed.lab, ADDRESS, servers.join(','), security);
+  }
+
+  /** Throws if a session was lost. Returns the number of acknowledged writes. */
+  async endLoad(step: Step): Promise<number> {
+    const { acknowledged = 0, readBack } = (await this.#load?.end()) ?? {};
+    step.holds(
+      `${acknowledged} writes were acknowledged, and no session expired`,
+      acknowledged > 100,
+    );
+    step.same('all of them are read back', readBack, acknowledged);
+    return acknowledged;
+  }
+}

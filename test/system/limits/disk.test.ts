@@ -1,0 +1,114 @@
+/** L2: three members on small file systems are filled, and the shell empties them. Needs root. */
+
+import assert from 'node:assert/strict';
+import { execFile, execFileSync } from 'node:child_process';
+import { mkdirSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { it } from 'node:test';
+import { promisify } from 'node:util';
+import type { ZooKeeperClient } from '@zabra/client';
+import { PATIENT, TestEnsemble } from '../../integration/process/ensemble.ts';
+import { ROOT, type ServerProcess } from '../../integration/process/server-process.ts';
+import { waitFor } from '../../integration/process/wait-for.ts';
+import { connectTo, Filling, gaugeOf, isAccepted } from './filling.ts';
+
+const run = promisify(execFile);
+const ZABRA = join(ROOT, 'bin/zabra');
+const PURGE = 'autopurge.purgeInterval=1';
+/** The file system exists only in the server's own mount namespace. */
+const MOUNT = 'mount -t tmpfs -o size=64m none "$0" && exec "$@"';
+
+function onSmallDisk(server: ServerProcess): void {
+  const directory = join(dirname(server.configFile), 'data/version-2');
+  mkdirSync(directory);
+  server.launcher = ['unshare', '--mount', 'sh', '-c', MOUNT, directory];
+}
+
+it('L2: a full disk refuses growth without logging it, and deleteall ends that', async () => {
+  execFileSync('unshare', ['--mount', 'true']);
+  const extra = [...PATIENT, PURGE];
+  await TestEnsemble.run({ kinds: ['zabra', 'zabra', 'zabra'], extra }, async (ensemble) => {
+    for (const server of ensemble.servers) onSmallDisk(server);
+    await ensemble.start();
+    const leader = await ensemble.leader();
+    const follower = ensemble.servers.find((server) => server !== leader) as ServerProcess;
+    const client = await connectTo(follower);
+    try {
+      await client.create('/data', '');
+      const filling = new Filling('/data/batch', 10_000);
+      await waitFor('a lasting refusal', 60_000, async () => {
+        await filling.fill(client);
+        return (await gaugeOf(follower, 'zabra_refusing_writes')) === 1;
+      });
+      assert.ok(filling.count > 1200, `${filling.count}`);
+      assert.match(leader.log(), /Disk is low[\s\S]*Refusing writes that grow the data/);
+
+      const zxid = await gaugeOf(leader, 'zabra_last_zxid');
+      const retries = Array.from({ length: 1000 }, () => isAccepted(client.create('/more', '')));
+      assert.ok(!(await Promise.all(retries)).includes(true));
+      assert.ok((await gaugeOf(leader, 'zabra_last_zxid')) - zxid < 20);
+
+      const status = await run(ZABRA, ['status', ensemble.connectString]).catch((error) => error);
+      assert.equal(status.code, 1);
+      assert.match(status.stdout, /disk is full/);
+
+      await run(ZABRA, ['shell', '-server', ensemble.connectString, 'deleteall', '/data']);
+      await waitFor('a write', 5000, () => isAccepted(client.create('/again', 'x')));
+
+      // Now the log fills the disk, and the tree stays small: autopurge must keep writes going.
+      const data = new Uint8Array(500_000);
+      for (let count = 0; count < 300; count++) {
+        await waitFor('a rewrite', 30_000, () => isAccepted(client.setData('/again', data)));
+      }
+      assert.ok(ensemble.servers.every(({ running }) => running));
+    } finally {
+      client.abandon();
+    }
+  });
+});
+
+function alone(name: string, extra: string[], use: (client: ZooKeeperClient) => Promise<void>) {
+  it(name, () =>
+    TestEnsemble.run({ kinds: ['zabra'], extra: [...PATIENT, ...extra] }, async (ensemble) => {
+      const server = ensemble.servers[0] as ServerProcess;
+      onSmallDisk(server);
+      await ensemble.start();
+      const client = await connectTo(server);
+      await use(client).finally(() => client.abandon());
+    }),
+  );
+}
+
+alone('autopurge keeps up with rewrites of a tree of a tenth of the disk', [PURGE], async (c) => {
+  const data = new Uint8Array(100_000);
+  for (let index = 0; index < 64; index++) await c.create(`/${index}`, data);
+  for (let count = 0; count < 2000; count++) {
+    await waitFor('a rewrite', 10_000, () => isAccepted(c.setData(`/${count % 64}`, data)));
+  }
+});
+
+alone('snapshots leave room to delete what has filled the disk', ['snapCount=5000'], async (c) => {
+  const batches: string[][] = [];
+  const data = new Uint8Array(10);
+  for (;;) {
+    const paths = Array.from({ length: 500 }, (_, index) =>
+      `/${batches.length}-${index}`.padEnd(400, 'n'),
+    );
+    if (!(await isAccepted(c.multi(paths.map((path) => ({ op: 'create', path, data })))))) break;
+    batches.push(paths);
+  }
+  for (const paths of batches) await Promise.all(paths.map((path) => c.delete(path)));
+  assert.deepEqual((await c.getChildren('/')).children, ['zookeeper']);
+});
+
+alone('small rewrites on a full disk leave room for deletes and a purge', [PURGE], async (c) => {
+  const filling = new Filling('/data', 1000);
+  for (let round = 0; round < 4; round++) await filling.fill(c);
+  const data = new Uint8Array(1000);
+  for (let round = 0; round < 400; round++) {
+    const paths = Array.from({ length: 100 }, (_, index) => `/data-0/${index}`);
+    await Promise.all(paths.map((path) => isAccepted(c.setData(path, data))));
+  }
+  await filling.delete(c);
+  await waitFor('a write', 10_000, () => isAccepted(c.create('/again', data)));
+});

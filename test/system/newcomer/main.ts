@@ -1,0 +1,53 @@
+/**
+ * `main.js [test] [start]`, as root: the two commands of README.md, each in a fresh clone of HEAD,
+ * for a user without privileges or tools. A warning is a failure. The default is both.
+ */
+
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { ManualPage } from '../manual/manual-page.ts';
+import { Newcomer, prepareMachine } from './newcomer.ts';
+
+const STEPS = ['test', 'start'];
+const FIRST_STEPS = fileURLToPath(new URL('./first-steps.js', import.meta.url));
+const PRIVATE_NETWORK = ['--net', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh'];
+
+const steps = process.argv.length > 2 ? process.argv.slice(2) : STEPS;
+assert.deepEqual(
+  steps.filter((step) => !STEPS.includes(step)),
+  [],
+  'expected "test" or "start"',
+);
+assert.equal(process.getuid?.(), 0, 'only root can run commands as another user');
+
+process.umask(0o022);
+// Not below TMPDIR, which the other user may be unable to enter.
+const directory = mkdtempSync('/tmp/zabra-new-');
+process.once('exit', () => rmSync(directory, { recursive: true, force: true, maxRetries: 5 }));
+for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(1));
+
+const environment = prepareMachine(directory);
+const tester = new Newcomer(join(directory, 'test'), environment);
+const command = new ManualPage('README.md').block('npm test');
+await tester.run(
+  steps.includes('test')
+    ? `TIMEFORMAT='CPU: %U s user, %S s system'; time { ${command}; }`
+    : 'npm ci',
+);
+
+if (steps.includes('start')) {
+  // The ports of the README are fixed, so the servers get a network of their own. There is no
+  // registry in it: npm installs from the cache that the first command has filled.
+  const cache = join(directory, 'test/home/.npm');
+  const offline = { ...environment, npm_config_cache: cache, npm_config_offline: 'true' };
+  const args = [FIRST_STEPS, join(directory, 'start'), JSON.stringify(offline)];
+  const isPrivate = spawnSync('unshare', [...PRIVATE_NETWORK, 'true']).status === 0;
+  if (!isPrivate) console.log('Cannot create a network namespace: ports 2181 to 2183 must be free');
+  const { status } = isPrivate
+    ? spawnSync('unshare', [...PRIVATE_NETWORK, process.execPath, ...args], { stdio: 'inherit' })
+    : spawnSync(process.execPath, args, { stdio: 'inherit' });
+  assert.equal(status, 0, 'the first steps of README.md failed');
+}
