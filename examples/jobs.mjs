@@ -1,4 +1,4 @@
-/** A job goes to another worker if its worker dies. Usage: jobs.mjs [JOB...] */
+/** A work queue that reassigns a job if its worker dies. Usage: jobs.mjs [JOB...] */
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect, enqueue, HoldLostError, withItem } from '@zabra/client';
@@ -8,7 +8,7 @@ const zk = await connect(process.env.ZK_SERVERS ?? '127.0.0.1:2181', { renew: tr
 const stop = new AbortController();
 process.once('SIGINT', () => stop.abort());
 
-/** It may run more than once for a job, so it must be idempotent. */
+/** Processes one job. A job may be delivered more than once, so this must be idempotent. */
 async function run(data) {
   const job = Buffer.from(data).toString();
   console.log(`Starting ${job}`);

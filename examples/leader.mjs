@@ -1,4 +1,4 @@
-/** One of several programs leads, and all of them know which. Usage: leader.mjs NAME */
+/** Elects a leader among several processes, each of which prints it. Usage: leader.mjs NAME */
 
 import { once } from 'node:events';
 import { connect, HoldLostError, lead, watchLeader } from '@zabra/client';
@@ -20,7 +20,7 @@ async function campaign() {
   await zk.close();
 }
 
-/** The leader's work must end when `lost` is aborted. */
+/** The leader's work must stop when `lost` is aborted. */
 async function schedule(lost) {
   console.log('I lead');
   const over = AbortSignal.any([lost, stop.signal]);

@@ -1,4 +1,4 @@
-/** Settings that running programs pick up. Usage: settings.mjs [KEY VALUE] */
+/** Watches shared settings, or changes one of them. Usage: settings.mjs [KEY VALUE] */
 
 import { connect, updateJson, watchValue } from '@zabra/client';
 

@@ -1,4 +1,5 @@
-# Three servers with metricsProvider.httpPort=7000, and the rules beside this file.
+# Scrapes three servers that set metricsProvider.httpPort=7000, and loads the rules next to this
+# file.
 scrape_configs:
 - job_name: zookeeper
   static_configs:

@@ -1,14 +1,17 @@
 #!/usr/bin/env bash
-# Builds the images from this checkout and what fetch.sh has fetched, without any other image:
+# Builds the images from this checkout and the inputs from fetch.sh, without a base image:
 #
 #   deploy/image/build.sh [--tag NAME] [--architecture NAME] [--archive FILE]
 #
-# The tag is localhost/zabra by default; the image of the tutorial gets the tags latest and VERSION,
-# the one with docker-library's entry point official, and the one with Bitnami's bitnami. The
-# architecture is this machine's; for another one see emulation.sh. FILE becomes an OCI archive of
-# the first. Fetches what is missing and needs no network where nothing is. Needs podman and a
-# checkout after `npm ci`. With SOURCE_DATE_EPOCH, in seconds, all that is made bears that time, and
-# the same checkout makes the same image. Ends with the size of the image as it is sent.
+# The image name defaults to localhost/zabra. The tutorial image is tagged "latest" and VERSION, the
+# image with docker-library's entry point "official", and the one with Bitnami's "bitnami". The
+# architecture defaults to this machine's; for others, see emulation.sh. --archive also writes the
+# tutorial image to FILE as an OCI archive.
+#
+# The script fetches missing inputs, and otherwise needs no network. It requires podman and a
+# checkout in which `npm ci` has run. If SOURCE_DATE_EPOCH is set (in seconds), all output has that
+# timestamp, and the same checkout produces the same image. The last line of output is the
+# compressed size of the image.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 here=$PWD/deploy/image
@@ -17,9 +20,9 @@ architecture=$(dpkg --print-architecture)
 archive=''
 while [ $# -gt 0 ]; do
   case $1 in
-    --tag) name=${2:?--tag wants a name} ;;
-    --architecture) architecture=${2:?--architecture wants a name} ;;
-    --archive) archive=${2:?--archive wants a file} ;;
+    --tag) name=${2:?--tag requires a name} ;;
+    --architecture) architecture=${2:?--architecture requires a name} ;;
+    --archive) archive=${2:?--archive requires a file} ;;
     *)
       echo "build.sh: unknown option $1" >&2
       exit 2
@@ -41,14 +44,14 @@ trap 'rm -rf "$context"' EXIT
 ln "$root" "$context/root.tar" 2>/dev/null || cp "$root" "$context/root.tar"
 install -m 755 "$node" "$context/node"
 
-# The program: what is compiled, with the libraries that it runs by, and without its tests.
+# Stage the compiled program with its runtime libraries and without its tests.
 npm run --silent build
 "$here/stage.sh" "$libraries" "$context"
 if revision=$(git rev-parse HEAD 2>/dev/null); then
   (cd "$context/zookeeper/packages/server" && npm pkg set gitHead="$revision")
 fi
 
-# Nothing in the image's own steps needs a network.
+# The image's build steps need no network.
 options=(--quiet --network none --platform "linux/$architecture" --file "$here/Containerfile")
 options+=(--build-arg INPUTS=fetched)
 if [ -n "${SOURCE_DATE_EPOCH:-}" ]; then options+=(--timestamp "$SOURCE_DATE_EPOCH"); fi
@@ -60,7 +63,7 @@ for target in official bitnami; do
   podman build "${options[@]}" --target $target --tag "$name:$target" "$context" >/dev/null
 done
 
-# As a registry would hold it.
+# Measure the compressed size, as a registry would store the image.
 podman push --quiet "$tutorial" "oci:$context/oci" >/dev/null
 bytes=$(du -sb "$context/oci" | cut -f 1)
 if [ -n "$archive" ]; then tar -C "$context/oci" -cf "$archive" .; fi

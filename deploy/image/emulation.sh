@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# emulation.sh ARCHITECTURE: lets this machine run programs of another architecture, for the steps
-# of an image that run in it. Needs root, and qemu-user-static and arch-test of Debian. What it
-# tells the kernel stays until the machine ends, as it does where systemd tells it when that package
-# is installed; by its flag F that counts in containers as well.
+# emulation.sh ARCHITECTURE: lets this machine run programs for another architecture, which the RUN
+# steps of an image build need. Requires root and the Debian packages qemu-user-static and
+# arch-test. The binfmt_misc registration lasts until the next reboot, like the one that systemd
+# makes when qemu-user-static is installed. Its F flag makes it apply in containers too.
 set -euo pipefail
 architecture=$1
 if [ "$architecture" = "$(dpkg --print-architecture)" ]; then exit 0; fi
@@ -12,7 +12,7 @@ if ! command -v arch-test >/dev/null; then
 fi
 if arch-test "$architecture" >/dev/null; then exit 0; fi
 
-# Debian's names on the left, QEMU's on the right.
+# Map Debian's architecture names to QEMU's.
 case $architecture in
   amd64) cpu=x86_64 ;;
   arm64) cpu=aarch64 ;;
@@ -20,7 +20,7 @@ case $architecture in
 esac
 rule=/usr/lib/binfmt.d/qemu-$cpu.conf
 if [ ! -f "$rule" ]; then
-  echo "emulation.sh: qemu-user-static is not installed, wanted for \"$architecture\"" >&2
+  echo "emulation.sh: qemu-user-static is not installed, but is required for \"$architecture\"" >&2
   exit 1
 fi
 table=/proc/sys/fs/binfmt_misc

@@ -1,17 +1,17 @@
 #!/usr/bin/env bash
-# Fetches what build.sh makes the images from and a checkout does not hold, into .cache/image or the
-# folder that ZABRA_IMAGE_CACHE names:
+# Downloads the inputs of build.sh that are not in the checkout. They are stored in .cache/image, or
+# in ZABRA_IMAGE_CACHE if that is set:
 #
-#   deploy/image/fetch.sh [--architecture NAME]      Debian's name of it: amd64, arm64
+#   deploy/image/fetch.sh [--architecture NAME]      NAME as in Debian: amd64, arm64
 #
-#   root-SUITE-ARCHITECTURE-SUM.tar  Debian's essential packages, and what the tutorial runs in pods
-#   node-VERSION-ARCHITECTURE        the runtime, as node.sha256 knows it
-#   libraries-ARCHITECTURE-SUM       what package-lock.json names for the program
+#   root-SUITE-ARCHITECTURE-SUM.tar  Debian's essential packages and the tools the tutorial uses
+#   node-VERSION-ARCHITECTURE        the Node runtime, verified against node.sha256
+#   libraries-ARCHITECTURE-SUM       the runtime dependencies in package-lock.json
 #
-# What is there already is left alone; SUM is of what was asked for. Of two that fetch at once the
-# second waits. Prints the three, a line each.
-# Only this needs a network, mmdebstrap and npm's registry; a foreign architecture needs what
-# emulation.sh says.
+# SUM is a hash of the requested packages. Inputs that are already cached are reused, and concurrent
+# runs wait for each other. The script prints the three paths, one per line.
+# This is the only step that needs a network, mmdebstrap and the npm registry. For a foreign
+# architecture, see the requirements in emulation.sh.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 cache=${ZABRA_IMAGE_CACHE:-$PWD/.cache/image}
@@ -37,7 +37,7 @@ need() {
   fi
 }
 
-# Debian: the essential packages, what the tutorial's steps run in a pod, and the GSSAPI library.
+# Debian: the essential packages, the tools that the tutorial runs in pods, and the GSSAPI library.
 packages=procps,hostname,netcat-openbsd,libstdc++6,libgssapi-krb5-2
 suite=bookworm
 root=$cache/root-$suite-$architecture-$(printf '%s' "$packages" | sum_of).tar
@@ -48,7 +48,7 @@ if [ ! -f "$root" ]; then
   for path in doc man info locale lintian bug; do
     unwanted+=("--dpkgopt=path-exclude=/usr/share/$path/*")
   done
-  # Licences stay.
+  # Keep the licence files.
   mmdebstrap --quiet --architectures="$architecture" --variant=essential --include="$packages" \
     --aptopt='APT::Install-Recommends "false"' "${unwanted[@]}" \
     --dpkgopt='path-include=/usr/share/doc/*/copyright' \
@@ -57,7 +57,7 @@ if [ ! -f "$root" ]; then
   mv "$aside/root.tar" "$root"
 fi
 
-# The runtime.
+# The Node runtime.
 if ! line=$(grep " $architecture " deploy/image/node.sha256); then
   echo "fetch.sh: node.sha256 has no Node for \"$architecture\"" >&2
   exit 1
@@ -75,8 +75,8 @@ if ! printf '%s  %s\n' "$sum" "$node" | sha256sum --check --status 2>/dev/null; 
   mv "$aside/package/bin/node" "$node"
 fi
 
-# The libraries, by the sums of the lock file; their licences stay. koffi has a native part, which
-# must be the one for the image's architecture.
+# The libraries, verified against the lock file's checksums, with their licence files. koffi has a
+# native part, which must match the image's architecture.
 libraries=$cache/libraries-$architecture-$(cat package-lock.json packages/*/package.json | sum_of)
 if [ ! -d "$libraries" ]; then
   need npm

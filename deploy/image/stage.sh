@@ -14,6 +14,6 @@ for part in protocol client server; do
 done
 find "$program/packages" \( -name '*.test.*' -o -name '*.test-kit.*' -o -name '*.d.ts' -o \
   -name '*.map' -o -name '*.tsbuildinfo' \) -delete
-# Modes as git has them, whatever umask the checkout was made under.
+# Set the file modes that git records, regardless of the umask of the checkout.
 chmod -R u=rwX,go=rX "$program"
 install -D -m 755 -t "$context/bitnami" deploy/image/bitnami/*

@@ -1,5 +1,5 @@
-# The defaults of Bitnami's chart where they differ from ours, to take over one of its releases.
-# Name this file before your own values, in this and every later upgrade.
+# Bitnami's defaults where they differ from ours, for taking over a release of Bitnami's chart. Pass
+# this file before your own values, in this and every later upgrade.
 replicaCount: 1
 autopurge:
   snapRetainCount: 10

@@ -1,14 +1,14 @@
-# Names follow Bitnami's chart where it has them; docs/kubernetes-migration.md lists the rest.
+# Value names match Bitnami's chart where possible. docs/kubernetes-migration.md lists the rest.
 global:
-  # Replaces image.registry.
+  # Overrides image.registry.
   imageRegistry: ''
   # Added to image.pullSecrets.
   imagePullSecrets: []
-  # For claims that name no class.
+  # Storage class for volume claims that do not specify one.
   defaultStorageClass: ''
   compatibility:
     openshift:
-      # auto, force or disabled: leaves user and group ids to OpenShift.
+      # Whether to let OpenShift assign user and group IDs: auto, force or disabled.
       adaptSecurityContext: auto
 
 nameOverride: ''
@@ -21,20 +21,21 @@ image:
   registry: localhost
   repository: zabra
   tag: ''
-  # sha256:..., instead of the tag.
+  # Image digest (sha256:...) to use instead of the tag.
   digest: ''
   pullPolicy: IfNotPresent
   pullSecrets: []
 
-# The voters follow it. 0 stops the ensemble and keeps its members.
+# Number of pods. Changing it also changes the voters. 0 stops the ensemble but keeps its
+# membership.
 replicaCount: 3
-# The hooks that change the voters. Their timeout should be below that of Helm.
+# Hooks that add and remove voters. Their timeout should be shorter than Helm's.
 scaling:
   enabled: true
-  # Also in upgrades that keep the size, to repair voters that differ from the pods.
+  # Run the hooks even if an upgrade keeps the size, to repair voters that do not match the pods.
   always: false
   timeout: 4m
-# Ordinal of the first pod; Kubernetes 1.27 and later. Its server id is one more.
+# Ordinal of the first pod (Kubernetes 1.27 and later). A pod's server ID is its ordinal plus one.
 ordinals:
   start: 0
 
@@ -46,44 +47,46 @@ minSessionTimeout: 4000
 maxSessionTimeout: 40000
 snapCount: null
 preAllocSize: null
-# MB of data above which a server warns. Growth is refused below resources.limits.memory anyway.
+# Data size in MB above which a server logs a warning. Regardless of this value, writes that add
+# data are refused before resources.limits.memory is reached.
 heapSize: null
 # System properties, as -Dname=value.
 jvmFlags: ''
 fourlwCommandsWhitelist: ruok,srvr,stat,mntr,conf,isro
-# error, warn, info, debug
+# One of error, warn, info or debug.
 logLevel: info
 autopurge:
   snapRetainCount: 5
   purgeInterval: 1
-# More lines of zoo.cfg.
+# Additional lines for zoo.cfg.
 extraConfig: ''
 
-# Passwords that are not given are generated once, and kept in secrets.
+# Passwords that you do not set are generated once and stored in Secrets.
 auth:
-  # Has the key "password" of the user super, who may change the members.
+  # Secret whose key "password" holds the password of the user "super", who may change the members.
   existingSecret: ''
   # SASL DIGEST-MD5 for clients.
   client:
     enabled: false
-    # False also admits clients without a login; only ACLs protect the data then.
+    # If false, unauthenticated clients are also admitted, and only ACLs protect the data.
     required: true
-    # The login of the chart's jobs and of commands in the pods. Default: the first server user.
+    # Credentials for the chart's jobs and for commands in the pods. Default: the first server user.
     clientUser: ''
     clientPassword: ''
-    # The accepted logins, with commas. Default: clientUser, or else "zookeeper".
+    # Comma-separated users and passwords that servers accept. Default user: clientUser if it is
+    # set, otherwise "zookeeper".
     serverUsers: ''
     serverPasswords: ''
-    # Has the keys "client-password" and "server-password".
+    # Secret with the keys "client-password" and "server-password".
     existingSecret: ''
-  # The same between members.
+  # SASL DIGEST-MD5 between members.
   quorum:
     enabled: false
     learnerUser: ''
     learnerPassword: ''
     serverUsers: ''
     serverPasswords: ''
-    # Has the keys "quorum-learner-password" and "quorum-server-password".
+    # Secret with the keys "quorum-learner-password" and "quorum-server-password".
     existingSecret: ''
 
 containerPorts:
@@ -97,7 +100,8 @@ podManagementPolicy: Parallel
 updateStrategy:
   type: RollingUpdate
 terminationGracePeriodSeconds: 30
-# The request for cpu is also the weight on a busy node. No limit for it: a pause costs sessions.
+# The CPU request also sets the pod's share of a busy node. There is no CPU limit, because
+# throttling pauses the server and can expire sessions.
 resources:
   requests:
     cpu: 500m
@@ -108,16 +112,16 @@ podLabels: {}
 podAnnotations: {}
 nodeSelector: {}
 tolerations: []
-# Replaces the spreading over nodes.
+# Overrides the default rule that spreads pods across nodes.
 affinity: {}
-# Replaces the spreading over zones.
+# Overrides the default rule that spreads pods across zones.
 topologySpreadConstraints: []
 priorityClassName: ''
 extraEnvVars: []
-# Names of a ConfigMap and a Secret with more variables.
+# Names of a ConfigMap and a Secret with additional environment variables.
 extraEnvVarsCM: ''
 extraEnvVarsSecret: ''
-# These four may contain templates.
+# The next four values may contain templates.
 extraVolumes: []
 extraVolumeMounts: []
 initContainers: []
@@ -129,9 +133,9 @@ serviceAccount:
   annotations: {}
 automountServiceAccountToken: false
 
-# For the pods of hooks, backups, restores and tests.
+# Settings for the pods that run hooks, backups, restores and tests.
 jobs:
-  # Backups and restores hold all data in memory, so they have the servers' resources instead.
+  # Backups and restores hold all data in memory, so they use the servers' resources instead.
   resources:
     requests:
       cpu: 100m
@@ -182,11 +186,11 @@ service:
     tls: ''
   loadBalancerSourceRanges: []
   annotations: {}
-# One service for each pod, for clients outside the cluster.
+# Creates one Service per pod, for clients outside the cluster.
 externalAccess:
   enabled: false
   type: LoadBalancer
-  # One for each pod.
+  # One node port per pod.
   nodePorts: []
   loadBalancerSourceRanges: []
   annotations: {}
@@ -200,17 +204,18 @@ persistence:
   annotations: {}
   labels: {}
   selector: {}
-  # Only for a single server.
+  # An existing claim can be used only with a single server.
   existingClaim: ''
-  # bitnami keeps the log beside the snapshots, as on Bitnami's volumes. It cannot change later.
+  # Directory layout: zabra or bitnami. With bitnami, the log is stored next to the snapshots, as on
+  # Bitnami's volumes. It cannot be changed later.
   layout: zabra
   dataLogDir:
     size: 10Gi
     selector: {}
     existingClaim: ''
-# A path gives the log a volume of its own, mounted there. It cannot change later.
+# If set, the transaction log gets its own volume, mounted at this path. It cannot be changed later.
 dataLogDir: ''
-# What becomes of the volumes when the set is deleted, or has fewer pods.
+# What happens to the volumes when the StatefulSet is deleted or scaled down.
 persistentVolumeClaimRetentionPolicy:
   whenDeleted: Retain
   whenScaled: Retain
@@ -220,21 +225,23 @@ backup:
   schedule: 17 2 * * *
   keep: 14
   timeout: 30m
-  # The claim stays when the release is uninstalled.
+  # Size of the backup claim, which is kept when the release is uninstalled.
   size: 20Gi
   storageClass: ''
   existingClaim: ''
 restore:
-  # "latest" or the name of a backup. Needs replicaCount 0 and no data claims.
+  # Backup to restore: "latest" or a backup's name. Requires replicaCount 0 and no existing data
+  # claims.
   backup: ''
 
 pdb:
   create: true
-  # Replaces maxUnavailable.
+  # If set, it is used instead of maxUnavailable.
   minAvailable: ''
   maxUnavailable: 1
 
-# TLS for clients alone, or between servers as well; the secret has tls-combined.pem and ca.crt.
+# TLS for clients only, or also between servers. The Secret must contain tls-combined.pem and
+# ca.crt.
 tls:
   client:
     enabled: false
@@ -247,12 +254,12 @@ tls:
     create: false
     issuerKind: Issuer
     issuerName: ''
-    # More names, such as those of externalAccess.
+    # Additional DNS names for the certificate, such as those used for externalAccess.
     dnsNames: []
 
 networkPolicy:
   enabled: false
-  # False admits only clients in this namespace with the label FULLNAME-client: "true".
+  # If false, only clients in this namespace with the label FULLNAME-client: "true" can connect.
   allowExternal: true
   allowExternalEgress: false
   extraIngress: []
@@ -263,7 +270,7 @@ metrics:
     enabled: false
     interval: 15s
     additionalLabels: {}
-  # The alerts of files/rules.yml, and your own.
+  # Installs the alerts from files/rules.yml and any rules that you add here.
   prometheusRule:
     enabled: false
     additionalLabels: {}

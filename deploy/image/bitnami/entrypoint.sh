@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# The entry point under Bitnami's chart and compose files: their paths and defaults, then ours.
+# Entry point for Bitnami's chart and compose files. It applies Bitnami's paths and defaults, then
+# runs our own entry point.
 set -euo pipefail
 export ZOO_DATA_DIR=/bitnami/zookeeper/data
 export ZOO_CONF_DIR=/opt/bitnami/zookeeper/conf
@@ -10,7 +11,7 @@ export ZOO_4LW_COMMANDS_WHITELIST=${ZOO_4LW_COMMANDS_WHITELIST:-srvr, mntr}
 case ${1:-} in
   /run.sh | /opt/bitnami/scripts/zookeeper/run.sh)
     export ALLOW_ANONYMOUS_LOGIN=${ALLOW_ANONYMOUS_LOGIN:-no}
-    # As in their image, zkCli.sh logs in as ZOO_CLIENT_USER.
+    # As in Bitnami's image, zkCli.sh logs in as ZOO_CLIENT_USER.
     if [ -n "${ZOO_CLIENT_USER:-}" ] && [ ! -e $ZOO_CONF_DIR/java.env ] &&
       [ -w $ZOO_CONF_DIR ]; then
       jaas=$ZOO_CONF_DIR/zoo_jaas.conf

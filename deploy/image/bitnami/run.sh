@@ -1,3 +1,3 @@
 #!/usr/bin/env bash
-# The command under Bitnami's chart and compose files.
+# Default command for Bitnami's chart and compose files.
 exec /entrypoint.sh /run.sh "$@"

@@ -1,6 +1,6 @@
-# The ensemble of the tutorial "Running ZooKeeper, A Distributed System Coordinator": the same
-# objects, names and flags, with Zabra's image. See docs/kubernetes-tutorial.md. For anything but
-# learning use ../production.
+# The ensemble from the tutorial "Running ZooKeeper, A Distributed System Coordinator", with the
+# same objects, names and flags, but Zabra's image. See docs/kubernetes-tutorial.md. Use it only for
+# learning; otherwise use ../production.
 apiVersion: v1
 kind: Service
 metadata:
@@ -71,7 +71,7 @@ spec:
       containers:
       - name: kubernetes-zookeeper
         imagePullPolicy: Always
-        # The one line to change: where your cluster finds the image.
+        # This is the only line to change: set it to where your cluster can pull the image.
         image: localhost/zabra:0.3.0
         resources:
           requests:
@@ -105,7 +105,7 @@ spec:
           --max_session_timeout=40000 \
           --min_session_timeout=4000 \
           --log_level=INFO"
-        # Ready without a quorum: zk-1 is not even created before zk-0 is ready.
+        # The pod is ready without a quorum, because zk-1 is not created until zk-0 is ready.
         readinessProbe:
           exec:
             command:

@@ -1,4 +1,4 @@
-# Alerts of the job that prometheus.yml names. Those of a Kubernetes are
+# Alerts for the job defined in prometheus.yml. The alerts for Kubernetes are in
 # deploy/kubernetes/production/components/metrics.
 groups:
 - name: zookeeper

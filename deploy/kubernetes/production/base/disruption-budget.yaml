@@ -1,4 +1,4 @@
-# At any size of the set: a quorum survives, and a set of one can still be drained.
+# Evicting one pod at a time preserves a quorum, and still lets a single-pod set be drained.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

@@ -5,7 +5,7 @@ resources:
 - services.yaml
 - disruption-budget.yaml
 - stateful-set.yaml
-# The name gets a hash of the contents, so that a change rolls the pods.
+# The ConfigMap's name includes a hash of its contents, so a change triggers a rolling restart.
 configMapGenerator:
 - name: zk-config
   files:

@@ -1,4 +1,4 @@
-# Names of the servers, also while they are not ready: they must find each other first.
+# DNS names for the servers, including those that are not ready: they must find each other first.
 apiVersion: v1
 kind: Service
 metadata:
@@ -23,7 +23,7 @@ spec:
   selector:
     app: zk
 ---
-# For clients: servers that serve.
+# The Service for clients. It routes only to servers that are ready.
 apiVersion: v1
 kind: Service
 metadata:

@@ -8,9 +8,10 @@ metadata:
     app.kubernetes.io/instance: zk
 spec:
   serviceName: zk-hs
-  # Fewer only after "zabra k8s leave", more before "zabra k8s join".
+  # Run "zabra k8s leave" before you scale down, and "zabra k8s join" after you scale up.
   replicas: 3
-  # All at once: they need each other to become ready. Updates go one by one all the same.
+  # Start all pods at once, because they need each other to become ready. Updates still replace one
+  # pod at a time.
   podManagementPolicy: Parallel
   updateStrategy:
     type: RollingUpdate
@@ -62,17 +63,19 @@ spec:
         - zabra
         - k8s
         - start
-        # How many the ensemble begins with. Never changed later: who votes is on the volumes.
+        # The initial number of members. Do not change it later: the voters are stored on the
+        # volumes.
         args:
         - --members=3
         env:
-        # The budget of the data; the rest of the limit below is for what surrounds it.
+        # The memory budget for data. The rest of the memory limit below is for overhead.
         - name: SERVER_JVMFLAGS
           value: -Xmx768m
-        # The image's shell prints as 3.4 does, for the tutorial; here as 3.9.
+        # Make the shell print like ZooKeeper 3.9. The image defaults to 3.4, for the tutorial.
         - name: ZK_CLI_COMPAT
           value: ''
-        # As .spec.ordinals.start, where the set has one: Kubernetes does not tell its pods.
+        # Must match .spec.ordinals.start if that is set, because Kubernetes does not pass it to
+        # pods.
         - name: ZABRA_FIRST_ORDINAL
           value: '0'
         ports:
@@ -84,7 +87,7 @@ spec:
           containerPort: 3888
         - name: metrics
           containerPort: 8080
-        # Loading takes as long as there is data: half an hour here.
+        # Loading time grows with the data. This probe allows half an hour.
         startupProbe:
           httpGet:
             path: /started
@@ -92,7 +95,7 @@ spec:
           periodSeconds: 5
           timeoutSeconds: 2
           failureThreshold: 360
-        # Leader, or in step with it: this gates the next pod of an update.
+        # Ready means leading or in sync with the leader. A rolling update waits for this.
         readinessProbe:
           httpGet:
             path: /ready
@@ -100,7 +103,7 @@ spec:
           periodSeconds: 2
           timeoutSeconds: 2
           failureThreshold: 2
-        # The process turns. Never the quorum: a restart does not bring back the others.
+        # Checks that the process responds. It ignores the quorum, which a restart cannot restore.
         livenessProbe:
           httpGet:
             path: /live
@@ -109,7 +112,8 @@ spec:
           timeoutSeconds: 5
           failureThreshold: 6
         resources:
-          # Also its weight on a busy node, beside what others ask for. No limit: a pause costs sessions.
+          # The CPU request also sets the pod's share of a busy node. There is no CPU limit, because
+          # throttling pauses the server and can expire sessions.
           requests:
             cpu: 500m
             memory: 1Gi
@@ -136,7 +140,7 @@ spec:
       - name: config
         configMap:
           name: zk-config
-      # Key "password": who may change the members. Without the secret nobody may.
+      # The key "password" authorizes membership changes. Without this Secret, none are allowed.
       - name: admin
         secret:
           secretName: zk-admin

@@ -54,7 +54,7 @@ spec:
             - --to=/backup
             - --keep=14
             - --timeout=1800
-            # Between servers it speaks as they do.
+            # Use the servers' own settings for the connection to the ensemble.
             - --config=/etc/zookeeper/config
             resources:
               requests:

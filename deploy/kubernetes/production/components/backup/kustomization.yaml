@@ -1,4 +1,4 @@
-# A backup each night, on a volume of its own.
+# A nightly backup to a separate volume.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:

@@ -1,4 +1,5 @@
-# For clusters before 1.21, which lack policy/v1, and before 1.23, which lack retention of claims.
+# For clusters before 1.21, which lack policy/v1, and before 1.23, which lack PVC retention
+# policies.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 patches:

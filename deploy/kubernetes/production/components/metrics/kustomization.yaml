@@ -1,4 +1,4 @@
-# For the Prometheus Operator.
+# A ServiceMonitor and alert rules for the Prometheus Operator.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:

@@ -1,4 +1,4 @@
-# Clients from anywhere in the cluster, members among themselves, names; nothing else.
+# Allows only clients from anywhere in the cluster, traffic between members, and DNS lookups.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -47,7 +47,8 @@ spec:
       protocol: UDP
     - port: 53
       protocol: TCP
-    # The pods of OpenShift's DNS listen there, and ports are judged behind the service.
+    # OpenShift's DNS pods listen on this port, and policies match the pod's port, not the
+    # Service's.
     - port: 5353
       protocol: UDP
     - port: 5353

@@ -1,5 +1,5 @@
-# More servers for reads, which do not vote: they follow without being listed, come and go freely,
-# and have ids from 101 on.
+# Additional non-voting servers for reads. They are not in the member list, can be added and removed
+# freely, and have IDs from 101 up.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:

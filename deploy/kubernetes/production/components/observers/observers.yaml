@@ -1,4 +1,4 @@
-# For clients that only read, or that need not be near a voter.
+# A Service for clients that only read, or that do not need to connect to a voter.
 apiVersion: v1
 kind: Service
 metadata:
@@ -97,7 +97,7 @@ spec:
           value: -Xmx768m
         - name: ZK_CLI_COMPAT
           value: ''
-        # That of the members' set.
+        # The first ordinal of the voters' StatefulSet.
         - name: ZABRA_FIRST_ORDINAL
           value: '0'
         ports:

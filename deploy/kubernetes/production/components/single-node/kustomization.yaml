@@ -1,4 +1,4 @@
-# One server, which can grow: see "zabra k8s join".
+# A single server. To add members later, see "zabra k8s join".
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 patches:

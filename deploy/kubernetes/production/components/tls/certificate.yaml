@@ -1,5 +1,5 @@
-# Names for the namespace "default" of the domain "cluster.local": change both to yours, and name
-# your issuer.
+# These DNS names assume the namespace "default" and the cluster domain "cluster.local". Replace
+# both with yours, and set your issuer.
 apiVersion: cert-manager.io/v1
 kind: Certificate
 metadata:

@@ -1,5 +1,5 @@
-# TLS for clients and between servers, from a secret of cert-manager; the plain port is gone. On an
-# ensemble that runs already go the three steps of docs/operating.md instead.
+# Enables TLS for clients and between servers with a Secret from cert-manager, and closes the
+# plaintext port. For a running ensemble, follow the three steps in docs/operating.md instead.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:

@@ -1,4 +1,4 @@
-# How components go together; what they add comes before what changes it.
+# Combines several components. List those that add objects before those that patch them.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
