@@ -64,7 +64,8 @@ night_recipes() {
   part "contract of the recipes with seed $seed" env ZABRA_NIGHT=1 ZABRA_SEED="$seed" \
     node scripts/run-tests.mjs test/slow/recipes test/dist/slow/recipes 2 "$FILE_MINUTES"
   part 'queue under 50 leader kills' env ZABRA_NIGHT=1 node scripts/run-tests.mjs \
-    test/integration/process/acked-queue.test.ts test/dist/integration/process/acked-queue.test.js 1 "$FILE_MINUTES"
+    test/integration/process/acked-queue.test.ts \
+      test/dist/integration/process/acked-queue.test.js 1 "$FILE_MINUTES"
 }
 
 night_interop() {
@@ -92,7 +93,8 @@ night_differential() {
 
 night_kazoo-handlers() {
   install_peers
-  part 'kazoo over gevent and eventlet' node scripts/run-processes.mjs 1 "$FILE_MINUTES" test/integration/night
+  part 'kazoo over gevent and eventlet' node scripts/run-processes.mjs 1 "$FILE_MINUTES" \
+    test/integration/night
 }
 
 night_admission() {
@@ -100,7 +102,8 @@ night_admission() {
   local server
   for server in apache-3.9.5 apache-3.10.0; do
     part "admission on $server" env ZABRA_ADMISSION_SERVER=$server \
-      node scripts/run-tests.mjs test/integration/admission test/dist/integration/admission 2 "$FILE_MINUTES"
+      node scripts/run-tests.mjs test/integration/admission \
+        test/dist/integration/admission 2 "$FILE_MINUTES"
   done
 }
 
@@ -117,7 +120,8 @@ night_kubernetes() {
 interop_file() {
   install_peers
   part "$1 with peers" env "${@:2}" node scripts/run-tests.mjs \
-    "test/integration/interop/$1.test.ts" "test/dist/integration/interop/$1.test.js" 1 "$FILE_MINUTES"
+    "test/integration/interop/$1.test.ts" \
+      "test/dist/integration/interop/$1.test.js" 1 "$FILE_MINUTES"
 }
 
 install_peers() {

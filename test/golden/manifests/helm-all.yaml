@@ -1,4 +1,4 @@
-# helm template my deploy/helm/zookeeper --kube-version 1.30.0 --set replicaCount=5 --set metrics.serviceMonitor.enabled=true --set networkPolicy.enabled=true --set auth.existingSecret=zk-admin --set persistence.storageClass=fast --set extraConfig=extendedTypesEnabled=true --set ordinals.start=1 --set auth.client.enabled=true --set auth.quorum.enabled=true --set backup.enabled=true --set dataLogDir=/log --set externalAccess.enabled=true --set metrics.prometheusRule.enabled=true # sources 88e69e06e1a547ba
+# helm template my deploy/helm/zookeeper --kube-version 1.30.0 --set replicaCount=5 --set metrics.serviceMonitor.enabled=true --set networkPolicy.enabled=true --set auth.existingSecret=zk-admin --set persistence.storageClass=fast --set extraConfig=extendedTypesEnabled=true --set ordinals.start=1 --set auth.client.enabled=true --set auth.quorum.enabled=true --set backup.enabled=true --set dataLogDir=/log --set externalAccess.enabled=true --set metrics.prometheusRule.enabled=true # sources ccd88961cf37bd34
 ---
 # Source: zookeeper/templates/network-policy.yaml
 apiVersion: networking.k8s.io/v1
@@ -93,6 +93,7 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: zookeeper
 data:
+  users: "em9va2VlcGVy"
   client-password: "eA=="
   server-password: "eA=="
 ---
@@ -107,6 +108,7 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: zookeeper
 data:
+  users: "em9va2VlcGVy"
   quorum-learner-password: "eA=="
   quorum-server-password: "eA=="
 ---
@@ -440,12 +442,12 @@ spec:
           value: zookeeper
         - name: ZOO_QUORUM_SERVER_PASSWORDS_FILE
           value: /etc/zookeeper/quorum-auth/quorum-server-password
-        - name: ZOO_QUORUM_SERVER_USERS
-          value: zookeeper
+        - name: ZOO_QUORUM_SERVER_USERS_FILE
+          value: /etc/zookeeper/quorum-auth/users
         - name: ZOO_SERVER_PASSWORDS_FILE
           value: /etc/zookeeper/client-auth/server-password
-        - name: ZOO_SERVER_USERS
-          value: zookeeper
+        - name: ZOO_SERVER_USERS_FILE
+          value: /etc/zookeeper/client-auth/users
         ports:
         - name: client
           containerPort: 2181
@@ -617,12 +619,12 @@ spec:
               value: zookeeper
             - name: ZOO_QUORUM_SERVER_PASSWORDS_FILE
               value: /etc/zookeeper/quorum-auth/quorum-server-password
-            - name: ZOO_QUORUM_SERVER_USERS
-              value: zookeeper
+            - name: ZOO_QUORUM_SERVER_USERS_FILE
+              value: /etc/zookeeper/quorum-auth/users
             - name: ZOO_SERVER_PASSWORDS_FILE
               value: /etc/zookeeper/client-auth/server-password
-            - name: ZOO_SERVER_USERS
-              value: zookeeper
+            - name: ZOO_SERVER_USERS_FILE
+              value: /etc/zookeeper/client-auth/users
             resources:
               limits:
                 memory: 1Gi
@@ -960,12 +962,12 @@ spec:
           value: zookeeper
         - name: ZOO_QUORUM_SERVER_PASSWORDS_FILE
           value: /etc/zookeeper/quorum-auth/quorum-server-password
-        - name: ZOO_QUORUM_SERVER_USERS
-          value: zookeeper
+        - name: ZOO_QUORUM_SERVER_USERS_FILE
+          value: /etc/zookeeper/quorum-auth/users
         - name: ZOO_SERVER_PASSWORDS_FILE
           value: /etc/zookeeper/client-auth/server-password
-        - name: ZOO_SERVER_USERS
-          value: zookeeper
+        - name: ZOO_SERVER_USERS_FILE
+          value: /etc/zookeeper/client-auth/users
         resources:
           limits:
             memory: 256Mi
@@ -1090,12 +1092,12 @@ spec:
           value: zookeeper
         - name: ZOO_QUORUM_SERVER_PASSWORDS_FILE
           value: /etc/zookeeper/quorum-auth/quorum-server-password
-        - name: ZOO_QUORUM_SERVER_USERS
-          value: zookeeper
+        - name: ZOO_QUORUM_SERVER_USERS_FILE
+          value: /etc/zookeeper/quorum-auth/users
         - name: ZOO_SERVER_PASSWORDS_FILE
           value: /etc/zookeeper/client-auth/server-password
-        - name: ZOO_SERVER_USERS
-          value: zookeeper
+        - name: ZOO_SERVER_USERS_FILE
+          value: /etc/zookeeper/client-auth/users
         resources:
           limits:
             memory: 256Mi
@@ -1213,12 +1215,12 @@ spec:
           value: zookeeper
         - name: ZOO_QUORUM_SERVER_PASSWORDS_FILE
           value: /etc/zookeeper/quorum-auth/quorum-server-password
-        - name: ZOO_QUORUM_SERVER_USERS
-          value: zookeeper
+        - name: ZOO_QUORUM_SERVER_USERS_FILE
+          value: /etc/zookeeper/quorum-auth/users
         - name: ZOO_SERVER_PASSWORDS_FILE
           value: /etc/zookeeper/client-auth/server-password
-        - name: ZOO_SERVER_USERS
-          value: zookeeper
+        - name: ZOO_SERVER_USERS_FILE
+          value: /etc/zookeeper/client-auth/users
         resources:
           limits:
             memory: 256Mi

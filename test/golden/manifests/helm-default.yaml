@@ -1,4 +1,4 @@
-# helm template my deploy/helm/zookeeper --kube-version 1.30.0 # sources 88e69e06e1a547ba
+# helm template my deploy/helm/zookeeper --kube-version 1.30.0 # sources ccd88961cf37bd34
 ---
 # Source: zookeeper/templates/disruption-budget.yaml
 apiVersion: policy/v1

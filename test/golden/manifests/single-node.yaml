@@ -1,8 +1,9 @@
-# kustomize build deploy/kubernetes/production/overlays/single-node # sources f56fb9d584a13dab
+# kustomize build deploy/kubernetes/production/overlays/single-node # sources 70ad3117eb8f644a
 apiVersion: v1
 data:
   zoo.cfg: |
-    # What all servers share. Members and ports are told to "zabra k8s start"; see docs/configuration.md.
+    # Settings for all servers; see docs/configuration.md. Members and ports are options of "zabra k8s
+    # start".
     dataDir=/var/lib/zookeeper/data
     dataLogDir=/var/lib/zookeeper/log
     tickTime=2000
@@ -12,18 +13,18 @@ data:
     autopurge.snapRetainCount=5
     autopurge.purgeInterval=1
     4lw.commands.whitelist=ruok,srvr,stat,mntr,conf,isro
-    # Members are changed while the servers run: a set of one, too, is an ensemble that can grow.
+    # Allow membership changes at run time. Even a single server is an ensemble that can grow.
     standaloneEnabled=false
     reconfigEnabled=true
-    # Addresses of pods change; behind a service mesh connections come from elsewhere, too.
+    # Pod addresses change, and with a service mesh, connections also arrive from other addresses.
     quorumListenOnAllIPs=true
-    # Servers without data wait for all first members, so that a lost volume never outvotes the others.
+    # Servers without data wait for all initial members, so a lost volume never outvotes the others.
     zabra.emptyNeedsAllVoters=true
-    # /live, /started, /ready, /quorum and /metrics.
+    # Serves /live, /started, /ready, /quorum and /metrics.
     zabra.healthPort=8080
 kind: ConfigMap
 metadata:
-  name: zk-config-42mgc878td
+  name: zk-config-4tf7mt5hff
 ---
 apiVersion: v1
 kind: Service
@@ -173,7 +174,7 @@ spec:
       terminationGracePeriodSeconds: 30
       volumes:
       - configMap:
-          name: zk-config-42mgc878td
+          name: zk-config-4tf7mt5hff
         name: config
       - name: admin
         secret:

@@ -1,8 +1,8 @@
-# kustomize build deploy/kubernetes/production/overlays/tls # sources f56fb9d584a13dab
+# kustomize build deploy/kubernetes/production/overlays/tls # sources 70ad3117eb8f644a
 apiVersion: v1
 data:
   tls.cfg: |
-    # Clients over TLS alone, with certificates of the same authority; files are read again on renewal.
+    # Clients must use TLS, with certificates from the same CA. Renewed certificates are reloaded.
     secureClientPort=2281
     client.certReload=true
     ssl.keyStore.location=/etc/zookeeper/tls/tls-combined.pem
@@ -10,7 +10,7 @@ data:
     ssl.trustStore.location=/etc/zookeeper/tls/ca.crt
     ssl.trustStore.type=PEM
     ssl.clientHostnameVerification=false
-    # Between servers as well.
+    # TLS between servers.
     sslQuorum=true
     sslQuorumReloadCertFiles=true
     ssl.quorum.keyStore.location=/etc/zookeeper/tls/tls-combined.pem
@@ -20,7 +20,8 @@ data:
     ssl.quorum.hostnameVerification=true
     ssl.quorum.clientHostnameVerification=false
   zoo.cfg: |
-    # What all servers share. Members and ports are told to "zabra k8s start"; see docs/configuration.md.
+    # Settings for all servers; see docs/configuration.md. Members and ports are options of "zabra k8s
+    # start".
     dataDir=/var/lib/zookeeper/data
     dataLogDir=/var/lib/zookeeper/log
     tickTime=2000
@@ -30,18 +31,18 @@ data:
     autopurge.snapRetainCount=5
     autopurge.purgeInterval=1
     4lw.commands.whitelist=ruok,srvr,stat,mntr,conf,isro
-    # Members are changed while the servers run: a set of one, too, is an ensemble that can grow.
+    # Allow membership changes at run time. Even a single server is an ensemble that can grow.
     standaloneEnabled=false
     reconfigEnabled=true
-    # Addresses of pods change; behind a service mesh connections come from elsewhere, too.
+    # Pod addresses change, and with a service mesh, connections also arrive from other addresses.
     quorumListenOnAllIPs=true
-    # Servers without data wait for all first members, so that a lost volume never outvotes the others.
+    # Servers without data wait for all initial members, so a lost volume never outvotes the others.
     zabra.emptyNeedsAllVoters=true
-    # /live, /started, /ready, /quorum and /metrics.
+    # Serves /live, /started, /ready, /quorum and /metrics.
     zabra.healthPort=8080
 kind: ConfigMap
 metadata:
-  name: zk-config-m88bc9c2k9
+  name: zk-config-hg6hdg2k99
 ---
 apiVersion: v1
 kind: Service
@@ -211,7 +212,7 @@ spec:
         whenUnsatisfiable: ScheduleAnyway
       volumes:
       - configMap:
-          name: zk-config-m88bc9c2k9
+          name: zk-config-hg6hdg2k99
         name: config
       - name: admin
         secret:

@@ -1,6 +1,7 @@
 /**
  * Faults that the recipes once had, in simulated time. R2 and the part of R8 about Apache 3.8 are
- * in test/integration/interop, R5's load is in test/integration/process, and R16 is beside `zabra/testing`.
+ * in test/integration/interop, R5's load is in test/integration/process, and R16 is beside
+ * `zabra/testing`.
  */
 
 import assert from 'node:assert/strict';

@@ -1,4 +1,5 @@
-# A laboratory of containers for test/system/image: podman with storage, networks and settings of its own,
+# A laboratory of containers for test/system/image: podman with storage, networks and settings of
+# its own,
 # and the words of its checks. Sourced.
 
 PASSED=0

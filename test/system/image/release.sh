@@ -2,7 +2,8 @@
 # A release as it would be handed out: made by scripts/release.sh from a clean copy of this
 # checkout, with the network cut off once the inputs are there, then used: the npm packages in an
 # empty folder, the OCI archives by podman, that for arm64 under emulation. Needs what
-# test/system/image/run.sh needs, and Debian's git, qemu-user-static and arch-test, which it installs. Ends
+# test/system/image/run.sh needs, and Debian's git, qemu-user-static and arch-test, which it
+# installs. Ends
 # with "N passed, N failed".
 set -uo pipefail
 cd "$(dirname "$0")/../../.."

@@ -1,6 +1,6 @@
 /**
- * Damaged disks in simulated ensembles (ADR 31). `test/slow/damage` covers each kind of file and damage;
- * this file has the more complex cases and regression seeds.
+ * Damaged disks in simulated ensembles (ADR 31). `test/slow/damage` covers each kind of file and
+ * damage; this file has the more complex cases and regression seeds.
  */
 
 import assert from 'node:assert/strict';

@@ -1,6 +1,6 @@
 /**
- * Tests FileDisk beyond the disk contract in `test/local/contracts`: it stops after a failure, leaves no
- * partial file under a name that recovery reads, and reports the duration of log writes.
+ * Tests FileDisk beyond the disk contract in `test/local/contracts`: it stops after a failure,
+ * leaves no partial file under a name that recovery reads, and reports the duration of log writes.
  */
 
 import assert from 'node:assert/strict';

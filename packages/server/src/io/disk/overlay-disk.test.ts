@@ -1,6 +1,6 @@
 /**
- * Tests the dry-run disk beyond the contract in `test/local/contracts`: real files can be read, truncated
- * and renamed without being modified, and the changes are recorded.
+ * Tests the dry-run disk beyond the contract in `test/local/contracts`: real files can be read,
+ * truncated and renamed without being modified, and the changes are recorded.
  */
 
 import assert from 'node:assert/strict';

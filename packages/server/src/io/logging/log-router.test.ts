@@ -1,6 +1,7 @@
 /**
  * From a configuration file to lines: what is ignored with a warning, and where this server differs
- * from logback and log4j on purpose. test/integration/interop compares everything else with the libraries.
+ * from logback and log4j on purpose. test/integration/interop compares everything else with the
+ * libraries.
  */
 
 import assert from 'node:assert/strict';

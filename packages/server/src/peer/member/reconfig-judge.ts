@@ -2,8 +2,8 @@
  * Validates a reconfig request and returns the configuration that it proposes, or a refusal. The
  * checks and their order are ZooKeeper's (client-protocol.md 16, `PrepRequestProcessor`), except
  * for the permission check, which comes last and is not done here. Error codes for unparsable text
- * match those of Apache's parser; `test/integration/interop` compares them. The client receives only the code,
- * so each refusal also has a message for the log.
+ * match those of Apache's parser; `test/integration/interop` compares them. The client receives
+ * only the code, so each refusal also has a message for the log.
  */
 
 import { ErrorCode, printable, zxidToHex } from '@zabra/protocol';
