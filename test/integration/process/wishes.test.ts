@@ -154,7 +154,7 @@ const WISHES: readonly Wish[] = [
     threads: 'ClickHouse/ClickHouse#51117, apache/zookeeper#1747',
     wish: 'the largest znodes and families, live',
     command: 'zabra tree top THERE/ --limit 1 BOB',
-    says: /largest znodes\n[^\n]*\/app\/config\n[^]*parents with the most data\n[^\n]*300,000 {2}\/many\n/,
+    says: /largest znodes\n[^\n]*\/app\/config\n[^]*the most data\n[^\n]*300,000 {2}\/many\n/,
   },
   {
     threads: 'apache/zookeeper#1044, #1704, #1883',

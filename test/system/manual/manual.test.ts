@@ -13,7 +13,7 @@ const NAMES = ['zk1', 'zk2', 'zk3'];
 const ZOO_CFG = '/etc/zookeeper/zoo.cfg';
 const PROGRAMS = 'export PATH=/opt/zabra/node_modules/.bin:$PATH\n';
 const IS_READY = 'until curl -sf http://127.0.0.1:8080/ready >/dev/null; do sleep 0.1; done\n';
-/** Run elsewhere: by .ci/run, test/integration/process/merge and test/integration/process/growth. */
+/** Run elsewhere: by .ci/run, and by merge and growth in test/integration/process. */
 const ELSEWHERE = [
   'npm ci && npm test',
   'bin/zabra recover --merge /mnt/zk2/data --merge /mnt/zk3/data zoo.cfg',
