@@ -75,7 +75,7 @@ describe('a revocation check', () => {
     const leaf = lab.leaf({ ocsp: (own) => makeOcsp(own), crls: [listing()] });
     assert.match(await verdict(trust, leaf), /is revoked$/);
     assert.match(await verdict(trust, leaf), /is revoked$/);
-    assert.match(warnings.join('|'), /^The OCSP responder [^|]* is silent[^|]*$/);
+    assert.match(warnings.join('|'), /^The OCSP responder [^|]* is not responding[^|]*$/);
   });
 
   it('warns of a silent distribution point, and then asks the next one first', async (test) => {
@@ -89,7 +89,7 @@ describe('a revocation check', () => {
     const leaf = lab.leaf({ crls: [crl(), listing()] });
     assert.match(await verdict(trust, leaf), /is revoked$/);
     assert.match(await verdict(trust, leaf), /is revoked$/);
-    assert.match(warnings.join('|'), /^The CRL at [^|]* is silent[^|]*$/);
+    assert.match(warnings.join('|'), /^The CRL at [^|]* is not responding[^|]*$/);
   });
 
   it('reads a list from a file URL, and refuses other schemes', async (test) => {

@@ -95,7 +95,7 @@ describe('podZooCfg', () => {
     });
     assert.equal(`${ownLine({ ...PLAN, name: 'zk-3' })}\n`, lineOf(4));
     for (const name of ['zk', 'zk-', 'zk-254', 'zk-x', '-1']) {
-      assert.throws(() => podIdentity({ ...PLAN, name }), new RegExp(`named "${name}"`));
+      assert.throws(() => podIdentity({ ...PLAN, name }), new RegExp(`host name is "${name}"`));
     }
   });
 });
@@ -232,7 +232,7 @@ describe('preparePod', () => {
 
   it('never takes the volume of another pod', () => {
     prepare();
-    assert.throws(() => prepare({ name: 'zk-1' }), /Cannot start server 2: .*of server 1\. Give/);
+    assert.throws(() => prepare({ name: 'zk-1' }), /Cannot start server 2: .*to server 1\. Give/);
     assert.equal(fs.readFileSync(at('data/myid'), 'latin1'), '1\n');
   });
 });
