@@ -5,7 +5,7 @@
  * links take a turn; time passes when it is told to.
  */
 
-import { PlainDisk } from '#server/log/plain-disk.test-kit.js';
+import { MemoryDisk } from '#server/log/memory-disk.test-kit.js';
 import type { PeerConfig } from '#server/peer/api/peer-config.js';
 import type { LogEvent } from '#server/peer/api/ready.js';
 import { configOf, HASHES, START_MS, WALL_START_MS } from '#server/peer/bed-config.test-kit.js';
@@ -32,7 +32,7 @@ const ENSEMBLE = [
 export interface Host {
   readonly name: string;
   readonly peer: Peer;
-  readonly disk: PlainDisk;
+  readonly disk: MemoryDisk;
 }
 
 export class Bed {
@@ -231,7 +231,7 @@ export class Bed {
 }
 
 function makeHost({ config, place }: ServerKind, sid: number): Host {
-  const disk = new PlainDisk();
+  const disk = new MemoryDisk({ preallocates: false });
   const ensemble = place === 'alone' ? null : parseEnsembleText(ENSEMBLE).config;
   const full = configOf({ ...config, sid, ensemble });
   const seed = { config: full, disk, hashes: HASHES, seed: sid };

@@ -12,7 +12,6 @@ import { type FileCheck, LogFileCheck, SnapshotFileCheck } from './file-checks.t
 import { Host } from './ledger.test-kit.ts';
 import { LOG_HEADER_BYTES, readLink, writeLogHeader } from './log-format.ts';
 import { MemoryDisk } from './memory-disk.test-kit.ts';
-import { PlainDisk } from './plain-disk.test-kit.ts';
 import { SalvageReader } from './salvage-reader.ts';
 
 const RUNS = { numRuns: 60, seed: 25 };
@@ -107,12 +106,12 @@ test('SnapshotFileCheck accepts a snapshot in any chunks, and finds any flipped 
     const name = `snapshot.${sizes.length}`;
     const bytes = written(sizes).bytes('snap', name);
     assert.equal(
-      faultOf(new SnapshotFileCheck(new PlainDisk(), name, true), bytes, chunkBytes),
+      faultOf(new SnapshotFileCheck(new MemoryDisk(), name, true), bytes, chunkBytes),
       null,
     );
     assert.notEqual(
       faultOf(
-        new SnapshotFileCheck(new PlainDisk(), name, true),
+        new SnapshotFileCheck(new MemoryDisk(), name, true),
         flipped(bytes, 0, bit),
         chunkBytes,
       ),
@@ -126,7 +125,7 @@ test('SnapshotFileCheck finds a snapshot of ours under the name of a later one',
   const property = fc.property(SIZES, CHUNK, (sizes, chunkBytes) => {
     const bytes = written(sizes).bytes('snap', `snapshot.${sizes.length}`);
     const faultAs = (isOwn: boolean) =>
-      faultOf(new SnapshotFileCheck(new PlainDisk(), 'snapshot.ff', isOwn), bytes, chunkBytes);
+      faultOf(new SnapshotFileCheck(new MemoryDisk(), 'snapshot.ff', isOwn), bytes, chunkBytes);
     assert.equal(faultAs(true), `it holds the state at zxid 0x${sizes.length}`);
     assert.equal(faultAs(false), null);
   });

@@ -1,7 +1,7 @@
 /**
- * MemoryDisk: a disk for this module's tests. Requests wait for `completeOne` and are executed in
- * steps. A crash interrupts a request, and then keeps, loses or tears each unsynced sector and
- * directory entry. The disk can also be loaded from a directory of real files.
+ * MemoryDisk: the disk of all unit tests and of the fuzzer. Requests wait until the test completes
+ * them. Each runs in steps, and a crash stops in the middle of one, then keeps, loses or tears
+ * every sector and name that no sync has covered.
  */
 
 import assert from 'node:assert/strict';
@@ -14,64 +14,13 @@ import type {
   DiskDirectory,
   DiskReader,
   DiskRequest,
-  ReadFile,
   ReplaceFile,
   WriteFile,
 } from './disk.ts';
-
-const SECTOR_BYTES = 512;
-
-class MemoryFile {
-  content: Uint8Array = new Uint8Array(0);
-  durable: Uint8Array = new Uint8Array(0);
-
-  resize(bytes: number): void {
-    const resized = new Uint8Array(bytes);
-    resized.set(this.content.subarray(0, Math.min(bytes, this.content.length)));
-    this.content = resized;
-  }
-
-  write(position: number, bytes: Uint8Array): void {
-    if (position + bytes.length > this.content.length) this.resize(position + bytes.length);
-    this.content.set(bytes, position);
-  }
-
-  sync(): void {
-    this.durable = this.content.slice();
-  }
-
-  cutPower(prng: Prng): void {
-    const survives = new Uint8Array(this.#sizeAfterCut(prng));
-    survives.set(this.durable.subarray(0, Math.min(this.durable.length, survives.length)));
-    for (let start = 0; start < survives.length; start += SECTOR_BYTES) {
-      const end = Math.min(start + SECTOR_BYTES, survives.length);
-      const [from, to] = keptPart(prng, start, end);
-      survives.set(this.content.subarray(Math.min(from, this.content.length), to), from);
-    }
-    this.content = survives;
-    this.durable = survives.slice();
-  }
-
-  #sizeAfterCut(prng: Prng): number {
-    const sizes = [this.durable.length, this.content.length];
-    const low = Math.min(...sizes);
-    sizes.push(low + prng.below(Math.max(...sizes) - low + 1));
-    return prng.pick(sizes);
-  }
-}
-
-/** The part of a dirty sector that reaches the medium: all, none, its front or its back. */
-function keptPart(prng: Prng, start: number, end: number): [number, number] {
-  const cut = start + prng.below(end - start + 1);
-  return prng.pick<[number, number]>([
-    [start, end],
-    [start, start],
-    [start, cut],
-    [cut, end],
-  ]);
-}
+import { MemoryFile } from './memory-file.test-kit.ts';
 
 interface Channel {
+  readonly preallocates: boolean;
   files: Map<string, MemoryFile>;
   durableFiles: Map<string, MemoryFile>;
   /** Undone or done, one by one, by a crash. */
@@ -81,13 +30,24 @@ interface Channel {
 
 export class MemoryDisk implements DiskReader {
   readonly decompressors = decompressors;
-  readonly #channels: Record<DiskDirectory, Channel> = { log: newChannel(), snap: newChannel() };
+  readonly #channels: Record<DiskDirectory, Channel>;
   /** Kinds and names of all requests that were carried out, for assertions. */
   readonly done: string[] = [];
   /** Names of requests submitted so far. */
   submittedCount = 0;
   /** Names of files that it does not give back. */
   readonly unreadable = new Set<string>();
+
+  /** Is told of every request that `complete` carries out. */
+  tap: { onStored(request: DiskRequest): void } | null = null;
+  /** While true, `complete` leaves the requests of that directory waiting. */
+  isLogStuck = false;
+  isSnapStuck = false;
+
+  /** Without `preallocates`, files have only the bytes that were written to them. */
+  constructor({ preallocates = true } = {}) {
+    this.#channels = { log: newChannel(preallocates), snap: newChannel(preallocates) };
+  }
 
   /** Everything in the directories becomes durable content; null: the directory stays empty. */
   static fromDirectories(logPath: string | null, snapPath: string | null): MemoryDisk {
@@ -105,9 +65,25 @@ export class MemoryDisk implements DiskReader {
     return disk;
   }
 
+  /** A disk with the same files, for the next process. */
+  copy(): MemoryDisk {
+    const other = new MemoryDisk(this.#channels.log);
+    for (const directory of ['log', 'snap'] as const) {
+      for (const [name, file] of this.#channels[directory].files)
+        other.put(directory, name, file.content);
+    }
+    return other;
+  }
+
+  /** The memory of all files. */
+  get heldBytes(): number {
+    const files = Object.values(this.#channels).flatMap((channel) => [...channel.files.values()]);
+    return files.reduce((sum, { heldBytes }) => sum + heldBytes, 0);
+  }
+
   put(directory: DiskDirectory, name: string, bytes: Uint8Array): void {
     const file = new MemoryFile();
-    file.content = Uint8Array.from(bytes);
+    file.write(0, bytes);
     file.sync();
     this.#channels[directory].files.set(name, file);
     this.#channels[directory].durableFiles.set(name, file);
@@ -164,14 +140,35 @@ export class MemoryDisk implements DiskReader {
     if (busy.length === 0) return 0;
     const channel = prng.pick(busy);
     const request = channel.queue.shift() as DiskRequest;
-    if (request.kind === 'read') this.#carryOutRead(request);
-    else for (const step of stepsOf(request, channel)) step();
+    this.#carryOut(request);
     const name = 'name' in request ? request.name : request.names.join(' ');
     this.done.push(`${request.kind} ${name}`);
     return request.token;
   }
 
-  #carryOutRead(request: ReadFile): void {
+  /** Whether `complete` has something to do. */
+  get isBusy(): boolean {
+    return this.#running.some(({ queue }) => queue.length > 0);
+  }
+
+  /** Carries out all requests that are not stuck, in order, and returns their tokens. */
+  complete(): number[] {
+    const due = this.#running.flatMap(({ queue }) => queue.splice(0));
+    for (const request of due.sort((a, b) => a.token - b.token)) {
+      this.#carryOut(request);
+      this.tap?.onStored(request);
+    }
+    return due.map(({ token }) => token);
+  }
+
+  get #running(): Channel[] {
+    const { log, snap } = this.#channels;
+    return [...(this.isLogStuck ? [] : [log]), ...(this.isSnapStuck ? [] : [snap])];
+  }
+
+  #carryOut(request: DiskRequest): void {
+    for (const step of stepsOf(request, this.#channels[request.directory])) step();
+    if (request.kind !== 'read') return;
     const { directory, name, position, target } = request;
     request.bytesRead = this.read(directory, name, position, target, 0, target.length);
   }
@@ -205,8 +202,8 @@ export class MemoryDisk implements DiskReader {
   }
 }
 
-function newChannel(): Channel {
-  return { files: new Map(), durableFiles: new Map(), nameChanges: [], queue: [] };
+function newChannel(preallocates: boolean): Channel {
+  return { preallocates, files: new Map(), durableFiles: new Map(), nameChanges: [], queue: [] };
 }
 
 function stepsOf(request: DiskRequest, channel: Channel): (() => void)[] {
@@ -240,7 +237,10 @@ class Steps {
   }
 
   create({ name, bytes, preallocateBytes }: CreateFile): (() => void)[] {
-    const grow = this.resize(name, Math.max(bytes.length, preallocateBytes));
+    const grow = this.resize(
+      name,
+      Math.max(bytes.length, this.#channel.preallocates ? preallocateBytes : 0),
+    );
     return [this.make(name), grow, this.put(name, 0, bytes), this.sync(name), this.syncNames()];
   }
 
@@ -248,7 +248,7 @@ class Steps {
     const steps = [
       () => {
         const file = this.#file(name);
-        file.resize(Math.max(growToBytes, file.content.length));
+        if (this.#channel.preallocates) file.resize(Math.max(growToBytes, file.content.length));
       },
     ];
     let at = position;

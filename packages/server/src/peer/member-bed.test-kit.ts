@@ -6,7 +6,7 @@
 
 import assert from 'node:assert/strict';
 import { ServerState } from '@zabra/protocol';
-import { PlainDisk } from '../log/plain-disk.test-kit.ts';
+import { MemoryDisk } from '../log/memory-disk.test-kit.ts';
 import { parseEnsembleText } from '../zab/ensemble-text.ts';
 import type { PeerConfig } from './api/peer-config.ts';
 import type { Dial, Listen, LogEvent, Output, StoreConfig } from './api/ready.ts';
@@ -42,7 +42,7 @@ export function ledBy2(peerEpoch: number, zxid = 0): Answer {
 }
 
 export class MemberBed implements ClientHost, BoothHost {
-  readonly disk: PlainDisk;
+  readonly disk: MemoryDisk;
   readonly peer: Peer;
   readonly events: LogEvent[] = [];
   /** Quorum connections, oldest first. */
@@ -69,7 +69,7 @@ export class MemberBed implements ClientHost, BoothHost {
   /** Of `configs`, how many were done. */
   #configsDone = 0;
 
-  constructor(changes: Partial<PeerConfig> = {}, disk = new PlainDisk()) {
+  constructor(changes: Partial<PeerConfig> = {}, disk = new MemoryDisk({ preallocates: false })) {
     this.disk = disk;
     const { config: ensemble, error } = parseEnsembleText(THREE_TEXT);
     assert.ok(ensemble !== null, error ?? '');

@@ -6,7 +6,7 @@
 
 import assert from 'node:assert/strict';
 import type { Id } from '@zabra/protocol';
-import { PlainDisk } from '../log/plain-disk.test-kit.ts';
+import { MemoryDisk } from '../log/memory-disk.test-kit.ts';
 import type { PeerConfig } from './api/peer-config.ts';
 import { BedClient, type ClientHost } from './bed-client.test-kit.ts';
 import { configOf, HASHES, START_MS, WALL_START_MS } from './bed-config.test-kit.ts';
@@ -18,7 +18,7 @@ import { PeerView } from './view/peer-view.ts';
 const TURNS_MAX = 1000;
 
 export class ServerBed implements ClientHost {
-  readonly disk = new PlainDisk();
+  readonly disk = new MemoryDisk({ preallocates: false });
   readonly server: ServerContext;
   readonly clients: Clients;
   readonly view: PeerView;

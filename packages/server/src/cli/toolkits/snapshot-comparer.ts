@@ -7,27 +7,26 @@
 import path from 'node:path';
 import process from 'node:process';
 import { createInterface } from 'node:readline/promises';
-import { parseArgs } from 'node:util';
 import { EXIT_INVALID_CONFIG } from '../../config/config-error.ts';
 import { readSnapshotFile } from '../../offline/snapshot-file.ts';
 import type { DataTree } from '../../tree/data-tree.ts';
 import { subtreeTotals } from './subtree-walk.ts';
+import { parseToolkitOptions } from './toolkit-options.ts';
 
-const OPTIONS = {
-  left: { type: 'string', short: 'l' },
-  right: { type: 'string', short: 'r' },
-  bytes: { type: 'string', short: 'b' },
-  nodes: { type: 'string', short: 'n' },
-  debug: { type: 'boolean', short: 'd' },
-  interactive: { type: 'boolean', short: 'i' },
-} as const;
+const REQUIRED = ['left', 'right', 'bytes', 'nodes'] as const;
+const OPTIONS = [
+  ...REQUIRED.map((name) => `-${name[0]}, --${name} <value>`),
+  '-d, --debug',
+  '-i, --interactive',
+];
+type Values = Record<(typeof REQUIRED)[number], string> & { debug: boolean; interactive: boolean };
 
 const USAGE = `usage: zkSnapshotComparer.sh
- -b,--bytes <BYTETHRESHOLD>   (Required) Least difference in bytes of a znode that is printed
- -d,--debug                   Say what is compared
+ -b,--bytes <BYTETHRESHOLD>   (Required) Print znodes whose sizes differ by more bytes
+ -d,--debug                   Print each comparison
  -i,--interactive             Ask what to print
  -l,--left <LEFT>             (Required) One snapshot
- -n,--nodes <NODETHRESHOLD>   (Required) Least difference in descendants of a znode that is printed
+ -n,--nodes <NODETHRESHOLD>   (Required) Print znodes that differ by more descendants
  -r,--right <RIGHT>           (Required) The other snapshot
 `;
 
@@ -131,12 +130,13 @@ function prompt(depth: number): string {
 function parse(args: readonly string[]) {
   let reason: string;
   try {
-    const { values } = parseArgs({ args: [...args], options: OPTIONS });
+    const { values, positionals } = parseToolkitOptions<Values>(args, OPTIONS);
+    if (positionals.length > 0) throw new Error(`Unexpected argument "${positionals[0]}"`);
     const { left, right, bytes, nodes, ...others } = values;
     if (left !== undefined && right !== undefined && bytes !== undefined && nodes !== undefined) {
       return { left, right, bytes, nodes, ...others };
     }
-    const missing = ['left', 'right', 'bytes', 'nodes'].filter((name) => !(name in values));
+    const missing = REQUIRED.filter((name) => !(name in values));
     reason = `Missing required options: ${missing.map((name) => name.charAt(0)).join(', ')}`;
   } catch (error) {
     reason = (error as Error).message;

@@ -7,32 +7,26 @@
 import fs from 'node:fs';
 import process from 'node:process';
 import { createInterface } from 'node:readline/promises';
-import { parseArgs } from 'node:util';
 import { ZXID_NONE } from '@zabra/protocol';
 import { EXIT_INVALID_CONFIG, EXIT_UNEXPECTED } from '../../config/config-error.ts';
 import { whyDiscontinuous } from '../../log/continuity.ts';
 import { zxidOfPayload } from '../../log/log-entry.ts';
 import { entryBytes, type TxnEntry, TxnFile } from '../../offline/txn-file.ts';
+import { parseToolkitOptions } from './toolkit-options.ts';
 import { txnText } from './txn-text.ts';
 
-const OPTIONS = {
-  chop: { type: 'boolean', short: 'c' },
-  dump: { type: 'boolean', short: 'd' },
-  help: { type: 'boolean', short: 'h' },
-  recover: { type: 'boolean', short: 'r' },
-  verbose: { type: 'boolean', short: 'v' },
-  yes: { type: 'boolean', short: 'y' },
-  zxid: { type: 'string', short: 'z' },
-} as const;
+const SWITCHES = ['chop', 'dump', 'help', 'recover', 'verbose', 'yes'] as const;
+const OPTIONS = [...SWITCHES.map((name) => `-${name[0]}, --${name}`), '-z, --zxid <zxid>'];
+type Values = Record<(typeof SWITCHES)[number], boolean> & { zxid: string };
 
 const HELP = `usage: TxnLogToolkit [-dhrvc] <txn_log_file_name> (-z <zxid>)
  -c,--chop         Writes a copy that ends at the zxid of -z
  -d,--dump         Prints all transactions (default)
- -h,--help         Prints this
- -r,--recover      Writes a copy with right checksums
- -v,--verbose      With -r: prints all transactions, not only those that were mended
- -y,--yes          With -r: mends without asking
- -z,--zxid <arg>   Where -c ends the copy
+ -h,--help         Prints this help
+ -r,--recover      Writes a copy with corrected checksums
+ -v,--verbose      With -r: prints all transactions, not only those that were repaired
+ -y,--yes          With -r: repairs without asking
+ -z,--zxid <arg>   The last zxid that -c keeps
 `;
 
 export async function runTxnLogToolkit(args: readonly string[]): Promise<void> {
@@ -67,7 +61,7 @@ export async function runTxnLogToolkit(args: readonly string[]): Promise<void> {
 
 function parse(args: readonly string[]) {
   try {
-    return parseArgs({ args: [...args], options: OPTIONS, allowPositionals: true });
+    return parseToolkitOptions<Values>(args, OPTIONS);
   } catch (error) {
     process.stdout.write(HELP);
     fail((error as Error).message);
