@@ -15,16 +15,16 @@ import type { LogLevel, RecoverySink } from './storage-types.ts';
 import type { NamedFile } from './survey.ts';
 
 export class BaseLoader {
-  /** Snapshots of our own that could not be used. */
+  /** Snapshots written by Zabra that could not be loaded. */
   readonly findings: ScrubFinding[] = [];
   readonly #reader: DiskReader;
   readonly #sink: RecoverySink;
   readonly #log: (level: LogLevel, message: string) => void;
   /** Snapshots from this zxid on were written by us. */
   readonly #ownSinceZxid: number;
-  /** Not yet tried, newest first. */
+  /** The snapshots not yet tried, newest first. */
   readonly #untried: NamedFile[];
-  /** The one that is being loaded, or was. */
+  /** The snapshot that is being loaded or was loaded last. */
   #file: NamedFile | null = null;
   #snapshot: SnapshotReader | null = null;
 
@@ -42,12 +42,12 @@ export class BaseLoader {
     this.#untried = [...candidates];
   }
 
-  /** The snapshot that is the base, once `step` said `loaded`. */
+  /** The base snapshot. Valid once `step` has returned `loaded`. */
   get file(): NamedFile {
     return this.#file as NamedFile;
   }
 
-  /** Continues by about `bytesMax` bytes; `none`: not one of them is whole. */
+  /** Loads about `bytesMax` more bytes. Returns `none` if no snapshot is intact. */
   step(bytesMax: number): 'more' | 'loaded' | 'none' {
     const snapshot = this.#snapshot ?? this.#openNext();
     if (snapshot === null) return 'none';
@@ -58,7 +58,7 @@ export class BaseLoader {
     if (result !== 'loaded') return 'more';
     const digest = snapshot.tail?.digest ?? null;
     this.#sink.installBody(zxid, exactFrom(zxid, digest));
-    // Whoever wrote it, a tree with the digest of an earlier zxid is that earlier state.
+    // Whichever server wrote it, a tree with an earlier zxid's digest is that earlier state.
     const isTrusted = zxid >= this.#ownSinceZxid || this.#hasDigest(digest);
     const misnamed = whyMisnamed(zxid, isTrusted ? digest : null, snapshot.headerZxid);
     if (misnamed !== null) {
@@ -95,7 +95,7 @@ export class BaseLoader {
     return stored !== null && int64Equal(hi | 0, lo | 0, stored.hi, stored.lo);
   }
 
-  /** The digest of a fuzzy snapshot is that of a later zxid and says nothing yet. */
+  /** A fuzzy snapshot's digest belongs to a later zxid, so it cannot be checked yet. */
   #mismatch(stored: SnapshotDigest | null): string | null {
     const { zxid } = this.file;
     if (stored === null || stored.zxid !== zxid || stored.version !== DIGEST_VERSION) return null;

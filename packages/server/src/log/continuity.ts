@@ -1,18 +1,19 @@
 /**
- * The one check that a history is continuous, for recovery, DIFF from log files, the scrub and the
- * offline tools (ADR 31).
+ * The single check that a history is continuous, used by recovery, DIFF from log files, the scrub
+ * and the offline tools (ADR 31).
  *
- * Within an epoch, zxids show every gap. Between epochs they do not: 5:1 may follow 4:7, or 4:8 to
- * 4:20 may be missing. So a log file that begins an epoch carries a link, the zxid of the preceding
- * transaction (`log-format`). Files of Apache and of releases before 0.3.0 have no link.
+ * Within an epoch, zxids reveal every gap. Between epochs they do not: 5:1 may follow 4:7, or 4:8
+ * to 4:20 may be missing. A log file that begins an epoch therefore carries a link, the zxid of the
+ * preceding transaction (`log-format`). Files written by Apache or by releases before 0.3.0 have no
+ * link.
  */
 
 import { counterOf, ZXID_NONE, zxidToHex } from '@zabra/protocol';
 import { zxidFollows } from './log-format.ts';
 
 /**
- * Why `next` cannot directly follow `last`, or null. `link` is that of the file if `next` is its
- * first entry, otherwise ZXID_NONE.
+ * Returns why `next` cannot directly follow `last`, or null. `link` is the file's link if `next` is
+ * its first entry, otherwise ZXID_NONE.
  */
 export function whyDiscontinuous(last: number, next: number, link: number): string | null {
   if (!zxidFollows(last, next)) return gapText(last, next);
@@ -21,7 +22,7 @@ export function whyDiscontinuous(last: number, next: number, link: number): stri
   return isLinked ? null : `${gapText(last, next)}, but it was written after 0x${zxidToHex(link)}`;
 }
 
-/** As `whyDiscontinuous`, by the evidence of snapshots: each was taken after a transaction. */
+/** Like `whyDiscontinuous`, but uses snapshots: each proves that a transaction existed. */
 export function whySkipsSnapshot(
   last: number,
   next: number,

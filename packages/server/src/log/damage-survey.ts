@@ -12,23 +12,23 @@ import type { Survey } from './survey.ts';
 import type { WatermarkSlot } from './watermark.ts';
 
 export interface HistoryDamage {
-  /** What is wrong, as a sentence. */
+  /** A sentence that describes the damage. */
   readonly reason: string;
-  /** The server's own epochs were not above these. */
+  /** Upper bounds of the server's epochs. */
   readonly epochs: SettledEpochs;
   /** The history reached at least this zxid. */
   readonly zxidMin: number;
-  /** It did not go beyond this one. Equal to `zxidMin` if the end is known. */
+  /** The history did not extend past this zxid. Equal to `zxidMin` if the end is known. */
   readonly zxidMax: number;
 }
 
 /** What recovery has read before it found the damage. */
 export interface Evidence {
   readonly survey: Survey;
-  /** Null: no watermark is valid. */
+  /** Null if there is no valid watermark. */
   readonly slot: WatermarkSlot | null;
   readonly epochs: Epochs;
-  /** The log had this transaction; ZXID_NONE: not known. */
+  /** A zxid that the log is known to have contained, or ZXID_NONE. */
   readonly writtenZxid: number;
   /** The log directory was lost, or a change of the history was interrupted. */
   readonly isEndLost: boolean;
@@ -48,7 +48,7 @@ export class DamageSurvey {
     this.#newest = file === undefined ? null : new SalvageReader(reader, file, recordBytesMax);
   }
 
-  /** Reads about `bytesMax` bytes; null while there is more to read. */
+  /** Reads about `bytesMax` bytes. Returns null until the survey is complete. */
   step(bytesMax: number): HistoryDamage | null {
     const newest = this.#newest;
     if (newest !== null && !reachesEnd(newest, bytesMax)) return null;

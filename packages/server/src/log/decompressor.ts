@@ -7,11 +7,14 @@
 export type Compression = 'none' | 'gz' | 'snappy';
 
 export interface Decompressor {
-  /** The next compressed bytes; only when `read` has nothing more to give. Not kept. */
+  /** Adds compressed input, without retaining the buffer. Call it only after `read` returns 0. */
   push(buffer: Uint8Array, start: number, end: number): void;
-  /** Writes up to `length` uncompressed bytes at `offset`; 0: push more, or it is over. */
+  /**
+   * Writes up to `length` uncompressed bytes at `offset`. Returns 0 at the end or if input is
+   * needed.
+   */
   read(target: Uint8Array, offset: number, length: number): number;
-  /** The stream is complete, or could be: it is cut off when the file ends while this is false. */
+  /** Whether the stream may end here. If the file ends while this is false, it is truncated. */
   readonly ended: boolean;
   readonly error: string | null;
 }

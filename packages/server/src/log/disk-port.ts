@@ -11,11 +11,11 @@
 import type { DiskDirectory, DiskReader, DiskRequest, ReadFile } from './disk.ts';
 import { TolerantReader } from './media-errors.ts';
 
-/** Called when all that the request promises is on stable storage. */
+/** Called once the request's effects are on stable storage. */
 export type OnDone = () => void;
-/** The bytes that were read, or why they could not be. */
+/** Receives the number of bytes read, or the error. */
 export type OnRead = (bytesRead: number, error: string | null) => void;
-/** Null if the bytes were written. */
+/** `error` is null if the bytes were written. */
 export type OnDraft = (error: string | null) => void;
 
 interface Reading {
@@ -32,7 +32,7 @@ export class DiskPort {
   readonly #readings = new Map<number, Reading>();
   readonly #drafts = new Map<number, OnDraft>();
   #lastToken = 0;
-  /** Reason of the first failed request. */
+  /** The error of the first failed request. */
   failure: string | null = null;
 
   constructor(reader: DiskReader, submit: (request: DiskRequest) => void) {
@@ -40,7 +40,7 @@ export class DiskPort {
     this.#submit = submit;
   }
 
-  /** Requests without completion, reads left out. */
+  /** The number of requests in flight, excluding reads. */
   get pendingCount(): number {
     return this.#waiting.size + this.#drafts.size;
   }

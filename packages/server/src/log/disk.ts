@@ -25,7 +25,7 @@ export interface DiskRequestBase {
   readonly directory: DiskDirectory;
 }
 
-/** Create (or overwrite) a file of `preallocateBytes` zeros, write `bytes` at 0, sync it. */
+/** Creates or overwrites a file of `preallocateBytes` zeros, writes `bytes` at 0, and syncs it. */
 export interface CreateFile extends DiskRequestBase {
   readonly kind: 'create';
   readonly name: string;
@@ -34,40 +34,40 @@ export interface CreateFile extends DiskRequestBase {
   readonly mayFail?: true;
 }
 
-/** Write ranges one after another at `position`; with `sync`, fdatasync before completing. */
+/** Writes consecutive ranges at `position`. With `sync`, calls fdatasync before completing. */
 export interface WriteFile extends DiskRequestBase {
   readonly kind: 'write';
   readonly name: string;
   readonly position: number;
   readonly pieces: readonly Uint8Array[];
   readonly sync: boolean;
-  /** When the file must first grow (sparse) to this many bytes, else 0. */
+  /** The size to which the file must first be extended (sparsely), or 0. */
   readonly growToBytes: number;
   readonly mayFail?: true;
 }
 
-/** Replace a small file atomically: `<name>.tmp`, write, fsync, rename, fsync the directory. */
+/** Replaces a small file atomically: write `<name>.tmp`, fsync, rename, fsync the directory. */
 export interface ReplaceFile extends DiskRequestBase {
   readonly kind: 'replace';
   readonly name: string;
   readonly bytes: Uint8Array;
 }
 
-/** fsync `name`, rename it to `to`, fsync the directory: the end of a snapshot written in parts. */
+/** Finishes a snapshot that was written in parts: fsync, rename to `to`, fsync the directory. */
 export interface FinishFile extends DiskRequestBase {
   readonly kind: 'finish';
   readonly name: string;
   readonly to: string;
 }
 
-/** Cut the file after `bytes`, fsync. */
+/** Truncates the file to `bytes` and syncs it. */
 export interface TruncateFile extends DiskRequestBase {
   readonly kind: 'truncate';
   readonly name: string;
   readonly bytes: number;
 }
 
-/** Remove the files (missing ones are fine), fsync the directory. */
+/** Removes the files, ignoring missing ones, and syncs the directory. */
 export interface RemoveFiles extends DiskRequestBase {
   readonly kind: 'remove';
   readonly names: readonly string[];
@@ -75,8 +75,8 @@ export interface RemoveFiles extends DiskRequestBase {
 }
 
 /**
- * fsync one existing file and the directory that names it: after a kill a file may be there of
- * which neither is on stable storage (trap T30).
+ * Syncs an existing file and its directory. After a kill, a file may be visible although neither
+ * its content nor its directory entry is on stable storage (trap T30).
  */
 export interface SyncFile extends DiskRequestBase {
   readonly kind: 'sync';
@@ -84,8 +84,8 @@ export interface SyncFile extends DiskRequestBase {
 }
 
 /**
- * Read from `position` on into `target`, as far as the file goes. What writes that have completed
- * left is seen; of one in progress, any part may be.
+ * Reads from `position` into `target`, up to the end of the file. It sees all completed writes, and
+ * may see any part of a write in progress.
  */
 export interface ReadFile extends DiskRequestBase {
   readonly kind: 'read';
@@ -93,13 +93,13 @@ export interface ReadFile extends DiskRequestBase {
   readonly position: number;
   /** Belongs to the disk until the read is complete; at most 1 MiB. */
   readonly target: Uint8Array;
-  /** Read from the medium, not from the page cache, where the system allows that. */
+  /** Whether to bypass the page cache, if the system supports that. */
   readonly isUncached: boolean;
   /** Set by the disk before it completes the read. */
   bytesRead: number;
 }
 
-/** What changes the directory. */
+/** A request that modifies the directory. */
 export type DiskChange = Exclude<DiskRequest, ReadFile>;
 
 export type DiskRequest =
@@ -121,7 +121,7 @@ export function mayFail(request: DiskChange): boolean {
 export interface DiskReader {
   /** Null for a disk that never has compressed snapshots. */
   readonly decompressors: Decompressors | null;
-  /** Names of the files in the directory (no subdirectories), unordered. */
+  /** Returns the names of the files in the directory, without subdirectories, in any order. */
   list(directory: DiskDirectory): string[];
   /** Size in bytes, or -1 when the file does not exist. */
   sizeBytes(directory: DiskDirectory, name: string): number;

@@ -14,7 +14,7 @@ import { assert, EPOCH_MAX, epochOf, utf8Decode } from '@zabra/protocol';
 import type { DiskReader } from './disk.ts';
 import { ACCEPTED_EPOCH_FILE, CURRENT_EPOCH_FILE } from './file-names.ts';
 
-/** Longest file that is looked at: no epoch has more digits. */
+/** The longest file that is read. No epoch has more digits. */
 const FILE_BYTES_MAX = 64;
 /**
  * Larger than the number of elections that a server can have joined without a trace in its history,
@@ -26,10 +26,10 @@ export const EPOCH_LEAP = 1024;
 const INTERLUDE_EPOCHS_MAX = 65_536;
 
 export interface Epochs {
-  /** Null: no such file, or none that can be read. */
+  /** Null if the file is missing or unreadable. */
   readonly accepted: number | null;
   readonly current: number | null;
-  /** What is wrong with files that are there; null for nothing. */
+  /** What is wrong with the existing files, or null. */
   readonly damage: string | null;
 }
 
@@ -60,11 +60,11 @@ export function settleEpochs(
   acceptedMax: number | null,
 ): SettledEpochs | string {
   const lastEpoch = Math.max(0, epochOf(lastZxid));
-  // Nobody logs a transaction of an epoch that was not accepted before.
+  // A server never logs a transaction of an epoch that it has not accepted.
   const isStale = found.accepted !== null && found.accepted < lastEpoch;
   const current = isStale && (found.current ?? 0) < lastEpoch ? null : found.current;
   const floor = Math.max(lastEpoch, current ?? 0);
-  // The history of a standalone server, or one that somebody has put here.
+  // The history comes from a standalone server or was copied here.
   const isNew = found.accepted === null && current === null && found.damage === null;
   const highest = isStale ? null : found.accepted;
   if (highest !== null && highest < floor) {
@@ -73,8 +73,8 @@ export function settleEpochs(
   const boundMax = acceptedMax !== null && acceptedMax >= floor ? acceptedMax : null;
   const bound = highest ?? boundMax ?? (isNew ? lastEpoch : null);
   const accepted = Math.max(bound ?? Math.min(floor + EPOCH_LEAP, EPOCH_MAX), floor);
-  // A crash between the history of an epoch and the file that says so: a contiguous history with
-  // one transaction of an epoch has all of that epoch's initial history.
+  // The server crashed between logging an epoch's history and writing currentEpoch. A contiguous
+  // history with one transaction of an epoch contains all of that epoch's initial history.
   if (current !== null) return { accepted, current: floor };
   if (bound !== null && bound <= lastEpoch + 1) return { accepted, current: lastEpoch };
   const range = bound === null ? `${lastEpoch} or more` : `${lastEpoch} to ${bound}`;
@@ -91,8 +91,8 @@ export function plausibleEpochs(found: Epochs, acceptedMax: number): Epochs {
 }
 
 /**
- * The files, corrected by a watermark that is in force. It is written before each of them and has a
- * checksum, which they lack.
+ * Corrects the files' epochs with a valid watermark, which is written before each of them and,
+ * unlike them, has a checksum.
  */
 export function correctedEpochs(found: Epochs, acceptedMax: number, current: number): Epochs {
   const accepted = found.accepted === null ? null : Math.max(found.accepted, acceptedMax);
@@ -102,7 +102,7 @@ export function correctedEpochs(found: Epochs, acceptedMax: number, current: num
   return { accepted, current: null, damage };
 }
 
-/** Upper bounds of both, for a damaged history that reached `zxid` at least. */
+/** Returns upper bounds of both epochs, for a damaged history that reached at least `zxid`. */
 export function highestEpochs(
   found: Epochs,
   zxid: number,

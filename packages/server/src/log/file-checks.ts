@@ -25,15 +25,15 @@ const PLAIN_CHUNK_BYTES = 128 * 1024;
 const WHOLE_CHUNK_BYTES = 1 << 20;
 
 export interface FileCheck {
-  /** Why the file is damaged; null so far. */
+  /** Why the file is damaged; null if no damage has been found yet. */
   readonly fault: string | null;
-  /** The rest of the file does not matter. */
+  /** Whether the rest of the file can be skipped. */
   readonly isDone: boolean;
-  /** The bytes are not kept. */
+  /** Checks the next chunk, without retaining it. */
   push(bytes: Uint8Array): void;
-  /** Does a bounded part of the work that `push` has left; false if there was none. */
+  /** Does a bounded amount of the work left by `push`. Returns false if there was none. */
   work(): boolean;
-  /** The file ends here. */
+  /** Signals the end of the file. */
   end(): void;
 }
 
@@ -43,7 +43,7 @@ export class SnapshotFileCheck implements FileCheck {
   readonly #seal = new SealCheck();
   readonly #decompressor: Decompressor | null;
   readonly #plain: Uint8Array;
-  /** Null for one of Apache's, which may be ahead of its name or lack a digest. */
+  /** Null for an Apache snapshot, which may be ahead of its name or lack a digest. */
   readonly #ownZxid: number | null;
 
   constructor(reader: DiskReader, name: string, isOwn: boolean) {
@@ -52,7 +52,7 @@ export class SnapshotFileCheck implements FileCheck {
     this.#plain = this.#decompressor === null ? EMPTY_BYTES : new Uint8Array(PLAIN_CHUNK_BYTES);
   }
 
-  /** After `end`, if there is no fault. */
+  /** Valid after `end`, if there is no fault. */
   get digest(): SnapshotDigest | null {
     return this.#seal.digest;
   }
@@ -80,7 +80,7 @@ export class SnapshotFileCheck implements FileCheck {
 export interface LogExpectation {
   /** Zabra wrote the file, so it ends with a complete entry. Apache's may end torn. */
   readonly isOwn: boolean;
-  /** The file is still being written after this zxid; Infinity: it is complete. */
+  /** The file is still being written after this zxid; Infinity if it is complete. */
   readonly untilZxid: number;
   readonly recordBytesMax: number;
 }
@@ -88,13 +88,13 @@ export interface LogExpectation {
 export class LogFileCheck implements FileCheck {
   fault: string | null = null;
   isDone = false;
-  /** Of the entries so far; ZXID_NONE without any. */
+  /** The first zxid read so far; ZXID_NONE if there was no entry. */
   firstZxid = ZXID_NONE;
   lastZxid = ZXID_NONE;
   link = ZXID_NONE;
   readonly #expected: LogExpectation;
   #stage: 'header' | 'entries' | 'padding' = 'header';
-  /** Bytes that are not a complete entry yet, and how many it takes to continue. */
+  /** The bytes of an incomplete entry, and how many are needed to continue. */
   #held: Uint8Array[] = [];
   #heldBytes = 0;
   #neededBytes = LOG_HEADER_BYTES;
@@ -213,7 +213,7 @@ export function whyOutOfPlace(
   try {
     reader.read('log', next.name, 0, header, 0, header.length);
   } catch {
-    // The check of that file reports it.
+    // That file's own check reports the fault.
     return null;
   }
   const gap = whyDiscontinuous(lastZxid, next.zxid, readLink(new DataView(header.buffer), 0));

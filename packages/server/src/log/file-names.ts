@@ -7,23 +7,23 @@
 import { ZXID_MAX, ZXID_NONE, zxidFromHex, zxidToHex } from '@zabra/protocol';
 import type { Compression } from './decompressor.ts';
 
-/** A snapshot while it is written; worthless when found at start. */
+/** A snapshot that is being written. One that is found at startup is discarded. */
 export const SNAPSHOT_TEMPORARY = 'zabra.snapshot';
-/** A snapshot received from a leader, until it has replaced what was there. */
+/** A snapshot received from a leader, until it has replaced the old history. */
 export const RECEIVED_SNAPSHOT = 'zabra.received';
-/** What a truncation or installation in progress is about to do; see `intent`. */
+/** Describes a truncation or installation in progress; see `intent`. */
 export const INTENT_FILE = 'zabra.intent';
 /** Lower bound of what was acknowledged as synced; see `watermark`. */
 export const WATERMARK_FILE = 'zabra.watermark';
 /** A watermark that this version could not read. */
 export const WATERMARK_ASIDE = 'zabra.watermark.aside';
-/** Beside the snapshots: how far the log in the other directory has come; see `log-mark`. */
+/** In the snapshot directory: the progress of the log in the other directory; see `log-mark`. */
 export const LOG_MARK = 'zabra.log-elsewhere';
 /** The zxid of the newest log file; see `log-mark`. */
 export const NEWEST_LOG_MARK = 'zabra.newest-log';
-/** The other members have found this history wrong; see `log-mark`. */
+/** Records that the other members found this history to have diverged; see `log-mark`. */
 export const DIVERGED_MARK = 'zabra.diverged';
-/** Before the zxid and the name of each file of a history that another one has replaced. */
+/** Files of a replaced history are named with this prefix, a zxid and their original name. */
 const KEPT_PREFIX = 'zabra.kept.';
 export const ACCEPTED_EPOCH_FILE = 'acceptedEpoch';
 export const CURRENT_EPOCH_FILE = 'currentEpoch';
@@ -39,7 +39,7 @@ export function snapshotName(zxid: number): string {
   return `${SNAPSHOT_PREFIX}.${zxidToHex(zxid)}`;
 }
 
-/** Zxid of the first entry as the name tells it; ZXID_NONE for a name that recovery ignores. */
+/** Returns the first zxid according to the name, or ZXID_NONE for a name that recovery ignores. */
 export function zxidOfSegmentName(name: string): number {
   return zxidOfName(name, LOG_PREFIX);
 }
@@ -48,7 +48,7 @@ export function zxidOfSnapshotName(name: string): number {
   return zxidOfName(name, SNAPSHOT_PREFIX);
 }
 
-/** Whether purge and the check of mixed directories count the file as one of the kind. */
+/** Whether purge and the check for swapped directories treat the file as a log file. */
 export function isSegmentName(name: string): boolean {
   return name.startsWith(`${LOG_PREFIX}.`);
 }
@@ -57,12 +57,15 @@ export function isSnapshotName(name: string): boolean {
   return name.startsWith(`${SNAPSHOT_PREFIX}.`);
 }
 
-/** Where a file of a replaced history stays, which ended at `zxid`; nothing reads or purges it. */
+/**
+ * Returns the name for a file of a replaced history that ended at `zxid`. Such files are never read
+ * or purged.
+ */
 export function keptName(zxid: number, name: string): string {
   return `${KEPT_PREFIX}${zxidToHex(zxid)}.${name}`;
 }
 
-/** The zxid and the former name out of a `keptName`; null for any other name. */
+/** Extracts the zxid and original name from a `keptName`. Returns null for any other name. */
 export function parseKeptName(
   name: string,
 ): { readonly end: string; readonly name: string } | null {
@@ -70,15 +73,15 @@ export function parseKeptName(
   return end === undefined || former === undefined ? null : { end, name: former };
 }
 
-/** How a snapshot is to be read, by the last dotted part of its name. */
+/** Returns a snapshot's compression, based on its file extension. */
 export function compressionOfName(name: string): Compression {
   const suffix = name.slice(name.lastIndexOf('.') + 1).toLowerCase();
   return suffix === 'gz' || suffix === 'snappy' ? suffix : 'none';
 }
 
 /**
- * A name of a zxid that is too big for us gives ZXID_MAX, so that recovery meets and refuses it.
- * A sign is accepted as Java does; with a minus the name is of no use to anybody.
+ * A zxid that is too large yields ZXID_MAX, so that recovery finds and rejects the file. As in
+ * Java, a sign is accepted, but a name with a negative zxid is ignored.
  */
 function zxidOfName(name: string, prefix: string): number {
   const parts = name.split('.');
@@ -86,6 +89,6 @@ function zxidOfName(name: string, prefix: string): number {
   if (parts[0] !== prefix || digits === undefined) return ZXID_NONE;
   const zxid = zxidFromHex(digits.replace(/^0+(?=.)/, ''));
   if (Number.isNaN(zxid)) return ZXID_NONE;
-  // The top bit set prints as 16 digits that Java does not read back.
+  // A zxid with the top bit set is printed as 16 digits, which Java cannot parse.
   return zxid < 0 ? ZXID_NONE : Math.min(zxid, ZXID_MAX);
 }

@@ -6,14 +6,14 @@
  *   zabra.intent = a side record (`side-record`) with
  *     int  kind            1 truncate, 2 install
  *     zxid zxid            where the history ends afterwards
- *     zxid keptSegment     truncate: the log file that is cut, ZXID_NONE when none remains
+ *     zxid keptSegment     truncate: the log file to truncate, ZXID_NONE if none remains
  *     long keptBytes       truncate: its size afterwards
- *     bool watermark       a watermark of this log was in force
- *     int  n, n * ustring  log files there were
- *     int  n, n * ustring  snapshots there were
- *     zxid keptZxid        install: the old history ended here, and its files stay under other
- *                          names; ZXID_NONE: they go (version 2)
- *     int  repairNumber    install: above 0, they stay as files of that repair (version 3)
+ *     bool watermark       whether the log had a valid watermark
+ *     int  n, n * ustring  the existing log files
+ *     int  n, n * ustring  the existing snapshots
+ *     zxid keptZxid        install: the end of the old history, whose files are renamed and
+ *                          kept; ZXID_NONE if they are removed (version 2)
+ *     int  repairNumber    install: if above 0, they are set aside under this number (version 3)
  *
  * The two lists are the intent's signature (ADR 8). A log file or snapshot that they do not list
  * was written later by another server, which invalidates the intent.
@@ -34,7 +34,7 @@ import { LOG_HEADER_BYTES } from './log-format.ts';
 import { DAMAGED, type RecordKind, readRecord, whyUnread, writeRecord } from './side-record.ts';
 
 const RECORD: RecordKind = { magic: 0x5a42494e, version: 3, oldestReader: 1 };
-/** Version 1 would remove what is to be kept. */
+/** A version 1 reader would remove the files that must be kept. */
 const KEEPING_RECORD: RecordKind = { ...RECORD, oldestReader: 2 };
 const FILE_BYTES_MAX = 1 << 20;
 const KIND_TRUNCATE = 1;
@@ -66,7 +66,7 @@ export function encodeIntent(intent: Intent): Uint8Array {
   });
 }
 
-/** Null when there is none, or when `whyIntentUnread` says why it cannot be read. */
+/** Returns null if there is no intent or it is unreadable; see `whyIntentUnread`. */
 export function readIntent(reader: DiskReader): Intent | null {
   const bytes = readFile(reader);
   return bytes === null ? null : decodeIntent(bytes);
@@ -121,7 +121,7 @@ function decodeIntent(bytes: Uint8Array): Intent | null {
   return r.failed ? null : intent;
 }
 
-/** Whether the directories hold nothing that came after the intent was written. */
+/** Whether the directories contain no file that was created after the intent. */
 export function isOfThisDirectory(
   intent: Intent,
   logNames: readonly string[],
@@ -135,7 +135,7 @@ export function isOfThisDirectory(
   );
 }
 
-/** Whether the log file stays, cut or not; none does when a snapshot is installed. */
+/** Whether the log file is kept, possibly truncated. Installing a snapshot keeps none. */
 export function keepsSegment(intent: Intent, name: string): boolean {
   if (!isSegmentName(name)) return false;
   const zxid = zxidOfSegmentName(name);

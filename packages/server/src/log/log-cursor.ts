@@ -25,10 +25,10 @@ import {
 import { READ_BYTES_MAX } from './segment-reader.ts';
 import { listSegments, type NamedFile } from './survey.ts';
 
-/** A window holds at least this, and more only for an entry that is longer. */
+/** The size of a window. It is larger only for an entry that does not fit. */
 const WINDOW_BYTES = 256 * 1024;
 
-/** `absent`: whole as far as it was read, and the zxid is not in it. */
+/** `absent`: the log is intact as far as it was read, but does not contain the zxid. */
 export type CursorState = 'searching' | 'found' | 'absent' | 'failed' | 'closed';
 
 export interface CursorOwner {
@@ -38,7 +38,7 @@ export interface CursorOwner {
   onClosed(cursor: LogCursor): void;
 }
 
-/** What stands at the current position. */
+/** What is at the current position. */
 type Found = 'entry' | 'end' | 'unread' | 'damage';
 
 export class LogCursor {
@@ -51,28 +51,28 @@ export class LogCursor {
   #next: NamedFile | null = null;
   #window: Uint8Array = new Uint8Array(WINDOW_BYTES);
   #view: DataView;
-  /** Position of the window in the file, and its valid bytes. */
+  /** The window's position in the file, and its number of valid bytes. */
   #windowPosition = 0;
   #windowEnd = 0;
-  /** Offset of what comes next. */
+  /** The offset of the next item to parse. */
   #at = 0;
   /** The window goes up to the end of the file. */
   #isFileEnd = false;
   #isHeaderRead = false;
-  /** The link of the file until its first entry is taken; null afterwards. */
+  /** The file's link until its first entry is consumed; null afterwards. */
   #link: number | null = null;
   #isReading = false;
-  /** Since the window was read the log has grown, or the next file was found. */
+  /** Whether the log has grown or the next file was found since the window was read. */
   #isStale = false;
   #lastZxid = ZXID_NONE;
-  /** The first entry is there and not yet handed out. */
+  /** Whether the first entry has been found but not returned yet. */
   #isFirstHeld = false;
   state: CursorState = 'searching';
-  /** Why it failed. */
+  /** The reason for the failure. */
   failure = '';
-  /** Header of the transaction of the zxid itself, if the log holds it. */
+  /** The match point: the header of the starting zxid's transaction, if the log contains it. */
   joint: Uint8Array | null = null;
-  /** The entry of the last `next`; its bytes are good until the next call. */
+  /** The entry that `next` last reached. Its bytes are valid until the next call. */
   zxid = ZXID_NONE;
   buffer: Uint8Array;
   start = 0;
@@ -95,19 +95,19 @@ export class LogCursor {
     this.#read();
   }
 
-  /** Of the file that is being read: it and all after it have to stay. */
+  /** The zxid of the file being read. It and all later files must not be removed. */
   get segmentZxid(): number {
     return this.#segment.zxid;
   }
 
-  /** False when the log is not yet good up to `zxid`; else it may be read up to there. */
+  /** Lets the cursor read up to `zxid`. Returns false if the log is not yet synced that far. */
   reach(zxid: number): boolean {
     if (zxid > this.#owner.syncedZxid) return false;
     this.#isStale = true;
     return true;
   }
 
-  /** The next entry; false: it has to be read first, or there is none, see `state`. */
+  /** Advances to the next entry. Returns false if it is not read yet or absent; see `state`. */
   next(): boolean {
     if (this.state !== 'found') return false;
     if (!this.#isFirstHeld) return this.#step();
@@ -121,7 +121,7 @@ export class LogCursor {
     this.#owner.onClosed(this);
   }
 
-  /** Parses on; true at an entry, false while it has to be waited for and when it failed. */
+  /** Continues parsing. Returns true at an entry, and false while waiting or after a failure. */
   #step(): boolean {
     while (!this.#isReading) {
       const found = this.#look();
@@ -136,7 +136,7 @@ export class LogCursor {
     return false;
   }
 
-  /** At the end of a file. */
+  /** Handles the end of a file. */
   #goOn(): boolean {
     if (this.#next !== null) {
       this.#openNext(this.#next);
@@ -193,7 +193,7 @@ export class LogCursor {
     return 'damage';
   }
 
-  /** False when it is not for the learner, or ends the search. */
+  /** Returns false if the entry is not for the learner, or ends the search. */
   #take(): boolean {
     const start = this.#at + ENTRY_HEAD_BYTES;
     const length = this.#view.getInt32(this.#at + 8);
@@ -233,11 +233,11 @@ export class LogCursor {
     if (before === after) return true;
     // An epoch mark is not a transaction: a learner at the mark has all earlier epochs.
     if (before !== ZXID_NONE && counterOf(after) === 0) return true;
-    // It holds what our log does not reach back to; the leader of an epoch is one.
+    // Our log may start right after the learner's last zxid, in the same epoch.
     return before === ZXID_NONE && this.zxid === after + 1 && epochOf(this.zxid) === epochOf(after);
   }
 
-  /** More of the file, from what is not parsed yet on. */
+  /** Reads more of the file, starting at the first unparsed byte. */
   #read(): void {
     const wanted = this.#wantedBytes();
     if (this.#at > 0 || this.#window.length < wanted) this.#moveWindow(wanted);
@@ -250,7 +250,7 @@ export class LogCursor {
     );
   }
 
-  /** What is in the window from here on may have changed. */
+  /** Reads the rest of the window again, because the file may have changed. */
   #readAnew(): void {
     this.#windowEnd = this.#at;
     this.#isFileEnd = false;
@@ -258,13 +258,13 @@ export class LogCursor {
     this.#read();
   }
 
-  /** Bytes of what stands at the current position, as far as they are known. */
+  /** Returns the size of the item at the current position, as far as it is known. */
   #wantedBytes(): number {
     if (!this.#isHeaderRead || this.#windowEnd - this.#at < ENTRY_HEAD_BYTES) return WINDOW_BYTES;
     return Math.max(WINDOW_BYTES, this.#view.getInt32(this.#at + 8) + ENTRY_OVERHEAD_BYTES);
   }
 
-  /** The window begins at the current position; what of that was read is kept. */
+  /** Moves the window to the current position, keeping the bytes already read from there. */
   #moveWindow(bytes: number): void {
     const kept = this.#windowEnd - this.#at;
     if (this.#window.length === bytes) {

@@ -14,9 +14,9 @@ import {
 } from './log-format.ts';
 
 /**
- * What stopped a reader. The classes are those of the damage table, storage-and-config.md 8.4:
- * `cut` is what Apache takes for the end of the file, `bad` what it refuses to start on, `foreign`
- * an entry that is whole but that no server should have written.
+ * Why a reader stopped, by the classes of the damage table in storage-and-config.md 8.4. Apache
+ * treats `cut` as the end of the file and refuses to start on `bad`. `foreign` is an intact entry
+ * that no server should have written.
  */
 export type DamageKind = 'cut' | 'bad' | 'foreign';
 
@@ -26,8 +26,8 @@ export interface Damage {
 }
 
 /**
- * Of the entry that starts at `at`, all of whose bytes are there; null when it is whole. `view` is
- * of the same bytes, `length` of its payload.
+ * Validates the entry at `at`, all of whose bytes must be available. Returns null if it is intact.
+ * `view` covers the same bytes, and `length` is the payload's length.
  */
 export function damageOf(
   bytes: Uint8Array,
@@ -46,7 +46,7 @@ export function damageOf(
   return reason === null ? null : { kind: 'foreign', reason };
 }
 
-/** `start` is that of the payload. */
+/** `start` is the offset of the payload. */
 export function zxidOfPayload(view: DataView, start: number): number {
   const at = start + TXN_ZXID_OFFSET;
   return zxidFrom(view.getInt32(at), view.getInt32(at + 4));
@@ -61,14 +61,14 @@ function foreignness(view: DataView, start: number, length: number): string | nu
   return epochOf(zxidOfPayload(view, start)) === hi ? null : `a transaction has the epoch ${hi}`;
 }
 
-/** The operation of the transaction that begins there. */
+/** Returns the type of the transaction at `start`. */
 export function txnType(buffer: Uint8Array, start: number): number {
   const at = start + TXN_TYPE_OFFSET;
   const [a = 0, b = 0, c = 0, d = 0] = [buffer[at], buffer[at + 1], buffer[at + 2], buffer[at + 3]];
   return (a << 24) | (b << 16) | (c << 8) | d;
 }
 
-/** When the transaction that begins there was ordered, ms since 1970. */
+/** Returns the timestamp of the transaction at `start`, in ms since 1970. */
 export function txnTimeMs(buffer: Uint8Array, start: number): number {
   let time = 0;
   for (let at = start + TXN_TIME_OFFSET; at < start + TXN_TIME_OFFSET + 8; at++) {

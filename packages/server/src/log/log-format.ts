@@ -23,7 +23,7 @@ import {
 export const LOG_HEADER_BYTES = 16;
 /** Checksum and length in front of the payload. */
 export const ENTRY_HEAD_BYTES = 12;
-/** The head and the end marker: what an entry takes beyond its payload. */
+/** The size of an entry without its payload: the head and the end marker. */
 export const ENTRY_OVERHEAD_BYTES = ENTRY_HEAD_BYTES + 1;
 export const END_MARKER = 0x42;
 
@@ -31,7 +31,7 @@ const LOG_MAGIC = 0x5a4b4c47;
 const LOG_VERSION = 2;
 const LINK_OFFSET = 8;
 const EPOCH_BITS = 21;
-/** A prime below 2^10: the remainder changes with any single bit. */
+/** A prime below 2^10, so that any single bit flip changes the remainder. */
 const LINK_MODULUS = 1021;
 
 /** Offset of the zxid and of the type within a TxnHeader. */
@@ -55,12 +55,12 @@ const TXN_TYPES: ReadonlySet<number> = new Set([
   OpCode.multi,
 ]);
 
-/** Whether a header may have this type; Apache does not start on any other. */
+/** Whether this is a valid transaction type. Apache refuses to start on any other. */
 export function isTxnType(type: number): boolean {
   return TXN_TYPES.has(type);
 }
 
-/** `link` is the zxid that precedes the first entry; ZXID_NONE: it is not stated. */
+/** `link` is the zxid that precedes the first entry, or ZXID_NONE to omit it. */
 export function writeLogHeader(target: Uint8Array, link = ZXID_NONE): void {
   assert(target.length >= LOG_HEADER_BYTES, 'A log header takes 16 bytes');
   const view = new DataView(target.buffer, target.byteOffset, LOG_HEADER_BYTES);
@@ -70,20 +70,20 @@ export function writeLogHeader(target: Uint8Array, link = ZXID_NONE): void {
   else writeLink(view, 0, link);
 }
 
-/** Into the header at `at`. */
+/** Writes the link into the header at `at`. */
 export function writeLink(view: DataView, at: number, link: number): void {
   view.setInt32(at + LINK_OFFSET, (linkCheck(link) << EPOCH_BITS) | epochOf(link));
   view.setUint32(at + LINK_OFFSET + 4, counterOf(link));
 }
 
-/** Of the header at `at`; ZXID_NONE if it has no link, or a damaged one. */
+/** Reads the link from the header at `at`. Returns ZXID_NONE if it is absent or damaged. */
 export function readLink(view: DataView, at: number): number {
   const hi = view.getUint32(at + LINK_OFFSET);
   const link = makeZxid(hi & EPOCH_MAX, view.getUint32(at + LINK_OFFSET + 4));
   return hi >>> EPOCH_BITS === linkCheck(link) ? link : ZXID_NONE;
 }
 
-/** Never 0, which is what Apache writes. */
+/** Never returns 0, which is what Apache writes. */
 function linkCheck(link: number): number {
   return 1 + (link % LINK_MODULUS);
 }
@@ -92,7 +92,7 @@ export function isLogMagic(value: number): boolean {
   return value === LOG_MAGIC;
 }
 
-/** Whether a header of which not all has reached the medium explains the first bytes of a file. */
+/** Whether the first bytes of a file look like a partially written header. */
 export function isTornHeader(bytes: Uint8Array): boolean {
   const header = new Uint8Array(LOG_HEADER_BYTES);
   writeLogHeader(header);

@@ -16,7 +16,7 @@ import { listSegments, type NamedFile, plausibleSnapshots, surveyDirectories } f
 export class LogHistory implements CursorOwner {
   readonly #parts: StorageParts;
   readonly #cursors = new Set<LogCursor>();
-  /** A cursor has failed in this file: none begins there or before; ZXID_NONE: none has. */
+  /** The file in which a cursor failed, or ZXID_NONE. New cursors must start in a later file. */
   #brokenZxid = ZXID_NONE;
   readonly #onBroken: () => void;
 
@@ -25,12 +25,12 @@ export class LogHistory implements CursorOwner {
     this.#parts = parts;
   }
 
-  /** From CursorOwner. */
+  /** Implements CursorOwner. */
   get syncedZxid(): number {
     return this.#parts.txnLog.syncedZxid;
   }
 
-  /** Log files from this one on are being read and have to stay; ZXID_MAX: none is. */
+  /** Log files from this zxid on are being read and must be kept; ZXID_MAX if there are none. */
   get heldZxid(): number {
     let held = ZXID_MAX;
     for (const { segmentZxid } of this.#cursors) held = Math.min(held, segmentZxid);
@@ -38,8 +38,8 @@ export class LogHistory implements CursorOwner {
   }
 
   /**
-   * Begins to search for what follows `afterZxid`, which is older than `untilZxid`; null when the
-   * files may not be used for it.
+   * Starts a search for the entries after `afterZxid`, which is older than `untilZxid`. Returns
+   * null if the files may not be used.
    */
   open(afterZxid: number, untilZxid: number): LogCursor | null {
     const { port, options } = this.#parts;
@@ -54,18 +54,18 @@ export class LogHistory implements CursorOwner {
     return cursor;
   }
 
-  /** The history is about to be changed: nobody reads on. */
+  /** Closes all cursors before the history changes. */
   closeAll(): void {
     for (const cursor of this.#cursors) cursor.close();
   }
 
-  /** From CursorOwner. */
+  /** Implements CursorOwner. */
   onFailed(cursor: LogCursor): void {
     this.#brokenZxid = Math.max(this.#brokenZxid, cursor.segmentZxid);
     this.#onBroken();
   }
 
-  /** From CursorOwner. */
+  /** Implements CursorOwner. */
   onClosed(cursor: LogCursor): void {
     this.#cursors.delete(cursor);
   }
@@ -77,14 +77,14 @@ export class LogHistory implements CursorOwner {
   #isWorthIt(behind: readonly NamedFile[]): boolean {
     const { reader } = this.#parts.port;
     const limitBytes = Math.trunc(this.#snapshotBytes() * this.#parts.options.snapshotSizeFactor);
-    // Apache's rule as well: a limit of 0 is none.
+    // As in Apache, 0 means unlimited.
     if (limitBytes === 0) return true;
     let bytes = 0;
     for (const { name } of behind) bytes += Math.max(0, reader.sizeBytes('log', name));
     return bytes <= limitBytes;
   }
 
-  /** Of the newest snapshot; 0 without one. */
+  /** Returns the size of the newest snapshot, or 0 if there is none. */
   #snapshotBytes(): number {
     const { reader } = this.#parts.port;
     const { snapshots } = surveyDirectories(reader);

@@ -25,7 +25,7 @@ interface MarkOptions {
 export class LogMarks {
   readonly #port: DiskPort;
   readonly #options: MarkOptions;
-  /** What they say; null until this process has written them for the current history. */
+  /** The marks' content; null until this process has written them for the current history. */
   #written: { readonly zxid: number; readonly sequence: number } | null = null;
   #pendingCount = 0;
 
@@ -34,7 +34,7 @@ export class LogMarks {
     this.#options = options;
   }
 
-  /** Only after the log file exists: a crash before that has lost nothing. */
+  /** Call only once the log file exists, because a crash before that loses nothing. */
   write(zxid: number, sequence: number): void {
     this.#written = { zxid, sequence };
     if (this.#options.isLogDirectorySeparate) this.#replace(LOG_MARK, utf8Encode(`${sequence}\n`));
@@ -49,7 +49,7 @@ export class LogMarks {
     this.#written = null;
   }
 
-  /** For the scrub: the name of one that is damaged, or null. */
+  /** Returns the name of a damaged mark, or null. Used by the scrub. */
   damagedName(): string | null {
     if (this.#written === null || this.#pendingCount > 0) return null;
     const { zxid, sequence } = this.#written;
@@ -74,18 +74,18 @@ export function markDiverged(port: DiskPort, reason: string, onDone: () => void)
   port.replace('snap', DIVERGED_MARK, utf8Encode(`${reason}\n`), onDone);
 }
 
-/** 0 if there is none. */
+/** Returns 0 if there is no such mark. */
 export function readLogMark(reader: DiskReader): number {
   return Number.parseInt(readText(reader, LOG_MARK) ?? '', 10) || 0;
 }
 
-/** ZXID_NONE if there is none, or if it is damaged. */
+/** Returns ZXID_NONE if the mark is missing or damaged. */
 export function readNewestLog(reader: DiskReader): number {
   const bytes = readBytes(reader, NEWEST_LOG_MARK);
   return (bytes === null ? null : readRecord(RECORD, bytes, 0))?.zxid() ?? ZXID_NONE;
 }
 
-/** Null if there is none. */
+/** Returns null if there is no such mark. */
 export function readDiverged(reader: DiskReader): string | null {
   return readText(reader, DIVERGED_MARK)?.trim() ?? null;
 }

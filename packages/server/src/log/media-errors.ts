@@ -1,5 +1,5 @@
 /**
- * Unreadable blocks. An error of the medium is damage, like a flipped bit. Any other read error,
+ * Handles unreadable blocks. A media error is damage, like a flipped bit. Any other read error,
  * such as a missing permission, says nothing about the data and must not start a repair.
  */
 

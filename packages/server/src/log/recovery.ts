@@ -51,24 +51,24 @@ import {
 } from './survey.ts';
 import { EPOCH_UNSTATED, readWatermark, type WatermarkSlot } from './watermark.ts';
 
-/** Snapshots that are tried at most, newest first; Apache's figure. */
+/** The maximum number of snapshots to try, newest first, as in Apache. */
 const SNAPSHOTS_TRIED_MAX = 100;
 const EXIT_RECOVERY = 1;
 const EXIT_DIRECTORIES = 3;
 
 export interface Recovered {
   readonly lastZxid: number;
-  /** ZXID_NONE: there is no snapshot. */
+  /** ZXID_NONE if there is no snapshot. */
   readonly snapshotZxid: number;
   readonly newestSegmentZxid: number;
   readonly epochs: SettledEpochs;
-  /** Replayed after the snapshot. */
+  /** The number of entries replayed after the snapshot. */
   readonly entryCount: number;
   /** A snapshot was skipped because it is damaged. */
   readonly hasSkipped: boolean;
-  /** Those that we wrote and that failed to load. */
+  /** Snapshots written by Zabra that failed to load. */
   readonly findings: readonly ScrubFinding[];
-  /** Not null: the state is empty, and the files wait for a repair. */
+  /** If not null, the state is empty and the files are awaiting repair. */
   readonly damage: HistoryDamage | null;
 }
 
@@ -76,7 +76,7 @@ type Phase = 'begin' | 'survey' | 'load' | 'replay' | 'repair' | 'damage' | 'don
 
 export class Recovery {
   readonly #parts: StorageParts;
-  /** Null at the first recovery of a process: the files are read. */
+  /** Null in a process's first recovery, which reads the epochs from their files. */
   readonly #knownEpochs: SettledEpochs | null;
   readonly #sink: RecoverySink;
   #phase: Phase = 'begin';
@@ -86,9 +86,11 @@ export class Recovery {
   #slot: WatermarkSlot | null = null;
   #epochs: Epochs = { accepted: null, current: null, damage: null };
   #epochsOnDisk = this.#epochs;
-  /** A log file with this zxid was written; ZXID_NONE: not known. */
+  /** The zxid of a log file that is known to have been written, or ZXID_NONE. */
   #newestLogZxid = ZXID_NONE;
-  /** From a watermark that is invalid only by its epoch: no leader truncates what was committed. */
+  /**
+   * Taken from a watermark that is invalid only by its epoch, since commits are never truncated.
+   */
   #committedZxid = ZXID_NONE;
   /** Damage that hides where the history ended, found before anything was loaded. */
   #lostEnd: string | null = null;
@@ -96,7 +98,7 @@ export class Recovery {
   #newestPlausibleZxid = ZXID_NONE;
   #loader: BaseLoader | null = null;
   #findings: readonly ScrubFinding[] = [];
-  /** Null: there is no snapshot. */
+  /** Null if there is no snapshot. */
   #base: NamedFile | null = null;
   #replay: Replay | null = null;
   failure: StorageFailure | null = null;
@@ -192,7 +194,7 @@ export class Recovery {
     this.#epochs = correctedEpochs(this.#epochs, slot.acceptedEpochMax, slot.currentEpoch);
   }
 
-  /** An epoch is only entered with a snapshot on disk, if an empty one. */
+  /** A server enters an epoch only with a snapshot on disk, even an empty one. */
   get #mayHaveHadHistory(): boolean {
     const { accepted, current, damage } = this.#epochs;
     return (current ?? 0) > 0 || (damage !== null && accepted !== 0);
@@ -263,7 +265,7 @@ export class Recovery {
   #beginLoad(plausible: readonly NamedFile[]): void {
     const { reader } = this.#parts.port;
     const log = (level: LogLevel, message: string) => this.#log(level, message);
-    // The first snapshot of our own precedes the first log file.
+    // Zabra's first snapshot precedes its first log file.
     const ownSinceZxid = this.#parts.watermark.ownSinceZxid - 1;
     this.#loader = new BaseLoader(reader, plausible, ownSinceZxid, this.#sink, log);
     this.#phase = 'load';
@@ -338,7 +340,7 @@ export class Recovery {
   #whyOpenLogIsShort({ seenZxid, cut }: Replay): string | null {
     const slot = this.#slot;
     if (slot === null) {
-      // The mark proves that there was a watermark. Only that could tell a torn write from damage.
+      // The mark proves that a watermark existed. Without it, torn writes look like other damage.
       const isOwn = this.#survey.segments.at(-1)?.zxid === this.#newestLogZxid;
       if (!isOwn || cut === null || cut.reason === null) return null;
       return `The watermark is lost, and the end of "${cut.name}" is damaged: ${cut.reason}`;

@@ -11,7 +11,7 @@ const COPY = 'Restore a copy of the data';
 const MERGE = 'run "zabra recover --merge zoo.cfg" to see what is intact';
 const ACCEPT = 'to continue with the remaining data';
 
-/** The kind of loss, as far as it decides what a standalone server can do. */
+/** The kind of loss, which determines what a standalone server can do. */
 export type Loss = 'end' | 'snapshots' | 'diverged' | 'damage';
 
 const STANDALONE: Readonly<Record<Loss, string>> = {

@@ -22,7 +22,7 @@ import type { Cut } from './replay.ts';
 import { type NamedFile, readSignature } from './survey.ts';
 import type { Watermark } from './watermark.ts';
 
-/** Newest log files that may hold entries never synced; a roll of Apache's leaves two. */
+/** How many of the newest log files may have unsynced entries. A roll in Apache leaves two. */
 const UNSYNCED_SEGMENTS_MAX = 2;
 const LEFTOVERS = [SNAPSHOT_TEMPORARY, RECEIVED_SNAPSHOT, INTENT_FILE];
 
@@ -31,14 +31,14 @@ export interface RepairPlan {
   readonly lastZxid: number;
   /** The older log files and all future entries form one history without a gap. */
   readonly isWhole: boolean;
-  /** The base; null without one. */
+  /** The base snapshot, or null. */
   readonly snapshotName: string | null;
   readonly segments: readonly NamedFile[];
-  /** There is no history, so whatever log files there are hold none and go. */
+  /** There is no history, so any log files are empty and are removed. */
   readonly hasEmptySegments: boolean;
   readonly epochs: SettledEpochs;
   readonly epochsOnDisk: Epochs;
-  /** For the watermark: a standalone server does not state one. */
+  /** The epoch to record in the watermark. A standalone server records none. */
   readonly statedEpoch: number;
   readonly recordBytesMax: number;
 }
@@ -89,7 +89,7 @@ export class Repairs {
     this.#repairWatermark();
   }
 
-  /** The slot that was read may not be on stable storage yet, and the next write spares it. */
+  /** The slot that was read may not be on stable storage yet, and the next write uses the other. */
   #repairWatermark(): void {
     const { lastZxid, isWhole, recordBytesMax, statedEpoch: currentEpoch } = this.#plan;
     // The epoch files must never be ahead of the watermark.

@@ -5,9 +5,9 @@
  * writes.
  *
  * How the end of the newest file is handled depends on the watermark:
- *   in force      nothing acknowledged is missing: cut, unless a whole entry follows the damage and
- *                 no torn write explains it
- *   not in force  what Apache takes for the end of the file is cut, the rest refused
+ *   valid    if nothing acknowledged is missing, the end is truncated, unless an intact entry
+ *            follows the damage and no torn write explains it
+ *   invalid  what Apache treats as the end of the file is truncated; other damage is rejected
  * In older files, a torn end is normal only if Apache wrote them. Zabra syncs each file before it
  * starts the next.
  */
@@ -21,25 +21,25 @@ import type { NamedFile } from './survey.ts';
 import { isTornWrite, TailScan } from './tail-scan.ts';
 import type { Checkpoint } from './watermark.ts';
 
-/** Most bytes after the last complete entry that are searched for missing sectors. */
+/** How many bytes after the last complete entry are searched for missing sectors. */
 const DOUBTFUL_BYTES_MAX = 4 << 20;
 
-/** What is known of the log before it is read. */
+/** What is known about the log before it is read. */
 export interface ReplayBounds {
-  /** Where the history ends that the log is to continue with. */
+  /** The end of the history that the log must continue. */
   readonly baseZxid: number;
-  /** Null: no watermark is valid. */
+  /** Null if there is no valid watermark. */
   readonly syncedZxid: number | null;
   /** Files from this one on were written by us. */
   readonly ownSinceZxid: number;
-  /** The first entry may be any: there is no base that it must follow. */
+  /** There is no base, so the first entry may have any zxid. */
   readonly isFirstFree: boolean;
   /** There are files before the first one that is read. */
   readonly hasOlder: boolean;
-  /** Of all snapshots, damaged ones too. */
+  /** The zxids of all snapshots, including damaged ones. */
   readonly snapshotZxids: readonly number[];
   readonly checkpoint: Checkpoint | null;
-  /** Entries above it do not count. */
+  /** Entries above this zxid are ignored. */
   readonly zxidMax: number;
   readonly recordBytesMax: number;
 }
@@ -51,11 +51,11 @@ export interface ReplaySink {
   readonly digest: TreeDigest;
 }
 
-/** The newest file is to be cut to `bytes`; 0: it holds no entry and is to be removed. */
+/** The newest file must be truncated to `bytes`; 0 means that it has no entry and is removed. */
 export interface Cut {
   readonly name: string;
   readonly bytes: number;
-  /** Null when there is nothing wrong with the file: it is just empty. */
+  /** Null if the file is merely empty. */
   readonly reason: string | null;
 }
 
@@ -85,9 +85,9 @@ export class Replay {
   cut: Cut | null = null;
   /** Why the log must not be used. */
   refusal: string | null = null;
-  /** The refusal is that the checkpoint does not match. */
+  /** Whether the log was rejected because the checkpoint does not match. */
   isUnreproduced = false;
-  /** File and position after the last entry that counts; null: none was seen. */
+  /** The file and position after the last accepted entry; null if there was none. */
   end: { readonly segmentZxid: number; readonly bytes: number } | null = null;
 
   constructor(
@@ -105,7 +105,7 @@ export class Replay {
     this.#verifyCheckpoint();
   }
 
-  /** Continues by about `bytesMax` bytes. */
+  /** Replays about `bytesMax` more bytes. */
   step(bytesMax: number): 'more' | 'done' | 'refused' {
     let done = 0;
     while (this.refusal === null) {
@@ -122,12 +122,12 @@ export class Replay {
     return 'done';
   }
 
-  /** Whether what was seen last is the base, or nothing can lie between it and `nextZxid`. */
+  /** Whether the last entry seen is the base, or no zxid fits between the base and `nextZxid`. */
   #meetsBase(nextZxid: number): boolean {
     const base = this.#bounds.baseZxid;
     if (this.seenZxid !== ZXID_NONE) return this.seenZxid === base;
     if (!this.#bounds.hasOlder) return true;
-    // A gap between older files and this one shows unless an epoch begins here.
+    // A gap between older files and this one is detectable unless an epoch begins here.
     return counterOf(base) > 0 && nextZxid === base + 1;
   }
 
@@ -150,7 +150,7 @@ export class Replay {
     }
     this.#entryCount++;
     if (segment.zxid > this.#bounds.zxidMax) {
-      // The rest of the file lies beyond what is wanted.
+      // The rest of the file is past the requested range.
       this.#isReading = false;
       this.#index = this.#segments.length;
       return 1;
@@ -167,7 +167,7 @@ export class Replay {
     if (this.appliedCount === 0 && zxid > this.#bounds.baseZxid)
       this.isJoined = this.#meetsBase(zxid);
     this.seenZxid = zxid;
-    // Equal zxids happen in logs of 3.9 and mean nothing; so does all that the base contains.
+    // Skip duplicate zxids, which occur in logs from 3.9, and entries that the base contains.
     if (zxid === last || zxid <= this.#bounds.baseZxid) return;
     const isFree = this.#isFirst && this.#bounds.isFirstFree;
     const gap = isFree ? null : this.#gapBefore(zxid);
@@ -186,7 +186,7 @@ export class Replay {
     this.#verifyCheckpoint();
   }
 
-  /** Finds what checksums and zxids do not show, by the server's own earlier state. */
+  /** Compares with the server's earlier digest, to find damage that checksums and zxids miss. */
   #verifyCheckpoint(): void {
     const { checkpoint } = this.#bounds;
     if (checkpoint === null || checkpoint.zxid !== this.lastZxid) return;
@@ -211,7 +211,7 @@ export class Replay {
     return whySkipsSnapshot(last, zxid, this.#bounds.snapshotZxids);
   }
 
-  /** The reader came to the end of the file or to something that is no entry. */
+  /** Called at the end of the file or at bytes that are not a valid entry. */
   #stop(): void {
     const { damage, sizeBytes, position } = this.#segment;
     if (damage?.kind === 'foreign') {
@@ -276,7 +276,7 @@ export class Replay {
     const { zxid } = this.#segments[this.#index] as NamedFile;
     const { baseZxid, syncedZxid } = this.#bounds;
     if (isHollow && syncedZxid === null && zxid <= baseZxid) {
-      // Where Apache takes a snapshot, what is in it has been synced.
+      // When Apache takes a snapshot, its content has already been synced.
       const what = reason ?? 'it has no entry';
       const proof = `the snapshot of 0x${zxidToHex(baseZxid)} shows that it had entries`;
       this.#refuse(`${what}, and ${proof}`);

@@ -19,7 +19,7 @@ import { plausibleSnapshots, surveyDirectories } from './survey.ts';
 export const RETAIN_COUNT_MIN = 3;
 
 export interface PurgePlan {
-  /** Removed first: a snapshot without its log files must never be what is left. */
+  /** These are removed first, so that a snapshot is never left without its log files. */
   readonly snapshotNames: readonly string[];
   readonly segmentNames: readonly string[];
 }
@@ -27,9 +27,9 @@ export interface PurgePlan {
 const NOTHING: PurgePlan = { snapshotNames: [], segmentNames: [] };
 
 /**
- * The snapshot of `wholeZxid` is known to be whole, so it stays with its log files, also if it is
- * older than those that the count keeps. Log files from `heldZxid` on stay in any case.
- * `isTight`: a log file that ends exactly at the oldest snapshot goes too. Apache keeps it.
+ * The snapshot at `wholeZxid` is known to be intact, so it and its log files are kept even if the
+ * count would exclude them. Log files from `heldZxid` on are always kept. With `isTight`, a log
+ * file that ends exactly at the oldest snapshot is also removed, whereas Apache keeps it.
  */
 export function planPurge(
   reader: DiskReader,

@@ -2,9 +2,9 @@
  * RollForward: executes an intent step by step, making each step durable before the next. Every
  * step is idempotent, so all steps are simply repeated after a crash.
  *
- *   truncate   snapshots above the zxid go, log files behind the cut go, the cut is made
- *   install    all log files go, the received snapshot gets its name, all other snapshots go;
- *              or they all stay, under the names of a kept history
+ *   truncate   remove the snapshots above the zxid and the later log files, then truncate
+ *   install    remove all log files, rename the received snapshot, remove all other snapshots;
+ *              if the old history is to be kept, its files are renamed instead of removed
  *
  * Finally, the watermark is rewritten for the new log and the intent is removed.
  */
@@ -102,7 +102,7 @@ export class RollForward {
       const to = repairNumber > 0 ? asideName(repairNumber, name) : keptName(keptZxid, name);
       if (isThere) this.#port.finish(directory, name, to, nothing);
     }
-    // What a killed process has renamed may not be on stable storage.
+    // Renames by a killed process may not be on stable storage yet.
     this.#port.syncNames(directory, next);
   }
 

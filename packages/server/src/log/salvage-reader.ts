@@ -1,6 +1,6 @@
 /**
- * SalvageReader: every intact entry of one log file, including those after damage. It says nothing
- * about continuity: the caller sees where bytes were skipped.
+ * SalvageReader: reads every intact entry of one log file, including those after damage. It does
+ * not check continuity, but reports where bytes were skipped.
  */
 
 import { ZXID_NONE } from '@zabra/protocol';
@@ -15,11 +15,11 @@ export type SalvageStep = 'entry' | 'more' | 'end';
 export class SalvageReader {
   /** Holds the current entry, and the link of the file. */
   readonly segment: SegmentReader;
-  /** Of the last intact entry so far; ZXID_NONE: there was none. */
+  /** The zxid of the last intact entry so far, or ZXID_NONE. */
   lastZxid = ZXID_NONE;
-  /** Damaged bytes lie between the current entry and the one before it, or the header. */
+  /** Whether damaged bytes directly precede the current entry. */
   isAfterDamage = false;
-  /** At the end: only zeros follow the last intact entry. */
+  /** Set at the end: whether only zeros follow the last intact entry. */
   isTailClean = false;
   /** Bytes examined so far. */
   bytesRead = 0;

@@ -17,8 +17,8 @@ export interface FilePlace {
 }
 
 /**
- * In an order that is safe to interrupt: snapshots first, then log files from the oldest. The log
- * was rolled after `rolledZxid`, and the snapshot of `writtenZxid` covers it.
+ * Returns the files in an order that is safe to interrupt: snapshots, then log files, oldest first.
+ * The log was rolled after `rolledZxid`, and the snapshot at `writtenZxid` covers it.
  */
 export function filesToSetAside(
   reader: DiskReader,

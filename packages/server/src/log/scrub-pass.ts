@@ -25,7 +25,7 @@ const READ_ATTEMPTS = 3;
 
 export interface ScrubFinding {
   readonly directory: DiskDirectory;
-  /** Null: the fault is a gap or a missing file. */
+  /** Null if the fault is a gap or a missing file. */
   readonly name: string | null;
   readonly message: string;
 }
@@ -49,7 +49,7 @@ export class ScrubPass {
   readonly #baseZxid: number;
   readonly #segments: readonly NamedFile[];
   readonly #syncedZxid: number;
-  /** The next one is the last. */
+  /** The files left to check, used as a stack. */
   readonly #targets: Target[];
   readonly #chunk = new Uint8Array(CHUNK_BYTES);
   #current: { readonly target: Target; readonly check: FileCheck } | null = null;
@@ -57,7 +57,7 @@ export class ScrubPass {
   #isFileEnd = false;
   #isReading = false;
   #failedReads = 0;
-  /** How far the needed files reach so far. */
+  /** The last zxid that the files needed for recovery have reached so far. */
   #reachedZxid: number;
   #isNeededUnread = false;
   #isBaseMissing: boolean;
@@ -198,7 +198,7 @@ export class ScrubPass {
     return whyOutOfPlace(port.reader, check, target, next);
   }
 
-  /** Apache leaves an incomplete file behind when it is stopped during a snapshot. */
+  /** Apache leaves an incomplete file if it is stopped during a snapshot. */
   #isLeftover({ directory, name, zxid, isNeeded }: Target): boolean {
     const { port, watermark } = this.#parts;
     const isForeign = directory === 'snap' && zxid < watermark.ownSinceZxid;

@@ -1,4 +1,4 @@
-/** The small files that the scrub can write again from memory: marks, watermark and epochs. */
+/** Checks the small files that the scrub can restore from memory: marks, watermark and epochs. */
 
 import { encodeEpoch, readEpochs, type SettledEpochs } from './epoch-files.ts';
 import { ACCEPTED_EPOCH_FILE, CURRENT_EPOCH_FILE, WATERMARK_FILE } from './file-names.ts';
@@ -6,11 +6,11 @@ import type { StorageParts } from './storage-parts.ts';
 
 export interface DamagedSideFile {
   readonly name: string;
-  /** A failure of this write ends the process. */
+  /** Rewrites the file. The process exits if this write fails. */
   readonly restore: () => void;
 }
 
-/** `epochs` is null if there are no such files. */
+/** `epochs` is null if the server has no epoch files. */
 export function damagedSideFiles(
   { port, watermark, txnLog }: StorageParts,
   epochs: SettledEpochs | null,

@@ -1,5 +1,5 @@
 /**
- * The scrub of a standalone server: its repairs, its rate, and errors that are not damage.
+ * Tests the scrub on a standalone server: its repairs, its rate, and errors that are not damage.
  * Simulated ensembles cover each kind of file and damage (`test/slow/damage`).
  */
 

@@ -17,15 +17,15 @@ import { damagedSideFiles } from './scrub-side-files.ts';
 import { asideName, nextRepairNumber, trimAside } from './set-aside.ts';
 import type { StorageParts } from './storage-parts.ts';
 
-/** The first pass waits this long at most: the disk is busy after a start. */
+/** The longest delay of the first pass. It is delayed because the disk is busy after startup. */
 const FIRST_PASS_MS = 60_000;
-/** Unused rate is saved up for this long. */
+/** Unused read budget accumulates for at most this long. */
 const BURST_MS = 50;
 
 export interface ScrubStats {
-  /** Passes that read everything they had planned. */
+  /** The number of passes that read all the files they had planned to. */
   passCount: number;
-  /** Why the last pass could not; null if it did. */
+  /** Why the last pass was incomplete, or null. */
   error: string | null;
   /** Faults found since the start of the process. */
   faultCount: number;
@@ -42,18 +42,18 @@ export class Scrub {
   /** The pass may read while its cost is below this. */
   #allowedBytes = 0;
   #tickMs = 0;
-  /** What waits for its repair. */
+  /** The findings that are awaiting repair. */
   #findings: readonly ScrubFinding[] = [];
-  /** Found by recovery; the next tick takes them up. */
+  /** Findings from recovery, which the next tick processes. */
   #reported: readonly ScrubFinding[] = [];
   /** The repair needs a snapshot of at least this zxid. */
   #neededZxid: number = ZXID_NONE;
   /** Later entries go to a new log file. */
   #isRolled = false;
   #areSideFilesRestored = false;
-  /** Of that snapshot, once it is written. */
+  /** The zxid of the repair's snapshot, once it is written. */
   #writtenZxid: number = ZXID_NONE;
-  /** What is left to rename, one file at a time so that the log's writes get between them. */
+  /** The files left to rename. This is done one at a time, so that log writes can interleave. */
   #aside: { readonly repair: number; readonly files: FilePlace[] } | null = null;
   #isSettingAside = false;
 
@@ -71,7 +71,7 @@ export class Scrub {
     return this.#isSettingAside;
   }
 
-  /** A snapshot of the state after that transaction would complete the repair. */
+  /** Whether a snapshot at this zxid would complete the repair. */
   wantsSnapshotOf(zxid: number): boolean {
     return this.isRepairing && this.#writtenZxid === ZXID_NONE && zxid >= this.#neededZxid;
   }
@@ -86,14 +86,14 @@ export class Scrub {
     if (zxid >= this.#neededZxid) this.#writtenZxid = zxid;
   }
 
-  /** Another part has met damage, so the next pass starts now. */
+  /** Starts the next pass now, because another component has found damage. */
   hurry(findings: readonly ScrubFinding[] = []): void {
     this.#reported = [...this.#reported, ...findings];
     this.#nextPassMs = 0;
     this.#olderBelowZxid = ZXID_MAX;
   }
 
-  /** The files are about to change, so what was read no longer counts. The pass starts again. */
+  /** Restarts the pass, because the files are about to change. */
   restart(): void {
     if (this.#pass !== null || this.isRepairing) this.#nextPassMs = 0;
     this.#pass = null;
@@ -101,7 +101,7 @@ export class Scrub {
     this.#reported = [];
   }
 
-  /** Once a turn while the server serves. True: call again soon. */
+  /** Call once per turn while serving. Returns true if it should be called again soon. */
   tick(nowMs: number, snapshotZxid: number, epochs: SettledEpochs | null): boolean {
     const { scrubIntervalMs } = this.#parts.options;
     if (scrubIntervalMs <= 0 || snapshotZxid === ZXID_NONE) return false;
@@ -202,7 +202,7 @@ export class Scrub {
     };
     this.#isSettingAside = true;
     if (file === undefined) next();
-    // It has gone, or its name is a link to nothing, which recovery could not open.
+    // The file is gone or is a dangling symlink, which recovery could not open.
     else if (port.reader.sizeBytes(file.directory, file.name) < 0) {
       port.remove(file.directory, [file.name], next);
     } else port.finish(file.directory, file.name, asideName(repair, file.name), next);
@@ -211,7 +211,7 @@ export class Scrub {
 
   #finishRepair(repair: number): void {
     const { port, watermark } = this.#parts;
-    // Unless a new log file has begun, the snapshot is the whole end of the history.
+    // Unless a new log file was started, the history ends with the snapshot.
     const isClosed = watermark.fields.segmentZxid <= this.#neededZxid;
     watermark.rewrite({ isClosed }, () => {
       port.syncNames('snap', () => trimAside(port, () => this.#onRepaired(repair)));

@@ -16,10 +16,10 @@ import {
   readLink,
 } from './log-format.ts';
 
-/** Most bytes of one read of the disk. */
+/** The maximum size of one disk read. */
 export const READ_BYTES_MAX = 1 << 20;
 
-/** For the files of servers whose `jute.maxbuffer` is not known. */
+/** The record size limit for files from servers whose `jute.maxbuffer` is unknown. */
 export const RECORD_BYTES_MAX = 2 ** 30;
 
 export type EntryResult = 'entry' | 'end' | 'damaged';
@@ -48,7 +48,7 @@ export class SegmentReader {
   /** Checksum field of the last entry. */
   checksum = 0;
   damage: Damage | null = null;
-  /** Of the file; see `continuity`. */
+  /** The file's link; see `continuity`. */
   link = ZXID_NONE;
 
   constructor(reader: DiskReader, recordBytesMax: number) {
@@ -56,7 +56,7 @@ export class SegmentReader {
     this.#recordBytesMax = recordBytesMax;
   }
 
-  /** Position is behind the header afterwards, or at 0 with `damage`. */
+  /** Afterwards, the position is after the header, or 0 if `damage` is set. */
   open(name: string): void {
     this.#name = name;
     this.#windowPosition = 0;
@@ -70,7 +70,7 @@ export class SegmentReader {
     this.#readHeader();
   }
 
-  /** Continues with the entry at that position, after damage too. */
+  /** Continues with the entry at that position, even after damage. */
   seek(position: number): void {
     this.#windowPosition = position;
     this.#windowEnd = 0;
@@ -78,7 +78,7 @@ export class SegmentReader {
     this.damage = null;
   }
 
-  /** Steps to the next entry. `end`: nothing but zeros or nothing at all seems to follow. */
+  /** Advances to the next entry. Returns `end` if only zeros, or nothing, appear to follow. */
   next(): EntryResult {
     if (this.damage !== null) return 'damaged';
     const headBytes = this.#fill(ENTRY_HEAD_BYTES);
@@ -94,7 +94,7 @@ export class SegmentReader {
     return this.#readEntry(length);
   }
 
-  /** Bytes `[position, position + count)` of the file; fewer at its end. */
+  /** Returns the file's bytes `[position, position + count)`, or fewer at its end. */
   peek(position: number, count: number): Uint8Array {
     const target = new Uint8Array(Math.min(count, Math.max(0, this.sizeBytes - position)));
     return target.subarray(0, readFully(this.#reader, this.#name, position, target, 0));
@@ -102,7 +102,7 @@ export class SegmentReader {
 
   #readHeader(): void {
     const headerBytes = this.#fill(LOG_HEADER_BYTES);
-    // Entries are synced with the header or after it: without one, none was acknowledged.
+    // Entries are synced with or after the header, so without a header none was acknowledged.
     const kind = isTornHeader(this.#window.subarray(0, headerBytes)) ? 'cut' : 'bad';
     if (headerBytes < LOG_HEADER_BYTES) {
       this.#damaged(kind, `the file has ${headerBytes} bytes, less than a header`);
@@ -145,7 +145,7 @@ export class SegmentReader {
     return Math.min(bytes, this.#windowEnd);
   }
 
-  /** A new window that starts at `position`; the `kept` bytes known already are copied. */
+  /** Starts a new window at `position`, and copies the `kept` bytes that were already read. */
   #slide(bytes: number, kept: number): void {
     const window = new Uint8Array(bytes);
     const from = this.position - this.#windowPosition;

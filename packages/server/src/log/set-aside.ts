@@ -1,6 +1,7 @@
 /**
- * Files that a repair has set aside as `zabra.damaged.<number>.<name>`. They are kept only for the
- * operator. Those from the latest repair are always kept, and earlier ones up to fixed limits.
+ * Manages the files that a repair has set aside as `zabra.damaged.<number>.<name>`. They are kept
+ * only for the operator. Those from the latest repair are always kept, and earlier ones up to fixed
+ * limits.
  */
 
 import type { DiskDirectory, DiskReader } from './disk.ts';
@@ -21,7 +22,7 @@ export function asideName(repair: number, name: string): string {
   return `zabra.damaged.${repair}.${name}`;
 }
 
-/** The newest repair first. */
+/** Lists the files, newest repair first. */
 export function listAside(reader: DiskReader): AsideFile[] {
   const files = new Map<string, AsideFile>();
   // The two directories may be the same one.

@@ -20,7 +20,7 @@ const PAYLOAD_BYTES_MAX = 1 << 20;
 /** The watermark is written after most syncs, so its buffer is reused. */
 const WRITER = new JuteWriter(256);
 
-/** Why a record cannot be read that is no record, or not whole. */
+/** The reason given for an invalid or incomplete record. */
 export const DAMAGED = 'it is damaged';
 
 export interface RecordKind {
@@ -43,14 +43,14 @@ export function writeRecord(kind: RecordKind, writePayload: (w: JuteWriter) => v
   return w.toBytes();
 }
 
-/** A reader over the payload of the record that starts at `start`; null when it cannot be read. */
+/** Returns a reader for the payload of the record at `start`, or null if it is unreadable. */
 export function readRecord(kind: RecordKind, bytes: Uint8Array, start: number): JuteReader | null {
   if (whyUnread(kind, bytes, start) !== null) return null;
   const payloadEnd = payloadEndOf(kind.magic, bytes, start);
   return new JuteReader().reset(bytes, start + HEAD_BYTES, payloadEnd);
 }
 
-/** Why the record that starts at `start` cannot be read; null when it can. */
+/** Returns why the record at `start` is unreadable, or null. */
 export function whyUnread(kind: RecordKind, bytes: Uint8Array, start: number): string | null {
   if (payloadEndOf(kind.magic, bytes, start) < 0) return DAMAGED;
   const r = new JuteReader().reset(bytes, start + 4, bytes.length);
@@ -63,7 +63,7 @@ export function whyUnread(kind: RecordKind, bytes: Uint8Array, start: number): s
   );
 }
 
-/** -1 when there is no whole record of that kind. */
+/** Returns -1 if there is no intact record of that kind. */
 function payloadEndOf(magic: number, bytes: Uint8Array, start: number): number {
   const r = new JuteReader().reset(bytes, start, bytes.length);
   const isOfKind = r.int() === magic;

@@ -1,4 +1,4 @@
-/** Slabs stay small, however wrong the estimates of their entries are. */
+/** Tests that slabs stay small, however wrong the size estimates of their entries are. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -17,7 +17,7 @@ export const SLAB_BYTES = 1 << 20;
 
 export class SlabWriter {
   position = 0;
-  /** No slab is made before the first entry: a server that only recovers needs none. */
+  /** The first slab is allocated lazily, because a server that only recovers needs none. */
   #writer = new JuteWriter(0);
   readonly #slabBytes: number;
 
@@ -25,15 +25,15 @@ export class SlabWriter {
     this.#slabBytes = slabBytes;
   }
 
-  /** The present slab. */
+  /** The current slab. */
   get buffer(): Uint8Array {
     return this.#writer.buffer;
   }
 
-  /** Takes the payload of the next entry, of about this many bytes. */
+  /** Starts an entry and returns the writer for its payload, whose size is an estimate. */
   begin(payloadBytes: number): JuteWriter {
     const bytes = payloadBytes + ENTRY_OVERHEAD_BYTES;
-    // A slab that has grown is not filled, or it would grow again at its end, without bound.
+    // Do not fill a slab that has grown, or it would grow again at its end, without limit.
     if (this.position + bytes > Math.min(this.buffer.length, this.#slabBytes)) {
       this.#writer = new JuteWriter(Math.max(this.#slabBytes, bytes));
       this.position = 0;
@@ -59,7 +59,7 @@ export class SlabWriter {
     return at;
   }
 
-  /** A copy of `buffer[start, end)` as the next entry; see `end`. */
+  /** Appends a copy of `buffer[start, end)` as the next entry; see `end`. */
   append(buffer: Uint8Array, start: number, end: number): number {
     this.begin(end - start).raw(buffer, start, end);
     return this.end();

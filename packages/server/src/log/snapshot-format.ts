@@ -30,13 +30,13 @@ export const SNAPSHOT_HEADER_BYTES = 16;
 export const SNAPSHOT_MAGIC = 0x5a4b534e;
 export const SEAL_BYTES = 13;
 export const ZXID_SECTION_BYTES = 8;
-/** Longest tail that is looked at: a digest of the oldest kind is text. */
+/** The longest trailer that is read. It allows for the oldest digest format, which is text. */
 export const TAIL_BYTES_MAX = 256;
 
 const SNAPSHOT_VERSION = 2;
 const DIGEST_SECTION_BYTES = 20;
 
-/** `zxid` is for a file whose tail will not state it; otherwise ZXID_NONE. */
+/** Pass `zxid` only if the trailer will not contain it, and ZXID_NONE otherwise. */
 export function writeSnapshotHeader(w: JuteWriter, zxid: number): void {
   w.int(SNAPSHOT_MAGIC);
   w.int(SNAPSHOT_VERSION);
@@ -50,7 +50,7 @@ export function zxidInHeader(header: Uint8Array): number {
   return readLink(new DataView(header.buffer, header.byteOffset), 0);
 }
 
-/** `sum` is the Adler-32 of all bytes before; returns that of all bytes up to the seal's end. */
+/** `sum` is the Adler-32 of all preceding bytes. Returns the Adler-32 including the seal. */
 export function writeSeal(w: JuteWriter, sum: number): number {
   const start = w.position;
   w.long(0, sum | 0);
@@ -76,9 +76,7 @@ export interface SnapshotTail {
   readonly lastProcessedZxid: number | null;
 }
 
-/**
- * Reads everything after the body. `sum` is the Adler-32 up to there. A string says what is wrong.
- */
+/** Reads the trailer, given the Adler-32 up to the body's end. A string result is an error. */
 export function readTail(r: JuteReader, sum: number): SnapshotTail | string {
   const seals = new SealReader(r, sum);
   if (!seals.next()) return 'the checksum of the body is wrong';
@@ -96,10 +94,12 @@ export function readTail(r: JuteReader, sum: number): SnapshotTail | string {
   return { digest, lastProcessedZxid };
 }
 
-/** What `digestAtEnd` looks at. */
+/** The number of trailing bytes that `digestAtEnd` examines. */
 export const END_BYTES = 3 * SEAL_BYTES + DIGEST_SECTION_BYTES + ZXID_SECTION_BYTES;
 
-/** The digest section among the last bytes of a sealed file; null if it has none of version 2. */
+/**
+ * Finds the digest section in the last bytes of a sealed file. Returns null if none has version 2.
+ */
 export function digestAtEnd(end: Uint8Array): SnapshotDigest | null {
   const r = new JuteReader();
   const isSeal = (at: number): boolean => {
@@ -117,12 +117,14 @@ export function digestAtEnd(end: Uint8Array): SnapshotDigest | null {
   return null;
 }
 
-/** What Apache writes as long as it has applied nothing, and we in place of what we do not know. */
+/**
+ * Whether this is the placeholder that Apache writes before any transaction, and Zabra if unknown.
+ */
 export function isUnknown({ hi, lo }: SnapshotDigest): boolean {
   return hi === 0 && lo === 0;
 }
 
-/** Why a snapshot with that digest and header cannot be the one of `zxid`; null if it can. */
+/** Returns why a snapshot with this digest and header cannot be the one for `zxid`, or null. */
 export function whyMisnamed(
   zxid: number,
   digest: SnapshotDigest | null,
@@ -136,7 +138,7 @@ export function whyMisnamed(
   return digest.zxid < zxid ? `it holds the state at zxid 0x${zxidToHex(digest.zxid)}` : null;
 }
 
-/** Version 1, of servers that were never released, has the digest as text; nobody compares it. */
+/** Version 1, which was never released, stores the digest as text. It is never compared. */
 function readDigestSection(r: JuteReader): SnapshotDigest {
   const zxid = r.zxid();
   const version = r.int();
@@ -148,7 +150,7 @@ function readDigestSection(r: JuteReader): SnapshotDigest {
   return { zxid, version, hi: r.hi, lo: r.lo };
 }
 
-/** Carries the sum over from seal to seal. */
+/** Carries the running checksum from one seal to the next. */
 class SealReader {
   readonly #r: JuteReader;
   #sum: number;

@@ -23,7 +23,7 @@ export interface WantedSnapshot {
   readonly stream: BodyStream;
   readonly zxid: number;
   readonly digest: TreeDigest | null;
-  /** Of an installation: what becomes of the history that it replaces. */
+  /** For an installation: what happens to the replaced history. */
   readonly replaced: Replaced;
 }
 
@@ -32,7 +32,7 @@ export type Replaced = Pick<Intent, 'keptZxid' | 'repairNumber'>;
 
 export const REMOVED: Replaced = { keptZxid: ZXID_NONE, repairNumber: 0 };
 
-/** `given-up`: nothing is left of it on disk. */
+/** `given-up`: the job was abandoned and left nothing on disk. */
 export type JobStep = 'more' | 'wait' | 'done' | 'given-up';
 
 type Phase = 'writing' | 'ending' | 'done' | 'giving-up' | 'given-up';
@@ -61,7 +61,7 @@ export class SnapshotJob {
     return this.#writer.sizeBytes;
   }
 
-  /** Why the disk did not take it. */
+  /** Why the write failed, or null. */
   get error(): string | null {
     return this.#writer.error;
   }
@@ -72,7 +72,7 @@ export class SnapshotJob {
     return this.#phase === 'ending' ? 'wait' : this.#phase;
   }
 
-  /** No more of the stream is taken. A job that has begun to take effect is not stopped. */
+  /** Stops reading the stream. A job that has started to take effect cannot be aborted. */
   abort(): void {
     if (this.#phase !== 'writing') return;
     this.#writer.abort();
@@ -125,7 +125,7 @@ export class SnapshotJob {
     return 'wait';
   }
 
-  /** For messages. */
+  /** The job's name in messages. */
   get title(): string {
     return `snapshot of zxid 0x${zxidToHex(this.zxid)}`;
   }

@@ -20,7 +20,7 @@ import {
 import type { SnapshotSource } from './snapshot-source.ts';
 import type { RecoverySink } from './storage-types.ts';
 
-/** Takes the bytes of a body: see `RecoverySink`. */
+/** Receives the bytes of a body; see `RecoverySink`. */
 type BodySink = Pick<RecoverySink, 'push' | 'ended' | 'error'>;
 
 const CHUNK_BYTES = 256 * 1024;
@@ -29,12 +29,12 @@ export class SnapshotReader {
   readonly #source: SnapshotSource;
   readonly #sink: BodySink;
   readonly #chunk = new Uint8Array(CHUNK_BYTES);
-  /** Bytes of the chunk that nobody has taken yet. */
+  /** The range of the chunk that has not been consumed yet. */
   #start = 0;
   #end = 0;
   #sum = 1;
   #hasHeader = false;
-  /** Why the file is worthless. */
+  /** Why the file is unusable, or null. */
   error: string | null = null;
   /** See `zxidInHeader`. */
   headerZxid: number = ZXID_NONE;
@@ -46,7 +46,7 @@ export class SnapshotReader {
     this.#sink = sink;
   }
 
-  /** Continues by up to `bytesMax` uncompressed bytes, or a little more. */
+  /** Loads about `bytesMax` more uncompressed bytes. */
   step(bytesMax: number): 'more' | 'loaded' | 'bad' {
     let done = 0;
     while (this.error === null && !this.#sink.ended) {
@@ -77,7 +77,7 @@ export class SnapshotReader {
   }
 
   #takeHeader(): boolean {
-    // A decompressor may give fewer bytes at first.
+    // A decompressor may return fewer bytes at first.
     while (this.#end < SNAPSHOT_HEADER_BYTES) {
       const got = this.#source.read(this.#chunk, this.#end, CHUNK_BYTES - this.#end);
       if (got === 0) break;
@@ -99,7 +99,7 @@ export class SnapshotReader {
     this.#start += count;
   }
 
-  /** What remains of the chunk, and a little of the file after it. */
+  /** Reads the trailer from the rest of the chunk and the next few bytes of the file. */
   #readTail(): void {
     const tail = new Uint8Array(TAIL_BYTES_MAX);
     const held = this.#chunk.subarray(this.#start, Math.min(this.#end, this.#start + tail.length));
@@ -118,17 +118,17 @@ export class SnapshotReader {
 }
 
 /**
- * SealCheck: whether the last seal of a snapshot is right, without knowing where its body ends: it
- * covers every byte before it. Enough to know that the file is as it was written.
+ * SealCheck: verifies a snapshot's last seal without parsing the body. That seal covers all
+ * preceding bytes, so it proves that the file is unchanged.
  */
 export class SealCheck {
-  /** The last bytes so far, which are not in the sum. */
+  /** The most recent bytes, which are not in the checksum yet. */
   #tail: Uint8Array = EMPTY_BYTES;
   #end: Uint8Array = EMPTY_BYTES;
   #header: Uint8Array = EMPTY_BYTES;
   #sum = 1;
 
-  /** The next uncompressed bytes. */
+  /** Adds the next uncompressed bytes. */
   push(bytes: Uint8Array): void {
     const missing = SNAPSHOT_HEADER_BYTES - this.#header.length;
     if (missing > 0) this.#header = Uint8Array.of(...this.#header, ...bytes.subarray(0, missing));
@@ -140,7 +140,7 @@ export class SealCheck {
     this.#end = Uint8Array.of(...this.#end, ...bytes.subarray(-END_BYTES)).subarray(-END_BYTES);
   }
 
-  /** Of a file that is sealed. */
+  /** Valid only if the file is sealed. */
   get digest(): SnapshotDigest | null {
     return digestAtEnd(this.#end);
   }
@@ -156,7 +156,7 @@ export class SealCheck {
   }
 }
 
-/** A `SealCheck` of a file, in slices. */
+/** Runs a `SealCheck` over a file incrementally. */
 export class SnapshotCheck {
   readonly #source: SnapshotSource;
   readonly #chunk = new Uint8Array(CHUNK_BYTES);

@@ -11,9 +11,9 @@ import { compressionOfName } from './file-names.ts';
 
 /** Compressed bytes that are read at a time. */
 const COMPRESSED_READ_BYTES = 64 * 1024;
-/** Bytes of the smallest plain file that passes the quick test. */
+/** The size of the smallest uncompressed file that passes the quick test. */
 const PLAIN_BYTES_MIN = 10;
-/** What a compressed file begins with, and a plain one ends with. */
+/** The last bytes of an uncompressed file, and the first bytes of a compressed one. */
 const SIGNS = { none: [0, 0, 0, 1, 0x2f], gz: [0x1f, 0x8b], snappy: SNAPPY_START };
 
 export class SnapshotSource {
@@ -22,7 +22,7 @@ export class SnapshotSource {
   readonly #decompressor: Decompressor | null;
   readonly #compressed: Uint8Array;
   #position = 0;
-  /** Null while all is well. */
+  /** Null unless reading has failed. */
   error: string | null = null;
 
   constructor(reader: DiskReader, name: string) {
@@ -33,7 +33,7 @@ export class SnapshotSource {
   }
 
   /**
-   * Writes up to `length` uncompressed bytes, at most 1 MiB, at `offset`; 0 at the end or in error.
+   * Writes up to `length` bytes, at most 1 MiB, at `offset`. Returns 0 at the end or on an error.
    */
   read(target: Uint8Array, offset: number, length: number): number {
     const decompressor = this.#decompressor;
@@ -72,8 +72,8 @@ export function decompressorFor({ decompressors }: DiskReader, name: string): De
 }
 
 /**
- * Apache's test whether a file is worth loading, and whether purge counts it: by its first bytes
- * when it is compressed, else by its last ones.
+ * Apache's test of whether a file is worth loading and counts for purge. It checks the first bytes
+ * of a compressed file, or the last bytes of an uncompressed one.
  */
 export function passesQuickTest(reader: DiskReader, name: string): boolean {
   const compression = compressionOfName(name);
@@ -86,7 +86,7 @@ export function passesQuickTest(reader: DiskReader, name: string): boolean {
     const got = reader.read('snap', name, position, found, 0, sign.length);
     return got === sign.length && sign.every((byte, index) => byte === found[index]);
   } catch {
-    // One that the disk does not give back is of no more use than one that is cut off.
+    // An unreadable file is as useless as a truncated one.
     return false;
   }
 }

@@ -7,12 +7,12 @@
 import type { Prng } from '@zabra/protocol';
 
 const SNAP_COUNT_MIN = 2;
-/** A draw is below 2^32; sizes are drawn in units of this many bytes. */
+/** Random numbers are below 2^32, so sizes are drawn in units of this many bytes. */
 const SIZE_UNIT_BYTES = 1024;
 
 export class SnapshotTrigger {
   readonly #snapCount: number;
-  /** 0 or less: never by size. */
+  /** 0 or less disables the size limit. */
   readonly #sizeLimitBytes: number;
   readonly #prng: Prng;
   #entryLimit = 0;
@@ -26,7 +26,7 @@ export class SnapshotTrigger {
     this.reset();
   }
 
-  /** Counts on from this many entries since the last snapshot, towards new limits. */
+  /** Draws new thresholds, and sets the number of entries since the last snapshot. */
   reset(entries = 0): void {
     const half = Math.floor(this.#snapCount / 2);
     this.#entries = entries;
@@ -34,9 +34,7 @@ export class SnapshotTrigger {
     this.#byteLimit = this.#drawByteLimit();
   }
 
-  /**
-   * One more entry; `fileBytes` is the size of the log files since the last `reset`, with padding.
-   */
+  /** Counts one entry. `fileBytes` is the padded size of the log files since the last `reset`. */
   onAppend(fileBytes: number): boolean {
     this.#entries++;
     return this.#entries > this.#entryLimit || fileBytes > this.#byteLimit;

@@ -12,7 +12,7 @@ import type { DiskPort } from './disk-port.ts';
 import { writeDigestSection, writeSeal, writeSnapshotHeader } from './snapshot-format.ts';
 import type { BodyStream, TreeDigest } from './storage-types.ts';
 
-/** Bytes of one write request, about. */
+/** The approximate size of one write request. */
 const SLICE_BYTES = 256 * 1024;
 const SYNC_BYTES = 4 << 20;
 const BUFFER_COUNT = 2;
@@ -20,7 +20,7 @@ const BUFFER_COUNT = 2;
 export interface SnapshotParts {
   readonly stream: BodyStream;
   readonly zxid: number;
-  /** Null: digests are off, and the file ends with the first seal. */
+  /** Null if digests are off. The file then ends with the first seal. */
   readonly digest: TreeDigest | null;
   /** Whether the third section is written. */
   readonly withZxid: boolean;
@@ -32,7 +32,7 @@ export interface SnapshotParts {
 export type WriterStep = 'more' | 'wait' | 'written' | 'failed';
 
 export class SnapshotWriter {
-  /** Why the disk did not take the file; null if it has taken everything so far. */
+  /** Why a write failed, or null. */
   error: string | null = null;
   readonly #port: DiskPort;
   readonly #parts: SnapshotParts;
@@ -43,7 +43,7 @@ export class SnapshotWriter {
   #position = 0;
   #sum = 1;
   #unsyncedBytes = 0;
-  /** The stream gave its last byte, and the tail is in a buffer. */
+  /** Whether the stream has ended and the trailer is in a buffer. */
   #isComplete = false;
   #isAborted = false;
 
@@ -57,7 +57,7 @@ export class SnapshotWriter {
     return this.#position;
   }
 
-  /** Whether no write is in progress: then the file may be renamed or removed. */
+  /** Whether no write is in progress, so that the file may be renamed or removed. */
   get isIdle(): boolean {
     return this.#free.length === BUFFER_COUNT;
   }
@@ -104,7 +104,7 @@ export class SnapshotWriter {
     this.#sum = writeSeal(w, this.#sum);
     if (digest === null) return;
     const digestStart = w.position;
-    // A digest of 0 is none: the state may be ahead of its zxid, nobody knows how far.
+    // A digest of 0 means unknown: the state may be ahead of its zxid by an unknown amount.
     const isKnown = digest.hi !== 0 || digest.lo !== 0;
     writeDigestSection(w, isKnown ? zxid : 0, digest.hi, digest.lo);
     this.#sum = adler32(w.buffer, digestStart, w.position, this.#sum);

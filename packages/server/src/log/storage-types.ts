@@ -12,15 +12,15 @@ export type StorageLog = (level: LogLevel, source: string, message: string) => v
 export interface StorageOptions {
   /** False for a standalone server: no epoch files, zxids stay in epoch 0. */
   readonly isEnsemble: boolean;
-  /** The two directories differ: then neither may hold files of the other kind. */
+  /** Whether the two directories differ. If so, neither may contain the other's kind of file. */
   readonly isLogDirectorySeparate: boolean;
   /** Bytes by which a log file grows ahead of its entries; 0 or less: no preallocation. */
   readonly preAllocBytes: number;
-  /** Entries after which, at the latest, the log rolls and a snapshot is due; at least 2. */
+  /** The most entries before the log rolls and a snapshot is due; at least 2. */
   readonly snapCount: number;
-  /** Bytes of log files after which the same happens; 0 or less: never. */
+  /** The total log size that has the same effect; 0 or less disables it. */
   readonly snapSizeLimitBytes: number;
-  /** Bytes of one log file after which it rolls without a snapshot; 0 or less: never. */
+  /** The file size at which the log rolls without a snapshot; 0 or less disables it. */
   readonly txnLogSizeLimitBytes: number;
   /** False: log writes are not synced (`forceSync=no`). */
   readonly forceSync: boolean;
@@ -34,21 +34,21 @@ export interface StorageOptions {
   readonly snapshotTrustEmpty: boolean;
   /** `db.autocreate`: a directory without history starts at zxid 0, else only with a marker. */
   readonly dbAutocreate: boolean;
-  /** An `initialize` file stood beside the log directory at start. */
+  /** Whether an `initialize` file existed next to the log directory at startup. */
   readonly initializeMarker: boolean;
   /** Snapshots carry a digest section and end with the zxid they were taken at (3.9). */
   readonly serializeLastProcessedZxid: boolean;
   /** A damaged history is not a failure: the server waits for a leader to replace it. */
   readonly awaitsRepair: boolean;
-  /** Pause between two passes of the scrub; 0: there is no scrub. */
+  /** The interval between scrub passes; 0 disables the scrub. */
   readonly scrubIntervalMs: number;
   readonly scrubBytesPerSecond: number;
   readonly listener: StorageListener;
 }
 
-/** What `Storage` reports by itself, always out of `onDisk`, `stepWork` or `flush`. */
+/** Callbacks from `Storage`, which are made only within `onDisk`, `stepWork` or `flush`. */
 export interface StorageListener {
-  /** Everything that the command which returned this token promised is on stable storage. */
+  /** The operation that returned this token is now durable. */
   onStored(token: number): void;
   /**
    * The truncation has finished. True: the log durably ends at the zxid, and the caller must
@@ -58,29 +58,32 @@ export interface StorageListener {
   onTruncated(done: boolean): void;
 }
 
-/** What must last cannot be written: the disk is full, read-only or broken. */
+/** The exit code for a failed essential write: the disk is full, read-only or broken. */
 export const EXIT_WRITE = 10;
 
-/** Why storage cannot continue; the process ends with this exit code. Never retried. */
+/** Why storage cannot continue. The process exits with the code, and nothing is retried. */
 export interface StorageFailure {
-  /** 1 recovery, 3 data directories mixed up, 10 see `EXIT_WRITE`. */
+  /** The exit code: 1 for recovery, 3 for swapped data directories, or `EXIT_WRITE` (10). */
   readonly code: number;
   readonly message: string;
 }
 
 /**
- * What `step` has to say: call again soon; call again after the next `onDisk`; recovery is complete
- * and storage is ready; `failure` says why not.
+ * The result of `step`. `more`: call again soon. `wait`: call again after the next `onDisk`.
+ * `done`: storage is ready. `failed`: see `failure`.
  */
 export type RecoveryStep = 'more' | 'wait' | 'done' | 'failed';
 
 /** The receiver of the recovered history. */
 export interface RecoverySink {
-  /** An empty state: the four built-in znodes, zxid 0. Called again when a snapshot was bad. */
+  /**
+   * Starts an empty state with the four built-in znodes at zxid 0. Repeated after a bad snapshot.
+   */
   begin(): void;
   /**
-   * The next bytes of a snapshot's body (sessions, ACLs, znodes, terminator), cut anywhere. Returns
-   * how many were taken: all of them, unless the body ended or is in error. Not to be kept.
+   * Receives the next chunk of a snapshot body (sessions, ACLs, znodes, terminator), split
+   * anywhere, and must not retain it. Returns the bytes consumed: all, unless the body ends or is
+   * invalid.
    */
   push(buffer: Uint8Array, start: number, end: number): number;
   readonly ended: boolean;
@@ -91,11 +94,11 @@ export interface RecoverySink {
    */
   installBody(zxid: number, exactZxid: number): void;
   /**
-   * The next transaction of the log: header, body, digest, checksum verified. The range stays
-   * unchanged forever, so that it may be kept for learners; it pins up to 2 MiB of memory.
+   * Applies the next transaction (header, body and digest), whose checksum is verified. The bytes
+   * never change, so they may be kept for learners, but they pin up to 2 MiB of memory.
    */
   applyTxn(buffer: Uint8Array, start: number, end: number): void;
-  /** Not null: the last transaction was not decodable as its type says. Recovery refuses then. */
+  /** Set if the last transaction could not be decoded as its type. Recovery then fails. */
   readonly txnError: string | null;
   /** Digest of the current state, for messages. */
   readonly digest: TreeDigest;
@@ -110,7 +113,7 @@ export interface TreeDigest {
 export interface BodyStream {
   /** Appends up to about `bytesMax` bytes; false when the last was written. */
   next(w: JuteWriter, bytesMax: number): boolean;
-  /** The copy was aborted (memory bound): what came is worthless. */
+  /** True if the copy was aborted at the memory limit. Its output must be discarded. */
   readonly failed: boolean;
   close(): void;
 }

@@ -21,11 +21,11 @@ import { surveyDirectories } from './survey.ts';
 import { mayTruncate, Truncation } from './truncation.ts';
 import type { LogPosition } from './txn-log.ts';
 
-/** Times the usual part of a snapshot that is written in one turn. */
+/** The largest multiplier for the amount of a snapshot that is written per turn. */
 const HURRY_MAX = 16;
 
 export interface StorageWorkOwner {
-  /** The directory has a snapshot now, if it had none. */
+  /** Called when the directory has a snapshot, which may be its first. */
   onSnapshot(): void;
   fail(failure: StorageFailure): void;
 }
@@ -37,7 +37,7 @@ interface Installation {
   readonly digest: TreeDigest | null;
   readonly onStored: () => void;
   readonly replaced: Replaced;
-  /** Where the log stood, for an installation that is aborted. */
+  /** The log's previous position, which is restored if the installation is aborted. */
   readonly before: LogPosition;
   isStarted: boolean;
 }
@@ -49,22 +49,22 @@ export class StorageWork {
   readonly #history: LogHistory;
   #job: SnapshotJob | null = null;
   #installation: Installation | null = null;
-  /** TRUNC that waits for what runs to end; null: none. */
+  /** The zxid of a TRUNC that is waiting for running work to finish, or null. */
   #truncateZxid: number | null = null;
   #truncation: Truncation | null = null;
   #purgesPending = 0;
   #isSnapshotDue = false;
-  /** 1 to HURRY_MAX. */
+  /** The current multiplier, from 1 to HURRY_MAX. */
   #hurry = 1;
-  /** No snapshot and no entries: nothing may be promised before the first snapshot. */
+  /** There is no snapshot and no entry. Nothing may be acknowledged before the first snapshot. */
   lacksSnapshot = false;
   snapshotZxid = ZXID_NONE;
-  /** Regular snapshots in a row that the disk did not take. */
+  /** The number of consecutive regular snapshots that could not be written. */
   failedSnapshotCount = 0;
-  /** A role has ended: whatever is aborted now was not wanted any more. */
+  /** A role has ended, so aborted work is no longer needed. */
   #isSettling = false;
   #settled: (() => void)[] = [];
-  /** While the log ends at this zxid, optional snapshots are suppressed; NaN: they are not. */
+  /** Optional snapshots are suppressed while the log ends at this zxid; NaN disables that. */
   #quietZxid = Number.NaN;
 
   constructor(parts: StorageParts, owner: StorageWorkOwner) {
@@ -82,7 +82,7 @@ export class StorageWork {
     return this.#history.open(afterZxid, untilZxid);
   }
 
-  /** Nothing runs. */
+  /** Whether no work is running. */
   get isIdle(): boolean {
     const isWriting = this.#job !== null || this.#installation !== null;
     return !isWriting && !this.isTruncating && this.#purgesPending === 0 && !this.scrub.isBusy;
@@ -141,13 +141,13 @@ export class StorageWork {
     replaced: Replaced,
     onStored: () => void,
   ): void {
-    // A regular snapshot in progress is of the history that is about to go.
+    // A regular snapshot in progress belongs to the history that is being replaced.
     this.#job?.abort();
     this.#history.closeAll();
     this.scrub.restart();
     const { txnLog, trigger } = this.#parts;
     const before = txnLog.standAside(zxid);
-    // It is a snapshot itself: none is due for what it replaces.
+    // The installation is itself a snapshot, so the replaced history needs none.
     this.#isSnapshotDue = false;
     trigger.reset();
     this.#installation = {
@@ -162,7 +162,7 @@ export class StorageWork {
     this.#goOn();
   }
 
-  /** False when the names alone tell that it is impossible. */
+  /** Returns false if the file names already show that it is impossible. */
   truncate(zxid: number): boolean {
     const { port, txnLog, log } = this.#parts;
     const survey = surveyDirectories(port.reader);
@@ -201,7 +201,7 @@ export class StorageWork {
     });
   }
 
-  /** See `Storage.scrub`. It rests while anything else removes files. */
+  /** See `Storage.scrub`. The scrub pauses while other work removes files. */
   stepScrub(nowMs: number, epochs: SettledEpochs | null): boolean {
     if (this.#purgesPending > 0 || this.#installation !== null || this.isTruncating) return false;
     return this.scrub.tick(nowMs, this.snapshotZxid, epochs);
@@ -223,7 +223,7 @@ export class StorageWork {
     this.#goOn();
   }
 
-  /** True: call again soon. */
+  /** Returns true if it should be called again soon. */
   step(bytesMax: number): boolean {
     if (this.#isSettling) this.#goOn();
     if (this.#job !== null) return this.#stepJob(this.#job, bytesMax);
@@ -261,7 +261,7 @@ export class StorageWork {
     this.#job = null;
     this.snapshotZxid = job.kind === 'install' ? job.zxid : Math.max(this.snapshotZxid, job.zxid);
     log('info', 'Storage', `Wrote a ${job.title}, ${job.sizeBytes} bytes`);
-    // A regular snapshot that could not be aborted any more leaves a waiting installation alone.
+    // A regular snapshot that finished despite an abort must not affect a waiting installation.
     const installation = job.kind === 'install' ? this.#installation : null;
     if (installation !== null) {
       this.#installation = null;
@@ -295,14 +295,16 @@ export class StorageWork {
     } else if (this.#isSettling) {
       this.#isSnapshotDue = true;
     } else if (this.maySnapshot) {
-      // Too much has changed while it was written: the next one takes fewer turns.
+      // Too much changed while it was written, so the next attempt uses fewer turns.
       this.#isSnapshotDue = true;
       this.#hurry = Math.min(2 * this.#hurry, HURRY_MAX);
     }
     this.#goOn();
   }
 
-  /** A regular snapshot can wait. Exiting would lose what only memory holds after damage. */
+  /**
+   * A regular snapshot can be retried. After damage, exiting would lose data held only in memory.
+   */
   #onJobFailed(job: SnapshotJob, error: string): void {
     if (job.kind === 'install' || this.lacksSnapshot) {
       this.#owner.fail({ code: EXIT_WRITE, message: error });

@@ -41,15 +41,15 @@ import { StorageWork } from './storage-work.ts';
 import { TxnLog } from './txn-log.ts';
 import { type Checkpoint, type HistoryOrigin, Watermark } from './watermark.ts';
 
-/** What becomes of the files that a snapshot replaces. `set-aside`: as those of a repair. */
+/** What happens to the files that a snapshot replaces. `set-aside` treats them as a repair does. */
 export type OldFiles = 'removed' | 'kept' | 'set-aside';
 
 export class Storage {
-  /** Not null: the files are unusable and the state is empty, until a snapshot is installed. */
+  /** If not null, the files are unusable and the state is empty until a snapshot is installed. */
   damage: HistoryDamage | null = null;
-  /** Histories that were replaced because they were damaged. */
+  /** The number of damaged histories that were replaced. */
   repairCount = 0;
-  /** Not null: the process must end. */
+  /** If not null, the process must exit. */
   failure: StorageFailure | null = null;
   readonly #parts: StorageParts;
   readonly #port: DiskPort;
@@ -57,21 +57,21 @@ export class Storage {
   /** Where transactions are appended. */
   readonly txnLog: TxnLog;
   readonly #work: StorageWork;
-  /** Where the recovery in progress pours the history into; null: none is in progress. */
+  /** The sink of the recovery in progress, or null. */
   #sink: RecoverySink | null = null;
-  /** Null while it waits for what still runs. */
+  /** Null while recovery waits for running work to finish. */
   #recovery: Recovery | null = null;
   #epochs: SettledEpochs | null = null;
   /** Tokens to be reported when the log is synced up to a zxid, in the order of the calls. */
   readonly #syncWaiters: { readonly zxid: number; readonly onSynced: () => void }[] = [];
   /** Operations that are deferred until the first snapshot exists. */
   #untilSnapshot: (() => void)[] = [];
-  /** Stores of an epoch that were asked for and are not complete. */
+  /** The number of epoch writes that are requested but not complete. */
   #epochStoresPending = 0;
   readonly #untilEpochs: (() => void)[] = [];
   /** Tokens that are complete but not yet reported. */
   #keptTokens: number[] = [];
-  /** The state in memory is not the one that the files give. */
+  /** Whether the in-memory state differs from the one that the files would produce. */
   #isReplacing = false;
 
   constructor(
@@ -121,7 +121,7 @@ export class Storage {
     return this.#work.snapshotZxid;
   }
 
-  /** Regular snapshots in a row that the disk did not take. */
+  /** The number of consecutive regular snapshots that could not be written. */
   get failedSnapshotCount(): number {
     return this.#work.failedSnapshotCount;
   }
@@ -134,32 +134,34 @@ export class Storage {
     return this.#epochs?.current ?? 0;
   }
 
-  /** Up to here at least, the history was committed. */
+  /** The history is known to be committed at least up to this zxid. */
   get committedZxid(): number {
     return Math.max(this.#watermark.fields.committedZxid, this.#work.snapshotZxid);
   }
 
-  /** What is known of where this history comes from. */
+  /** The history's id and the voters that last wrote it. */
   get origin(): HistoryOrigin {
     return this.#watermark.fields.origin;
   }
 
-  /** Given when the history began; 0: not known. */
+  /** The id assigned when the history began; 0 if unknown. */
   get historyId(): number {
     return this.origin.id;
   }
 
-  /** No history at all: no transaction, no epoch ever accepted (ADR 11). */
+  /** Whether there is no transaction and no epoch was ever accepted (ADR 11). */
   get isEmpty(): boolean {
     return this.lastLoggedZxid <= 0 && this.acceptedEpoch === 0;
   }
 
-  /** Log files from this zxid on were written by us (ADR 2); ZXID_MAX: none was. */
+  /** Zabra wrote the log files from this zxid on (ADR 2); ZXID_MAX if it wrote none. */
   get ownSinceZxid(): number {
     return this.#watermark.ownSinceZxid;
   }
 
-  /** Begins recovery into a fresh state; also after TRUNC and after a role, once it is settled. */
+  /**
+   * Starts recovery into a fresh state. Also used after TRUNC, and after `settle` when a role ends.
+   */
   recover(sink: RecoverySink): void {
     this.txnLog.isClosed = true;
     this.#sink = sink;
@@ -171,7 +173,7 @@ export class Storage {
   step(bytesMax: number): RecoveryStep {
     if (this.failure !== null) return 'failed';
     const recovery = this.#recovery ?? this.#openRecovery();
-    // What still runs, a purge perhaps, comes to its end first.
+    // Running work, such as a purge, must finish first.
     if (recovery === null) return this.#stepRest(bytesMax) ? 'more' : 'wait';
     this.#recovery = recovery;
     const result = recovery.step(bytesMax);
@@ -180,20 +182,21 @@ export class Storage {
     return result;
   }
 
-  /** Whether `append` takes this zxid next: one more, or 1 of a later epoch. */
+  /** Whether `append` accepts this zxid next: the last plus one, or the first of a later epoch. */
   follows(zxid: number): boolean {
     return zxidFollows(this.lastLoggedZxid, zxid);
   }
 
   /**
-   * Transactions after a zxid out of our log files, for a learner; null when they cannot serve up
-   * to `untilZxid`. Whatever changes the history, or ends the role, closes it.
+   * Opens a cursor on the logged transactions after a zxid, for a learner. Returns null if the
+   * files cannot be used up to `untilZxid`. The cursor closes when the history changes or the role
+   * ends.
    */
   openHistory(afterZxid: number, untilZxid: number): ReturnType<StorageWork['openHistory']> {
     return this.#sink === null ? this.#work.openHistory(afterZxid, untilZxid) : null;
   }
 
-  /** End of a turn: what was appended is handed to the disk, unless a sync is in flight. */
+  /** Call at the end of a turn. Submits the appended entries, unless a sync is in flight. */
   flush(): void {
     this.#tellKept();
     if (this.failure !== null || this.#sink !== null) return;
@@ -247,17 +250,17 @@ export class Storage {
     });
   }
 
-  /** Returns a token: by then all that was appended or recovered is on stable storage. */
+  /** Returns a token that completes once everything appended or recovered is on stable storage. */
   syncBeforeLeading(): number {
     return this.#promise((onStored) => this.#afterSnapshot(() => this.#whenSynced(onStored)));
   }
 
-  /** As `syncBeforeLeading`, when a role ends: also gives up a snapshot that is being written. */
+  /** Like `syncBeforeLeading`, for the end of a role. Also aborts a snapshot in progress. */
   settle(): number {
     return this.#promise((onStored) => this.#settle(() => this.#watermark.settle(onStored)));
   }
 
-  /** As `settle`, at the end of the process: the watermark says that the log ends here. */
+  /** Like `settle`, before the process exits. Records in the watermark that the log ends here. */
   close(): number {
     return this.#promise((onStored) => {
       this.#settle(() => {
@@ -275,7 +278,7 @@ export class Storage {
     });
   }
 
-  /** TRUNC. `started`: nothing may be appended until `listener.onTruncated`. */
+  /** Handles TRUNC. After `started`, nothing may be appended until `listener.onTruncated`. */
   truncate(zxid: number): 'started' | 'impossible' {
     assert(
       this.#sink === null && !this.#work.isTruncating,
@@ -289,12 +292,12 @@ export class Storage {
     return this.maySnapshot && this.#work.wantsSnapshot;
   }
 
-  /** True when a snapshot of the state after that transaction would repair damaged files. */
+  /** Whether a snapshot at this zxid would repair damaged files. */
   wantsRepairSnapshot(zxid: number): boolean {
     return this.maySnapshot && this.#work.scrub.wantsSnapshotOf(zxid);
   }
 
-  /** Once a turn while the server serves; true: call again soon. */
+  /** Call once per turn while serving. Returns true if it should be called again soon. */
   scrub(nowMs: number): boolean {
     if (this.failure !== null || this.#sink !== null || this.#epochStoresPending > 0) return false;
     const epochs = this.#parts.options.isEnsemble ? this.#epochs : null;
@@ -310,12 +313,14 @@ export class Storage {
     return this.#work.scrub.isRepairing;
   }
 
-  /** None is being written, nor anything else that is in its way. */
+  /** Whether a snapshot may start: no other snapshot or conflicting work is in progress. */
   get maySnapshot(): boolean {
     return this.#sink === null && this.damage === null && this.#work.maySnapshot;
   }
 
-  /** False when one is being written (the stream is closed then). Null digest: digests are off. */
+  /**
+   * Returns false and closes the stream if one is in progress. `digest` is null if digests are off.
+   */
   startSnapshot(stream: BodyStream, zxid: number, digest: TreeDigest | null): boolean {
     return this.#work.startSnapshot(stream, zxid, digest);
   }
@@ -341,7 +346,7 @@ export class Storage {
     });
   }
 
-  /** Continues with what runs beside, about `bytesMax` bytes; true: call again soon. */
+  /** Does about `bytesMax` bytes of background work. Returns true to be called again soon. */
   stepWork(bytesMax: number): boolean {
     return this.failure === null && this.#sink === null && this.#stepRest(bytesMax);
   }
@@ -351,7 +356,7 @@ export class Storage {
     if (this.#sink === null && this.damage === null) this.#work.purge(retainCount, isTight);
   }
 
-  /** Completion of a disk request; tokens of storage count up from 1. */
+  /** Handles the completion of a disk request. Storage's tokens count up from 1. */
   onDisk(token: number, error: string | null): 'mine' | 'foreign' {
     const whose = this.#port.onDisk(token, error);
     if (this.#port.failure !== null) {
@@ -378,7 +383,7 @@ export class Storage {
     return isMoreWanted;
   }
 
-  /** A vote names the epochs in memory, so all that was requested must be on disk before one. */
+  /** A vote contains the in-memory epochs, so all requested writes must be on disk first. */
   #settle(next: () => void): void {
     this.#work.settle(() => this.#whenSynced(() => this.#whenEpochsStored(next)));
   }
@@ -429,7 +434,7 @@ export class Storage {
     this.#tellSynced();
   }
 
-  /** Counts a store that was asked for, until it is complete. */
+  /** Counts an epoch write as pending until it completes. */
   #epochStore(onStored: () => void): () => void {
     this.#epochStoresPending++;
     return () => {
@@ -451,7 +456,7 @@ export class Storage {
     else next();
   }
 
-  /** The token is told no sooner than in the next call of `onDisk`, `stepWork` or `flush`. */
+  /** The token is reported no sooner than the next call of `onDisk`, `stepWork` or `flush`. */
   #promise(begin: (onStored: () => void) => void): number {
     const token = this.#port.newToken();
     begin(() => this.#keptTokens.push(token));

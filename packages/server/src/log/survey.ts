@@ -27,9 +27,9 @@ export interface NamedFile {
 export interface Survey {
   readonly logNames: readonly string[];
   readonly snapNames: readonly string[];
-  /** Log files that recovery looks at, oldest first. */
+  /** The log files that recovery considers, oldest first. */
   readonly segments: readonly NamedFile[];
-  /** Snapshots that recovery looks at, newest first; not all of them pass the quick test. */
+  /** The snapshots that recovery considers, newest first. Some may fail the quick test. */
   readonly snapshots: readonly NamedFile[];
 }
 
@@ -49,7 +49,7 @@ export function listSegments(reader: DiskReader): NamedFile[] {
   return namedFiles(reader.list('log'), zxidOfSegmentName);
 }
 
-/** What is wrong with the directories, when they are two (storage-and-config.md 2). */
+/** Checks two separate directories for misplaced files and a lost log (storage-and-config.md 2). */
 export function wrongDirectories(reader: DiskReader, survey: Survey): string | null {
   return whyMixedUp(survey) ?? whyLogLost(reader, survey);
 }
@@ -61,7 +61,7 @@ export function whyMixedUp({ logNames, snapNames }: Survey): string | null {
   return segment === undefined ? null : `The snapshot directory holds the log "${segment}"`;
 }
 
-/** What is wrong with the directory of logs as a whole; null for nothing. */
+/** Returns an error message if the log directory is empty or an outdated copy, or null. */
 export function whyLogLost(reader: DiskReader, { logNames }: Survey): string | null {
   const marked = readLogMark(reader);
   if (marked === 0) return null;
@@ -92,15 +92,15 @@ export function plausibleSnapshots(
 }
 
 /**
- * Log files that matter for replay from `baseZxid` on: those that start after it and the newest one
- * that starts at or before the first entry wanted.
+ * Returns the log files needed to replay from `baseZxid`: those that start after it, and the newest
+ * one that starts at or before the first needed entry.
  */
 export function segmentsFrom(segments: readonly NamedFile[], baseZxid: number): NamedFile[] {
   const first = segments.findLastIndex(({ zxid }) => zxid <= baseZxid + 1);
   return segments.slice(Math.max(first, 0));
 }
 
-/** ZXID_NONE when no log file has an entry. */
+/** Returns ZXID_NONE if no log file has an entry. */
 export function firstLoggedZxid(
   reader: DiskReader,
   segments: readonly NamedFile[],
@@ -114,7 +114,7 @@ export function firstLoggedZxid(
   return ZXID_NONE;
 }
 
-/** What a watermark must say of the newest log file to describe this log. */
+/** The properties of the newest log file that a valid watermark must match. */
 export interface LogSignature {
   readonly segmentZxid: number;
   readonly segmentChecksum: number;
@@ -130,7 +130,7 @@ export function readSignature(
   if (newest === undefined) return EMPTY_SIGNATURE;
   const segment = new SegmentReader(reader, recordBytesMax);
   segment.open(newest.name);
-  // Another zxid than that of the name is damage, not the work of another server.
+  // A zxid that differs from the file name is damage, not the work of another server.
   const isIntact = segment.next() === 'entry' && segment.zxid === newest.zxid;
   const segmentChecksum = isIntact ? segment.checksum : 0;
   const previousSegmentZxid = segments.at(-2)?.zxid ?? ZXID_NONE;

@@ -20,7 +20,7 @@ import { READ_BYTES_MAX, readFully } from './segment-reader.ts';
 
 /** The unit of atomic writes. Most disks have larger sectors, so this errs on the safe side. */
 const SECTOR_BYTES = 512;
-/** What must be seen of an entry before its checksum is worth computing. */
+/** How many bytes of a candidate entry are examined before its checksum is computed. */
 const CANDIDATE_BYTES = ENTRY_HEAD_BYTES + TXN_HEADER_BYTES;
 
 export class TailScan {
@@ -28,13 +28,13 @@ export class TailScan {
   readonly #name: string;
   readonly #sizeBytes: number;
   readonly #recordBytesMax: number;
-  /** Entries up to this one are not what is searched for. */
+  /** The search ignores entries up to this zxid. */
   readonly #lastZxid: number;
   readonly #window: Uint8Array;
   readonly #words: Int32Array;
   readonly #view: DataView;
   #position: number;
-  /** Nothing but zeros, or nothing, from the start of the search on. */
+  /** Whether there are no nonzero bytes after the start of the search. */
   isClean = true;
   /** Zxid of the first complete entry that follows, ZXID_NONE when none does. */
   followingZxid = ZXID_NONE;
@@ -69,7 +69,7 @@ export class TailScan {
     const got = readFully(this.#reader, this.#name, this.#position, target, 0);
     this.#window.fill(0, got);
     this.#search(got);
-    // Heads that straddle two windows are seen whole in the second one.
+    // An entry head that straddles two windows is complete in the second one.
     const isLast = got < length || this.#position + got >= this.#sizeBytes;
     this.isDone = isLast || this.followingZxid !== ZXID_NONE;
     this.#position += Math.max(1, got - CANDIDATE_BYTES + 1);
@@ -82,9 +82,9 @@ export class TailScan {
       const nonZero = this.#nextNonZero(at, length);
       if (nonZero >= length) return;
       this.isClean = false;
-      // Within an entry, the last byte of a length that is not 0 comes 11 bytes after its start.
+      // The last byte of an entry's nonzero length is 11 bytes after the entry's start.
       at = Math.max(at, nonZero - (ENTRY_HEAD_BYTES - 1));
-      // Beyond these, a start would need a later byte that is not zero: search for that one.
+      // An entry that starts later needs a later nonzero byte, which the next search finds.
       const end = Math.min(nonZero + 1, length - CANDIDATE_BYTES + 1);
       for (; at < end; at++) {
         if (!this.#isCandidate(at) || !this.#isEntry(at)) continue;
@@ -145,7 +145,7 @@ export function isTornWrite(position: number, bytes: Uint8Array): boolean {
     const stop = Math.min(end, (sector + 1) * SECTOR_BYTES);
     // The missing part reaches to the end of the sector, or at least to the end marker.
     if (bytes[stop - 1 - position] === 0) return true;
-    // The first four bytes of an entry are zeros by themselves.
+    // The first four bytes of an entry are always zero.
     const zeros = start === position ? 5 : 1;
     if (areZeros(bytes, start - position, start - position + zeros)) return true;
   }

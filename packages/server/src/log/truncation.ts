@@ -80,7 +80,7 @@ export class Truncation {
   #stepReplay(replay: Replay, bytesMax: number): TruncationStep {
     const result = replay.step(bytesMax);
     if (result === 'more') return 'more';
-    // An epoch's mark is carried by no entry: everything above it goes (trap T13).
+    // No entry has an epoch mark's zxid, so everything above it is removed (trap T13).
     const isThere = replay.lastZxid === this.#zxid || counterOf(this.#zxid) === 0;
     if (result === 'refused' || !isThere) return 'impossible';
     this.#cut(replay);
@@ -91,7 +91,7 @@ export class Truncation {
     const intent: Intent = {
       kind: 'truncate',
       zxid: lastZxid,
-      // Without an entry that stays, what goes are files that start after the base.
+      // If no entry is kept, remove the files that start after the base.
       keptSegmentZxid: end?.segmentZxid ?? lastZxid + 1,
       keptBytes: end?.bytes ?? 0,
       isWatermarked: this.#parts.watermark.isInForce,
@@ -107,7 +107,7 @@ export class Truncation {
   }
 }
 
-/** Whether it is worth trying: the names alone may tell that it is not. */
+/** Returns false if the file names already show that the truncation is impossible. */
 export function mayTruncate(survey: Survey, zxid: number, lastZxid: number): boolean {
   if (zxid <= ZXID_NONE || zxid > lastZxid) return false;
   return survey.snapshots.some((file) => file.zxid <= zxid);

@@ -20,7 +20,7 @@ import type { SnapshotTrigger } from './snapshot-trigger.ts';
 import type { LogEntry } from './storage-types.ts';
 import type { Watermark } from './watermark.ts';
 
-/** Room that is kept in front of the end of a preallocated file, bytes; Apache's figure. */
+/** The free space kept at the end of a preallocated file, in bytes, as in Apache. */
 const GROW_AHEAD_BYTES = 4096;
 
 /**
@@ -29,7 +29,7 @@ const GROW_AHEAD_BYTES = 4096;
  */
 const WRITE_BYTES = 4 << 20;
 
-/** Entries that lie one after another in one slab and go to one file. */
+/** Consecutive entries in one slab that belong to one file. */
 interface Range {
   readonly buffer: Uint8Array;
   readonly start: number;
@@ -39,7 +39,7 @@ interface Range {
   readonly opensZxid: number;
 }
 
-/** Where a log stands. */
+/** The position of a log's end. */
 export interface LogPosition {
   readonly lastLoggedZxid: number;
   readonly syncedZxid: number;
@@ -48,7 +48,7 @@ export interface LogPosition {
 
 export interface TxnLogOptions {
   readonly preAllocBytes: number;
-  /** Bytes of one log file after which the next one begins; 0 or less: never. */
+  /** The file size at which the log rolls; 0 or less disables it. */
   readonly txnLogSizeLimitBytes: number;
   readonly forceSync: boolean;
   readonly isLogDirectorySeparate: boolean;
@@ -62,25 +62,25 @@ export class TxnLog {
   readonly #options: TxnLogOptions;
   readonly #trigger: SnapshotTrigger;
   readonly #slabs = new SlabWriter();
-  /** Not handed to the disk yet. */
+  /** The ranges that have not been submitted to the disk yet. */
   readonly #ranges = new RingQueue<Range>();
   /** The last of them, which may still grow. */
   #lastRange: Range | null = null;
   #rollNext = true;
-  /** The next entry opens a file, or one that waits does. */
+  /** Whether the next entry, or one that is already queued, opens a new file. */
   #isOpening = true;
   #isHeld = false;
-  /** Nothing may be appended: the history is being loaded, or cut. */
+  /** True while the history is loaded or truncated, when nothing may be appended. */
   isClosed = false;
-  /** Enough was logged since the last snapshot. */
+  /** Called when enough has been logged for a new snapshot. */
   onSnapshotDue: () => void;
   lastLoggedZxid: number = ZXID_NONE;
   syncedZxid: number = ZXID_NONE;
-  /** Entries, with their overhead, that are not known to be on stable storage. */
+  /** The size of the entries, including overhead, that are not known to be on stable storage. */
   unsyncedBytes = 0;
-  /** The open file; ZXID_NONE: none. */
+  /** The open file. Its zxid is ZXID_NONE if there is none. */
   #segmentName = '';
-  /** Newest file that there is. */
+  /** The zxid of the newest existing file. */
   #newestSegmentZxid: number = ZXID_NONE;
   #position = 0;
   #sizeBytes = 0;
@@ -107,7 +107,7 @@ export class TxnLog {
     this.#onWritten = () => this.#complete();
   }
 
-  /** History as recovery, TRUNC or SNAP left it, all of it on stable storage; no file is open. */
+  /** Starts from the fully synced history that recovery, TRUNC or SNAP left, with no open file. */
   reset(lastZxid: number, newestSegmentZxid: number): void {
     assert(this.isSynced, 'Cannot reset the log while writes are in flight');
     this.lastLoggedZxid = lastZxid;
@@ -135,7 +135,7 @@ export class TxnLog {
     return before;
   }
 
-  /** That history is on stable storage. */
+  /** Called when the installed history is on stable storage. */
   takePlace(zxid: number): void {
     this.syncedZxid = zxid;
     this.#isHeld = false;
@@ -165,12 +165,14 @@ export class TxnLog {
     return this.#finishedBytes + this.#sizeBytes - this.#countedBytes;
   }
 
-  /** Takes the next transaction, of about this many bytes, where it will lie; `end` follows. */
+  /**
+   * Starts a transaction of about this size and returns a writer into the slab. Call `end` next.
+   */
   begin(bytes: number): JuteWriter {
     return this.#slabs.begin(bytes);
   }
 
-  /** What was written since `begin` is the transaction of that zxid. */
+  /** Completes the transaction written since `begin`. */
   end(zxid: number): LogEntry {
     assert(!this.isClosed, 'Cannot log a transaction while the history is loaded or cut');
     assert(zxidFollows(this.lastLoggedZxid, zxid), 'Cannot log a transaction that leaves a gap');
@@ -189,7 +191,7 @@ export class TxnLog {
     return this.end(zxid);
   }
 
-  /** Told of each commit: cheap, and written with what is written next. */
+  /** Records a commit. This is cheap, because it is only persisted with the next write. */
   onCommitted(zxid: number): void {
     this.#watermark.onCommitted(zxid);
   }
@@ -201,17 +203,17 @@ export class TxnLog {
     this.#lastRange = null;
   }
 
-  /** A snapshot is due: sizes count from here on. */
+  /** Restarts the size count when a snapshot is due. */
   restartCount(): void {
     this.#countedBytes = this.#finishedBytes + this.#sizeBytes;
   }
 
-  /** While held, entries gather and nothing is handed to the disk. */
+  /** While the log is held, entries accumulate and nothing is submitted to the disk. */
   hold(isHeld: boolean): void {
     this.#isHeld = isHeld;
   }
 
-  /** End of a turn: hands what has gathered to the disk, unless a write is in flight. */
+  /** Call at the end of a turn. Submits the queued entries, unless a write is in flight. */
   flush(): void {
     if (this.#isHeld || this.#inFlightBytes > 0) return;
     const first = this.#ranges.peek();
@@ -278,7 +280,7 @@ export class TxnLog {
 
   #takeRange(): Range {
     const range = this.#ranges.shift() as Range;
-    // What comes from now on belongs to the next write.
+    // Later entries belong to the next write.
     if (range === this.#lastRange) this.#lastRange = null;
     this.#inFlightBytes += range.end - range.start;
     this.#inFlightZxid = range.lastZxid;

@@ -4,22 +4,22 @@
  * acknowledged and is truncated; damage at or below it is rejected.
  *
  *   zabra.watermark = slot at 0, slot at 4096, each a side record (`side-record`) with
- *     long   sequence        the higher of two valid slots counts
- *     zxid   synced          -1: nothing was claimed
- *     zxid   segment         newest log file that we made or were about to make, -1: none
- *     int    checksum        of the first entry of that file
+ *     long   sequence        of two valid slots, the one with the higher sequence is used
+ *     zxid   synced          -1: nothing is known to be synced
+ *     zxid   segment         newest log file that Zabra created or was about to create, -1: none
+ *     int    checksum        checksum of the first entry of that file
  *     zxid   previous        newest log file before that one, -1: none
- *     zxid   ownSince        log files from this one on were all written by us
- *     long   acceptedEpoch   no epoch above it was accepted by whoever wrote this
- *     zxid   wholeSince      log files from this one on hold a history without a hole (version 2)
- *     zxid   committed       up to here at least the history was committed (version 3)
- *     long   historyId       given when the history began, 0: not known (version 3)
- *     int    n, n * long     sids of the voters who wrote it last, none for a server alone; n is -1
- *                            where that is not known (version 3)
- *     int    currentEpoch    written before the file of that name; -1: not known (version 4)
+ *     zxid   ownSince        Zabra wrote all log files from this one on
+ *     long   acceptedEpoch   upper bound of the epochs that the writer accepted
+ *     zxid   wholeSince      log files from this one on have no gap (version 2)
+ *     zxid   committed       the history was committed at least up to here (version 3)
+ *     long   historyId       assigned when the history began, 0: unknown (version 3)
+ *     int    n, n * long     sids of the voters that last wrote the history, none for a standalone
+ *                            server; n is -1 if they are unknown (version 3)
+ *     int    currentEpoch    written before the file of that name; -1: unknown (version 4)
  *     bool   closed          no log file is open, so `synced` is exact (version 4)
  *     zxid   checkpoint      a committed transaction, -1: none (version 4)
- *     long   digest          of this server's tree after that transaction (version 4)
+ *     long   digest          this server's tree digest after that transaction (version 4)
  *
  * The fields from segment to acceptedEpoch are the signature of the log that it describes (ADR 8).
  * Apache appends only to new files and raises acceptedEpoch before it truncates, so after Apache
@@ -44,9 +44,9 @@ const RECORD: RecordKind = { magic: 0x5a424d4b, version: 4, oldestReader: 1 };
 const SLOT_BYTES = 4096;
 /** Under load, one write of the watermark per this many syncs of the log. */
 const SYNCS_PER_WRITE = 8;
-/** One synced write of the watermark per so many of its writes. */
+/** One in this many writes of the watermark is synced. */
 const WRITES_PER_SYNC = 32;
-/** Turns without work after which what was written is synced. */
+/** The watermark is synced after this many idle turns. */
 const IDLE_TURNS = 25;
 /** More writes than one log file can have caused. */
 const LOST_LOG_SEQUENCES = 2 ** 32;
@@ -55,7 +55,7 @@ const SID_BYTES = 8;
 
 /** Where a history comes from. */
 export interface HistoryOrigin {
-  /** Given when it began, the same at all members; 0: not known. */
+  /** The id assigned when the history began, which is the same on all members; 0 if unknown. */
   readonly id: number;
   /** The voters that last wrote it; empty: a standalone server; null: unknown. */
   readonly voters: readonly number[] | null;
@@ -92,15 +92,17 @@ export type WatermarkFields = Readonly<typeof NO_FIELDS>;
 export interface WatermarkSlot extends WatermarkFields {
   readonly sequence: number;
   readonly slotIndex: number;
-  /** A release before 0.3.0 wrote it, which does not maintain `zabra.newest-log`. */
+  /**
+   * Whether it was written by a release before 0.3.0, which did not maintain `zabra.newest-log`.
+   */
   readonly isLegacy: boolean;
 }
 
 export class Watermark {
   readonly #port: DiskPort;
-  /** With `forceSync=no` nothing is known to be synced, so nothing is claimed. */
+  /** False with `forceSync=no`, when nothing is known to be synced. */
   readonly #claims: boolean;
-  /** A file is in place that describes the current log. */
+  /** Whether a watermark file exists that describes the current log. */
   #isInForce = false;
   #fields = { ...NO_FIELDS };
   #sequence = 0;
@@ -110,9 +112,9 @@ export class Watermark {
   #unsyncedWrites = 0;
   #idleTurns = 0;
   #isWriting = false;
-  /** Of the last synced write that has completed; 0: none in this file. */
+  /** The sequence of the last completed synced write; 0 if this file has had none. */
   #durableSequence = 0;
-  /** The state of the server, or null while it has none that the log reproduces. */
+  /** Returns the server's current checkpoint, or null if the log would not reproduce its state. */
   takeCheckpoint: () => Checkpoint | null = () => null;
 
   constructor(port: DiskPort, claims: boolean) {
@@ -124,7 +126,7 @@ export class Watermark {
     return this.#isInForce;
   }
 
-  /** Of what was written last; it only rises, whatever the log went through. */
+  /** The sequence of the last write. It never decreases, whatever happens to the log. */
   get sequence(): number {
     return this.#sequence;
   }
@@ -133,12 +135,14 @@ export class Watermark {
     return this.#fields;
   }
 
-  /** Log files from this one on are ours: a DIFF may be served from them (ADR 2). */
+  /** Zabra wrote the log files from this one on, so a DIFF may be served from them (ADR 2). */
   get ownSinceZxid(): number {
     return this.#isInForce ? this.#fields.ownSinceZxid : ZXID_MAX;
   }
 
-  /** Log files from this one on are ours and hold a history without a gap; ZXID_MAX: none does. */
+  /**
+   * Zabra wrote the log files from this one on, and they have no gap; ZXID_MAX if there are none.
+   */
   get historySinceZxid(): number {
     if (!this.#isInForce) return ZXID_MAX;
     return Math.max(this.#fields.ownSinceZxid, this.#fields.wholeSinceZxid);
@@ -156,7 +160,10 @@ export class Watermark {
     return `Setting "${WATERMARK_FILE}" aside as "${WATERMARK_ASIDE}": ${why}`;
   }
 
-  /** What recovery found to be in force; null: no file, or one that describes another log. */
+  /**
+   * Adopts the valid slot that recovery found; null if the file is missing or describes another
+   * log.
+   */
   adopt(slot: WatermarkSlot | null, epochMax: number): void {
     const marked = readLogMark(this.#port.reader);
     this.#isInForce = slot !== null;
@@ -183,7 +190,7 @@ export class Watermark {
     this.#create(nothing);
   }
 
-  /** Written at the end of recovery and of a roll-forward: the log is as `change` says. */
+  /** Updates the watermark with `change` at the end of a recovery or a roll-forward. */
   rewrite(change: Partial<WatermarkFields>, onDone: () => void): void {
     this.#fields = { ...this.#fields, ...change };
     this.#fields.syncedZxid = this.#claim(this.#fields.syncedZxid);
@@ -191,7 +198,7 @@ export class Watermark {
     else onDone();
   }
 
-  /** A received state has replaced the whole log, whoever wrote that: what follows is ours. */
+  /** Called when a received state has replaced the whole log. All later files are Zabra's. */
   begin(change: Partial<WatermarkFields>, onDone: () => void): void {
     this.#fields = { ...this.#fields, ...change };
     this.#fields.syncedZxid = this.#claim(this.#fields.syncedZxid);
@@ -200,8 +207,8 @@ export class Watermark {
   }
 
   /**
-   * Called before the request that creates a log file: by the time the file appears, the watermark
-   * on stable storage names it. `syncedZxid` is what is synced in the files before it.
+   * Call before creating a log file, so that the durable watermark names the file by the time it
+   * appears. `syncedZxid` is the synced position in the earlier files.
    */
   beforeSegment(zxid: number, checksum: number, newestZxid: number, syncedZxid: number): void {
     const wasInForce = this.#isInForce;
@@ -225,12 +232,12 @@ export class Watermark {
     this.#unwrittenSyncs++;
   }
 
-  /** Not worth a write of its own. */
+  /** Records a commit, which is persisted with the next write. */
   onCommitted(zxid: number): void {
     if (zxid > this.#fields.committedZxid) this.#fields.committedZxid = zxid;
   }
 
-  /** On stable storage before `onDone`, where there is a watermark to say it. */
+  /** Records the origin. If there is a watermark, it is durable before `onDone` is called. */
   nameOrigin(origin: HistoryOrigin, currentEpoch: number, onDone: () => void): void {
     const { id, voters } = this.#fields.origin;
     const isSame = id === origin.id && String(voters) === String(origin.voters);
@@ -241,7 +248,7 @@ export class Watermark {
     else onDone();
   }
 
-  /** End of a turn, after the log's own requests. */
+  /** Call at the end of a turn, after the log's own requests. */
   flush(isBusy: boolean): void {
     this.#idleTurns = isBusy ? 0 : this.#idleTurns + 1;
     if (!this.#isInForce || this.#isWriting) return;
@@ -252,14 +259,14 @@ export class Watermark {
     }
   }
 
-  /** Everything that is known goes to stable storage. */
+  /** Writes all current values to stable storage. */
   settle(onDone: () => void): void {
     const isCurrent = this.#unwrittenSyncs === 0 && this.#unsyncedWrites === 0;
     if (!this.#isInForce || isCurrent) onDone();
     else this.#write(true, onDone);
   }
 
-  /** Must be on stable storage before the epoch file says `epoch`. */
+  /** This must be on stable storage before `epoch` is written to the epoch file. */
   raiseEpoch(epoch: number, onDone: () => void): void {
     const isRaised = epoch > this.#fields.acceptedEpochMax;
     if (isRaised) this.#fields.acceptedEpochMax = epoch;
@@ -290,7 +297,7 @@ export class Watermark {
   #write(sync: boolean, onDone: () => void): void {
     const slot = 1 - this.#syncedSlot;
     const pieces = [this.#encode()];
-    // Requests are carried out in order: whatever is asked for later finds this slot durable.
+    // Requests are executed in order, so this slot is durable before any later request.
     if (sync) this.#syncedSlot = slot;
     this.#onWritten(sync);
     const how = { sync, growToBytes: 0 };
@@ -337,7 +344,9 @@ export class Watermark {
   }
 }
 
-/** The newer of the two slots that verify; null when `whyWatermarkUnread` says why, or no file. */
+/**
+ * Returns the newer valid slot, or null if the file is missing or unusable (`whyWatermarkUnread`).
+ */
 export function readWatermark(reader: DiskReader): WatermarkSlot | null {
   if (whyWatermarkUnread(reader) !== null) return null;
   const bytes = readSmallFile(reader, WATERMARK_FILE);
@@ -375,9 +384,9 @@ function readSlot(bytes: Uint8Array, slotIndex: number): WatermarkSlot | null {
     previousSegmentZxid: r.zxid(),
     ownSinceZxid: r.zxid(),
     acceptedEpochMax: r.number(),
-    // Version 1 did not know.
+    // Added in version 2.
     wholeSinceZxid: r.remaining() > 0 ? r.zxid() : ZXID_MAX,
-    // Nor did version 2.
+    // Added in version 3.
     committedZxid: r.remaining() > 0 ? r.zxid() : ZXID_NONE,
     origin: r.remaining() > 0 ? { id: r.number(), voters: readVoters(r) } : NO_ORIGIN,
   };

@@ -8,24 +8,24 @@
 import { type Acl, ErrorCode, type Id } from '@zabra/protocol';
 import { ANYONE, AUTH_SCHEME, type AuthProviders, WORLD_SCHEME } from './auth.ts';
 
-/** Perms and the lengths of scheme and id. */
+/** The size of an empty entry: perms and the lengths of scheme and id. */
 export const ENTRY_BYTES_MIN = 12;
 
 export class AclFixUp {
-  /** The expanded list after `run` returned OK; the list given, when nothing had to change. */
+  /** The result after `run` has returned OK. It is the input list if nothing changed. */
   acl: readonly Acl[] = [];
   readonly #providers: AuthProviders;
   readonly #bytesMax: number;
-  /** Of the entries that `auth` has become so far, at least. */
+  /** A lower bound on the size of the `auth` entries expanded so far. */
   #bytes = 0;
 
-  /** `bytesMax`: of a transaction. */
+  /** `bytesMax` is the maximum transaction size. */
   constructor(providers: AuthProviders, bytesMax: number) {
     this.#providers = providers;
     this.#bytesMax = bytesMax;
   }
 
-  /** True once after an ACL was refused because it became longer than a transaction may be. */
+  /** Returns true once after an ACL was rejected for exceeding the maximum transaction size. */
   takeOversized(): boolean {
     const isOversized = this.#bytes > this.#bytesMax;
     this.#bytes = 0;
@@ -33,8 +33,8 @@ export class AclFixUp {
   }
 
   /**
-   * OK, INVALIDACL, or MARSHALLINGERROR for a null id where the scheme needs one, and for a list
-   * that no transaction holds.
+   * Returns OK, INVALIDACL, or MARSHALLINGERROR if a required id is null or the list does not fit
+   * in a transaction.
    */
   run(acl: readonly Acl[] | null, identities: readonly Id[]): number {
     if (acl === null || acl.length === 0) return ErrorCode.INVALIDACL;
@@ -70,7 +70,7 @@ export class AclFixUp {
     let found = false;
     for (const { scheme, id } of identities) {
       if (this.#providers.find(scheme)?.isAuthenticating !== true) continue;
-      // Many entries for many identities would take seconds, and the memory of a whole server.
+      // Expanding many entries for many identities could take seconds and exhaust memory.
       this.#bytes += ENTRY_BYTES_MIN + scheme.length + id.length;
       if (this.#bytes > this.#bytesMax) return ErrorCode.MARSHALLINGERROR;
       expanded.push({ perms: entry.perms, scheme, id });
@@ -84,7 +84,7 @@ function isAnyone(entry: Acl): boolean {
   return entry.scheme === WORLD_SCHEME && entry.id === ANYONE;
 }
 
-/** Keeps the first of equal entries. The key has a length, so that no id can imitate another. */
+/** Removes later duplicates. Keys are length-prefixed, so different entries cannot collide. */
 function withoutDuplicates(acl: readonly Acl[]): readonly Acl[] {
   if (acl.length === 1) return acl;
   const seen = new Set<string>();

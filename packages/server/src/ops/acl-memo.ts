@@ -16,11 +16,11 @@ import {
   writeAclVector,
 } from '@zabra/protocol';
 
-/** Longer vectors are not worth comparing, bytes. */
+/** Vectors longer than this many bytes are not worth comparing. */
 const MEMO_BYTES_MAX = 256;
 const ACL_BYTES_MIN = 12;
 
-/** Steps over a vector without decoding its entries; the count of them, -1 for a null one. */
+/** Skips a vector without decoding it. Returns the number of entries, or -1 for null. */
 export function skipAcl(r: JuteReader): number {
   const count = r.count(ACL_BYTES_MIN);
   for (let index = 0; index < count && !r.failed; index++) {
@@ -55,7 +55,7 @@ export class AclMemo {
     return acl;
   }
 
-  /** As `writeAclVector`, in one copy when it is the list just read. */
+  /** Like `writeAclVector`, but copies the cached bytes if this is the list that was just read. */
   write(w: JuteWriter, acl: readonly Acl[]): void {
     if (acl === this.#acl) w.raw(this.#bytes, 0, this.#bytes.length);
     else writeAclVector(w, acl);

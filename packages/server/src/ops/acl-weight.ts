@@ -1,7 +1,7 @@
 /**
- * AclWeight: what the ACLs of one request would add to the log and to memory. That can be a
- * thousand times their size on the wire, because an `auth` entry becomes one entry for each
- * identity of the writer, and each entry is an object.
+ * AclWeight: estimates how much the ACLs of one request would add to the log and to memory. That
+ * can be a thousand times their size on the wire, because an `auth` entry becomes one entry for
+ * each identity of the writer, and each entry is an object.
  */
 
 import { type Id, type JuteReader, readAclVector } from '@zabra/protocol';
@@ -15,7 +15,7 @@ const SHARED_ENTRIES_MAX = 32;
 export class AclWeight {
   /** What the expansion of `auth` entries adds to the transaction. */
   expansionBytes = 0;
-  /** Of the lists that no znode has yet. */
+  /** The number of entries in lists that no znode uses yet. */
   newEntryCount = 0;
   memoryBytes = 0;
   readonly #database: Database;

@@ -12,19 +12,19 @@ import type { Database } from './database.ts';
 
 export class ApplyContext {
   readonly database: Database;
-  /** Stands on the body; each operation reads its own and leaves the cursor after it. */
+  /** Positioned at the body. Each operation reads its own body and leaves the cursor after it. */
   readonly reader: JuteReader;
   readonly aclMemo = new AclMemo();
   readonly result: ApplyResult;
-  /** What this server has prepared and not applied yet; nothing on one that follows. */
+  /** The changes that this server has prepared but not applied; empty on a follower. */
   readonly pending: PendingChanges;
   sessionHi = 0;
   sessionLo = 0;
   zxid = 0;
   timeMs = 0;
-  /** False in recovery, where nobody watches and nobody waits. */
+  /** False during recovery, when there are no watchers or waiting clients. */
   firesEvents = true;
-  /** Set by the operation: what it created, changed or deleted. */
+  /** The path that the operation created, changed or deleted. The operation sets it. */
   path = '';
 
   constructor(database: Database, result: ApplyResult, pending: PendingChanges) {

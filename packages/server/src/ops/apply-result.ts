@@ -13,7 +13,7 @@ export interface SubResult {
   readonly type: number;
   readonly code: number;
   readonly path: string;
-  /** Offset of its Stat in `stats`, -1 when it has none. */
+  /** The offset of its Stat in `stats`, or -1 if it has none. */
   readonly statOffset: number;
 }
 
@@ -25,23 +25,22 @@ export class ApplyResult {
   timeMs = 0;
   /** Type of the transaction: one of `OpCode`; `error` for a write that was refused. */
   type: number = OpCode.error;
-  /** OK, or why it had no effect; of a multi the first that is not OK. */
+  /** OK, or why the transaction had no effect. For a multi, the first error. */
   code: number = ErrorCode.OK;
   /**
-   * True of a transaction that nobody could have written: its bytes end too soon or its type does
-   * not exist. It changed nothing and does not count as processed; a log or a leader that has it is
-   * damaged.
+   * True if the transaction is truncated or has an unknown type. It then changes nothing and does
+   * not count as processed, and the log or leader that it came from is damaged.
    */
   isMalformed = false;
-  /** What was created, changed or deleted; empty when there is no such thing. */
+  /** The path that was created, changed or deleted, or empty. */
   path = '';
-  /** Of createSession. */
+  /** The session timeout of a createSession. */
   timeoutMs = 0;
-  /** Of multi; empty otherwise. */
+  /** The results of a multi's operations; empty for other transactions. */
   readonly subResults: SubResult[] = [];
   readonly stats = new JuteWriter(256);
 
-  /** Forgets everything but the header, which the caller is about to fill. */
+  /** Clears everything except the header, which the caller fills next. */
   reset(): void {
     this.code = ErrorCode.OK;
     this.isMalformed = false;

@@ -8,21 +8,21 @@ import type { Id } from '@zabra/protocol';
 
 export interface AuthProvider {
   readonly scheme: string;
-  /** True when its identities prove something, so that scheme `auth` may stand for them. */
+  /** Whether its identities are authenticated, so that scheme `auth` expands to them. */
   readonly isAuthenticating: boolean;
   /**
-   * The identities that `data` earns a connection which has `identities` already; null when the
-   * attempt fails, `elsewhere` when the client has come to the wrong server. Identities that the
-   * connection has may be among them.
+   * Returns the identities that `data` grants to a connection, which may include some of its
+   * existing `identities`. Returns null on failure, or `elsewhere` if the client is at the wrong
+   * server.
    */
   authenticate(
     data: Uint8Array | null,
     identities: readonly Id[],
   ): readonly Id[] | 'elsewhere' | null;
-  /** True when `id` may stand in an ACL of this scheme. */
+  /** Whether `id` is valid in an ACL of this scheme. */
   isValid(id: string): boolean;
-  /** True when an identity of this scheme is meant by the ACL's id. */
+  /** Whether an identity of this scheme matches the ACL's id. */
   matches(identity: string, aclId: string): boolean;
-  /** What whoAmI shows of an identity. */
+  /** Returns the name that whoAmI shows for an identity. */
   userName(identity: string): string;
 }

@@ -1,6 +1,6 @@
 /**
- * Authentication, the fix-up of ACLs and the permission check (client-protocol.md 13; traps 37 to
- * 39).
+ * Tests authentication, ACL normalization and the permission check (client-protocol.md 13; traps 37
+ * to 39).
  */
 
 import assert from 'node:assert/strict';

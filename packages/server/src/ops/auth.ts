@@ -24,15 +24,14 @@ export const AUTH_SCHEME = 'auth';
 
 export interface AuthOutcome {
   /**
-   * OK; AUTHFAILED: then the connection is closed after the reply; CONNECTIONLOSS: it is closed
-   * without one.
+   * OK, AUTHFAILED (reply, then close the connection) or CONNECTIONLOSS (close without a reply).
    */
   readonly code: PeerCode | typeof ErrorCode.CONNECTIONLOSS;
-  /** Identities to be added to the connection: those that it lacks. */
+  /** The new identities to add to the connection. */
   readonly add: readonly Id[];
 }
 
-/** What there is without a word in `zoo.cfg`: neither certificates nor SASL. */
+/** The default schemes when `zoo.cfg` configures none: no certificates and no SASL. */
 export const NO_SCHEMES: SchemeOptions = {
   digest: true,
   digestAlgorithm: 'sha1',
@@ -84,11 +83,11 @@ export class AuthProviders {
     return { code: ErrorCode.OK, add };
   }
 
-  /** An identity that was proved outside of `auth`, and whom it makes super. */
+  /** Returns an identity established outside `auth`, plus `super` if it is a super user. */
   earned(identity: Id): readonly Id[] {
     const { scheme, id } = identity;
     const { x509, x509SuperUser, saslSuperUsers } = this.#schemes;
-    // A certificate may have an empty subject, and an empty super user is nobody.
+    // A certificate may have an empty subject, which must not match an unset super user.
     if (id === '') return [identity];
     if (x509 && scheme === X509_SCHEME && id === x509SuperUser) {
       return [{ scheme: SUPER_SCHEME, id }, identity];
@@ -99,7 +98,7 @@ export class AuthProviders {
     return [identity];
   }
 
-  /** What whoAmI shows; empty for an identity whose scheme has no provider. */
+  /** Returns the name that whoAmI shows; empty if the identity's scheme has no provider. */
   userName(identity: Id): string {
     return this.#byScheme.get(identity.scheme)?.userName(identity.id) ?? '';
   }

@@ -1,4 +1,4 @@
-/** Large operations: each is announced before its work, and an unchanged list is encoded once. */
+/** Tests that large operations are announced beforehand, and an unchanged list is encoded once. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';

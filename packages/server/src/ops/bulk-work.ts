@@ -5,7 +5,7 @@
  * counted.
  */
 
-/** Work in one turn from which the turn is a long one: some tens of milliseconds on an idle CPU. */
+/** The amount of work that makes a turn long: some tens of milliseconds on an idle CPU. */
 export const LONG_TURN_WORK = 10_000;
 /** This many names are listed, znodes visited or watches removed in the time of one unit. */
 const VISITS_PER_UNIT = 16;
@@ -15,7 +15,7 @@ const BYTES_PER_UNIT = 1024;
 const ORDINARY_BYTES_MAX = 1 << 20;
 
 export class BulkWork {
-  /** Called at most once a turn, in the middle of an operation. Must not touch the state. */
+  /** Called at most once per turn, in the middle of an operation. It must not access the state. */
   onLongTurn: () => void = () => undefined;
   #work = 0;
 
@@ -33,7 +33,7 @@ export class BulkWork {
     if (count >= VISITS_PER_UNIT) this.beforeChanges(Math.floor(count / VISITS_PER_UNIT));
   }
 
-  /** Before a request or a transaction of that size is processed. */
+  /** Call before processing a request or transaction of this size. */
   beforeBytes(bytes: number): void {
     if (bytes > ORDINARY_BYTES_MAX) this.beforeChanges(Math.floor(bytes / BYTES_PER_UNIT));
   }

@@ -43,7 +43,7 @@ function prepare(p: PrepareContext): number {
   return prepareParts(p, () => prepareNothing(p, path ?? '', ANY_VERSION));
 }
 
-/** After the path: data and ACL, then what is returned. */
+/** Skips the data and ACL that follow the path, and returns the flags. */
 function skipToFlags(r: JuteReader): number {
   r.range();
   skipAcl(r);

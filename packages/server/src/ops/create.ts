@@ -38,10 +38,10 @@ import { checkQuota } from './quota-check.ts';
 import { isBadQuota } from './quota-usage.ts';
 import { replyPath, replyPathAndStat } from './reply.ts';
 
-/** Of createIfNotExists as well. */
+/** Also used by createIfNotExists. */
 export const CREATE_PERMISSION: Permission = { perms: Perms.CREATE, on: 'parent' };
 
-/** How any of the four refuses. */
+/** The errors of all four opcodes. */
 export const CREATE_ERRORS: readonly ErrorCode[] = [
   ErrorCode.BADARGUMENTS,
   ErrorCode.UNIMPLEMENTED,
@@ -52,7 +52,7 @@ export const CREATE_ERRORS: readonly ErrorCode[] = [
   ErrorCode.NOCHILDRENFOREPHEMERALS,
   ErrorCode.QUOTAEXCEEDED,
 ];
-/** Stands for the ttl that a request does not carry. */
+/** The ttl of a request that has none. */
 const NO_TTL = -1;
 
 function skip(r: JuteReader, opcode: number): boolean {
@@ -102,7 +102,7 @@ function prepare(p: PrepareContext, opcode: number): number {
   return ErrorCode.OK;
 }
 
-/** The counter stays at its maximum, so that number may have been given already. */
+/** The counter stops at its maximum, so that number may already have been used. */
 function refuseSequence(p: PrepareContext, { path }: PendingNode): number {
   const message =
     `Refusing a sequential create under "${path}": its sequence counter has reached ` +
@@ -111,7 +111,7 @@ function refuseSequence(p: PrepareContext, { path }: PendingNode): number {
   return ErrorCode.BADARGUMENTS;
 }
 
-/** A multi turns containers by flag into createContainer, and createTTL without TTL into create. */
+/** In a multi, container flags select createContainer, and createTTL without a TTL is a create. */
 function opcodeInMulti(opcode: number, flags: number): number {
   if (isTtlMode(flags)) return opcode;
   if (flags === CreateMode.CONTAINER) return OpCode.createContainer;

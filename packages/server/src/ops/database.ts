@@ -17,17 +17,19 @@ import { QuotaUsage } from './quota-usage.ts';
 import type { Hashes, ReconfigJudge, StateOptions } from './state-options.ts';
 import { WatchEvents } from './watch-events.ts';
 
-/** In a snapshot: two lengths, the ACL's id and the Stat of a znode; a session's id and timeout. */
+/**
+ * Fixed sizes in a snapshot: a znode's two lengths, ACL id and Stat; a session's id and timeout.
+ */
 const ZNODE_SNAPSHOT_BYTES = 76;
 const SESSION_SNAPSHOT_BYTES = 12;
-/** Beside the path: checksum, length, header, digest and end mark of a log entry. */
+/** A log entry's size without the path: checksum, length, header, digest and end marker. */
 const DELETE_LOG_BYTES = 64;
-/** On the heap, approximately: the objects of a session and of an ACL entry, and an ACL's text. */
+/** Approximate heap sizes of a session, an ACL entry and an ACL's text. */
 const SESSION_BYTES = 400;
 export const ACL_ENTRY_BYTES = 200;
 export const ACL_TEXT_COPIES = 2;
 
-/** With its ACLs. */
+/** Returns the memory used by a tree, including its ACLs. */
 export function treeBytesOf({ bytes, acls }: DataTree): number {
   return bytes + acls.entryCount * ACL_ENTRY_BYTES + acls.textBytes * ACL_TEXT_COPIES;
 }
@@ -35,24 +37,26 @@ export function treeBytesOf({ bytes, acls }: DataTree): number {
 export class Database {
   readonly options: StateOptions;
   readonly providers: AuthProviders;
-  /** The end of a session took an ephemeral with it; for the audit log. */
+  /** Called for each ephemeral that is deleted with its session, for the audit log. */
   onEphemeralGone: ((ownerHi: number, ownerLo: number, path: string) => void) | null = null;
   /** Whether memory allows this many more watches, whose paths have this many bytes together. */
   admitsWatches: (watcherId: number, pathBytes: number, count: number) => boolean = () => true;
   /** Whether memory allows an encoded child list of that size. */
   admitsBuffer: (bytes: number) => boolean = () => true;
-  /** A write has reached a limit. `kind` is a constant; `subject` tells warnings of it apart. */
+  /**
+   * Called when a write reaches a limit. `kind` is a constant; `subject` distinguishes warnings.
+   */
   onLimit: ((kind: string, subject: string, message: string) => void) | null = null;
-  /** A hard quota has refused a write. */
+  /** Called when a hard quota rejects a write. */
   onQuotaRefusal: ((quota: string) => void) | null = null;
-  /** The longest reply of many znodes that memory allows now. */
+  /** The largest reply with many znodes that the available memory allows. */
   replyRoomBytes = Number.POSITIVE_INFINITY;
   readonly watches: WatchTable;
   readonly events: WatchEvents;
   readonly quota: QuotaUsage;
   readonly bulk = new BulkWork();
   readonly digests = new DigestLog();
-  /** Null where Keeper's extensions are off. */
+  /** Null if Keeper's extensions are off. */
   readonly keeper: KeeperNodes | null;
   sessions = new SessionTable();
   tree: DataTree;
@@ -69,7 +73,7 @@ export class Database {
     this.tree = this.newTree();
   }
 
-  /** Memory of the tree and the sessions. */
+  /** The memory used by the tree and the sessions. */
   get dataBytes(): number {
     return treeBytesOf(this.tree) + this.sessions.size * SESSION_BYTES;
   }
@@ -81,7 +85,7 @@ export class Database {
     return treeBytes + this.sessions.size * SESSION_SNAPSHOT_BYTES;
   }
 
-  /** What the deletion of all znodes, one by one, would add to the log. */
+  /** How much the log would grow if all znodes were deleted one by one. */
   get deletionBytes(): number {
     const { nodes } = this.tree;
     return nodes.totalPathBytes + nodes.count * DELETE_LOG_BYTES;
@@ -95,19 +99,19 @@ export class Database {
     this.quota.recountAll();
   }
 
-  /** An empty one that may take the place of ours. */
+  /** Returns an empty tree that can replace the current one. */
   newTree(): DataTree {
     const { digestEnabled, extendedTypes, pathHash } = this.options;
     const hash = pathHash === undefined ? {} : { pathHash };
     return new DataTree({ digestEnabled, extendedTypes, ...hash });
   }
 
-  /** A new tree, and nobody in session. */
+  /** Resets to a new tree with no sessions. */
   clear(): void {
     this.replace(this.newTree(), new SessionTable());
   }
 
-  /** Null when the table does not know the ACL of the znode: a damaged snapshot. */
+  /** Returns null if the znode's ACL was missing from a damaged snapshot. */
   aclOf(ref: number): readonly Acl[] | null {
     const { nodes, acls } = this.tree;
     return acls.get(nodes.aclId(ref)) ?? null;

@@ -1,5 +1,5 @@
 /**
- * delete, setData, setACL, check and deleteContainer: the order of the checks and the effects
+ * Tests the effects and the order of checks of delete, setData, setACL, check and deleteContainer
  * (client-protocol.md 7.4, 7.5, 8.2 to 8.6; traps 26, 29, 34, 35).
  */
 

@@ -1,7 +1,8 @@
 /**
- * Demand: what a write asks of memory and disk, so that a server that is short of either can refuse
- * the costly kinds and serve the rest (ADR 33). A client's member judges by the committed tree,
- * and the leader again with the writes in flight. Neither says whether the write is valid.
+ * Demand: classifies a write by the memory and disk space that it needs, so that a server that is
+ * short of either can reject the costly kinds and serve the rest (ADR 33). The client's server
+ * classifies it against the committed tree, and the leader again with the writes in flight. Neither
+ * checks whether the write is valid.
  */
 
 import { CreateMode, isEphemeralMode, isSequentialMode, JuteReader, OpCode } from '@zabra/protocol';
@@ -19,24 +20,24 @@ export const Demand = {
   GROWING: 1,
   /** A large write that only makes the log larger. */
   BULKY: 2,
-  /** A small one. */
+  /** A small write that only makes the log larger. */
   NEUTRAL: 4,
-  /** A small ephemeral, container or ACL: what elections, locks and cleaning up need. */
+  /** A small ephemeral, container or ACL, as needed for elections, locks and cleanup. */
   RESERVE: 8,
-  /** Deletes of existing znodes: refused only instead of a write to the log that would fail. */
+  /** Deletes of existing znodes, which are rejected only if the log write would fail. */
   DELETION: 16,
 } as const;
 
-/** Of a small request. */
+/** The maximum size of a small request. */
 export const SMALL_BYTES_MAX = 2048;
-/** New ACL entries of a small request. */
+/** The maximum number of new ACL entries in a small request. */
 export const SMALL_ACL_ENTRIES_MAX = 16;
-/** A session with so many ephemerals may be what fills the server, so it gets no reserve. */
+/** A session with this many ephemerals may be what is filling the server, so it gets no reserve. */
 export const RESERVE_EPHEMERALS_MAX = 1000;
-/** Memory of a znode beside its path and data, approximately. */
+/** The approximate memory of a znode, excluding its path and data. */
 export const ZNODE_BYTES = 160;
 
-/** Those of a path and of data in a request. */
+/** The length prefixes of the path and data in a request. */
 const LENGTHS_BYTES = 8;
 
 const PATH_OPCODES: ReadonlySet<number> = new Set([
@@ -78,7 +79,7 @@ export function demandOf(
     return isSmall && isTransient && hasReserve ? Demand.RESERVE : Demand.GROWING;
   }
   if (tally.growthBytes < 0 && tally.isDeletion) return Demand.DELETION;
-  // That other parts make up for a growing one is an estimate. The reserve bounds its error.
+  // Whether other parts offset a growing one is an estimate. The reserve bounds its error.
   return (isSmall ? Demand.NEUTRAL : Demand.BULKY) | (tally.hasGrowingPart ? Demand.RESERVE : 0);
 }
 
@@ -96,16 +97,16 @@ export function partCountOf(database: Database, { opcode, buffer, start, end }: 
 class Tally {
   growthBytes = 0;
   hasGrowingPart = false;
-  /** It creates a znode that goes away by itself. */
+  /** Whether the write creates a znode that is deleted automatically. */
   createsTransient = false;
   createsLasting = false;
-  /** It only deletes existing znodes and checks. */
+  /** Whether the write consists only of checks and of deletes of existing znodes. */
   isDeletion = true;
   readonly #nodes: Database['tree']['nodes'];
   readonly #pending: PendingChanges | null;
   readonly #reader: JuteReader;
   readonly #acls: AclWeight | null;
-  /** Znodes whose present size has been subtracted. */
+  /** Znodes whose current size has already been subtracted. */
   readonly #credited = new Set<string>();
 
   constructor(
@@ -130,7 +131,7 @@ class Tally {
     }
   }
 
-  /** False if that is not an operation on a znode. */
+  /** Returns false if the opcode is not an operation on a znode. */
   add(opcode: number, isPart: boolean): boolean {
     const isCreate = CREATE_OPCODES.has(opcode);
     if (!isCreate && opcode !== OpCode.setData && !PATH_OPCODES.has(opcode)) return false;
@@ -149,7 +150,7 @@ class Tally {
       this.isDeletion &&= dataBytes !== null;
     }
     this.hasGrowingPart ||= this.growthBytes > before;
-    // The version, or the most znodes to remove.
+    // Skip the version, or the limit on the number of znodes to remove.
     if (!isCreate) r.int();
     return true;
   }
@@ -173,7 +174,7 @@ class Tally {
     else this.createsLasting = true;
   }
 
-  /** Null if there is no such znode. */
+  /** Returns null if the znode does not exist. */
   #dataBytesOf(path: string): number | null {
     if (!path.startsWith('/')) return null;
     if (this.#pending !== null) return this.#pending.find(path)?.dataBytes ?? null;

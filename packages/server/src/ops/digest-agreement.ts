@@ -7,8 +7,8 @@
 import { epochOf, ZXID_NONE } from '@zabra/protocol';
 
 /**
- * How the tree compares with digests that another member has computed; higher is better. OUTDATED:
- * it has agreed with the leader and no longer does, so what it matched before is no evidence.
+ * How the tree compares with other members' digests; higher is better. OUTDATED means that it once
+ * agreed with the leader but no longer does, so its earlier matches are not evidence.
  */
 export const Standing = { OUTDATED: -1, CONTRADICTED: 0, UNKNOWN: 1, MATCHED: 2 } as const;
 
@@ -21,28 +21,28 @@ export interface SuspectedGap {
 const NOWHERE = { zxid: 0, hi: 0, lo: 0 };
 
 export class DigestAgreement {
-  /** Since the start of the process. */
+  /** The number of mismatches since the process started. */
   mismatchCount = 0;
   firstMismatchZxid: number = ZXID_NONE;
-  /** The first of the mismatches that continue up to now; ZXID_NONE: the last digest matched. */
+  /** The start of the current run of mismatches; ZXID_NONE if the last digest matched. */
   mismatchingSinceZxid: number = ZXID_NONE;
   gap: SuspectedGap | null = null;
   /** A snapshot has shown that nothing is missing before this zxid. It outlasts a reload. */
   clearedGapZxid: number = ZXID_NONE;
   standing: number = Standing.UNKNOWN;
-  /** Where the tree was taken from a leader's snapshot; halves of digests are int32. */
+  /** The point at which the tree was loaded from a leader's snapshot. Digest halves are int32. */
   copied: Readonly<typeof NOWHERE> = NOWHERE;
-  /** Where it last had the digest of a transaction or of a leader. */
+  /** The last point at which the tree matched a transaction's or a leader's digest. */
   readonly agreed = { ...NOWHERE };
-  /** We led this epoch, or copied its leader's tree: its digests prove nothing about ours. */
+  /** An epoch that we led or whose leader's tree we copied, so its digests prove nothing. */
   dependentEpoch = -1;
   /** A mismatch is referred to the other members, so it does not count against this server. */
   isDisputable = false;
-  /** Our digest differs from another member's, and nobody has said yet who is wrong. */
+  /** Whether our digest differs from another member's and the dispute is still undecided. */
   isDisputed = false;
   /** Another match would change nothing but `agreed`, which the caller may then set itself. */
   isSteady = false;
-  /** The change of epochs since the last comparison. */
+  /** The epoch change since the last comparison, if any. */
   #boundary: SuspectedGap | null = null;
 
   get isMismatching(): boolean {
@@ -60,7 +60,7 @@ export class DigestAgreement {
     this.#boundary = { afterZxid: this.#boundary?.afterZxid ?? lastZxid, beforeZxid: zxid };
   }
 
-  /** `hi` and `lo` are those of the tree. */
+  /** `hi` and `lo` are the halves of our tree's digest. */
   onCompared(zxid: number, hi: number, lo: number, isMatch: boolean): void {
     const boundary = this.#boundary;
     this.#boundary = null;
@@ -78,7 +78,7 @@ export class DigestAgreement {
     this.gap = boundary?.beforeZxid === this.clearedGapZxid ? null : boundary;
   }
 
-  /** The leader has the same tree. */
+  /** Called when the leader has confirmed that it has the same tree. */
   onConfirmed({ zxid, hi, lo }: Readonly<typeof NOWHERE>): void {
     this.#agree(zxid, hi, lo);
     this.isSteady = false;
@@ -91,7 +91,7 @@ export class DigestAgreement {
     this.isSteady = false;
   }
 
-  /** Another tree has replaced ours. */
+  /** Called when the tree has been replaced. */
   reset(): void {
     this.onConfirmed(NOWHERE);
     this.copied = NOWHERE;

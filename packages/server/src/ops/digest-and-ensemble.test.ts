@@ -1,6 +1,6 @@
 /**
- * The scheme `digest` with another hash or switched off, and the scheme `ensemble`
- * (client-protocol.md 13.3). Identities are those that Java computes.
+ * Tests the scheme `digest` with another hash or disabled, and the scheme `ensemble`
+ * (client-protocol.md 13.3). The expected identities are those that Java computes.
  */
 
 import assert from 'node:assert/strict';

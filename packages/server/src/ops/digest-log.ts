@@ -18,24 +18,24 @@ export interface ZxidDigest {
 export class DigestLog {
   #entries: ZxidDigest[] = [];
 
-  /** The tree after that transaction, which nothing may have been ahead of. */
+  /** Takes the tree digest after that transaction. The tree must not include later changes. */
   onApplied(zxid: number, hi: number, lo: number): void {
     if (zxid % INTERVAL !== 0) return;
     this.#entries.push({ zxid, hi, lo });
     if (this.#entries.length > ENTRIES_MAX) this.#entries.shift();
   }
 
-  /** Another tree begins. */
+  /** Called when the tree is replaced. */
   clear(): void {
     this.#entries = [];
   }
 
-  /** The oldest first. */
+  /** The entries, oldest first. */
   get entries(): readonly ZxidDigest[] {
     return this.#entries;
   }
 
-  /** A line for each; empty when there is none. */
+  /** Formats one line per entry; empty if there are none. */
   text(): string {
     return this.#entries
       .map(({ zxid, hi, lo }) => `${zxidToHex(zxid)}: ${int64Decimal(hi | 0, lo | 0)}\n`)

@@ -26,11 +26,11 @@ import {
 import type { SaslUsers } from './sasl-users.ts';
 import type { Hashes } from './state-options.ts';
 
-/** Whom the exchange is with: what both sides hash, and so must agree on. */
+/** The names of the service. Both sides hash them, so they must agree. */
 export interface DigestService {
   readonly realm: string;
   readonly digestUri: string;
-  /** Nobody may act for another. */
+  /** Whether the authorization id must equal the user. */
   readonly isAuthzidChecked: boolean;
 }
 
@@ -69,7 +69,7 @@ export class DigestMd5 {
     return this.#stage === 'done';
   }
 
-  /** The server's answer to a token of the client; null when the exchange has failed. */
+  /** Returns the reply to a client's token, or null if the exchange has failed. */
   answer(token: Uint8Array): Uint8Array | null {
     if (this.#stage === 'opening') {
       this.#stage = 'challenged';
@@ -110,7 +110,7 @@ export class DigestMd5 {
     return utf8Encode(`rspauth=${response.ofServer}`);
   }
 
-  /** Whatever the user and the password. */
+  /** Checks the directives that do not depend on the user or the password. */
   #isAcceptable({ values }: Directives): boolean {
     const { realm, digestUri, isAuthzidChecked } = this.#service;
     const userName = values.get('username');
@@ -126,7 +126,7 @@ export class DigestMd5 {
   }
 }
 
-/** Takes the same time wherever they differ. */
+/** Compares in constant time. */
 function isSameText(a: string, b: string): boolean {
   let difference = a.length ^ b.length;
   for (let index = 0; index < a.length; index++) {

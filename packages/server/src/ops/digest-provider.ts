@@ -20,7 +20,7 @@ export class DigestProvider implements AuthProvider {
   readonly #algorithm: string;
   readonly #superDigest: string;
 
-  /** `superDigest` may be empty: then nobody is super. */
+  /** An empty `superDigest` means that there is no super user. */
   constructor(hashes: Hashes, algorithm: string, superDigest: string) {
     this.#hashes = hashes;
     this.#algorithm = algorithm;
@@ -36,7 +36,7 @@ export class DigestProvider implements AuthProvider {
     return earned;
   }
 
-  /** Two parts as Java splits: empty parts at the end do not count, so `a:b:` has two, `u:` one. */
+  /** Requires two parts. As in Java, trailing empty parts are dropped: `a:b:` has two, `u:` one. */
   isValid(id: string): boolean {
     const parts = id.split(':');
     while (parts.length > 0 && parts[parts.length - 1] === '') parts.pop();

@@ -23,13 +23,13 @@ const OID_PREFIX = 'OID.';
 /** The second number of an OID is below 40 unless the first is 2. */
 const SECOND_ARC_MAX = 39;
 
-/** A length of DER from here on says how many bytes hold the length. */
+/** A DER length byte of at least this value gives the number of length bytes that follow. */
 const DER_LENGTH_LONG = 0x80;
 const HEX_PAIR = /^[0-9a-fA-F]{2}$/;
-/** What a backslash may stand before. */
+/** The characters that may be escaped with a backslash. */
 const ESCAPABLE_PLAIN = ',=\n+<>#;\\" ';
 const ESCAPABLE_QUOTED = ',=\n+<>#;\\"';
-/** What must not stand in a plain value without one. */
+/** The characters that must be escaped in an unquoted value. */
 const FORBIDDEN_PLAIN = ',+<>;"';
 
 export function isDistinguishedName(text: string): boolean {
@@ -38,7 +38,7 @@ export function isDistinguishedName(text: string): boolean {
   return pairs.every(isPair);
 }
 
-/** At `,`, `;` and `+` that are neither escaped nor quoted. */
+/** Splits at each `,`, `;` and `+` that is neither escaped nor quoted. */
 function splitPairs(text: string): string[] {
   const pairs: string[] = [];
   let start = 0;
@@ -72,7 +72,7 @@ function isKeyword(keyword: string): boolean {
   return first === 2 || (second ?? 0) <= SECOND_ARC_MAX;
 }
 
-/** Pairs of digits that are one value of DER: a tag, a length, and as many bytes. */
+/** Whether the hex digits encode one DER value: a tag, a length, and that many bytes. */
 function isHex(text: string): boolean {
   const bytes = bytesFromHex(text);
   const first = bytes?.[1];
@@ -110,7 +110,7 @@ function isPlain(value: string): boolean {
   return true;
 }
 
-/** Of what is escaped at `from`: 2 hex digits or 1 character; 0 when it may not be. */
+/** Returns the length of the escape at `from`: 2 hex digits, 1 character, or 0 if it is invalid. */
 function escapeLength(text: string, from: number, escapable: string): number {
   if (HEX_PAIR.test(text.slice(from, from + 2))) return 2;
   const character = text.charAt(from);

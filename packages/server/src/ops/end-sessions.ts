@@ -6,7 +6,7 @@
 import { JuteWriter, OpCode, writeTxnHeader } from '@zabra/protocol';
 import type { ReplicatedState } from './replicated-state.ts';
 
-/** Deletes their ephemerals too. The state is that of `zxid` afterwards. Returns their number. */
+/** Also deletes their ephemerals, and moves the state to `zxid`. Returns the number of sessions. */
 export function endSessions(state: ReplicatedState, zxid: number): number {
   const owners: (readonly [hi: number, lo: number])[] = [];
   const add = (hi: number, lo: number): void => void owners.push([hi, lo]);

@@ -15,7 +15,7 @@ export class EnsembleProvider implements AuthProvider {
   readonly isAuthenticating = false;
   readonly #names: ReadonlySet<string> | null;
 
-  /** Names of this ensemble; with null every name is right. */
+  /** `names` are this ensemble's names; null accepts any name. */
   constructor(names: ReadonlySet<string> | null) {
     this.#names = names;
   }

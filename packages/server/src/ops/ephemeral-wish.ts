@@ -8,7 +8,7 @@ import { isEphemeralMode, type JuteReader, OpCode } from '@zabra/protocol';
 import { skipAcl } from './acl-memo.ts';
 import type { WriteOperation } from './operation.ts';
 
-/** The body is at the reader's cursor; `find` gives the operations that may stand in a multi. */
+/** Reads the body at the reader's cursor. `find` looks up the operations allowed in a multi. */
 export function wantsEphemeral(
   opcode: number,
   r: JuteReader,

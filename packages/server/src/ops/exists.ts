@@ -1,5 +1,5 @@
 /**
- * exists (3): the Stat of a znode, or NONODE; the watch is set in both cases, and not when READ is
+ * exists (3): returns a znode's Stat, or NONODE. The watch is set in both cases, but not if READ is
  * denied (client-protocol.md 10). It is the same watch that getData sets (trap 51).
  *
  *   request  path, watch
@@ -25,7 +25,7 @@ function read(c: ReadContext, w: JuteWriter): number {
   return code;
 }
 
-/** Only asked when nothing was found: no znode has such a path. */
+/** Checked only after a failed lookup, because no znode's path contains NUL. */
 function hasNulByte(c: ReadContext): boolean {
   const { buffer } = c.reader;
   for (let index = c.pathStart; index < c.pathEnd; index++) if (buffer[index] === 0) return true;

@@ -13,7 +13,7 @@ import type { Permission } from './operation-facts.ts';
 import { NodeKind, nodeKind } from './owner.ts';
 import type { ReadContext } from './read-context.ts';
 
-/** And on each child of which more than the name is asked for. */
+/** Also required on each child if more than its name is requested. */
 const PERMISSION: Permission = { perms: Perms.READ, on: 'znode' };
 
 function readFiltered(c: ReadContext, w: JuteWriter): number {
@@ -51,7 +51,7 @@ function readWithData(c: ReadContext, w: JuteWriter): number {
   return c.isTooLong(w) ? ErrorCode.MARSHALLINGERROR : ErrorCode.OK;
 }
 
-/** Finds the parent; `asksChildren` when the answer gives away more than the children's names. */
+/** Finds the parent. Set `asksChildren` if the reply reveals more than the children's names. */
 function locate(c: ReadContext, listType: number, asksChildren: boolean): number {
   const code = c.locate(PERMISSION.perms);
   if (code !== ErrorCode.OK) return code;
@@ -76,7 +76,7 @@ function checkChildren(c: ReadContext): number {
   return ErrorCode.OK;
 }
 
-/** Names and the parent's Stat; returns how many names. */
+/** Writes the names and the parent's Stat. Returns the number of names. */
 function writeNames(c: ReadContext, listType: number, w: JuteWriter): number {
   const { nodes } = c.database.tree;
   let count = nodes.childCount(c.ref);

@@ -23,8 +23,8 @@ function read(c: ReadContext, w: JuteWriter): number {
   const code = c.locate(PERMISSION.perms);
   if (code !== ErrorCode.OK) return code;
   const { nodes } = c.database.tree;
-  // A found path this short is the root: counting what is known need not walk the tree. Under its
-  // alias the root counts as its own descendant, as in Apache.
+  // An existing path this short is the root, whose count is known without a traversal. As in
+  // Apache, the root counts itself when it is requested by its alias.
   if (c.pathLength > ROOT_PATH_BYTES) w.int(descendantCount(c));
   else w.int(c.pathLength === 0 ? nodes.count : nodes.count - 1);
   return ErrorCode.OK;

@@ -35,7 +35,7 @@ function read(c: ReadContext, w: JuteWriter): number {
   return ErrorCode.OK;
 }
 
-/** As Java trims: everything up to the space, and nothing else that is blank. */
+/** Trims like Java: all characters up to U+0020, and no other whitespace. */
 function trimmed(text: string): string {
   let start = 0;
   let end = text.length;

@@ -55,7 +55,7 @@ function parsePrefix(text: string): Prefix | null {
   return bits >= 0 && bits <= bitsMax ? { address, bits } : null;
 }
 
-/** 4 or 16 bytes, or null. */
+/** Returns 4 or 16 bytes, or null for an invalid address. */
 export function parseAddress(text: string): Uint8Array | null {
   if (text.includes(':')) return parseIpv6(text);
   return text.includes('.') ? parseIpv4(text) : null;
@@ -92,7 +92,7 @@ function groups(text: string): string[] {
 function putGroups(address: Uint8Array, position: number, texts: readonly string[]): boolean {
   let offset = position;
   for (const text of texts) {
-    // Java's parseInt takes a sign here too.
+    // Java's parseInt accepts a sign here too.
     if (text.length > IPV6_GROUP_DIGITS_MAX || !/^[+-]?[0-9a-fA-F]+$/.test(text)) return false;
     const group = Number.parseInt(text, 16);
     address[offset++] = group >> 8;
@@ -101,7 +101,7 @@ function putGroups(address: Uint8Array, position: number, texts: readonly string
   return true;
 }
 
-/** NaN for what Java's parseInt refuses; it takes a sign. */
+/** Like Java's parseInt, accepts a sign. Returns NaN for input that Java rejects. */
 function parseDecimal(text: string): number {
   return /^[+-]?[0-9]+$/.test(text) ? Number(text) : Number.NaN;
 }

@@ -38,7 +38,7 @@ const WRITE_FEATURES: readonly KeeperFeatureName[] = [
   'REMOVE_RECURSIVE',
 ];
 
-/** What clients older than the feature flags go by: all up to multiRead, or to removeRecursive. */
+/** For clients that predate feature flags: the API level up to multiRead, or to removeRecursive. */
 const API_VERSION_READS = '2';
 const API_VERSION_WRITES = '4';
 
@@ -56,7 +56,7 @@ export class KeeperNodes {
     this.#nodes = this.#build();
   }
 
-  /** Whether the current leader orders Keeper's writes. */
+  /** Whether the current leader supports Keeper's writes. */
   get takesWrites(): boolean {
     return this.#takesWrites;
   }
@@ -70,7 +70,7 @@ export class KeeperNodes {
     return this.#nodes.get(path);
   }
 
-  /** Cheap: most paths are none of ours. */
+  /** A fast check that rules out most paths. */
   mayHold(buffer: Uint8Array, start: number, end: number): boolean {
     const length = end - start;
     if (length < PREFIX.length) return false;

@@ -23,10 +23,10 @@ import type { KeeperNode, KeeperNodes } from './keeper-nodes.ts';
 import type { ReadOperation } from './operation.ts';
 import type { ReadContext } from './read-context.ts';
 
-/** Of a string: its length. */
+/** The length prefix of a string. */
 const LENGTH_BYTES = 4;
 
-/** The same operation, for a server that shows such znodes. Its request begins with a path. */
+/** Wraps an operation so that it also serves virtual znodes. Its request must start with a path. */
 export function withKeeperNodes(op: ReadOperation, nodes: KeeperNodes): ReadOperation {
   const { opcode } = op;
   return {
@@ -38,7 +38,7 @@ export function withKeeperNodes(op: ReadOperation, nodes: KeeperNodes): ReadOper
   };
 }
 
-/** Reads whose request begins with the path of a znode that they look at. */
+/** Whether this is a read whose request starts with the path of the znode to read. */
 export function looksAtOneZnode(opcode: number): boolean {
   switch (opcode) {
     case OpCode.exists:
@@ -56,7 +56,7 @@ export function looksAtOneZnode(opcode: number): boolean {
   }
 }
 
-/** The cursor stays. */
+/** Does not move the cursor. */
 function peek(r: JuteReader, nodes: KeeperNodes): KeeperNode | undefined {
   if (r.remaining() < LENGTH_BYTES) return undefined;
   const start = r.position + LENGTH_BYTES;

@@ -8,7 +8,7 @@
 import { ErrorCode, OpCode } from '@zabra/protocol';
 import type { PrepareContext } from './prepare-context.ts';
 
-/** No transaction has the type of an operation of Keeper's. */
+/** No transaction is logged with the opcode of a Keeper operation. */
 export function applyNothing(): number {
   return ErrorCode.MARSHALLINGERROR;
 }

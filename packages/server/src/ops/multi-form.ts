@@ -11,9 +11,9 @@ import type { WriteOperation } from './operation.ts';
 
 export const MultiForm = {
   SOUND: 0,
-  /** Refused by a transaction of its own. */
+  /** The failure is logged as a transaction. */
   LOGGED_FAULT: 1,
-  /** Refused without a zxid. */
+  /** The request is rejected without a zxid. */
   FREE_FAULT: 2,
 } as const;
 
@@ -25,7 +25,7 @@ const HEADER_BYTES = 9;
 /** Length of a null string. */
 const NULL_LENGTH = -1;
 
-/** `find` gives the operations that may stand in a multi. */
+/** `find` looks up the operations allowed in a multi. */
 export function judgeMulti(
   r: JuteReader,
   find: (type: number) => WriteOperation | null,
@@ -38,7 +38,7 @@ export function judgeMulti(
     const type = r.int();
     const done = r.bool();
     r.int();
-    // Reads alone and null paths decode, and fail when they are to be prepared.
+    // A multi of reads, or one with a null path, can be decoded but fails during prepare.
     if (done) return hasReads || lacksPath ? MultiForm.LOGGED_FAULT : MultiForm.SOUND;
     lacksPath ||= r.remaining() >= 4 && r.view.getInt32(r.position) === NULL_LENGTH;
     if (type === OpCode.getData || type === OpCode.getChildren) {
@@ -62,7 +62,7 @@ function judgeWrite(r: JuteReader, type: number, op: WriteOperation | null): Mul
   return op.skip(r) ? MultiForm.SOUND : MultiForm.LOGGED_FAULT;
 }
 
-/** A create without ttl: its mode must be one that needs none. */
+/** Checks a create without a ttl, whose mode must not require one. */
 function judgeCreate(r: JuteReader): MultiForm {
   r.range();
   r.range();

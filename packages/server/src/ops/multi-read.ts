@@ -17,7 +17,9 @@ import type { ReadContext } from './read-context.ts';
 
 const HEADER_BYTES = 9;
 
-/** Bytes of a request after path and watch flag, by what may stand in Apache's multiRead. */
+/**
+ * For each read that Apache allows in a multiRead, the request's size after path and watch flag.
+ */
 const APACHE_READS: ReadonlyMap<number, number> = new Map([
   [OpCode.getData, 0],
   [OpCode.getChildren, 0],
@@ -66,10 +68,10 @@ function read(
   return ErrorCode.OK;
 }
 
-/** False when the read has no result of its own, which a null path does to it. */
+/** Returns false if the read fails the whole request, as a null path does. */
 function readOne(c: ReadContext, op: ReadOperation, isKeeper: boolean, w: JuteWriter): boolean {
   const start = w.position;
-  // Keeper gives a filtered list the number of the list that its reply is.
+  // Keeper labels a filtered list's result with the opcode of the list that has the same reply.
   const type = op.opcode === OpCode.filteredList ? OpCode.getChildren2 : op.opcode;
   writeHeader(w, type, false, ErrorCode.OK);
   const code = op.read(c, w);

@@ -13,12 +13,12 @@ import type { WriteOperation } from './operation.ts';
 import type { OpRequest } from './request.ts';
 
 const HEADER_BYTES = 9;
-/** What is read again was within the bounds the first time. */
+/** The request's sizes were already checked when it was first read. */
 const BYTES_MAX = 0x7fffffff;
 /** Offset of a Stat that does not exist. */
 export const NO_STAT = -1;
 
-/** Types of sub-transactions that an operation of another type may become. */
+/** The sub-transaction types that each operation may be logged as, where they differ. */
 const LOGGED_AS: ReadonlyMap<number, readonly number[]> = new Map<number, readonly number[]>([
   [OpCode.create2, [OpCode.create]],
   [OpCode.createIfNotExists, [OpCode.create, OpCode.createContainer, OpCode.check]],
@@ -26,16 +26,16 @@ const LOGGED_AS: ReadonlyMap<number, readonly number[]> = new Map<number, readon
   [OpCode.removeRecursive, [OpCode.delete, OpCode.check]],
 ]);
 
-/** Of what may stand in a multi. */
+/** Looks up the operations allowed in a multi. */
 interface Lookup {
   find(type: number): WriteOperation | null;
 }
 
 export class MultiReply {
   readonly #lookup: Lookup;
-  /** Over the request again. */
+  /** Reads the request a second time. */
   readonly #reader = new JuteReader(BYTES_MAX);
-  /** Of the operation that `#readOp` read last. */
+  /** The fields of the operation that `#readOp` read last. */
   #type = 0;
   #path = '';
 
@@ -43,7 +43,7 @@ export class MultiReply {
     this.#lookup = lookup;
   }
 
-  /** Without the request, the results are of the types that were logged. */
+  /** If the request is not available, the results have the logged types. */
   write(result: ApplyResult, w: JuteWriter, request: OpRequest | null): number {
     const start = w.position;
     const { subResults } = result;
@@ -93,7 +93,9 @@ export function writeRefusedMulti(w: JuteWriter, partCount: number, code: number
   writeMultiHeader(w, OpCode.error, true, -1);
 }
 
-/** Of a removal that begins at `first`: its own path goes last, if anything goes at all. */
+/**
+ * Finds the last part of a removal that starts at `first`. Its own path is deleted last, if at all.
+ */
 function lastPart(subs: readonly SubResult[], first: number, path: string): number {
   let last = first;
   while (last < subs.length && isDelete(subs[last]) && subs[last]?.path !== path) last++;

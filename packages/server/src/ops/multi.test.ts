@@ -1,5 +1,5 @@
 /**
- * multi: what it decodes, what it logs, what it answers (client-protocol.md 9 and trap 14,
+ * Tests how multi is decoded, logged and answered (client-protocol.md 9 and trap 14,
  * storage-and-config.md 3.5 and 16.1).
  */
 

@@ -44,7 +44,7 @@ export class Multi {
   readonly #lookup: WriteLookup;
   readonly #findAny: (type: number) => WriteOperation | null;
   readonly #findSpoken: (type: number) => WriteOperation | null;
-  /** Of the header that `#next` read last. */
+  /** The fields of the header that `#next` read last. */
   #type = 0;
   #done = false;
 
@@ -54,7 +54,7 @@ export class Multi {
     this.#findSpoken = (type) => (lookup.isSpoken(type) ? this.find(type) : null);
   }
 
-  /** As a client of this server may send it. */
+  /** Checks the encoding, allowing only the operations that this server's clients may send. */
   judge(r: JuteReader): MultiForm {
     return judgeMulti(r, this.#findSpoken);
   }
@@ -64,7 +64,7 @@ export class Multi {
     return wantsEphemeral(opcode, r, this.#findAny);
   }
 
-  /** Of what may stand in a multi. */
+  /** Looks up an operation that is allowed in a multi. */
   find(type: number): WriteOperation | null {
     const op = this.#lookup.find(type);
     return op?.inMulti === true ? op : null;
@@ -88,7 +88,7 @@ export class Multi {
         const opStart = r.position;
         refusal = prepareSub(p, op);
         if (refusal === ErrorCode.OK) continue;
-        // One part for each operation, which those before have left if each left one.
+        // There must be one part per operation, which already holds if each earlier one wrote one.
         if (subs.count !== count - 1) replaceParts(p, count - 1);
         subs.error(refusal);
         r.position = opStart;
@@ -138,7 +138,7 @@ export class Multi {
     return refusal;
   }
 
-  /** Whether the whole request is well-formed; the cursor stays. */
+  /** Whether the whole request is well-formed. Does not move the cursor. */
   #isDecodable(r: JuteReader): boolean {
     const start = r.position;
     if (judgeMulti(r, this.#findAny) !== MultiForm.SOUND) return false;
@@ -161,7 +161,7 @@ export class Multi {
     a.result.subResults.push({ type: OpCode.error, code, path: '', statOffset: NO_STAT });
   }
 
-  /** The cursor has just read the body's range. */
+  /** Call right after the reader has read the body's range. */
   #applySub(a: ApplyContext, type: number): void {
     const r = a.reader;
     const op = type === OpCode.deleteContainer ? this.#lookup.find(type) : this.find(type);
@@ -192,7 +192,7 @@ function prepareSub(p: PrepareContext, op: WriteOperation): number {
   return code;
 }
 
-/** Nothing of them will be applied: that is all that their results say. */
+/** The parts will not be applied, so their results only need to report that. */
 function replaceParts(p: PrepareContext, count: number): void {
   p.subs.clear();
   for (let index = 0; index < count; index++) p.subs.error(ErrorCode.OK);

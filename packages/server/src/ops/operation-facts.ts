@@ -5,16 +5,16 @@
 
 import type { CONFIG_PATH, ErrorCode } from '@zabra/protocol';
 
-/** Any of these bits of `Perms`, by the ACL of that znode: the one named, or its parent. */
+/** Requires any of these `Perms` bits in the ACL of the named znode or of its parent. */
 export interface Permission {
   readonly perms: number;
   readonly on: 'znode' | 'parent' | typeof CONFIG_PATH;
 }
 
 export interface OperationFacts {
-  /** As requests and transactions name it: one of `OpCode`. */
+  /** The `OpCode` used in requests and transactions. */
   readonly opcode: number;
-  /** What the requester must be permitted; `parts`: what each operation inside of it asks for. */
+  /** The required permission. `parts` means that each contained operation has its own. */
   readonly permission: Permission | 'parts' | null;
   /** The errors for a decodable request from a live session, in the order of the checks. */
   readonly errors: readonly ErrorCode[];

@@ -16,17 +16,17 @@ import type { OpRequest } from './request.ts';
 import type { Database } from './database.ts';
 
 /**
- * Who may send it. `client`: a top-level request of a client. `keeper`: the same, where Keeper's
- * extensions are on; no transaction has its number. `sub`: only inside a multi. `server`: only the
- * servers among themselves; a client gets UNIMPLEMENTED.
+ * Who may send the operation. `client`: any client, as a top-level request. `keeper`: the same if
+ * Keeper's extensions are on; the opcode is never logged. `sub`: only inside a multi. `server`:
+ * only servers; a client gets UNIMPLEMENTED.
  */
 export type Admission = 'client' | 'keeper' | 'sub' | 'server';
 
 export interface WriteOperation extends OperationFacts {
   readonly admission: Admission;
-  /** True when it may stand in a multi. */
+  /** Whether the operation is allowed in a multi. */
   readonly inMulti: boolean;
-  /** Steps over the body of a request; false when it cannot be decoded and must get no zxid. */
+  /** Skips a request's body. Returns false if it cannot be decoded and must not get a zxid. */
   skip(r: JuteReader): boolean;
   /**
    * Decodes and validates the request at `p.reader`. If it is valid, writes the transaction's body
@@ -34,7 +34,7 @@ export interface WriteOperation extends OperationFacts {
    * changed. An undecodable body is reported through `p.reader.failed`.
    */
   prepare(p: PrepareContext): number;
-  /** Decodes the body of a transaction at `a.reader` and changes the tree; a code of the result. */
+  /** Decodes the transaction body at `a.reader` and changes the tree. Returns a result code. */
   apply(a: ApplyContext): number;
   /** Writes the body of the success reply; returns the error code of the header. */
   reply(database: Database, result: ApplyResult, w: JuteWriter, request: OpRequest | null): number;
@@ -42,20 +42,20 @@ export interface WriteOperation extends OperationFacts {
 
 export interface ReadOperation extends OperationFacts {
   /**
-   * Decodes the request at `c.reader`, leaving the cursor after it whatever comes out; writes a
-   * body only when it returns OK.
+   * Decodes the request at `c.reader`, and always leaves the cursor after it. Writes a body only if
+   * it returns OK.
    */
   read(c: ReadContext, w: JuteWriter): number;
 }
 
-/** What multi needs of the table that lists it. */
+/** The part of the operation table that multi uses. */
 export interface WriteLookup {
   find(opcode: number): WriteOperation | undefined;
   /** False for Keeper's operations on a server that does not offer them to its clients. */
   isSpoken(opcode: number): boolean;
 }
 
-/** What multiRead needs of it. */
+/** The part of the operation table that multiRead uses. */
 export interface ReadLookup {
   findRead(opcode: number): ReadOperation | undefined;
 }

@@ -22,12 +22,12 @@ export function checkFullRule(path: string | null): number {
   return ErrorCode.OK;
 }
 
-/** Enough of a path to have a parent. */
+/** Checks only that the path has a parent. */
 export function checkHasParent(path: string): number {
   return path.includes('/') && !hasNul(path) ? ErrorCode.OK : ErrorCode.BADARGUMENTS;
 }
 
-/** As `checkHasParent`, and neither fatal nor one of the four znodes that every tree has. */
+/** Like `checkHasParent`, but also rejects the four built-in znodes and paths fatal to Apache. */
 export function checkDeletable(path: string): number {
   if (isReserved(path) || isFatalToApache(path)) return ErrorCode.BADARGUMENTS;
   return checkHasParent(path);

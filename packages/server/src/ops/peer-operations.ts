@@ -18,5 +18,5 @@ export const PEER_OPERATIONS = [
   { opcode: OpCode.sync, permission: null, errors: [] },
 ] as const satisfies readonly OperationFacts[];
 
-/** Every code that the peer has to say by itself. */
+/** Every code that the peer itself may return. */
 export type PeerCode = GeneralCode | (typeof PEER_OPERATIONS)[number]['errors'][number];

@@ -17,10 +17,10 @@ import { PendingUsage, type QuotaIndex } from './pending-usage.ts';
 
 const SLASH = 0x2f;
 
-/** The digest leaves out what only each server itself changes: configuration and quota usage. */
+/** The digest excludes what each server changes locally: the configuration and quota usage. */
 const UNDIGESTED_PREFIX = '/zookeeper/';
 
-/** A queue whose dead head is longer than this is moved to the front, entries. */
+/** The queue is compacted when it starts with more than this many dropped entries. */
 const DEAD_ENTRIES_MAX = 1024;
 
 export interface TreeHolder {
@@ -39,7 +39,7 @@ export class PendingChanges {
   readonly #holder: TreeHolder;
   readonly #digestEnabled: boolean;
   readonly #nodes = new Map<string, PendingNode>();
-  /** Those of them that will exist and belong to a session, or are containers and the like. */
+  /** The pending nodes that will exist and have an owner: ephemerals, containers and the like. */
   readonly #owned = new Set<PendingNode>();
   /** Sessions whose committed ephemerals are gone after `zxid`, without a record for each. */
   #closed: { readonly hi: number; readonly lo: number; readonly zxid: number }[] = [];
@@ -48,7 +48,7 @@ export class PendingChanges {
   /** CRC-32 over path and data after each change that brought data, else CRC_UNKNOWN. */
   #queueCrcs: number[] = [];
   #queueHead = 0;
-  /** Number of the first entry; an entry keeps its number when the queue moves up. */
+  /** The number of the first entry. Entries keep their numbers when the queue is compacted. */
   #queueBase = 0;
   readonly #digest = new TreeDigest();
   /** Null outside a multi. */
@@ -64,7 +64,7 @@ export class PendingChanges {
     this.#digestEnabled = digestEnabled;
   }
 
-  /** Paths with pending changes. */
+  /** The number of paths with pending changes. */
   get size(): number {
     return this.#nodes.size;
   }
@@ -82,7 +82,7 @@ export class PendingChanges {
     return this.#isEmpty() ? this.#holder.tree.digestLo : this.#digest.lo;
   }
 
-  /** The node as it will be, null when it will not be there. */
+  /** Returns the node after all pending changes, or null if it will not exist. */
   find(path: string): PendingNode | null {
     const held = this.#nodes.get(path);
     if (held !== undefined) return held.exists ? held : null;
@@ -91,7 +91,7 @@ export class PendingChanges {
     return this.#isGone(ref) ? null : this.#load(path, ref);
   }
 
-  /** As `find`, with the path also as the bytes it came in, which the tree finds faster. */
+  /** Like `find`, but also takes the path's original bytes, which the tree looks up faster. */
   findAt(path: string, buffer: Uint8Array, start: number, end: number): PendingNode | null {
     const held = this.#nodes.get(path);
     if (held !== undefined) return held.exists ? held : null;
@@ -106,7 +106,7 @@ export class PendingChanges {
     return path.charCodeAt(0) === SLASH && !this.#isGone(this.#holder.tree.nodes.find(path));
   }
 
-  /** Announces that transaction `zxid` changes `node`; must precede the change. */
+  /** Records that transaction `zxid` changes `node`. Call it before the change. */
   change(node: PendingNode, zxid: number): void {
     if (this.#isEmpty()) {
       this.#digest.hi = this.#holder.tree.digestHi;
@@ -125,7 +125,7 @@ export class PendingChanges {
     this.#queueCrcs.push(CRC_UNKNOWN);
   }
 
-  /** Ends a change: the digests follow what the fields say now. */
+  /** Completes a change and updates the digests from the node's fields. */
   seal(node: PendingNode): void {
     this.#noteOwner(node);
     if (!this.#digestEnabled || node.path.startsWith(UNDIGESTED_PREFIX)) return;
@@ -136,14 +136,14 @@ export class PendingChanges {
     node.nodeDigest = digest;
   }
 
-  /** Ends a change by which the node has new data; the bytes are read now and not kept. */
+  /** Completes a change that sets new data. The bytes are not retained. */
   sealWith(node: PendingNode, data: Uint8Array, start: number, length: number): void {
     this.usage.add(node.zxid, node.path, 0, Math.max(length, 0) - Math.max(node.dataBytes, 0));
     node.dataBytes = length;
     node.contentCrc = this.#digestEnabled
       ? contentCrc(node.path, data, start, length)
       : CRC_UNKNOWN;
-    // In a multi the node may have been changed before others were: the last content counts.
+    // A multi may have changed other nodes since this one. Its latest content is what counts.
     this.#queueCrcs[node.queueNumber - this.#queueBase] = node.contentCrc;
     this.seal(node);
   }
@@ -195,7 +195,7 @@ export class PendingChanges {
     return node;
   }
 
-  /** The node is gone after `zxid`, and its parent has a child less. */
+  /** Removes the node as of `zxid` and decrements its parent's child count. */
   remove(node: PendingNode, zxid: number): void {
     this.#leaveParent(node.path, zxid);
     this.change(node, zxid);
@@ -205,8 +205,8 @@ export class PendingChanges {
   }
 
   /**
-   * Removes those committed ephemerals of a session that no pending change concerns, in constant
-   * memory for each parent. Their quota is freed only when `zxid` is applied. Not within a multi.
+   * Removes a session's committed ephemerals that have no pending change, in constant memory per
+   * parent. Their quota is freed only when `zxid` is applied. Must not be called within a multi.
    */
   removeCommitted(hi: number, lo: number, zxid: number, visit: (path: string) => void): void {
     const { tree } = this.#holder;
@@ -224,12 +224,12 @@ export class PendingChanges {
     for (const node of this.#nodes.values()) visit(node);
   }
 
-  /** Of those that will exist, the ones of this owner; many sessions may end at once. */
+  /** Visits this owner's pending nodes that will exist. Many sessions may close at once. */
   forEachOwned(hi: number, lo: number, visit: (node: PendingNode) => void): void {
     for (const node of this.#owned) if (node.ownerHi === hi && node.ownerLo === lo) visit(node);
   }
 
-  /** From here on `rollBack` can undo; ended by it or by `keep`. */
+  /** Starts recording changes for `rollBack`, until that or `keep` is called. */
   beginMulti(): void {
     this.#undo = [];
     this.#undoQueueLength = this.#queueNodes.length;
@@ -242,7 +242,7 @@ export class PendingChanges {
     this.#undo = null;
   }
 
-  /** Everything is as it was at `beginMulti`. */
+  /** Restores the state at `beginMulti`. */
   rollBack(): void {
     const undo = this.#undo ?? [];
     this.#undo = null;
@@ -263,7 +263,7 @@ export class PendingChanges {
     this.#digest.lo = this.#undoDigestLo;
   }
 
-  /** Transactions up to `zxid` are applied: what only they changed is read from the tree again. */
+  /** Drops the changes up to `zxid`, which are applied and can now be read from the tree. */
   drop(zxid: number): void {
     this.usage.drop(zxid);
     if (this.#closed.length > 0) this.#closed = this.#closed.filter((one) => one.zxid > zxid);
@@ -300,7 +300,7 @@ export class PendingChanges {
     this.seal(parent);
   }
 
-  /** Of a ref of the committed tree, or 0. */
+  /** `ref` is a ref in the committed tree, or 0. */
   #isGone(ref: number): boolean {
     if (ref === 0 || this.#closed.length === 0) return ref === 0;
     const { nodes } = this.#holder.tree;
@@ -362,7 +362,7 @@ export class PendingChanges {
     return node;
   }
 
-  /** No pending change touched the data, else the checksum would be known: the tree has it. */
+  /** No pending change set the data, or its checksum would be known, so read it from the tree. */
   #committedContentCrc(path: string): number {
     const { nodes } = this.#holder.tree;
     return nodes.contentCrc(nodes.find(path));

@@ -10,13 +10,13 @@ import { type Acl, crc32, JuteWriter } from '@zabra/protocol';
 
 export class PendingNode {
   readonly path: string;
-  /** False is a tombstone. */
+  /** False for a tombstone. */
   exists = false;
   /** True once the overlay holds it. */
   held = false;
-  /** Of the last pending change. */
+  /** The zxid of the last pending change. */
   zxid = 0;
-  /** Number of that change in the queue of the overlay, for whoever keeps it. */
+  /** The number of that change in the overlay's queue. */
   queueNumber = 0;
   czxid = 0;
   mzxid = 0;
@@ -24,7 +24,7 @@ export class PendingNode {
   ctimeMs = 0;
   mtimeMs = 0;
   version = 0;
-  /** Stored value: creates under this znode. */
+  /** The stored cversion, which counts only creations of children. */
   cversion = 0;
   aversion = 0;
   ownerHi = 0;
@@ -32,11 +32,11 @@ export class PendingNode {
   childCount = 0;
   /** -1 for null data. */
   dataBytes = 0;
-  /** Null when the table of ACLs does not know the znode's: a damaged snapshot. */
+  /** Null if the znode's ACL was missing from a damaged snapshot. */
   acl: readonly Acl[] | null = null;
-  /** CRC-32 over path and data, -1 while nobody needed it. */
+  /** The CRC-32 of path and data; -1 until it is needed. */
   contentCrc = -1;
-  /** Of the pending state; 0 for a tombstone. */
+  /** The node digest after the pending changes; 0 for a tombstone. */
   nodeDigest = 0;
 
   constructor(path: string) {
@@ -76,7 +76,7 @@ export function contentCrc(path: string, data: Uint8Array, start: number, length
   return length > 0 ? crc32(data, start, start + length, pathCrc) : pathCrc;
 }
 
-/** The node digest; the order of the fields is not that of any other record. */
+/** Computes the node digest. Its field order differs from that of all other records. */
 export function digestOf(node: PendingNode): number {
   scratch.reset();
   scratch.zxid(node.czxid);

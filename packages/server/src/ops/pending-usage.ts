@@ -1,10 +1,10 @@
 /**
- * PendingUsage: what the prepared transactions that are not applied yet will add to the usage of
- * each quota. It keeps the changes by path, because a quota may be set or removed while they are in
- * flight; the sums by quota are then computed again.
+ * PendingUsage: tracks how much the prepared but unapplied transactions will add to each quota's
+ * usage. It stores the changes by path, because a quota may be set or removed while they are in
+ * flight. The sums per quota are then recomputed.
  */
 
-/** Znodes and bytes of data; negative in a change that frees them. */
+/** A znode count and a data size. Both may be negative in a change. */
 export interface Usage {
   count: number;
   bytes: number;
@@ -39,7 +39,7 @@ export class PendingUsage {
     this.#index = index;
   }
 
-  /** For `rollBack`; valid until the next `drop`. */
+  /** A position for `rollBack`, valid until the next `drop`. */
   get mark(): number {
     return this.#changes.length;
   }

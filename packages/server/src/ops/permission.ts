@@ -15,7 +15,7 @@ export function isPermitted(
   providers: AuthProviders,
 ): boolean {
   if (acl.length === 0) return true;
-  // Almost every ACL opens with the world, and this answer does not depend on the identities.
+  // Most ACLs start with a `world` entry, whose result does not depend on the identities.
   for (let index = 0; index < acl.length; index++) {
     const entry = acl[index] as Acl;
     if ((entry.perms & wanted) === 0) continue;

@@ -33,7 +33,7 @@ export class PrepareContext {
   readonly fixUp: AclFixUp;
   /** The parts of a transaction that is a multi. */
   readonly subs = new SubTransactions();
-  /** Where the transaction goes; its body begins after the header. */
+  /** The writer for the transaction. Its body starts after the header. */
   entry = new JuteWriter(64);
   entryStart = 0;
   sessionHi = 0;
@@ -41,14 +41,14 @@ export class PrepareContext {
   zxid = 0;
   timeMs = 0;
   identities: readonly Id[] = [];
-  /** What the session tracker says of the session: OK, SESSIONEXPIRED, SESSIONMOVED. */
+  /** The session's status from the session tracker: OK, SESSIONEXPIRED or SESSIONMOVED. */
   sessionError: GeneralCode = ErrorCode.OK;
-  /** The same of a session that is to own an ephemeral, which a local one cannot. */
+  /** The session's status for owning an ephemeral, which a local session cannot do. */
   ephemeralError: GeneralCode = ErrorCode.OK;
   inMulti = false;
   /** Type under which the transaction is logged; an operation may change its own. */
   txnType: number = OpCode.error;
-  /** A refusal that is part of a complete transaction: of a multi that failed. */
+  /** The error of a failed multi, which is still logged as a complete transaction. */
   refusal: number = ErrorCode.OK;
   readonly txnBytesMax: number;
   #isOversized = false;
@@ -76,7 +76,7 @@ export class PrepareContext {
     this.#isOversized = false;
   }
 
-  /** OK or NOAUTH; MARSHALLINGERROR for a znode whose ACL nobody knows, as in Apache. */
+  /** Returns OK, NOAUTH or, as in Apache, MARSHALLINGERROR if the znode's ACL is unknown. */
   checkPermission(node: PendingNode, wanted: number): number {
     if (node.acl === null) return ErrorCode.MARSHALLINGERROR;
     const { options, providers } = this.database;
@@ -85,9 +85,9 @@ export class PrepareContext {
   }
 
   /**
-   * False when the transaction has grown beyond what every member can read. As in Apache the limit
-   * is one of the complete entry: header, body and digest, which is the data of a learner's packet.
-   * `packetBytes` are those that such a packet has in front of it.
+   * Returns false if the transaction is too large for some member to read. As in Apache, the limit
+   * applies to the whole entry (header, body and digest), which is the data of a packet to a
+   * learner. `packetBytes` is the size of any data that precedes the entry in that packet.
    */
   fits(packetBytes = 0): boolean {
     const bodyBytes = this.entry.position - this.entryStart;
@@ -114,7 +114,7 @@ export function isExpected(expected: number, found: number): boolean {
   return expected === -1 || expected === found;
 }
 
-/** Wraps at 32 bits and leaves out -1, by which a request says that any version will do. */
+/** Wraps at 32 bits and skips -1, which means "any version" in a request. */
 export function nextVersion(version: number): number {
   return version === -2 ? 0 : (version + 1) | 0;
 }

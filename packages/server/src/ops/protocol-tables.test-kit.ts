@@ -23,7 +23,7 @@ import { GENERAL_REFUSALS, type GeneralRefusal } from './general-refusals.ts';
 import { FACTS } from './operation-facts.test-kit.ts';
 import type { OperationFacts } from './operation-facts.ts';
 
-/** File below packages/server/src, and the name of a test in it. */
+/** For each operation, a test file under packages/server/src and the name of a test in it. */
 export const OPERATION_TESTS: Readonly<Record<OpName, readonly [file: string, name: string]>> = {
   notification: ['ops/watches.test.ts', 'events of one change come in the order of the protocol'],
   create: ['ops/create.test.ts', 'the first check of create that fails decides the code'],
@@ -131,7 +131,7 @@ export const OPERATION_TESTS: Readonly<Record<OpName, readonly [file: string, na
   ],
 };
 
-/** One table for each marker `<!-- table: name -->` of the document. */
+/** Returns the table for each `<!-- table: name -->` marker in the document. */
 export function protocolTables(): ReadonlyMap<string, string> {
   return new Map([
     ['operations', operations()],
@@ -163,7 +163,7 @@ function operations(): string {
     return [
       String(opcode),
       code(name),
-      unique(facts.map(sender)) || 'no request',
+      unique(facts.map(sender)) || 'not a request',
       body(request),
       body(reply),
       unique(facts.map(permission)),
@@ -190,7 +190,7 @@ function body(name: string): string {
 
 function permission({ permission: rule }: OperationFacts): string {
   if (rule === null) return '';
-  if (rule === 'parts') return 'of each part';
+  if (rule === 'parts') return 'as required by each operation';
   const names = Object.entries(Perms).filter(
     ([name, bit]) => name !== 'ALL' && (rule.perms & bit) !== 0,
   );
@@ -213,7 +213,7 @@ function errors(): string {
     return [String(number), name, listing, general.get(name)?.when ?? ''];
   });
   return table(
-    ['number', 'error', 'operations that refuse by it', 'the server itself says it to'],
+    ['number', 'error', 'operations that return it', 'when the server itself returns it'],
     rows,
   );
 }
@@ -225,16 +225,16 @@ function numbers(): string {
       .map(([name, value]) => `${value} ${name}`)
       .join(', ');
   return table(
-    ['of', 'values'],
+    ['field', 'values'],
     [
-      ['xid, beside ordinary ones', list(Xid)],
-      ['flags of a create', list(CreateMode)],
-      ['perms of an ACL entry, one bit each', list(Perms)],
-      ['mode of addWatch', list(AddWatchMode)],
-      ['type of checkWatches and removeWatches', list(WatcherType)],
-      ['type of an event; servers send 1 to 4', list(EventType)],
-      ['state of an event; servers send 3', list(KeeperState)],
-      ['listType of a filtered list', list(ListType)],
+      ['xid (reserved values)', list(Xid)],
+      ['flags in a create request', list(CreateMode)],
+      ['perms in an ACL entry (bit mask)', list(Perms)],
+      ['mode in addWatch', list(AddWatchMode)],
+      ['type in checkWatches and removeWatches', list(WatcherType)],
+      ['event type (servers send 1 to 4)', list(EventType)],
+      ['event state (servers send 3)', list(KeeperState)],
+      ['listType in a filtered list', list(ListType)],
     ],
   );
 }

@@ -1,6 +1,6 @@
 /**
- * Whether a write exceeds its quota (client-protocol.md 14). The usage is the committed one plus
- * that of all writes prepared before this one; Apache counts only the former. The limits are the
+ * Checks whether a write exceeds its quota (client-protocol.md 14). The usage includes all writes
+ * prepared before this one, whereas Apache counts only committed writes. The limits are the
  * committed ones.
  */
 
@@ -11,7 +11,7 @@ import { QUOTA_NONE } from './quota-text.ts';
 const COUNT = { unit: 'count', limitName: 'CountLimit', hardKey: 'countHardLimit' } as const;
 const BYTES = { unit: 'bytes', limitName: 'ByteLimit', hardKey: 'byteHardLimit' } as const;
 
-/** OK or QUOTAEXCEEDED. Every limit that is exceeded is reported, also one that does not refuse. */
+/** Returns OK or QUOTAEXCEEDED. Every exceeded limit is reported, even if it is not enforced. */
 export function checkQuota(p: PrepareContext, path: string, count: number, bytes: number): number {
   const { database } = p;
   if (database.quota.isIdle || (count === 0 && bytes === 0)) return ErrorCode.OK;

@@ -12,7 +12,7 @@
 
 import { utf8Decode } from '@zabra/protocol';
 
-/** Unlimited, in a limit; also what a missing key counts as. */
+/** Means unlimited in a limit, and is the value of a missing key. */
 export const QUOTA_NONE = -1;
 
 export interface QuotaNumbers {
@@ -20,7 +20,7 @@ export interface QuotaNumbers {
   readonly bytes: number;
   readonly countHardLimit: number;
   readonly byteHardLimit: number;
-  /** All pairs but those of count and bytes, as they stand after these. */
+  /** The text of the remaining pairs, which follow count and bytes. */
   readonly others: string;
 }
 
@@ -45,7 +45,7 @@ export function parseQuota(data: Uint8Array, start: number, end: number): QuotaN
   };
 }
 
-/** `others` are those of the usage before. */
+/** `others` is carried over from the previous usage. */
 export function usageText(count: number, bytes: number, others = ''): string {
   return `count=${count},bytes=${bytes}${others}`;
 }
@@ -57,7 +57,7 @@ function othersText(found: ReadonlyMap<string, number>): string {
   return `=${pairs.join('')}`;
 }
 
-/** As Java splits: empty parts at the end do not count. */
+/** Splits like Java, which drops trailing empty parts. */
 function pairsOf(text: string): string[] {
   const pairs = withoutTrailing(text, ',;');
   return pairs === '' ? [] : pairs.split(/[,;]+/);
@@ -70,7 +70,7 @@ function withoutTrailing(text: string, characters: string): string {
   return text.slice(0, end);
 }
 
-/** Null when it makes no sense. As Java splits: `count=` has no value, `count==5` an empty one. */
+/** Returns null if invalid. As in Java, `count=` has no value and `count==5` has an empty one. */
 function readPair(pair: string): readonly [key: string, number: number] | null {
   const [key = '', value] = withoutTrailing(pair, '=').split('=');
   if (key === '' || value === undefined) return null;

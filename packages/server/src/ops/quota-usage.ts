@@ -30,7 +30,7 @@ export class QuotaUsage implements QuotaIndex {
     this.#holder = holder;
   }
 
-  /** True when no quota exists, so that nothing here does anything. */
+  /** Whether no quota exists, in which case all methods are no-ops. */
   get isIdle(): boolean {
     return this.#paths.size === 0;
   }
@@ -66,7 +66,7 @@ export class QuotaUsage implements QuotaIndex {
     if (!this.isIdle) this.#add(path, bytesMore, 0);
   }
 
-  /** Finds all quotas of a tree that was just loaded, and counts afresh what they use. */
+  /** Finds all quotas in a newly loaded tree, and recomputes their usage. */
   recountAll(): void {
     this.generation++;
     this.#paths.clear();
@@ -130,7 +130,7 @@ export class QuotaUsage implements QuotaIndex {
     this.#write(statsPath(quoted), usageText(count, bytes));
   }
 
-  /** Null when there is no such znode. */
+  /** Returns null if the znode does not exist. */
   #numbersAt(path: string): QuotaNumbers | null {
     const { nodes } = this.#holder.tree;
     const ref = nodes.find(path);

@@ -1,5 +1,6 @@
 /**
- * Quotas: text, usage, limits (client-protocol.md 14; traps 40 and 42, storage-and-config.md 6.4).
+ * Tests the text format, usage and limits of quotas (client-protocol.md 14; traps 40 and 42,
+ * storage-and-config.md 6.4).
  */
 
 import assert from 'node:assert/strict';

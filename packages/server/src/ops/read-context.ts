@@ -20,9 +20,9 @@ import type { Database } from './database.ts';
 import type { OpRequest } from './request.ts';
 import type { Watcher } from './watcher.ts';
 
-/** A shorter list is copied faster than the network takes a separate piece. */
+/** Copying a shorter list is faster than sending it as a separate buffer. */
 const SHARED_BYTES_MIN = 16 * 1024;
-/** Their replies are not measured in the writer and taken back, as that of a multiRead is. */
+/** Unlike a multiRead's reply, these replies are never measured in the writer or rolled back. */
 const SHARING: readonly number[] = [OpCode.getChildren, OpCode.getChildren2, OpCode.filteredList];
 const LOGGED_PATH_LENGTH_MAX = 1024;
 
@@ -44,26 +44,26 @@ export class ReadContext {
   readonly database: Database;
   readonly reader: JuteReader;
   request: OpRequest = NO_REQUEST;
-  /** Whose watches are set; null sets none. */
+  /** The watcher for new watches; null if none may be set. */
   watcher: Watcher | null = null;
-  /** Of the path read last, -1 for null; bytes. */
+  /** The length of the last path read, in bytes; -1 for null. */
   pathLength = 0;
   pathStart = 0;
   pathEnd = 0;
-  /** Of the znode found last, 0 for none; valid until the tree changes. */
+  /** The ref of the last znode found, or 0. Valid until the tree changes. */
   ref = 0;
-  /** Entries of ACLs that were looked at, and znodes that were visited, for this request. */
+  /** The number of ACL entries and znodes visited for this request. */
   cost = 0;
   /** There is no memory for a watch or for the reply, so the request fails as a whole. */
   isOutOfMemory = false;
-  /** What was judged last for this request; null: nothing. Many znodes have the same ACL. */
+  /** The ACL last checked for this request, or null. Many znodes have the same ACL. */
   #judgedAclId: number | null = null;
   #judgedPerms = 0;
   #judgement: number = ErrorCode.OK;
   readonly #replyBytesMax: number;
   /** Where the reply begins in its writer. */
   #replyStart = 0;
-  /** The writer's buffer may have this size without asking for memory. */
+  /** The size up to which the writer's buffer may grow without a memory check. */
   #admittedBytes = 0;
 
   constructor(database: Database) {
@@ -72,7 +72,7 @@ export class ReadContext {
     this.#replyBytesMax = database.options.replyBytesMax ?? Number.POSITIVE_INFINITY;
   }
 
-  /** The reply is going to be written to `w`, from its position on. */
+  /** Starts a request whose reply is written to `w` at its current position. */
   begin(request: OpRequest, watcher: Watcher | null, w: JuteWriter): void {
     this.reader.reset(request.buffer, request.start, request.end);
     this.request = request;
@@ -105,12 +105,14 @@ export class ReadContext {
     this.pathEnd = r.rangeEnd;
   }
 
-  /** Of the path read last. */
+  /** Returns the last path read. */
   pathText(): string {
     return utf8Decode(this.reader.buffer, this.pathStart, this.pathEnd);
   }
 
-  /** Finds the znode of the path read last and checks any of the bits; OK or why not. */
+  /**
+   * Finds the znode at the last path read, and requires any of the bits. Returns OK or an error.
+   */
   locate(wanted: number): number {
     const { database, reader } = this;
     if (reader.failed || this.pathLength < 0) return ErrorCode.MARSHALLINGERROR;
@@ -140,8 +142,8 @@ export class ReadContext {
   }
 
   /**
-   * Must precede `writeChildren`; returns an error if the list is too long to be sent. One that
-   * the ordinary buffers cannot hold is encoded at its exact size, and is never copied.
+   * Call before `writeChildren`. Returns an error if the list is too long to send. A list too large
+   * for the ordinary buffers is encoded at its exact size and never copied.
    */
   prepareChildren(): number {
     const { database, ref } = this;
@@ -193,7 +195,7 @@ export class ReadContext {
     const { watches } = this.database;
     this.isOutOfMemory ||= !this.database.admitsWatches(watcherId, this.pathLength, 1);
     if (this.isOutOfMemory) return;
-    // What is no UTF-8 has more than one spelling: whoever removes the watch says it by the text.
+    // Invalid UTF-8 has several encodings of one string, and watches are removed by string.
     if (isAscii(buffer, this.pathStart, this.pathEnd)) {
       watches.addBytes(buffer, this.pathStart, this.pathEnd, watcherId, mode);
     } else {

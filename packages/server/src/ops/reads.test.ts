@@ -1,6 +1,4 @@
-/**
- * The reads and the small operations (client-protocol.md 7.2, 9, 10; traps 18 and 53).
- */
+/** Tests the reads and the small operations (client-protocol.md 7.2, 9, 10; traps 18 and 53). */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

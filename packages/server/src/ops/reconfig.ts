@@ -37,12 +37,12 @@ const ERRORS = [
   ErrorCode.NOAUTH,
 ] as const;
 
-/** What whoever validates the request may say. */
+/** The codes that the request's validator may return. */
 export type ReconfigCode = GeneralCode | (typeof ERRORS)[number];
 
-/** Of /zookeeper/config, always. */
+/** The version of /zookeeper/config, which never changes. */
 const CONFIG_VERSION = -1;
-/** Who leads from there on: observers are told in front of the transaction. */
+/** The next leader's sid, which precedes the transaction in the packet to observers. */
 const SID_BYTES = 8;
 
 function skip(r: JuteReader): boolean {

@@ -19,11 +19,11 @@ import type { PrepareContext } from './prepare-context.ts';
 import type { Database } from './database.ts';
 import { SUB_HEAD_BYTES } from './sub-transactions.ts';
 
-/** And on each znode that has children. */
+/** Also required on each znode that has children. */
 const PERMISSION: Permission = { perms: Perms.DELETE, on: 'parent' };
 
 const ANY_VERSION = -1;
-/** What a delete in a multi takes beside its path: head, and length of the path. */
+/** The size of a delete in a multi without its path: the head and the path's length prefix. */
 const DELETE_BYTES = SUB_HEAD_BYTES + 4;
 const DELETE_BYTES_MIN = DELETE_BYTES + '/a'.length;
 
@@ -54,7 +54,7 @@ function prepare(p: PrepareContext): number {
   return ErrorCode.OK;
 }
 
-/** As deletes of it and of its children would be checked. */
+/** Applies the same checks as deleting the znode and its children would. */
 function checkDoomed(p: PrepareContext, node: PendingNode): number {
   const code = checkDeletable(node.path);
   if (code !== ErrorCode.OK || node.childCount === 0) return code;
@@ -75,7 +75,7 @@ function writeDeletes(p: PrepareContext, doomed: readonly PendingNode[]): number
   return ErrorCode.OK;
 }
 
-/** The subtree as it will be, children before parents; null when it is too much. */
+/** Returns the subtree after pending changes, children first, or null if it is too large. */
 function collect(p: PrepareContext, root: PendingNode, nodesMax: number): PendingNode[] | null {
   const found = new Found(Math.min(nodesMax, Math.floor(p.txnBytesMax / DELETE_BYTES_MIN)), p);
   const isWhole = found.addCommitted(root.path) && found.addPending(root.path);
@@ -95,13 +95,13 @@ class Found {
     this.#bytesLeft = p.txnBytesMax;
   }
 
-  /** What is in the tree and not about to go; false when it is too much. */
+  /** Adds the committed znodes that have no pending delete. Returns false if there are too many. */
   addCommitted(rootPath: string): boolean {
     const { pending, database } = this.#p;
     const { nodes } = database.tree;
     const rootRef = nodes.find(rootPath);
     const refs = rootRef === 0 ? [] : [rootRef];
-    // What is about to go is pending, so more than this are too many whatever they are.
+    // Only pending nodes can be excluded, so more refs than this always exceed the limit.
     const refsMax = this.#nodesMax + pending.size;
     for (let ref = refs.pop(); ref !== undefined; ref = refs.pop()) {
       const node = pending.find(nodes.path(ref));
@@ -115,7 +115,7 @@ class Found {
     return true;
   }
 
-  /** What is not in the tree yet. */
+  /** Adds the znodes whose creation is still pending. */
   addPending(rootPath: string): boolean {
     const { pending } = this.#p;
     const seen = new Set(this.nodes);
@@ -131,7 +131,7 @@ class Found {
   #add(node: PendingNode): boolean {
     this.#p.database.bulk.beforeChanges(1);
     this.nodes.push(node);
-    // At least: a character may take more than one byte.
+    // This is a lower bound, because a character may take more than one byte.
     this.#bytesLeft -= DELETE_BYTES + node.path.length;
     return this.nodes.length <= this.#nodesMax && this.#bytesLeft >= 0;
   }

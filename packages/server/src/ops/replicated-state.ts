@@ -35,31 +35,31 @@ import { TreeTrace } from './tree-trace.ts';
 import type { Watcher } from './watcher.ts';
 import { type LoadOwner, StateBody, StateLoad } from './whole-state.ts';
 
-/** Of the type, which ends a TxnHeader. */
+/** The offset of the type, which is the last field of a TxnHeader. */
 const TYPE_OFFSET = 28;
 
 export interface StateDigest {
   readonly hi: number;
   readonly lo: number;
-  /** After which transaction. */
+  /** The zxid of the last transaction included. */
   readonly zxid: number;
 }
 
 export class ReplicatedState implements LoadOwner {
-  /** What the last read had written when it failed. That was work too. */
+  /** The bytes that the last read wrote before it failed, which also count as work. */
   discardedBytes = 0;
   readonly database: Database;
   readonly operations: OperationTable;
-  /** Of the last transaction applied; a new leader moves it to the start of its epoch. */
+  /** The zxid of the last applied transaction. A new leader moves it to the start of its epoch. */
   lastProcessedZxid = 0;
   readonly agreement = new DigestAgreement();
-  /** Not null: the tree was released, and this state is unusable until another is installed. */
+  /** If not null, the tree was released, and the state is unusable until another is installed. */
   released: TreeTrace | null = null;
   readonly #preparation: PrepareContext;
   readonly #application: ApplyContext;
   readonly #result = new ApplyResult();
   readonly #reading: ReadContext;
-  /** Up to here a loaded snapshot may be ahead of its zxid; ZXID_MAX: nobody knows. */
+  /** A loaded snapshot may include changes up to this zxid; ZXID_MAX if that is unknown. */
   #fuzzyUntilZxid: number = ZXID_NONE;
 
   constructor(options: StateOptions, hashes: Hashes) {
@@ -70,12 +70,12 @@ export class ReplicatedState implements LoadOwner {
     this.#reading = new ReadContext(this.database);
   }
 
-  /** Transactions after which the tree was not what their proposer had computed. */
+  /** The number of transactions after which the tree digest differed from the proposer's. */
   get digestMismatchCount(): number {
     return this.agreement.mismatchCount;
   }
 
-  /** Of the first of those; ZXID_NONE while there is none. */
+  /** The zxid of the first such transaction, or ZXID_NONE. */
   get digestMismatchZxid(): number {
     return this.agreement.firstMismatchZxid;
   }
@@ -85,12 +85,12 @@ export class ReplicatedState implements LoadOwner {
     return !isKeeperOp(opcode) || this.database.keeper?.takesWrites === true;
   }
 
-  /** A role begins, whose leader orders Keeper's writes or does not. */
+  /** Called at the start of a role, with whether its leader supports Keeper's writes. */
   onLeader(takesKeeperWrites: boolean): void {
     if (this.database.keeper !== null) this.database.keeper.takesWrites = takesKeeperWrites;
   }
 
-  /** Whether a write asks for an ephemeral: its session must be known to the whole ensemble. */
+  /** Whether a write requests an ephemeral, which requires a global session. */
   wantsEphemeral({ opcode, buffer, start, end }: OpRequest): boolean {
     return this.operations.wantsEphemeral(
       opcode,
@@ -99,11 +99,11 @@ export class ReplicatedState implements LoadOwner {
   }
 
   /**
-   * Validates a write and appends its transaction to `entry`: header, body and, where there is one,
-   * the digest of the tree after it. A refused write becomes an error transaction, a refused multi
-   * a multi of errors; either way exactly one is written. `sessionError` is OK, SESSIONEXPIRED or
-   * SESSIONMOVED, from the session tracker; `ephemeralError` is what it says of a session that is
-   * to own an ephemeral. Returns OK or the refusal.
+   * Validates a write and appends its transaction to `entry`: header, body and, if there is one,
+   * the resulting tree digest. Exactly one transaction is written: a rejected write becomes an
+   * error transaction, and a rejected multi a multi of errors. `sessionError` is the session
+   * tracker's OK, SESSIONEXPIRED or SESSIONMOVED, and `ephemeralError` is its result for owning an
+   * ephemeral. Returns OK or the error.
    */
   prepare(
     request: OpRequest,
@@ -141,7 +141,7 @@ export class ReplicatedState implements LoadOwner {
     return p.refusal;
   }
 
-  /** The role has ended: nothing of what was prepared will be applied. */
+  /** Discards all prepared changes when the role ends. */
   discardPending(): void {
     this.#preparation.pending.clear();
   }
@@ -156,21 +156,21 @@ export class ReplicatedState implements LoadOwner {
     return this.#preparation.pending;
   }
 
-  /** Paths that prepared transactions are about to change. */
+  /** The number of paths with pending changes. */
   get pendingCount(): number {
     return this.#preparation.pending.size;
   }
 
   /**
-   * Applies one committed transaction, buffer[start, end), and fires its watches: events are
-   * written now or, where many watch, by `deliverEvents` and `catchUp`. The result is one object,
-   * good until the next call.
+   * Applies the committed transaction in buffer[start, end) and fires its watches. Events are
+   * written now or, if there are many watchers, by `deliverEvents` and `catchUp`. The result object
+   * is reused, and is valid until the next call.
    */
   apply(buffer: Uint8Array, start: number, end: number): ApplyResult {
     return this.#run(buffer, start, end, true);
   }
 
-  /** As `apply`, without events and without what only a reply needs: recovery. */
+  /** Like `apply`, for recovery: fires no events and skips the work that only replies need. */
   replay(buffer: Uint8Array, start: number, end: number): ApplyResult {
     return this.#run(buffer, start, end, false);
   }
@@ -209,7 +209,7 @@ export class ReplicatedState implements LoadOwner {
     return code;
   }
 
-  /** Entries of ACLs and znodes that the last read visited. */
+  /** The number of ACL entries and znodes that the last read visited. */
   get readCost(): number {
     return this.#reading.cost;
   }
@@ -222,57 +222,57 @@ export class ReplicatedState implements LoadOwner {
     return this.database.providers.authenticate(scheme, data, identities);
   }
 
-  /** An identity that a connection has proved by other means than `auth`, and what it brings. */
+  /** Returns an identity established outside `auth`, plus any identities that it implies. */
   earned(identity: Id): readonly Id[] {
     return this.database.providers.earned(identity);
   }
 
-  /** From here on its watches deliver. */
+  /** Registers a watcher, so that its events are delivered. */
   addWatcher(watcher: Watcher): void {
     this.database.events.add(watcher);
   }
 
-  /** Some watchers have not got all of their events yet. */
+  /** Whether any watcher has undelivered events. */
   get owesEvents(): boolean {
     return this.database.events.isBehind;
   }
 
   /**
-   * Writes every event that the watcher has not got yet. Must precede each reply to it, each of its
-   * requests and each change of its identities.
+   * Writes all of the watcher's undelivered events. Call it before each reply to the watcher, each
+   * of its requests and each change of its identities.
    */
   catchUp(watcher: Watcher): void {
     this.database.events.catchUp(watcher);
   }
 
-  /** As `catchUp`, as far as this turn has room for it; false when there is more. */
+  /** Like `catchUp`, within this turn's budget. Returns false if events remain. */
   catchesUp(watcher: Watcher): boolean {
     return this.database.events.catchesUp(watcher);
   }
 
-  /** Once a turn: events that were too many for the turn of their transaction. True for more. */
+  /** Call once per turn to deliver backlogged events. Returns true if more remain. */
   deliverEvents(nowMs: number): boolean {
     return this.database.events.work(nowMs);
   }
 
-  /** The connection is gone, and all its watches with it. */
+  /** Removes a closed connection and all its watches. */
   removeWatcher(watcher: Watcher): void {
     const { bulk, watches, events } = this.database;
     bulk.beforeVisits(watches.watchCountOf(watcher.watcherId));
     events.remove(watcher);
   }
 
-  /** The state as it is now, to be read while it changes. */
+  /** Opens a point-in-time stream of the state, which can be read while the state changes. */
   openStream(): StateBody {
     return new StateBody(this.database, this.lastProcessedZxid);
   }
 
-  /** Another state, built aside; the current one stays until `install`. */
+  /** Starts loading a separate state. The current one stays in use until `install`. */
   beginLoad(): StateLoad {
     return new StateLoad(this, this.database);
   }
 
-  /** Frees the tree for a state that is being loaded. The files still have it. */
+  /** Frees the tree to make space for a state that is being loaded. It remains on disk. */
   release(): void {
     this.released = new TreeTrace(this.database.tree, this.lastProcessedZxid);
     this.database.clear();
@@ -299,7 +299,7 @@ export class ReplicatedState implements LoadOwner {
     if (this.#fuzzyUntilZxid === ZXID_MAX) this.#fuzzyUntilZxid = this.lastProcessedZxid;
   }
 
-  /** An empty tree, no sessions, zxid 0; watchers stay. */
+  /** Resets to an empty tree with no sessions at zxid 0, keeping the watchers. */
   reset(): void {
     this.database.clear();
     this.onInstalled(0, ZXID_NONE);
@@ -310,7 +310,7 @@ export class ReplicatedState implements LoadOwner {
     return { hi: digestHi, lo: digestLo, zxid: this.lastProcessedZxid };
   }
 
-  /** Owners of ephemerals that are no sessions: leftovers of a damaged or foreign snapshot. */
+  /** Visits ephemeral owners that have no session, as left by a damaged or foreign snapshot. */
   forEachDeadOwner(visit: (hi: number, lo: number) => void): void {
     const { tree, sessions } = this.database;
     tree.forEachEphemeralOwner((hi, lo) => {
@@ -372,7 +372,7 @@ export class ReplicatedState implements LoadOwner {
     return ErrorCode.MARSHALLINGERROR;
   }
 
-  /** The proposer said what the tree would be. */
+  /** Compares the tree digest with the one that the proposer computed. */
   #compareDigest(r: JuteReader): void {
     const { zxid } = this.#result;
     if (r.remaining() < TXN_DIGEST_BYTES) return;

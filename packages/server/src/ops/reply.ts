@@ -27,7 +27,7 @@ export function replyPathAndStat(database: Database, result: ApplyResult, w: Jut
   return ErrorCode.OK;
 }
 
-/** As clients see it; the znode must be there. */
+/** Writes the Stat as clients see it. The znode must exist. */
 export function writeStatOf(database: Database, path: string, w: JuteWriter): void {
   const { nodes } = database.tree;
   const ref = nodes.find(path);

@@ -7,10 +7,10 @@
 import type { Id } from '@zabra/protocol';
 
 export interface OpRequest {
-  /** Session of the client, two int32; 0, 0 for requests of the server itself. */
+  /** The client's session id as two int32; both are 0 for the server's own requests. */
   readonly sessionHi: number;
   readonly sessionLo: number;
-  /** The client's xid; with the session it finds the request again when its txn commits. */
+  /** The client's xid. With the session, it identifies the request when its transaction commits. */
   readonly cxid: number;
   /** One of `OpCode`. */
   readonly opcode: number;
@@ -18,11 +18,11 @@ export interface OpRequest {
   readonly buffer: Uint8Array;
   readonly start: number;
   readonly end: number;
-  /** What the connection had authenticated as when the request arrived. */
+  /** The connection's identities when the request arrived. */
   readonly identities: readonly Id[];
 }
 
-/** The request under the cursor: one object per server, filled again for each frame. */
+/** The current request. Each server has one such object, which is reused for each frame. */
 export class CurrentRequest implements OpRequest {
   sessionHi = 0;
   sessionLo = 0;

@@ -17,7 +17,7 @@ export class SaslProvider implements AuthProvider {
   readonly isAuthenticating = true;
   readonly #anyUserId: string;
 
-  /** `anyUserId`: the ACL id that means every identity; empty is none. */
+  /** `anyUserId` is the ACL id that matches every identity, or empty for none. */
   constructor(anyUserId: string) {
     this.#anyUserId = anyUserId;
   }

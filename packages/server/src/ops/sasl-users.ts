@@ -7,7 +7,7 @@ import { SaslNames } from './sasl-names.ts';
 
 export class SaslUsers {
   readonly #passwords: ReadonlyMap<string, string>;
-  /** Gives the identity of a user whose name has a realm. */
+  /** Maps user names that have a realm to identities. */
   readonly names: SaslNames;
 
   constructor(passwords: ReadonlyMap<string, string>, names = new SaslNames()) {
@@ -19,7 +19,7 @@ export class SaslUsers {
     return this.#passwords.size;
   }
 
-  /** Null for a user who does not exist. */
+  /** Returns null for an unknown user. */
   passwordOf(name: string): string | null {
     return this.#passwords.get(name) ?? null;
   }

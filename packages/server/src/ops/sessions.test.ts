@@ -1,5 +1,6 @@
 /**
- * createSession and closeSession (client-protocol.md 8.7, storage-and-config.md 3.4, 9 and T8).
+ * Tests createSession and closeSession (client-protocol.md 8.7, storage-and-config.md 3.4, 9 and
+ * T8).
  */
 
 import assert from 'node:assert/strict';

@@ -1,9 +1,9 @@
 /**
- * setACL (7): client-protocol.md 8.4. The version is that of the ACL, the aversion; nothing else of
- * the Stat changes and no watch fires (trap 35).
+ * setACL (7): replaces a znode's ACL (client-protocol.md 8.4). The version is the aversion. No
+ * other Stat field changes, and no watch fires (trap 35).
  *
  *   request  path, acl, version
- *   txn      path, acl, version       the list expanded, the version the resulting one
+ *   txn      path, acl, version       the expanded list and the new version
  */
 
 import { ErrorCode, type JuteReader, OPEN_ACL_UNSAFE, OpCode, Perms } from '@zabra/protocol';

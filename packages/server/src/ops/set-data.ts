@@ -1,6 +1,6 @@
 /**
- * setData (5): client-protocol.md 8.3. Request and transaction are the same three fields; only the
- * version changes its meaning, from the expected to the resulting one.
+ * setData (5): replaces a znode's data (client-protocol.md 8.3). The version is the expected one in
+ * the request, and the new one in the transaction.
  *
  *   request  path, data, version
  *   txn      path, data, version
@@ -37,7 +37,7 @@ function prepare(p: PrepareContext): number {
   if (p.sessionError !== ErrorCode.OK) return p.sessionError;
   if (path === null) return ErrorCode.BADARGUMENTS;
   const node = p.pending.findAt(path, r.buffer, pathStart, pathEnd);
-  // A znode that exists has a path that obeys the rule: only the others need the check.
+  // An existing znode's path is valid, so only other paths need validation.
   if (node === null) return checkFullRule(path) || ErrorCode.NONODE;
   const code = p.checkPermission(node, PERMISSION.perms);
   if (code !== ErrorCode.OK) return code;

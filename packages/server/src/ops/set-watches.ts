@@ -46,7 +46,7 @@ function read(c: ReadContext, hasPersistent: boolean): number {
   const hasBuffer = count <= FEW_PATHS_MAX || c.database.admitsBuffer(bytes + count * PATH_BYTES);
   c.isOutOfMemory = count > 0 && !(hasBuffer && c.database.admitsWatches(watcherId, bytes, count));
   if (c.isOutOfMemory) return ErrorCode.OK;
-  // A null list is found out only when its turn comes, as in the reference.
+  // As in Apache, a null list is detected only when it is processed.
   if (data === null) return ErrorCode.MARSHALLINGERROR;
   for (const path of data) catchUpData(c, watcher, path, relativeZxid);
   if (exist === null) return ErrorCode.MARSHALLINGERROR;
@@ -87,7 +87,7 @@ function catchUpChild(c: ReadContext, watcher: Watcher, path: string, relativeZx
   } else c.database.watches.add(path, watcher.watcherId, WatchMode.CHILD);
 }
 
-/** Always there, and never changed. */
+/** A virtual znode always exists and never changes. */
 function isVirtual(c: ReadContext, path: string): boolean {
   return c.database.keeper?.find(path) !== undefined;
 }

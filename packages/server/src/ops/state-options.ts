@@ -9,7 +9,7 @@ import type { KeeperOptions } from './keeper-nodes.ts';
 export interface StateOptions {
   /** `zookeeper.digest.enabled`: entries carry and are checked against the tree's digest. */
   readonly digestEnabled: boolean;
-  /** `zookeeper.extendedTypesEnabled`: TTL znodes exist. */
+  /** `zookeeper.extendedTypesEnabled`: enables TTL znodes. */
   readonly extendedTypes: boolean;
   /** `zookeeper.skipACL`: every permission is granted. */
   readonly skipAcl: boolean;
@@ -22,73 +22,76 @@ export interface StateOptions {
   /** `reconfigEnabled`: the ensemble may be changed while it runs. */
   readonly reconfigEnabled?: boolean;
   /**
-   * Longest buffer or string of a request, and longest transaction that may be proposed, bytes:
-   * Java learners and logs refuse more (storage-and-config.md 1). The protocol's default if absent.
+   * The size limit of a request's buffers and strings, and of a transaction, in bytes. Java
+   * learners and logs reject larger ones (storage-and-config.md 1). Defaults to the protocol's
+   * limit.
    */
   readonly txnBytesMax?: number;
-  /** Longest reply to a read that gathers many znodes' data, bytes; without bound if absent. */
+  /** The size limit of a reply with data from many znodes, in bytes. Unlimited by default. */
   readonly replyBytesMax?: number;
-  /** Watch events written at once in one turn; the rest follows. A bound of ours if absent. */
+  /**
+   * How many watch events are written immediately per turn; the rest are deferred. Has a default.
+   */
   readonly eventsAtOnceMax?: number;
-  /** Under which paths are indexed: a seeded one, so that no client can make them collide. */
+  /** The hash of the path index. It is seeded, so that clients cannot cause collisions. */
   readonly pathHash?: PathHash;
   /** Authentication schemes beyond those that always exist; none if absent. */
   readonly schemes?: SchemeOptions;
-  /** Clients may use what ClickHouse Keeper added to the protocol; absent or null: they may not. */
+  /** Enables ClickHouse Keeper's protocol extensions for clients, unless absent or null. */
   readonly keeper?: KeeperOptions | null;
 }
 
-/** What a reconfig request asks for. */
+/** The fields of a reconfig request. */
 export interface ReconfigRequest {
   /** `server.N=...` entries, separated by commas. */
   readonly joining: string | null;
   /** Server ids, separated by commas. */
   readonly leaving: string | null;
-  /** All members, separated by commas or newlines; then nothing else counts. */
+  /** All members, separated by commas or newlines. If set, the other lists are ignored. */
   readonly newMembers: string | null;
-  /** The configuration that the client started from, a zxid; -1 is any. */
+  /** The configuration version (a zxid) that the client expects; -1 matches any. */
   readonly fromVersion: number;
 }
 
-/** OK with the text of the configuration that is to be proposed, or the refusal with its reason. */
+/** OK with the text of the configuration to propose, or an error code with its reason. */
 export interface ReconfigVerdict {
   readonly code: number;
   readonly text: string;
 }
 
-/** `zxid` is that of the transaction. */
+/** `zxid` is the zxid of the reconfig transaction. */
 export type ReconfigJudge = (request: ReconfigRequest, zxid: number) => ReconfigVerdict;
 
-/** Which schemes there are beside `world` and `ip`, and whom their identities make super. */
+/** The schemes that are enabled in addition to `world` and `ip`, and their super users. */
 export interface SchemeOptions {
-  /** `zookeeper.DigestAuthenticationProvider.enabled`: whether there is the scheme `digest`. */
+  /** `zookeeper.DigestAuthenticationProvider.enabled`: enables the scheme `digest`. */
   readonly digest: boolean;
-  /** Its hash, as `Hashes` knows it; `zookeeper.DigestAuthenticationProvider.digestAlg`. */
+  /** `zookeeper.DigestAuthenticationProvider.digestAlg`: its hash, by the name used in `Hashes`. */
   readonly digestAlgorithm: string;
-  /** Whether clients may ask for an ensemble by the scheme `ensemble`. */
+  /** Whether clients may check the ensemble's name with the scheme `ensemble`. */
   readonly ensemble: boolean;
-  /** `zookeeper.ensembleAuthName`: names of this one; null when any is right. */
+  /** `zookeeper.ensembleAuthName`: this ensemble's names; null accepts any name. */
   readonly ensembleNames: ReadonlySet<string> | null;
-  /** Whether ACLs know the scheme `x509`. */
+  /** Whether ACLs may use the scheme `x509`. */
   readonly x509: boolean;
-  /** `zookeeper.X509AuthenticationProvider.superUser`: a subject; empty is nobody. */
+  /** `zookeeper.X509AuthenticationProvider.superUser`: a subject, or empty for none. */
   readonly x509SuperUser: string;
-  /** Whether ACLs know the scheme `sasl`; the exchange itself does not depend on it. */
+  /** Whether ACLs may use the scheme `sasl`. The SASL exchange does not depend on this. */
   readonly sasl: boolean;
   /** `zookeeper.superUser` and `zookeeper.superUser.X`: authorization ids. */
   readonly saslSuperUsers: ReadonlySet<string>;
-  /** `zookeeper.letAnySaslUserDoX`: an ACL id that means every SASL identity; empty is none. */
+  /** `zookeeper.letAnySaslUserDoX`: an ACL id that matches every SASL identity, or empty. */
   readonly anySaslUser: string;
 }
 
 export interface Hashes {
-  /** All of `bytes` by a hash that the configuration named, `sha1` and the like. */
+  /** Hashes `bytes` with a configured algorithm, such as `sha1`. */
   hash(algorithm: string, bytes: Uint8Array): Uint8Array;
-  /** MD5 of all of `bytes`, 16 bytes. */
+  /** Returns the 16-byte MD5 of `bytes`. */
   md5(bytes: Uint8Array): Uint8Array;
   /**
-   * Bytes that nobody can foresee, for nonces; never from a seed, except in the simulation. They
-   * go to clients and nowhere else, so that the state does not depend on them.
+   * Returns unpredictable bytes for nonces; they are seeded only in the simulation. They are sent
+   * only to clients, so the state does not depend on them.
    */
   randomBytes(count: number): Uint8Array;
 }

@@ -5,14 +5,14 @@
 
 import { JuteWriter, OpCode } from '@zabra/protocol';
 
-/** Type and length of the body. */
+/** The size of a part's head: its type and the length of its body. */
 export const SUB_HEAD_BYTES = 8;
 
 export class SubTransactions {
   #w = new JuteWriter(8);
   #countOffset = 0;
   #headOffset = 0;
-  /** Parts that are closed. */
+  /** The number of completed parts. */
   count = 0;
 
   begin(w: JuteWriter): void {
@@ -21,14 +21,14 @@ export class SubTransactions {
     this.count = 0;
   }
 
-  /** The body of the next part follows in the writer. */
+  /** Starts a part, whose body is written next. */
   open(): void {
     this.#headOffset = this.#w.reserve(SUB_HEAD_BYTES);
   }
 
   close(type: number): void {
     const w = this.#w;
-    // Old Java servers drop a multi that has the other number.
+    // Old Java servers drop a multi that contains create2.
     w.patchInt(this.#headOffset, type === OpCode.create2 ? OpCode.create : type);
     w.patchInt(this.#headOffset + 4, w.position - this.#headOffset - SUB_HEAD_BYTES);
     this.count++;
@@ -40,13 +40,13 @@ export class SubTransactions {
     this.close(OpCode.error);
   }
 
-  /** Takes parts back, the one that is open among them. */
+  /** Rolls back to an earlier position, discarding any open part. */
   reset(position: number, count: number): void {
     this.#w.reset(position);
     this.count = count;
   }
 
-  /** Takes all parts back. */
+  /** Discards all parts. */
   clear(): void {
     this.reset(this.#countOffset + 4, 0);
   }

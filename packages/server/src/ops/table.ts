@@ -23,7 +23,7 @@ import { WRITE_OPERATIONS } from './write-operations.ts';
 
 export type { MultiForm };
 
-/** What a request of a client is to its server. */
+/** How a server handles a client's request. */
 export const RequestKind = {
   /** Answered with UNIMPLEMENTED, and the connection closes. */
   UNKNOWN: 0,
@@ -33,7 +33,7 @@ export const RequestKind = {
 
 export type RequestKind = (typeof RequestKind)[keyof typeof RequestKind];
 
-/** Shifted, the numbers index an array. */
+/** Opcodes are offset by this value to index an array. */
 const OPCODE_MIN = OpCode.closeSession;
 const OPCODE_MAX = OpCode.filteredListWithStatsAndData;
 
@@ -46,7 +46,7 @@ export class OperationTable implements WriteLookup {
   readonly #multi: Multi;
   readonly #speaksKeeper: boolean;
 
-  /** `keeper` is null on a server that speaks none of Keeper's operations to its clients. */
+  /** `keeper` is null if the server does not offer Keeper's operations to its clients. */
   constructor(keeper: KeeperNodes | null) {
     this.#writes = emptySlots();
     this.#reads = emptySlots();
@@ -82,19 +82,19 @@ export class OperationTable implements WriteLookup {
     return isThere ? this.#reads[opcode - OPCODE_MIN] : undefined;
   }
 
-  /** What it is when a client sends it on its own. */
+  /** Classifies the opcode of a client's top-level request. */
   kindOf(opcode: number): RequestKind {
     const isThere = opcode >= OPCODE_MIN && opcode <= OPCODE_MAX;
     return (isThere && this.#kinds[opcode - OPCODE_MIN]) || RequestKind.UNKNOWN;
   }
 
-  /** All that there are, for whoever describes them; a number may be that of a read and a write. */
+  /** Returns all operations, for documentation. An opcode may be both a read and a write. */
   facts(): readonly (ReadOperation | WriteOperation | OperationFacts)[] {
     const found = [...this.#reads, ...this.#writes].filter((op) => op !== undefined);
     return [...PEER_OPERATIONS, ...found];
   }
 
-  /** Whether a client may send it on its own. */
+  /** Whether a client may send the opcode as a top-level request. */
   isKnown(opcode: number): boolean {
     if (this.findRead(opcode) !== undefined) return true;
     const admission = this.find(opcode)?.admission;
@@ -105,24 +105,24 @@ export class OperationTable implements WriteLookup {
     return this.#speaksKeeper || !isKeeperOp(opcode);
   }
 
-  /** True of what the servers send among themselves, too. */
+  /** Also true for the writes that only servers send. */
   isWrite(opcode: number): boolean {
     const op = this.find(opcode);
     return op !== undefined && op.admission !== 'sub';
   }
 
-  /** That of the transactions of a type. */
+  /** Returns the operation that applies transactions of this type. */
   findLogged(type: number): WriteOperation | undefined {
     const isThere = type >= OPCODE_MIN && type <= OPCODE_MAX;
     return isThere ? this.#logged[type - OPCODE_MIN] : undefined;
   }
 
-  /** Of the body at the reader's cursor, which may be no body at all. */
+  /** Examines the body at the reader's cursor, which may be malformed. */
   wantsEphemeral(opcode: number, r: JuteReader): boolean {
     return this.#multi.wantsEphemeral(opcode, r);
   }
 
-  /** Of the body at the reader's cursor, as a client of this server may send it. */
+  /** Checks the multi at the reader's cursor against what this server's clients may send. */
   formOfMulti(r: JuteReader): MultiForm {
     return this.#multi.judge(r);
   }

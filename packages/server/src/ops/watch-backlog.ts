@@ -20,7 +20,7 @@ export interface Firing {
   readonly type: number;
   readonly path: string;
   readonly zxid: number;
-  /** What READ is checked against; null lets nobody through. */
+  /** The ACL for the READ check; null denies everyone. */
   readonly acl: readonly Acl[] | null;
   readonly site: WatchSite;
 }
@@ -28,15 +28,15 @@ export interface Firing {
 interface Cursor {
   hasLeft: boolean;
   readonly watcherId: number;
-  /** Number of the first change that it has not been told of. */
+  /** The number of the first change not yet delivered to the watcher. */
   next: number;
 }
 
-/** Costs in units of about 25 ns: a look-up, an event, the write that a told watcher causes. */
+/** Costs in units of about 25 ns: a lookup, an event, and the write to a notified watcher. */
 const LOOK_COST = 1;
 const EVENT_COST = 16;
 const WRITE_COST = 300;
-/** Of one turn: about a fifth of a millisecond, and three times that in code that is cold. */
+/** The budget of one turn: about 0.2 ms, or three times that in cold code. */
 const TURN_COST = 8_000;
 /** If a round takes longer than this, its budget per turn doubles, repeatedly up to a limit. */
 const PATIENCE_MS = 1000;
@@ -44,14 +44,14 @@ const DOUBLINGS_MAX = 6;
 const PROBED_CHANGES = 256;
 /** For a watcher of few paths, changes are looked up by watch, unless more than this many match. */
 const COLLECTED_MAX = 4096;
-/** With its site and its place in the index. */
+/** The memory of one change, including its site and its index entry. */
 const FIRING_BYTES = 400;
 
 export class WatchBacklog {
   readonly #watches: WatchTable;
   readonly #tell: (watcherId: number, firing: Firing) => void;
   readonly #costMax: number;
-  /** What this turn still has for watchers that ask. */
+  /** The budget left in this turn for watchers that need to catch up. */
   #costLeft: number;
   readonly #cursors = new Map<number, Cursor>();
   /** Changes from number `#first` on. */
@@ -61,13 +61,13 @@ export class WatchBacklog {
   /** Numbers of changes by the path refs of their sites, up to `#indexedTo`. */
   readonly #byRef = new Map<number, number[]>();
   #indexedTo = 0;
-  /** The round in progress tells everybody of what is before `#goal`. */
+  /** The current round, which delivers all changes before `#goal` to all watchers. */
   #round: IterableIterator<Cursor> | null = null;
   #current: Cursor | null = null;
   #goal = 0;
   #roundSinceMs = 0;
 
-  /** `costMax`: of one turn. */
+  /** `costMax` is the budget of one turn. */
   constructor(
     watches: WatchTable,
     tell: (watcherId: number, firing: Firing) => void,
@@ -83,7 +83,7 @@ export class WatchBacklog {
     return this.#firings.length === 0;
   }
 
-  /** A watcher from now on: what is in the backlog does not concern it. */
+  /** Adds a watcher. It does not receive the changes that are already in the backlog. */
   join(watcherId: number): void {
     this.#cursors.set(watcherId, { watcherId, next: this.#end, hasLeft: false });
   }
@@ -100,15 +100,15 @@ export class WatchBacklog {
     this.#pathLength += firing.path.length;
   }
 
-  /** On the heap, approximately. */
+  /** The backlog's approximate heap size. */
   get bytes(): number {
     return this.#firings.length * FIRING_BYTES + this.#pathLength;
   }
 
-  /** Tells everybody of everything, whatever that costs. */
+  /** Delivers all pending events, regardless of the budget. */
   flush(): void {
     for (const cursor of this.#cursors.values()) {
-      // A flooded watcher leaves after a few events, before all its changes are collected.
+      // A flooded watcher is disconnected after a few events, before all its changes are collected.
       const probeEnd = Math.min(this.#end, cursor.next + PROBED_CHANGES);
       while (cursor.next < probeEnd && !cursor.hasLeft) this.#meet(cursor, cursor.next++, 0);
       if (!cursor.hasLeft) this.#advance(cursor, Number.POSITIVE_INFINITY);
@@ -124,14 +124,14 @@ export class WatchBacklog {
     return cursor === undefined || cursor.next === this.#end;
   }
 
-  /** Tells the watcher of all that it has missed. */
+  /** Delivers all of the watcher's pending events. */
   catchUp(watcherId: number): void {
     if (this.isEmpty) return;
     const cursor = this.#cursors.get(watcherId);
     if (cursor !== undefined) this.#advance(cursor, Number.POSITIVE_INFINITY);
   }
 
-  /** As `catchUp`, as far as this turn has room for it; false when there is more. */
+  /** Like `catchUp`, within this turn's budget. Returns false if events remain. */
   catchesUp(watcherId: number): boolean {
     if (this.isEmpty) return true;
     const cursor = this.#cursors.get(watcherId);
@@ -142,7 +142,7 @@ export class WatchBacklog {
     return cursor.next === this.#end;
   }
 
-  /** The share of one turn, which ends with this; true when more is left. */
+  /** Does one turn's share of deliveries and ends the turn. Returns true if more remain. */
   work(nowMs: number): boolean {
     this.#costLeft = this.#costMax;
     if (this.isEmpty) return false;
@@ -169,7 +169,7 @@ export class WatchBacklog {
     return this.#costMax * 2 ** Math.max(0, Math.min(doublings, DOUBLINGS_MAX));
   }
 
-  /** Null at the end of the round. */
+  /** Returns null at the end of the round. */
   #nextCursor(nowMs: number): Cursor | null {
     if (this.#round === null) {
       this.#round = this.#cursors.values();
@@ -180,7 +180,7 @@ export class WatchBacklog {
     return done === true ? null : value;
   }
 
-  /** Everybody has been told of what was there when it began. */
+  /** Called when all changes from before the round have been delivered to all watchers. */
   #endRound(): void {
     this.#round = null;
     for (const { path } of this.#firings.splice(0, this.#goal - this.#first)) {
@@ -226,7 +226,7 @@ export class WatchBacklog {
     return cost;
   }
 
-  /** One change and one watcher; what came before it in this turn cost `before`. */
+  /** Delivers one change to one watcher. `before` is the cost so far in this turn. */
   #meet({ watcherId, hasLeft }: Cursor, number: number, before: number): number {
     if (hasLeft) return LOOK_COST;
     const firing = this.#firings[number - this.#first] as Firing;
@@ -235,7 +235,7 @@ export class WatchBacklog {
     return before < EVENT_COST ? EVENT_COST + WRITE_COST : EVENT_COST;
   }
 
-  /** Numbers of the changes that the watches of the watcher meet, in order; null for too many. */
+  /** Returns the numbers of the changes that affect the watcher, in order, or null if too many. */
   #collect({ watcherId, next }: Cursor): number[] | null {
     this.#index();
     const met: number[] = [];

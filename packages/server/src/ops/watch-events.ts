@@ -15,20 +15,20 @@ import type { StateOptions } from './state-options.ts';
 import { WatchBacklog } from './watch-backlog.ts';
 import type { Watcher } from './watcher.ts';
 
-/** Watches of one path that are told at once; and events in one turn. */
+/** The limits for immediate delivery: watches per path, and events per turn. */
 const WATCHES_AT_ONCE_MAX = 128;
 const EVENTS_AT_ONCE_MAX = 256;
 /** The heap has a limit of its own, however much memory there is. */
 const BACKLOG_BYTES_MAX = 256 << 20;
-/** Of a frame, beside the path. */
+/** The size of an event frame without its path. */
 const EVENT_BYTES = 32;
 
-/** What is watched, and who may see it. */
+/** The state that determines which paths are watched and who may read them. */
 export interface WatchedState {
   readonly options: Pick<StateOptions, 'eventsAtOnceMax'>;
   readonly watches: WatchTable;
   readonly tree: DataTree;
-  /** What memory allows for the backlog, and for the output of flushing it. */
+  /** The memory available for the backlog and for the output of flushing it. */
   readonly replyRoomBytes?: number;
   aclOf(ref: number): readonly Acl[] | null;
   permitsRead(acl: readonly Acl[], identities: readonly Id[]): boolean;
@@ -42,22 +42,22 @@ export class WatchEvents {
   /** What is left of `#eventsAtOnceMax` in this turn. */
   #eventsLeft: number;
   #isFlushing = false;
-  /** Of events that flushes have written in this turn. */
+  /** The size of the events that flushes have written in this turn. */
   #flushedBytes = 0;
   #flushedWatcherId = -1;
-  /** Of that watcher's events in this flush which it may not see. */
+  /** The size of the events in this flush that the current watcher may not see. */
   #hiddenBytes = 0;
-  /** Made once, so that a trigger costs no closure; the fields below are its arguments. */
+  /** Created once, so that a trigger allocates no closure. The fields below are its arguments. */
   readonly #visit: (watcherId: number) => void;
   #type = 0;
   #path = '';
   #zxid = 0;
-  /** What READ is checked against; null lets nobody through. */
+  /** The ACL for the READ check; null denies everyone. */
   #acl: readonly Acl[] | null = null;
-  /** The znode whose ACL it is, while nobody needed it; empty when `#acl` is already right. */
+  /** The znode whose ACL is loaded on demand; empty if `#acl` is already set. */
   #aclPath = '';
 
-  /** Told of each watch that fires, by the type of its event. */
+  /** Called with the event type for each watch that fires. */
   onFired: (type: number) => void = () => undefined;
 
   constructor(database: WatchedState) {
@@ -77,7 +77,7 @@ export class WatchEvents {
     this.#backlog.join(watcherId);
   }
 
-  /** Its watches go with it. */
+  /** Removes the watcher and its watches. */
   remove(watcher: Watcher): void {
     const { watcherId } = watcher;
     if (!this.#watchers.delete(watcherId)) return;
@@ -85,17 +85,17 @@ export class WatchEvents {
     this.#database.watches.removeAll(watcherId);
   }
 
-  /** Something is still to be told to somebody. */
+  /** Whether any events are undelivered. */
   get isBehind(): boolean {
     return !this.#backlog.isEmpty;
   }
 
-  /** Tells the watcher of everything that has happened. */
+  /** Delivers all of the watcher's pending events. */
   catchUp(watcher: Watcher): void {
     this.#backlog.catchUp(watcher.watcherId);
   }
 
-  /** As `catchUp`, as far as this turn has room for it; false when there is more. */
+  /** Like `catchUp`, within this turn's budget. Returns false if events remain. */
   catchesUp(watcher: Watcher): boolean {
     return this.#backlog.catchesUp(watcher.watcherId);
   }
@@ -104,7 +104,7 @@ export class WatchEvents {
     return this.#backlog.isCaughtUp(watcher.watcherId);
   }
 
-  /** Once a turn: a share of what is still to be told. True when more is left. */
+  /** Call once per turn to deliver part of the backlog. Returns true if more remains. */
   work(nowMs: number): boolean {
     this.#eventsLeft = this.#eventsAtOnceMax;
     this.#flushedBytes = 0;
@@ -117,7 +117,7 @@ export class WatchEvents {
     this.#childrenChanged(path, zxid);
   }
 
-  /** `acl` is the last one that the znode had; null when nobody knows it. */
+  /** `acl` is the znode's last ACL, or null if it is unknown. */
   deleted(path: string, acl: readonly Acl[] | null, zxid: number): void {
     if (this.#isIdle) return;
     this.#trigger(EventType.NODE_DELETED, path, zxid, acl, '');
@@ -153,7 +153,9 @@ export class WatchEvents {
     this.#acl = null;
   }
 
-  /** False when it is too much for this turn, or when others have to be told of something first. */
+  /**
+   * Returns false if this exceeds the turn's budget, or if earlier events must be delivered first.
+   */
   #tellNow(): boolean {
     if (!this.#backlog.isEmpty) return false;
     const watchesMax = Math.min(this.#eventsLeft, WATCHES_AT_ONCE_MAX);
@@ -163,7 +165,7 @@ export class WatchEvents {
   #tellLater(): void {
     const site = this.#database.watches.site(this.#type, this.#path);
     if (site === null) return;
-    // The ACL of this moment counts, whenever the watchers are told.
+    // The current ACL applies, even if the events are delivered later.
     if (this.#aclPath !== '') this.#loadAcl();
     const acl = this.#acl;
     this.#backlog.add({ type: this.#type, path: this.#path, zxid: this.#zxid, acl, site });
@@ -200,7 +202,7 @@ export class WatchEvents {
     if (this.#isFlushing) this.#countFlushed(watcher, EVENT_BYTES + path.length, isVisible);
   }
 
-  /** Events that an ACL hides take as long as others. A flush takes one watcher after another. */
+  /** Events hidden by an ACL take as long as others. A flush handles one watcher at a time. */
   #countFlushed(watcher: Watcher, bytes: number, isVisible: boolean): void {
     if (watcher.watcherId !== this.#flushedWatcherId) this.#hiddenBytes = 0;
     this.#flushedWatcherId = watcher.watcherId;

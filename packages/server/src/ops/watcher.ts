@@ -9,16 +9,16 @@ import type { Id, JuteWriter } from '@zabra/protocol';
 export interface Watcher {
   /** Unique among the connections of this server. */
   readonly watcherId: number;
-  /** What the connection is authenticated as now: events are filtered by it at delivery. */
+  /** The connection's current identities, by which events are filtered at delivery. */
   readonly identities: readonly Id[];
-  /** It has asked what this server has of ClickHouse Keeper: it is a client of that kind. */
+  /** Whether the client has queried this server's Keeper features, and so is a Keeper client. */
   speaksKeeper: boolean;
   /**
-   * One event, to be sent before any reply that shows its effect. `zxid` is the transaction's, or
-   * ZXID_NONE for an event that setWatches made up. Must not call back into the state.
+   * Queues an event, which must be sent before any reply that shows its effect. `zxid` is the
+   * transaction's, or ZXID_NONE for a synthetic event from setWatches. Must not re-enter the state.
    */
   onWatchEvent(type: number, path: string, zxid: number): void;
-  /** Memory cannot hold more events. True if it has many waiting, and is disconnected for that. */
+  /** Called when memory is full. Disconnects the watcher and returns true if it has many events. */
   closeIfFlooded?(hiddenBytes: number): boolean;
   /**
    * Appends immutable bytes to the reply in `w` by reference. False if that is not possible: the

@@ -1,6 +1,6 @@
 /**
- * Watches: what fires, for whom, in which order, and what is left afterwards (client-protocol.md 11
- * and traps 16, 43 to 54).
+ * Tests which watches fire, for whom, in which order, and which remain afterwards
+ * (client-protocol.md 11 and traps 16, 43 to 54).
  */
 
 import assert from 'node:assert/strict';

@@ -13,9 +13,9 @@ import { TreeLoader } from '../tree/tree-loader.ts';
 import { type Database, treeBytesOf } from './database.ts';
 import type { TreeTrace } from './tree-trace.ts';
 
-/** A StateStream that knows which transactions it holds. */
+/** A StateStream with the zxid of its state. */
 export class StateBody extends StateStream {
-  /** Of the last transaction in it. */
+  /** The zxid of the last transaction included. */
   readonly zxid: number;
 
   constructor(database: Database, zxid: number) {
@@ -27,7 +27,7 @@ export class StateBody extends StateStream {
 export interface LoadOwner {
   readonly released: TreeTrace | null;
   readonly writtenSince: number;
-  /** The database holds another state now, that after `zxid`. */
+  /** Called when the database has been replaced with the state at `zxid`. */
   onInstalled(zxid: number, digestZxid: number): void;
 }
 
@@ -51,17 +51,17 @@ export class StateLoad {
     return this.#loader.ended;
   }
 
-  /** Memory of what was loaded so far. */
+  /** The memory used by the data loaded so far. */
   get bytes(): number {
     return treeBytesOf(this.#tree);
   }
 
-  /** Why the bytes cannot be a state; null so far. */
+  /** Why the input is invalid; null if no error has been found yet. */
   get error(): string | null {
     return this.#loader.error;
   }
 
-  /** Bytes consumed of buffer[start, end): all of them, unless the body ended or failed. */
+  /** Returns the number of bytes consumed: all, unless the body ends earlier or is invalid. */
   push(buffer: Uint8Array, start: number, end: number): number {
     return this.#loader.push(buffer, start, end);
   }
@@ -87,12 +87,12 @@ export class StateLoad {
     );
   }
 
-  /** Of what was loaded; halves are int32. */
+  /** The digest of the loaded tree. Its halves are int32. */
   get digest(): { readonly hi: number; readonly lo: number } {
     return { hi: this.#tree.digestHi | 0, lo: this.#tree.digestLo | 0 };
   }
 
-  /** Whether a znode that was loaded shows a transaction strictly between the two. */
+  /** Whether any loaded znode was changed by a transaction strictly between the two zxids. */
   hasChangeBetween(afterZxid: number, beforeZxid: number): boolean {
     const { nodes } = this.#tree;
     const isBetween = (zxid: number): boolean =>
@@ -106,9 +106,9 @@ export class StateLoad {
   }
 
   /**
-   * The state is what was loaded, after transaction `zxid`; quota usage is counted afresh. Digests
-   * of transactions are compared only past `digestZxid`: the snapshots of a Java server are ahead
-   * of their names.
+   * Installs the loaded state at `zxid` and recomputes quota usage. Transaction digests are
+   * compared only after `digestZxid`, because a Java server's snapshots may be ahead of their
+   * names.
    */
   install(zxid: number, digestZxid = zxid): void {
     assert(this.ended && !this.#isOver, 'Cannot install an incomplete state');
@@ -117,7 +117,7 @@ export class StateLoad {
     this.#owner.onInstalled(zxid, digestZxid);
   }
 
-  /** Gives up; what was loaded is dropped. */
+  /** Aborts the load and discards its data. */
   abandon(): void {
     if (this.#isOver) return;
     this.#isOver = true;

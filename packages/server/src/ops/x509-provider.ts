@@ -16,7 +16,7 @@ export class X509Provider implements AuthProvider {
   readonly isAuthenticating = true;
   readonly #superUser: string;
 
-  /** `superUser`: a subject that every ACL of the scheme means; empty is nobody. */
+  /** `superUser` is a subject that matches every ACL of this scheme, or empty for none. */
   constructor(superUser: string) {
     this.#superUser = superUser;
   }

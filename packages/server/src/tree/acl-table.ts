@@ -10,24 +10,24 @@
 
 import { type Acl, assert, OPEN_ACL_UNSAFE } from '@zabra/protocol';
 
-/** The open ACL of the built-in znodes, which no table of a snapshot lists. */
+/** The id of the built-in znodes' open ACL, which is never in a snapshot's ACL table. */
 export const ACL_ID_OPEN = -1;
 
 export class AclTable {
-  /** Key of the list to its id. */
+  /** Maps a list's key to its id. */
   readonly #ids = new Map<string, number>();
-  /** By id; undefined for a free slot, and for a list that a damaged snapshot did not bring. */
+  /** Lists by id; undefined for a free slot, or for a list missing from a damaged snapshot. */
   readonly #acls: (readonly Acl[] | undefined)[] = [undefined];
-  /** By id: records that name the list. */
+  /** Reference counts by id. */
   readonly #counts: number[] = [0];
   readonly #free: number[] = [];
-  /** The list that came last and its id: creates of one client bring the same object again. */
+  /** Caches the last list and its id, because a client's creates pass the same object again. */
   #lastAcl: readonly Acl[] | undefined;
   #lastId = 0;
   #textBytes = 0;
   #entryCount = 0;
 
-  /** Lists in use. */
+  /** The number of lists in use. */
   get size(): number {
     return this.#ids.size;
   }
@@ -37,12 +37,12 @@ export class AclTable {
     return this.#textBytes;
   }
 
-  /** Entries of all lists. */
+  /** The total number of entries in all lists. */
   get entryCount(): number {
     return this.#entryCount;
   }
 
-  /** Undefined when nobody knows the list of that id: a damaged snapshot. */
+  /** Returns undefined if the list was missing from a damaged snapshot. */
   get(id: number): readonly Acl[] | undefined {
     return id === ACL_ID_OPEN ? OPEN_ACL_UNSAFE : this.#acls[id];
   }
@@ -76,7 +76,7 @@ export class AclTable {
     if (count === 0) this.#drop(id);
   }
 
-  /** An id without a list, uncounted, for a znode whose list the snapshot lacks. */
+  /** Allocates an id with no list and no references, for a list that the snapshot lacks. */
   reserve(): number {
     return this.#newId(undefined);
   }
@@ -92,7 +92,7 @@ export class AclTable {
     }
   }
 
-  /** Ascending by id; the table must not change meanwhile. */
+  /** Visits the lists in ascending id order. The table must not change during the iteration. */
   forEach(visit: (id: number, acl: readonly Acl[]) => void): void {
     for (let id = 1; id < this.#acls.length; id++) {
       const acl = this.#acls[id];

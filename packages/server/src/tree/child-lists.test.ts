@@ -1,4 +1,4 @@
-/** The bound and the order of eviction of encoded child lists. */
+/** Tests the size limit and the eviction order of the child list cache. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

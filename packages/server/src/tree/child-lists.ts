@@ -9,11 +9,11 @@ import { copyBytes } from '@zabra/protocol';
 /** A shorter list is encoded in a few microseconds. */
 export const CACHED_CHILDREN_MIN = 128;
 export const CHILD_LIST_BYTES_MAX = 16 * 1024 * 1024;
-/** The map's entry and the array's headers, approximately. */
+/** The approximate overhead of the map entry and the array headers. */
 const ENTRY_BYTES = 256;
 
 export class ChildLists {
-  /** By the parent's ref. The order of insertion is the order of use. */
+  /** Lists by parent ref, least recently used first. */
   readonly #lists = new Map<number, Uint8Array>();
   #bytes = 0;
 

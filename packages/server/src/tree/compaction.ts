@@ -11,9 +11,9 @@ import type { Retention } from './retention.ts';
 import { replaceLinks } from './sibling-links.ts';
 import type { ZnodeRecords } from './znode-records.ts';
 
-/** Znodes that one step looks at, at least. */
+/** The minimum number of znodes that one step examines. */
 const STEP_COUNT = 4096;
-/** Each child points to its parent, so a znode with more children than this stays. */
+/** Each child points to its parent, so a znode with more children than this is not moved. */
 const CHILDREN_MAX = 10_000;
 
 export interface CompactionParts {

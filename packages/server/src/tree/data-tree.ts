@@ -29,10 +29,10 @@ import { type PathHash, PLAIN_PATH_HASH } from './path-hash.ts';
 import type { RefsView } from './ref-set.ts';
 import type { TreeReader } from './tree-reader.ts';
 
-/** Default bound on what the oldest reader may keep alive, bytes. */
+/** The default limit on the memory retained for the oldest reader, in bytes. */
 export const RETAINED_BYTES_MAX_DEFAULT = 256 * 1024 * 1024;
 
-/** In the oldest transactions: one more than the parent's cversion is at apply. */
+/** Used by the oldest transaction format: the parent's cversion is incremented on apply. */
 const PARENT_CVERSION_NONE = -1;
 
 const CONFIG_VERSION = -1;
@@ -40,11 +40,13 @@ const CONFIG_AVERSION = -1;
 
 export interface DataTreeOptions {
   readonly digestEnabled: boolean;
-  /** TTL znodes exist. */
+  /** Whether TTL znodes are enabled. */
   readonly extendedTypes: boolean;
-  /** Most that changes may keep alive for the oldest open reader, bytes; beyond, it fails. */
+  /**
+   * The most memory retained for the oldest open reader, in bytes. Above this, the reader fails.
+   */
   readonly retainedBytesMax?: number;
-  /** A seeded one where clients choose the paths. */
+  /** Must be seeded if clients choose the paths. */
   readonly pathHash?: PathHash;
 }
 
@@ -56,7 +58,7 @@ export class DataTree {
   readonly #digest = new TreeDigest();
   readonly #encoded = new EncodedPath();
 
-  /** With the four built-in znodes. */
+  /** Creates a tree with the four built-in znodes. */
   constructor(options: DataTreeOptions) {
     const { digestEnabled, extendedTypes, retainedBytesMax, pathHash } = options;
     this.nodes = new NodeStore(
@@ -72,7 +74,7 @@ export class DataTree {
     this.#addConfigNode(zookeeper);
   }
 
-  /** Halves of the tree digest, uint32 each; 0 when digests are off. */
+  /** The halves of the tree digest, uint32 each; 0 when digests are off. */
   get digestHi(): number {
     return this.#digest.hi;
   }
@@ -184,8 +186,8 @@ export class DataTree {
   }
 
   /**
-   * OK or NONODE; `version` is the one that the znode has afterwards, `contentCrc` the CRC-32 over
-   * path and data where the caller knows it.
+   * Returns OK or NONODE. `version` is the znode's new version, and `contentCrc` is the CRC-32 of
+   * path and data if the caller knows it.
    */
   setData(
     path: string,
@@ -207,7 +209,9 @@ export class DataTree {
     return ErrorCode.OK;
   }
 
-  /** Only the data and dataLength change: quota usage. Nothing when the znode does not exist. */
+  /**
+   * Changes only the data and dataLength, for quota usage. Does nothing if the znode is missing.
+   */
   setDataSilently(path: string, data: Uint8Array): void {
     const { nodes } = this;
     const ref = nodes.find(path);
@@ -218,8 +222,8 @@ export class DataTree {
   }
 
   /**
-   * /zookeeper/config as each member sets it for itself (storage-and-config.md 6.3). It is made
-   * again when a snapshot lacked it, if /zookeeper is there.
+   * Sets /zookeeper/config, which each member updates locally (storage-and-config.md 6.3).
+   * Recreates it if a snapshot lacked it and /zookeeper exists.
    */
   setConfigNode(data: Uint8Array, versionZxid: number, mtimeMs: number): void {
     const parent = this.nodes.find(ZOOKEEPER_PATH);
@@ -228,7 +232,7 @@ export class DataTree {
     this.setData(CONFIG_PATH, data, 0, data.length, CONFIG_VERSION, versionZxid, mtimeMs);
   }
 
-  /** OK or NONODE; `aversion` is the one that the znode has afterwards. */
+  /** Returns OK or NONODE. `aversion` is the znode's new ACL version. */
   setAcl(path: string, acl: readonly Acl[], aversion: number): number {
     const { nodes } = this;
     const ref = nodes.find(path);
@@ -246,7 +250,9 @@ export class DataTree {
     return this.#owned.ephemerals.get(ownerHi, ownerLo)?.size ?? 0;
   }
 
-  /** The visitor may change the tree: it gets what was there at the call. */
+  /**
+   * Visits the ephemerals that existed at the time of the call. The visitor may change the tree.
+   */
   forEachEphemeral(ownerHi: number, ownerLo: number, visit: (path: string) => void): void {
     const paths: string[] = [];
     this.#owned.ephemerals.get(ownerHi, ownerLo)?.forEach((ref) => {
@@ -255,7 +261,7 @@ export class DataTree {
     for (const path of paths) visit(path);
   }
 
-  /** The sessions with ephemerals; continues while the tree changes. */
+  /** Yields the sessions that own ephemerals. The tree may change during the iteration. */
   ephemeralOwners(): IterableIterator<readonly [ownerHi: number, ownerLo: number]> {
     return this.#owned.ephemerals.keys();
   }
@@ -289,9 +295,9 @@ export class DataTree {
     return this.#owned.ttls;
   }
 
-  // The whole.
+  // Whole-tree operations.
 
-  /** A reader of the tree as it is now. */
+  /** Opens a reader of the tree's current state. */
   openReader(): TreeReader {
     return this.nodes.openReader();
   }
@@ -302,8 +308,8 @@ export class DataTree {
   }
 
   /**
-   * A znode of a snapshot, whose parent is there: its StatPersisted is at `statStart` of `view`,
-   * the view of `buffer`. `aclId` is counted here.
+   * Adds a znode from a snapshot; its parent must exist. Its StatPersisted is at `statStart` in
+   * `view`, a view of `buffer`. Increments the reference count of `aclId`.
    */
   loadNode(
     parent: number,
@@ -334,7 +340,7 @@ export class DataTree {
     return ref;
   }
 
-  /** Only one may be in progress. */
+  /** Only one compaction may be in progress. */
   beginCompaction(): Compaction {
     const { nodes } = this;
     return nodes.beginCompaction((from, to) => {
@@ -347,7 +353,7 @@ export class DataTree {
   /** Open readers fail; nothing may be called after this. */
   dispose(): void {
     this.nodes.dispose();
-    // Walks that continue find nothing more.
+    // Iterations that are still running find no more znodes.
     this.#owned.clear();
     this.childLists.clear();
   }

@@ -1,6 +1,4 @@
-/**
- * The tree digest against values that Apache's servers computed, and its arithmetic modulo 2^64.
- */
+/** Tests the tree digest against values from Apache servers, and its arithmetic modulo 2^64. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -7,18 +7,18 @@
 
 import { crc32, utf8Encode } from '@zabra/protocol';
 
-/** Stands for the CRC-32 over path and data that nobody has computed yet. */
+/** Marks a CRC-32 of path and data that has not been computed yet. */
 export const CRC_UNKNOWN = -1;
 
 const UINT32_SPAN = 0x100000000;
 
-/** Offsets in a Stat of what the node digest reads, bytes. */
+/** Byte offsets of the Stat fields that the node digest covers. */
 const CTIME = 16;
 const DATA_LENGTH = 52;
 const PZXID = 60;
 const STAT_END = 68;
 
-/** Below it each server changes data on its own. */
+/** Each server changes the data under this prefix locally. */
 const UNDIGESTED_PREFIX = utf8Encode('/zookeeper/');
 
 /** True when the path buffer[start, end) counts in the tree digest; the root is the empty path. */
@@ -32,8 +32,8 @@ export function isDigested(buffer: Uint8Array, start: number, end: number): bool
 }
 
 /**
- * The node digest from the CRC-32 over path and data, and from the Stat at `offset`: czxid, mzxid,
- * pzxid, ctime, mtime, version, cversion, aversion, ephemeralOwner, as they are stored.
+ * Computes the node digest from the CRC-32 of path and data, and from the stored values of the Stat
+ * at `offset`: czxid, mzxid, pzxid, ctime, mtime, version, cversion, aversion, ephemeralOwner.
  */
 export function nodeDigestOf(contentCrc: number, bytes: Uint8Array, offset: number): number {
   let crc = crc32(bytes, offset, offset + CTIME, contentCrc);
@@ -42,7 +42,7 @@ export function nodeDigestOf(contentCrc: number, bytes: Uint8Array, offset: numb
 }
 
 export class TreeDigest {
-  /** Halves, uint32 each. */
+  /** The halves of the digest, uint32 each. */
   hi = 0;
   lo = 0;
 

@@ -9,7 +9,7 @@
 
 import { copyInto, EMPTY_BYTES } from '@zabra/protocol';
 
-/** What a buffer and its bookkeeping take beside its content, about, bytes. */
+/** The approximate overhead of a buffer and its bookkeeping, in bytes. */
 const OVERHEAD_BYTES = 200;
 
 export class Extents {
@@ -22,7 +22,7 @@ export class Extents {
     return this.#bytes;
   }
 
-  /** The number of a copy of buffer[start, end), counted once. */
+  /** Stores a copy of buffer[start, end) with one reference, and returns its id. */
   add(buffer: Uint8Array, start: number, end: number): number {
     const extent = new Uint8Array(end - start);
     copyInto(extent, 0, buffer, start, end);
@@ -37,7 +37,7 @@ export class Extents {
     return this.#extents[id] as Uint8Array;
   }
 
-  /** True when more than one record has it. */
+  /** Whether more than one record refers to the extent. */
   isShared(id: number): boolean {
     return (this.#counts[id] as number) > 1;
   }

@@ -1,4 +1,4 @@
-/** The tracked sizes of child lists against the lists themselves, also after a snapshot. */
+/** Compares the tracked sizes of child lists with the actual lists, also after a snapshot. */
 
 import assert from 'node:assert/strict';
 import { it } from 'node:test';

@@ -9,25 +9,25 @@
  * reaches this many bytes. An unmeasured list is less than ten times this size, whatever its names.
  */
 const MEASURED_BYTES_MIN = 16 * 1024;
-/** Before each name in a reply. */
+/** The length prefix of each name in a reply. */
 const LENGTH_BYTES = 4;
 
 /** The largest stored cversion: the sequence counter of a parent stops here. */
 export const SEQUENCE_MAX = 0x7fffffff;
-/** Less than one percent of it. */
+/** Counters are tracked from this value, which is below one percent of the maximum. */
 const SEQUENCE_TRACKED_MIN = 1 << 24;
 
 export interface Children {
   childCount(ref: number): number;
-  /** 0 for none. */
+  /** Returns 0 if the znode has no children. */
   firstChild(ref: number): number;
   nextSibling(ref: number): number;
-  /** Of the last part of its path. */
+  /** The length of the last path component. */
   nameBytes(ref: number): number;
 }
 
 export class LargeParents {
-  /** Bytes that the names of the children take in a reply, by ref. */
+  /** The encoded size of each child list in a reply, by parent ref. */
   readonly listBytes = new Map<number, number>();
   /** Refs of the znodes with a high counter. */
   readonly sequences = new Set<number>();
@@ -43,7 +43,7 @@ export class LargeParents {
     return longest;
   }
 
-  /** `ref` is among the children of `parent` now. */
+  /** Called after `ref` has become a child of `parent`. */
   onInserted(parent: number, ref: number): void {
     const nodes = this.#nodes;
     const entryBytes = LENGTH_BYTES + nodes.nameBytes(ref);

@@ -6,7 +6,7 @@
  */
 
 export class LongMap<V> {
-  /** By the high half, then by the low half. */
+  /** Keyed by the high half, then by the low half. */
   readonly #byHi = new Map<number, Map<number, V>>();
   #size = 0;
 
@@ -32,7 +32,7 @@ export class LongMap<V> {
     byLo.set(lo, value);
   }
 
-  /** False when there was nothing. */
+  /** Returns false if the key was absent. */
   remove(hi: number, lo: number): boolean {
     const byLo = this.#byHi.get(hi);
     if (byLo === undefined || !byLo.delete(lo)) return false;
@@ -41,21 +41,21 @@ export class LongMap<V> {
     return true;
   }
 
-  /** The map must not change meanwhile. */
+  /** The map must not change during the iteration. */
   forEach(visit: (hi: number, lo: number, value: V) => void): void {
     for (const [hi, byLo] of this.#byHi) {
       for (const [lo, value] of byLo) visit(hi, lo, value);
     }
   }
 
-  /** Continues while the map changes. */
+  /** The map may change during the iteration. */
   *keys(): Generator<readonly [hi: number, lo: number]> {
     for (const [hi, byLo] of this.#byHi) {
       for (const lo of byLo.keys()) yield [hi, lo];
     }
   }
 
-  /** Continues while the map changes. */
+  /** The map may change during the iteration. */
   *values(): Generator<V> {
     for (const byLo of this.#byHi.values()) yield* byLo.values();
   }

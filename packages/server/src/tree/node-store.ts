@@ -56,7 +56,7 @@ export class NodeStore {
   readonly #records: ZnodeRecords;
   readonly #index: PathIndex;
   readonly #hash: PathHash;
-  /** Copies and deleted records that are still held for readers, or not given back yet. */
+  /** Copies and deleted records that are retained for readers or not yet freed. */
   readonly retention: Retention;
   readonly large: LargeParents = new LargeParents(this);
   readonly #acls: AclTable;
@@ -74,12 +74,12 @@ export class NodeStore {
     this.retention = new Retention(this.#records, retainedBytesMax);
   }
 
-  /** Znodes, the root among them. */
+  /** The number of znodes, including the root. */
   get count(): number {
     return this.#count;
   }
 
-  /** Of all paths and data. */
+  /** The total size of all paths and data. */
   get contentBytes(): number {
     return this.#pathBytes + this.#dataBytes;
   }
@@ -88,30 +88,30 @@ export class NodeStore {
     return this.#pathBytes;
   }
 
-  /** 0 only in a tree that is being loaded. */
+  /** The root's ref; 0 only while the tree is being loaded. */
   get root(): number {
     return this.#root;
   }
 
-  /** Held by slabs, extents and index. */
+  /** The memory held by slabs, extents and the index. */
   get bytes(): number {
     return this.#records.bytes + this.#index.bytes;
   }
 
-  /** Of these, in free blocks of slabs. */
+  /** The part of `bytes` that is in free slab blocks. */
   get freeBytes(): number {
     return this.#records.slabs.freeBytes;
   }
 
   // Lookup.
 
-  /** 0 when there is no such znode. */
+  /** Returns the znode's ref, or 0 if it does not exist. */
   find(path: string): number {
     const { bytes, length } = this.#encoded.set(path);
     return this.findBytes(bytes, 0, length);
   }
 
-  /** The same for the path buffer[start, end) in UTF-8. */
+  /** Like `find`, for the UTF-8 path in buffer[start, end). */
   findBytes(buffer: Uint8Array, start: number, end: number): number {
     if (end - start <= 1 && (end === start || buffer[start] === SLASH)) return this.#root;
     return this.#index.find(this.#hash.of(buffer, start, end), buffer, start, end);
@@ -126,12 +126,12 @@ export class NodeStore {
     return ref === this.#root ? '/' : this.#records.pathFrom(ref, 0);
   }
 
-  /** Of the last part of the path; not for the root. */
+  /** The length of the last path component. Not valid for the root. */
   nameBytes(ref: number): number {
     return this.#records.pathBytes(ref) - this.#records.pathBytes(this.parent(ref)) - 1;
   }
 
-  /** 0 for the root. */
+  /** Returns 0 for the root. */
   parent(ref: number): number {
     return this.#records.word(ref, PARENT);
   }
@@ -162,7 +162,7 @@ export class NodeStore {
     return this.#records.statInt(ref, VERSION);
   }
 
-  /** The stored value: creations below the znode. */
+  /** The stored cversion, which counts only creations of children. */
   cversion(ref: number): number {
     return this.#records.statInt(ref, CVERSION);
   }
@@ -171,7 +171,7 @@ export class NodeStore {
     return this.#records.statInt(ref, AVERSION);
   }
 
-  /** Halves of the stored ephemeralOwner. */
+  /** The halves of the stored ephemeralOwner. */
   ownerHi(ref: number): number {
     return this.#records.statInt(ref, OWNER);
   }
@@ -188,24 +188,24 @@ export class NodeStore {
     return this.#records.aclId(ref);
   }
 
-  /** -1 for null data. */
+  /** Returns -1 for null data. */
   dataBytes(ref: number): number {
     return this.#records.dataBytes(ref);
   }
 
-  /** CRC-32 over path and data, from which the node digest continues; 0 without a digest. */
+  /** The CRC-32 of path and data, on which the node digest builds; 0 if there is no digest. */
   contentCrc(ref: number): number {
     return this.#records.word(ref, CONTENT_CRC);
   }
 
-  /** A uint32; 0 when digests are off or the znode does not count. */
+  /** A uint32; 0 if digests are off or the znode is excluded from the tree digest. */
   nodeDigest(ref: number): number {
     return this.#records.nodeDigest(ref);
   }
 
   // Output.
 
-  /** A buffer of jute: length, -1 for null, and bytes. */
+  /** Writes the data as a jute buffer: the length (-1 for null), then the bytes. */
   writeData(ref: number, w: JuteWriter): void {
     this.#records.writeData(ref, w);
   }
@@ -220,7 +220,7 @@ export class NodeStore {
     writeStatPersisted(this.#records, ref, w);
   }
 
-  /** A vector of the children's names, oldest first. */
+  /** Writes a vector of the children's names, oldest first. */
   writeChildren(ref: number, w: JuteWriter): void {
     const nameStart = this.#records.pathBytes(ref) + 1;
     w.int(this.childCount(ref));
@@ -229,7 +229,7 @@ export class NodeStore {
     }
   }
 
-  /** The last part of the znode's path. */
+  /** Writes the last component of the znode's path. */
   writeName(ref: number, w: JuteWriter): void {
     this.#records.writePathFrom(ref, this.#records.pathBytes(this.parent(ref)) + 1, w);
   }
@@ -242,7 +242,7 @@ export class NodeStore {
     }
   }
 
-  /** The znode itself and all below it, parents before children; no change meanwhile. */
+  /** Visits the znode and its descendants, parents first. The visitor must not change the tree. */
   forEachInSubtree(ref: number, visit: (ref: number) => void): void {
     const records = this.#records;
     let at = ref;
@@ -254,14 +254,14 @@ export class NodeStore {
     }
   }
 
-  /** 0 for a znode without children. */
+  /** Returns 0 for a znode without children. */
   firstChild(ref: number): number {
-    // Those that a reader still needs may be many.
+    // Avoids scanning the deleted children retained for readers, which may be many.
     if (this.childCount(ref) === 0) return 0;
     return this.#skipGhosts(this.#records.word(ref, FIRST_CHILD));
   }
 
-  /** 0 for the last. */
+  /** Returns 0 for the last sibling. */
   nextSibling(ref: number): number {
     return this.#skipGhosts(this.#records.word(ref, NEXT));
   }
@@ -273,8 +273,8 @@ export class NodeStore {
   // Changes.
 
   /**
-   * A new znode below `parent`, 0 for the root itself. Its Stat is 0 but for dataLength; its path
-   * must not be there; `aclId` is retained for it.
+   * Inserts a znode under `parent`, which is 0 for the root. Its Stat is zero except for
+   * dataLength. The path must not exist, and the caller must have retained `aclId`.
    */
   insert(
     parent: number,
@@ -319,7 +319,7 @@ export class NodeStore {
     this.retention.onDeleted(ref);
   }
 
-  /** The first Stat of a new znode. */
+  /** Initializes the Stat of a new znode. */
   setCreated(ref: number, zxid: number, timeMs: number, ownerHi: number, ownerLo: number): void {
     const records = this.#records;
     this.#setZxid(ref, CZXID, zxid);
@@ -330,13 +330,13 @@ export class NodeStore {
     records.setStatLong(ref, OWNER, ownerHi, ownerLo);
   }
 
-  /** The first Stat of a znode of a snapshot: the StatPersisted at `position`. */
+  /** Initializes the Stat of a loaded znode from the StatPersisted at `position`. */
   setLoaded(ref: number, source: DataView, position: number): void {
     loadStatPersisted(this.#records, ref, source, position);
     this.large.onCversion(ref, this.cversion(ref));
   }
 
-  /** `contentCrc`: over path and data where it is known, else CRC_UNKNOWN. */
+  /** `contentCrc` is the CRC-32 of path and data, or CRC_UNKNOWN. */
   changeData(
     ref: number,
     data: Uint8Array,
@@ -372,14 +372,14 @@ export class NodeStore {
     this.#records.setStatInt(ref, AVERSION, aversion);
   }
 
-  /** `aclId` is retained for the znode already. */
+  /** The caller must have retained `aclId`. */
   changeAcl(ref: number, aclId: number): void {
     this.retention.beforeChange(ref);
     this.#acls.release(this.aclId(ref));
     this.#records.setWord(ref, ACL_ID, aclId);
   }
 
-  /** Only one may be in progress. */
+  /** Only one compaction may be in progress. */
   beginCompaction(onMoved: (from: number, to: number) => void): Compaction {
     const [records, index, hash] = [this.#records, this.#index, this.#hash];
     const onEach = (from: number, to: number): void => {
@@ -389,7 +389,7 @@ export class NodeStore {
     return new Compaction({ records, index, hash, retention: this.retention, onMoved: onEach });
   }
 
-  /** Readers fail; nothing of this may be used any more. */
+  /** Open readers fail, and the store must not be used afterwards. */
   dispose(): void {
     this.retention.failAll();
     this.#records.slabs.dispose();

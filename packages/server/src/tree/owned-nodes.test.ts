@@ -1,6 +1,4 @@
-/**
- * Kinds of znodes by their stored owner, and the sets of znodes that an owner has.
- */
+/** Tests how the stored owner determines a znode's kind, and the sets of znodes by owner. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -11,7 +11,7 @@ import { RefSet } from './ref-set.ts';
 export class OwnedNodes {
   readonly containers = new RefSet();
   readonly ttls = new RefSet();
-  /** By owner; no set is empty. */
+  /** Ephemerals by owner. No set is empty. */
   readonly ephemerals = new LongMap<RefSet>();
   readonly #extendedTypes: boolean;
 
@@ -33,7 +33,7 @@ export class OwnedNodes {
     else if (kind === NodeKind.EPHEMERAL) this.#removeEphemeral(ref, ownerHi, ownerLo);
   }
 
-  /** Nothing is owned any more. */
+  /** Empties all indexes. */
   clear(): void {
     this.containers.clear();
     this.ttls.clear();

@@ -19,16 +19,16 @@ const BITS_OFF_MAX = 4;
 
 export class PathHash {
   readonly #seed: number;
-  /** Odd, so that no step loses anything. */
+  /** Odd, so that multiplication loses no information. */
   readonly #multiplier: number;
 
-  /** Any two numbers of 32 bits. */
+  /** Accepts any two 32-bit numbers. */
   constructor(seed: number, multiplier: number) {
     this.#seed = seed | 0;
     this.#multiplier = multiplier | 1;
   }
 
-  /** Of buffer[start, end), as an int32. */
+  /** Returns the hash of buffer[start, end) as an int32. */
   of(buffer: Uint8Array, start: number, end: number): number {
     const multiplier = this.#multiplier;
     let hash = this.#seed ^ (end - start);
@@ -55,7 +55,7 @@ export const PLAIN_PATH_HASH = new PathHash(0, MULTIPLIER);
 export function drawPathHash(prng: Prng): PathHash {
   const seed = prng.uint32();
   let multiplier = prng.uint32();
-  // With few bits, or few zeros, it would mix badly.
+  // A multiplier with too few ones or too few zeros would mix badly.
   while (Math.abs(bitCount(multiplier) - HALF_WORD_BITS) > BITS_OFF_MAX) {
     multiplier = prng.uint32();
   }

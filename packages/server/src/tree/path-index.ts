@@ -18,26 +18,26 @@ export interface PathHolder {
 
 const SEGMENT_BITS = 10;
 const SEGMENT_COUNT = 1 << SEGMENT_BITS;
-/** What `forEachIn` counts; an entry stays in its part. */
+/** The number of parts for `forEachIn`. An entry never moves to another part. */
 export const PATH_INDEX_PARTS = SEGMENT_COUNT;
 const SEGMENT_SHIFT = 32 - SEGMENT_BITS;
-/** The bits of the hash that choose the home within a segment, and how many values they have. */
+/** The hash bits that select the home slot within a segment, and their range. */
 const HOME_MASK = (1 << SEGMENT_SHIFT) - 1;
 const HOME_SPAN = 1 << SEGMENT_SHIFT;
 
-/** Slots of a segment with its first entry. */
+/** The initial capacity of a segment. */
 const SLOTS_MIN = 4;
-/** A segment grows beyond three quarters. */
+/** A segment grows when it is more than three quarters full. */
 const LOAD_NUMERATOR = 3;
 const LOAD_DENOMINATOR = 4;
 /** A segment of at least this many slots is halved when less than a quarter is in use. */
 const SHRINK_SLOTS_MIN = 64;
 const SHRINK_DIVISOR = 4;
 
-/** Stands forevery segment without entries: one empty slot. */
+/** Shared by all segments without entries. It has one empty slot. */
 const EMPTY_SEGMENT = new Int32Array(2);
 
-/** Offset of the slot where an entry of `hash` belongs, in words. */
+/** Returns the offset of the home slot for `hash`, in words. */
 function homeOf(hash: number, words: number): number {
   return ((((hash & HOME_MASK) * (words >>> 1)) / HOME_SPAN) | 0) << 1;
 }
@@ -56,7 +56,9 @@ export class PathIndex {
     return this.#bytes;
   }
 
-  /** The ref under the path buffer[start, end), whose hash is `hash`; 0 when there is none. */
+  /**
+   * Returns the ref for the path buffer[start, end), whose hash is `hash`, or 0 if it is absent.
+   */
   find(hash: number, buffer: Uint8Array, start: number, end: number): number {
     const segment = this.#segments[hash >>> SEGMENT_SHIFT] as Int32Array;
     const words = segment.length;
@@ -70,7 +72,7 @@ export class PathIndex {
     }
   }
 
-  /** The entries of one of the `PATH_INDEX_PARTS`; the index must not change meanwhile. */
+  /** Visits the entries in one of the `PATH_INDEX_PARTS`. The visitor must not change the index. */
   forEachIn(part: number, visit: (ref: number) => void): void {
     const segment = this.#segments[part] as Int32Array;
     for (let at = 1; at < segment.length; at += 2) {
@@ -106,7 +108,7 @@ export class PathIndex {
     }
   }
 
-  /** The record of the entry has moved. */
+  /** Updates an entry whose record has moved. */
   replace(hash: number, from: number, to: number): void {
     const segment = this.#segments[hash >>> SEGMENT_SHIFT] as Int32Array;
     segment[offsetOfEntry(segment, hash, from) + 1] = to;
@@ -124,7 +126,7 @@ export class PathIndex {
   }
 }
 
-/** Of an entry that is in the segment, in words. */
+/** Returns the offset of an entry, in words. The entry must be in the segment. */
 function offsetOfEntry(segment: Int32Array, hash: number, ref: number): number {
   let at = homeOf(hash, segment.length);
   while ((segment[at + 1] as number) >>> 0 !== ref) {
@@ -134,7 +136,7 @@ function offsetOfEntry(segment: Int32Array, hash: number, ref: number): number {
   return at;
 }
 
-/** Into the first empty slot from the home on. */
+/** Stores the entry in the first empty slot at or after its home slot. */
 function place(segment: Int32Array, hash: number, ref: number): void {
   const words = segment.length;
   let at = homeOf(hash, words);
@@ -157,7 +159,7 @@ function closeHole(segment: Int32Array, from: number): void {
     const ref = segment[at + 1] as number;
     if (ref === 0) break;
     const home = homeOf(segment[at] as number, words);
-    // The entry may move if its home is not after the hole, seen along the ring up to `at`.
+    // The entry may move unless its home is between the hole and `at`, with wraparound.
     const distance = at >= home ? at - home : at - home + words;
     const gap = at >= hole ? at - hole : at - hole + words;
     if (distance < gap) continue;

@@ -3,15 +3,15 @@
  *
  *   offset bytes
  *    0     68    Stat in wire order, big-endian, but with the stored cversion and ephemeralOwner
- *   68      4    parent           ref; of a copy: the record it was taken of
+ *   68      4    parent           ref; in a copy: ref of the original record
  *   72      4    firstChild       ref
  *   76      4    next             ref of the next sibling, 0 for the last
- *   80      4    prev             ref of the sibling before; for the first: of the last
+ *   80      4    prev             ref of the previous sibling; in the first: ref of the last
  *   84      4    aclId            int32
- *   88      2    pathBytes        or LONG_PATH: then an extent's number stands at the path's place
- *   90      2    units of the block, and flags
- *   92      4    data             where the data is if it is not behind the path
- *   96      4    contentCrc       CRC-32 over path and data; of a retired record: see retention.ts
+ *   88      2    pathBytes        or LONG_PATH: an extent id is then stored instead of the path
+ *   90      2    block size in units, and flags
+ *   92      4    data             location of the data, unless it follows the path
+ *   96      4    contentCrc       CRC-32 of path and data; for retired records, see retention.ts
  *  100      4    epoch            see retention.ts
  *  104      4    older            ref of the copy of an older version, 0 for none
  *  108           path, then data
@@ -47,15 +47,15 @@ export const HEADER_BYTES = 108;
 export const UNITS_MASK = 0x3ff;
 /** The znode has null data, which is not the same as empty data. */
 export const FLAG_NULL_DATA = 0x400;
-/** The znode counts in the tree digest. */
+/** The znode is included in the tree digest. */
 export const FLAG_DIGESTED = 0x800;
 /** The znode is deleted; some reader still needs the record. */
 export const FLAG_GHOST = 0x1000;
 
-/** Longest path inside a record, bytes. */
+/** The longest path that is stored inside a record, in bytes. */
 export const PATH_INLINE_BYTES_MAX = 1024;
 export const LONG_PATH = 0xffff;
 export const EXTENT_ID_BYTES = 4;
 
-/** Longest data inside a block, bytes. */
+/** The longest data that is stored in a slab block, in bytes. */
 export const BLOCK_DATA_BYTES_MAX = 4096;

@@ -15,20 +15,18 @@ const SHRINK_DIVISOR = 8;
 
 const MULTIPLIER = 0x9e3779b1 | 0;
 
-/** A set to look at. */
+/** A read-only view of a set. */
 export interface RefsView {
   readonly size: number;
   has(ref: number): boolean;
-  /** The set must not change meanwhile. */
+  /** The set must not change during the iteration. */
   forEach(visit: (ref: number) => void): void;
-  /**
-   * The members as they are now, with zeros among them: for walks that continue while it changes.
-   */
+  /** Returns a copy of the slots, including empty ones (0), for iterating while the set changes. */
   copySlots(): Uint32Array;
 }
 
 export class RefSet implements RefsView {
-  /** A power of two of slots. */
+  /** The number of slots is a power of two. */
   #slots: Uint32Array = new Uint32Array(SLOTS_MIN);
   #size = 0;
 
@@ -44,7 +42,7 @@ export class RefSet implements RefsView {
     return this.#slots[this.#slotOf(ref)] === ref;
   }
 
-  /** False when it was a member already. */
+  /** Returns false if `ref` was already a member. */
   add(ref: number): boolean {
     const slot = this.#slotOf(ref);
     if (this.#slots[slot] === ref) return false;
@@ -56,7 +54,7 @@ export class RefSet implements RefsView {
     return true;
   }
 
-  /** False when it was no member. */
+  /** Returns false if `ref` was not a member. */
   remove(ref: number): boolean {
     const slot = this.#slotOf(ref);
     if (this.#slots[slot] !== ref) return false;
@@ -68,7 +66,7 @@ export class RefSet implements RefsView {
     return true;
   }
 
-  /** The set must not change meanwhile. */
+  /** The set must not change during the iteration. */
   forEach(visit: (ref: number) => void): void {
     for (let slot = 0; slot < this.#slots.length; slot++) {
       const ref = this.#slots[slot] as number;

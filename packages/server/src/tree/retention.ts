@@ -24,30 +24,30 @@ import { successor, unlinkChild } from './sibling-links.ts';
 import type { ZnodeRecords } from './znode-records.ts';
 
 const EPOCH_MAX = 0xffffffff;
-/** Retired records freed with each change, and in each turn. */
+/** How many retired records are freed per change and per turn. */
 const FREED_PER_CHANGE = 4;
 const FREED_PER_TURN = 2048;
 
-/** What this module needs to see of a reader. */
+/** The part of a reader that this module uses. */
 export interface RetainedReader {
   /** The state it reads is the one at the end of this epoch. */
   readonly epoch: number;
-  /** The record it will look at next, 0 at the end. */
+  /** The next record to read; 0 at the end. */
   cursor: number;
-  /** Set once when what it keeps alive has grown beyond the bound; it is then forgotten. */
+  /** Set when the memory retained for the reader exceeds the limit. The reader is then dropped. */
   failed: boolean;
 }
 
 export class Retention {
   readonly #records: ZnodeRecords;
-  /** The most that the oldest reader may keep alive. */
+  /** The limit on the memory retained for the oldest reader. */
   bytesMax: number;
   #epoch = 1;
-  /** Ascending by epoch; beside each what had been retired when it was opened, bytes. */
+  /** Readers in epoch order, and for each the value of `#retiredBytes` when it was opened. */
   readonly #readers: RetainedReader[] = [];
   readonly #retiredBefore: number[] = [];
   readonly #queue = new RingQueue<number>();
-  /** Retired since the beginning, freed or not, bytes. */
+  /** The total number of bytes ever retired, including those already freed. */
   #retiredBytes = 0;
 
   constructor(records: ZnodeRecords, bytesMax: number) {
@@ -55,22 +55,22 @@ export class Retention {
     this.bytesMax = bytesMax;
   }
 
-  /** The epoch that changes belong to now. */
+  /** The epoch of new changes. */
   get epoch(): number {
     return this.#epoch;
   }
 
-  /** Copies and ghosts that are not freed yet. */
+  /** The number of copies and ghosts that have not been freed yet. */
   get retiredCount(): number {
     return this.#queue.length;
   }
 
-  /** No reader is open, and nothing is left of the last one. */
+  /** Whether no reader is open and all retired records have been freed. */
   get isIdle(): boolean {
     return this.#readers.length === 0 && this.#queue.length === 0;
   }
 
-  /** Ends the epoch; the reader must carry its number. */
+  /** Registers a reader, whose epoch must be the current one, and starts a new epoch. */
   admit(reader: RetainedReader): void {
     assert(this.#epoch < EPOCH_MAX, 'Cannot open a reader: the epoch counter is exhausted');
     assert(reader.epoch === this.#epoch, `Cannot admit a reader of epoch ${reader.epoch}`);
@@ -79,7 +79,7 @@ export class Retention {
     this.#epoch++;
   }
 
-  /** The reader needs nothing any more. */
+  /** Unregisters a reader. */
   dismiss(reader: RetainedReader): void {
     const index = this.#readers.indexOf(reader);
     if (index < 0) return;
@@ -88,12 +88,12 @@ export class Retention {
     this.reclaim();
   }
 
-  /** Every reader fails: the tree ends. */
+  /** Fails all readers when the tree is disposed. */
   failAll(): void {
     while (this.#readers.length > 0) this.#failOldest();
   }
 
-  /** A record that belongs to the current epoch from its birth. */
+  /** Assigns a new record to the current epoch. */
   onCreated(ref: number): void {
     this.#records.setWord(ref, EPOCH, this.#epoch);
     this.reclaim(FREED_PER_CHANGE);
@@ -111,14 +111,14 @@ export class Retention {
     this.reclaim(FREED_PER_CHANGE);
   }
 
-  /** `bytes` of a record now belong to its copies alone. */
+  /** Accounts for `bytes` of a record that only its copies still refer to. */
   onLeft(bytes: number): void {
     if (bytes === 0) return;
     this.#retiredBytes += bytes;
     this.#checkBound();
   }
 
-  /** The record is no part of the tree any more: it is freed, now or later. */
+  /** Frees a deleted record, now or once no reader needs it. */
   onDeleted(ref: number): void {
     const records = this.#records;
     const needed =
@@ -135,7 +135,7 @@ export class Retention {
     this.reclaim(FREED_PER_CHANGE);
   }
 
-  /** The version of the record in a reader's state: itself, a copy, or 0. */
+  /** Returns the version of the record that a reader sees: the record itself, a copy, or 0. */
   version(ref: number, epoch: number): number {
     const records = this.#records;
     if (records.hasFlag(ref, FLAG_GHOST) && records.word(ref, CONTENT_CRC) <= epoch) return 0;
@@ -146,14 +146,14 @@ export class Retention {
     return version;
   }
 
-  /** The reader is done with the record: if it is the only one, changes need no copy. */
+  /** Marks the record as read. If there is no other reader, later changes need no copy. */
   onRead(ref: number): void {
     if (this.#readers.length === 1 && !this.#records.hasFlag(ref, FLAG_GHOST)) {
       this.#records.setWord(ref, EPOCH, this.#epoch);
     }
   }
 
-  /** Frees up to `countMax` retired records that no reader needs; to be called in every turn. */
+  /** Frees up to `countMax` retired records that no reader needs. Call it in every turn. */
   reclaim(countMax = FREED_PER_TURN): void {
     const records = this.#records;
     const oldest = this.#readers[0]?.epoch ?? EPOCH_MAX;
@@ -166,7 +166,7 @@ export class Retention {
     }
   }
 
-  /** True when a reader is open whose state holds a record unchanged since `epoch`. */
+  /** Whether an open reader sees a record that was last changed in `epoch`. */
   #isNeeded(epoch: number): boolean {
     const newest = this.#readers[this.#readers.length - 1];
     return newest !== undefined && newest.epoch >= epoch;
@@ -200,7 +200,7 @@ export class Retention {
     reader.cursor = 0;
   }
 
-  /** Takes the copy out of its record's chain, of which it is the oldest. */
+  /** Unlinks the copy, which is the oldest version in its record's chain. */
   #releaseCopy(copy: number): void {
     const records = this.#records;
     let holder = records.word(copy, PARENT);

@@ -1,6 +1,4 @@
-/**
- * Global sessions and their timeouts, whatever the halves of an id look like.
- */
+/** Tests global sessions and their timeouts, for any values of the two halves of an id. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -7,7 +7,7 @@
 import { LongMap } from './long-map.ts';
 
 export class SessionTable extends LongMap<number> {
-  /** -1 for a session that is not here. */
+  /** Returns -1 for an unknown session. */
   timeoutMs(hi: number, lo: number): number {
     return this.get(hi, lo) ?? -1;
   }

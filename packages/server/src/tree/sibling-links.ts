@@ -21,7 +21,7 @@ export function linkChild(records: ZnodeRecords, parent: number, child: number):
   records.setWord(first, PREV, child);
 }
 
-/** Nothing for a record without a parent. */
+/** Does nothing for a record without a parent. */
 export function unlinkChild(records: ZnodeRecords, child: number): void {
   const parent = records.word(child, PARENT);
   if (parent === 0) return;
@@ -37,7 +37,7 @@ export function unlinkChild(records: ZnodeRecords, child: number): void {
   records.setWord(next === 0 ? first : next, PREV, prev);
 }
 
-/** The record that was at `from` is at `to` now. It has a parent. */
+/** Updates the links to a record that has moved from `from` to `to`. It must have a parent. */
 export function replaceLinks(records: ZnodeRecords, from: number, to: number): void {
   const parent = records.word(to, PARENT);
   const next = records.word(to, NEXT);
@@ -50,8 +50,8 @@ export function replaceLinks(records: ZnodeRecords, from: number, to: number): v
 }
 
 /**
- * The record that follows `ref` and all below it in a walk of parents before children; 0 where that
- * would leave the subtree of `top`, which is 0 for the whole.
+ * Returns the record after the subtree of `ref` in pre-order, or 0 if that is outside the subtree
+ * of `top`. A `top` of 0 means the whole tree.
  */
 export function successor(records: ZnodeRecords, ref: number, top: number): number {
   for (let at = ref; at !== top; at = records.word(at, PARENT)) {

@@ -18,10 +18,10 @@ import { assert, EMPTY_BYTES } from '@zabra/protocol';
 
 export const UNIT_BYTES = 16;
 
-/** Largest block, units. */
+/** The largest block size, in units. */
 export const BLOCK_UNITS_MAX = 512;
 
-/** Up to here there is a size for each number of units. */
+/** Up to this size, every number of units has its own size class. */
 const EXACT_UNITS_MAX = 16;
 const SLAB_BYTES_MIN = 4 * 1024;
 const SLAB_BYTES_MAX = 256 * 1024;
@@ -35,16 +35,16 @@ export function slabOf(ref: number): number {
   return ref >>> SLAB_SHIFT;
 }
 
-/** Offset of the block in its slab, bytes. */
+/** Returns the byte offset of the block in its slab. */
 export function offsetOf(ref: number): number {
   return (ref & UNIT_MASK) << UNIT_SHIFT;
 }
 
-/** The smallest of the sizes that holds this many bytes. */
+/** Returns the smallest size class that holds this many bytes. */
 export function unitsFor(bytes: number): number {
   const units = (bytes + UNIT_BYTES - 1) >>> UNIT_SHIFT;
   if (units <= EXACT_UNITS_MAX) return units;
-  // The distance between sizes is a quarter of the power of two below.
+  // Size classes are a quarter of the next lower power of two apart.
   const step = 1 << (29 - Math.clz32(units - 1));
   return (units + step - 1) & -step;
 }
@@ -54,45 +54,45 @@ interface Slab {
   readonly size: BlockSize;
   readonly blockCount: number;
   liveCount: number;
-  /** Blocks from this index on were never given out. */
+  /** Blocks from this index on have never been allocated. */
   freshIndex: number;
   firstFree: number;
-  /** Its blocks are being moved to other slabs, so it gives out none. */
+  /** The slab's blocks are being moved to other slabs, so nothing is allocated from it. */
   isDraining: boolean;
 }
 
 interface BlockSize {
   readonly units: number;
-  /** Gives out blocks. It is kept when it is empty. */
+  /** The slab that blocks are allocated from. It is kept even when it is empty. */
   current: Slab | null;
   readonly partial: Set<Slab>;
-  /** Of all its slabs. */
+  /** The total size of this size class's slabs. */
   bytes: number;
 }
 
 export class Slabs {
-  /** By number of the slab. Number 0 is not used, because ref 0 means none. */
+  /** Views by slab number. Number 0 is not used, because ref 0 means none. */
   readonly views: DataView[] = [NO_VIEW];
-  /** The same memory byte by byte. */
+  /** The same memory as byte arrays. */
   readonly arrays: Uint8Array[] = [EMPTY_BYTES];
   readonly #slabs: (Slab | null)[] = [null];
   readonly #freeNumbers: number[] = [];
-  /** By units. */
+  /** Size classes, indexed by units. */
   readonly #sizes = new Array<BlockSize | null>(BLOCK_UNITS_MAX + 1).fill(null);
   #bytes = 0;
   #liveBytes = 0;
 
-  /** Of all slabs. */
+  /** The total size of all slabs. */
   get bytes(): number {
     return this.#bytes;
   }
 
-  /** Of their free blocks. */
+  /** The total size of all free blocks. */
   get freeBytes(): number {
     return this.#bytes - this.#liveBytes;
   }
 
-  /** A block of undefined content, `units` as `unitsFor` gives them, up to BLOCK_UNITS_MAX. */
+  /** Allocates an uninitialized block. `units` comes from `unitsFor`, up to BLOCK_UNITS_MAX. */
   alloc(units: number): number {
     let slab = this.#sizes[units]?.current ?? null;
     if (slab === null || slab.liveCount === slab.blockCount) slab = this.#nextSlab(units);
@@ -141,7 +141,7 @@ export class Slabs {
     return (this.#slabs[slabOf(ref)] as Slab).isDraining;
   }
 
-  /** Slabs that still have blocks are used again. */
+  /** Makes slabs that still contain blocks available for allocation again. */
   endDraining(): void {
     for (const slab of this.#slabs) {
       if (slab?.isDraining !== true) continue;
@@ -150,7 +150,7 @@ export class Slabs {
     }
   }
 
-  /** Nothing of this object may be used any more. */
+  /** The allocator must not be used afterwards. */
   dispose(): void {
     this.views.length = 0;
     this.arrays.length = 0;

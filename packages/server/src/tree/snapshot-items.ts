@@ -14,17 +14,17 @@ const SESSION_BYTES = 12;
 const ACL_ID_BYTES = 8;
 const PERMS_BYTES = 4;
 
-/** What follows the data of a znode. */
+/** The sizes of the fields after a znode's data. */
 export const NODE_TAIL_BYTES = { aclId: ACL_ID_BYTES, stat: STAT_PERSISTED_BYTES } as const;
 
-/** Longest ACL of the table, bytes: Java has no bound, but what is held must have one. */
+/** The largest ACL in the table, in bytes. Java has no limit, but buffering requires one. */
 const ACL_BYTES_MAX = 64 * 1024 * 1024;
 const ACL_ENTRY_BYTES_MIN = 12;
 
 export class ItemSizes {
   error: string | null = null;
   readonly #bytesMax: number;
-  /** End of the last length-prefixed field that `#field` stepped over. */
+  /** The end of the last length-prefixed field that `#field` skipped. */
   #fieldEnd = 0;
 
   /** `bytesMax` bounds each string and buffer. */
@@ -60,7 +60,7 @@ export class ItemSizes {
     return position > end ? INCOMPLETE : position - start;
   }
 
-  /** The terminator is a path alone. */
+  /** The terminator consists of a path only. */
   node(view: DataView, start: number, end: number): number {
     const path = this.#field(view, start, end);
     if (path <= INCOMPLETE) return path;
@@ -76,7 +76,9 @@ export class ItemSizes {
     return nodeEnd > end ? INCOMPLETE : nodeEnd - start;
   }
 
-  /** Steps over a string or buffer, which may end beyond `end`; positive when it is in order. */
+  /**
+   * Skips a string or buffer, which may extend past `end`. The result is positive if it is valid.
+   */
   #field(view: DataView, start: number, end: number): number {
     if (start + COUNT_BYTES > end) return INCOMPLETE;
     const length = view.getInt32(start);

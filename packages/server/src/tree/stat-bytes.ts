@@ -13,7 +13,7 @@ import type { ZnodeRecords } from './znode-records.ts';
 
 const ZXID_BYTES = 8;
 
-/** As clients see it: cversion counts deletions too, and only a session is an owner. */
+/** Writes the Stat for clients: cversion includes deletions, and only sessions appear as owners. */
 export function writeStat(
   records: ZnodeRecords,
   ref: number,
@@ -35,7 +35,7 @@ export function writeStat(
   target.setInt32(position + OWNER + 4, 0);
 }
 
-/** As snapshots store it: pzxid takes the place of what can be computed. */
+/** Writes the Stat for snapshots: pzxid replaces the fields that can be computed. */
 export function writeStatPersisted(records: ZnodeRecords, ref: number, w: JuteWriter): void {
   const source = records.view(ref);
   const offset = offsetOf(ref);
@@ -44,7 +44,7 @@ export function writeStatPersisted(records: ZnodeRecords, ref: number, w: JuteWr
   copyWords(w.view, position + DATA_LENGTH, source, offset + PZXID, ZXID_BYTES);
 }
 
-/** Puts the StatPersisted at `position` into the record, whose dataLength and children stay. */
+/** Loads the StatPersisted at `position` into the record, keeping its dataLength and children. */
 export function loadStatPersisted(
   records: ZnodeRecords,
   ref: number,

@@ -16,16 +16,16 @@ const Phase = { SESSIONS: 0, ACLS: 1, NODES: 2, END: 3 } as const;
 type Phase = (typeof Phase)[keyof typeof Phase];
 
 export class StateStream {
-  /** Halves of the tree's digest, uint32 each. */
+  /** The halves of the tree digest, uint32 each. */
   readonly digestHi: number;
   readonly digestLo: number;
-  /** Id, as two halves, and timeout in ms of each session. */
+  /** Each session's id, as two halves, and its timeout in ms. */
   readonly #sessions: Int32Array;
   readonly #aclIds: number[] = [];
   readonly #acls: (readonly Acl[])[] = [];
   readonly #reader: TreeReader;
   #phase: Phase = Phase.SESSIONS;
-  /** Next session or ACL; 0 also before the count. */
+  /** The index of the next session or ACL; also 0 before the count is written. */
   #index = 0;
   #isCounted = false;
 
@@ -40,14 +40,14 @@ export class StateStream {
     this.#reader = tree.openReader();
   }
 
-  /** True once too much had to be kept alive for the stream; it must be begun again. */
+  /** Whether too much memory had to be retained for the stream. It must then be restarted. */
   get failed(): boolean {
     return this.#reader.failed;
   }
 
   /**
-   * Appends about `bytesMax`, a record more at most, and at least something. False when the last
-   * was written, or when the stream failed.
+   * Appends some data, up to `bytesMax` plus one record. Returns false at the end of the stream or
+   * if it has failed.
    */
   next(w: JuteWriter, bytesMax: number): boolean {
     const start = w.position;
@@ -60,7 +60,7 @@ export class StateStream {
     return this.#phase !== Phase.END && !this.failed;
   }
 
-  /** Gives back what was kept for the stream; may be called at any time, and more than once. */
+  /** Releases the memory retained for the stream. May be called at any time, and more than once. */
   close(): void {
     this.#phase = Phase.END;
     this.#reader.close();

@@ -32,16 +32,16 @@ export class TreeLoader {
   readonly #sizes: ItemSizes;
   readonly #reader: JuteReader;
   #phase: Phase = Phase.SESSION_COUNT;
-  /** Sessions or ACLs that are still to come. */
+  /** The number of sessions or ACLs still to be read. */
   #left = 0;
   #error: string | null = null;
-  /** The id in the file to our own. */
+  /** Maps the file's ACL ids to local ones. */
   readonly #aclIds = new LongMap<number>();
-  /** The parent of the last znode: the next one mostly has the same. */
+  /** Caches the last znode's parent, because the next znode usually has the same one. */
   #parent = 0;
-  /** The znode that was created first, the built-in ones aside; 0: none. */
+  /** The oldest znode that is not built in, or 0. */
   #oldest = 0;
-  /** The beginning of a record whose rest has not come. */
+  /** The buffered start of an incomplete record. */
   #held: Uint8Array = EMPTY_BYTES;
   #heldView: DataView = EMPTY_VIEW;
   #heldBytes = 0;
@@ -61,17 +61,17 @@ export class TreeLoader {
     return this.#phase === Phase.END;
   }
 
-  /** Of all znodes but the built-in ones, the one that was created first; 0: there is none. */
+  /** The oldest znode that is not built in, or 0 if there is none. */
   get oldest(): number {
     return this.#oldest;
   }
 
-  /** What is wrong with the body; tree and sessions are then of no use. */
+  /** Why the body is invalid, or null. After an error, the tree and sessions must be discarded. */
   get error(): string | null {
     return this.#error;
   }
 
-  /** Bytes consumed of buffer[start, end): all, unless the body ended before or is wrong. */
+  /** Returns the number of bytes consumed: all, unless the body ends earlier or is invalid. */
   push(buffer: Uint8Array, start: number, end: number): number {
     let position = start;
     if (this.#heldBytes > 0) position = this.#completeHeld(buffer, start, end);
@@ -92,7 +92,7 @@ export class TreeLoader {
     return this.#error === null && this.#phase !== Phase.END;
   }
 
-  /** Moves bytes after those held until they make a record; returns the position after it. */
+  /** Appends to the buffered bytes until they form a record. Returns the position after it. */
   #completeHeld(buffer: Uint8Array, start: number, end: number): number {
     let position = start;
     while (position < end && this.#heldBytes > 0) {
@@ -101,7 +101,7 @@ export class TreeLoader {
       position += more;
       const bytes = this.#itemBytes(this.#heldView, 0, this.#heldBytes);
       if (bytes === INCOMPLETE) continue;
-      // The record ends among the bytes just added: what is behind it is still the buffer's.
+      // The record ends within the added bytes, so the rest is left in the input buffer.
       if (bytes !== INVALID) position -= this.#heldBytes - bytes;
       this.#heldBytes = 0;
       this.#take(this.#held, this.#heldView, 0, bytes);
@@ -163,7 +163,7 @@ export class TreeLoader {
     }
   }
 
-  /** A count that is not positive announces nothing, as in Java. */
+  /** As in Java, a negative count is treated as zero. */
   #expect(count: number, phase: Phase, otherwise: Phase): void {
     this.#left = Math.max(count, 0);
     this.#phase = this.#left > 0 ? phase : otherwise;
@@ -216,7 +216,7 @@ export class TreeLoader {
     if (czxid > 0 && (this.#oldest === 0 || czxid < nodes.czxid(this.#oldest))) this.#oldest = ref;
   }
 
-  /** 0 for the root; sets `#error` for a path whose parent has not come. */
+  /** Returns 0 for the root. Sets `#error` if the parent has not been loaded. */
   #findParent(buffer: Uint8Array, start: number, end: number): number {
     if (end === start) return 0;
     let slash = end - 1;

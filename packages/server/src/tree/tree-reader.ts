@@ -13,10 +13,10 @@ import { successor } from './sibling-links.ts';
 import { writeStatPersisted } from './stat-bytes.ts';
 import type { ZnodeRecords } from './znode-records.ts';
 
-/** What a record has beside path and data: two lengths, the ACL's id, the stat. */
+/** The fixed part of a record: two lengths, the ACL id and the stat. */
 const RECORD_BYTES_MIN = 4 + 4 + 8 + STAT_PERSISTED_BYTES;
 
-/** What passing over a record that is not in the reader's state counts as, bytes. */
+/** The cost, in bytes of the slice, of skipping a record that the reader does not see. */
 const SKIP_BYTES = 16;
 
 export class TreeReader implements RetainedReader {
@@ -35,8 +35,8 @@ export class TreeReader implements RetainedReader {
   }
 
   /**
-   * Appends records of at most `bytesMax` together, one at least if there is one. False when the
-   * last was written, or when the reader failed: `failed` tells.
+   * Appends up to `bytesMax` bytes of records, but at least one record if any remain. Returns false
+   * at the end or if the reader has failed; see `failed`.
    */
   next(w: JuteWriter, bytesMax: number): boolean {
     const records = this.#records;
@@ -63,7 +63,7 @@ export class TreeReader implements RetainedReader {
     return false;
   }
 
-  /** Gives back what was kept for the reader; it has no more records. */
+  /** Releases the memory retained for the reader, which then returns no more records. */
   close(): void {
     this.cursor = 0;
     this.#retention.dismiss(this);

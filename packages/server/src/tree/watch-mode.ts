@@ -8,13 +8,13 @@
 import { WatcherType } from '@zabra/protocol';
 
 export const WatchMode = {
-  /** Standard, data table: exists and getData. Fires once. */
+  /** A standard watch in the data table, set by exists and getData. Fires once. */
   DATA: 1,
-  /** Standard, child table: getChildren. Fires once. */
+  /** A standard watch in the child table, set by getChildren. Fires once. */
   CHILD: 2,
-  /** Both tables. */
+  /** A watch in both tables. */
   PERSISTENT: 4,
-  /** Data table; also fires forevery path below. */
+  /** A watch in the data table that also fires for all descendants. */
   RECURSIVE: 8,
 } as const;
 
@@ -25,7 +25,7 @@ export const CHILD_TABLE_MODES = WatchMode.CHILD | WatchMode.PERSISTENT;
 
 const ALL_MODES = DATA_TABLE_MODES | CHILD_TABLE_MODES;
 
-/** The modes that a type of checkWatches and removeWatches means; 0 for a type that is none. */
+/** Returns the modes for a checkWatches or removeWatches type, or 0 for an invalid type. */
 export function modesOfType(type: number): number {
   switch (type) {
     case WatcherType.CHILDREN:

@@ -64,7 +64,7 @@ export class WatchRecords implements PathHolder {
 
   // Paths.
 
-  /** 0 when nobody watches the path. */
+  /** Returns 0 if the path is not watched. */
   find(buffer: Uint8Array, start: number, end: number): number {
     return this.#index.find(this.#hash.of(buffer, start, end), buffer, start, end);
   }
@@ -86,7 +86,7 @@ export class WatchRecords implements PathHolder {
     return ref;
   }
 
-  /** Forgets the path if nobody watches it. */
+  /** Removes the path if it has no watchers. */
   dropIfUnwatched(path: number): void {
     if (this.#get(path, WATCHER) !== 0 || this.#get(path, FURTHER) !== 0) return;
     const length = this.#pathField(path);
@@ -104,7 +104,7 @@ export class WatchRecords implements PathHolder {
     this.#pathCount--;
   }
 
-  /** The paths in one of the `PATH_INDEX_PARTS`; nothing may change meanwhile. */
+  /** Visits the paths in one of the `PATH_INDEX_PARTS`. The visitor must not change anything. */
   forEachPathIn(part: number, visit: (ref: number) => void): void {
     this.#index.forEachIn(part, visit);
   }
@@ -119,7 +119,7 @@ export class WatchRecords implements PathHolder {
     return bytesEqual(this.#slab(ref), from, from + length, buffer, start, end);
   }
 
-  /** Of a long path only the first `bytesMax` bytes are decoded. */
+  /** Decodes at most the first `bytesMax` bytes of the path. */
   path(ref: number, bytesMax: number = Number.POSITIVE_INFINITY): string {
     const length = this.#pathField(ref);
     if (length === LONG_PATH) {
@@ -157,7 +157,7 @@ export class WatchRecords implements PathHolder {
     return further(ref);
   }
 
-  /** The path stays, even if nobody watches it any more. */
+  /** Keeps the path, even if this was its last edge. */
   removeEdge(edge: number): void {
     const ref = edge >>> 1;
     if (!isFurther(edge)) {
@@ -185,7 +185,7 @@ export class WatchRecords implements PathHolder {
     this.#set(ref, WATCHER, (this.#get(ref, WATCHER) & ~MODE_MASK) | modes);
   }
 
-  /** False for an edge that has gone together with its slab: its record cannot be read. */
+  /** Returns false for a removed edge whose slab has been released. */
   isReadable(edge: number): boolean {
     return offsetOf(edge >>> 1) < this.#slab(edge >>> 1).length;
   }

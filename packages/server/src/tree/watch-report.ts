@@ -14,15 +14,15 @@ export interface WatcherEntry {
   readonly id: number;
   readonly slot: number;
   readonly edges: WatcherEdges;
-  /** Number of the last firing that told the watcher. */
+  /** The sequence number of the last trigger that notified the watcher. */
   toldBy: number;
 }
 
-/** A part of what is watched. */
+/** One part of the watch table. */
 export interface WatchPart {
-  /** How many paths were looked at, in either table: the work it was. */
+  /** The number of paths examined in either table, as a measure of work. */
   readonly seen: number;
-  /** Those of the data table. */
+  /** How many of those paths are in the data table. */
   readonly count: number;
 }
 
@@ -62,12 +62,12 @@ export class WatchReport {
     }
   }
 
-  /** Whether it watches anything. */
+  /** Whether the watcher has any watch. */
   isWatcher(watcherId: number): boolean {
     return this.#entries.get(watcherId)?.edges.some((edge) => this.#isData(edge)) ?? false;
   }
 
-  /** How many paths somebody watches, a part at a time. */
+  /** Counts the watched paths, one part at a time. */
   *pathCounts(): Generator<WatchPart> {
     const records = this.#records;
     for (let part = 0; part < PATH_INDEX_PARTS; part++) {
@@ -81,7 +81,7 @@ export class WatchReport {
     }
   }
 
-  /** Who watches each path, a part at a time. */
+  /** Lists the watchers of each path, one part at a time. */
   *watchedPaths(
     pathBytesMax?: number,
   ): Generator<WatchPart & { readonly paths: readonly WatchedPath[] }> {
@@ -110,7 +110,7 @@ export class WatchReport {
     return watcherIds;
   }
 
-  /** The edge or the first after it that stands in the data table; 0 when there is none. */
+  /** Returns the first edge at or after `edge` that is in the data table, or 0. */
   #dataEdge(edge: number): number {
     let next = edge;
     while (next !== 0 && !this.#isData(next)) next = this.#records.nextEdge(next);

@@ -19,10 +19,10 @@ import { WatchRecords } from './watch-records.ts';
 import { type WatcherEntry, WatchReport } from './watch-report.ts';
 import { WatcherEdges } from './watcher-edges.ts';
 
-/** Where the watches are that a change meets, for later: refs of paths, 0 for none. */
+/** The watched paths that a change affects, saved for firing later. Path refs are 0 for none. */
 export interface WatchSite {
   readonly ref: number;
-  /** Paths above, of which recursive watches are met. */
+  /** The ancestors whose recursive watches are affected. */
   readonly above: readonly number[];
 }
 
@@ -32,11 +32,11 @@ export class WatchTable {
   readonly #hash: PathHash;
   #records: WatchRecords;
   readonly #entries = new Map<number, WatcherEntry>();
-  /** By slot; slot 0 is never used. */
+  /** Watchers by slot. Slot 0 is never used. */
   readonly #slots: (WatcherEntry | null)[] = [null];
   readonly #freeSlots: number[] = [];
   readonly #encoded = new EncodedPath();
-  /** Edges that stand in each table, and that are recursive. */
+  /** The number of edges in each table, and of recursive edges. */
   #dataWatchCount = 0;
   #childWatchCount = 0;
   #recursiveCount = 0;
@@ -48,12 +48,12 @@ export class WatchTable {
     this.#records = new WatchRecords(hash);
   }
 
-  /** Paths that somebody watches. */
+  /** The number of watched paths. */
   get pathCount(): number {
     return this.#records.pathCount;
   }
 
-  /** Watchers that watch something; counted again at each call. */
+  /** The number of watchers with at least one watch. It is recounted on each call. */
   get watcherCount(): number {
     let count = 0;
     for (const { edges } of this.#entries.values()) if (edges.size > 0) count++;
@@ -69,7 +69,7 @@ export class WatchTable {
     return this.#childWatchCount;
   }
 
-  /** Memory of all watches. */
+  /** The memory used by all watches. */
   get bytes(): number {
     let bytes = this.#records.bytes;
     for (const { edges } of this.#entries.values()) bytes += edges.bytes;
@@ -82,7 +82,7 @@ export class WatchTable {
     this.addBytes(bytes, 0, length, watcherId, mode);
   }
 
-  /** The same for the path buffer[start, end) in UTF-8. */
+  /** Like `add`, for the UTF-8 path in buffer[start, end). */
   addBytes(
     buffer: Uint8Array,
     start: number,
@@ -101,13 +101,13 @@ export class WatchTable {
     }
   }
 
-  /** `type` is one of WatcherType: does the watcher have such a watch on exactly this path? */
+  /** Whether the watcher has a watch of this `WatcherType` on exactly this path. */
   has(path: string, watcherId: number, type: number): boolean {
     const edge = this.#findEdge(path, watcherId);
     return edge !== 0 && (this.#records.modes(edge) & modesOfType(type)) !== 0;
   }
 
-  /** False, and nothing changes, when there was no such watch. */
+  /** Returns false and changes nothing if there is no such watch. */
   remove(path: string, watcherId: number, type: number): boolean {
     const edge = this.#findEdge(path, watcherId);
     if (edge === 0) return false;
@@ -118,7 +118,7 @@ export class WatchTable {
     return true;
   }
 
-  /** The watcher is gone, and its number may come again. */
+  /** Removes a watcher and its watches. Its number may be reused. */
   removeAll(watcherId: number): void {
     const entry = this.#entries.get(watcherId);
     if (entry === undefined) return;
@@ -135,10 +135,10 @@ export class WatchTable {
   }
 
   /**
-   * Something happened at `path`. NODE_CREATED and NODE_DATA_CHANGED fire the data table,
-   * NODE_CHILDREN_CHANGED the child table, NODE_DELETED both. Each watcher is visited once; its
-   * standard watches in the tables fired are used up. The visitor may change this table. False, and
-   * nothing has happened, when more than `watchesMax` watches would have to be looked at.
+   * Fires the watches for an event at `path`. NODE_CREATED and NODE_DATA_CHANGED fire the data
+   * table, NODE_CHILDREN_CHANGED the child table, and NODE_DELETED both. Each watcher is visited
+   * once, and its standard watches in those tables are consumed. The visitor may change this table.
+   * Returns false without any effect if more than `watchesMax` watches would have to be examined.
    */
   trigger(
     type: number,
@@ -163,7 +163,7 @@ export class WatchTable {
     return true;
   }
 
-  /** Null if nothing is watched there. Valid for a watcher until its watches change. */
+  /** Returns null if no watch is affected. Valid for a watcher until its watches change. */
   site(type: number, path: string): WatchSite | null {
     const records = this.#records;
     if (records.pathCount === 0) return null;
@@ -181,7 +181,7 @@ export class WatchTable {
     return ref === 0 && above.length === 0 ? null : { ref, above };
   }
 
-  /** `trigger` for one watcher: true when it is to be told. */
+  /** Like `trigger`, for one watcher. Returns true if it must be notified. */
   fireFor(watcherId: number, type: number, { ref, above }: WatchSite): boolean {
     const edges = this.#entries.get(watcherId)?.edges;
     if (edges === undefined) return false;
@@ -200,12 +200,12 @@ export class WatchTable {
     return isTold;
   }
 
-  /** Paths that the watcher watches. */
+  /** Returns the number of paths that the watcher watches. */
   watchCountOf(watcherId: number): number {
     return this.#entries.get(watcherId)?.edges.size ?? 0;
   }
 
-  /** Refs as in a `WatchSite`. */
+  /** Visits the watcher's paths, as the refs used in `WatchSite`. */
   forEachPathOf(watcherId: number, visit: (ref: number) => void): void {
     const records = this.#records;
     this.#entries.get(watcherId)?.edges.forEach((edge) => visit(records.pathOf(edge)));
@@ -221,7 +221,7 @@ export class WatchTable {
     }
   }
 
-  /** The data table as it shows itself; to be asked while this table is not cleared. */
+  /** Returns a report on the data table. It must not be used after this table is cleared. */
   report(): WatchReport {
     return new WatchReport(this.#records, this.#entries, this.#slots);
   }
@@ -236,7 +236,7 @@ export class WatchTable {
     this.#recursiveCount = 0;
   }
 
-  /** Tells the watchers of one path and uses up their standard watches. */
+  /** Notifies the watchers of one path and consumes their standard watches. */
   #fire(path: number, tableModes: number, standard: number): void {
     const records = this.#records;
     let edge = records.firstEdge(path);
@@ -252,7 +252,7 @@ export class WatchTable {
     records.dropIfUnwatched(path);
   }
 
-  /** Recursive watches on the paths above the encoded one. */
+  /** Fires the recursive watches on the ancestors of the encoded path. */
   #tellAbove(bytes: Uint8Array, pathBytes: number): void {
     const records = this.#records;
     for (let end = this.#endAbove(pathBytes); end > 0; end = this.#endAbove(end)) {
@@ -268,11 +268,11 @@ export class WatchTable {
   #endAbove(pathBytes: number): number {
     if (pathBytes <= 1) return 0;
     const slash = this.#encoded.lastSlash(pathBytes);
-    // The root is the one path that ends with its slash.
+    // The root is the only path that ends with a slash.
     return slash < 0 ? 0 : Math.max(slash, 1);
   }
 
-  /** Watches of the path, and of those above the encoded one; not counted beyond `max`. */
+  /** Counts the watches on the path and on the encoded path's ancestors, stopping above `max`. */
   #countAt(path: number, pathBytes: number, max: number): number {
     if (max === Number.POSITIVE_INFINITY) return 0;
     const records = this.#records;
@@ -285,7 +285,7 @@ export class WatchTable {
     return count;
   }
 
-  /** At most one more than `max`. */
+  /** Stops counting at `max` + 1. */
   #countEdges(path: number, max: number): number {
     const records = this.#records;
     let count = 0;

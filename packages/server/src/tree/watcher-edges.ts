@@ -29,7 +29,7 @@ export class WatcherEdges {
   #slots: Uint32Array = new Uint32Array(SLOTS_MIN);
   #size = 0;
 
-  /** `salt`: any number that the tables before it did not have. */
+  /** `salt` is any number that differs from those of earlier tables. */
   constructor(records: WatchRecords, salt: number) {
     this.#records = records;
     this.#salt = Math.imul(salt, FINAL_MULTIPLIER);
@@ -48,19 +48,19 @@ export class WatcherEdges {
     return this.#slots[this.#slotOf(path)] as number;
   }
 
-  /** Also for an edge that has gone, whose record may be anything. */
+  /** Also safe for a removed edge, whose record may have been reused. */
   has(edge: number): boolean {
     return this.#records.isReadable(edge) && this.find(this.#records.pathOf(edge)) === edge;
   }
 
   /**
-   * The edges as they are now, with zeros among them: for walks that continue while they change.
+   * Returns a copy of the slots, including empty ones (0), for iterating while the edges change.
    */
   copySlots(): Uint32Array {
     return this.#slots.slice();
   }
 
-  /** The watcher must not have an edge to its path. */
+  /** The watcher must not already have an edge to the same path. */
   add(edge: number): void {
     if ((this.#size + 1) * LOAD_DENOMINATOR > this.#slots.length * LOAD_NUMERATOR) {
       this.#resize(this.#slots.length + Math.max(this.#slots.length >>> 2, SLOTS_MIN));
@@ -69,7 +69,7 @@ export class WatcherEdges {
     this.#size++;
   }
 
-  /** The edge must be here, and its record still whole. */
+  /** The edge must be in the table, and its record must still be intact. */
   remove(edge: number): void {
     this.#closeHole(this.#slotOf(this.#records.pathOf(edge)));
     this.#size--;
@@ -79,12 +79,12 @@ export class WatcherEdges {
     }
   }
 
-  /** Whether any of the edges is so. */
+  /** Whether any edge satisfies the predicate. */
   some(isSo: (edge: number) => boolean): boolean {
     return this.#slots.some((edge) => edge !== 0 && isSo(edge));
   }
 
-  /** The watcher's edges must not change meanwhile, though their records may go. */
+  /** The visitor must not change this table, but may free the edges' records. */
   forEach(visit: (edge: number) => void): void {
     for (let slot = 0; slot < this.#slots.length; slot++) {
       const edge = this.#slots[slot] as number;
@@ -134,8 +134,8 @@ export class WatcherEdges {
   }
 
   /**
-   * Refs lie close together; the multiplications spread them, the scaling takes the high bits. One
-   * multiplication alone keeps the order of another salt, but for where it begins.
+   * Refs are clustered, so they are spread by multiplication, and scaling takes the high bits. With
+   * a single multiplication, a different salt would only rotate the order.
    */
   #homeOf(path: number, slotCount: number): number {
     const spread = Math.imul(path ^ this.#salt, MULTIPLIER);

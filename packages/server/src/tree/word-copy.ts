@@ -3,7 +3,7 @@
  * from a record, this is faster than `set(subarray())`, which allocates an object per call.
  */
 
-/** Above this the native copy is faster, bytes. */
+/** Above this many bytes, the native copy is faster. */
 export const WORD_COPY_BYTES_MAX = 384;
 
 export function copyWords(

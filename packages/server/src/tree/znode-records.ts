@@ -48,7 +48,7 @@ export class ZnodeRecords implements PathHolder {
   readonly #acls: AclTable;
   readonly #extents = new Extents();
   readonly #digestEnabled: boolean;
-  /** Results of `#locatePath` and `#locateData`; no view for an extent. */
+  /** The results of `#locatePath` and `#locateData`. An extent has no view. */
   #foundBytes: Uint8Array = EMPTY_BYTES;
   #foundView: DataView | null = null;
   #foundStart = 0;
@@ -71,7 +71,7 @@ export class ZnodeRecords implements PathHolder {
     return this.views[slabOf(ref)] as DataView;
   }
 
-  /** Of a field after the Stat, as a uint32. */
+  /** Reads a field after the Stat as a uint32. */
   word(ref: number, field: number): number {
     return this.view(ref).getUint32(offsetOf(ref) + field, true);
   }
@@ -80,7 +80,7 @@ export class ZnodeRecords implements PathHolder {
     this.view(ref).setUint32(offsetOf(ref) + field, value, true);
   }
 
-  /** Of a field of the Stat, as an int32. */
+  /** Reads a Stat field as an int32. */
   statInt(ref: number, field: number): number {
     return this.view(ref).getInt32(offsetOf(ref) + field);
   }
@@ -112,17 +112,17 @@ export class ZnodeRecords implements PathHolder {
     return (this.#unitsAndFlags(ref) & UNITS_MASK) * UNIT_BYTES;
   }
 
-  /** Of the block and of data that stands elsewhere, bytes. */
+  /** Returns the size of the block plus any data stored outside it. */
   heldBytes(ref: number): number {
     const length = this.#dataLength(ref);
     return this.blockBytes(ref) + (length > this.#capacity(ref) ? length : 0);
   }
 
-  // Life.
+  // Lifecycle.
 
   /**
-   * A record with this path and data, dataLength -1 for null; the Stat but its dataLength, the
-   * links and the epochs are 0. The caller has retained `aclId` for it.
+   * Creates a record with this path and data; dataLength is -1 for null. The other Stat fields, the
+   * links and the epochs are 0. The caller must have retained `aclId`.
    */
   create(
     path: Uint8Array,
@@ -156,8 +156,8 @@ export class ZnodeRecords implements PathHolder {
   }
 
   /**
-   * Replaces the data. Returns the bytes that only copies of the record hold from now on: those of
-   * an extent that it shared with them.
+   * Replaces the data. Returns the size of the old extent if only copies of the record still refer
+   * to it.
    */
   setData(
     ref: number,
@@ -176,7 +176,7 @@ export class ZnodeRecords implements PathHolder {
     return left;
   }
 
-  /** A copy of Stat, ACL and data, without path and links; `parent` leads back to the record. */
+  /** Copies the Stat, ACL and data, but not the path or links. `parent` points to the original. */
   copy(ref: number): number {
     const length = this.#dataLength(ref);
     const long = this.#hasExtent(ref, length);
@@ -212,7 +212,7 @@ export class ZnodeRecords implements PathHolder {
     return this.#moveBlock(ref, this.blockBytes(ref));
   }
 
-  /** Concerns only data that has a block of its own. */
+  /** Applies only to data in a separate block. */
   moveDataIfDraining(ref: number): void {
     const length = this.#dataLength(ref);
     if (length <= this.#capacity(ref) || length > BLOCK_DATA_BYTES_MAX) return;
@@ -237,19 +237,19 @@ export class ZnodeRecords implements PathHolder {
     return true;
   }
 
-  /** Bytes of the path; 0 for the root. */
+  /** Returns the path's length in bytes; 0 for the root. */
   pathBytes(ref: number): number {
     const length = this.#pathField(ref);
     return length === LONG_PATH ? this.#extents.get(this.word(ref, HEADER_BYTES)).length : length;
   }
 
-  /** The path from byte `from` on. */
+  /** Returns the path starting at byte `from`. */
   pathFrom(ref: number, from: number): string {
     this.#locatePath(ref);
     return utf8Decode(this.#foundBytes, this.#foundStart + from, this.#foundEnd);
   }
 
-  /** The path from byte `from` on as a string of jute. */
+  /** Writes the path starting at byte `from` as a jute string. */
   writePathFrom(ref: number, from: number, w: JuteWriter): void {
     this.#locatePath(ref);
     this.#writeFound(w, from);
@@ -262,12 +262,12 @@ export class ZnodeRecords implements PathHolder {
 
   // Data.
 
-  /** -1 for null. */
+  /** Returns -1 for null data. */
   dataBytes(ref: number): number {
     return this.hasFlag(ref, FLAG_NULL_DATA) ? -1 : this.#dataLength(ref);
   }
 
-  /** The data as a buffer of jute. */
+  /** Writes the data as a jute buffer. */
   writeData(ref: number, w: JuteWriter): void {
     if (this.hasFlag(ref, FLAG_NULL_DATA)) {
       w.int(-1);
@@ -279,7 +279,7 @@ export class ZnodeRecords implements PathHolder {
 
   // Digest.
 
-  /** 0 for a znode that does not count. */
+  /** Returns 0 for a znode that is excluded from the tree digest. */
   nodeDigest(ref: number): number {
     if (!this.hasFlag(ref, FLAG_DIGESTED)) return 0;
     return nodeDigestOf(this.word(ref, CONTENT_CRC), this.#slab(ref), offsetOf(ref));
@@ -301,7 +301,7 @@ export class ZnodeRecords implements PathHolder {
     this.setWord(ref, CONTENT_CRC, crc);
   }
 
-  /** The ref of a block, or the number of an extent, with the data. */
+  /** Stores the data outside the record, and returns a block ref or an extent id. */
   #store(data: Uint8Array, start: number, bytes: number): number {
     if (bytes > BLOCK_DATA_BYTES_MAX) return this.#extents.add(data, start, start + bytes);
     const block = this.slabs.alloc(unitsFor(bytes));
@@ -324,7 +324,7 @@ export class ZnodeRecords implements PathHolder {
     return to;
   }
 
-  /** Over path and data. */
+  /** Computes the CRC-32 of path and data. */
   #crcOf(ref: number): number {
     this.#locatePath(ref);
     const pathCrc = crc32(this.#foundBytes, this.#foundStart, this.#foundEnd);
@@ -363,7 +363,7 @@ export class ZnodeRecords implements PathHolder {
     this.#foundEnd = this.#foundBytes.length;
   }
 
-  /** What was located, from byte `from` of it on, after its length. */
+  /** Writes the located bytes starting at `from`, with a length prefix. */
   #writeFound(w: JuteWriter, from: number): void {
     const start = this.#foundStart + from;
     const bytes = this.#foundEnd - start;
@@ -380,12 +380,12 @@ export class ZnodeRecords implements PathHolder {
     return this.arrays[slabOf(ref)] as Uint8Array;
   }
 
-  /** 0 for null data. */
+  /** Returns 0 for null data. */
   #dataLength(ref: number): number {
     return this.statInt(ref, DATA_LENGTH);
   }
 
-  /** Room for data after the path, bytes. */
+  /** Returns the space for inline data after the path, in bytes. */
   #capacity(ref: number): number {
     return this.blockBytes(ref) - HEADER_BYTES - this.#pathInlineBytes(ref);
   }

@@ -8,14 +8,14 @@
 import { assert, counterOf, epochOf } from '@zabra/protocol';
 import type { Proposal } from './proposal.ts';
 
-/** Default bound of the bytes held: large transactions are kept in smaller number. */
+/** The default size limit, so that fewer transactions are kept if they are large. */
 const BYTES_MAX_DEFAULT = 64 * 1024 * 1024;
 
 export class CommittedLog {
   readonly #countMax: number;
   readonly #configuredBytesMax: number;
   #bytesMax: number;
-  /** Invariant: slots before `#head` are emptied, so that nothing dropped is kept alive. */
+  /** Invariant: slots before `#head` are null, so that dropped entries can be garbage collected. */
   #slots: (Proposal | null)[] = [];
   #head = 0;
   #bytes = 0;
@@ -26,7 +26,7 @@ export class CommittedLog {
     this.#bytesMax = bytesMax;
   }
 
-  /** A lower bound of the bytes, from the next transaction on. */
+  /** Lowers the size limit, starting with the next transaction. */
   limitBytes(bytesMax: number): void {
     this.#bytesMax = Math.min(this.#configuredBytesMax, bytesMax);
   }
@@ -35,17 +35,17 @@ export class CommittedLog {
     return this.#slots.length - this.#head;
   }
 
-  /** Of the oldest transaction held; -1 when there is none. */
+  /** The zxid of the oldest transaction; -1 if the log is empty. */
   get minZxid(): number {
     return this.length === 0 ? -1 : this.at(0).zxid;
   }
 
-  /** Of the newest transaction held; -1 when there is none. */
+  /** The zxid of the newest transaction; -1 if the log is empty. */
   get maxZxid(): number {
     return this.length === 0 ? -1 : this.at(this.length - 1).zxid;
   }
 
-  /** Oldest first. */
+  /** Index 0 is the oldest transaction. */
   at(index: number): Proposal {
     const proposal = this.#slots[this.#head + index];
     const isHeld = proposal !== null && proposal !== undefined;
@@ -65,7 +65,7 @@ export class CommittedLog {
     return low;
   }
 
-  /** Bytes of the transactions from `index` on. */
+  /** Returns the total size of the transactions starting at `index`. */
   bytesFrom(index: number): number {
     let bytes = 0;
     for (let at = index; at < this.length; at++) bytes += sizeOf(this.at(at));

@@ -27,7 +27,7 @@ import type { JuteReader, JuteWriter } from '@zabra/protocol';
 /** "ZABR" */
 const MAGIC = 0x5a414252;
 
-/** Raised when Zabra members agree on something new. */
+/** Incremented for each protocol extension between Zabra members. */
 export const ZABRA_VERSION = 6;
 
 /** The version that introduced each feature. */

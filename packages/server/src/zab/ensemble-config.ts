@@ -20,21 +20,21 @@ export interface ClientAddress {
 
 export interface Member {
   readonly sid: number;
-  /** At least one. */
+  /** There is at least one address. */
   readonly addresses: readonly MemberAddress[];
   readonly role: 'participant' | 'observer';
   /** Null when the server line has no client part (a static `clientPort` is used). */
   readonly client: ClientAddress | null;
-  /** The same for clients that speak TLS, since Apache's 3.10. */
+  /** The address for TLS clients, supported since Apache 3.10. */
   readonly secureClient: ClientAddress | null;
 }
 
 export interface EnsembleConfig {
-  /** Ascending by sid. */
+  /** Sorted by sid. */
   readonly members: readonly Member[];
   /** Hierarchical quorums: group id to the sids in it; empty for majority quorums. */
   readonly groups: ReadonlyMap<number, readonly number[]>;
-  /** Weights by sid; absent means 1. Only with groups. */
+  /** Weights by sid, 1 by default. Used only with groups. */
   readonly weights: ReadonlyMap<number, number>;
   /** zxid of the reconfiguration, 0 for a static file. */
   readonly version: number;
@@ -44,7 +44,7 @@ export function memberOf(config: EnsembleConfig, sid: number): Member | null {
   return config.members.find((member) => member.sid === sid) ?? null;
 }
 
-/** Where the member of that line is reached for votes. */
+/** Returns the addresses of the member's election port. */
 export function electionAddresses(member: Member | null): readonly HostPort[] {
   return (member?.addresses ?? []).map(({ host, electionPort }) => ({ host, port: electionPort }));
 }

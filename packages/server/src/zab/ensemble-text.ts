@@ -20,14 +20,14 @@ const SID_MAX = 2 ** 31 - 1;
 const PORT_MAX = 65535;
 const CLIENT_HOST_DEFAULT = '0.0.0.0';
 
-/** `config` is null exactly when `error` says why. */
+/** Exactly one of `config` and `error` is null. */
 export type ParsedEnsemble =
   | { readonly config: EnsembleConfig; readonly error: null }
   | { readonly config: null; readonly error: string };
 
 export type ConfigEntry = readonly [key: string, value: string];
 
-/** Reads the whole text form, version included. */
+/** Parses the complete text format, including the version. */
 export function parseEnsembleText(text: string): ParsedEnsemble {
   const entries: ConfigEntry[] = [];
   let version = 0;
@@ -52,7 +52,7 @@ export function parseEnsembleText(text: string): ParsedEnsemble {
   return parseEnsembleEntries(entries, version);
 }
 
-/** Reads `server`, `group` and `weight` keys, as they also stand in zoo.cfg. */
+/** Parses `server`, `group` and `weight` keys, which also appear in zoo.cfg. */
 export function parseEnsembleEntries(
   entries: readonly ConfigEntry[],
   version: number,
@@ -78,7 +78,7 @@ export function formatEnsembleText(config: EnsembleConfig): string {
   return lines.join('\n');
 }
 
-/** Collects entries of one configuration; every method returns what is wrong, or null. */
+/** Collects the entries of one configuration. Every method returns an error message or null. */
 class EnsembleDraft {
   readonly members = new Map<number, Member>();
   readonly groups = new Map<number, readonly number[]>();
@@ -109,7 +109,7 @@ class EnsembleDraft {
     return null;
   }
 
-  /** The high byte of a session id names the server that made it: the low byte of its own id. */
+  /** Detects sids with the same low byte, which is used as the high byte of session ids. */
   #namesakes(): string | null {
     const byLowByte = new Map<number, number>();
     for (const sid of this.members.keys()) {
@@ -158,7 +158,7 @@ class EnsembleDraft {
   }
 }
 
-/** The member, or what is wrong with the value of its line. */
+/** Parses the value of a server line. Returns the member or an error message. */
 export function parseMember(sid: number, value: string): Member | string {
   const parts = value.split(';');
   if (parts.length > 3) return 'it has more than two client parts';
@@ -202,7 +202,7 @@ function parseAddress(text: string): ParsedAddress | string {
   return { address: { host, quorumPort, electionPort }, role };
 }
 
-/** Null for an empty part, a sentence when it is wrong. */
+/** Returns null for an empty part, or an error message for an invalid one. */
 function parseClient(text: string): ClientAddress | null | string {
   if (text === '') return null;
   const match = /^(?:(?:\[([^\]]+)\]|([^:[\]]+)):)?([^:]+)$/.exec(text);
@@ -213,7 +213,9 @@ function parseClient(text: string): ClientAddress | null | string {
   return host === null ? notHost(match[1], match[2]) : { host, port };
 }
 
-/** Null for what is neither a name nor an address: the files of all members could not hold it. */
+/**
+ * Returns null for invalid host names and addresses, which some config files could not store.
+ */
 function hostOf(bracketed: string | undefined, plain = ''): string | null {
   if (bracketed !== undefined) return isIpv6(bracketed) ? bracketed : null;
   const host = plain.trim();
@@ -250,7 +252,7 @@ function canonical(host: string, port: number): string {
   return formatHostPort({ host: javaHost(host), port });
 }
 
-/** -1 unless the text is a plain decimal number up to `max`. */
+/** Returns -1 unless the text is a plain decimal number up to `max`. */
 function parseNumber(text: string, max = 0x7fffffff): number {
   if (!/^\d{1,10}$/.test(text)) return -1;
   const value = Number(text);

@@ -12,9 +12,11 @@
 const REST_MS = 500;
 
 export class Hearing {
-  /** What was lost before the last answer, ms. */
+  /** The time lost before the last reply, in ms. */
   #lostMs = 0;
-  /** -1 before the first answer, and when it is gone: nobody is late then. */
+  /**
+   * The time of the last reply; -1 before the first and after a disconnect, when no time is lost.
+   */
   #heardMs = -1;
 
   onHeard(ranMs: number): void {

@@ -15,12 +15,12 @@
 import type { MemberPace } from './member-pace.ts';
 
 export const FLOOR_BYTES = 4;
-/** From the end of a silence to the turn that notices it, ms. */
+/** The delay between the end of a silence and the turn that notices it, in ms. */
 const NOTICE_MS = 40;
 
 export class Heartbeat {
   #heardMs: number;
-  /** -1 until the other end has agreed. */
+  /** The peer's `floorMs`; -1 until the peer has opted in. */
   #peerFloorMs = -1;
 
   constructor(nowMs: number) {
@@ -35,12 +35,12 @@ export class Heartbeat {
     this.#heardMs = nowMs;
   }
 
-  /** The other end has said how long its own pauses may be. */
+  /** Called when the peer reports how long its own pauses may be. */
   onAgreed(peerFloorMs: number): void {
     this.#peerFloorMs = Math.max(0, peerFloorMs);
   }
 
-  /** Once a turn: how long the other end has been silent when that is too long, 0 otherwise. */
+  /** Call once per turn. Returns how long the peer has been silent if that is too long, or 0. */
   tooLongMs(pace: MemberPace, nowMs: number): number {
     if (this.#peerFloorMs < 0 || pace.detectionMs === 0) return 0;
     this.#heardMs = Math.min(nowMs, this.#heardMs + pace.lagMs);

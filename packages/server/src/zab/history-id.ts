@@ -17,7 +17,7 @@ export function recoveredHistoryId(wallMs: number, sid: number): number {
   return RECOVERED + newHistoryId(wallMs, sid);
 }
 
-/** Null for a history that did not begin with such a recovery. */
+/** Returns the time of the lossy recovery that started this history, or null if there was none. */
 export function recoveryTimeMs(id: number): number | null {
   return id < RECOVERED ? null : Math.floor((id - RECOVERED) / SIDS);
 }

@@ -9,10 +9,10 @@
 
 import type { CommittedLog } from './committed-log.ts';
 
-/** The same transaction may differ after its header, as servers of other versions write it. */
+/** Only the header is compared, because other server versions may encode the rest differently. */
 const HEADER_BYTES = 32;
 
-/** Null where memory does not hold that transaction, or there is none, as at an epoch's mark. */
+/** Returns null if the transaction is not in memory or does not exist, as at an epoch mark. */
 export function jointIn(history: CommittedLog, zxid: number): Uint8Array | null {
   const index = history.indexFrom(zxid);
   if (index === history.length) return null;
@@ -21,7 +21,7 @@ export function jointIn(history: CommittedLog, zxid: number): Uint8Array | null 
   return found.buffer.slice(found.start, Math.min(found.end, found.start + HEADER_BYTES));
 }
 
-/** False when both are known and differ: the two histories only look alike. */
+/** Returns false if both match points are known and differ, despite equal zxids. */
 export function isOneHistory(own: Uint8Array | null, told: Uint8Array): boolean {
   if (own === null || told.length === 0) return true;
   return own.every((byte, index) => byte === told[index]);

@@ -45,11 +45,13 @@ export function decodeLearnerInfo(packet: Packet): LearnerDeclaration {
 export interface LeaderDeclaration {
   /** The Zabra version of the leader, 0 for an Apache member, -1 when the data is malformed. */
   readonly version: number;
-  /** Of the history that it leads; 0 where it does not tell. */
+  /** The id of the leader's history; 0 if the leader does not send one. */
   readonly historyId: number;
 }
 
-/** `zabraVersion` is 0 where the leader is an Apache member, whoever passes on what it says. */
+/**
+ * `zabraVersion` is 0 if the leader is an Apache member, even if a Zabra follower relays for it.
+ */
 export function encodeLeaderInfo(zabraVersion: number = ZABRA_VERSION, historyId = 0): Uint8Array {
   const w = new JuteWriter(16);
   writeLeaderInfoData(w, LEARNER_PROTOCOL_VERSION);

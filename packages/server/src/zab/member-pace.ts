@@ -7,12 +7,12 @@
  * among thousands of fast turns. The window covers the last two to three minutes.
  */
 
-/** What a turn may come after the last one without being late, ms. */
+/** The longest interval between turns that does not count as lag, in ms. */
 const TURN_MS = 25;
 const SLOT_MS = 100;
 /** A turn is this late only if the process did not get the CPU, ms. */
 const LATE_MS = 100;
-/** Slots of one generation; the measure covers the current one and the one before. */
+/** The number of slots per generation. The measurement covers the current and the previous one. */
 const GENERATION_SLOTS = 1024;
 
 /**
@@ -37,7 +37,7 @@ export class MemberPace {
   readonly detectionMs: number;
   /** How late the current turn is, ms. */
   lagMs = 0;
-  /** All time that the machine did not let this process run, ms: what makes turns clearly late. */
+  /** The total time for which this process was not scheduled, from clearly late turns, in ms. */
   lostMs = 0;
   /** The silence that is tolerated from and by this member, ms: measured or announced. */
   floorMs = 0;
@@ -45,7 +45,7 @@ export class MemberPace {
   silenceCount = 0;
   /** Twice the pause that is exceeded once in a thousand slots, ms. */
   #measuredMs = 0;
-  /** The silence that was announced, ms; 0 while no announcement is in force. */
+  /** The announced silence, in ms; 0 while no announcement is in effect. */
   #announcedMs = 0;
   /** When the announcement ends; -1 during a long turn. */
   #announcedUntilMs = 0;
@@ -71,12 +71,12 @@ export class MemberPace {
     return isNew && this.detectionMs > 0;
   }
 
-  /** Time between two PINGs to a Zabra learner, ms: several are lost before it counts. */
+  /** The PING interval for Zabra learners, in ms. Several PINGs must be missed before a timeout. */
   get pingMs(): number {
     return Math.max(Math.floor(this.detectionMs / 6), 1);
   }
 
-  /** A turn begins, so long after the last one. */
+  /** Called at the start of a turn, with the time since the previous one. */
   onTurn(sinceMs: number, nowMs: number): void {
     this.lagMs = Math.max(0, sinceMs - TURN_MS);
     this.lostMs += Math.max(0, this.lagMs - LATE_MS);
@@ -88,7 +88,7 @@ export class MemberPace {
     this.#closeSlot();
   }
 
-  /** A sync of the log took so long. */
+  /** Records the duration of a log sync. */
   onSync(elapsedMs: number): void {
     this.#onPause(elapsedMs);
   }
@@ -116,7 +116,7 @@ export class MemberPace {
     this.#presentCount = 0;
   }
 
-  /** What at most one slot in a thousand exceeds. */
+  /** Returns the pause that at most one slot in a thousand exceeds. */
   #rareMs(): number {
     let left = Math.floor((this.#presentCount + this.#beforeCount) / 1000);
     for (let index = BOUNDS.length - 1; index > 0; index--) {

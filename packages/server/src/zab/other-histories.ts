@@ -9,28 +9,29 @@ import { epochOf, ServerState, SID_NONE, ZXID_NONE } from '@zabra/protocol';
 import type { Vote } from './vote.ts';
 
 export interface ToldHistory {
-  /** Given when it began; 0 where that is not known. */
+  /** The id assigned when the history began; 0 if unknown. */
   readonly id: number;
-  /** Zxid of the oldest write of a client; 0 for none, `SINCE_NEVER` without any history. */
+  /** The zxid of the oldest client write; 0 if there is none, `SINCE_NEVER` without any history. */
   readonly since: number;
 }
 
 export const SINCE_NEVER = ZXID_NONE;
 
 export class OtherHistories {
-  /** By sid. */
+  /** The reported histories, by sid. */
   readonly #told = new Map<number, ToldHistory>();
-  /** What each member that was heard in this election calls its history; 0 for none. */
+  /** The history id of each member heard from in this election; 0 if it has none. */
   readonly #ids = new Map<number, number>();
 
-  /** An election begins. */
+  /** Called when an election starts. */
   onLooking(): void {
     this.#ids.clear();
   }
 
   /**
-   * `told` is null for a member that does not tell, as Apache's: its vote for itself tells a part.
-   * True when somebody has data that was not known.
+   * `told` is null for a member that does not report its history, such as an Apache member, whose
+   * vote for itself gives partial information. Returns true if the vote reveals data that was not
+   * known before.
    */
   onVote(sid: number, vote: Vote, told: ToldHistory | null): boolean {
     this.#ids.set(sid, told?.id ?? 0);
@@ -52,12 +53,14 @@ export class OtherHistories {
     return (this.#told.get(sid)?.since ?? 0) > 0;
   }
 
-  /** It was heard in this election, and knows no id of its history. */
+  /** Whether the member was heard from in this election and has no history id. */
   knowsNoId(sid: number): boolean {
     return this.#ids.get(sid) === 0;
   }
 
-  /** It has no part of the history `id`: none at all, or another one, with nothing in it. */
+  /**
+   * Whether the member has no part of history `id`: it has no history, or a different, empty one.
+   */
   isWithout(sid: number, id: number): boolean {
     const told = this.#told.get(sid);
     if (told === undefined || told.since > 0) return false;
@@ -84,9 +87,7 @@ function isOther(one: number, other: number): boolean {
   return one !== 0 && other !== 0 && one !== other;
 }
 
-/**
- * Only a standalone server writes in epoch 0; and up to our last transaction nobody has written.
- */
+/** Only a standalone server writes in epoch 0, and no client wrote up to our last transaction. */
 function isContradiction(since: number, lastZxid: number): boolean {
   const epoch = epochOf(since);
   return epoch === 0 || (epoch === epochOf(lastZxid) && since <= lastZxid);

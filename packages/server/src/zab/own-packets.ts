@@ -2,22 +2,22 @@
  * Packets that only Zabra members exchange. They are never sent to Apache members, which would log
  * the unknown type and continue.
  *
- *   PREPARE             leader to a follower: it is to lead next         no data
- *   READY               the follower's answer                            no data
- *   HAND_OVER           leader to all: who leads from here, zxid of the last transaction
+ *   PREPARE             leader to follower: prepare to lead next         no data
+ *   READY               the follower's reply                             no data
+ *   HAND_OVER           leader to all: the next leader, and the zxid of the last transaction
  *                                                                        data = long sid
- *   SESSION_MOVED       leader to a learner: another server has it now   data = long session
- *   REQUEST_LEADERSHIP  follower to the leader: it wants to lead         no data
- *   KEPT_SESSION        learner to leader: it has kept that client across a hand-over; a
- *                       REVALIDATE answers, false when another server has it now
+ *   SESSION_MOVED       leader to learner: moved to another server       data = long session
+ *   REQUEST_LEADERSHIP  follower to leader: requests a transfer          no data
+ *   KEPT_SESSION        learner to leader: it kept this client across a leadership transfer; the
+ *                       reply is REVALIDATE, false if another server owns the session now
  *                                                                        data = long session
  *   HEADROOM            follower to leader: the kinds of writes that it cannot afford, and how much
  *                       growth it can take (ADR 33)                      data = int, long bytes
- *   REFUSALS            leader to a learner: the kinds that it refuses   data = int
- *   DIGEST              leader to a learner: the digest of its tree at that zxid, before NEWLEADER
- *                       and during a dispute; the learner answers with its own
+ *   REFUSALS            leader to learner: the kinds of writes refused   data = int
+ *   DIGEST              leader to learner: the digest of its tree at that zxid, before NEWLEADER
+ *                       and during a dispute; the learner replies with its own
  *                                                                        data = `testimony`
- *   DIVERGED            leader to a learner that disputes: it is wrong   no data
+ *   DIVERGED            leader to learner: the learner lost the dispute  no data
  *
  * All but the last two are sent only after UPTODATE. Like a leader, a follower sends HAND_OVER,
  * SESSION_MOVED and REFUSALS to its observers and accepts KEPT_SESSION from them.

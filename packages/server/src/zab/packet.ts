@@ -5,7 +5,7 @@
 
 import type { Id, JuteReader } from '@zabra/protocol';
 
-/** One quorum packet; its data is buffer[start, end), both -1 when that is null. */
+/** A quorum packet. Its data is buffer[start, end); both offsets are -1 for null data. */
 export interface Packet {
   readonly type: number;
   readonly zxid: number;
@@ -15,14 +15,14 @@ export interface Packet {
   readonly auth: readonly Id[] | null;
 }
 
-/** The cursor at the packet's data, which is empty when that is null. */
+/** Positions the reader at the packet's data. Null data is read as empty. */
 export function readData(r: JuteReader, { buffer, start, end }: Packet): JuteReader {
   return r.reset(buffer, Math.max(start, 0), Math.max(end, 0));
 }
 
 /**
- * A client's request in flight from a learner to the leader: its body is buffer[start, end). It has
- * the shape of the `OpRequest` of `ops`, a module that this one does not know.
+ * A client request in flight from a learner to the leader, with its body in buffer[start, end). It
+ * has the same fields as `OpRequest` in `ops`, which this module does not import.
  */
 export interface ForwardedRequest {
   readonly sessionHi: number;

@@ -1,6 +1,4 @@
-/**
- * The rules of quorum-protocol.md 14.
- */
+/** Tests the quorum rules of quorum-protocol.md 14. */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';

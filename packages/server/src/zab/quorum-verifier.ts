@@ -11,7 +11,7 @@ export interface QuorumVerifier {
   /** Sids of the participants, ascending. */
   readonly voters: readonly number[];
   isVoter(sid: number): boolean;
-  /** Zero for observers and strangers. */
+  /** Returns 0 for observers and unknown sids. */
   weightOf(sid: number): number;
   /** True when the voters for which `has` answers true form a quorum. */
   isQuorum(has: (sid: number) => boolean): boolean;
@@ -43,7 +43,9 @@ class MajorityVerifier implements QuorumVerifier {
   }
 }
 
-/** More than half of the groups of weight, each with more than half of its own weight. */
+/**
+ * Requires a majority of the groups with nonzero weight, and a weighted majority in each of them.
+ */
 class HierarchicalVerifier implements QuorumVerifier {
   readonly version: number;
   readonly voters: readonly number[];
@@ -99,7 +101,7 @@ export function makeVerifier(config: EnsembleConfig): QuorumVerifier {
     : new MajorityVerifier(config.version, votersOf(config));
 }
 
-/** For voters of whom no configuration tells more. */
+/** Returns a simple majority verifier, for voters whose configuration is not known. */
 export function majorityOf(voters: readonly number[]): QuorumVerifier {
   return new MajorityVerifier(0, voters);
 }

@@ -18,18 +18,18 @@ import type { EnsembleConfig } from './ensemble-config.ts';
 export interface ReconfigHost {
   /** The proposed configuration while one waits for its commit, else the committed one. */
   readonly lastSeen: EnsembleConfig;
-  /** The configuration that this transaction proposes; null forevery other transaction. */
+  /** Returns the configuration that this transaction proposes, or null for other transactions. */
   configIn(buffer: Uint8Array, start: number, end: number): EnsembleConfig | null;
-  /** That configuration was proposed in a transaction that is logged, or about to be. */
+  /** Called when a transaction that proposes `config` is logged or about to be logged. */
   onProposed(config: EnsembleConfig): void;
-  /** The reconfiguration is committed and applied: in force from here on, led by `leaderSid`. */
+  /** Called when the reconfiguration is committed and applied. `leaderSid` leads from now on. */
   onCommitted(zxid: number, leaderSid: number): string | null;
-  /** Of a leader: its epoch is fixed. A configuration without a version gets that of the epoch. */
+  /** Leader only: the epoch is fixed. A configuration without a version gets one from the epoch. */
   onEpoch(epoch: number): void;
   /** Leader only: a quorum of the last seen configuration has synchronized, which commits it. */
   onEstablished(): string | null;
-  /** Of a learner: NEWLEADER carries this text; the history that was sent before is logged. */
+  /** Learner only: NEWLEADER arrived with this text, and the preceding history is logged. */
   onNewLeader(text: string, epoch: number): void;
-  /** Of a learner: UPTODATE. The history is committed up to there. */
+  /** Learner only: UPTODATE arrived, and the history is committed up to this zxid. */
   onUpToDate(lastCommittedZxid: number): string | null;
 }

@@ -9,7 +9,7 @@
 import { JuteReader, JuteWriter } from '@zabra/protocol';
 import { type Packet, readData } from './packet.ts';
 
-/** What a learner says about the leader's digest. */
+/** A learner's assessment of the leader's digest. */
 export const Opinion = { ABSTAINS: 0, AGREES: 1, DIFFERS: 2 } as const;
 
 /** Halves are int32; both are 0 while digests are off. */
@@ -29,9 +29,9 @@ export interface TreeWitness extends Digest {
    * 2 matched. Negative if that is older than the dispute, and so no evidence.
    */
   readonly standing: number;
-  /** Where this process took the tree from a leader's snapshot. */
+  /** The point at which this process loaded the tree from a leader's snapshot. */
   readonly copied: Point;
-  /** Where it last had the digest of a transaction, or of a leader. */
+  /** The last point at which the tree matched a transaction's or a leader's digest. */
   readonly agreed: Point;
 }
 

@@ -6,12 +6,12 @@
 import { ServerState } from '@zabra/protocol';
 
 export interface Vote {
-  /** State of whoever casts it. */
+  /** The sender's state. */
   readonly state: ServerState;
-  /** The proposed or followed leader; `SID_NONE` of a server that does not vote. */
+  /** The proposed or followed leader; `SID_NONE` from a server that does not vote. */
   readonly leader: number;
   readonly zxid: number;
-  /** The round: logical clock of whoever casts it. */
+  /** The round, which is the sender's logical clock. */
   readonly electionEpoch: number;
   /** currentEpoch of the proposed leader. */
   readonly peerEpoch: number;
@@ -31,7 +31,7 @@ export function isBetter(
   return sid > thanSid;
 }
 
-/** Equality while somebody is LOOKING: every field counts. */
+/** Compares all fields, as required while a member is LOOKING. */
 export function sameLookingVote(a: Vote, b: Vote): boolean {
   return (
     a.leader === b.leader &&

@@ -35,7 +35,7 @@ import type { Vote } from './vote.ts';
 
 export type LogLevel = 'error' | 'warn' | 'info' | 'debug';
 
-/** One connection of the quorum port: packets out, in call order; the stream has no framing. */
+/** A quorum port connection. Packets are sent in call order, and the stream has no framing. */
 export interface PacketLink {
   /** Unique among the links of this process. */
   readonly id: number;
@@ -44,17 +44,19 @@ export interface PacketLink {
   send(type: number, zxid: number, data: Uint8Array | null, auth?: readonly Id[] | null): void;
   /** As `send`, with data = buffer[start, end), copied at once. */
   sendRange(type: number, zxid: number, buffer: Uint8Array, start: number, end: number): void;
-  /** Raw bytes of packets written elsewhere, or of a snapshot body; copied at once. */
+  /**
+   * Writes already encoded packets or part of a snapshot body. The bytes are copied immediately.
+   */
   write(buffer: Uint8Array, start: number, end: number): void;
-  /** Bytes written and not yet taken by the network, those of this turn included. */
+  /** Bytes written but not yet accepted by the network, including those of this turn. */
   readonly unsentBytes: number;
-  /** No packet is delivered from here on, not even of the chunk at hand, and reading stops. */
+  /** Stops reading and delivering packets, including those in the current chunk. */
   pause(): void;
-  /** Continues; packets held meanwhile may be delivered before it returns. */
+  /** Resumes reading. Buffered packets may be delivered before this returns. */
   resume(): void;
-  /** Closes at once; what was not yet taken is dropped. What is sent later goes nowhere. */
+  /** Closes immediately. Unsent bytes and later writes are discarded. */
   close(reason: string): void;
-  /** Closes when everything sent so far has left. */
+  /** Closes after all queued bytes have been sent. */
   finish(reason: string): void;
 }
 
@@ -62,78 +64,81 @@ export interface PacketLink {
 export interface ElectionLink {
   readonly id: number;
   readonly remote: string;
-  /** Appends to the output of this turn, which leaves in one write; copied at once. */
+  /** Appends a copy of the bytes to this turn's output, which is sent in one write. */
   write(buffer: Uint8Array, start: number, end: number): void;
   readonly unsentBytes: number;
-  /** Closes at once; what was not yet taken is dropped. */
+  /** Closes immediately and discards unsent bytes. */
   close(reason: string): void;
-  /** Closes when everything written so far has left. */
+  /** Closes after all queued bytes have been sent. */
   finish(reason: string): void;
 }
 
-/** Times and bounds. */
+/** Timeouts and size limits. */
 export interface ZabLimits {
   readonly tickTimeMs: number;
-  /** Ticks for connecting, discovery and synchronisation, each. */
+  /** The timeout in ticks for each of connecting, discovery and synchronization. */
   readonly initLimitTicks: number;
   /** Ticks of silence that end a connection after synchronisation. */
   readonly syncLimitTicks: number;
-  /** Longest data of a quorum packet: jute.maxbuffer and its extra size, bytes. */
+  /** The largest data of a quorum packet, in bytes: jute.maxbuffer plus its extra size. */
   readonly packetBytesMax: number;
-  /** Bytes queued for one learner, or uncommitted at one, before the connection is closed (T35). */
+  /**
+   * A connection is closed when its learner has more queued or uncommitted bytes than this (T35).
+   */
   readonly queueBytesMax: number;
-  /** What memory allows such a queue now, which may be less. */
+  /** Returns the queue size that the available memory allows now, which may be lower. */
   queueRoomBytes(): number;
-  /** Transactions of one epoch, below COUNTER_MAX: the next would run into the epoch half (S21). */
+  /** Transactions per epoch. It is below COUNTER_MAX, so the counter cannot overflow (S21). */
   readonly zxidsPerEpoch: number;
 }
 
-/** Default of `ZabLimits.queueBytesMax`: some sixty of the largest transactions. */
+/** The default for `ZabLimits.queueBytesMax`: about sixty transactions of maximum size. */
 export const QUEUE_BYTES_MAX_DEFAULT = 64 * 1024 * 1024;
 
 export interface ZabStorage {
-  /** These change when a store begins, but may be sent to others only after it completes. */
+  /** These change when a disk write starts, but may be sent to others only after it completes. */
   readonly acceptedEpoch: number;
   readonly currentEpoch: number;
-  /** Given when the history began that is on disk; 0 where that is not known. */
+  /** The id assigned when the history on disk began; 0 if unknown. */
   readonly historyId: number;
-  /** Up to here at least, the history was committed. */
+  /** The history is known to be committed at least up to this zxid. */
   readonly committedZxid: number;
   /** Last zxid of the history, synced or not: the log's last, or the snapshot's when later. */
   readonly lastLoggedZxid: number;
-  /** Everything of the history up to here that this process appended is on stable storage. */
+  /** Everything that this process appended up to this zxid is on stable storage. */
   readonly syncedZxid: number;
   /** Bytes that are appended but not yet synced, and so still held in memory. */
   readonly unsyncedBytes: number;
   /** Each returns a token, never 0; `onStored(token)` of the role follows when it is durable. */
   storeAcceptedEpoch(epoch: number): number;
-  /** `historyId`: of the history that the epoch continues with, 0 where that is not known. */
+  /** `historyId` identifies the history that the epoch continues; 0 if unknown. */
   storeCurrentEpoch(epoch: number, historyId: number): number;
   /**
-   * By then all that was appended, or read back by recovery (perhaps from the page cache only), is
-   * on stable storage; a token. Before leading, and before a learner's ACK(e:0).
+   * Returns a token that completes once everything appended, or read by recovery (possibly only
+   * from the page cache), is on stable storage. Called before leading and before a learner's
+   * ACK(e:0).
    */
   syncBeforeLeading(): number;
 }
 
-/** Where transactions are logged. */
+/** The transaction log. */
 export interface TransactionLog {
   /**
    * Copies the transaction into the log, which is flushed at the end of the turn; `onSynced` of the
    * role follows. Returns the range in the log's own memory, valid forever.
    */
   append(zxid: number, buffer: Uint8Array, start: number, end: number): Proposal;
-  /** Up to here the history is committed, and applied. */
+  /** Called when the history is committed and applied up to `zxid`. */
   onCommitted(zxid: number): void;
 }
 
-/** Where committed transactions take effect. */
+/** Applies committed transactions. */
 export interface CommitSink {
-  /** Applies the next one, at once. */
+  /** Applies the next transaction synchronously. */
   onCommitted(proposal: Proposal): void;
 }
 
-/** What both roles use. */
+/** The host interface common to leaders and learners. */
 export interface ZabHost {
   readonly sid: number;
   readonly limits: ZabLimits;
@@ -141,14 +146,14 @@ export interface ZabHost {
   readonly storage: ZabStorage;
   readonly txnLog: TransactionLog;
   /**
-   * The ring that outlives roles. A role adds what it commits; whoever replaces the state
-   * (recovery, reload after TRUNC, SNAP) clears it and adds what it replays.
+   * The ring buffer of recent commits, which outlives roles. A role adds what it commits. Code that
+   * replaces the state (recovery, reload after TRUNC, SNAP) clears it and adds what it replays.
    */
   readonly committedLog: CommittedLog;
   readonly reconfig: ReconfigHost;
   /** Last zxid applied to the state. Invariant: `storage.lastLoggedZxid` when a role begins. */
   readonly lastProcessedZxid: number;
-  /** Of the state at `lastProcessedZxid`. */
+  /** The digest evidence for the state at `lastProcessedZxid`. */
   readonly witness: TreeWitness;
   nowMs(): number;
   log(level: LogLevel, source: string, message: string): void;
@@ -161,13 +166,13 @@ export interface ZabHost {
   onHandOver(successorSid: number, zxid: number): void;
   /** Our state is wrong and must be replaced: `leave` follows at once. */
   onDiverged(reason: string): void;
-  /** The role is over; its links are closed. */
+  /** Called when the role has ended and closed its links. */
   leave(reason: string): void;
 }
 
 /**
  * A point-in-time copy of the state in flight to a learner: sessions, ACL table, znodes and their
- * terminator (quorum-protocol.md 5.4). The signature after it is ours.
+ * terminator (quorum-protocol.md 5.4). This module appends the signature.
  */
 export interface SnapshotStream {
   /** `lastProcessedZxid` at the moment the stream was opened. */
@@ -185,18 +190,20 @@ export interface SnapshotStream {
  */
 export interface HistoryStream extends Proposal {
   /**
-   * `searching` until it is known whether the files hold what comes after the learner's last zxid:
-   * `found` or `absent`. `failed`: they cannot be read, or have a gap. `closed`: by `close`, or
-   * because the history is about to be changed.
+   * `searching` until it is known whether the files contain the transactions after the learner's
+   * last zxid, then `found` or `absent`. `failed` if they are unreadable or have a gap. `closed`
+   * after `close`, or when the history is about to change.
    */
   readonly state: 'searching' | 'found' | 'absent' | 'failed' | 'closed';
   /** Why it failed, as a sentence. */
   readonly failure: string;
-  /** Where it begins: header of the learner's last transaction, if the files hold that. */
+  /** The match point: the header of the learner's last transaction, if the files contain it. */
   readonly joint: Uint8Array | null;
-  /** False when the files do not yet hold all up to `zxid`; else it may be read up to there. */
+  /** Lets the stream read up to `zxid`. Returns false if the files do not reach it yet. */
   reach(zxid: number): boolean;
-  /** The next transaction; false: it has to be read first, or there is none, see `state`. */
+  /**
+   * Advances to the next transaction. Returns false if it is not read yet or absent; see `state`.
+   */
   next(): boolean;
   close(): void;
 }
@@ -207,29 +214,30 @@ export type SyncKind = 'DIFF' | 'TRUNC' | 'SNAP';
 export interface LeaderHost extends ZabHost {
   /** The committed configuration. */
   readonly ensemble: EnsembleConfig;
-  /** Of the committed configuration, then of the proposed one while there is one. */
+  /** The verifier of the committed configuration, then that of the proposed one, if any. */
   readonly verifiers: readonly QuorumVerifier[];
   /**
-   * Text that NEWLEADER carries, to be in force at UPTODATE: the configuration seen last while a
-   * leader is not established, since its history is about to be committed; then the committed one.
+   * The configuration text for NEWLEADER, which takes effect at UPTODATE. Until the leader is
+   * established, it is the last seen configuration, because its history is about to be committed.
+   * After that, it is the committed one.
    */
   readonly ensembleText: string;
   openSnapshot(): SnapshotStream;
   /**
-   * Searches the log files for what comes after `afterZxid`; null when they may not be used for it.
-   * `untilZxid` is where memory begins.
+   * Searches the log files for the transactions after `afterZxid`. Returns null if they may not be
+   * used. `untilZxid` is the start of the history in memory.
    */
   openHistory(afterZxid: number, untilZxid: number): HistoryStream | null;
-  /** ACK(e:0) of a quorum: serve clients, call `propose` from e:1 on. */
+  /** A quorum has sent ACK(e:0). The host may serve clients and call `propose`, starting at e:1. */
   onEstablished(epoch: number): void;
   /** A reconfiguration ends the term: nothing more may be proposed; `leave` follows soon. */
   onRetiring(): void;
   /** True: proposals are paused. False: the transfer was cancelled and the term continues. */
   onDraining(isDraining: boolean): void;
   /**
-   * A learner's REQUEST, never a sync, which the leader answers itself. It must be answered by
-   * exactly one `propose`, in order of arrival per learner; prepared at once, so that a later sync
-   * waits for it.
+   * Handles a learner's REQUEST, except syncs, which the leader answers itself. Each request must
+   * result in exactly one `propose`, in arrival order per learner. It must be prepared immediately,
+   * so that a later sync waits for it.
    */
   onLearnerRequest(learner: LearnerOwner, request: ForwardedRequest): void;
   /**
@@ -259,45 +267,50 @@ export interface LeaderHost extends ZabHost {
    * the rule is unknown, or if nothing was written.
    */
   readonly historyVerifier: QuorumVerifier | null;
-  /** Given when the history began that we lead. */
+  /** The id assigned when the leader's history began. */
   readonly historyId: number;
-  /** A voter that said that it has no part of our history. */
+  /** Whether this voter has reported that it has no part of our history. */
   isWithoutHistory(sid: number): boolean;
-  /** Epoch of the history that a server last voted for itself with, or `EPOCH_UNKNOWN`. */
+  /** Returns the epoch in the server's last vote for itself, or `EPOCH_UNKNOWN`. */
   claimedEpochOf(sid: number): number;
-  /** True: a learner's tree differs from ours. False: the learner was the one that is wrong. */
+  /** True: a learner's tree differs from ours. False: the learner's tree proved to be wrong. */
   onDisputed(isDisputed: boolean): void;
   /** A member has promised that epoch, so the next one must be above it. */
   onOutgrown(acceptedEpoch: number): void;
-  /** A learner is about to be brought up to date, in this way; a DIFF may begin in log files. */
+  /** Called before a learner is synchronized. A DIFF may start in the log files. */
   onSynchronise(kind: SyncKind, isFromLog: boolean): void;
-  /** A learner has acknowledged a proposal, so long after the first that it had not. */
+  /** A learner sent an ACK, `waitedMs` after its oldest unacknowledged proposal. */
   onAcked(sid: number, waitedMs: number): void;
-  /** A session that a learner heard of since its last PING, and how well it hears. */
+  /**
+   * Reports a session that was active on a learner since its last PING, with the learner's
+   * `Hearing`.
+   */
   onTouch(sessionHi: number, sessionLo: number, timeoutMs: number, hearing: Hearing): void;
-  /** The learner's connection ended: it owns nothing any more. */
+  /** Called when a learner disconnects. It no longer owns any session. */
   onLearnerGone(learner: LearnerOwner): void;
 }
 
-/** Who delivered a request to the leader: compared by identity, never by sid (T29). */
+/** The source of a forwarded request. It is compared by identity, never by sid (T29). */
 export interface LearnerOwner {
   readonly sid: number;
   readonly link: PacketLink;
-  /** Of its clients. */
+  /** Measures how long the learner could not report its clients' activity. */
   readonly hearing: Hearing;
 }
 
 /** How a learner's state compares with its leader's (ADR 31 and 32). */
 export interface LearnerStateCheck {
-  /** Not null: our history is damaged and needs a snapshot. It did not go beyond this zxid. */
+  /**
+   * If not null, our history is damaged and needs a snapshot, and did not extend past this zxid.
+   */
   readonly damagedZxidMax: number | null;
-  /** An `Opinion` on the digest of the leader. */
+  /** Returns an `Opinion` on the leader's digest. */
   opinionOn(theirs: Testimony): number;
-  /** After DIFF or TRUNC: why only a snapshot can settle a doubt about our state, or null. */
+  /** After DIFF or TRUNC, returns why our state is in doubt and needs a snapshot, or null. */
   whySnapshotIsNeeded(): string | null;
   /** Our zxid, if the announced snapshot matches digests that our tree contradicts; else null. */
   readonly contestedZxid: number | null;
-  /** Null: the leader does not say what it sends. */
+  /** `testimony` is null if the leader does not describe its snapshot. */
   onSnapshotAnnounced(testimony: Testimony | null): void;
 }
 
@@ -313,28 +326,32 @@ export interface LearnerHost extends ZabHost {
    * empty, and the leader sends a snapshot.
    */
   readonly yieldsHistory: boolean;
-  /** Ticks until there must be a connection; at most initLimit. */
+  /** The timeout for connecting, in ticks; at most initLimit. */
   readonly dialLimitTicks: number;
-  /** REFUSALS: the kinds of writes that the leader refuses now for lack of room. */
+  /**
+   * Handles REFUSALS: the kinds of writes that the leader refuses for lack of memory or disk space.
+   */
   onRefusals(refusals: number): void;
   /** Dials the leader's quorum port; `onDialed` or `onLinkClosed` of the role follows. */
   dial(address: HostPort): PacketLink;
   /**
-   * TRUNC: cuts the disk after `zxid`, drops snapshots above it, reloads the state from disk, then
-   * calls `onTruncated(true)`. Invariant then: `lastLoggedZxid` and `lastProcessedZxid` are `zxid`.
-   * `onTruncated(false)`, nothing changed, when `zxid` is not a point of our history. The link is
-   * paused meanwhile.
+   * Handles TRUNC: truncates the log after `zxid`, drops later snapshots, reloads the state from
+   * disk, and calls `onTruncated(true)`. `lastLoggedZxid` and `lastProcessedZxid` then equal
+   * `zxid`. If `zxid` is not in our history, changes nothing and calls `onTruncated(false)`. The
+   * link is paused meanwhile.
    */
   truncate(zxid: number): void;
   /**
-   * SNAP: the next bytes of the link are the body and its signature, which the peer takes into a
-   * state aside; then it calls `onSnapshotReceived` with null, or with what is wrong. The present
-   * state stays as it is.
+   * Handles SNAP. The peer reads the body and its signature from the link into a separate state,
+   * then calls `onSnapshotReceived` with null or an error. The current state is unchanged.
    */
   receiveSnapshot(link: PacketLink, zxid: number): void;
-  /** Zxid of the oldest write of a client in our history, 0 for none. */
+  /** The zxid of the oldest client write in our history, or 0. */
   readonly writtenSince: number;
-  /** The snapshot to come replaces a history that is not the leader's: its files are to be kept. */
+  /**
+   * Preserves the files of our history, which differs from the leader's and is about to be
+   * replaced.
+   */
   keepHistory(): void;
   /**
    * Called when the received snapshot would replace client writes in a history without an id. Gives
@@ -349,43 +366,43 @@ export interface LearnerHost extends ZabHost {
    */
   installSnapshot(): number;
   /**
-   * After `commit`: observers that we serve are told. `leaderSid` is who leads from a
-   * reconfiguration on, -1 for any other transaction.
+   * Informs the observers that we serve of a commit. `leaderSid` is the leader after a
+   * reconfiguration, or -1 for any other transaction.
    */
   inform(proposal: Proposal, leaderSid: number): void;
-  /** UPTODATE: serve clients. */
+  /** UPTODATE has arrived, so the host may serve clients. */
   onServing(epoch: number): void;
   /** Sessions touched since the last call, n * (long session, int timeoutMs); never null. */
   takeTouches(): Uint8Array;
   /**
-   * We are to lead next: the quorum port is opened, and `onReady` called when learners can come in;
-   * `onHandOver` follows, or nothing.
+   * Prepares to lead next: opens the quorum port and calls `onReady` once learners can connect.
+   * `onHandOver` may or may not follow.
    */
   onPrepareToLead(onReady: () => void): void;
-  /** The session belongs to another server now, whatever connection it has here. */
+  /** The session has moved to another server, even if it still has a connection here. */
   onSessionMoved(sessionHi: number, sessionLo: number): void;
-  /** The oldest sync that was forwarded and is not answered is answered. */
+  /** Called with the reply to the oldest unanswered forwarded sync. */
   onSyncAnswer(): void;
   onRevalidated(sessionHi: number, sessionLo: number, valid: boolean): void;
 }
 
-/** What fast leader election needs. */
+/** The host interface of fast leader election. */
 export interface ElectionHost {
   readonly sid: number;
   readonly isObserver: boolean;
-  /** Of the committed configuration, then of the proposed one while there is one. */
+  /** The verifier of the committed configuration, then that of the proposed one, if any. */
   readonly verifiers: readonly QuorumVerifier[];
-  /** Sids of all members of these configurations, observers as well. */
+  /** The sids of all members of these configurations, including observers. */
   readonly memberSids: readonly number[];
-  /** Bound of the idle poll's back-off: 60,000 as in Apache, or shorter. */
+  /** The maximum idle poll interval: 60,000 as in Apache, or shorter. */
   readonly pollMaxMs: number;
-  /** Empty volumes (ADR 11): an ensemble whose proposal is empty needs every voter's word. */
+  /** Whether electing a candidate without history requires a vote from every voter (ADR 11). */
   readonly emptyNeedsAllVoters: boolean;
   /** A voter has data, so no empty member is elected, however long that voter is silent. */
   readonly awaitsData: boolean;
   nowMs(): number;
   log(level: LogLevel, source: string, message: string): void;
-  /** `ElectionMesh.send`; to a voter or to whoever asked. */
+  /** `ElectionMesh.send`, to a voter or to the sender of a query. */
   sendVote(toSid: number, vote: Vote): void;
   /** `ElectionMesh.connectAll`. */
   connectAll(): void;
@@ -395,25 +412,25 @@ export interface ElectionHost {
   onDecided(vote: Vote): void;
 }
 
-/** What a notification says of its sender after what Apache members read. */
+/** The Zabra fields of a notification, which follow the part that Apache members read. */
 export interface DeclaredVoter {
-  /** It is a Zabra member. */
+  /** Whether the sender is a Zabra member. */
   readonly isZabra: boolean;
   readonly pendingText: string;
-  /** Null where it does not tell. */
+  /** Null if the sender does not report its history. */
   readonly history: ToldHistory | null;
-  /** Its history may have a gap before this zxid; 0: it does not say so. */
+  /** The sender's history may have a gap before this zxid; 0 if it reports none. */
   readonly gapZxid: number;
 }
 
-/** What the election mesh needs. */
+/** The host interface of the election mesh. */
 export interface MeshHost {
   readonly sid: number;
-  /** Where members reach us, as INIT says it. */
+  /** Our election addresses, as sent in INIT. */
   readonly electionAddresses: readonly HostPort[];
   /** Text of our committed configuration, which every notification carries. */
   readonly ensembleText: string;
-  /** Text of the proposed one that members who look are to know of, else empty. */
+  /** The text of the proposed configuration that LOOKING members should know about, or empty. */
   readonly pendingText: string;
   readonly ownHistory: ToldHistory;
   /** See `DeclaredVoter`. */

@@ -1,18 +1,19 @@
 /**
- * SnappyDecompressor: the stream of snappy-java, as Apache writes compressed snapshots.
+ * SnappyDecompressor: decodes the snappy-java stream format, in which Apache writes compressed
+ * snapshots.
  *
  *   stream = 82 53 4E 41 50 50 59 00, int version, int compatible version, chunk*
  *   chunk  = int length, raw snappy block of that length
  *
- * It has no end of its own and no checksum: the file ends it, and the snapshot's seals are in the
- * plain bytes.
+ * The stream has no terminator and no checksum. It ends with the file, and the snapshot's own
+ * checksums are in the uncompressed bytes.
  */
 
 import { type Decompressor, SNAPPY_START } from '../../log/decompressor.ts';
 
 const STREAM_HEADER_BYTES = 16;
 const CHUNK_HEADER_BYTES = 4;
-/** Largest block that is believed, plain or compressed; writers use 32 KiB. */
+/** The largest accepted block size, compressed or not. Writers use 32 KiB. */
 const BLOCK_BYTES_MAX = 16 << 20;
 
 /** Decodes one raw block, or throws. */
@@ -22,7 +23,7 @@ export class SnappyDecompressor implements Decompressor {
   #input: Uint8Array = new Uint8Array(0);
   #position = 0;
   #hasHeader = false;
-  /** The block that is being handed out. */
+  /** The uncompressed block that `read` is returning. */
   #block: Uint8Array = new Uint8Array(0);
   #taken = 0;
   readonly #uncompress: Uncompress;
@@ -32,7 +33,7 @@ export class SnappyDecompressor implements Decompressor {
     this.#uncompress = uncompress;
   }
 
-  /** Between two chunks the stream may end. */
+  /** The stream may end at any chunk boundary. */
   get ended(): boolean {
     const isBetween = this.#position === this.#input.length && this.#taken === this.#block.length;
     return this.#hasHeader && isBetween;
@@ -57,7 +58,7 @@ export class SnappyDecompressor implements Decompressor {
     return count;
   }
 
-  /** False when a whole block is not there yet, or in error. */
+  /** Decodes the next block. Returns false if it is still incomplete, or after an error. */
   #openBlock(): boolean {
     if (this.error !== null || (!this.#hasHeader && !this.#takeHeader())) return false;
     const input = this.#input;

@@ -18,7 +18,7 @@ export class CandidateOrder {
   /** This server votes but cannot lead, so a candidate must have all of its history. */
   standsBack = false;
   readonly #ownSid: number;
-  /** Of each sid that was ever heard, whether its last notification declared our own kind. */
+  /** By sid, whether the member's last notification declared it a Zabra member. */
   readonly #declared = new Map<number, boolean>();
 
   constructor(ownSid: number) {

@@ -7,14 +7,14 @@
 import { ServerState } from '@zabra/protocol';
 import type { Vote } from '../vote.ts';
 
-/** Of servers that nothing is known of. */
+/** The epoch of a server about which nothing is known. */
 export const EPOCH_UNKNOWN = -1;
 
 export class ClaimedEpochs {
-  /** By sid. */
+  /** Epochs by sid. */
   readonly #epochs = new Map<number, number>();
 
-  /** Only a vote for oneself says what one has. */
+  /** Only a server's vote for itself describes its own history. */
   onVote(sid: number, { state, leader, peerEpoch }: Vote): void {
     if (state === ServerState.LOOKING && leader === sid) this.#epochs.set(sid, peerEpoch);
   }

@@ -33,21 +33,21 @@ import { ElectionPeer, type ElectionPeerOwner } from './election-peer.ts';
 export interface MeshOptions {
   /** Send INIT in its second form, with all addresses (every member must understand it). */
   readonly multiAddress: boolean;
-  /** `zookeeper.cnxTimeout`, 5000. */
+  /** `zookeeper.cnxTimeout`, by default 5000. */
   readonly connectTimeoutMs: number;
   /** How long an accepted connection may take for its INIT: syncLimit * tickTime. */
   readonly helloTimeoutMs: number;
-  /** We authenticate after INIT: `onAuthenticated` follows, within as long. */
+  /** Whether we authenticate after INIT. `onAuthenticated` must follow within `helloTimeoutMs`. */
   readonly authenticates: boolean;
 }
 
-/** Accepted connections that have not said INIT; beyond it the oldest is closed. */
+/** The limit on accepted connections that have not sent INIT. Above it, the oldest is closed. */
 const HELLOS_MAX = 64;
-/** Sids outside the configuration that are kept connected; beyond it the oldest is closed. */
+/** The limit on connected sids outside the configuration. Above it, the oldest is closed. */
 const STRANGERS_MAX = 32;
 /** The fifth poll of an election comes after 5 s. */
 const SILENT_POLLS_MAX = 5;
-/** Below every sid that the protocol names: stands for an observer without one. */
+/** The first id for observers without a sid. It is below every sid that the protocol defines. */
 const ANONYMOUS_FIRST = -3;
 
 interface Hello {
@@ -97,13 +97,13 @@ export class ElectionMesh implements ElectionPeerOwner {
     }
   }
 
-  /** Sids with a connection, ascending. */
+  /** Returns the connected sids in ascending order. */
   connected(): number[] {
     const linked = [...this.#peers.values()].filter(({ link }) => link !== null);
     return linked.map(({ sid }) => sid).sort((a, b) => a - b);
   }
 
-  /** Members that the last dial did not reach, each with where and why. */
+  /** Describes the members whose last dial failed, each with the address and the reason. */
   unreachable(): string[] {
     const found: string[] = [];
     for (const { isMember, unreachable } of this.#peers.values()) {
@@ -116,18 +116,18 @@ export class ElectionMesh implements ElectionPeerOwner {
     return (this.#peers.get(sid)?.link ?? null) !== null;
   }
 
-  /** Election addresses of whoever sends those votes. */
+  /** Returns the election addresses of the server that votes with this sid. */
   placesOf(sid: number): readonly HostPort[] {
     return this.#peers.get(sid)?.places ?? [];
   }
 
-  /** Where the votes of a member come from; null while it has no connection. */
+  /** Returns the host that a member's votes come from, or null if it is not connected. */
   hostOf(sid: number): string | null {
     const remote = this.#peers.get(sid)?.link?.remote;
     return remote === undefined ? null : (parseHostPort(remote)?.host ?? null);
   }
 
-  /** Newest wins while the connection does not take it; dials when there is no connection. */
+  /** Sends a vote, replacing one that is still queued. Dials if there is no connection. */
   send(sid: number, vote: Vote): void {
     const peer = this.#peers.get(sid);
     if (peer === undefined || this.#stopped) return;
@@ -162,7 +162,7 @@ export class ElectionMesh implements ElectionPeerOwner {
     }
   }
 
-  /** A connection came in at our election port. */
+  /** Called when the election port accepts a connection. */
   onAccepted(link: ElectionLink): void {
     if (this.#stopped) {
       link.close('the election is stopped');
@@ -177,7 +177,7 @@ export class ElectionMesh implements ElectionPeerOwner {
     this.#hellos.set(link.id, { link, untilMs, held: new HeldBytes() });
   }
 
-  /** A dial of ours succeeded. */
+  /** Called when an outgoing connection is established. */
   onDialed(link: ElectionLink): void {
     const peer = this.#owners.get(link.id);
     if (peer === undefined || peer.dialing !== link) {
@@ -204,7 +204,7 @@ export class ElectionMesh implements ElectionPeerOwner {
       return;
     }
     if (this.#host.sid < peer.sid) {
-      // A knock: it is for the larger sid to call back.
+      // This connection only asks the larger sid to dial back.
       this.#owners.delete(link.id);
       peer.onDialOver(false, this.#host.nowMs(), this.#prng);
       link.finish('the larger sid dials back');
@@ -223,7 +223,7 @@ export class ElectionMesh implements ElectionPeerOwner {
     if (peer !== undefined && peer.link === link) peer.push(buffer, start, end);
   }
 
-  /** Also for a dial that failed. */
+  /** Also called for a failed dial. */
   onLinkClosed(link: ElectionLink, reason: string): void {
     this.#hellos.delete(link.id);
     const peer = this.#owners.get(link.id);
@@ -255,7 +255,7 @@ export class ElectionMesh implements ElectionPeerOwner {
     }
   }
 
-  /** Closes every connection; nothing is accepted from here on. */
+  /** Closes every connection and accepts no new ones. */
   stop(): void {
     this.#stopped = true;
     for (const hello of this.#hellos.values()) hello.link.close('the election is stopped');
@@ -278,7 +278,7 @@ export class ElectionMesh implements ElectionPeerOwner {
     const r = this.#reader.reset(buffer, start, end);
     const notification = readNotification(r);
     if (notification === null) {
-      // S20: one bad message costs itself, not the connection.
+      // S20: a malformed message is dropped, but the connection stays open.
       this.#host.log('warn', 'QuorumCnxManager', `Ignored a malformed vote from ${peer.sid}`);
       return;
     }
@@ -317,7 +317,7 @@ export class ElectionMesh implements ElectionPeerOwner {
     if (peer !== null) peer.push(held.buffer, rest, held.end);
   }
 
-  /** The member that now has this connection; null when the connection is closed. */
+  /** Returns the member that adopted this connection, or null if the connection was closed. */
   #introduce(
     link: ElectionLink,
     announcedSid: number,
@@ -337,7 +337,7 @@ export class ElectionMesh implements ElectionPeerOwner {
       this.#adopt(peer, link);
       return peer;
     }
-    // It requested a call back, so it no longer has the connection that we hold.
+    // It asked us to dial back, so it has lost the connection that we hold.
     link.finish('the larger sid dials back');
     this.#dropLink(peer, 'the peer requested a new connection');
     peer.redialAtMs = 0;
@@ -408,7 +408,7 @@ export class ElectionMesh implements ElectionPeerOwner {
     peer.drop(reason);
   }
 
-  /** Nothing is kept about a sid outside the configuration that has gone. */
+  /** Discards the state of a disconnected sid outside the configuration. */
   #forgetStranger(peer: ElectionPeer): void {
     if (!peer.isMember && peer.link === null && peer.dialing === null) this.#peers.delete(peer.sid);
   }

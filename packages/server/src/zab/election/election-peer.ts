@@ -18,10 +18,10 @@ import {
 } from '@zabra/protocol';
 import type { ElectionLink } from '../zab-host.ts';
 
-/** Messages are written while the network holds less than this; a few hundred of them. */
+/** Messages are written while fewer bytes than this are unsent, which is a few hundred messages. */
 const UNSENT_BYTES_MAX = 64 * 1024;
 const BACK_OFF_MIN_MS = 100;
-/** The cap is this and up to as much again, so that two members do not dial in step. */
+/** The backoff is capped at one to two times this, so that members do not dial in lockstep. */
 const BACK_OFF_MAX_MS = 1000;
 /**
  * How many logged dial failures are remembered. Other servers supply addresses, hence the limit.
@@ -35,28 +35,28 @@ export interface ElectionPeerOwner {
 
 export class ElectionPeer {
   readonly sid: number;
-  /** False for a sid outside the configuration: it is answered, and forgotten when it goes. */
+  /** False for a sid outside the configuration, which gets replies until it disconnects. */
   isMember: boolean;
   link: ElectionLink | null = null;
   dialing: ElectionLink | null = null;
-  /** A connection is wanted as soon as `redialAtMs` allows. */
+  /** Whether to dial as soon as `redialAtMs` allows. */
   wanted = false;
   redialAtMs = 0;
-  /** When the dial in progress has taken too long. */
+  /** The deadline of the dial in progress. */
   dialUntilMs = 0;
-  /** Polls of elections since this connection was adopted or last delivered a frame. */
+  /** The number of election polls since this connection was adopted or last delivered a frame. */
   silentPollCount = 0;
   /** Where and why the last dial failed; null once there is a connection. */
   unreachable: string | null = null;
   /** The failures logged since the last connection, so that each is logged once. */
   #told: string[] = [];
-  /** From configuration. */
+  /** The addresses from the configuration. */
   #configured: readonly HostPort[];
-  /** From its INIT, tried first. */
+  /** The addresses from the peer's INIT, which are tried first. */
   #announced: readonly HostPort[] = [];
-  /** The source of its call-back request, with its known port; tried last, once per request. */
+  /** The source of its dial-back request, with its known port; tried last, once per request. */
   #knockedFrom: HostPort | null = null;
-  /** Where we dialled it last; null once it has come to us. */
+  /** The address that we last dialed; null once the peer has connected to us. */
   #dialledAt: HostPort | null = null;
   #addressIndex = 0;
   #backOffMs: number = BACK_OFF_MIN_MS;
@@ -78,14 +78,14 @@ export class ElectionPeer {
     this.#configured = configured;
   }
 
-  /** Where the configuration says now that it is reached, if it is one of the members. */
+  /** Updates the peer's membership and configured addresses. */
   configure(isMember: boolean, configured: readonly HostPort[]): void {
     this.isMember = isMember;
     this.#configured = configured;
     this.#addressIndex = 0;
   }
 
-  /** Where the other end of the connection is: where it says so, and where we dialled it. */
+  /** The peer's addresses: those that it announced, and the one that we dialed. */
   get places(): readonly HostPort[] {
     return this.#dialledAt === null ? this.#announced : [...this.#announced, this.#dialledAt];
   }
@@ -119,12 +119,12 @@ export class ElectionPeer {
     this.#queued = this.#last !== null;
   }
 
-  /** Bytes of the adopted connection. */
+  /** Processes bytes received on the adopted connection. */
   push(buffer: Uint8Array, start: number, end: number): void {
     this.#reader?.push(buffer, start, end);
   }
 
-  /** The newest message, as a whole frame. */
+  /** Queues a complete frame as the latest message. */
   enqueue(frame: Uint8Array): void {
     this.#last = frame;
     this.#queued = true;
@@ -138,14 +138,14 @@ export class ElectionPeer {
     this.link.write(this.#last, 0, this.#last.length);
   }
 
-  /** The adopted connection is gone. */
+  /** Called when the adopted connection has closed. */
   drop(reason: string): void {
     this.link?.close(reason);
     this.link = null;
     this.#reader = null;
   }
 
-  /** A dial failed there, for that reason; true when this has not been said yet. */
+  /** Records a failed dial. Returns true if this failure has not been logged yet. */
   onUnreachable(address: string, reason: string): boolean {
     this.unreachable = `server ${this.sid} at ${address}: ${reason}`;
     if (this.#told.includes(this.unreachable)) return false;
@@ -154,13 +154,13 @@ export class ElectionPeer {
     return true;
   }
 
-  /** It lives: the next dial may be soon. */
+  /** The peer is alive, so the backoff is reset. */
   onAlive(): void {
     this.silentPollCount = 0;
     this.#backOffMs = BACK_OFF_MIN_MS;
   }
 
-  /** It said itself where it is reached: that is tried first. */
+  /** Records the addresses that the peer announced, which are tried first. */
   onAnnounced(addresses: readonly HostPort[]): void {
     this.#dialledAt = null;
     if (addresses.length === 0) return;
@@ -169,15 +169,15 @@ export class ElectionPeer {
   }
 
   /**
-   * It requested a call back, and its name may not resolve yet: a pod gets a name only once it is
-   * ready. The address is kept for one dial only, because it may be reassigned later.
+   * The peer asked us to dial back, and its name may not resolve yet: a pod gets a name only once
+   * it is ready. The address is kept for one dial only, because it may be reassigned later.
    */
   onKnocked(host: string): void {
     const [named] = [...this.#announced, ...this.#configured];
     this.#knockedFrom = named === undefined ? null : { host, port: named.port };
   }
 
-  /** The address to dial now; each failed dial moves on to the next. Null: it has none. */
+  /** Returns the address to dial, or null if there is none. Each failure advances to the next. */
   nextAddress(): HostPort | null {
     const addresses = this.#addresses();
     return addresses[this.#addressIndex % addresses.length] ?? null;
@@ -191,14 +191,14 @@ export class ElectionPeer {
     return addresses;
   }
 
-  /** A dial of ours has begun. */
+  /** Called when a dial starts. */
   onDialling(link: ElectionLink, address: HostPort, untilMs: number): void {
     this.dialing = link;
     this.dialUntilMs = untilMs;
     this.#dialledAt = address;
   }
 
-  /** A dial failed, or was only a knock: wait before the next. */
+  /** Delays the next dial after one that failed or only asked the peer to dial back. */
   onDialOver(failed: boolean, nowMs: number, prng: Prng): void {
     this.dialing = null;
     if (failed) {

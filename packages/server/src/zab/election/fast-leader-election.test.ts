@@ -1,6 +1,4 @@
-/**
- * One election, seen from one member: the event table of quorum-protocol.md 3.4.
- */
+/** Tests one member's election against the event table in quorum-protocol.md 3.4. */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';

@@ -25,29 +25,29 @@ import { VotesAhead } from './votes-ahead.ts';
 
 /** How long a quorum waits for a better vote, as in Apache. */
 const FINALIZE_WAIT_MS = 200;
-/** First idle poll, as in Apache; each further one takes twice as long. */
+/** The first idle poll interval, as in Apache. It doubles with each poll. */
 const POLL_MIN_MS = 200;
 
 export class FastLeaderElection {
   readonly #host: ElectionHost;
   #mode: 'silent' | 'looking' | 'settled' = 'silent';
-  /** Logical clock: rounds begun by this process. */
+  /** The logical clock: the number of rounds that this process has started. */
   #clock = 0;
   #proposal: Candidate;
   #initial: Candidate;
-  /** LOOKING votes of this round, and votes of settled members that stem from it. */
+  /** This round's votes, from LOOKING members and from members that settled in it. */
   readonly #received = new Map<number, Vote>();
   readonly #order: CandidateOrder;
-  /** What was heard while we did not look. */
+  /** Votes received while this server was not LOOKING. */
   readonly #ahead = new VotesAhead();
   readonly #askers = new ToldAskers();
-  /** Votes of settled members, of any round. */
+  /** Votes from settled (following or leading) members, in any round. */
   readonly #outOfElection = new Map<number, Vote>();
   #pollMs: number = POLL_MIN_MS;
   #pollAtMs = 0;
-  /** When all voters were told our vote last. */
+  /** When our vote was last sent to all voters. */
   #toldAtMs = 0;
-  /** When the proposal, which has its quorum, wins; -1 while it has none. */
+  /** When the proposal becomes final; -1 while it has no quorum. */
   #finalizeAtMs = -1;
   /** The last decided vote, or our initial one. This is the reply to non-voters. */
   #remembered: Candidate;
@@ -71,7 +71,7 @@ export class FastLeaderElection {
     return this.#clock;
   }
 
-  /** The vote last decided. */
+  /** The result of the last election. */
   get finalVote(): Vote {
     return this.#voteOf(this.#remembered, this.#rememberedRound, this.#state);
   }
@@ -115,7 +115,7 @@ export class FastLeaderElection {
     return this.finalVote;
   }
 
-  /** The role that the last election gave is over, or the server stops: silence until `start`. */
+  /** Called when the current role ends or the server stops. Nothing is sent until `start`. */
   stop(): void {
     this.#mode = 'silent';
     this.#state = ServerState.LOOKING;
@@ -181,7 +181,7 @@ export class FastLeaderElection {
     const host = this.#host;
     const isLooking = this.#mode === 'looking';
     const round = isLooking ? this.#clock : this.#rememberedRound;
-    // What others once elected us for may not be what we hold now.
+    // Our history may have changed since we were last elected.
     const isOwn = isLooking && this.#remembered.leader === host.sid;
     const answer = this.#voteOf(isOwn ? this.#initial : this.#remembered, round, this.#state);
     if (this.#askers.isNews(sid, question, answer, host.nowMs())) host.sendVote(sid, answer);
@@ -221,7 +221,7 @@ export class FastLeaderElection {
     else this.#checkProposal();
   }
 
-  /** A member that follows or leads told us its vote. */
+  /** Handles a vote from a member that is following or leading. */
   #onSettled(sid: number, vote: Vote): void {
     if (vote.electionEpoch === this.#clock) {
       this.#received.set(sid, vote);
@@ -232,7 +232,7 @@ export class FastLeaderElection {
     }
     this.#outOfElection.set(sid, vote);
     if (this.#isSettled(this.#outOfElection, vote, true)) {
-      // Apache members say -1 when a reconfiguration has named their leader.
+      // Apache members send -1 if a reconfiguration named their leader.
       this.#clock = Math.max(vote.electionEpoch, 0);
       this.#decide(vote);
     }
@@ -252,7 +252,7 @@ export class FastLeaderElection {
     return hasQuorum && this.#leads(votes, vote);
   }
 
-  /** Followers' word is not enough: the leader itself must say that it leads, or be us. */
+  /** The followers' votes are not enough: the leader must confirm that it leads, or be us. */
   #leads(votes: ReadonlyMap<number, Vote>, vote: Vote): boolean {
     const mayLead = !this.#order.standsBack;
     if (vote.leader === this.#host.sid) return mayLead && vote.electionEpoch === this.#clock;
@@ -287,7 +287,7 @@ export class FastLeaderElection {
     this.#checkProposal();
   }
 
-  /** To all voters, and to others. */
+  /** Sends our vote to all voters and to `others`. */
   #broadcast(others: readonly number[] = []): void {
     const { sid, verifiers } = this.#host;
     const vote = this.#currentVote();
@@ -375,7 +375,7 @@ export class FastLeaderElection {
     else if (isObserver) this.#state = ServerState.OBSERVING;
     this.#remembered = { leader, zxid, peerEpoch };
     this.#rememberedRound = this.#clock;
-    // What was heard before is of the term that is over, or of this election.
+    // Earlier votes belong to the previous term or to this election.
     this.#ahead.clear();
   }
 

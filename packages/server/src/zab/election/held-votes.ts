@@ -13,13 +13,13 @@ import type { QuorumVerifier } from '../quorum-verifier.ts';
 export interface HeardVote {
   readonly sid: number;
   readonly vote: Notification;
-  /** It was declared a Zabra member. */
+  /** Whether the sender declared itself a Zabra member. */
   readonly isZabra: boolean;
 }
 
 export class HeldVotes {
   readonly #ownSid: number;
-  /** The newest of each. */
+  /** The latest vote from each sid. */
   readonly #heard = new Map<number, HeardVote>();
 
   constructor(ownSid: number) {
@@ -50,7 +50,7 @@ export class HeldVotes {
     }
     // Having followers does not make us the leader: they may have heard a voter that we cannot.
     if (!isLooking) return [];
-    // It still tells which round it is.
+    // The vote still conveys the round number.
     return hasHistory ? [{ ...heard, vote: { ...vote, leader: SID_NONE } }] : [heard];
   }
 

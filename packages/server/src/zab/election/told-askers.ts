@@ -10,7 +10,7 @@ import { sameLookingVote, type Vote } from '../vote.ts';
 
 /** Half of the shortest time between two polls. */
 const AGAIN_MS = 100;
-/** Askers that are remembered; beyond it the one that came first is forgotten. */
+/** How many senders are remembered. Above this, the oldest is forgotten. */
 const ASKERS_MAX = 64;
 
 interface Told {
@@ -43,7 +43,7 @@ export class ToldAskers {
   }
 }
 
-/** A notification holds a whole configuration beside its vote. */
+/** Copies only the vote, because a notification also holds a whole configuration. */
 function voteOnly({ state, leader, zxid, electionEpoch, peerEpoch }: Vote): Vote {
   return { state, leader, zxid, electionEpoch, peerEpoch };
 }

@@ -8,7 +8,7 @@
 import { ServerState } from '@zabra/protocol';
 import type { Vote } from '../vote.ts';
 
-/** Longer than it takes to notice a closed connection and to settle a disk that works. */
+/** Longer than it takes to notice a closed connection and to sync a healthy disk. */
 const KEPT_MS = 500;
 
 interface Heard {

@@ -13,11 +13,11 @@ import { makeVerifier } from '../quorum-verifier.ts';
 export interface Acknowledgements {
   /** Highest zxid that the voter has acknowledged in this term; -1 for none. */
   ackedBy(sid: number): number;
-  /** True while it follows, so that it will hear of its appointment. */
+  /** Whether the voter is following, and so will learn that it was chosen. */
   follows(sid: number): boolean;
 }
 
-/** `zxid` is that of the reconfiguration; whoever has not acknowledged it does not know of it. */
+/** `zxid` is the reconfiguration's. A voter that has not acknowledged it does not know about it. */
 export function designateLeader(
   sid: number,
   from: EnsembleConfig,
@@ -52,7 +52,7 @@ function quorumAddresses(config: EnsembleConfig, sid: number): string {
     .join();
 }
 
-/** One that is connected comes before all others; then the furthest; then the larger sid. */
+/** Prefers a connected voter, then the most up-to-date one, then the larger sid. */
 function isBetter(a: number, b: number, acks: Acknowledgements): boolean {
   if (acks.follows(a) !== acks.follows(b)) return acks.follows(a);
   if (acks.ackedBy(a) !== acks.ackedBy(b)) return acks.ackedBy(a) > acks.ackedBy(b);

@@ -3,10 +3,10 @@
  * 32). The follower acknowledges nothing while it waits, so a leader never serves unless a quorum
  * agrees with it.
  *
- *   1 A quorum that reached one digest independently is right.
- *   2 If every voter has answered and there is no such quorum, the better standing wins. Where
- *     neither tree has ever matched another member's digests, the leader's is taken.
- *   3 Otherwise nobody is overwritten, and the dispute stays open.
+ *   1 If a quorum computed the same digest independently, that digest is correct.
+ *   2 If every voter has replied and there is no such quorum, the side with the higher `standing`
+ *     wins. If neither tree has ever matched another member's digests, the leader's is used.
+ *   3 Otherwise no tree is overwritten, and the dispute stays open.
  */
 
 import { zxidToHex } from '@zabra/protocol';
@@ -32,7 +32,7 @@ type Verdict = 'follower' | 'leader' | 'open';
 export class Disputes {
   readonly #host: LeaderHost;
   readonly #handlers: ReadonlyMap<number, LearnerHandler>;
-  /** Learners that wait for a verdict. */
+  /** Learners that are waiting for a decision. */
   readonly #open = new Set<LearnerHandler>();
 
   constructor(host: LeaderHost, handlers: ReadonlyMap<number, LearnerHandler>) {
@@ -55,7 +55,7 @@ export class Disputes {
     );
   }
 
-  /** Once a turn. Returns why our own tree is wrong, or null. */
+  /** Call once per turn. Returns why the leader's own tree is wrong, or null. */
   tick(): string | null {
     for (const handler of this.#open) {
       const claim = this.#handlers.has(handler.link.id) ? handler.testimony : null;
@@ -73,7 +73,7 @@ export class Disputes {
 
   #judge(claim: Testimony): Verdict {
     const { sid, verifiers, witness } = this.#host;
-    // By sid, the standing of those on either side.
+    // The `standing` of the members on each side, by sid.
     const forLeader = new Map(isIndependent(witness, claim) ? [[sid, witness.standing]] : []);
     const forFollower = new Map<number, number>();
     const heard = new Set([sid]);
@@ -98,7 +98,7 @@ export class Disputes {
     return theirs < MATCHED ? 'follower' : 'open';
   }
 
-  /** An agreement from before that zxid says nothing: the follower is asked again. */
+  /** An agreement from before that zxid proves nothing, so the follower is asked again. */
   #hear(handler: LearnerHandler, zxid: number): Testimony | null {
     const { testimony } = handler;
     if (testimony === null) return null;

@@ -42,11 +42,11 @@ const DRAIN_MS = 1000;
 export interface HandOverOwner {
   readonly handlers: Map<number, LearnerHandler>;
   readonly lastProposed: number;
-  /** Everything that was proposed is committed. */
+  /** Whether all proposals are committed. */
   readonly isDrained: boolean;
-  /** For a request that was deferred: as if it came now. */
+  /** Processes a deferred request as if it had just arrived. */
   onPacket(link: PacketLink, packet: Packet): void;
-  /** The term is over. */
+  /** Ends the term. */
   leave(reason: string): void;
 }
 
@@ -61,7 +61,7 @@ export class HandOver {
   readonly #host: LeaderHost;
   readonly #owner: HandOverOwner;
   #stage: 'idle' | 'preparing' | 'draining' | 'over' = 'idle';
-  /** Our own sid when we hand over to ourselves, NOBODY when we only drain. */
+  /** Our own sid for a transfer to ourselves; NOBODY when we only drain. */
   #successorSid = -1;
   #sinceMs = 0;
   #isReady = false;
@@ -78,12 +78,12 @@ export class HandOver {
     return this.#stage === 'idle';
   }
 
-  /** The term has ended by it. */
+  /** Whether the transfer has ended the term. */
   get isDone(): boolean {
     return this.#stage === 'over';
   }
 
-  /** Nothing may be proposed. */
+  /** Whether new proposals are paused. */
   get isDraining(): boolean {
     return this.#stage === 'draining';
   }
@@ -113,23 +113,23 @@ export class HandOver {
     this.#drain();
   }
 
-  /** The follower that is to lead has opened its port. */
+  /** Called when the successor has opened its quorum port. */
   onReady(handler: LearnerHandler): void {
     if (handler.sid === this.#successorSid) this.#isReady = true;
   }
 
-  /** A REQUEST that came while nothing may be proposed. */
+  /** Queues a REQUEST that arrived while proposals are paused. */
   defer(handler: LearnerHandler, packet: Packet): void {
     const buffer = copyBytes(packet.buffer, packet.start, packet.end);
     const end = buffer.length;
     this.#deferred.push({ handler, packet: { ...packet, buffer, start: 0, end } });
     this.#deferredBytes += end;
-    // More than our learners may have in process.
+    // The queue exceeds what the learners may have in flight.
     const isTooMuch = this.#deferredBytes > this.#host.limits.queueBytesMax;
     if (isTooMuch) this.#cancel('too many requests are queued');
   }
 
-  /** Once a turn, after what the turn has committed. */
+  /** Call once per turn, after the turn's commits. */
   tick(): void {
     if (this.#stage !== 'preparing' && this.#stage !== 'draining') return;
     const isAlone = this.#successorSid === this.#host.sid || this.#successorSid === NOBODY;
@@ -216,7 +216,7 @@ export class HandOver {
     this.#deferred = [];
     const { handlers, lastProposed } = this.#owner;
     const told = [...handlers.values()].filter(({ state }) => state === 'broadcast');
-    // Whoever is to lead knows first.
+    // The successor is notified first.
     told.sort((a, b) => Number(b.sid === successorSid) - Number(a.sid === successorSid));
     for (const handler of told) {
       if (isAnnounced) handler.handOver(successorSid, lastProposed);

@@ -1,5 +1,5 @@
 /**
- * What a leader sends its learners and when it commits (quorum-protocol.md 6.2, 6.3, 7 and 9).
+ * Tests what a leader sends to learners and when it commits (quorum-protocol.md 6.2, 6.3, 7 and 9).
  */
 
 import assert from 'node:assert/strict';

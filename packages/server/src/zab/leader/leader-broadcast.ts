@@ -24,7 +24,7 @@ export interface BroadcastOwner extends LearnerSyncOwner {
   readonly isOver: boolean;
   /** A reconfiguration that was just committed ends the term. */
   retire(reason: string): void;
-  /** The term is over. */
+  /** Ends the term. */
   leave(reason: string): void;
 }
 
@@ -35,7 +35,7 @@ export class LeaderBroadcast {
   readonly #proposals: Proposals;
   readonly #epoch: number;
   readonly #epochStart: number;
-  /** The reconfiguration that waits for its commit; there is at most one (I19). */
+  /** The zxid of the uncommitted reconfiguration. There is at most one (I19). */
   #reconfigZxid: number = Number.POSITIVE_INFINITY;
   /** Another server leads after the last commit; the next epoch decides about later proposals. */
   #isRetired = false;
@@ -54,24 +54,24 @@ export class LeaderBroadcast {
     return this.#host.ensemble.members.length === 1;
   }
 
-  /** The next proposal has the zxid after it. */
+  /** The zxid of the last proposal. */
   get lastProposed(): number {
     return this.#proposals.lastProposed;
   }
 
-  /** Nothing that was proposed waits for its commit. */
+  /** Whether all proposals are committed. */
   get isDrained(): boolean {
     return this.#proposals.count === 0;
   }
 
-  /** Syncs that wait for a commit. */
+  /** The number of syncs that are waiting for a commit. */
   get syncCount(): number {
     return this.#proposals.syncCount;
   }
 
   /**
-   * Queues all that brings the learner up to date; from then on it gets every packet. False when it
-   * was dropped, or has to wait for the log files (`LearnerSync.begin`).
+   * Queues everything that the learner needs to catch up, and registers it for all later packets.
+   * Returns false if it was dropped or must wait for the log files (`LearnerSync.begin`).
    */
   synchronise(handler: LearnerHandler, isEstablished: boolean): boolean {
     const { committedLog, lastProcessedZxid } = this.#host;
@@ -99,7 +99,7 @@ export class LeaderBroadcast {
     return true;
   }
 
-  /** Proposals from one zxid up to, and without, another, to a learner that lacks them. */
+  /** Queues the proposals in the half-open zxid range that the learner lacks. */
   #queueOutstanding(handler: LearnerHandler, fromZxid: number, toZxid: number): void {
     if (handler.isObserver) return;
     const now = this.#host.nowMs();
@@ -111,8 +111,8 @@ export class LeaderBroadcast {
   }
 
   /**
-   * Sends a transaction that was just logged to everybody who follows. Ends the term when the
-   * counter of the epoch is used up (S21).
+   * Sends a newly logged transaction to all followers. Ends the term when the epoch's counter is
+   * exhausted (S21).
    */
   propose(proposal: Proposal): void {
     this.#proposals.add(proposal);
@@ -133,7 +133,7 @@ export class LeaderBroadcast {
     if (isUsedUp) this.#owner.leave('the zxid counter is exhausted');
   }
 
-  /** A session that was `owner`'s belongs to another server now. */
+  /** Called when a session has moved from `owner` to another server. */
   onSessionMoved(owner: object, sessionHi: number, sessionLo: number): void {
     if (owner instanceof LearnerHandler) owner.onSessionMoved(sessionHi, sessionLo);
   }
@@ -144,8 +144,8 @@ export class LeaderBroadcast {
   }
 
   /**
-   * `LeaderProcessACKLD` of an established leader: the learner is up to date once all that it
-   * keeps is committed; until then its clients would see what may yet be lost.
+   * `LeaderProcessACKLD` for an established leader. The learner is up to date only once all the
+   * transactions that it keeps are committed. Until then, its clients could see uncommitted data.
    */
   onAckNewLeader(handler: LearnerHandler): void {
     if (epochOf(handler.keptZxid) === this.#epoch) this.onAck(handler, handler.keptZxid);
@@ -153,7 +153,7 @@ export class LeaderBroadcast {
     this.completeSync(handler);
   }
 
-  /** UPTODATE, when it is due. */
+  /** Sends UPTODATE if it is due. */
   completeSync(handler: LearnerHandler): void {
     if (handler.state !== 'acked' || this.#owner.isOver) return;
     if (handler.keptZxid > this.#proposals.lastCommitted) return;
@@ -162,11 +162,11 @@ export class LeaderBroadcast {
 
   /** `LeaderProcessACK`: acknowledgements of one learner arrive in zxid order. */
   onAck(handler: LearnerHandler, zxid: number): void {
-    // Observers do not count; history of older epochs and e:0 are not waited for here.
+    // Ignore ACKs from observers, and ACKs for older epochs and for e:0.
     if (handler.isObserver || epochOf(zxid) !== this.#epoch) return;
     if (zxid <= handler.ackedZxid) return;
     if (zxid > handler.lastSentZxid) {
-      // Apache's older learners acknowledge the history of a DIFF as well, if it is of this epoch.
+      // Older Apache learners also acknowledge the transactions of a DIFF in the current epoch.
       if (zxid <= this.#proposals.lastCommitted) return;
       this.#owner.drop(handler, 'it acknowledged a proposal that it was never sent');
       return;
@@ -186,7 +186,7 @@ export class LeaderBroadcast {
     this.#commitReady();
   }
 
-  /** Calls `answer` when everything proposed so far is committed; now when it is (B9). */
+  /** Calls `answer` once everything proposed so far is committed, which may be immediately (B9). */
   sync(answer: () => void): void {
     this.#proposals.sync(answer);
   }
@@ -243,7 +243,7 @@ export class LeaderBroadcast {
     this.#checkQueue(handler);
   }
 
-  /** T35: a learner that does not take what it is sent is closed; no packet is ever left out. */
+  /** T35: a learner that stops reading is disconnected. Packets are never skipped. */
   #checkQueue(handler: LearnerHandler): void {
     const { outstandingBytes } = this.#proposals;
     if (!handler.isOverfull(this.#host.limits, outstandingBytes)) return;

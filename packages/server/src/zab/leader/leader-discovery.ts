@@ -14,7 +14,7 @@ import { EPOCH_MAX } from '@zabra/protocol';
 import { hasQuorumOfAll } from '../quorum-verifier.ts';
 import type { LeaderHost } from '../zab-host.ts';
 
-/** A learner that accepted an epoch this far beyond ours is broken or lies. */
+/** An accepted epoch this far above ours indicates a faulty or malicious learner. */
 const EPOCH_JUMP_MAX = 1 << 16;
 const MOST_VOLUMES_LOST =
   'most of the members that wrote this history restarted with empty volumes, so data that ' +
@@ -32,7 +32,7 @@ export type DiscoveryStage =
 export class LeaderDiscovery {
   readonly #host: LeaderHost;
   #stage: DiscoveryStage = 'promises';
-  /** Each stage has initLimit; "done" too, for the ACKs of NEWLEADER. */
+  /** Each stage times out after initLimit, including "done", which waits for ACKs of NEWLEADER. */
   #deadlineMs: number;
   /** The epoch of this term; -1 until a quorum has promised. */
   #epoch = -1;
@@ -44,9 +44,9 @@ export class LeaderDiscovery {
   /** Members without a history. */
   readonly #empty = new Set<number>();
   #isLossTold = false;
-  /** Token of the store that the stage waits for; 0 for none. */
+  /** The token of the disk write that the stage is waiting for, or 0. */
   #token = 0;
-  /** Our own history when we began to lead: fixed before anybody is compared with it. */
+  /** Our history at the start of the term, captured before any learner is compared with it. */
   readonly #currentEpoch: number;
   readonly #lastZxid: number;
   readonly #acceptedEpoch: number;
@@ -65,7 +65,7 @@ export class LeaderDiscovery {
     return this.#stage;
   }
 
-  /** When the stage has taken too long. */
+  /** The deadline of the current stage. */
   get deadlineMs(): number {
     return this.#deadlineMs;
   }
@@ -74,7 +74,7 @@ export class LeaderDiscovery {
     return this.#epoch;
   }
 
-  /** What the stage waits for, when it has taken too long. */
+  /** Describes what the stage is waiting for, for the timeout message. */
   get missing(): string {
     if (this.#stage === 'promises') return 'too few FOLLOWERINFO';
     if (this.#isHistoryLost) return MOST_VOLUMES_LOST;
@@ -82,7 +82,7 @@ export class LeaderDiscovery {
     return this.#stage === 'done' ? 'too few ACK of NEWLEADER' : 'our disk is too slow';
   }
 
-  /** True once LEADERINFO may leave: our own promise is on disk. */
+  /** Whether LEADERINFO may be sent, which requires our own acceptedEpoch to be on disk. */
   get mayAnnounce(): boolean {
     return this.#stage !== 'promises' && this.#stage !== 'storing-accepted';
   }
@@ -94,7 +94,9 @@ export class LeaderDiscovery {
     return `its accepted epoch ${acceptedEpoch} is far beyond our ${this.#acceptedEpoch}`;
   }
 
-  /** A learner said hello. A member's word may raise the epoch while it is not fixed. */
+  /**
+   * Handles a learner's hello. A member's accepted epoch may raise the new epoch until it is fixed.
+   */
   onPromise(sid: number, acceptedEpoch: number, isMember: boolean, isObserver: boolean): void {
     if (this.#stage !== 'promises') return;
     if (isMember) this.#acceptedEpochMax = Math.max(this.#acceptedEpochMax, acceptedEpoch);
@@ -102,7 +104,7 @@ export class LeaderDiscovery {
     this.checkPromises();
   }
 
-  /** Fixes the epoch once a quorum has said hello; also called at the start, for a lone voter. */
+  /** Fixes the epoch once a quorum has connected. Also called at the start, for a single voter. */
   checkPromises(): void {
     if (!hasQuorumOfAll(this.#host.verifiers, (sid) => this.#promised.has(sid))) return;
     this.#epoch = this.#acceptedEpochMax + 1;
@@ -111,7 +113,7 @@ export class LeaderDiscovery {
     this.#token = this.#host.storage.storeAcceptedEpoch(this.#epoch);
   }
 
-  /** ACKEPOCH. False: its history is ahead of ours, it cannot be led by us. */
+  /** Handles ACKEPOCH. Returns false if the learner's history is ahead of ours. */
   onEpochAck(sid: number, currentEpoch: number, lastZxid: number, isObserver: boolean): boolean {
     // -1: it had already promised this epoch, which is not a promise to us. Histories are not
     // compared in later stages.
@@ -147,7 +149,7 @@ export class LeaderDiscovery {
     return !hasQuorumOfAll(this.#host.verifiers, (sid) => !this.#refused.has(sid));
   }
 
-  /** What the stage waits for is on stable storage; true when LEADERINFO or NEWLEADER may go. */
+  /** Handles a completed disk write. Returns true if LEADERINFO or NEWLEADER may now be sent. */
   onStored(token: number): boolean {
     if (token !== this.#token) return false;
     this.#token = 0;
@@ -158,7 +160,7 @@ export class LeaderDiscovery {
         this.#checkAcks();
         return true;
       case 'syncing-log':
-        // The log first, then the epoch that vouches for it (S10).
+        // Sync the log before storing the epoch that depends on it (S10).
         this.#enter('storing-current');
         this.#token = this.#host.storage.storeCurrentEpoch(this.#epoch, this.#host.historyId);
         return false;

@@ -24,7 +24,9 @@ export class LeaderRetirement {
     this.#untilMs = nowMs + this.#graceMs;
   }
 
-  /** Why the term is over now; null while it is not, at least to the end of the turn. */
+  /**
+   * Returns why the term must end now, or null if it continues at least until the end of the turn.
+   */
   reasonToLeave(learnerCount: number, nowMs: number): string | null {
     const isAlone = learnerCount === 0 && nowMs > this.#sinceMs;
     return isAlone || nowMs >= this.#untilMs ? this.#reason : null;

@@ -1,6 +1,4 @@
-/**
- * A leader and its learners' packets, one by one (quorum-protocol.md 6, 9 and 19).
- */
+/** Tests how a leader handles each packet from its learners (quorum-protocol.md 6, 9 and 19). */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';

@@ -64,7 +64,7 @@ export class Leader implements BroadcastOwner, ReignTimersOwner {
     this.#hello = new LearnerHello(host, this.#discovery);
   }
 
-  /** -1 until it is fixed. */
+  /** The epoch of this term; -1 until it is fixed. */
   get epoch(): number {
     return this.#discovery.epoch;
   }
@@ -81,22 +81,22 @@ export class Leader implements BroadcastOwner, ReignTimersOwner {
     return this.#phase === 'broadcast';
   }
 
-  /** Null until log and currentEpoch are stored; proposes once the leader is established. */
+  /** Null until the log and currentEpoch are stored. It proposes once the leader is established. */
   get broadcast(): LeaderBroadcast | null {
     return this.#broadcast;
   }
 
-  /** -1 until there is an epoch. */
+  /** The zxid of the last proposal; -1 until the epoch is fixed. */
   get lastProposed(): number {
     return this.#broadcast?.lastProposed ?? -1;
   }
 
-  /** Nothing that was proposed waits for its commit. */
+  /** Whether all proposals are committed. */
   get isDrained(): boolean {
     return this.#broadcast?.isDrained ?? true;
   }
 
-  /** Begins discovery; call once. A lone voter has its quorum at once. */
+  /** Starts discovery; call it once. A single voter has a quorum immediately. */
   start(): void {
     if (this.#host.storage.acceptedEpoch >= EPOCH_MAX) {
       this.leave(`no epoch is left: ${EPOCH_MAX} is the last`);
@@ -149,7 +149,7 @@ export class Leader implements BroadcastOwner, ReignTimersOwner {
     }
   }
 
-  /** The token's store completed. */
+  /** Called when the disk write with this token has completed. */
   onStored(token: number): void {
     if (this.isOver || !this.#discovery.onStored(token)) return;
     if (this.#discovery.stage === 'done') {
@@ -161,7 +161,7 @@ export class Leader implements BroadcastOwner, ReignTimersOwner {
     }
   }
 
-  /** Calls `answer` once everything proposed so far is committed; at once when it is. */
+  /** Calls `answer` once everything proposed so far is committed, which may be immediately. */
   sync(answer: () => void): void {
     this.#broadcast?.sync(answer);
   }
@@ -170,7 +170,9 @@ export class Leader implements BroadcastOwner, ReignTimersOwner {
     if (!this.isOver) this.#clock.announcePace();
   }
 
-  /** In every turn, after its other inputs, at least every 20 ms; sends on with bodies too. */
+  /**
+   * Call in every turn after the other inputs, at least every 20 ms. Also continues bulk transfers.
+   */
   tick(): void {
     if (this.isOver) return;
     for (const handler of this.handlers.values()) {
@@ -193,7 +195,7 @@ export class Leader implements BroadcastOwner, ReignTimersOwner {
     return this.#clock.handOver.begin(wantedSid);
   }
 
-  /** Ends the term after what is proposed, without a successor; false when we do not lead. */
+  /** Drains the proposals and ends the term without a successor. Returns false if not leading. */
   drainAway(): boolean {
     if (!this.established || this.#clock.isRetiring) return false;
     this.#clock.handOver.drainAway();
@@ -211,7 +213,7 @@ export class Leader implements BroadcastOwner, ReignTimersOwner {
     this.#host.onRetiring();
   }
 
-  /** Ends the term: closes every learner. The peer settles the disk. */
+  /** Ends the term and disconnects all learners. The peer then makes the disk consistent. */
   stop(reason: string): void {
     this.#phase = 'over';
     for (const handler of this.handlers.values()) handler.close(reason);
@@ -280,7 +282,7 @@ export class Leader implements BroadcastOwner, ReignTimersOwner {
     else if (this.#broadcast !== null) this.#synchronise(handler);
   }
 
-  /** Our currentEpoch is stored: our own acknowledgement of NEWLEADER counts. */
+  /** Called once currentEpoch is stored, so that our own ACK of NEWLEADER counts. */
   #startSynchronization(): void {
     this.#phase = 'synchronization';
     this.#broadcast = new LeaderBroadcast(this.#host, this, this.epoch);
@@ -303,7 +305,7 @@ export class Leader implements BroadcastOwner, ReignTimersOwner {
       return;
     }
     if (zxid !== makeZxid(this.epoch, 0)) {
-      // Released Java learners may acknowledge proposals first (S6). It counts once the rest does.
+      // Released Java learners may acknowledge proposals before NEWLEADER (S6). Count those later.
       if (epochOf(zxid) === this.epoch) handler.earlyAckZxid = zxid;
       return;
     }
@@ -333,7 +335,7 @@ export class Leader implements BroadcastOwner, ReignTimersOwner {
     for (const handler of this.handlers.values()) this.#broadcast?.completeSync(handler);
   }
 
-  /** The term is over. */
+  /** Ends the term. */
   leave(reason: string): void {
     if (this.isOver) return;
     const level = this.#clock.handOver.isDone ? 'info' : 'warn';
@@ -343,7 +345,7 @@ export class Leader implements BroadcastOwner, ReignTimersOwner {
   }
 }
 
-/** Of a later epoch than one that a quorum has entered: see `ClaimedEpochs`. */
+/** Describes a history from an epoch later than the one a quorum entered; see `ClaimedEpochs`. */
 function strangeHistory(epoch: number): string {
   return `its history of epoch ${epoch} is from another ensemble`;
 }

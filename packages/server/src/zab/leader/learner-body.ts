@@ -9,25 +9,25 @@ import type { CommittedLog } from '../committed-log.ts';
 import type { HistoryStream, PacketLink, SnapshotStream } from '../zab-host.ts';
 import type { Proposal } from '../proposal.ts';
 
-/** A body is written on while the network holds less than this. */
+/** More of the body is written while fewer bytes than this are unsent. */
 const UNSENT_BYTES_MAX = 1 << 20;
 const SLICE_BYTES = 256 * 1024;
-/** After every snapshot body, as a string. */
+/** The string that follows every snapshot body. */
 const SNAPSHOT_SIGNATURE = 'BenWasHere';
 
-/** `waits`: nothing could be written, for the network or for the disk. */
+/** `waits`: nothing could be written, because the network or the disk is not ready. */
 export type BodyStep = 'moved' | 'waits' | 'done' | 'failed';
 
 export interface LearnerBody {
   readonly isSnapshot: boolean;
-  /** Why it failed. */
+  /** The reason for the failure. */
   readonly failure: string;
-  /** Writes on as far as the network takes it. */
+  /** Writes as much as the network accepts. */
   advance(link: PacketLink): BodyStep;
   close(): void;
 }
 
-/** Sessions, ACLs, znodes; then the signature. */
+/** Sends the sessions, ACLs and znodes, then the signature. */
 export class SnapshotBody implements LearnerBody {
   readonly isSnapshot = true;
   readonly failure = 'its snapshot was aborted';
@@ -59,9 +59,9 @@ export class SnapshotBody implements LearnerBody {
 }
 
 /**
- * Transactions out of the log files up to where memory began when this was made, and then those
- * that memory held at that moment, each as PROPOSAL and COMMIT. Log and memory meet in one
- * transaction that both have, so that there is no gap between them.
+ * Sends transactions from the log files, then those that were in memory when this object was
+ * created, each as PROPOSAL and COMMIT. The two sources overlap in one transaction, so there is no
+ * gap between them.
  */
 export class HistoryBody implements LearnerBody {
   readonly isSnapshot = false;

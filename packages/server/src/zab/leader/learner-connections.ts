@@ -7,20 +7,20 @@
 import { LearnerHandler } from './learner-handler.ts';
 import type { PacketLink, ZabHost } from '../zab-host.ts';
 
-/** How long a silent learner keeps the next one of its sid waiting; PINGs go out twice a tick. */
+/** How long a new connection waits for a silent one with its sid. PINGs are sent twice per tick. */
 const CONTEST_TICKS = 2;
-/** Connections that have not said hello; beyond it the oldest is closed. */
+/** The limit on connections that have not sent a hello. Above it, the oldest is closed. */
 const SILENT_MAX = 64;
 
 export interface ConnectionsHost extends Pick<ZabHost, 'nowMs' | 'log' | 'limits'> {
-  /** Its connection ended: it owns no session any more. */
+  /** Called when a learner disconnects. It no longer owns any session. */
   onLearnerGone(learner: LearnerHandler): void;
 }
 
 export class LearnerConnections {
   readonly byLinkId = new Map<number, LearnerHandler>();
   readonly #host: ConnectionsHost;
-  /** Class of log lines, and what a learner is called in them. */
+  /** The logger name, and the term for a learner in log lines. */
   readonly #source: string;
   readonly #what: string;
 
@@ -30,13 +30,13 @@ export class LearnerConnections {
     this.#what = what;
   }
 
-  /** The end of the time that a learner has for the step which begins now. */
+  /** Returns the deadline for a learner's step that starts now. */
   deadlineMs(): number {
     const { initLimitTicks, tickTimeMs } = this.#host.limits;
     return this.#host.nowMs() + initLimitTicks * tickTimeMs;
   }
 
-  /** `graceUntilMs`: until then it counts as live although it is not yet synchronised. */
+  /** Until `graceUntilMs`, the learner counts as live even if it is not in sync. */
   add(link: PacketLink, graceUntilMs: number): void {
     const silent = [...this.byLinkId.values()].filter(({ state }) => state === 'hello');
     const [oldest] = silent;

@@ -28,7 +28,7 @@ import type {
 
 /** The factor by which the queue limit is raised while a learner synchronizes. */
 const JOINING_PATIENCE = 16;
-/** Any memory has room for this much, so an ordinary write need not ask. */
+/** This much memory is always available, so ordinary writes skip the check. */
 const AFFORDABLE_BYTES = 1 << 20;
 
 export type HandlerState =
@@ -41,12 +41,12 @@ export type HandlerState =
   | 'acked' // ACK(e:0) received; it waits until the leader is established
   | 'broadcast'; // UPTODATE sent
 
-/** What passed on the connection of one learner, for those who ask. */
+/** Traffic statistics for one learner's connection. */
 class LearnerTraffic {
   readonly sinceMs: number;
   received = 0;
   sent = 0;
-  /** Of its clients. */
+  /** The number of client requests that the learner has forwarded. */
   requests = 0;
 
   constructor(sinceMs: number) {
@@ -65,45 +65,47 @@ export class LearnerHandler implements LearnerOwner {
   state: HandlerState = 'hello';
   sid = -1;
   isObserver = false;
-  /** What it declared; 0 for an Apache member. */
+  /** The version that the learner declared; 0 for an Apache member. */
   zabraVersion = 0;
   acceptedEpoch = 0;
   /** Last zxid the learner reported in ACKEPOCH. */
   lastZxid = 0;
-  /** Up to here its history stays as it is when it is synchronised; -1: only as far as ours. */
+  /** Synchronization preserves its history up to this zxid; -1 means only as far as ours goes. */
   keptZxid = -1;
   /** Highest proposal it has acknowledged; acknowledgements arrive in zxid order. */
   ackedZxid = -1;
-  /** Highest ACK that came before ACK(e:0): old Java learners do that (S6). */
+  /** The highest ACK received before ACK(e:0), as old Java learners send them (S6). */
   earlyAckZxid = -1;
   /** Highest proposal queued for it. */
   lastSentZxid = -1;
   lastPacketMs: number;
   readonly traffic: LearnerTraffic;
   readonly heartbeat: Heartbeat;
-  /** Of its clients. */
+  /** Measures how long the learner could not report its clients' activity. */
   readonly hearing = new Hearing();
-  /** When a state in which we wait for it has lasted too long. */
+  /** The deadline for the learner's current step. */
   deadlineMs: number;
-  /** Until then it counts as live although it is not yet synchronised. */
+  /** Until this time, the learner counts as live even if it is not in sync. */
   readonly graceUntilMs: number;
-  /** Since when a proposal waits for its ACK without progress; -1 when none does. */
+  /** Since when a proposal has been waiting for an ACK without progress; -1 if none is waiting. */
   unackedSinceMs = -1;
   /** When it was sent UPTODATE. */
   upToDateMs = 0;
-  /** Its syncs that are not answered. */
+  /** The number of its syncs that have not been answered. */
   syncsWaiting = 0;
-  /** What the log files hold of the history that it lacks; not null once they were asked. */
+  /** The search of the log files for its missing history; null until the search starts. */
   search: HistoryStream | null = null;
-  /** When the search has lasted too long. */
+  /** The deadline of the search. */
   searchUntilMs = 0;
-  /** Its answer to the last DIGEST; null until that has come. */
+  /** Its reply to the last DIGEST; null until it arrives. */
   testimony: Testimony | null = null;
   /** Its last HEADROOM; the host clears `isNew`. */
   readonly headroom = { refusals: 0, slackBytes: 0, isNew: false };
   #toldRefusals = 0;
   #body: LearnerBody | null = null;
-  /** What was outstanding when a body began to leave, and NEWLEADER. */
+  /**
+   * Packets queued until the body is sent: the proposals outstanding at its start, and NEWLEADER.
+   */
   readonly #behindBody = new WaitingPackets();
   readonly #untilUpToDate = new WaitingPackets();
 
@@ -116,12 +118,14 @@ export class LearnerHandler implements LearnerOwner {
     this.graceUntilMs = graceUntilMs;
   }
 
-  /** From the sync decision on it is registered: every proposal and commit is queued for it. */
+  /**
+   * Whether every proposal and commit is queued for the learner, which starts at the sync decision.
+   */
   get isForwarded(): boolean {
     return this.state === 'sync' || this.state === 'acked' || this.state === 'broadcast';
   }
 
-  /** It is a Zabra member, and of a version from which on its members have `since` (`Since`). */
+  /** Whether the learner is a Zabra member of version `since` or later (see `Since`). */
   has(since: number): boolean {
     return this.zabraVersion >= since;
   }
@@ -134,24 +138,24 @@ export class LearnerHandler implements LearnerOwner {
     return this.#body?.isSnapshot ?? false;
   }
 
-  /** It waits to be synchronised until the log files have given their answer. */
+  /** Whether synchronization is waiting for the search of the log files. */
   get isSearching(): boolean {
     return this.state === 'synced-wait' && this.search !== null;
   }
 
-  /** Bytes in flight to it, wherever they wait. */
+  /** The total number of bytes queued for the learner. */
   get queuedBytes(): number {
     return this.link.unsentBytes + this.#behindBody.bytes + this.#untilUpToDate.bytes;
   }
 
   /**
    * Whether its queue exceeds the limit because it is not reading (T35). Outstanding proposals are
-   * queued forevery learner and do not count.
+   * queued for every learner and do not count.
    */
   isOverfull(limits: ZabLimits, outstandingBytes: number): boolean {
     const behindBytes = this.queuedBytes - outstandingBytes;
     if (behindBytes <= Math.min(limits.queueBytesMax, AFFORDABLE_BYTES)) return false;
-    // A big tree takes time to arrive, and to be stored, while others write.
+    // Writes accumulate while a large tree is transferred and stored.
     const isJoining = this.state !== 'broadcast' || this.#untilUpToDate.bytes > 0;
     const bytesMax = Math.min(
       limits.queueBytesMax * (isJoining ? JOINING_PATIENCE : 1),
@@ -174,7 +178,7 @@ export class LearnerHandler implements LearnerOwner {
     else waiting.addRange(type, zxid, buffer, start, end);
   }
 
-  /** A PING overtakes what waits for UPTODATE, never a body. */
+  /** A PING may overtake the packets held until UPTODATE, but never a body. */
   ping(zxid: number, data: Uint8Array | null): void {
     if (!this.isForwarded || this.isStreaming) return;
     this.traffic.sent++;
@@ -188,7 +192,7 @@ export class LearnerHandler implements LearnerOwner {
     this.#body = new SnapshotBody(stream);
   }
 
-  /** `zxid` is that of the DIFF; the body closes what it reads from. */
+  /** `zxid` is the DIFF's zxid. The body closes its source. */
   startHistory(zxid: number, joint: Uint8Array | null, body: LearnerBody): void {
     this.link.send(PacketType.DIFF, zxid, joint);
     this.#body = body;
@@ -217,19 +221,19 @@ export class LearnerHandler implements LearnerOwner {
     this.state = 'sync';
   }
 
-  /** Sends UPTODATE, then what waited for it; see `stream`. */
+  /** Sends UPTODATE, then the packets held for it; see `stream`. */
   sendUpToDate(nowMs: number): void {
     assert(this.#body === null, 'UPTODATE follows the ACK of NEWLEADER, which ends the body');
     this.link.send(PacketType.UPTODATE, ZXID_NONE, null);
     this.state = 'broadcast';
     this.upToDateMs = nowMs;
-    // It may have waited long and silently for us: its time of silence begins now.
+    // The learner may have been silent while it waited for us, so restart its timeout.
     this.onHeard(nowMs);
     if (this.lastSentZxid > this.ackedZxid) this.unackedSinceMs = nowMs;
     this.#untilUpToDate.leave(this.link);
   }
 
-  /** It said something. */
+  /** Called when a packet arrives from the learner. */
   onHeard(nowMs: number): void {
     this.traffic.received++;
     this.lastPacketMs = nowMs;
@@ -252,7 +256,7 @@ export class LearnerHandler implements LearnerOwner {
     this.sendRange(OwnPacket.HAND_OVER, zxid, w.buffer, 0, w.position);
   }
 
-  /** Sends REFUSALS unless it knows these already. */
+  /** Sends REFUSALS if the value has changed. */
   tellRefusals(refusals: number): void {
     if (refusals === this.#toldRefusals) return;
     if (!this.has(Since.HEADROOM) || this.state !== 'broadcast') return;
@@ -262,7 +266,7 @@ export class LearnerHandler implements LearnerOwner {
     this.sendRange(OwnPacket.REFUSALS, ZXID_NONE, w.buffer, 0, w.position);
   }
 
-  /** One of its sessions belongs to another server now: whoever takes over must not mix them up. */
+  /** Notifies the learner that a session has moved, so that the next leader sees only one owner. */
   onSessionMoved(sessionHi: number, sessionLo: number): void {
     if (!this.has(Since.HAND_OVER) || this.state !== 'broadcast') return;
     const w = new JuteWriter(8);
@@ -282,13 +286,13 @@ export class LearnerHandler implements LearnerOwner {
     this.link.close(reason);
   }
 
-  /** Closes when everything that it was sent has left. */
+  /** Closes the connection after everything queued has been sent. */
   finish(reason: string): void {
     this.#untilUpToDate.leave(this.link, true);
     this.link.finish(reason);
   }
 
-  /** The log files are not wanted. */
+  /** Ends the search of the log files. */
   endSearch(): void {
     this.search?.close();
     this.search = null;

@@ -21,7 +21,7 @@ export type LearnerHelloHost = Pick<LeaderHost, 'sid' | 'ensemble' | 'reconfig'>
 export class LearnerHello {
   readonly #host: LearnerHelloHost;
   readonly #epochs: EpochJudge;
-  /** Learners without a sid get negative ones; -1 is who has not said yet. */
+  /** Learners without a sid get negative ones; -1 means that the learner has not sent its hello. */
   #anonymousNext = -2;
 
   constructor(host: LearnerHelloHost, epochs: EpochJudge) {
@@ -29,7 +29,7 @@ export class LearnerHello {
     this.#epochs = epochs;
   }
 
-  /** Of the committed configuration, or of the proposed one. */
+  /** Whether the sid is in the committed or the proposed configuration. */
   isMember(sid: number): boolean {
     const { ensemble, reconfig } = this.#host;
     return memberOf(ensemble, sid) !== null || memberOf(reconfig.lastSeen, sid) !== null;

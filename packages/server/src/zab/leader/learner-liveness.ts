@@ -10,7 +10,7 @@ import { hasQuorumOfAll, type QuorumVerifier } from '../quorum-verifier.ts';
 import type { MemberPace } from '../member-pace.ts';
 import type { ZabLimits } from '../zab-host.ts';
 
-/** Why the learner must be closed now, or null; once a turn. */
+/** Call once per turn. Returns why the learner must be disconnected, or null. */
 export function lateness(
   handler: LearnerHandler,
   limits: ZabLimits,
@@ -37,14 +37,14 @@ export function lateness(
       return isStuck ? 'it did not acknowledge a proposal within syncLimit' : null;
     }
     default:
-      // It waits for us.
+      // The learner is waiting for us.
       return null;
   }
 }
 
 /**
- * A learner that is being synchronised counts for a while: else a follower that reconnects would
- * dethrone the leader that it returns to. A voter that was told to observe acknowledges nothing.
+ * A synchronizing learner counts for a grace period, or else a reconnecting follower would make its
+ * leader step down. A voter that was told to observe acknowledges nothing.
  */
 export function hasLiveQuorum(
   ownSid: number,

@@ -22,12 +22,12 @@ import type { ForwardedRequest, Packet } from '../packet.ts';
 import type { LeaderHost } from '../zab-host.ts';
 
 const SESSION_BYTES = 8;
-/** Session, cxid and opcode before the client's own bytes. */
+/** The session, cxid and opcode that precede the client's request body. */
 const REQUEST_HEAD_BYTES = 16;
 const REVALIDATE_BYTES = 12;
 const HEADROOM_BYTES = 12;
 const TOUCH_BYTES = 12;
-/** Unanswered syncs of one learner before it is closed: more than its clients may have. */
+/** The limit on a learner's unanswered syncs, which is more than its clients may have in flight. */
 const SYNCS_MAX = 65536;
 const NO_IDENTITIES: readonly Id[] = [];
 
@@ -37,7 +37,7 @@ export type RequestsHost = Pick<
 >;
 
 export interface RequestsOwner {
-  /** A client's sync; `answer` is called in its turn. */
+  /** Handles a client's sync. `answer` is called in request order. */
   sync(answer: () => void, request: ForwardedRequest): void;
   drop(handler: LearnerHandler, why: string): void;
 }
@@ -45,7 +45,7 @@ export interface RequestsOwner {
 export class LearnerRequests {
   readonly #host: RequestsHost;
   readonly #owner: RequestsOwner;
-  /** Null at a follower, which passes a hand-over on and begins none. */
+  /** Null on a follower, which relays leadership transfers but never starts one. */
   readonly #handOver: HandOver | null;
   readonly #reader = new JuteReader();
   readonly #answer = new JuteWriter(16);
@@ -87,7 +87,7 @@ export class LearnerRequests {
         this.#onLeadershipWanted(handler);
         return;
       default:
-        // Both sides of upstream log an unknown packet and continue.
+        // Apache leaders and learners both log an unknown packet and continue.
         this.#host.log(
           'warn',
           'LearnerHandler',
@@ -114,8 +114,8 @@ export class LearnerRequests {
   }
 
   /**
-   * The sessions that the learner heard of since the last PING; none is an empty buffer. A Zabra
-   * member may say after them how long its pauses are.
+   * A PING reply lists the sessions active since the last PING, and is empty if there are none. A
+   * Zabra member may append the length of its pauses.
    */
   #onPing(handler: LearnerHandler, { buffer, start, end }: Packet): void {
     const restBytes = (end - start) % TOUCH_BYTES;
@@ -162,7 +162,7 @@ export class LearnerRequests {
     } else this.#host.onLearnerRequest(handler, request);
   }
 
-  /** The answer travels in the queue of the COMMITs, so all that came before is ahead of it. */
+  /** The reply shares a queue with the COMMITs, so it arrives after all earlier ones. */
   #answerTo(handler: LearnerHandler): (() => void) | null {
     if (handler.syncsWaiting >= SYNCS_MAX) {
       this.#owner.drop(handler, `${SYNCS_MAX} of its sync requests are pending`);

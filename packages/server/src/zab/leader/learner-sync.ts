@@ -14,10 +14,12 @@ import { planSync, SNAP_PLAN, type SyncPlan } from './synchronization.ts';
 import type { LeaderHost, SyncKind } from '../zab-host.ts';
 import type { Proposal } from '../proposal.ts';
 
-/** Snapshots in flight at once; voters are exempt, as in Apache. */
+/** The limit on concurrent snapshot transfers. Voters are exempt, as in Apache. */
 const SNAPSHOTS_MAX = 10;
 const SID_BYTES = 8;
-/** The search in log files may take this part of initLimit: so long the learner hears nothing. */
+/**
+ * The log search may take initLimit divided by this, because the learner gets nothing meanwhile.
+ */
 const SEARCH_PART = 3;
 
 export type LearnerSyncHost = Pick<
@@ -72,7 +74,7 @@ export class LearnerSync {
     return kind;
   }
 
-  /** Null: it is not known yet whether the log files serve. */
+  /** Returns null while it is unknown whether the log files can be used. */
   #plan(
     handler: LearnerHandler,
     history: CommittedLog,
@@ -83,7 +85,7 @@ export class LearnerSync {
     const isZabra = handler.has(Since.DECLARATION);
     const plan = planSync(lastZxid, processed, history, lastProposed, isZabra);
     if (plan.kind === 'LOG') return this.#planLog(handler, history, plan);
-    // A snapshot streams as the network takes it; a history would be queued all at once.
+    // A snapshot is streamed under back pressure, but a history would be queued all at once.
     const isLong = history.bytesFrom(plan.from) > this.#host.limits.queueBytesMax / 2;
     return plan.kind !== 'SNAP' && isLong ? SNAP_PLAN : plan;
   }
@@ -128,7 +130,7 @@ function queueHistory(handler: LearnerHandler, history: CommittedLog, plan: Sync
   }
 }
 
-/** `leaderSid` is who leads from a reconfiguration on, -1 for any other transaction. */
+/** `leaderSid` is the leader after a reconfiguration, or -1 for any other transaction. */
 export function inform(handler: LearnerHandler, proposal: Proposal, leaderSid: number): void {
   const { zxid, buffer, start, end } = proposal;
   if (leaderSid < 0) {

@@ -39,8 +39,8 @@ import type { LeaderHost, PacketLink, ZabHost } from '../zab-host.ts';
 import type { Proposal } from '../proposal.ts';
 
 /**
- * What it needs of the follower around it. Requests, syncs and revalidations of observers go to our
- * own leader, in the order in which they come.
+ * The interface to the enclosing follower. Observers' requests, syncs and revalidations are
+ * forwarded to its leader in arrival order.
  */
 export interface ObserverMasterHost
   extends Pick<
@@ -50,9 +50,9 @@ export interface ObserverMasterHost
     ConnectionsHost,
     Pick<LeaderHost, 'ensemble' | 'historyId' | 'openSnapshot' | 'openHistory' | 'onSynchronise'>,
     Pick<LeaderHost, 'onLearnerRequest' | 'onRevalidate' | 'onKeptSession' | 'onTouch'> {
-  /** Text that NEWLEADER carries. */
+  /** The configuration text for NEWLEADER. */
   readonly ensembleText: string;
-  /** What the leader of this epoch has declared; 0 for an Apache member. */
+  /** The version that this epoch's leader declared; 0 for an Apache member. */
   readonly leaderVersion: number;
   /** Bytes of committed transactions that are kept for observers that come back. */
   readonly retainedBytesMax: number;
@@ -60,7 +60,7 @@ export interface ObserverMasterHost
   onLearnerSync: RequestsOwner['sync'];
 }
 
-/** Transactions kept for observers, whatever their size. */
+/** The limit on the number of transactions kept for observers, regardless of their size. */
 const RETAINED_COUNT_MAX = 1 << 18;
 
 export class ObserverMaster {
@@ -93,7 +93,7 @@ export class ObserverMaster {
     this.#retained = new CommittedLog(RETAINED_COUNT_MAX, host.retainedBytesMax);
   }
 
-  /** Observers in sync. */
+  /** The number of observers that are in sync. */
   get syncedCount(): number {
     let count = 0;
     for (const { state } of this.handlers.values()) if (state === 'broadcast') count++;
@@ -150,7 +150,7 @@ export class ObserverMaster {
     }
   }
 
-  /** In every turn, after its other inputs. */
+  /** Call in every turn, after the other inputs. */
   tick(refusals: number): void {
     const { limits, pace, lastProcessedZxid } = this.#host;
     const now = this.#host.nowMs();
@@ -180,7 +180,7 @@ export class ObserverMaster {
     }
   }
 
-  /** The follower's role is over. What observers were told of so far still leaves. */
+  /** Called when the follower's role ends. Packets already queued for observers are still sent. */
   stop(reason: string): void {
     this.#isOver = true;
     for (const handler of this.handlers.values()) {
@@ -194,7 +194,7 @@ export class ObserverMaster {
     this.#connections.drop(handler, why);
   }
 
-  /** From EpochJudge: whoever has promised a later epoch has a later leader. */
+  /** Implements EpochJudge: an observer that has accepted a later epoch has a newer leader. */
   objectionTo(acceptedEpoch: number): string | null {
     if (acceptedEpoch <= this.#epoch) return null;
     return `it has accepted epoch ${acceptedEpoch}, later than our epoch ${this.#epoch}`;
@@ -236,7 +236,7 @@ export class ObserverMaster {
     this.#synchronise(handler);
   }
 
-  /** Unless it is ahead of us; then the next commit asks again. */
+  /** Synchronizes the observer. If it is ahead of us, this is retried after the next commit. */
   #synchronise(handler: LearnerHandler): void {
     const { committedLog, lastProcessedZxid, ensembleText } = this.#host;
     const epochStart = makeZxid(this.#epoch, 0);
@@ -252,7 +252,7 @@ export class ObserverMaster {
     this.#connections.stream(handler);
   }
 
-  /** Nobody else has to acknowledge it: the observer is up to date at once. */
+  /** No quorum is needed, so the observer is up to date immediately. */
   #onAckNewLeader(handler: LearnerHandler, { type, zxid }: Packet): void {
     if (type !== PacketType.ACK || zxid !== makeZxid(this.#epoch, 0)) {
       this.drop(handler, `it sent ${packetName(type)} of 0x${zxidToHex(zxid)}, expected ACK`);
@@ -261,7 +261,7 @@ export class ObserverMaster {
     if (this.#connections.mayAckNewLeader(handler)) handler.sendUpToDate(this.#host.nowMs());
   }
 
-  /** Apache observers acknowledge UPTODATE like NEWLEADER, and no transaction ever. */
+  /** Apache observers acknowledge UPTODATE like NEWLEADER, and never acknowledge transactions. */
   #onAck(handler: LearnerHandler, zxid: number): void {
     if (counterOf(zxid) !== 0) this.drop(handler, `it acknowledges 0x${zxidToHex(zxid)}`);
   }

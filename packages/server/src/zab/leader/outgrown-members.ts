@@ -6,7 +6,7 @@
 
 export class OutgrownMembers {
   readonly #patienceMs: number;
-  /** When the first came; -1 for never. */
+  /** When the first such member connected; -1 if none has. */
   #sinceMs = -1;
 
   constructor(patienceMs: number) {

@@ -24,13 +24,13 @@ export class PingSchedule {
     this.#host = host;
   }
 
-  /** The next PINGs are due at once. */
+  /** Makes the next PINGs due immediately. */
   restart(): void {
     this.#nextMs = this.#host.nowMs();
     this.#nextFastMs = this.#nextMs;
   }
 
-  /** Sends what is due; true on a tick boundary. */
+  /** Sends the PINGs that are due. Returns true on a tick boundary. */
   beat(handlers: Iterable<LearnerHandler>, lastProposed: number): boolean {
     const { limits, pace } = this.#host;
     const now = this.#host.nowMs();
@@ -50,7 +50,7 @@ export class PingSchedule {
     return isDue && this.#isFullTick;
   }
 
-  /** Tells Zabra members the current floor, out of schedule. */
+  /** Sends the current `floorMs` to Zabra members in an extra PING. */
   announce(handlers: Iterable<LearnerHandler>, lastProposed: number): void {
     const data = this.#floor(this.#host.pace.floorMs);
     for (const handler of handlers) {

@@ -1,6 +1,4 @@
-/**
- * The commit rule alone (quorum-protocol.md 9: B1 to B4, B9).
- */
+/** Tests the commit rule in isolation (quorum-protocol.md 9: B1 to B4, B9). */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';

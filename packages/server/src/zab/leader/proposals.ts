@@ -21,7 +21,7 @@ export class Proposals {
   readonly #acked = new Map<number, number>();
   readonly #isAcked: (sid: number) => boolean;
   #testing = 0;
-  /** Bytes of the proposals that are not committed: every learner is sent as much at once. */
+  /** The total size of the uncommitted proposals, which are queued for every learner at once. */
   outstandingBytes = 0;
   #lastProposed: number;
   #lastCommitted: number;
@@ -40,7 +40,7 @@ export class Proposals {
     return this.#lastCommitted;
   }
 
-  /** Proposals that are not committed. */
+  /** The number of uncommitted proposals. */
   get count(): number {
     return this.#outstanding.length;
   }
@@ -61,12 +61,12 @@ export class Proposals {
     return this.#outstanding;
   }
 
-  /** What a learner acknowledged keeps counting when its connection ends: it is on its disk. */
+  /** An ACK still counts after the learner disconnects, because the proposal is on its disk. */
   onAck(sid: number, zxid: number): void {
     if ((this.#acked.get(sid) ?? -1) < zxid) this.#acked.set(sid, zxid);
   }
 
-  /** -1 for a voter that has acknowledged nothing. */
+  /** Returns -1 for a voter that has acknowledged nothing. */
   ackedBy(sid: number): number {
     return this.#acked.get(sid) ?? -1;
   }
@@ -78,7 +78,7 @@ export class Proposals {
     if (this.ackedBy(sid) > zxid) this.#acked.set(sid, zxid);
   }
 
-  /** The next proposal that has its quorum, in order; null when there is none. */
+  /** Removes and returns the oldest proposal if it has a quorum; otherwise returns null. */
   takeCommitted(verifiers: readonly QuorumVerifier[]): Proposal | null {
     const head = this.#outstanding.peek();
     if (head === undefined) return null;
@@ -90,7 +90,7 @@ export class Proposals {
     return head;
   }
 
-  /** Calls `answer` once everything proposed so far is committed; now when nothing waits. */
+  /** Calls `answer` once everything proposed so far is committed, which may be immediately. */
   sync(answer: () => void): void {
     if (this.count === 0 && this.#syncs.length === 0) answer();
     else this.#syncs.push({ afterZxid: this.#lastProposed, answer });

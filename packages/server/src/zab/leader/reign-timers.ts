@@ -61,7 +61,9 @@ export class ReignTimers {
     this.#retirement.begin(reason, this.#host.nowMs());
   }
 
-  /** A member came that may not follow us; true when it has waited long enough. */
+  /**
+   * Called for a member that has accepted a later epoch. Returns true once it has waited too long.
+   */
   onOutgrown(): boolean {
     return this.#outgrown.onCame(this.#host.nowMs());
   }

@@ -17,7 +17,7 @@ const RESERVE_MAX = 2 ** 20;
 const RESERVE_ONE_IN = 4;
 /** With the reserve divided by this left, the leader steps down without a transfer. */
 const LAST_ONE_IN = 16;
-/** Between two attempts, ms. */
+/** The interval between attempts, in ms. */
 const RETRY_MS = 1000;
 
 export class Rollover {
@@ -33,7 +33,7 @@ export class Rollover {
     this.#reserve = Math.min(RESERVE_MAX, Math.floor(zxidsPerEpoch / RESERVE_ONE_IN));
   }
 
-  /** Once a turn of an established leader. */
+  /** Call once per turn while the leader is established. */
   tick(lastProposed: number): void {
     const left = this.#host.limits.zxidsPerEpoch - counterOf(lastProposed);
     const now = this.#host.nowMs();

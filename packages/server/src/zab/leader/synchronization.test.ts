@@ -1,6 +1,4 @@
-/**
- * The sync decision of quorum-protocol.md 7 as a table, and the committed log it is taken from.
- */
+/** Tests the sync decision table of quorum-protocol.md 7, and the committed log that it uses. */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';

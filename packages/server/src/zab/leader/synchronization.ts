@@ -19,11 +19,13 @@ import { counterOf, epochOf } from '@zabra/protocol';
 import type { CommittedLog } from '../committed-log.ts';
 import type { SyncKind } from '../zab-host.ts';
 
-/** `zxid` of the packet; then the history from index `from` on, as PROPOSAL and COMMIT. */
+/** The op packet has `zxid`. The history follows from index `from`, as PROPOSAL and COMMIT. */
 export interface SyncPlan {
-  /** `LOG`: a DIFF that begins in the log files, if they hold the learner's last zxid; or SNAP. */
+  /**
+   * `LOG` means a DIFF from the log files if they contain the learner's last zxid, and else SNAP.
+   */
   readonly kind: SyncKind | 'LOG';
-  /** Nothing for SNAP, whose zxid is that of the stream. */
+  /** Unused for SNAP, which takes its zxid from the stream. */
   readonly zxid: number;
   readonly from: number;
 }
@@ -63,7 +65,9 @@ export function planSync(
   return walk(learnerZxid, max, history, isTrusted);
 }
 
-/** The learner's last zxid lies within the history, though it may not be one of it. */
+/**
+ * Handles a learner whose last zxid is within the history's range, but may not be in the history.
+ */
 function walk(
   learnerZxid: number,
   max: number,
@@ -72,7 +76,7 @@ function walk(
 ): SyncPlan {
   const at = history.indexFrom(learnerZxid);
   if (history.at(at).zxid === learnerZxid) return diff(max, at + 1);
-  // An epoch mark is no transaction: there is nothing to undo.
+  // An epoch mark is not a transaction, so there is nothing to truncate.
   if (counterOf(learnerZxid) === 0) return diff(max, at);
   const previous = history.at(at - 1).zxid;
   return isTrusted && sameEpoch(previous, learnerZxid)

@@ -13,13 +13,13 @@ import {
 import type { PacketLink } from '../zab-host.ts';
 
 const BLOCK_BYTES = 256 * 1024;
-/** Of the first block: mostly little waits. */
+/** The size of the first block, which is small because the queue is usually short. */
 const FIRST_BYTES = 1024;
-/** More is written while the network holds less than this. */
+/** More is written while fewer bytes than this are unsent. */
 const UNSENT_BYTES_MAX = 1 << 20;
 
 export class WaitingPackets {
-  /** Oldest first; the last may still take a packet. */
+  /** The blocks, oldest first. The last may have space for more packets. */
   readonly #blocks: JuteWriter[] = [];
   bytes = 0;
 
@@ -37,7 +37,9 @@ export class WaitingPackets {
     this.bytes += block.position - before;
   }
 
-  /** Writes on as far as the network takes it, or all of it; true when something has left. */
+  /**
+   * Writes as much as the network accepts, or everything if `all`. Returns true if it wrote any.
+   */
   leave(link: PacketLink, all = false): boolean {
     let count = 0;
     for (const { buffer, position } of this.#blocks) {
@@ -50,7 +52,7 @@ export class WaitingPackets {
     return count > 0;
   }
 
-  /** One that has room for all of the packet, which may be longer than a block. */
+  /** Returns a block with space for the whole packet, which may exceed the usual block size. */
   #blockFor(dataBytes: number): JuteWriter {
     const last = this.#blocks.at(-1);
     const bytes = dataBytes + QUORUM_PACKET_BYTES_MIN;

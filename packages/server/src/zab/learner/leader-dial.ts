@@ -17,7 +17,7 @@ export class LeaderDial {
   /** Dials in progress by link id. */
   readonly #dials = new Map<number, PacketLink>();
   #tries = 0;
-  /** When the next try begins; -1 while one is in progress or none is left. */
+  /** When the next attempt starts; -1 while one is in progress or none is left. */
   #retryAtMs = -1;
   readonly #untilMs: number;
   #failure: string | null = null;
@@ -28,7 +28,7 @@ export class LeaderDial {
     this.#untilMs = host.nowMs() + host.dialLimitTicks * host.limits.tickTimeMs;
   }
 
-  /** Why there is no connection and will be none; null while there is hope. */
+  /** Why connecting has failed for good; null while it may still succeed. */
   get failure(): string | null {
     return this.#failure;
   }

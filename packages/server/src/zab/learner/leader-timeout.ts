@@ -19,12 +19,12 @@ export class LeaderTimeout {
     this.#heardMs = host.nowMs();
   }
 
-  /** Of the current connection. */
+  /** The heartbeat of the current connection. */
   get heartbeat(): Heartbeat {
     return this.#heartbeat;
   }
 
-  /** A new connection: nothing is agreed on it. */
+  /** Resets fast failure detection for a new connection. */
   onConnected(): void {
     this.#heartbeat = new Heartbeat(this.#host.nowMs());
     this.onHeard();
@@ -40,7 +40,7 @@ export class LeaderTimeout {
     return this.#host.nowMs() - this.#heardMs;
   }
 
-  /** Once a turn: why the leader is to be abandoned, or null. */
+  /** Call once per turn. Returns why the leader must be abandoned, or null. */
   lateness(step: LearnerStep): string | null {
     const { limits, pace } = this.#host;
     const ticks = isSynchronised(step) ? limits.syncLimitTicks : limits.initLimitTicks;

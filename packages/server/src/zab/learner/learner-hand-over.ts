@@ -22,7 +22,7 @@ const INT_BYTES = 4;
 const LONG_BYTES = 8;
 
 export class LearnerHandOver {
-  /** It ended the role: no fault of the leader's. */
+  /** Whether the role ended with a leadership transfer rather than a leader failure. */
   isHandedOver = false;
   readonly #host: LearnerHost;
   readonly #link: PacketLink;
@@ -60,7 +60,9 @@ export class LearnerHandOver {
     return true;
   }
 
-  /** Of a client that we have kept across a hand-over; `LearnerHost.onRevalidated` answers. */
+  /**
+   * Reports a client kept across a leadership transfer. `LearnerHost.onRevalidated` gets the reply.
+   */
   sayKept(sessionHi: number, sessionLo: number): void {
     const w = new JuteWriter(LONG_BYTES);
     w.long(sessionHi, sessionLo);
@@ -84,7 +86,7 @@ export class LearnerHandOver {
     if (start < 0 || end - start < LONG_BYTES) return 'its HAND_OVER is too short';
     const successorSid = this.#reader.reset(buffer, start, end).zxid();
     const { lastCommitted, lastSeen } = this.#history;
-    // All that was proposed is committed, and we have all of it: else somebody has to be elected.
+    // All proposals must be received and committed; otherwise an election is needed.
     if (lastSeen !== lastCommitted) return 'it transferred leadership with proposals outstanding';
     if (zxid > lastCommitted && counterOf(zxid) !== 0) {
       return `its HAND_OVER is at 0x${zxidToHex(zxid)}, beyond 0x${zxidToHex(lastCommitted)}`;

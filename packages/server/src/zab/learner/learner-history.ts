@@ -23,24 +23,26 @@ import type { Proposal } from '../proposal.ts';
  */
 const UNCOMMITTED_PATIENCE = 16;
 
-/** What became of a packet; a string says why the connection must be closed. */
+/** The result of handling a packet: null, or why the connection must be closed. */
 export type Outcome = string | null;
 
 export class LearnerHistory {
   readonly #host: LearnerHost;
   readonly #pending = new RingQueue<Proposal>();
-  /** Bytes of what is pending. */
+  /** The total size of the pending proposals. */
   #pendingBytes = 0;
-  /** From ACK(e:0) on proposals of this epoch are logged as they come; -1 before. */
+  /** The epoch whose proposals are logged on arrival; -1 until ACK(e:0) is sent. */
   #loggingEpoch = -1;
   /** Last zxid received and accepted. */
   #lastSeen: number;
   #lastCommitted: number;
-  /** Logged for the leader's count and not acknowledged yet: from here to `#ackTo`; -1 for none. */
+  /**
+   * The start of the logged but unacknowledged range, which ends at `#ackTo`; -1 if it is empty.
+   */
   #ackFrom = -1;
   #ackTo = -1;
 
-  /** The history begins with all that is on our disk. */
+  /** The history starts with everything on the local disk. */
   constructor(host: LearnerHost) {
     this.#host = host;
     this.#lastSeen = host.storage.lastLoggedZxid;
@@ -55,12 +57,12 @@ export class LearnerHistory {
     return this.#lastCommitted;
   }
 
-  /** What is logged and not committed, oldest first. */
+  /** Yields the logged but uncommitted proposals, oldest first. */
   unapplied(): Iterable<Proposal> {
     return this.#loggingEpoch >= 0 ? this.#pending : [];
   }
 
-  /** PROPOSAL. */
+  /** Handles PROPOSAL. */
   propose(proposal: Proposal): Outcome {
     const { zxid } = proposal;
     // After SNAP the leader may repeat what the snapshot holds already (T12).
@@ -76,8 +78,8 @@ export class LearnerHistory {
   }
 
   /**
-   * COMMIT. It must describe the oldest proposal that waits, or of what is covered already.
-   * `leaderSid` is who leads from a reconfiguration on, -1 for any other transaction.
+   * Handles COMMIT, which must refer to the oldest pending proposal or to one that is already
+   * covered. `leaderSid` is the leader after a reconfiguration, or -1 for any other transaction.
    */
   commit(zxid: number, leaderSid = -1): Outcome {
     if (zxid <= this.#lastCommitted) return null;
@@ -90,7 +92,7 @@ export class LearnerHistory {
     return null;
   }
 
-  /** INFORM: a proposal that is committed. */
+  /** Handles INFORM, which carries a committed proposal. */
   inform(proposal: Proposal): Outcome {
     const { zxid } = proposal;
     if (zxid <= this.#lastCommitted) return null;
@@ -101,7 +103,7 @@ export class LearnerHistory {
     return null;
   }
 
-  /** ACK(e:0) has left: what waits is logged now, and all that comes. */
+  /** Called after ACK(e:0) is sent. Logs the held proposals now, and later ones on arrival. */
   startLogging(epoch: number): Outcome {
     const head = this.#pending.peek();
     if (head !== undefined && epochOf(head.zxid) !== epoch) return foreign(head.zxid);
@@ -125,7 +127,7 @@ export class LearnerHistory {
 
   #log(proposal: Proposal): void {
     this.#hold(this.#append(proposal));
-    // Within an epoch zxids have no gaps, so a range names them all.
+    // Zxids are contiguous within an epoch, so a range is enough.
     if (this.#ackFrom < 0) this.#ackFrom = proposal.zxid;
     this.#ackTo = proposal.zxid;
   }
@@ -156,7 +158,7 @@ function sizeOf(proposal: Proposal): number {
   return proposal.end - proposal.start;
 }
 
-/** A leader leaves nothing of older epochs uncommitted, and proposes in no other than its own. */
+/** A leader commits everything from older epochs, and proposes only in its own epoch. */
 function foreign(zxid: number): string {
   return `PROPOSAL of ${zxid.toString(16)}, which is not in the leader's epoch`;
 }

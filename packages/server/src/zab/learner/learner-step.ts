@@ -5,7 +5,7 @@
 
 export type LearnerPhase = 'connecting' | 'discovery' | 'synchronization' | 'broadcast' | 'over';
 
-/** Where a learner stands; in this order, but it may connect once more to ask for a snapshot. */
+/** The steps in order. A learner may reconnect once to request a snapshot. */
 export type LearnerStep =
   | 'connecting'
   | 'hello' // FOLLOWERINFO sent, LEADERINFO awaited
@@ -39,7 +39,7 @@ export const phaseOf: Readonly<Record<LearnerStep, LearnerPhase>> = {
   over: 'over',
 };
 
-/** After ACK(e:0): the shorter limit of silence counts, and the log's progress is acknowledged. */
+/** True after ACK(e:0), when the shorter timeout applies and logged proposals are acknowledged. */
 export function isSynchronised(step: LearnerStep): boolean {
   return step === 'acked' || step === 'serving';
 }

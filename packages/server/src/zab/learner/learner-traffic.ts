@@ -22,11 +22,11 @@ export class LearnerTraffic {
   readonly history: LearnerHistory;
   readonly handOver: LearnerHandOver;
   readonly #heartbeat: Heartbeat;
-  /** Past UPTODATE. */
+  /** True after UPTODATE. */
   isServing = false;
-  /** The history comes faster than our disk takes it: nothing is read until that has caught up. */
+  /** Whether reading is paused because the history arrives faster than the disk can store it. */
   isHeldBack = false;
-  /** A reconfiguration ends this role: what was returned is no fault of the leader's. */
+  /** Whether the role ended with a reconfiguration rather than a leader failure. */
   isReconfigured = false;
   readonly #host: LearnerHost;
   readonly #link: PacketLink;
@@ -44,7 +44,7 @@ export class LearnerTraffic {
     this.#ack = (zxid) => link.send(PacketType.ACK, zxid, null);
   }
 
-  /** A packet after ACK(e:0); what is returned is why the connection must be closed, or null. */
+  /** Handles a packet after ACK(e:0). Returns why the connection must be closed, or null. */
   onPacket(packet: Packet): Outcome {
     const { type } = packet;
     if (isOwnPacket(type)) return this.handOver.onPacket(packet);
@@ -72,7 +72,7 @@ export class LearnerTraffic {
   #onPing({ zxid, buffer, start, end, auth }: Packet): void {
     const { pace } = this.#host;
     const touches = this.#host.takeTouches();
-    // A Zabra leader says how long its pauses are, and is told the same of us.
+    // A Zabra leader reports the length of its pauses, and we reply with ours.
     if (start >= 0 && end - start >= FLOOR_BYTES && pace.detectionMs > 0) {
       this.#heartbeat.onAgreed(this.#reader.reset(buffer, start, end).int());
       const w = this.#request;
@@ -82,11 +82,11 @@ export class LearnerTraffic {
       this.#link.send(PacketType.PING, zxid, w.toBytes(), auth);
       return;
     }
-    // The touch table, even an empty one, is never null: that kills a Java leader's handler.
+    // Never send a null touch table, even if it is empty: that crashes a Java leader's handler.
     this.#link.send(PacketType.PING, zxid, touches, auth);
   }
 
-  /** Tells a Zabra leader the current floor without being asked; no touches go along. */
+  /** Sends the current `floorMs` to a Zabra leader unprompted, with an empty touch table. */
   announcePace(): void {
     if (!this.#heartbeat.isAgreed) return;
     // Not `#request`, which may be in use.
@@ -95,7 +95,9 @@ export class LearnerTraffic {
     this.#link.send(PacketType.PING, this.history.lastSeen, w.toBytes());
   }
 
-  /** A packet that carries or commits a transaction; any other is logged and passed over. */
+  /**
+   * Handles a packet that carries or commits a transaction. Other packets are logged and ignored.
+   */
   onTransaction(packet: Packet): Outcome {
     const { type, zxid } = packet;
     // After UPTODATE an observer's transactions come as INFORM only.
@@ -111,7 +113,7 @@ export class LearnerTraffic {
       case PacketType.INFORMANDACTIVATE:
         return this.#onActivation(packet);
       case PacketType.PING:
-        // May come from NEWLEADER on; it is answered once our ACK of that has left (T10).
+        // It may arrive any time after NEWLEADER, and is answered once that is acknowledged (T10).
         return null;
       default:
         this.#host.log('warn', 'Learner', `Ignored ${packetName(type)} from the leader`);
@@ -128,15 +130,15 @@ export class LearnerTraffic {
     return fault;
   }
 
-  /** After a transaction of the history that brings us up to date, and may be long. */
+  /** Applies back pressure after each transaction of the initial history, which may be long. */
   holdBack(): void {
     this.isHeldBack = this.#isDiskBehind;
     if (this.isHeldBack) this.#link.pause();
   }
 
   /**
-   * Our log is on stable storage up to `zxid`: what waits for that is acknowledged. True when the
-   * leader, who was held back, is read again.
+   * Acknowledges proposals up to `zxid`, which are now on stable storage. Returns true if this
+   * resumes reading from the leader.
    */
   onSynced(zxid: number): boolean {
     this.history.onSynced(zxid, this.#ack);
@@ -155,7 +157,7 @@ export class LearnerTraffic {
   forward(request: ForwardedRequest): void {
     const { sessionHi, sessionLo, cxid, opcode, buffer, start, end, identities } = request;
     if (opcode === OpCode.sync) this.#syncsWaiting += 1;
-    // As Apache learners do, which never send an empty list.
+    // Like Apache learners, never send an empty list.
     const auth = identities.length === 0 || isOfSession(opcode) ? null : identities;
     const w = this.#request;
     w.reset();
@@ -188,7 +190,7 @@ export class LearnerTraffic {
     return reason;
   }
 
-  /** SYNC has no id: the k-th answers the k-th that we sent (B9, T20). */
+  /** SYNC has no id, so replies are matched to requests by order (B9, T20). */
   #onSyncAnswer(): Outcome {
     if (this.#syncsWaiting === 0) return 'it answered a sync that was not requested';
     this.#syncsWaiting -= 1;

@@ -1,6 +1,4 @@
-/**
- * A follower or observer and its leader's packets, one by one (quorum-protocol.md 6, 8 and 9).
- */
+/** Tests how a learner handles each packet from its leader (quorum-protocol.md 6, 8 and 9). */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';

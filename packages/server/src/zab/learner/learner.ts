@@ -44,16 +44,16 @@ export class Learner {
   #link: PacketLink | null = null;
   #step: LearnerStep = 'connecting';
   #epoch = -1;
-  /** As the leader told it, or 0. */
+  /** The history id that the leader sent, or 0. */
   #historyId = 0;
-  /** The store that the step waits for; 0 for none. */
+  /** The token of the disk write that the step is waiting for, or 0. */
   #token = 0;
   /** Null until disk and memory are at the point from which the leader's history continues. */
   #traffic: LearnerTraffic | null = null;
   #syncKind: '' | 'DIFF' | 'TRUNC' | 'SNAP' = '';
-  /** Zxid of the op packet: the history sent must reach it. */
+  /** The zxid of the op packet. The history that follows must reach it. */
   #opZxid = -1;
-  /** Our history cannot be mended: we claim to have none, so that the leader sends SNAP (T31). */
+  /** Our history cannot be repaired, so we claim to have none and the leader sends SNAP (T31). */
   #wantsSnapshot: boolean;
   readonly watch: LeaderTimeout;
 
@@ -62,7 +62,7 @@ export class Learner {
     this.#host = host;
     this.#addresses = addresses;
     this.#dial = new LeaderDial(host, addresses);
-    // A damaged voter first tells how far its history went, so that a leader with less is refused.
+    // A damaged voter first reports how far its history went, to reject a leader that has less.
     const isDamaged = host.stateCheck.damagedZxidMax !== null;
     this.#wantsSnapshot = host.yieldsHistory || (isDamaged && host.isObserver);
     this.watch = new LeaderTimeout(host);
@@ -77,17 +77,17 @@ export class Learner {
     return this.#epoch;
   }
 
-  /** Past UPTODATE. */
+  /** True after UPTODATE. */
   get serving(): boolean {
     return this.#step === 'serving';
   }
 
-  /** How the leader brings us up to date; '' before it said so. */
+  /** The kind of synchronization; '' until the leader has chosen one. */
   get syncKind(): '' | 'DIFF' | 'TRUNC' | 'SNAP' {
     return this.#syncKind;
   }
 
-  /** Begins to connect; call once. */
+  /** Starts connecting; call it once. */
   start(): void {
     this.#dial.start();
   }
@@ -108,7 +108,7 @@ export class Learner {
     );
   }
 
-  /** Also for a dial that failed. */
+  /** Also called for a failed dial. */
   onLinkClosed(link: PacketLink, reason: string): void {
     if (this.#step === 'connecting') this.#dial.onLinkClosed(link, reason);
     else if (link === this.#link) this.#leave(`the connection to the leader closed: ${reason}`);
@@ -151,7 +151,7 @@ export class Learner {
     }
   }
 
-  /** The token's store completed. */
+  /** Called when the disk write with this token has completed. */
   onStored(token: number): void {
     if (token !== this.#token || this.#step === 'over') return;
     this.#token = 0;
@@ -163,7 +163,7 @@ export class Learner {
         this.#startHistory();
         return;
       case 'syncing-log':
-        // Store the data, then the epoch that vouches for it, then send the ACK (S10, S4).
+        // Store the data, then the epoch that depends on it, then send the ACK (S10, S4).
         this.#step = 'storing-epoch';
         this.#storeCurrentEpoch();
         return;
@@ -179,21 +179,21 @@ export class Learner {
     if (this.#step !== 'over' && this.#traffic?.onSynced(zxid) === true) this.watch.onHeard();
   }
 
-  /** What became of `LearnerHost.truncate`. */
+  /** Called with the result of `LearnerHost.truncate`. */
   onTruncated(done: boolean): void {
     if (this.#step !== 'truncating') return;
     if (done) this.#startHistory();
     else this.#askForSnapshot('the truncation point is not in the local history');
   }
 
-  /** The body of SNAP is complete, or cannot be used for this reason. */
+  /** Called when the body of SNAP is complete, or with the reason why it is unusable. */
   onSnapshotReceived(error: string | null): void {
     if (this.#step !== 'snapshot') return;
     if (error !== null) {
       this.#leave(error);
       return;
     }
-    // Only a leader that tells which history it has makes way for another one.
+    // Only a leader that sends its history id steps down in favor of another history.
     if (this.#historyId !== 0 && this.#host.nameLostHistory()) {
       this.#leave('the local history is a different one and contains client writes');
       return;
@@ -211,7 +211,7 @@ export class Learner {
     this.#token = this.#host.installSnapshot();
   }
 
-  /** At least every 20 ms, after the other inputs of the turn. */
+  /** Call at least every 20 ms, after the turn's other inputs. */
   tick(): void {
     if (this.#step === 'over') return;
     if (this.#step === 'connecting') {
@@ -228,7 +228,7 @@ export class Learner {
     this.#traffic?.announcePace();
   }
 
-  /** Ends the role; the peer settles the disk. */
+  /** Ends the role. The peer then makes the disk consistent. */
   stop(reason: string): void {
     this.#step = 'over';
     this.#dial.stop(reason);
@@ -241,17 +241,17 @@ export class Learner {
     this.#traffic?.forward(request);
   }
 
-  /** What is in our log and not committed yet, oldest first. */
+  /** Yields the logged but uncommitted proposals, oldest first. */
   unapplied(): Iterable<Proposal> {
     return this.#traffic?.history.unapplied() ?? [];
   }
 
-  /** What is said to Zabra leaders alone; null before there is a history. */
+  /** The handler for Zabra-only packets; null until the history has started. */
   get handOver() {
     return this.#traffic?.handOver ?? null;
   }
 
-  /** Asks whether a session that moves to us lives; `onRevalidated` answers. */
+  /** Asks whether a session that is moving here is alive. `onRevalidated` gets the reply. */
   revalidate(sessionHi: number, sessionLo: number, timeoutMs: number): void {
     this.#traffic?.revalidate(sessionHi, sessionLo, timeoutMs);
   }
@@ -298,7 +298,7 @@ export class Learner {
     this.#token = this.#host.storage.storeAcceptedEpoch(epoch);
   }
 
-  /** Only when acceptedEpoch is on stable storage. */
+  /** Call only after acceptedEpoch is on stable storage. */
   #sendAckEpoch(currentEpoch: number): void {
     this.#step = 'op';
     this.watch.onHeard();
@@ -350,7 +350,7 @@ export class Learner {
     return this.#historyId !== 0 && historyId !== this.#historyId;
   }
 
-  /** Why our history cannot be a part of the leader's, though the zxids would allow it; or null. */
+  /** Returns why our history is not part of the leader's despite compatible zxids, or null. */
   #whyStrange({ type, buffer, start, end }: Packet): string | null {
     const { storage, committedLog } = this.#host;
     const { lastLoggedZxid, committedZxid } = storage;
@@ -362,7 +362,7 @@ export class Learner {
     const told = start < 0 ? EMPTY_BYTES : buffer.subarray(start, end);
     const own = jointIn(committedLog, zxid);
     if (!isOneHistory(own, told)) return `its transaction ${zxidToHex(zxid)} differs from ours`;
-    // A copy of a member's files, as a backup is, does not know what was committed.
+    // A copy of a member's files, such as a backup, does not record what was committed.
     const isKnown = storage.historyId !== 0 || (own !== null && told.length > 0);
     const isAllUndone = isCut && !isKnown && this.#host.writtenSince > Math.max(zxid, 0);
     return isAllUndone ? 'it asks to undo all client writes' : null;
@@ -373,7 +373,7 @@ export class Learner {
     const link = this.#link as PacketLink;
     const { lastLoggedZxid } = this.#host.storage;
     if (this.#syncKind !== 'DIFF') {
-      // An epoch mark is no transaction: the cut may end before it.
+      // An epoch mark is not a transaction, so the truncated log may end before it.
       const isMark = counterOf(this.#opZxid) === 0 && lastLoggedZxid <= this.#opZxid;
       assert(isMark || lastLoggedZxid === this.#opZxid, `${this.#syncKind} ended at another zxid`);
     }
@@ -430,7 +430,7 @@ export class Learner {
     this.#token = this.#host.storage.syncBeforeLeading();
   }
 
-  /** Only when the history and then currentEpoch are on stable storage. */
+  /** Call only after the history and then currentEpoch are on stable storage. */
   #sendAckNewLeader(): void {
     this.#step = 'acked';
     this.watch.onHeard();
@@ -440,7 +440,7 @@ export class Learner {
     else this.#link?.resume();
   }
 
-  /** After ACK(e:0). */
+  /** Handles UPTODATE, which follows ACK(e:0). */
   #onUpToDate(): void {
     const traffic = this.#traffic;
     if (this.#step !== 'acked' || traffic === null) return;
