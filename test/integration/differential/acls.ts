@@ -1,7 +1,7 @@
 /**
- * ACLs and identities that programs use: mostly open ones, so that something happens, then every
- * kind of permission, scheme and malformation of client-protocol.md 13. Passwords and hashes are
- * those of that section's table and of nobody else.
+ * The ACLs and identities that programs use. Most are open, so that operations succeed; the rest
+ * cover every permission, scheme and malformation in client-protocol.md 13. All passwords and
+ * hashes come from that section's table.
  */
 
 import { Perms, type Prng } from '@zabra/protocol';

@@ -1,4 +1,7 @@
-/** Barred inputs for servers before 3.10: what ends them, and what 3.10 and ours refuse. */
+/**
+ * Inputs excluded for servers before 3.10: they crash those servers, and 3.10 and Zabra reject
+ * them.
+ */
 
 import type { BarredInput } from './barred.ts';
 import { INNER_LIMITS, INNER_STATS, QUOTA_LIMITS, QUOTA_STATS } from './paths.ts';
@@ -16,8 +19,9 @@ export const BARRED_BEFORE_3_10: readonly BarredInput[] = [
   {
     name: 'malformed-quota',
     reason:
-      '3.9 takes any text for limits and usage, then refuses all writes below the one with -5, ' +
-      'and ends at the first below the other; 3.10 and we refuse the text with -8',
+      '3.9 accepts any text as limits or usage; with malformed limits it rejects all writes ' +
+      'under the path with -5, and with malformed usage it crashes at the first one; 3.10 and ' +
+      'Zabra reject the text with -8',
     bars: (request) =>
       partsOf(request).some((part) => {
         const data = part.fields[1];

@@ -1,6 +1,6 @@
 /**
- * Barred inputs for servers before 3.9: what they answer by rules that 3.9 gave up, in ways that
- * every later reply would show. Our server follows 3.9.
+ * Inputs excluded for servers before 3.9, which handle them by rules that 3.9 dropped. The
+ * difference would affect every later reply. Zabra follows 3.9.
  */
 
 import { CreateMode, OpCode, WatcherType } from '@zabra/protocol';
@@ -23,22 +23,22 @@ const KIND_OF_SLOT = ['standard', 'persistent', 'recursive', 'standard'] as cons
 export const BARRED_BEFORE_3_9: readonly BarredInput[] = [
   {
     name: 'undecodable-write',
-    reason: '3.8 gives a zxid to a write that it cannot decode',
+    reason: '3.8 assigns a zxid to a write that it cannot decode',
     bars: (request) => isDamaged(request) && isWrite(request.opcode),
   },
   {
     name: 'kinds-of-create-in-multi',
-    reason: '3.8 takes the kind from the flags alone, and judges flags and ACL later',
+    reason: '3.8 derives the kind of znode from the flags only, and validates flags and ACL later',
     bars: (request) => request.opcode === OpCode.multi && partsOf(request).some(isOddCreate),
   },
   {
     name: 'null-path-in-multi',
-    reason: '3.8 gives no zxid to a multi that stumbles over a null path',
+    reason: '3.8 assigns no zxid to a multi that fails on a null path',
     bars: (request) => request.opcode === OpCode.multi && hasNullPath(request),
   },
   {
     name: 'check-outside-multi',
-    reason: '3.8 takes operation 13 outside a multi for a write; 3.9 does not know it there',
+    reason: '3.8 treats operation 13 outside a multi as a write; 3.9 treats it as unknown',
     bars: ({ opcode }) => opcode === OpCode.check,
   },
   {
@@ -49,7 +49,7 @@ export const BARRED_BEFORE_3_9: readonly BarredInput[] = [
   },
   {
     name: 'kinds-of-watch-on-one-path',
-    reason: '3.8 has one kind of watch for a connection and a path: the last one set',
+    reason: '3.8 keeps only the most recently set kind of watch for each connection and path',
     bars: (request, slot) => {
       const kinds = watchKinds(request);
       return kinds.some((kind) => kind !== KIND_OF_SLOT[slot]);
@@ -57,12 +57,12 @@ export const BARRED_BEFORE_3_9: readonly BarredInput[] = [
   },
   {
     name: 'check-watches',
-    reason: '3.8 says yes when any connection has a watch there',
+    reason: '3.8 reports success if any connection has a watch on the path',
     bars: ({ opcode }) => opcode === OpCode.checkWatches,
   },
   {
     name: 'watcher-types-of-persistent-watches',
-    reason: '3.8 knows the types 1 to 3 only, and removes watches of every kind by them',
+    reason: '3.8 supports only types 1 to 3, and they remove watches of every kind',
     bars: ({ opcode, fields }, slot) => {
       const type = fields[1];
       if (opcode !== OpCode.removeWatches || type?.t !== 'int') return false;

@@ -1,4 +1,6 @@
-/** Barred inputs where Apache's server belongs to an ensemble: what it never answers there. */
+/**
+ * Inputs excluded when the Apache server is in an ensemble, because it never answers them there.
+ */
 
 import { OpCode } from '@zabra/protocol';
 import type { BarredInput } from './barred.ts';
@@ -7,8 +9,7 @@ import { aclOf, isCreate, isDamaged, isWrite, partsOf } from './request-parts.ts
 export const BARRED_IN_ENSEMBLES: readonly BarredInput[] = [
   {
     name: 'undecodable-write-in-an-ensemble',
-    reason:
-      "Java's leader drops it, and its connection waits for ever for this answer; we answer -5",
+    reason: "Apache's leader drops the write, so the client never gets a reply; Zabra returns -5",
     bars: (request) => {
       const { opcode } = request;
       if (opcode !== OpCode.multi) return isDamaged(request) && isWrite(opcode);

@@ -1,7 +1,7 @@
 /**
- * Barred inputs: what programs leave out, by name and with the reason. Some kill or wedge the Java
- * server, some make its own answer a matter of luck, and some are answered differently on purpose
- * with effects that every later reply would show. `docs/compatibility.md` lists them.
+ * The inputs that programs exclude, each with a name and a reason. Some crash or hang the Java
+ * server, some make its reply nondeterministic, and some get a deliberately different reply from
+ * Zabra that would affect every later reply. `docs/compatibility.md` lists them.
  */
 
 import { CreateMode, isEphemeralMode, OpCode } from '@zabra/protocol';
@@ -28,7 +28,7 @@ const SUPPLEMENTARY = /[\u{10000}-\u{10ffff}]/u;
 export const BARRED: readonly BarredInput[] = [
   {
     name: 'ttl-without-ttl-flags',
-    reason: 'createTTL with other flags and a negative ttl ends the Java process; we answer -8',
+    reason: 'createTTL with non-TTL flags and a negative ttl crashes Apache; Zabra returns -8',
     bars: (request) =>
       partsOf(request).some((part) => {
         const ttl = part.fields[4];
@@ -38,29 +38,36 @@ export const BARRED: readonly BarredInput[] = [
   {
     name: 'limits-without-a-path',
     reason:
-      '/zookeeper/quota/zookeeper_limits ends the Java process, and every start after; we say -8',
+      '/zookeeper/quota/zookeeper_limits crashes Apache, also at every later start; Zabra ' +
+      'returns -8',
   },
   {
     name: 'delete-container',
-    reason: 'Java lets a client delete any empty znode by operation 20; we answer -6 and close',
+    reason:
+      'Apache lets a client delete any empty znode with operation 20; Zabra returns -6 and ' +
+      'closes the connection',
   },
   {
     name: 'create-session-operation',
-    reason: 'Java answers operation -10 by a second handshake; we answer -6 and close',
+    reason:
+      'Apache answers operation -10 with a second handshake; Zabra returns -6 and closes the ' +
+      'connection',
   },
   {
     name: 'sync-without-path',
-    reason: 'Java echoes a null path, which some clients cannot decode; we answer -5',
+    reason: 'Apache echoes a null path, which some clients cannot decode; Zabra returns -5',
     bars: (request) => request.opcode === OpCode.sync && hasNullPath(request),
   },
   {
     name: 'watch-without-path',
-    reason: 'Java keeps a watch of addWatch on a null path, which nothing can fire; we answer -5',
+    reason:
+      'Apache accepts addWatch on a null path, and the watch can never fire; Zabra returns -5',
     bars: (request) => request.opcode === OpCode.addWatch && hasNullPath(request),
   },
   {
     name: 'null-acl-scheme-behind-another',
-    reason: 'Java answers -5 when it compares it with an entry of the same perms; we answer -114',
+    reason:
+      'Apache returns -5 for a null scheme after an entry with the same perms; Zabra returns -114',
     bars: (request) =>
       partsOf(request).some((part) => {
         return aclOf(part)
@@ -71,12 +78,14 @@ export const BARRED: readonly BarredInput[] = [
   {
     name: 'ephemeral-container-in-multi',
     reason:
-      'To Java it is an ephemeral within the multi and a container afterwards; to us a container',
+      'Apache treats the znode as ephemeral within the multi and as a container afterwards; ' +
+      'Zabra always treats it as a container',
     bars: (request) => request.opcode === OpCode.multi && partsOf(request).some(isMixedContainer),
   },
   {
     name: 'supplementary-characters',
-    reason: 'Java writes them as two surrogates of three bytes each; we write UTF-8',
+    reason:
+      'Apache encodes characters beyond U+FFFF as two three-byte surrogates; Zabra writes UTF-8',
     bars: (request) => {
       const shown = ECHOES.includes(request.opcode) ? pathsOf(request) : [];
       return shown.some((path) => SUPPLEMENTARY.test(path));
@@ -84,11 +93,14 @@ export const BARRED: readonly BarredInput[] = [
   },
   {
     name: 'sequence-overflow',
-    reason: 'Java repeats 2147483647, and gives pipelined creates negative numbers; we answer -8',
+    reason:
+      'Apache repeats 2147483647, and gives pipelined creates negative numbers; Zabra returns -8',
   },
   {
     name: 'quota-in-a-multi',
-    reason: 'Java checks each operation against the usage before the multi; we count earlier ones',
+    reason:
+      'Apache checks each operation against the usage before the multi; Zabra includes the ' +
+      'earlier operations',
     bars: (request) =>
       request.opcode === OpCode.multi &&
       pathsOf(request).filter((path) => path.startsWith(QUOTA_ROOT)).length > 1,

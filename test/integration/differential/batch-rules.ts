@@ -1,7 +1,7 @@
 /**
- * What may not stand where in a batch, because the answer of the Java server to what is in flight
- * with it is a matter of luck: its threads judge some things by what is applied and some by what
- * waits. `docs/compatibility.md` lists the names.
+ * Restrictions on a request's position in a batch. They avoid cases in which the Java server's
+ * reply depends on timing: its threads validate some things against the applied state and others
+ * against pending writes. `docs/compatibility.md` lists the rules.
  */
 
 import { OpCode } from '@zabra/protocol';
@@ -14,12 +14,16 @@ import { aclEntriesOf, isWrite, partsOf, pathsOf } from './request-parts.ts';
 export const ALONE: readonly BarredInput[] = [
   {
     name: 'quota-in-a-pipeline',
-    reason: 'Java checks hard quotas against what its leader has applied; we count pending writes',
+    reason:
+      'Apache checks hard quotas against what its leader has applied; Zabra includes pending ' +
+      'writes',
     bars: isQuotaWrite,
   },
   {
     name: 'null-acl-id-in-a-pipelined-multi',
-    reason: 'Java forgets to take back what the multi had prepared, so the next request may see it',
+    reason:
+      'Apache does not roll back the changes that the multi prepared, so the next request may ' +
+      'see them',
     bars: (request) => {
       if (request.opcode !== OpCode.multi) return false;
       return aclEntriesOf(request).some(({ scheme, id }) => id === null && scheme !== 'auth');
@@ -27,7 +31,8 @@ export const ALONE: readonly BarredInput[] = [
   },
   {
     name: 'requests-before-a-fatal-one',
-    reason: 'Java closes from the thread that reads, so earlier replies may or may not leave',
+    reason:
+      'Apache closes the connection from its reader thread, so earlier replies may not be sent',
   },
 ];
 
@@ -35,18 +40,21 @@ export const ALONE: readonly BarredInput[] = [
 export const LAST: readonly BarredInput[] = [
   {
     name: 'writes-behind-set-acl',
-    reason: 'Java judges them by the old ACL until the new one is applied; we judge by the new one',
+    reason:
+      'Apache checks later writes against the old ACL until the new one is applied; Zabra uses ' +
+      'the new one',
     bars: ({ opcode }) => opcode === OpCode.setACL,
   },
   {
     name: 'writes-behind-ephemeral-container',
-    reason: 'To Java a createContainer with ephemeral flags is an ephemeral until it is applied',
+    reason: 'Apache treats a createContainer with ephemeral flags as ephemeral until it is applied',
     bars: (request) => partsOf(request).some(isMixedContainer),
   },
   {
     name: 'writes-behind-close-session',
     reason:
-      'Java drops them, or refuses them with a zxid, as its threads happen to meet; we drop them',
+      'Apache drops later writes or rejects them with a zxid, depending on thread timing; Zabra ' +
+      'drops them',
   },
 ];
 

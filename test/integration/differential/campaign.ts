@@ -1,6 +1,7 @@
 /**
- * A campaign: so many operations against one version, in episodes of a few hundred, each in a
- * subtree and with sessions of its own. The first mismatch ends it and is shrunk on fresh servers.
+ * A campaign runs a given number of operations against one version, in episodes of a few hundred.
+ * Each episode has its own subtree and sessions. The first mismatch stops the campaign and is
+ * shrunk on fresh servers.
  */
 
 import { Prng } from '@zabra/protocol';

@@ -1,6 +1,6 @@
 /**
- * Runs a program on two servers in lockstep and compares what their clients saw, step by step. The
- * first step that differs ends the run, because everything behind it may differ for its sake.
+ * Runs a program on two servers in lockstep and compares what their clients saw at each step. The
+ * run stops at the first step that differs, because later differences may only be consequences.
  */
 
 import { counterOf } from '@zabra/protocol';

@@ -1,4 +1,4 @@
-/** `docs/compatibility.md` and the tables that the differential test works by say the same. */
+/** Checks that `docs/compatibility.md` matches the differential test's tables of exceptions. */
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';

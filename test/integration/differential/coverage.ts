@@ -1,6 +1,6 @@
 /**
- * Coverage: what a campaign has met, so that a generator that no longer reaches something is
- * noticed: operations with the codes that they were answered by, and events.
+ * Records the operations, reply codes and events that a campaign produced, to detect when the
+ * generator no longer reaches a case.
  */
 
 import { errorName, OpCode, opName } from '@zabra/protocol';

@@ -1,7 +1,7 @@
 /**
- * From the bytes of a server to text in which two servers that behave alike read alike: the names
- * are those of the program, times are left out, what has no order is sorted. Null and empty stay
- * apart, and bytes behind a record are shown: nothing else is forgiven.
+ * Decodes a server's bytes into normalized text, so that equivalent behavior gives equal text: it
+ * uses the program's names, omits times and sorts unordered lists. Nothing else is normalized: null
+ * differs from empty, and trailing bytes after a record are shown.
  */
 
 import {

@@ -1,6 +1,6 @@
 /**
- * What we answer on purpose where Apache's server answers otherwise, dies, or leaves it to luck:
- * the barred inputs of the differential test, sent to our server alone, each under its name in
+ * Tests Zabra's replies to the inputs that the differential test excludes, on which Apache's server
+ * replies differently, crashes or is nondeterministic. Each case has the name that it has in
  * `docs/compatibility.md`.
  */
 

@@ -1,4 +1,4 @@
-/** Named differences to servers before 3.10, where our server answers as 3.10 does. */
+/** Tolerated differences from servers before 3.10, in which Zabra follows 3.10. */
 
 import type { Difference, Pair } from './differences.ts';
 import type { Entry } from './transcript.ts';
@@ -6,7 +6,7 @@ import type { Entry } from './transcript.ts';
 export const DIFFERENCES_BEFORE_3_10: readonly Difference[] = [
   {
     name: 'catch-up-without-read',
-    reason: '3.9 tells a client that sets its watches again also of znodes that it may not read',
+    reason: '3.9 sends a client that restores its watches events for znodes that it may not read',
     forgive: (pair) => ({
       ...pair,
       real: pair.real.filter((entry) => !isHiddenCatchUp(entry, pair)),

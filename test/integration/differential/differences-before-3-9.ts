@@ -1,6 +1,4 @@
-/**
- * Named differences to servers before 3.9, whose answers our server does not give: it follows 3.9.
- */
+/** Tolerated differences from servers before 3.9, in which Zabra follows 3.9. */
 
 import { OpCode } from '@zabra/protocol';
 import type { Difference, Pair } from './differences.ts';
@@ -12,7 +10,7 @@ import { type Entry, isExpired, type ReplyEntry } from './transcript.ts';
 export const DIFFERENCES_BEFORE_3_9: readonly Difference[] = [
   {
     name: 'zxid-of-events',
-    reason: '3.8 sends -1 in the header of every event, 3.9 the zxid of the transaction',
+    reason: '3.8 sends -1 in the header of every event; 3.9 sends the zxid of the transaction',
     forgive: (pair) => ({
       ...pair,
       real: pair.real.map(withoutZxid),
@@ -21,7 +19,7 @@ export const DIFFERENCES_BEFORE_3_9: readonly Difference[] = [
   },
   {
     name: 'events-without-read',
-    reason: '3.8 sends events of znodes that their receiver may not read (CVE-2024-23944)',
+    reason: '3.8 sends events for znodes that the client may not read (CVE-2024-23944)',
     forgive: (pair) => ({
       ...pair,
       real: pair.real.filter((entry) => !isHiddenEvent(entry, pair)),
@@ -30,7 +28,7 @@ export const DIFFERENCES_BEFORE_3_9: readonly Difference[] = [
   },
   {
     name: 'exists-without-read',
-    reason: '3.8 answers exists, and sets its watch, without asking for READ',
+    reason: '3.8 answers exists, and sets its watch, without checking the READ permission',
     forgive: (pair) => ({
       ...pair,
       real: pair.real.map((entry) => withoutHiddenAnswer(entry, pair)),

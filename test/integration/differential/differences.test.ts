@@ -1,4 +1,4 @@
-/** What the comparer forgives, and that it forgives nothing beside it. */
+/** Checks that the comparison tolerates the named differences and nothing else. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';

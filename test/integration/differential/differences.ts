@@ -1,7 +1,7 @@
 /**
- * Named differences: where our answer is not that of a version of Apache's server, and is not meant
- * to be. Each is applied to what the two saw in one step before they are compared, and forgives
- * exactly one thing. `docs/compatibility.md` lists them.
+ * The intentional differences between Zabra's replies and those of an Apache version. Each one
+ * normalizes exactly one thing in both transcripts of a step before they are compared.
+ * `docs/compatibility.md` lists them.
  */
 
 import { ErrorCode, OpCode } from '@zabra/protocol';
@@ -36,13 +36,14 @@ export const DIFFERENCES: readonly Difference[] = [
   {
     name: 'auth-reply-overtakes',
     reason:
-      'Java answers auth and sasl before earlier requests; we keep the order, which clients accept',
+      'Apache answers auth and sasl before earlier requests; Zabra keeps the order, which ' +
+      'clients accept',
     forgive: (pair) => ({ ...pair, real: authLast(pair.real), ours: authLast(pair.ours) }),
   },
   {
     name: 'events-of-close-session',
     reason:
-      'Java deletes the ephemerals of a closing session in the order of a hash set, we in another',
+      "Apache deletes a closing session's ephemerals in hash set order; Zabra uses another order",
     forgive: (pair) => {
       if (!closesSession(pair.step)) return pair;
       return { ...pair, real: sortEvents(pair.real), ours: sortEvents(pair.ours) };
@@ -50,7 +51,8 @@ export const DIFFERENCES: readonly Difference[] = [
   },
   {
     name: 'replies-behind-close-session',
-    reason: 'We drop what follows a closeSession; Java may still answer it, mostly by -112 or -12',
+    reason:
+      'Apache may answer requests after a closeSession, usually with -112 or -12; Zabra drops them',
     forgive: (pair) => {
       if (!closesSession(pair.step)) return pair;
       const end = pair.real.find(endsSession)?.request ?? Number.POSITIVE_INFINITY;
@@ -61,18 +63,22 @@ export const DIFFERENCES: readonly Difference[] = [
   },
   {
     name: 'ping-behind-a-fatal-request',
-    reason: 'Java closes a moment after such an answer and may answer a ping meanwhile; we do not',
+    reason:
+      'Apache closes the connection shortly after a fatal error and may answer a ping in ' +
+      'between; Zabra does not answer it',
     forgive: (pair) => ({ ...pair, real: withoutLatePing(pair.real, pair.ours) }),
   },
   {
     name: 'partial-multi-read',
-    reason: 'Java sends what a refused multiRead had read so far behind its -5; we send no body',
+    reason:
+      'Apache appends the partial results of a rejected multiRead to its -5; Zabra sends no body',
     forgive: (pair) => ({ ...pair, real: pair.real.map(withoutPartialReads) }),
   },
   {
     name: 'order-of-expanded-auth',
     reason:
-      'Java expands an ACL of scheme auth in the order of a hash set, we in that of the auths',
+      'Apache expands an ACL with the scheme auth in hash set order; Zabra uses the order of ' +
+      'authentication',
     forgive: (pair) => {
       const sort = (entry: Entry): Entry => sortEqualPerms(entry);
       return { ...pair, real: pair.real.map(sort), ours: pair.ours.map(sort) };
@@ -80,7 +86,9 @@ export const DIFFERENCES: readonly Difference[] = [
   },
   {
     name: 'client-ahead-of-a-server-alone',
-    reason: 'Java closes a client that has seen more, for ever; ours alone ends its session',
+    reason:
+      'Apache keeps disconnecting a client that has seen a later zxid; a standalone Zabra ' +
+      'server expires its session',
     forgive: (pair) => {
       const isAhead = pair.step.kind === 'connect' && pair.step.zxidBack < 0;
       if (!isAhead || pair.real.some(isRefusal)) return pair;

@@ -1,6 +1,6 @@
 /**
- * From the symbols of a program to the bytes of one run: frames of requests and of the handshake.
- * Knows the run through `Names` alone.
+ * Encodes a program's symbolic requests and handshakes as frames. Everything specific to the run
+ * comes from `Names`.
  */
 
 import {

@@ -1,4 +1,6 @@
-/** The generator: the same seed gives the same program, and programs keep the rules of barring. */
+/**
+ * Checks that the same seed generates the same program, and that programs have no excluded inputs.
+ */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';

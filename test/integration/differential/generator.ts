@@ -1,7 +1,7 @@
 /**
- * The generator: from a seed to a program. It is pure and sees no reply; it knows only which of
- * its connections should be open, so that most of what it draws does something. What it draws for
- * one batch is what a client could have in flight at once.
+ * Generates a program from a seed. The generator is pure and sees no replies. It tracks only which
+ * connections should be open, so that most requests have an effect. A batch contains requests that
+ * a client could have in flight at once.
  */
 
 import { isEphemeralMode, isSequentialMode, OpCode, type Prng, Xid } from '@zabra/protocol';

@@ -1,7 +1,7 @@
 /**
- * HiddenPaths: the znodes of a run that somebody may not have been allowed to read at some time, as
- * far as its requests tell. Versions before 3.9 do not always ask for READ, so what they show of
- * these says nothing.
+ * HiddenPaths: the znodes that, going by the requests of a run, may have been unreadable for some
+ * client at some time. Versions before 3.9 do not always check READ, so their results for these
+ * znodes are not compared.
  */
 
 import { isSequentialMode, OpCode } from '@zabra/protocol';

@@ -1,6 +1,6 @@
 /**
- * multi and multiRead: of parts drawn like any other operation, most of which fail in some part,
- * and stories whose parts build on each other and mostly succeed.
+ * Generates multi and multiRead requests of two kinds: random operations, where usually one fails,
+ * and sequences whose operations build on each other and usually succeed.
  */
 
 import { OpCode, type Prng } from '@zabra/protocol';

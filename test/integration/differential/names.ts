@@ -1,7 +1,7 @@
 /**
- * Names: what one run on one server calls the things that a program names by symbols, both ways.
- * Paths lie in a subtree of their own, session ids get the labels of the program, zxids are told as
- * distances from the start of the run. So two runs that are alike read alike.
+ * Names: a two-way mapping between a program's symbols and the actual values of one run on one
+ * server, so that equivalent runs have equal transcripts. Paths are in the run's own subtree,
+ * session IDs map to labels, and zxids are relative to the start of the run.
  */
 
 import { counterOf, type Int64, int64Hex, ZXID_NONE } from '@zabra/protocol';

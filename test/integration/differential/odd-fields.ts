@@ -1,6 +1,6 @@
 /**
- * Fields as no client of good will writes them: lengths and counts that cannot be, bytes that are
- * no UTF-8, booleans that are neither of the two (client-protocol.md 1).
+ * Malformed fields that no correct client sends: impossible lengths and counts, invalid UTF-8, and
+ * booleans other than 0 and 1 (client-protocol.md 1).
  */
 
 import type { Prng } from '@zabra/protocol';

@@ -1,7 +1,7 @@
 /**
- * Paths that programs use: a few names below `$`, so that operations meet, the names that
- * sequential creates are likely to have made, and odd ones, where implementations differ first
- * (client-protocol.md 7.2).
+ * The paths that programs use: a few names under `$`, so that operations conflict; likely names of
+ * sequential znodes; and unusual paths, on which implementations tend to differ (client-protocol.md
+ * 7.2).
  */
 
 import type { Prng } from '@zabra/protocol';

@@ -1,8 +1,8 @@
 /**
- * A differential program: the steps that are run against two servers, as plain data, so that it
- * can be made from a seed, cut into pieces and printed. It names nothing that differs between
- * servers or runs: `$` in a path stands for the subtree of the run, sessions have labels, and a
- * zxid is a distance behind the last one seen.
+ * A differential program: the steps to run against two servers. It is plain data, so it can be
+ * generated from a seed, shrunk and printed. It contains nothing specific to a server or a run: `$`
+ * in a path is the run's subtree, sessions have labels, and a zxid is an offset back from the last
+ * one seen.
  */
 
 import { opName } from '@zabra/protocol';

@@ -1,6 +1,6 @@
 /**
- * Requests that change nothing in the tree: reads with and without watches, the watch operations,
- * and what asks about the connection itself.
+ * Generates requests that do not modify the tree: reads with and without watches, watch operations,
+ * and queries about the connection.
  */
 
 import { OpCode, type Prng } from '@zabra/protocol';

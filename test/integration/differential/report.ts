@@ -1,6 +1,5 @@
 /**
- * What a failure prints: the seed, the shortest program that still fails, and what the clients of
- * both servers saw.
+ * Formats a failure: the seed, the shortest failing program, and the transcripts of both servers.
  */
 
 import type { Mismatch, PerformedStep, RunResult } from './comparison.ts';

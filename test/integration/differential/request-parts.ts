@@ -1,6 +1,6 @@
 /**
- * What can be asked about a request of a program: its operations, one or those of a multi, and the
- * paths, ACLs and flags in them.
+ * Accessors for a program's request: its operations (several for a multi), and their paths, ACLs
+ * and flags.
  */
 
 import { OpCode } from '@zabra/protocol';

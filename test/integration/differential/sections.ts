@@ -1,4 +1,4 @@
-/** The tables that the differential test works by, each with its heading in the document. */
+/** The differential test's tables of exceptions, each with its heading in the document. */
 
 import { BARRED } from './barred.ts';
 import { BARRED_BEFORE_3_9 } from './barred-before-3-9.ts';

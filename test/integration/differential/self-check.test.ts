@@ -1,6 +1,6 @@
 /**
- * The differential test tests itself: two servers of ours that are configured alike agree, and one
- * that checks no ACL is found out, by a program that is short in the end.
+ * Tests the differential test: two identically configured Zabra servers agree, and a server that
+ * skips ACL checks is detected, with a failing program that shrinks to a short one.
  */
 
 import assert from 'node:assert/strict';

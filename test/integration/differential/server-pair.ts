@@ -1,7 +1,7 @@
 /**
- * ServerPair: Apache's server and ours, fresh and with the same configuration. What would happen by
- * itself at times of its own is switched off or put off to the end of the world: sessions outlive
- * the run, nothing sweeps containers, and no disk is waited for.
+ * ServerPair: a fresh Apache server and a fresh Zabra server with the same configuration.
+ * Timing-dependent behavior is disabled or postponed indefinitely: sessions outlive the run,
+ * containers are not cleaned up, and writes do not wait for the disk.
  */
 
 import { TestEnsemble } from '../process/ensemble.ts';

@@ -1,7 +1,7 @@
 /**
- * ServerRun: one run of a program on one server. Each step is sent whole; then a ping on every
- * connection, behind all that the step caused, marks its end, so that the next step starts from
- * the same state on every server. Connections that the step closes are waited for instead.
+ * ServerRun: one run of a program on one server. It sends a whole step and then a ping on every
+ * connection. The ping replies follow all effects of the step, so the next step starts from the
+ * same state on every server. If a step closes a connection, it waits for the close instead.
  */
 
 import { JuteWriter, OPEN_ACL_UNSAFE, OpCode, READ_ACL_UNSAFE, Xid } from '@zabra/protocol';

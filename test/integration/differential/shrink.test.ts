@@ -1,4 +1,4 @@
-/** Delta debugging: what is left fails, and nothing more can be left out. */
+/** Checks that delta debugging returns a list that still fails and cannot be reduced further. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';

@@ -1,7 +1,7 @@
 /**
- * Delta debugging: from a list that fails to a short one that still does, by leaving out ever
- * smaller pieces (Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input").
- * Knows nothing about servers: whether a list fails is asked.
+ * Delta debugging: reduces a failing list to a short one that still fails, by removing ever smaller
+ * pieces (Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input"). It is
+ * independent of servers: a callback decides whether a list fails.
  */
 
 import type { Program, Step } from './program.ts';

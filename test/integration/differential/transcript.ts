@@ -1,6 +1,6 @@
 /**
- * What one connection saw during one step: entries in the order of arrival. They are data, so that
- * the comparer can apply a named difference to them, and one line of text each.
+ * The entries that one connection received during one step, in order of arrival. They are
+ * structured data, so that named differences can be applied to them, and each prints as one line.
  */
 
 import { ErrorCode, opName } from '@zabra/protocol';

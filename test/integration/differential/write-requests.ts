@@ -1,6 +1,6 @@
 /**
- * Requests that write: the create family, delete, setData and setACL, what a quota consists of, and
- * reconfig. An operation is its number and its fields, since a multi repeats them.
+ * Generates write requests: all kinds of create, delete, setData, setACL, writes to quota znodes,
+ * and reconfig. An operation is an opcode with fields, so that a multi can contain it.
  */
 
 import {

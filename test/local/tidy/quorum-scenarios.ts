@@ -1,7 +1,7 @@
 /**
- * The scenarios that broke real implementations (quorum-protocol.md 22). Each is a test whose name
- * begins with its id in the simulation of whole ensembles, and one against members of Apache's
- * where it can be staged with them, which `tidy.test.ts` checks, and a line of docs/zab.md.
+ * The scenarios that broke real implementations (quorum-protocol.md 22). `tidy.test.ts` checks that
+ * each has a row in docs/zab.md, an ensemble simulation test whose name starts with its ID, and, if
+ * it can be reproduced with Apache members, a test with those.
  */
 
 import type { NamedTest } from './client-traps.ts';
@@ -13,55 +13,83 @@ interface Scenario {
   readonly notStaged: string | null;
 }
 
-const WINDOW = 'the moment lies inside one process: no fault from outside hits it for certain';
+const WINDOW = 'the window is inside one process, so no external fault hits it reliably';
 
 /** In the order of their ids, from S1. */
 export const QUORUM_SCENARIOS: readonly Scenario[] = [
-  { tickets: [2845], rule: 'the vote is the end of the log', notStaged: null },
-  { tickets: [1549, 4837], rule: 'no snapshot keeps what TRUNC takes back', notStaged: null },
-  { tickets: [3642, 5094], rule: 'memory without disk ends with the role', notStaged: WINDOW },
+  { tickets: [2845], rule: 'a vote has the last zxid in the log', notStaged: null },
+  { tickets: [1549, 4837], rule: 'no snapshot keeps what TRUNC removes', notStaged: null },
+  {
+    tickets: [3642, 5094],
+    rule: 'state that is not on disk is dropped when the role ends',
+    notStaged: WINDOW,
+  },
   { tickets: [3911, 4646], rule: 'sync before the ACK of NEWLEADER', notStaged: WINDOW },
-  { tickets: [3104], rule: 'SNAP is of one moment, NEWLEADER behind it', notStaged: null },
+  {
+    tickets: [3104],
+    rule: 'SNAP is a point-in-time snapshot, and NEWLEADER follows it',
+    notStaged: null,
+  },
   { tickets: [4685], rule: 'the ACK of NEWLEADER comes first', notStaged: null },
   { tickets: [4394], rule: 'no COMMIT between NEWLEADER and UPTODATE', notStaged: null },
   { tickets: [4712, 4541, 4502], rule: 'no writer outlives its role', notStaged: null },
-  { tickets: [2846, 1154, 2832], rule: 'SNAP voids the history before it', notStaged: null },
-  { tickets: [4643], rule: 'history, then epoch, then ACK', notStaged: WINDOW },
+  { tickets: [2846, 1154, 2832], rule: 'SNAP invalidates the earlier history', notStaged: null },
+  {
+    tickets: [4643],
+    rule: 'persist the history, then the epoch, then send ACK',
+    notStaged: WINDOW,
+  },
   {
     tickets: [4882, 2745, 3701],
-    rule: 'a disk that fails ends the process',
-    notStaged: 'it is about our disk alone; the disk that fails is simulated',
+    rule: 'a disk failure stops the process',
+    notStaged: "it involves only Zabra's disk, whose failure is simulated",
   },
   {
     tickets: [2307, 2354, 4269],
-    rule: 'epoch files are repaired where a crash explains them',
-    notStaged: 'it is about our files alone; the power that goes is simulated',
+    rule: 'epoch files are repaired if a crash explains their state',
+    notStaged: "it involves only Zabra's files, and the power failure is simulated",
   },
-  { tickets: [3023, 4785], rule: 'what was brought is applied before ACK', notStaged: null },
-  { tickets: [4925], rule: 'the committed log has no hole', notStaged: null },
-  { tickets: [2418], rule: 'nothing falls between decision and registration', notStaged: null },
-  { tickets: [3526, 4352], rule: 'read-only mode touches no history', notStaged: null },
+  {
+    tickets: [3023, 4785],
+    rule: 'synchronized transactions are applied before the ACK',
+    notStaged: null,
+  },
+  { tickets: [4925], rule: 'the committed log has no gaps', notStaged: null },
+  {
+    tickets: [2418],
+    rule: "no transaction is missed between planning a learner's sync and registering it",
+    notStaged: null,
+  },
+  { tickets: [3526, 4352], rule: 'read-only mode does not modify the history', notStaged: null },
   {
     tickets: [4203, 2029],
-    rule: 'a lost quorum port ends the role',
-    notStaged: 'an open port cannot be taken away from a process that runs',
+    rule: 'losing the quorum port ends the role',
+    notStaged: 'an open port cannot be taken from a running process',
   },
-  { tickets: [2164, 3756, 3320, 2836], rule: 'no dial holds up a vote', notStaged: null },
+  {
+    tickets: [2164, 3756, 3320, 2836],
+    rule: 'connection attempts do not delay votes',
+    notStaged: null,
+  },
   { tickets: [1732, 1805, 1818], rule: 'a late joiner finds the leader', notStaged: null },
   { tickets: [3769], rule: 'a malformed vote is dropped', notStaged: null },
   {
     tickets: [1277],
-    rule: 'an epoch ends before its counter does',
+    rule: 'an epoch ends before its counter overflows',
     notStaged:
-      'it takes four billion writes; a leader of ours with Apache behind it is a unit test',
+      'it takes four billion writes; a unit test covers a Zabra leader with Apache followers',
   },
-  { tickets: [4708, 2819, 3829], rule: 'one configuration everywhere', notStaged: null },
+  { tickets: [4708, 2819, 3829], rule: 'all members use the same configuration', notStaged: null },
   {
     tickets: [4689],
-    rule: 'a dump names every ACL',
+    rule: 'a snapshot contains every ACL that it references',
     notStaged: 'the fault is in files that Apache wrote, which are test data of `log` and `tree`',
   },
-  { tickets: [4886], rule: 'SASL towards every member', notStaged: null },
+  {
+    tickets: [4886],
+    rule: 'authenticate with SASL to every member, including observers',
+    notStaged: null,
+  },
 ];
 
 const SIMULATED = 'packages/server/src/sim/';

@@ -1,7 +1,7 @@
 /**
- * Where copying Apache's server would be unsafe or pointless: the recommendations of the protocol's
- * description (client-protocol.md, marked there), what we do instead, and the test that holds us to
- * it. `tidy.test.ts` checks that the tests exist and that docs/compatibility.md has the lines.
+ * The behaviors of Apache's server that client-protocol.md advises against copying, because they
+ * are unsafe or pointless, each with Zabra's behavior and its test. `tidy.test.ts` checks that the
+ * tests exist and that docs/compatibility.md has the rows.
  */
 
 export interface Recommendation {
@@ -26,8 +26,8 @@ export const RECOMMENDATIONS: readonly Recommendation[] = [
   },
   {
     section: '2.1',
-    theirs: 'makes session ids from the time since the machine started',
-    ours: 'makes them from the wall clock, so that they do not come again after a reboot',
+    theirs: "derives session IDs from the machine's uptime",
+    ours: 'derives them from the wall clock, so that they do not repeat after a reboot',
     test: [
       `${PEER}/clients/handshake.test.ts`,
       'gets an id with the time of day, which no restart of the machine sets back',
@@ -54,7 +54,7 @@ export const RECOMMENDATIONS: readonly Recommendation[] = [
   {
     section: '7.6',
     theirs: 'repeats the sequence number 2147483647, and gives pipelined creates negative ones',
-    ours: 'refuses sequential creates with -8 once the counter is there',
+    ours: 'refuses sequential creates with -8 once the counter reaches that value',
     test: [
       `${OPS}/sequence.test.ts`,
       'trap 25: at the end of the counter no number is given twice, and pzxid stands still',
@@ -62,7 +62,7 @@ export const RECOMMENDATIONS: readonly Recommendation[] = [
   },
   {
     section: '8.1',
-    theirs: 'ends its process at a createTTL without TTL flags and with a negative ttl',
+    theirs: 'crashes on a createTTL without TTL flags and with a negative ttl',
     ours: 'refuses every createTTL without TTL flags with -8',
     test: [
       `${OPS}/create.test.ts`,
@@ -71,8 +71,8 @@ export const RECOMMENDATIONS: readonly Recommendation[] = [
   },
   {
     section: '8.6',
-    theirs: 'lets clients delete any empty znode by deleteContainer',
-    ours: 'refuses them with -6; its own sweep deletes containers and TTL znodes only',
+    theirs: 'lets clients delete any empty znode with deleteContainer',
+    ours: 'refuses the request with -6; its own cleanup deletes only containers and TTL znodes',
     test: [
       `${OPS}/delete.test.ts`,
       'deleteContainer takes away empty containers and TTL znodes, and nothing else',
@@ -80,8 +80,8 @@ export const RECOMMENDATIONS: readonly Recommendation[] = [
   },
   {
     section: '14',
-    theirs: 'before 3.10 stops at the next write below a quota whose usage is no text of a quota',
-    ours: 'refuses such a text with -8',
+    theirs: 'before 3.10, crashes at the next write under a quota whose usage text is malformed',
+    ours: 'refuses malformed quota text with -8',
     test: [
       `${OPS}/quota.test.ts`,
       'limits and usage that nobody could read, or of no path, are refused',
@@ -89,7 +89,7 @@ export const RECOMMENDATIONS: readonly Recommendation[] = [
   },
   {
     section: '16',
-    theirs: 'answers a new session that it cannot give in read-only mode by a bare ReplyHeader',
+    theirs: 'sends a bare ReplyHeader when it cannot create a session in read-only mode',
     ours: 'closes the connection',
     test: [
       `${PEER}/clients/read-only-service.test.ts`,
@@ -107,8 +107,8 @@ export const RECOMMENDATIONS: readonly Recommendation[] = [
   },
   {
     section: '21, trap 29 and 30',
-    theirs: 'takes deleteContainer and createSession from clients',
-    ours: 'knows neither as a request',
+    theirs: 'accepts deleteContainer and createSession from clients',
+    ours: 'treats both as unknown operations',
     test: [
       `${PEER}/clients/requests.test.ts`,
       'trap 30: createSession behind the handshake gets no second ConnectResponse',
@@ -116,7 +116,7 @@ export const RECOMMENDATIONS: readonly Recommendation[] = [
   },
   {
     section: '21, trap 33',
-    theirs: 'keeps two pending records of the root, so that a create may miss a setACL before it',
+    theirs: 'keeps two pending records for the root, so a create may miss a preceding setACL',
     ours: 'keeps one',
     test: [
       `${OPS}/replicated-state.test.ts`,
