@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# The parts of .ci/run that only compute: simulation, fuzzing and mutations. Most are short forms of
-# parts of scripts/night.sh. They run at a low priority, so none may depend on the wall clock. Runs
-# after a build. The last line is "N passed, N failed".
+# The CPU-bound parts of .ci/run: simulation, fuzzing and mutations. Most are short versions of
+# parts of scripts/night.sh. They run at a low priority, so none may depend on the wall clock. Needs
+# a build. The last line is "N passed, N failed".
 set -euo pipefail
 cd "$(dirname "$0")/.."
 . scripts/parts.sh

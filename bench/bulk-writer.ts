@@ -1,6 +1,6 @@
 /**
- * BulkWriter: one session that creates or deletes many znodes by multis that were encoded before,
- * so that whoever measures in the same process is not held up by the encoding.
+ * BulkWriter: a session that creates or deletes many znodes with pre-encoded multis, so that
+ * encoding does not delay measurements in the same process.
  */
 
 import { connect, type Socket } from 'node:net';

@@ -1,7 +1,7 @@
 /**
- * FailoverSide: three servers of one kind whose leader is taken away again and again, under one
- * client that writes through the followers. What is measured is what that client sees; that no
- * write it was told of is lost is checked each time.
+ * FailoverSide: three servers of one kind whose leader is removed repeatedly while one client
+ * writes through the followers. It measures what that client sees, and checks in each round that no
+ * acknowledged write is lost.
  */
 
 import { connect } from '@zabra/client';
@@ -101,7 +101,7 @@ export class FailoverSide {
   }
 
   async #waitUntilInStep(): Promise<void> {
-    await waitFor('three servers in step', PATIENCE_MS, async () => {
+    await waitFor('three servers in sync', PATIENCE_MS, async () => {
       const ports = this.#ensemble.servers.map(({ clientPort }) => clientPort);
       const zxids = await Promise.all(ports.map((port) => askSrvr(port, 'Zxid')));
       return zxids.every((zxid) => zxid !== null && zxid === zxids[0]);
@@ -112,7 +112,7 @@ export class FailoverSide {
 async function takeAway(leader: ServerProcess, event: FailoverEvent): Promise<void> {
   if (event === 'yield') {
     const answer = await askWord(leader.clientPort, 'ydld');
-    if (!answer.startsWith('Sent ')) throw new Error(`The leader does not yield: ${answer}`);
+    if (!answer.startsWith('Sent ')) throw new Error(`Cannot transfer leadership: ${answer}`);
     return;
   }
   await leader.end(event === 'kill' ? 'SIGKILL' : 'SIGTERM');
@@ -140,7 +140,8 @@ function pauseOf(
     fromMs ??= before.ms;
     toMs = ms;
   }
-  if (fromMs === null || Number.isNaN(toMs)) throw new Error('No write tells of a new leader');
+  if (fromMs === null || Number.isNaN(toMs))
+    throw new Error('No write was acknowledged by a new leader');
   return { tookMs: toMs - fromMs, otherMs };
 }
 
@@ -149,7 +150,7 @@ function judge(writer: SteadyWriter, applied: number): void {
   const acknowledged = writer.acknowledged.length;
   if (applied >= acknowledged && applied <= acknowledged + writer.unanswered) return;
   const said = `${acknowledged} writes acknowledged, ${writer.unanswered} unanswered`;
-  throw new Error(`Writes were lost or made twice: ${said}, ${applied} applied`);
+  throw new Error(`Writes were lost or duplicated: ${said}, ${applied} applied`);
 }
 
 async function versionAt(port: number): Promise<number> {

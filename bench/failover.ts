@@ -1,12 +1,12 @@
 /**
- * How long a client cannot write when the leader of three servers is killed, and when it is stopped
- * or gives up the lead on purpose; beside it Apache's servers, in the same run. The two take turns
- * in blocks, so that a busy machine is felt by both. Apache has no hand-over: what is compared with
- * ours is the planned stop that it has, SIGTERM.
+ * Measures how long a client cannot write when the leader of three servers is killed, is stopped or
+ * transfers leadership. Zabra and Apache alternate in blocks within one run, so that load on the
+ * machine affects both. Apache has no leadership transfer, so ours is compared with its graceful
+ * stop by SIGTERM.
  *
  *   npm run bench:failover
- *     --rounds N (50)   events of each sort on each side
- *     --block N (5)     rounds of a side before the other one's turn
+ *     --rounds N (50)   events of each kind per system
+ *     --block N (5)     rounds before switching to the other system
  *     --out FILE        also writes the table, as Markdown
  */
 
@@ -77,7 +77,7 @@ const HEADS = [
   'median ms',
   'p95 ms',
   'worst ms',
-  'wanted ms',
+  'target ms',
   'connections kept',
   'writes unanswered',
   'other pauses ms: median, worst',
@@ -123,8 +123,9 @@ async function main(): Promise<void> {
   const about =
     `Apache ZooKeeper 3.9.5 on ${javaVersion()}, Node ${process.version}, ${cpus().length} cores ` +
     'shared by all servers and the client, fsync on, tickTime 2000; one client writes through ' +
-    `the followers, one write at a time; sides in turn, ${blockCount} rounds each. Times go from ` +
-    'the kill, else from the last write of the old epoch, to the first write of the new one.\n';
+    `the followers, one write at a time; the systems alternate every ${blockCount} rounds. ` +
+    "Times run from the kill, or otherwise from the old epoch's last write, to the first write " +
+    'of the new epoch.\n';
   const text = `${about}\n${tableOf(ROWS)}`;
   process.stdout.write(text);
   if (values.out !== undefined) writeFileSync(values.out, text);

@@ -1,4 +1,4 @@
-/** Figures of a benchmark: quantiles of what was measured, and what it was measured on. */
+/** Helpers for benchmarks: quantiles, numeric options, and the Java version. */
 
 import { spawnSync } from 'node:child_process';
 
@@ -20,7 +20,7 @@ export function medianInterval(numbers: readonly number[]): [number, number] {
 export function numberOf(option: string, text: string, least: number): number {
   const number = Number(text);
   if (text.trim() !== '' && number >= least && number < Number.POSITIVE_INFINITY) return number;
-  throw new Error(`Cannot measure: ${option} is "${text}", wanted a number from ${least} on`);
+  throw new Error(`Cannot measure: ${option} is "${text}", expected a number of at least ${least}`);
 }
 
 /** The `java` that Apache's servers run on. */

@@ -1,4 +1,4 @@
-/** LimitProcess: the limit as a child process, in the place of an ensemble under load. */
+/** LimitProcess: runs the server of `limit.ts` as a child process, in place of an ensemble. */
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -33,7 +33,7 @@ export class LimitProcess {
     const child = spawn('nice', args, { stdio: ['ignore', 'inherit', 'inherit', 'ipc'] });
     const ended = once(child, 'exit').then(() => null);
     const told = await Promise.race([once(child, 'message'), ended]);
-    if (told === null) throw new Error('Cannot measure the limit: its process has ended');
+    if (told === null) throw new Error('Cannot measure the limit: its process has exited');
     return new LimitProcess(directory, child, ended, told[0] as number);
   }
 

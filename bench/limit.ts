@@ -1,10 +1,10 @@
 /**
- * The limit: how fast a way of writes can be in this runtime on this disk. Frames come through the
- * server's own loop and network, go into a file through its own disk, past the page cache and with
- * one sync in flight, and are answered then. In between there is nothing: of sessions only the
- * handshake, no tree, no agreement.
+ * The limit: an upper bound on write throughput for this runtime and disk. Frames arrive through
+ * the server's own loop and network code, are written by its own disk code (bypassing the page
+ * cache, with one sync in flight), and are then answered. There is no tree, no consensus, and no
+ * session handling beyond the handshake.
  *
- *   limit.js DIRECTORY     an empty one, for the file; the parent is told the port
+ *   limit.js DIRECTORY     an empty directory for the file; the port is sent to the parent
  */
 
 import {

@@ -1,8 +1,7 @@
 /**
- * LoadConnection: one client connection that keeps a fixed number of requests outstanding and does
- * as little as possible itself: the request is one prepared frame, of which only xid and key
- * change, and of replies it looks at length, xid and error. It speaks the protocol directly, so
- * that the client library is not what is measured.
+ * LoadConnection: a minimal client connection that keeps a fixed number of requests in flight. It
+ * reuses one prepared frame, changing only the xid and key, and reads only the length, xid and
+ * error of replies. It speaks the protocol directly, so that the client library is not measured.
  */
 
 import { connect, type Socket } from 'node:net';
@@ -52,7 +51,8 @@ export class LoadConnection {
   }
 
   start(shape: Shape): void {
-    if (this.#socket?.destroyed) throw new Error('The server has closed a connection of the load');
+    if (this.#socket?.destroyed)
+      throw new Error('The server closed a connection of the load generator');
     this.#shape = shape;
     this.#stopping = false;
     this.#sampleEvery = shape.outstanding > 1 ? 16 : 1;

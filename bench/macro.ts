@@ -1,15 +1,15 @@
 /**
- * The macro benchmark: our servers beside Apache's and beside the limit (`limit.ts`) in one run,
- * same machine, same load generator, fsync on. The sides take turns, slice by slice, and what
- * counts is the median of the ratios: absolute figures of a shared machine mean little.
+ * The macro benchmark: compares Zabra, Apache and the limit (`limit.ts`) in one run, with the same
+ * machine and load generator and with fsync on. The systems alternate in time slices. The result is
+ * the median of the ratios, because absolute figures from a shared machine mean little.
  *
  *   npm run bench -- --quick            reads, writes and synchronous writers, 1 and 3 servers
- *   npm run bench                       all shapes
- *     --rounds N (5)  --seconds S (2)   slices of each side and their length
- *     --warm-up S (8)                   seconds of load on each side before they count
+ *   npm run bench                       all workloads
+ *     --rounds N (5)  --seconds S (2)   number of slices per system, and their length
+ *     --warm-up S (8)                   seconds of unmeasured load on each system
  *     --out FILE                        also writes the table, as Markdown
- *   npm run bench -- --guard            the quick shapes, shorter: fails where a ratio fell
- *     --keep                            keeps the ratios of this run for later ones instead
+ *   npm run bench -- --guard            the quick workloads, shorter; fails if a ratio dropped
+ *     --keep                            stores this run's ratios as the baseline instead
  */
 
 import { execFileSync } from 'node:child_process';
@@ -175,9 +175,9 @@ async function main(): Promise<void> {
   const machine = `${javaVersion()}, Node ${process.version}, ${cpus().length} cores`;
   const about =
     `Apache ZooKeeper 3.9.5 on ${machine} shared by servers and load generator, fsync on, ` +
-    `medians of ${roundCount} slices of ${sliceSeconds} s in turn after ${warmUpSeconds} s of ` +
-    'warm-up each. The limit is one process that writes and answers the same frames and does ' +
-    'nothing else, beside three servers as well.\n';
+    `medians of ${roundCount} alternating slices of ${sliceSeconds} s after ${warmUpSeconds} s ` +
+    'of warm-up each. The limit is one process that writes and answers the same frames and does ' +
+    'nothing else; it is also the reference for three servers.\n';
   const text = `${about}\n${tableOf(comparisons)}`;
   process.stdout.write(text);
   if (values.out !== undefined) writeFileSync(values.out, text);

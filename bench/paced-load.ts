@@ -1,7 +1,7 @@
 /**
- * PacedLoad: clients that send on a schedule, whether or not the server keeps up, and count from
- * the moment at which a request was due. A server that stands still for a while so shows in every
- * request that was due meanwhile, not in one for each connection.
+ * PacedLoad: clients that send on a fixed schedule, whether or not the server keeps up, and measure
+ * latency from the time a request was due. A server stall therefore shows in every request that was
+ * due during it, not just in one per connection.
  */
 
 import { connect, type Socket } from 'node:net';

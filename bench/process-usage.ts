@@ -1,4 +1,4 @@
-/** What processes have used since they began, as Linux counts it; NaN where it does not say. */
+/** The resource usage of processes since they started, as Linux reports it; NaN if unavailable. */
 
 import { readFileSync } from 'node:fs';
 

@@ -1,4 +1,4 @@
-/** A session on a bare socket, and frames out of its bytes: for load that does little itself. */
+/** A session on a plain socket, with frame splitting, for low-overhead load generators. */
 
 import type { Socket } from 'node:net';
 import {

@@ -103,10 +103,10 @@ async function crowd(servers: string, observer: z.ZooKeeperClient, size: number)
       5 * size,
     );
   };
-  await measure('counts of one client', () => z.count(observer, `/one-${size}`));
-  await measure('counts of a client each', (zk) => z.count(zk, `/each-${size}`));
+  await measure('increments by one client', () => z.count(observer, `/one-${size}`));
+  await measure('increments by separate clients', (zk) => z.count(zk, `/each-${size}`));
   await fill(observer, `/herd-${size}/qn-`, size);
-  await measure('takes of a client each', (zk) => z.take(zk, `/herd-${size}`));
+  await measure('takes by separate clients', (zk) => z.take(zk, `/herd-${size}`));
   await Promise.all(clients.map((zk) => zk.close()));
 }
 

@@ -1,4 +1,6 @@
-/** What is measured: operation, size, connections and depth, as the design's targets name them. */
+/**
+ * The workloads: operation, size, connections and pipeline depth, as named in the design targets.
+ */
 
 import { type JuteWriter, OPEN_ACL_UNSAFE, OpCode, writeAclVector } from '@zabra/protocol';
 import type { Shape } from './load-connection.ts';

@@ -1,7 +1,7 @@
 /**
- * Side: servers under load, in slices. It fills the znodes that the shapes read and write, keeps
- * the connections of a shape, and counts what a slice of time brings and costs. No side of a
- * comparison knows of the others.
+ * Side: one system under test. It creates the znodes that the workloads use, holds a workload's
+ * connections, and measures the throughput and cost of each time slice. The systems in a comparison
+ * are independent of each other.
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';

@@ -1,7 +1,7 @@
 /**
- * Performance smoke: an ensemble of three and some seconds of load. Its floors lie far below what
- * is normal, so that a busy machine does not fail it and the loss of an order of magnitude does.
- * Servers and load share the machine; the figures are no benchmark.
+ * A performance smoke test: a few seconds of load on an ensemble of three. Its thresholds are loose
+ * enough for a busy machine, but catch a tenfold regression. The servers and the load share the
+ * machine, so the figures are not benchmark results.
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -50,12 +50,12 @@ async function judge(floor: Floor, measure: () => Promise<number>): Promise<void
   else failed++;
   const wanted = `${atLeast ? 'at least' : 'at most'} ${bound}`;
   const shown = figure < 100 ? figure.toFixed(2) : figure.toFixed(0);
-  console.log(`${good ? 'ok    ' : 'not ok'} ${name}: ${shown} ${unit}, wanted ${wanted}`);
+  console.log(`${good ? 'ok    ' : 'not ok'} ${name}: ${shown} ${unit}, expected ${wanted}`);
 }
 
 function shapeOf(name: string): BenchShape {
   const found = FULL_SHAPES.find((shape) => shape.name === name && shape.servers === 3);
-  if (found === undefined) throw new Error(`There is no shape "${name}"`);
+  if (found === undefined) throw new Error(`Unknown workload "${name}"`);
   return found;
 }
 

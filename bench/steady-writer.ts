@@ -1,8 +1,8 @@
 /**
- * SteadyWriter: one client that writes without pause, one write at a time, and knows when each was
- * acknowledged, and under which leader. It speaks the protocol directly and comes back with its
- * session at once when its connection breaks, so that what it waits for is the ensemble and not a
- * client's own patience: ZooKeeper's Java client pauses for up to a second there.
+ * SteadyWriter: a client that writes continuously, one write at a time, and records when and under
+ * which leader each was acknowledged. It speaks the protocol directly and resumes its session
+ * immediately after a disconnect, so it measures the ensemble and not a client's backoff, which is
+ * up to a second in ZooKeeper's Java client.
  */
 
 import { connect, type Socket } from 'node:net';

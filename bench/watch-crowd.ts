@@ -1,6 +1,7 @@
 /**
- * The crowd of a watch benchmark, as a process of its own, so that counting a million events slows
- * down nobody else's clock. It sets watches when told to, and says when the last event has come.
+ * The watching sessions of the watch benchmark. They run in their own process, so that counting a
+ * million events does not distort other timings. The process sets watches on request and reports
+ * when the last event has arrived.
  *
  *   argv      port, sessions, first path, paths for each session
  *   messages  in: `set`; out: `ready`, `set`, `{ firstMs, lastMs, events }` (epoch milliseconds)

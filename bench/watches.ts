@@ -1,17 +1,17 @@
 /**
- * The watch benchmark: many watches, set by many or by few sessions, all fired together, while
- * other sessions read and write at a steady pace. It prints what a watch costs in memory, how long
- * until the last event was received, and what the others saw of it: in the two seconds that it may
- * take, or longer if it took longer.
+ * The watch benchmark: many watches, set by many or few sessions, fire together while other
+ * sessions read and write at a steady rate. It prints the memory per watch, the time until the last
+ * event arrives, and the other sessions' latency during the two seconds allowed for delivery, or
+ * until delivery ends if it takes longer.
  *
  *   npm run bench:watches
  *     --kind zabra            or apache-3.9.5, installed as for `npm run test:interop`
- *     --rate N (1000)         requests of the others a second; one in five is a write
- *     --before S (5)          seconds of that before the change
- *     --rounds N (6)          the first runs cold code; of the others the median counts
- *     --shape NAME            one shape only: crowd, path or subtree
+ *     --rate N (1000)         requests per second of the other sessions; one in five is a write
+ *     --before S (5)          seconds of that load before the change
+ *     --rounds N (6)          the first is a warm-up; the result is the median of the rest
+ *     --shape NAME            one workload only: crowd, path or subtree
  *
- * Server, crowd and others share the machine: with two cores the figures are an upper bound.
+ * The server and all sessions share the machine, so with two cores the figures are an upper bound.
  */
 
 import { type ChildProcess, execFileSync, fork } from 'node:child_process';
@@ -57,7 +57,7 @@ const SHAPES: readonly Shape[] = [
   },
   {
     name: 'subtree',
-    about: '10 sessions watch the same 100000 znodes, deleted by one multi after the other',
+    about: '10 sessions watch the same 100000 znodes, deleted by consecutive multis',
     sessions: 10,
     paths: 100_000,
     // The deletes themselves delay the other clients too.
@@ -84,7 +84,7 @@ const epochMs = (): number => performance.timeOrigin + performance.now();
 
 function messageOf<T>(child: ChildProcess): Promise<T> {
   return new Promise((resolve, reject) => {
-    const onExit = (): void => reject(new Error('The crowd has ended'));
+    const onExit = (): void => reject(new Error('The watcher process exited'));
     child.once('exit', onExit);
     child.once('message', (message) => {
       child.off('exit', onExit);
@@ -186,7 +186,7 @@ function judge(shape: Shape, rounds: readonly Round[]): boolean {
   const verdict = isGood ? 'ok' : 'not ok';
   console.log(
     `  ${verdict}: fired in ${(firedMs / 1000).toFixed(2)} s ` +
-      `(at most ${shape.firedMsMax / 1000}), p99 of others times ${slowdown.toFixed(2)} ` +
+      `(at most ${shape.firedMsMax / 1000}), p99 slowdown of others ${slowdown.toFixed(2)} ` +
       `(at most ${shape.slowdownMax}), ` +
       `medians of ${warm.length} rounds`,
   );

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Compiles every room and removes what earlier versions left behind.
+# Compiles every module and removes stale output.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 node scripts/prune-dist.mjs

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# The quality gate before a change is handed over: types, lint, format, then all of
-# scripts/test.sh. Prints what each part took; ends with "N passed, N failed".
+# The checks to run before submitting a change: types, lint, format, then scripts/test.sh. Prints
+# the duration of each part. The last line is "N passed, N failed".
 set -euo pipefail
 cd "$(dirname "$0")/.."
 unset NODE_TEST_CONTEXT

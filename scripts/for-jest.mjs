@@ -1,6 +1,6 @@
 /**
- * Writes the entries of a package once more, each as one CommonJS file, for Jest: it loads modules
- * itself, and knows no others below Node 24.9. Node's `require` and `import` share the ES modules.
+ * Bundles each entry point of a package into one CommonJS file for Jest, whose own module loader
+ * supports only CommonJS before Node 24.9. Node's `require` and `import` share the ES modules.
  *
  *   node scripts/for-jest.mjs PACKAGE
  */

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Lint, floating promises and format; what no linter can see is in test/local/tidy.
+# Checks lint rules, floating promises and formatting. test/local/tidy has the other style checks.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 status=0

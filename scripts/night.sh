@@ -11,12 +11,12 @@ NIGHT_PARTS='simulation 5,000 simulation seeds
 damage 5,000 simulation seeds with disk damage
 chaos three and five real servers under faults and disk damage, 20 minutes (peers)
 limits three servers in control groups of 512 MiB, filled until they refuse (root)
-ensembles simulated ensembles with a fault at every point, not at eight
-mutations every broken rule, including those that few seeds find
+ensembles simulated ensembles with a fault at every point instead of at most eight
+mutations every mutation, including those that few seeds detect
 fuzz ten million fuzzed inputs
 recipes 1,000 seeds of the recipes, their contract at every request, a queue of 10,000 items
 interop the interoperation tests with every row of the tables that CI halves (peers)
-mixed-recipes the recipes beside Curator and kazoo, a minute each (peers)
+mixed-recipes the recipes together with Curator and kazoo, a minute each (peers)
 large-trees copies of 100,000 and 1,000,000 znodes (peers, 8 GiB of memory)
 backups 500 seeds of the archive against its model, and imports of 1 GB
 differential 200,000 operations compared with Apache ZooKeeper (peers)

@@ -1,8 +1,8 @@
 /**
- * Writes the declarations of a package once more, for TypeScript from 5.0 on: without what newer
- * compilers write of their own accord, and what says no more than that.
+ * Writes a copy of a package's declarations for TypeScript 5.0 and later, without the type
+ * arguments that library types gained in newer versions.
  *
- *   node scripts/older-types.mjs PACKAGE        from its `dist` into its `older`
+ *   node scripts/older-types.mjs PACKAGE        reads its `dist` and writes its `older`
  */
 
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

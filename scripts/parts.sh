@@ -1,8 +1,8 @@
-# Parts of a run: each is a command that is timed, counted and never stops the ones behind it.
-# Sourced by the scripts beside it and by .ci/run. A part's own last line "N passed, N failed"
-# gives its counts; a part without one counts as one. A part that ends badly has failed at least
-# once, and one that says it passed nothing has failed as well. Two times are printed: that of the
-# clock, and that of the processors, which other work on the machine makes little longer.
+# Runs the parts of a test run; sourced by the other scripts here and by .ci/run. A part is a
+# command that is timed and counted, and its failure does not stop later parts. Its last line,
+# "N passed, N failed", gives its counts; without that line it counts as one test. A nonzero exit
+# status or zero passed tests counts as a failure. Both wall-clock time and CPU time are printed;
+# other load on the machine has little effect on the latter.
 
 PARTS_PASSED=0
 PARTS_FAILED=0
@@ -45,7 +45,7 @@ part() {
 
 # Prints what each part took and the sums; fails when anything failed or nothing ran.
 parts_end() {
-  printf '\n%-28s %9s %9s\n%s\n' part clock processors "$PARTS_SUMMARY"
+  printf '\n%-28s %9s %9s\n%s\n' part elapsed CPU "$PARTS_SUMMARY"
   printf '%d passed, %d failed\n' "$PARTS_PASSED" "$PARTS_FAILED"
   [ "$PARTS_FAILED" -eq 0 ] && [ "$PARTS_PASSED" -gt 0 ]
 }

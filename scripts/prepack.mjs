@@ -1,6 +1,6 @@
 /**
- * Before `npm pack` packs a workspace: it is built, whatever the checkout has so far, its types are
- * there for older compilers, and its licence is there.
+ * Runs before `npm pack` packs a workspace. Builds it from any state of the checkout, and adds the
+ * types for older compilers and the license.
  */
 
 import { execFileSync, execSync } from 'node:child_process';

@@ -1,6 +1,6 @@
 /**
- * npm runs this after each `npm ci`, where it does nothing, and where it makes a package of a clone
- * for `npm install git+…`: then the packages are built, which go along as bundled dependencies.
+ * npm runs this after `npm ci`, where it does nothing, and when it packs a clone for `npm install
+ * git+…`. In that case it builds the packages, which ship as bundled dependencies.
  */
 
 import { execSync } from 'node:child_process';

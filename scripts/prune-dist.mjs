@@ -1,7 +1,7 @@
 /**
- * Removes compiled files whose source is gone, which the compiler leaves behind: an old test would
- * go on running, and an old module would hide a missing import. A folder `dist` belongs to the
- * sources that its compiler project has for a root.
+ * Removes compiled files whose source was deleted, which the compiler leaves in place. Otherwise a
+ * stale test would keep running, and a stale module would hide a missing import. Each `dist`
+ * directory corresponds to the source root of its compiler project.
  */
 
 import { existsSync, readdirSync, rmSync } from 'node:fs';
@@ -21,6 +21,6 @@ for (const [compiled, sources] of FOLDERS) {
     const match = /^(.*)\.(?:js|js\.map|d\.ts|d\.ts\.map)$/.exec(name);
     if (match === null || existsSync(join(sources, `${match[1]}.ts`))) continue;
     rmSync(join(compiled, name));
-    console.log(`removed ${join(compiled, name)}, which has no source any more`);
+    console.log(`removed ${join(compiled, name)}, whose source no longer exists`);
   }
 }

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Makes the artefacts of a release from a clean checkout:
+# Builds the artifacts of a release from a clean checkout:
 #
 #   scripts/release.sh FOLDER
 #
@@ -9,12 +9,12 @@
 #   zabra-VERSION.cdx.json, zabra-VERSION-image-ARCHITECTURE.cdx.json         SBOMs, CycloneDX
 #   SHA256SUMS
 #
-# All bear the time of the commit, or SOURCE_DATE_EPOCH: the same commit from the same Debian
-# packages makes the same files. FOLDER must not exist or be empty. Needs what deploy/image/build.sh
-# and emulation.sh need. Nothing is published.
+# Timestamps are the commit time or SOURCE_DATE_EPOCH, so the same commit and Debian packages give
+# identical files. FOLDER must be empty or absent. Has the requirements of deploy/image/build.sh and
+# emulation.sh. Nothing is published.
 set -euo pipefail
 if [ $# -ne 1 ]; then
-  echo 'release.sh: one argument wanted, the folder for the artefacts' >&2
+  echo 'release.sh: expected one argument, the directory for the artifacts' >&2
   exit 2
 fi
 output=$(realpath -m "$1")

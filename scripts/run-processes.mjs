@@ -1,12 +1,11 @@
 /**
- * Runs the compiled tests of folders below `test` that start real processes:
+ * Runs the compiled tests that start real processes, from directories under `test`:
  *
  *   run-processes.mjs FILES-AT-ONCE MINUTES-A-FILE FOLDER...
  *
- * Such a test can lose a race that a machine holds up, which says nothing of the product. So a file
- * that fails runs once more at the end, alone; what passes only then is listed, with its first
- * failures. More than three such files are no accident: then nothing runs again. The last line is
- * `N passed, N failed`.
+ * A slow machine can make such a test fail without a bug in the product, so a failed file is
+ * retried once at the end, by itself. Files that pass only on the retry are listed with their first
+ * failures. If more than three files fail, none is retried. The last line is `N passed, N failed`.
  */
 
 import process from 'node:process';
@@ -16,7 +15,7 @@ const SECOND_TRIES_MAX = 3;
 
 const [, , atOnce, minutes, ...folders] = process.argv;
 if (folders.length === 0) {
-  console.error('Cannot run tests: wanted files at once, minutes a file, and folders of tests');
+  console.error('Cannot run tests: expected FILES-AT-ONCE MINUTES-A-FILE FOLDER...');
   process.exit(2);
 }
 
@@ -28,14 +27,14 @@ const failed = [...results].filter(([, { failures }]) => failures.length > 0);
 const onlyLater = [];
 if (failed.length <= SECOND_TRIES_MAX) {
   for (const [file, { failures }] of failed) {
-    console.log(`once more, alone: ${file}`);
+    console.log(`retrying by itself: ${file}`);
     const again = (await runTestFiles([file], 1, Number(minutes))).get(file);
     results.set(file, again);
     if (again.failures.length === 0) onlyLater.push([file, failures]);
   }
 }
 for (const [file, failures] of onlyLater) {
-  console.log(`passed only when it ran once more, alone: ${file}; at first:`);
+  console.log(`passed only on retry: ${file}; the first run failed with:`);
   console.log(failures.join('\n'));
 }
 endRun(results);

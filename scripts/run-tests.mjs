@@ -11,7 +11,7 @@ import { endRun, runTestFiles, testFilesIn } from './test-files.mjs';
 
 const [, , sources, compiled, atOnce = '2', minutes = '5'] = process.argv;
 if (sources === undefined || compiled === undefined) {
-  console.error('Cannot run tests: wanted a folder of sources and one of compiled files');
+  console.error('Cannot run tests: expected SOURCE-FOLDER COMPILED-FOLDER');
   process.exit(2);
 }
 

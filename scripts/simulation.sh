@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
-# Runs simulation seeds, shared out among the cores: simulation.sh FIRST-SEED COUNT [--damage].
-# Ends with "N passed, N failed", one for each seed; a run that does not come to its end has failed,
-# whatever it printed.
+# Runs simulation seeds on all cores: simulation.sh FIRST-SEED COUNT [--damage]. The last line is
+# "N passed, N failed", counting seeds. A run that does not finish fails, regardless of its output.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 first=$1

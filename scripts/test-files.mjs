@@ -1,8 +1,8 @@
 /**
- * Files of compiled tests, run with node:test. Every `x.test.ts` must have its `x.test.js`; a
- * compiled test without a source is a leftover and is not run. Failures, slow tests and files that
- * take long are printed as they come. A test that is skipped, marked as to do or cancelled counts
- * as failed: nothing is left out in silence.
+ * Runs compiled test files with node:test. Every `x.test.ts` must have an `x.test.js`; a compiled
+ * test without a source is stale and is not run. Failures, slow tests and slow files are printed as
+ * they occur. A test that is skipped, marked as to do or cancelled counts as failed, so that none
+ * is omitted silently.
  */
 
 import { existsSync, readdirSync } from 'node:fs';
@@ -89,7 +89,7 @@ export async function runTestFiles(files, atOnce, minutes) {
   stream.on('test:pass', (event) => {
     if (event.details.type === 'suite') return;
     if (event.skip !== undefined || event.todo !== undefined) {
-      results.fail(event, 'it was left out');
+      results.fail(event, 'it was skipped or marked as to do');
       return;
     }
     results.pass();
@@ -112,7 +112,7 @@ export async function runTestFiles(files, atOnce, minutes) {
     if (seconds !== undefined) results.endFile(file);
     if (seconds > SLOW_FILE_SECONDS || processorSeconds > SLOW_FILE_PROCESSOR_SECONDS) {
       const name = relative(process.cwd(), file);
-      console.log(`file: ${seconds} s, ${processorSeconds} s of the processors  ${name}`);
+      console.log(`file: ${seconds} s, ${processorSeconds} s of CPU  ${name}`);
     }
   });
   stream.resume();

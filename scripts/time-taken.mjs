@@ -1,7 +1,7 @@
 /**
- * Loaded into each file of tests by test-files.mjs: says at its end how long it ran, and what it
- * and the processes that it waited for took of the processors. On a machine that others use as
- * well, only the second can be compared.
+ * Loaded into each test file by test-files.mjs. At exit, reports the elapsed time and the CPU time
+ * of the process and the children that it waited for. On a shared machine, only CPU time is
+ * comparable between runs.
  */
 
 import { existsSync, readFileSync } from 'node:fs';

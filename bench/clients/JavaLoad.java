@@ -8,7 +8,7 @@ import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.apache.zookeeper.ZooKeeper;
 
 /**
- * Java's client under load, with the arguments and the line of node.ts but for the first.
+ * Benchmarks the Java client. The output and the arguments, except the first, are those of node.ts.
  *
  * <p>Usage: java JavaLoad HOSTS OPERATION OUTSTANDING SECONDS
  */

@@ -1,4 +1,4 @@
-"""kazoo under load, with the arguments and the line of node.ts but for the first.
+"""Benchmarks kazoo. The output and the arguments, except the first, are those of node.ts.
 
 Usage: kazoo_load.py HOSTS OPERATION OUTSTANDING SECONDS
 """

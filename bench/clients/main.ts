@@ -1,6 +1,6 @@
 /**
- * Clients beside each other on one server of ours: the client of this project, Java's, kazoo and
- * node-zookeeper-client. They take turns; the table has medians.
+ * Compares our client, the Java client, kazoo and node-zookeeper-client on one Zabra server. They
+ * run in alternation, and the table shows medians.
  *
  *   npm run bench:clients     --rounds N (5)  --seconds S (3)
  */
@@ -23,9 +23,9 @@ const seconds = numberOf('--seconds', values.seconds, 0.1);
 
 const SHAPES = [
   { name: 'reads, one at a time', operation: 'get', outstanding: 1 },
-  { name: 'reads, 50 under way', operation: 'get', outstanding: 50 },
+  { name: 'reads, 50 in flight', operation: 'get', outstanding: 50 },
   { name: 'writes, one at a time', operation: 'set', outstanding: 1 },
-  { name: 'writes, 50 under way', operation: 'set', outstanding: 50 },
+  { name: 'writes, 50 in flight', operation: 'set', outstanding: 50 },
 ] as const;
 
 const classes = mkdtempSync(join(tmpdir(), 'zabra-clients-'));

@@ -1,7 +1,7 @@
 /**
- * A client for Node under load: `node.js CLIENT HOSTS OPERATION OUTSTANDING SECONDS`. CLIENT is
- * `zabra`, or the folder in which node-zookeeper-client is installed. Prints the rate, the median
- * and the 99th percentile in ms, and processor µs for each operation.
+ * Benchmarks a Node client: `node.js CLIENT HOSTS OPERATION OUTSTANDING SECONDS`. CLIENT is
+ * `zabra`, or the directory in which node-zookeeper-client is installed. Prints the rate, the
+ * median and 99th percentile in ms, and CPU µs per operation.
  */
 
 import { createRequire } from 'node:module';

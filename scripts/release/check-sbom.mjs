@@ -1,7 +1,8 @@
 /**
- * Checks SBOMs against the schema of CycloneDX 1.5 as the library of its makers has it, and that
- * every reference leads to a component: check-sbom.mjs FILE... One line a file; fails when one is
- * not valid.
+ * Validates SBOMs against the CycloneDX 1.5 schema from the official library, and checks that every
+ * reference resolves to a component. Prints one line per file, and fails if any is invalid.
+ *
+ *   check-sbom.mjs FILE...
  */
 
 import { readFileSync } from 'node:fs';
@@ -10,7 +11,7 @@ import { Spec, Validation } from '@cyclonedx/cyclonedx-library';
 
 const files = process.argv.slice(2);
 if (files.length === 0) {
-  console.error('Cannot check SBOMs: wanted files');
+  console.error('Cannot check SBOMs: expected at least one file');
   process.exit(2);
 }
 const validator = new Validation.JsonStrictValidator(Spec.Version.v1dot5);

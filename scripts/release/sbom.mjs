@@ -1,12 +1,11 @@
 /**
- * Makes the SBOM of a release, CycloneDX 1.5, on standard output: that of the npm packages from
- * what `npm sbom` says of the workspace, or that of an image, which has Node and Debian's packages
- * as well:
+ * Writes a release's CycloneDX 1.5 SBOM to standard output: either for the npm packages, from the
+ * output of `npm sbom` for the workspace, or for an image, which also has Node and Debian packages.
  *
  *   sbom.mjs NPM-SBOM [ARCHITECTURE DPKG-STATUS NODE-SHA256]
  *
- * The time is SOURCE_DATE_EPOCH and the serial number a sum of the contents, so the same input
- * gives the same bytes.
+ * The timestamp is SOURCE_DATE_EPOCH and the serial number is a hash of the contents, so the output
+ * is reproducible.
  */
 
 import { createHash } from 'node:crypto';
@@ -17,7 +16,7 @@ const DISTRIBUTION = 'debian-12';
 
 const [npmFile, architecture, statusFile, nodeFile] = process.argv.slice(2);
 if (npmFile === undefined || (architecture !== undefined && nodeFile === undefined)) {
-  console.error('Cannot make an SBOM: wanted NPM-SBOM [ARCHITECTURE DPKG-STATUS NODE-SHA256]');
+  console.error('Cannot make an SBOM: expected NPM-SBOM [ARCHITECTURE DPKG-STATUS NODE-SHA256]');
   process.exit(2);
 }
 

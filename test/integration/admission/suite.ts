@@ -1,7 +1,7 @@
 /**
- * The vocabulary of the admission table. A suite is a list of scenarios. A scenario starts a server
- * of a given kind with some settings, presents credentials to its ports, and reports what happened
- * to each. The same scenario runs unchanged on Zabra and on Apache's servers.
+ * The types of the admission table. A suite is a list of scenarios. A scenario starts a server of a
+ * given kind with some settings, presents credentials to its ports, and reports the outcome of
+ * each. The same scenario runs unchanged on Zabra and on Apache's servers.
  */
 
 export const SERVERS = ['zabra', 'apache-3.9.5', 'apache-3.10.0'] as const;

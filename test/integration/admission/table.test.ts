@@ -1,6 +1,6 @@
 /**
- * The rules of the admission table, checked on the recorded outcomes: its size, its share of
- * refusals, and that `docs/compatibility.md` explains every row on which Zabra stands out.
+ * Checks the recorded admission table: its size, its share of refusals, and that
+ * `docs/compatibility.md` explains every row in which Zabra differs.
  */
 
 import assert from 'node:assert/strict';

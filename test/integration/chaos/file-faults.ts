@@ -1,6 +1,6 @@
 /**
- * Damage to the real files of a member, running or not. As in the simulation, damage to a log
- * begins in what the watermark covers: beyond that it cannot be told from a torn write.
+ * Damages the real files of a running or stopped member. As in the simulation, damage to a log
+ * starts below the watermark, because beyond it damage is indistinguishable from a torn write.
  */
 
 import fs from 'node:fs';

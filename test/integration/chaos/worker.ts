@@ -1,7 +1,7 @@
 /**
- * Worker: one client that writes shared registers, reads them, and creates znodes of its own. A
- * register can be overwritten, so only those znodes show a transaction that a member has lost.
- * Within a session, no read may return less than the session has seen or written.
+ * Worker: a client that reads and writes shared registers and creates its own znodes. A register
+ * can be overwritten, so only those znodes reveal a transaction that a member has lost. No read may
+ * return an older value than its session has already read or written.
  */
 
 import assert from 'node:assert/strict';

@@ -16,9 +16,9 @@ import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooDefs;
 
 /**
- * What the classes of Apache ZooKeeper say of the client protocol, run by protocol-facts.test.ts:
- * one fact a line, `KIND NAME VALUE`. Records are asked by letting them write themselves to an
- * archive that notes types and names instead of bytes.
+ * Prints the client protocol's definitions from Apache ZooKeeper's classes, one `KIND NAME VALUE`
+ * per line. Run by protocol-facts.test.ts. To get a record's fields, it serializes the record to an
+ * archive that collects types and names instead of bytes.
  *
  * <p>Usage: java ProtocolFacts
  */

@@ -13,8 +13,8 @@ import org.apache.curator.framework.recipes.queue.SimpleDistributedQueue;
 import org.apache.curator.retry.ExponentialBackoffRetry;
 
 /**
- * Curator as one of those who use a recipe, run by recipes.test.ts, with the lines of
- * recipes_kazoo.py.
+ * Uses a recipe through Curator, with the line protocol of recipes_kazoo.py. Run by
+ * recipes.test.ts.
  *
  * <p>Usage: java RecipesCurator HOSTS RECIPE PATH
  */

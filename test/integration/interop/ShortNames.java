@@ -1,5 +1,5 @@
-// Reads lines of rules and a principal, separated by a tab, and prints what Apache's server makes of
-// each: "=" and the user, "whole" if the rules give none, or "error".
+// Reads lines with rules and a principal, separated by a tab, and prints the result of Apache's
+// mapping for each: "=" and the user, "whole" if no rule gives a name, or "error".
 
 import java.io.*;
 import org.apache.zookeeper.server.auth.KerberosName;

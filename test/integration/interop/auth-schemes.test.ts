@@ -1,6 +1,6 @@
 /**
- * The schemes `ensemble` and `digest` with another hash, on the wire: a server of Apache and one of
- * ours, each alone and with the same `zoo.cfg`, get the same frames and must answer the same.
+ * Tests the scheme `ensemble`, and `digest` with another hash, at the wire level. Standalone Apache
+ * and Zabra servers with the same `zoo.cfg` must give the same replies to the same frames.
  */
 
 import assert from 'node:assert/strict';

@@ -1,4 +1,7 @@
-/** `zabra k8s backup` of an ensemble of Apache's: the way over to a set of another shape. */
+/**
+ * Tests `zabra k8s backup` on an Apache ensemble, as the migration path to a StatefulSet with a
+ * different layout.
+ */
 
 import assert from 'node:assert/strict';
 import { cpSync, readdirSync } from 'node:fs';

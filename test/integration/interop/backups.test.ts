@@ -1,6 +1,6 @@
 /**
- * A backup of Apache's servers while clients write, restored to a moment and read by Apache's
- * servers again: nothing in it is ours alone.
+ * Backs up Apache servers while clients write, restores to a point in time, and reads the result
+ * with Apache servers, to show that it contains nothing specific to Zabra.
  */
 
 import { it } from 'node:test';

@@ -1,6 +1,7 @@
 /**
- * What clients see of the changes of Apache ZooKeeper 3.10.0: the same requests to it, to 3.9.5 and
- * to ours, which all begin with the same files. `test/local/tidy/changes-in-3-10.ts` has the list.
+ * Tests the client-visible changes in Apache ZooKeeper 3.10.0 by sending the same requests to
+ * 3.10.0, 3.9.5 and Zabra, all started from the same files. `test/local/tidy/changes-in-3-10.ts`
+ * lists the changes.
  */
 
 import assert from 'node:assert/strict';

@@ -1,9 +1,10 @@
-"""What ClickHouse does against an ensemble, run by keeper.test.ts: its own client of Keeper, in C++,
-as chdb embeds it. Tables whose rows are znodes, a replicated table that comes and goes, functions
-and collections that it keeps in the ensemble.
+"""Exercises ClickHouse's C++ Keeper client, as embedded in chdb, against an ensemble. Run by
+keeper.test.ts. It covers tables whose rows are znodes, creating and dropping a replicated table,
+and functions and collections stored in the ensemble.
 
-Lines on stdout are facts (`ok NAME`) or requests (`ask kill-leader`); after a request one line is
-read from stdin before going on. Any failure ends the process with a traceback and status 1.
+Each line on stdout reports a passed check (`ok NAME`) or a request (`ask kill-leader`). After a
+request, it reads one line from stdin before continuing. On failure it exits with a traceback and
+status 1.
 
 Usage: clickhouse_scenario.py CONFIG-FILE
 """

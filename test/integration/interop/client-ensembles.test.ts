@@ -1,6 +1,6 @@
 /**
- * What our client does as the ensemble changes, against Apache's servers: reconfiguration step by
- * step and as a whole, and a server in read-only mode that has lost the others.
+ * Tests our client against a changing Apache ensemble: incremental and non-incremental
+ * reconfiguration, and a server that has lost its quorum and is in read-only mode.
  */
 
 import assert from 'node:assert/strict';

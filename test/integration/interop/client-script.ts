@@ -1,7 +1,7 @@
 /**
- * ClientScript: a client of another language as a child process that speaks in lines: `ok NAME` is
- * a fact, `ask NAME` wants the test to do something first. The process must end with status 0 after
- * `ok done`.
+ * ClientScript: runs a client written in another language as a child process with a line protocol.
+ * `ok NAME` reports a passed check, and `ask NAME` asks the test to act before the client
+ * continues. The process must exit with status 0 after `ok done`.
  */
 
 import { spawn } from 'node:child_process';

@@ -1,8 +1,8 @@
 /**
- * The differential test: what clients of a real Apache ZooKeeper server see is what clients of ours
- * see, for operations drawn from a seed. `ZABRA_DIFF_SEED` repeats a run, `ZABRA_DIFF_COUNT` sets
- * the number of operations against 3.9.5 (others get a share of it), `ZABRA_DIFF_VERSION` names one
- * server alone. What is forgiven and what is left out is in `docs/compatibility.md`.
+ * The differential test: for operations generated from a seed, clients must see the same from Zabra
+ * as from a real Apache ZooKeeper server. `ZABRA_DIFF_SEED` repeats a run, `ZABRA_DIFF_COUNT` sets
+ * the number of operations against 3.9.5 (other runs scale with it), and `ZABRA_DIFF_VERSION`
+ * selects one server. `docs/compatibility.md` lists the exceptions.
  */
 
 import assert from 'node:assert/strict';

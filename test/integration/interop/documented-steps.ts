@@ -1,7 +1,6 @@
 /**
- * DocumentedSteps: the commands of a document, run as they stand there, so that a procedure cannot
- * be described in one way and tested in another. A block of commands is named by the comment before
- * it:
+ * DocumentedSteps: runs the commands of a document as written, so that the tested procedure is the
+ * documented one. A comment before each block gives its name:
  *
  *   <!-- step: NAME -->
  *   ```sh

@@ -1,8 +1,8 @@
-"""Load by kazoo while the servers under it are exchanged, run by migration.test.ts.
+"""A kazoo workload that runs while migration.test.ts replaces the servers.
 
-Several clients hold and pass on a lock, hold ephemerals, watch, and write. `ask drill` lets the
-test exchange the servers; what must hold afterwards is judged here: no session lost, the lock never
-held twice, every acknowledged write there, every watch up to date.
+Several clients share a lock, hold ephemerals, watch and write. `ask drill` tells the test to
+replace the servers. Afterwards this script checks that no session was lost, the lock never had two
+holders, every acknowledged write exists and every watch is up to date.
 
 Usage: drill_load.py HOST:PORT[,HOST:PORT...]
 """

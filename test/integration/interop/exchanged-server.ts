@@ -1,7 +1,7 @@
 /**
- * ExchangedServer: one member of an ensemble whose program changes while its files stay. It is
- * stopped and started by the commands of docs/migration.md alone; here is only what these commands
- * are told, and the end of whatever still runs when a test is over.
+ * ExchangedServer: an ensemble member that switches implementation but keeps its files. Only the
+ * commands in docs/migration.md stop and start it. This file supplies their parameters and stops
+ * any process that is left after a test.
  */
 
 import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-"""Fills a server with some history of every kind, by kazoo.
+"""Uses kazoo to fill a server with transactions of every kind.
 
 Usage: fill.py HOST:PORT ROUND
 """

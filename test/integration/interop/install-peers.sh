@@ -6,10 +6,10 @@
 # certificates, systemd's containers and Prometheus (Debian), and kustomize, helm and Porcupine (Go
 # modules).
 #
-# Knows package registries through their ordinary clients and nothing else. A peer that cannot be
-# had is an error, never a skip. All but Debian's packages go into a cache that the checkouts of
-# this user share, each into a folder named by its version and marked when it is complete: what is
-# there is left alone. Of two runs at once the second waits.
+# Uses package registries only through their standard clients. An unavailable peer is an error,
+# never a skip. Everything except Debian's packages goes into a cache that this user's checkouts
+# share. Each directory there is named by version and marked when complete, and is then reused. A
+# concurrent run waits for the first.
 set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../../.." && pwd)

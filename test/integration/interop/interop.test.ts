@@ -1,9 +1,9 @@
 /**
- * Real clients, unmodified, against an ensemble of ours: Apache's own shell, kazoo and
- * node-zookeeper-client, each through the death of a leader; and data directories that go from one
- * kind of server to the other and back. Everything it needs is installed by `install-peers.sh`; a
- * missing peer fails. `ZABRA_INTEROP_KIND=apache-3.9.5` runs the client scenarios against Apache's
- * server instead, which shows that the scenarios themselves are right.
+ * Runs unmodified clients (Apache's shell, kazoo and node-zookeeper-client) against a Zabra
+ * ensemble through a leader failure, and moves data directories between Apache and Zabra in both
+ * directions. `install-peers.sh` installs the dependencies; a missing one fails the test.
+ * `ZABRA_INTEROP_KIND=apache-3.9.5` runs the client scenarios against Apache's server instead, to
+ * validate the scenarios.
  */
 
 import assert from 'node:assert/strict';

@@ -1,6 +1,6 @@
 /**
- * The table of docs/client.md that says what Java's methods are called here has every public method
- * of Java's client and none that Java's client does not have.
+ * Checks that the table of Java equivalents in docs/client.md lists exactly the public methods of
+ * the Java client.
  */
 
 import assert from 'node:assert/strict';

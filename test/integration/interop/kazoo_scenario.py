@@ -1,7 +1,8 @@
-"""What kazoo does against an ensemble, run by interop.test.ts.
+"""Exercises kazoo against an ensemble. Run by interop.test.ts.
 
-Lines on stdout are facts (`ok NAME`) or requests (`ask kill-leader`); after a request one line is
-read from stdin before going on. Any failure ends the process with a traceback and status 1.
+Each line on stdout reports a passed check (`ok NAME`) or a request (`ask kill-leader`). After a
+request, it reads one line from stdin before continuing. On failure it exits with a traceback and
+status 1.
 
 Usage: kazoo_scenario.py HOST:PORT[,HOST:PORT...]
 """

@@ -1,6 +1,6 @@
 /**
- * Kdc: a key distribution centre of MIT Kerberos on loopback, with keytabs and a configuration of
- * its own, that ends with the test. It has two realms, of which the default one trusts the other.
+ * Kdc: an MIT Kerberos key distribution center on loopback, with its own keytabs and configuration.
+ * It stops with the test. It has two realms, and the default realm trusts the other.
  */
 
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';

@@ -1,7 +1,7 @@
 /**
- * ClickHouse Keeper's extensions against the real thing on each side: ClickHouse as a client, by
- * the client of Keeper that chdb embeds, and Apache's servers as members and as readers of data
- * directories, which must find nothing there that is not Apache's.
+ * Tests ClickHouse Keeper's extensions against real software: ClickHouse's Keeper client, as
+ * embedded in chdb, and Apache servers as members and as readers of data directories. The Apache
+ * servers must find only data in their own format.
  */
 
 import assert from 'node:assert/strict';

@@ -1,4 +1,6 @@
-/** The tickets of a member while the KDC is silent, and after another member's key has changed. */
+/**
+ * Tests a member's tickets while the KDC is unresponsive, and after another member's key changes.
+ */
 
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';

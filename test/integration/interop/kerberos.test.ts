@@ -1,6 +1,6 @@
 /**
- * Kerberos, as with Apache's servers: Java's client logs in, and ACLs know who it is; members of
- * both kinds prove themselves to each other.
+ * Tests Kerberos compatibility with Apache: the Java client logs in and ACLs recognize its
+ * identity, and Zabra and Apache members authenticate each other.
  */
 
 import assert from 'node:assert/strict';

@@ -1,6 +1,6 @@
 /**
- * Each kind of keystore that Java's and OpenSSL's tools write today carries an ensemble that speaks
- * TLS between its members and with Java's client, which has the same file.
+ * Tests each keystore format that current Java and OpenSSL tools write. An ensemble uses it for TLS
+ * between members and with the Java client, which uses the same file.
  */
 
 import assert from 'node:assert/strict';

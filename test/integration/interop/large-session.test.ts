@@ -1,4 +1,4 @@
-/** The announcement of a long turn and the end of a large session, with members of other kinds. */
+/** Tests the announcement of a long turn and the expiry of a large session in mixed ensembles. */
 
 import { test } from 'node:test';
 import { TestEnsemble } from '../process/ensemble.ts';

@@ -1,8 +1,8 @@
 /**
- * `zabra tree cp` of a large tree, from Apache's servers to ours, ended twice by Ctrl-C and begun
- * again: no difference is left. Ten times the znodes take ten times the time and memory, no more.
- * ZABRA_COPY_COUNT says how many there are at first; from 50,000 on Apache's server wants more
- * memory, as by ZABRA_APACHE_HEAP=4g.
+ * Copies a large tree from Apache to Zabra with `zabra tree cp`, interrupting it twice with Ctrl-C
+ * and restarting it. The trees must be equal, and ten times the znodes may take at most ten times
+ * the time and memory. ZABRA_COPY_COUNT sets the initial number of znodes. From 50,000, Apache's
+ * server needs more memory, such as ZABRA_APACHE_HEAP=4g.
  */
 
 import assert from 'node:assert/strict';

@@ -1,4 +1,4 @@
-/** Quotas, the end of a sequence counter and `zabra top`, beside Apache's server. */
+/** Tests quotas, sequence counter overflow and `zabra top` against Apache's server. */
 
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';

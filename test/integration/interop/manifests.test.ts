@@ -1,6 +1,6 @@
 /**
- * Manifests and chart, rendered by kustomize and helm as a user has them. The results are the
- * golden files that `test/system/kubernetes` judges; ZABRA_REWRITE=1 writes them.
+ * Renders the manifests and the chart with kustomize and helm, as a user would. The results are the
+ * golden files that `test/local/manifests` validates; ZABRA_REWRITE=1 writes them.
  */
 
 import assert from 'node:assert/strict';

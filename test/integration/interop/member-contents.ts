@@ -1,7 +1,6 @@
 /**
- * What a client can see of every znode on one member, to be compared with the others': data and
- * stat of each path. Left out is what each member writes for itself: the time at which it put its
- * server list into `/zookeeper/config`.
+ * Reads the data and stat of every znode on one member, for comparison with other members. It omits
+ * the time at which the member wrote `/zookeeper/config`, which differs between members.
  */
 
 import assert from 'node:assert/strict';

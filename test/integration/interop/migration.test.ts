@@ -1,9 +1,9 @@
 /**
- * The migration drill: three Apache servers under a steady load of writers, lock holders, watchers
- * and ephemerals are exchanged for ours, one at a time, on their own data directories, and those of
- * the newest version then back, by the commands of docs/migration.md as they stand there. No
- * acknowledged write is lost, no session expires, watches tell what they promise, and at the end
- * all members hold the same.
+ * Tests a migration with the commands of docs/migration.md as written. Three Apache servers, under
+ * a steady load of writers, lock holders, watchers and ephemerals, are replaced by Zabra one at a
+ * time on the same data directories. For the newest version, the migration is then reversed. No
+ * acknowledged write may be lost, no session may expire, the watch guarantees must hold, and all
+ * members must have the same data at the end.
  */
 
 import assert from 'node:assert/strict';

@@ -1,6 +1,6 @@
 /**
- * Servers of both kinds that reach each other by IPv6, and by several addresses each: the second
- * form of INIT, which names them all, is understood in both directions.
+ * Tests Zabra and Apache servers that connect over IPv6 and with several addresses each. Both must
+ * understand the second form of INIT, which lists all addresses.
  */
 
 import { describe, it } from 'node:test';

@@ -1,8 +1,7 @@
 /**
- * MixedEnsemble: servers of both kinds as one ensemble, and what the drills do to it: writes of
- * every sort through every member, kills, wiped disks, and a tail in the log of a leader that
- * nobody else ever had. Members of our kind must have equal digests; what a client sees of an
- * Apache member must be equal as well.
+ * MixedEnsemble: an ensemble of Zabra and Apache servers, with the actions that tests apply to it:
+ * all kinds of writes through every member, kills, wiped disks, and a log tail that only the leader
+ * has. Zabra members must have equal digests, and Apache members must show clients the same data.
  */
 
 import assert from 'node:assert/strict';

@@ -1,7 +1,7 @@
 /**
- * The planned stop of a leader of ours whom servers of Apache follow. They know of no hand-over:
- * the leader takes nothing more, commits what it has proposed, and closes the links behind the last
- * COMMIT; then the others elect. So nothing is left in its log that nobody else has.
+ * Tests the graceful stop of a Zabra leader with Apache followers, which do not support leadership
+ * transfer. The leader stops accepting requests, commits its proposals, and closes the links after
+ * the last COMMIT; then the others elect a leader. So its log has no entry that the others lack.
  */
 
 import assert from 'node:assert/strict';

@@ -1,8 +1,8 @@
 /**
- * How a leader of one kind brings back a member of the other whose history is not its own: it has a
- * tail that was never committed, or ends too long ago. Each case is staged, and the member says in
- * its log how it was brought in step. Our leader never sends TRUNC to Apache's servers, which may
- * keep in a snapshot what they cut off the log: it sends SNAP.
+ * Tests how a Zabra leader synchronizes an Apache member, and vice versa, when the member has an
+ * uncommitted tail or is too far behind. The member's log shows which method was used. A Zabra
+ * leader sends SNAP instead of TRUNC to Apache servers, because their snapshots may keep
+ * transactions that were truncated from the log.
  */
 
 import assert from 'node:assert/strict';

@@ -1,7 +1,8 @@
 /**
- * Ensembles of servers of both kinds, in every role: all members take writes, one after another is
- * killed and comes back, one loses its disk, and at the end all members hold the same. 3.8.0 is
- * known to lose its way where a session has writes under way at a kill; its members are stopped.
+ * Tests mixed ensembles with Zabra and Apache in every role. All members accept writes, each is
+ * killed and restarted in turn, one loses its disk, and all must have the same data at the end.
+ * Members of 3.8.0 are stopped gracefully, because that version is known to misbehave if it is
+ * killed while a session has writes in flight.
  */
 
 import assert from 'node:assert/strict';

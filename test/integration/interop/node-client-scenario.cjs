@@ -1,6 +1,7 @@
 /**
- * What node-zookeeper-client does against an ensemble, run by interop.test.ts. Lines on stdout are
- * facts (`ok NAME`) or requests (`ask NAME`), after which one line is read from stdin.
+ * Exercises node-zookeeper-client against an ensemble. Run by interop.test.ts. Each line on stdout
+ * reports a passed check (`ok NAME`) or a request (`ask NAME`). After a request, it reads one line
+ * from stdin before continuing.
  *
  * Usage: node node-client-scenario.cjs HOST:PORT[,...] DIRECTORY-WITH-node_modules
  */

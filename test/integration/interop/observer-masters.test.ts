@@ -1,8 +1,8 @@
 /**
- * Observers that go to followers instead of the leader, where either is of either kind
- * (`observerMasterPort`): writes and syncs through them, a session that moves between an observer
- * and its master, the master killed and another found, and an observer that was away. Every member
- * has an address of its own, since all masters listen at one port.
+ * Tests observers that connect to followers (`observerMasterPort`), in every combination of Zabra
+ * and Apache: writes and syncs through an observer, a session that moves between an observer and
+ * its master, failover to another master, and an observer that rejoins. Every member has its own
+ * address, because all masters listen on the same port.
  */
 
 import assert from 'node:assert/strict';

@@ -1,7 +1,6 @@
 /**
- * A data directory as a server might have left it long ago: one log file, written here, that takes
- * a server where no test could bring it in time. Its znodes are older than sweeps wait for, and one
- * has had all the writes that a version can count.
+ * Writes a data directory with one log file, for a state that would take a test too long to reach.
+ * Its znodes are old enough to be cleaned up, and one has exhausted its version counter.
  *
  *   file         magic ZKLG, int 2, long 0, transaction...
  *   transaction  long Adler-32, int length, header, txn, 0x42

@@ -1,6 +1,6 @@
 /**
- * OpcodeTap: a port that passes everything on to a server, and counts what operations the clients
- * behind it ask for, those inside a multi or multiRead among them.
+ * OpcodeTap: a proxy in front of a server that counts the operations that clients request,
+ * including those inside a multi or multiRead.
  */
 
 import { connect, createServer, type Server, type Socket } from 'node:net';

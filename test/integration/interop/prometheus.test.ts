@@ -1,6 +1,6 @@
 /**
- * A real Prometheus scrapes three members, as ZooKeeper's guide has it: each expression of our
- * dashboard and rules gives data, and so does all that public ones ask for.
+ * A real Prometheus scrapes three members, configured as in ZooKeeper's guide. Every expression in
+ * our dashboard and rules, and every query from public ones, must return data.
  */
 
 import assert from 'node:assert/strict';

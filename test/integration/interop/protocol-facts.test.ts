@@ -1,8 +1,8 @@
 /**
- * The tables of the protocol against Apache's own classes: the numbers of operations, errors,
- * events and modes, and the fields of every record, read from the jars by ProtocolFacts.java, which
- * is compiled here. Nothing of theirs may be missing in ours but what is named here, and nothing of
- * ours may be unknown to them but what is another's.
+ * Compares our protocol tables with Apache's classes: the numbers of operations, errors, events and
+ * modes, and the fields of every record. ProtocolFacts.java, which this test compiles, reads them
+ * from the jars. Our tables may omit only the entries listed here, and may add only the extensions
+ * of other implementations.
  */
 
 import assert from 'node:assert/strict';

@@ -1,7 +1,7 @@
 /**
- * Ensembles of servers of both kinds that speak TLS among themselves, or authenticate by SASL, or
- * both, in either direction: who dials whom depends on the sid and on who leads. A server whose
- * password is wrong is refused by either kind.
+ * Tests mixed ensembles that use TLS, SASL or both between servers. Both directions are covered,
+ * because who connects to whom depends on the sid and on who leads. Zabra and Apache must both
+ * refuse a server with a wrong password.
  */
 
 import assert from 'node:assert/strict';

@@ -1,7 +1,7 @@
 /**
- * Our recipes beside those of Curator and kazoo, on the same znodes, while the leader is killed,
- * other programs stand still for longer than their session lives, and sessions end. Whoever holds
- * something says so to a resource that knows the highest token.
+ * Runs our recipes together with Curator's and kazoo's on the same znodes, while the leader is
+ * killed, other programs pause for longer than their session timeout, and sessions end. Each holder
+ * reports to a resource that tracks the highest fencing token.
  */
 
 import assert from 'node:assert/strict';

@@ -1,7 +1,7 @@
-"""kazoo as one of those who use a recipe, run by recipes.test.ts.
+"""Uses a recipe through kazoo. Run by recipes.test.ts.
 
-It says lines and reads an answer to each: `enter TOKEN`, `write TOKEN`, `leave TOKEN` of who holds
-something, `took DATA` of a queue. It ends when its input does.
+It prints lines and reads a reply to each: `enter TOKEN`, `write TOKEN` and `leave TOKEN` as a
+holder, and `took DATA` for a queue. It exits at the end of its input.
 
 Usage: recipes_kazoo.py HOSTS RECIPE PATH
 """

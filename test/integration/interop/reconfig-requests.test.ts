@@ -1,6 +1,6 @@
 /**
- * Requests for reconfiguration of every shape, right and wrong: two servers of ours answer them as
- * two servers of Apache's do, which are asked the same in the same order.
+ * Sends the same sequence of valid and invalid reconfiguration requests to two Zabra servers and to
+ * two Apache servers. The replies must match.
  */
 
 import assert from 'node:assert/strict';

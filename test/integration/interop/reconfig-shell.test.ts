@@ -1,6 +1,6 @@
 /**
- * Reconfiguration by Java's `ZooKeeperAdmin`, through Apache's shell: every form of the command,
- * and what it is refused with, at an ensemble of ours and at one of Apache's. Both print the same.
+ * Tests reconfiguration by Java's `ZooKeeperAdmin` through Apache's shell. Every form of the
+ * command, and every error, must print the same against Zabra and against Apache.
  */
 
 import assert from 'node:assert/strict';

@@ -1,8 +1,7 @@
-"""Requests for reconfiguration of every shape, by kazoo, and what the servers make of them.
+"""Sends every form of reconfiguration request through kazoo. Run by reconfig-requests.test.ts.
 
-Each becomes a line on stdout, `ok NAME: ANSWER`: the new configuration, or the error. The members
-are two servers, whose lines of the configuration are given; all others are nowhere. Run by
-reconfig-requests.test.ts.
+For each it prints `ok NAME: ANSWER`, with the new configuration or the error. The arguments give
+the configuration lines of the two members; no other server exists.
 
 Usage: reconfig_requests.py HOST:PORT LINE-OF-SERVER-1 LINE-OF-SERVER-2
 """

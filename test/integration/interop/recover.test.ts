@@ -1,6 +1,6 @@
 /**
- * `zabra recover` on the disk of an Apache server whose fellows are lost, and an Apache server that
- * goes on from what it leaves.
+ * Runs `zabra recover` on the files of an Apache server whose peers are lost, and starts an Apache
+ * server from the result.
  */
 
 import assert from 'node:assert/strict';

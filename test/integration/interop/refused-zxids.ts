@@ -1,7 +1,7 @@
 /**
- * Zxids that a server has spent on what it asked of itself, for no session, and then refused: its
- * transaction log has them as errors. A reader of whole files for tests, which needs no more of the
- * format than where an entry ends.
+ * Finds the zxids that a server used for internal requests, without a session, that it then
+ * rejected; the transaction log has them as errors. This test helper reads whole files and parses
+ * only enough of the format to find the end of each entry.
  */
 
 import { OpCode } from '@zabra/protocol';

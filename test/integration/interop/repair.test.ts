@@ -1,6 +1,6 @@
 /**
- * A member that has lost the last log file of an epoch, on real servers: among members of ours,
- * with and without digests, and under Apache's leader with files that Apache wrote.
+ * Tests the repair of a real member that has lost the last log file of an epoch: among Zabra
+ * members, with and without digests, and under an Apache leader with files that Apache wrote.
  */
 
 import assert from 'node:assert/strict';

@@ -1,6 +1,6 @@
 /**
- * `ssl.crl` and `ssl.ocsp` let in and refuse the same clients as Apache's server does: one in good
- * standing, one whose certificate was revoked, one that names nobody who could tell.
+ * Checks that `ssl.crl` and `ssl.ocsp` admit and refuse the same clients as in Apache's server. The
+ * certificates are a valid one, a revoked one, and one without a source of revocation status.
  */
 
 import assert from 'node:assert/strict';

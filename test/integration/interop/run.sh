@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Everything that needs more than Node: installs the peers, builds, and runs the suites against real
-# servers and clients of others. A missing peer is a failure. Ends with "N passed, N failed".
+# Runs the suites that need more than Node: installs the peers, builds, and tests against real
+# third-party servers and clients. A missing peer is a failure. The last line is
+# "N passed, N failed".
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
 . scripts/parts.sh

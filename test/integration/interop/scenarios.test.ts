@@ -1,7 +1,7 @@
 /**
- * The scenarios of quorum-protocol.md 22 that can be staged from outside, in ensembles of both
- * kinds. Servers of ours must always be equal. Those of 3.8.0 are known to lose their way under
- * load: there it is asked only that leader and clients do not suffer.
+ * Runs the scenarios of quorum-protocol.md 22 that can be triggered externally, in mixed ensembles.
+ * Zabra servers must always have equal state. Servers of 3.8.0 are known to misbehave under load,
+ * so with them the test checks only that the leader and the clients are unaffected.
  */
 
 import assert from 'node:assert/strict';

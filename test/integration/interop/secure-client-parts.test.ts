@@ -1,7 +1,7 @@
 /**
- * A leader of Apache ZooKeeper 3.10.0 gives a member of ours a second client part, for clients by
- * TLS, which no server before it knows: the member goes by that configuration and writes it down,
- * and its next start opens the port.
+ * An Apache ZooKeeper 3.10.0 leader assigns a Zabra member a second client address, for TLS, which
+ * earlier versions do not support. The member must adopt and persist that configuration, and open
+ * the port at its next start.
  */
 
 import assert from 'node:assert/strict';

@@ -1,6 +1,6 @@
 /**
- * Observers at followers over TLS and SASL, where either is of either kind, on the port of observer
- * masters. The first row is Apache's alone: what the others are measured by.
+ * Tests TLS and SASL on the observer master port, in every combination of Zabra and Apache. The
+ * first case uses only Apache servers and is the baseline.
  */
 
 import { describe, it } from 'node:test';

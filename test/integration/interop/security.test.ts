@@ -1,8 +1,8 @@
 /**
- * Clients of others against servers that ask who they are: Apache's own shell over TLS and by SASL,
- * kazoo by both, through every member of an ensemble. One port takes plain connections and TLS, so
- * that one `zoo.cfg` does for all. `ZABRA_INTEROP_KIND=apache-3.9.5` runs the same against Apache's
- * servers, which shows that the scenarios are right.
+ * Runs third-party clients against servers that require authentication: Apache's shell and kazoo,
+ * with TLS and with SASL, through every member. One port accepts both plain and TLS connections, so
+ * one `zoo.cfg` covers all cases. `ZABRA_INTEROP_KIND=apache-3.9.5` runs them against Apache's
+ * servers, to validate the scenarios.
  */
 
 import assert from 'node:assert/strict';

@@ -1,6 +1,7 @@
-"""What kazoo does against servers that ask who it is, run by security.test.ts.
+"""Exercises kazoo against servers that require authentication. Run by security.test.ts.
 
-Lines on stdout are facts (`ok NAME`). Any failure ends the process with a traceback and status 1.
+Each line on stdout reports a passed check (`ok NAME`). On failure it exits with a traceback and
+status 1.
 
 Usage: security_scenario.py HOST:PORT[,HOST:PORT...] CA.pem ALICE.pem BOB.pem
 """

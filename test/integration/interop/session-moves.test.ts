@@ -1,7 +1,7 @@
 /**
- * A session that has moved to another server, and what becomes of whoever still speaks for it where
- * it was: a leader cuts off any request but closeSession, a follower answers what it can without
- * the leader. Apache's servers and ours do the same.
+ * Tests requests on the old connection after a session has moved to another server. A leader closes
+ * the connection on any request except closeSession; a follower answers what it can without the
+ * leader. Apache and Zabra must behave the same.
  */
 
 import assert from 'node:assert/strict';

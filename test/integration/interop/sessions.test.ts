@@ -1,6 +1,6 @@
 /**
- * The drills of local sessions and of read-only mode on Apache's servers, which are right by
- * definition, and on ensembles of both kinds with either leading.
+ * Runs the tests of local sessions and read-only mode on Apache's servers, as the reference, and on
+ * mixed ensembles with either implementation as the leader.
  */
 
 import { describe, it } from 'node:test';

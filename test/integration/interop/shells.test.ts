@@ -1,7 +1,6 @@
 /**
- * Two shells, line by line: Apache's of 3.9.5 and ours read the same script, each against a fresh
- * server of Apache's, and Apache's once more against one of ours. All three print the same on both
- * channels and end with the same code.
+ * Runs the same script in Apache's 3.9.5 shell and in ours, each against a fresh Apache server, and
+ * in Apache's shell against Zabra. All three must have the same stdout, stderr and exit code.
  */
 
 import assert from 'node:assert/strict';

@@ -1,6 +1,6 @@
 /**
- * The sweep of containers and TTL znodes beside Apache's: which of them go and which stay, what
- * watchers hear, and how many zxids that takes. Nothing depends on when exactly a sweep comes.
+ * Compares the cleanup of container and TTL znodes with Apache's: which znodes are deleted, which
+ * watch events fire, and how many zxids are used. No check depends on the exact time of a sweep.
  */
 
 import assert from 'node:assert/strict';

@@ -1,6 +1,6 @@
 /**
- * ThreeServers: Apache's servers of 3.9.5 and 3.10.0 and one of ours, each alone, with the same
- * configuration, the same files to begin with, and the same user of SASL.
+ * ThreeServers: standalone servers of Apache 3.9.5, Apache 3.10.0 and Zabra, with the same
+ * configuration, initial files and SASL user.
  */
 
 import { writeFileSync } from 'node:fs';

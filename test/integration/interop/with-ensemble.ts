@@ -1,6 +1,6 @@
 /**
- * An ensemble for the scenarios of other clients: of our servers, or of the kind that
- * `ZABRA_INTEROP_KIND` names, which shows that the scenarios themselves are right.
+ * Provides an ensemble for the scenarios of third-party clients. It runs Zabra, unless
+ * `ZABRA_INTEROP_KIND` selects another server to validate the scenarios.
  */
 
 import { TestEnsemble } from '../process/ensemble.ts';

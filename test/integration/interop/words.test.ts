@@ -1,7 +1,7 @@
 /**
- * Four-letter words of Apache's server and of ours: the same client does the same to a fresh server
- * of each kind, alone and as a member, and each word says the same, but for times, ports, ids and
- * what has no order.
+ * Compares the four-letter words of Apache and Zabra, standalone and in an ensemble, after the same
+ * client operations on a fresh server. The output must match except for times, ports, IDs and the
+ * order of unordered items.
  */
 
 import assert from 'node:assert/strict';

@@ -1,6 +1,6 @@
 /**
- * Where members are reached, with real processes: names that do not resolve yet or mean another
- * address than before, IPv6, and several addresses of which one leads nowhere.
+ * Tests member addresses with real processes: names that do not resolve yet or change their
+ * address, IPv6, and multiple addresses of which one is unreachable.
  */
 
 import assert from 'node:assert/strict';

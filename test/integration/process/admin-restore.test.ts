@@ -1,4 +1,6 @@
-/** A snapshot taken over HTTP is another server's data afterwards, also behind its next start. */
+/**
+ * Checks that a snapshot taken over HTTP can be restored on another server and survives a restart.
+ */
 
 import assert from 'node:assert/strict';
 import { it } from 'node:test';

@@ -1,4 +1,4 @@
-/** The lines by which a server of ours reports damage or divergence. */
+/** The log lines with which a Zabra server reports damage or divergence. */
 
 import assert from 'node:assert/strict';
 

@@ -1,6 +1,6 @@
 /**
- * The audit log (operations.md 6.3): the same clients leave the same lines behind in ours and in
- * Apache's.
+ * Checks that the same clients produce the same audit lines in Zabra and Apache (operations.md
+ * 6.3).
  */
 
 import assert from 'node:assert/strict';

@@ -1,4 +1,4 @@
-/** What the tests of backups on real servers share. */
+/** The shared fixture for backup tests on real servers. */
 
 import assert from 'node:assert/strict';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Backups of real servers on a bad day. `test/slow/backups` has the model of the archive. */
+/** Tests backups of real servers under faults. `test/slow/backups` has the model of the archive. */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

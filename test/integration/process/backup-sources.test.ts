@@ -1,4 +1,4 @@
-/** Sources of backups and copies that are not what they seem, or that vanish. */
+/** Tests backups and copies whose source is not the expected one, or disappears. */
 
 import fs from 'node:fs';
 import { join } from 'node:path';

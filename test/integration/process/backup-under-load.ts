@@ -1,7 +1,7 @@
 /**
- * A backup that is taken while clients write, and restored to a moment in between: every write that
- * was acknowledged before it is there, and none that was sent behind it. Moments are those of this
- * machine's clock, which is the servers' as well.
+ * Takes a backup while clients write and restores it to a point in time. The result must have every
+ * write acknowledged before that time and none sent after it. The test and the servers share this
+ * machine's clock.
  */
 
 import assert from 'node:assert/strict';

@@ -1,4 +1,4 @@
-/** Backups of a running ensemble, to any moment of it. */
+/** Tests backups of a running ensemble and point-in-time restores. */
 
 import { it } from 'node:test';
 import { backupUnderLoad } from './backup-under-load.ts';

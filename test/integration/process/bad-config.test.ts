@@ -1,4 +1,4 @@
-/** A bad configuration is one clear line and a status that is not zero. */
+/** Checks that an invalid configuration gives a clear one-line error and a nonzero exit status. */
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';

@@ -1,7 +1,7 @@
 /**
- * Bad input at a real server: it costs whoever sends it the answer or the connection that the
- * protocol says, leaves a named reason in the log and a count in the metrics, and nobody else
- * notices.
+ * Sends bad input to a real server. The sender must get the error or disconnect that the protocol
+ * specifies, the server must log the reason and count it in a metric, and other clients must be
+ * unaffected.
  */
 
 import assert from 'node:assert/strict';

@@ -1,7 +1,7 @@
 /**
- * Members that are none, or not what they say, at an ensemble of real servers that works: each is
- * refused by name in the log, its leader stays, and a client that writes all the time loses nothing
- * and notices nothing (quorum-protocol.md 25).
+ * Connects non-members and impostors to a healthy ensemble of real servers. Each must be refused
+ * and named in the log, the leader must not change, and a client that writes continuously must be
+ * unaffected (quorum-protocol.md 25).
  */
 
 import assert from 'node:assert/strict';

@@ -1,6 +1,6 @@
 /**
- * What comes to the ports between servers from somebody who is no member, or lies: bytes that are
- * no message, and the first words of a learner with whatever epoch, zxid and sid.
+ * Input that a non-member or an impostor sends to the ports between servers: invalid bytes, and a
+ * learner's first packets with an arbitrary epoch, zxid and sid.
  */
 
 import net from 'node:net';

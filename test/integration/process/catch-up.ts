@@ -1,6 +1,6 @@
 /**
- * A barrier before reads of what others have written: `sync` is none for the clients of an Apache
- * leader, which answers it before its own tree has the writes that it committed.
+ * A barrier before reading other clients' writes. `sync` is not enough on an Apache leader, which
+ * answers it before applying all committed writes to its own tree.
  */
 
 import { isZooKeeperError, type ZooKeeperClient } from '@zabra/client';

@@ -1,7 +1,7 @@
 /**
- * ChangingEnsemble: servers on loopback whose membership changes while they run. A server is
- * prepared with whatever members it is to know of at first, so that one that joins knows those that
- * are there and itself. Ports of all are reserved at once, those that a server moves to as well.
+ * ChangingEnsemble: servers on loopback whose membership changes while they run. Each server gets
+ * its own initial member list, so a joining server can list the current members and itself. All
+ * ports are reserved up front, including those that a server later moves to.
  */
 
 import { createHash } from 'node:crypto';

@@ -1,7 +1,7 @@
 /**
- * ClientBed: three servers of either kind that know every way in which a client can say who it is:
- * plain connections and TLS on one port, SASL, certificates, a super user. Needs Node alone, and
- * Java for Apache's servers. For the tests of the client's methods.
+ * ClientBed: the fixture for the tests of the client's methods. Three Zabra or Apache servers
+ * support every kind of client authentication: plain and TLS connections on one port, SASL,
+ * certificates and a super user. Needs only Node, plus Java for Apache's servers.
  */
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';

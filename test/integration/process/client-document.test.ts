@@ -1,6 +1,6 @@
 /**
- * The examples of docs/client.md: each is a program of its own that runs against three of our
- * servers and prints what its comments say. Only addresses are put in their place.
+ * Runs each example in docs/client.md as a separate program against three Zabra servers, and checks
+ * that it prints what its comments say. Only the addresses are substituted.
  */
 
 import assert from 'node:assert/strict';

@@ -1,7 +1,6 @@
 /**
- * The client's sessions against real servers: chroots, sessions that are handed over, identities by
- * SASL and by certificate, lists of servers, and servers that are killed under it. For the tests of
- * the client's methods.
+ * Shared tests of the client's sessions against real servers: chroots, sessions passed to another
+ * client, SASL and certificate identities, server lists, and server failures.
  */
 
 import assert from 'node:assert/strict';

@@ -1,6 +1,6 @@
 /**
- * The client's watches, one kind after the other, against real servers: what each tells, once or
- * lastingly, and how each is looked for and taken off. For the tests of the client's methods.
+ * Shared tests of each kind of client watch against real servers: the events that it delivers, once
+ * or persistently, and how it is checked and removed.
  */
 
 import assert from 'node:assert/strict';

@@ -1,6 +1,5 @@
 /**
- * The client's methods on znodes, one after the other, against real servers: what each gives, and
- * how each is refused. For the tests of the client's methods.
+ * Shared tests of the client's znode methods against real servers: their results and their errors.
  */
 
 import assert from 'node:assert/strict';

@@ -1,7 +1,7 @@
 /**
- * DrillLoad: clients of ours at work while the servers under them are exchanged: writers, each with
- * a watcher behind it, a sequence with a lasting watch, and an ephemeral for everyone. Any of them
- * may connect to every server. What each must see is judged in `drill-parts`.
+ * DrillLoad: a workload of our clients that runs while the servers are replaced. It has writers
+ * with a watcher each, a sequence with a persistent watch, and an ephemeral per client. Any client
+ * may connect to any server. `drill-parts` has the checks.
  */
 
 import {

@@ -1,8 +1,8 @@
 /**
- * What clients do while the servers under them are exchanged, and what must hold of it in the end:
- * no acknowledged write is lost, no session expires, no ephemeral goes, and watches tell what they
- * promise: within a connection none is lost and none comes twice, and one-shot watches are caught
- * up across connections. Each part has clients of its own and judges itself.
+ * The workloads that run while servers are replaced, each with its own clients and checks. No
+ * acknowledged write may be lost, no session may expire and no ephemeral may disappear. Within a
+ * connection no watch event may be lost or duplicated, and one-shot watches must catch up after a
+ * reconnect.
  */
 
 import assert from 'node:assert/strict';

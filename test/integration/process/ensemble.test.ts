@@ -1,6 +1,6 @@
 /**
- * Three real server processes on loopback, with real kills: what an operator is promised. Every
- * wait has a deadline; every process is ended by its own pid.
+ * Tests the guarantees to operators on three real server processes on loopback, with real kills.
+ * Every wait has a deadline, and every process is stopped by its pid.
  */
 
 import assert from 'node:assert/strict';

@@ -1,6 +1,6 @@
 /**
- * TestEnsemble: some servers on loopback with free ports, each in a directory of its own below a
- * temporary one that is removed at the end. Members may be of different kinds.
+ * TestEnsemble: servers on free loopback ports, each with its own subdirectory of a temporary
+ * directory that is removed at the end. Members may run different implementations.
  */
 
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** Asks a server a four-letter word over its client port. */
+/** Sends a four-letter word to a server's client port. */
 
 import { connect } from 'node:net';
 import { runningMs } from './running-clock.ts';

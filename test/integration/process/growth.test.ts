@@ -1,6 +1,6 @@
 /**
- * One server grows into an ensemble of three, as people do it: the new servers are there first and
- * have elected one of themselves when the one with data comes with the list of three.
+ * Grows a standalone server into an ensemble of three in a common order: the new servers start
+ * first and elect a leader, and then the server with the data joins with the list of three.
  */
 
 import assert from 'node:assert/strict';

@@ -1,7 +1,7 @@
 /**
- * Planned hand-over between three real server processes, in each way that an operator has: SIGTERM
- * to the leader, the words, the command, and an epoch that runs out of zxids. Clients write without
- * pause through both followers meanwhile: no write fails, none is lost, and no connection breaks.
+ * Tests leadership transfer between three real servers with each trigger: SIGTERM to the leader,
+ * the four-letter words, the command, and an epoch that runs out of zxids. Clients write
+ * continuously through both followers; no write may fail or be lost, and no connection may break.
  */
 
 import assert from 'node:assert/strict';

@@ -1,7 +1,6 @@
 /**
- * What Kubernetes asks of a server, over real connections: liveness that depends on nobody, not on
- * the quorum and not on the disk; readiness that means that clients are served; probes that leave
- * nothing in the log.
+ * Tests the Kubernetes probes over real connections. Liveness depends on neither the quorum nor the
+ * disk, readiness means that clients are served, and probes are not logged.
  */
 
 import assert from 'node:assert/strict';

@@ -1,4 +1,4 @@
-/** What `/quorum` of the health port says, as the tests need it. */
+/** Reads `/quorum` from the health port. */
 
 export interface QuorumView {
   readonly role: string;

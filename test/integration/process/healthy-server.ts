@@ -1,6 +1,4 @@
-/**
- * HealthyServer: one server of ours with a client that must notice nothing while others misbehave.
- */
+/** HealthyServer: a Zabra server with a client that must be unaffected while others misbehave. */
 
 import assert from 'node:assert/strict';
 import { connect, type ZooKeeperClient } from '@zabra/client';

@@ -1,6 +1,6 @@
 /**
- * Servers that take part and should not: one beside an ensemble, with an id and a line of its own
- * in the list that everybody has; and the files of another ensemble, for a member to start from.
+ * Servers that must not be admitted: one that adds its own ID and line to an ensemble's member
+ * list, and a member that starts from the files of another ensemble.
  */
 
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';

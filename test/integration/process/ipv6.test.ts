@@ -1,8 +1,7 @@
 /**
- * Three members that know IPv6 alone, each of which spells it in its own way, with TLS among them
- * by one certificate that names nobody: as people set them up who come from Apache's guide. Their
- * ensemble is reconfigured, and members start from the `zoo.cfg` that they began with, as those do
- * whose files come from a template.
+ * Tests three IPv6-only members that each write the addresses differently. They use TLS with one
+ * shared certificate that names no host, as set up from Apache's guide. After a reconfiguration,
+ * members restart from their original `zoo.cfg`, as they do when it is generated from a template.
  */
 
 import assert from 'node:assert/strict';

@@ -1,6 +1,6 @@
 /**
- * The toolkits for log files and snapshots (operations.md 5.3) say the same as Java's of the same
- * files, which an Apache server has written.
+ * Checks that our log and snapshot toolkits (operations.md 5.3) print the same as Java's for files
+ * that an Apache server wrote.
  */
 
 import assert from 'node:assert/strict';

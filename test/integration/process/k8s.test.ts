@@ -1,6 +1,6 @@
 /**
- * Members that leave and join as pods go and come: `zabra k8s leave` and `join` against a running
- * ensemble, and backups of it.
+ * Tests `zabra k8s leave` and `join`, which run as pods are removed and added, and backups, against
+ * a running ensemble.
  */
 
 import assert from 'node:assert/strict';

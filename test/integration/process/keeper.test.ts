@@ -1,6 +1,6 @@
 /**
- * ClickHouse Keeper's extensions on real servers, by the client: three of ours that are told to
- * speak them, one that is not, and what the first have logged read by one that is not.
+ * Tests ClickHouse Keeper's extensions through the client: on three Zabra servers that enable them,
+ * on one that does not, and with a server without them that reads the log of the first three.
  */
 
 import assert from 'node:assert/strict';

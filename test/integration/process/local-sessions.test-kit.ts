@@ -1,7 +1,6 @@
 /**
- * What clients see of local sessions, as a drill that members of any kind have to stand: run
- * against our servers, against Apache's, and against ensembles of both. From quorum-protocol.md
- * 11.4.
+ * Shared tests of local sessions as clients see them (quorum-protocol.md 11.4). They run against
+ * Zabra, Apache and mixed ensembles.
  */
 
 import assert from 'node:assert/strict';

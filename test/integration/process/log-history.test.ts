@@ -1,6 +1,6 @@
 /**
- * A follower that was away for longer than memory remembers, and comes back: its leader sends what
- * it lacks out of its own log files, while clients go on writing, and all members are the same.
+ * A follower rejoins after missing more transactions than the leader keeps in memory. The leader
+ * must send them from its log files while clients keep writing, and all members must converge.
  */
 
 import assert from 'node:assert/strict';

@@ -1,6 +1,6 @@
 /**
- * Observers at followers (`observerMasterPort`) whose connections are secured: three voters and an
- * observer, each with an address of its own, since all masters listen at one port.
+ * A fixture for secured connections from observers to followers (`observerMasterPort`): three
+ * voters and an observer. Each has its own address, because all masters listen on the same port.
  */
 
 import assert from 'node:assert/strict';

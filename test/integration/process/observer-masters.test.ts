@@ -1,6 +1,6 @@
 /**
- * Observers at followers, all of our kind: over TLS and SASL on the port of observer masters, and
- * what their clients see when the leader hands over.
+ * Tests Zabra observers that connect to Zabra followers: TLS and SASL on the observer master port,
+ * and what their clients see during a leadership transfer.
  */
 
 import assert from 'node:assert/strict';

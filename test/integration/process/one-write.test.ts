@@ -1,9 +1,9 @@
 /**
- * The way of one write: the files that a `create` enters on the leader of three, from the socket to
- * the reply. ARCHITECTURE.md draws it. A stop is a call into another file that leads on from there:
- * whoever only answers, counts or writes something down is none. The same call counts once. What a
- * turn does without a write is left out, and so are `protocol/` and what lies behind the doors of
- * `tree/`.
+ * Traces the files that a `create` passes through on the leader of three servers, from the socket
+ * to the reply, as drawn in ARCHITECTURE.md. A "stop" is a call into another file that passes the
+ * write on; a call that only returns a value, counts or records something is not one. Repeated
+ * calls count once. The trace omits what a turn does without a write, `protocol/`, and the
+ * internals of `tree/`.
  */
 
 import assert from 'node:assert/strict';

@@ -1,6 +1,6 @@
 /**
- * Operators get the same answers as from Apache's servers in each role, which `record-answers` has
- * recorded: words, commands of the AdminServer, metrics, their keys and types.
+ * Checks that, in each role, four-letter words, AdminServer commands and metrics have the same keys
+ * and types as Apache's, which `record-answers` recorded.
  */
 
 import assert from 'node:assert/strict';

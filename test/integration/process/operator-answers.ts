@@ -1,7 +1,6 @@
 /**
- * What a server answers to operators in each role: every four-letter word and every command of the
- * AdminServer. Measured values stand as their type, so that what is left is the same of any two
- * servers that answer alike.
+ * Collects a server's responses to every four-letter word and AdminServer command in each role.
+ * Measured values are replaced by their type, so that equivalent servers give equal results.
  */
 
 import { connect, WatchStream } from '@zabra/client';

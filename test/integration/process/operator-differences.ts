@@ -1,6 +1,6 @@
 /**
- * Where answers to operators differ from those of Apache's servers, with a reason that
- * docs/compatibility.md shows. Lines are those of `operator-answers`.
+ * The responses to operators that differ from Apache's, each with the reason shown in
+ * docs/compatibility.md. Lines have the format of `operator-answers`.
  */
 
 interface Difference {

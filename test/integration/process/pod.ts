@@ -1,7 +1,8 @@
 /**
- * Pod: `zabra k8s start` as a child process, under the zoo.cfg of the manifests with their TLS, and
- * a directory for a volume. Pods of one set share the ports between servers, each at an address of
- * its own on loopback, as pods do; those for clients and probes differ: they listen everywhere.
+ * Pod: runs `zabra k8s start` as a child process, with the zoo.cfg and TLS settings of the
+ * manifests and a directory as its volume. Like real pods, those of one set use the same ports
+ * between servers, each on its own loopback address. Client and probe ports differ, because they
+ * listen on all addresses.
  */
 
 import { type ChildProcess, spawn } from 'node:child_process';

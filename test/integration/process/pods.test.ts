@@ -1,6 +1,6 @@
 /**
- * Servers as pods of a StatefulSet, under the zoo.cfg and the TLS of the manifests: what a new
- * configuration changes and what it does not, and what becomes of a pod that has lost its volume.
+ * Runs servers as pods of a StatefulSet, with the zoo.cfg and TLS settings of the manifests. Tests
+ * the effects of a new configuration, and a pod that has lost its volume.
  */
 
 import assert from 'node:assert/strict';

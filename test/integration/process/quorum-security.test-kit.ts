@@ -1,7 +1,7 @@
 /**
- * Keys, certificates and passwords for connections between servers, in files of a temporary
- * directory, and the lines of `zoo.cfg` that ask for them; for servers of either kind. Servers take
- * the JAAS file from the environment, which stands as long as the kit is open.
+ * Creates keys, certificates and passwords for connections between Zabra or Apache servers in a
+ * temporary directory, with the `zoo.cfg` lines that use them. Servers find the JAAS file through
+ * the environment, which stays set until the kit is closed.
  */
 
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,7 +1,7 @@
 /**
- * Three real servers that speak TLS among themselves, or authenticate by SASL, or both: they work
- * as ever, strangers do not get in, and each of it can be switched on one server after the other
- * under load without a loss of quorum (quorum-protocol.md 25, test 12).
+ * Tests three real servers with TLS, SASL or both between them. They must work normally and refuse
+ * non-members, and each feature can be enabled by a rolling restart under load without losing the
+ * quorum (quorum-protocol.md 25, test 12).
  */
 
 import assert from 'node:assert/strict';

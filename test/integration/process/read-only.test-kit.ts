@@ -1,6 +1,6 @@
 /**
- * What clients see of a member that has lost its quorum and serves reads, as a drill that servers
- * of any kind have to stand. From client-protocol.md 16 and 18.
+ * Shared tests, for Zabra and Apache, of what clients see from a member that has lost its quorum
+ * and serves reads (client-protocol.md 16 and 18).
  */
 
 import assert from 'node:assert/strict';

@@ -1,4 +1,4 @@
-/** The client's recipes on a real server: what each promises where nothing goes wrong. */
+/** Tests the guarantees of the client's recipes on a real server, without faults. */
 
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';

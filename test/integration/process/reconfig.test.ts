@@ -1,7 +1,7 @@
 /**
- * An ensemble of processes whose members change while clients work: it grows from one server to
- * five and shrinks to one again, its leader leaves, a client port moves, and whatever was committed
- * is what the servers find in their files when all of them have been killed.
+ * Reconfigures an ensemble of real processes under load: it grows from one server to five and
+ * shrinks back to one, its leader leaves, and a client port moves. After all servers are killed,
+ * their files must contain everything that was committed.
  */
 
 import assert from 'node:assert/strict';

@@ -1,4 +1,6 @@
-/** `zabra recover` as an operator runs it: shown first, then confirmed by what it asks for. */
+/**
+ * Runs `zabra recover` as an operator does: first a preview, then with the requested confirmation.
+ */
 
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';

@@ -1,7 +1,7 @@
 /**
- * Two servers of three are lost for good: `zabra recover` on the third, with real processes. It
- * goes on alone, or with empty members beside it; what the others had and have not given up is
- * refused when it comes back, or replaced.
+ * Runs `zabra recover` on the last of three real servers after two are permanently lost. It
+ * continues alone or with empty members. If a lost server returns with its old data, it is refused
+ * or its data is replaced.
  */
 
 import assert from 'node:assert/strict';

@@ -1,6 +1,6 @@
 /**
- * What Kubernetes does to a set of three: pods that start before their names are known, and an
- * update that goes through them from the highest ordinal to the lowest, one after another.
+ * Reproduces what Kubernetes does to a set of three: pods start before their names resolve, and a
+ * rolling update replaces them from the highest ordinal to the lowest.
  */
 
 import assert from 'node:assert/strict';

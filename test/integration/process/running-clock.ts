@@ -1,6 +1,6 @@
 /**
- * A clock that stands still while this process does. Machines that are shared stand still for
- * seconds at times: that is nobody's pause, and no silence of the server that is asked.
+ * A clock that does not advance while this process is suspended. Shared machines sometimes freeze
+ * for seconds, which must not count as a pause or a timeout of the server under test.
  */
 
 const EVERY_MS = 20;

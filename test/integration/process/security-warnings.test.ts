@@ -1,6 +1,6 @@
 /**
- * What a running server tells its operator about security: a certificate that is about to expire,
- * and an AdminServer that anyone may use.
+ * Tests a running server's security warnings: a certificate that is about to expire, and an
+ * AdminServer that is open to anyone.
  */
 
 import assert from 'node:assert/strict';

@@ -1,7 +1,7 @@
 /**
- * ServerProcess: one ZooKeeper server as a child process: ours, an earlier release, or Apache's. It
- * starts from a `zoo.cfg` that the ensemble wrote, can be killed and started again on the same
- * directory, and its log is kept for the report of a failing test.
+ * ServerProcess: runs Zabra, an earlier release or Apache ZooKeeper as a child process, from a
+ * `zoo.cfg` that the ensemble wrote. It can be killed and restarted on the same directory. Its log
+ * is kept for failure reports.
  */
 
 import { type ChildProcess, spawn } from 'node:child_process';

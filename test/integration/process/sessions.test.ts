@@ -1,4 +1,4 @@
-/** Local sessions and read-only mode, of three of our own processes. */
+/** Tests local sessions and read-only mode on three Zabra processes. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';

@@ -1,7 +1,7 @@
 /**
- * A leader that goes silent without closing a connection, as behind a cut cable: a stopped process.
- * Members of our own kind notice in `zabra.failureDetectionMs`; Apache's time, syncLimit, would be
- * ten seconds here.
+ * Suspends the leader's process so that it goes silent without closing its connections, as with a
+ * cut cable. Zabra members detect this within `zabra.failureDetectionMs`; Apache's timeout,
+ * syncLimit, would be ten seconds here.
  */
 
 import assert from 'node:assert/strict';

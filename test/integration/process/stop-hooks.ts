@@ -1,6 +1,6 @@
 /**
- * Loader hooks by which the server's compiled modules tell of each function that is entered: see
- * `stop-recorder`. Fields that are computed (getters) say nothing, as other fields do not.
+ * Loader hooks that make the server's compiled modules report each function call to
+ * `stop-recorder`. Getters are treated like fields and are not reported.
  */
 
 import type { LoadHook } from 'node:module';

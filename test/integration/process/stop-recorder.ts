@@ -1,10 +1,10 @@
 /**
- * StopRecorder: which functions of the server are entered, and from where. A server that is started
- * with `node --import` of this file writes down, between two signals SIGUSR2, a line for each:
+ * StopRecorder: records which server functions are called, and by whom. Start a server with `node
+ * --import` of this file. Between two SIGUSR2 signals it writes one line per call:
  *
- *   file and function that calls, file and function that is entered
+ *   file and function of the caller, file and function of the callee
  *
- * The lines go to the file that ZABRA_STOPS names, with the process id behind it.
+ * The output file is ZABRA_STOPS with the process ID appended.
  */
 
 import { writeFileSync } from 'node:fs';

@@ -1,6 +1,6 @@
 /**
- * A disk that stands still while a file is there. A server that is started with `--import` of this
- * module does not get a write done as long as the file that ZABRA_TEST_DISK names exists.
+ * Simulates a stalled disk. In a server started with `--import` of this module, no write completes
+ * while the file named by ZABRA_TEST_DISK exists.
  */
 
 import fs from 'node:fs';

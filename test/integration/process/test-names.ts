@@ -1,8 +1,8 @@
 /**
- * Names as a file says them, for servers whose names appear, move and disappear while they run. A
- * server that is started with `--import` of this module looks names that end in `.test` up in the
- * file that ZABRA_TEST_NAMES names, at each look-up anew: lines of a name and an address. Others go
- * to the system. The name `*` with `failing` or `silent` simulates an outage of DNS.
+ * Simulates DNS for servers whose names appear, move and disappear while they run. A server started
+ * with `--import` of this module resolves `.test` names from the file named by ZABRA_TEST_NAMES,
+ * which it rereads on each lookup. Each line has a name and an address. Other names go to the
+ * system resolver. The name `*` with `failing` or `silent` simulates a DNS outage.
  */
 
 import dns from 'node:dns';

@@ -1,4 +1,4 @@
-/** The commands of docs/tools.md and docs/backups.md, with only the names of places replaced. */
+/** Runs the commands of docs/tools.md and docs/backups.md, substituting only the locations. */
 
 import assert from 'node:assert/strict';
 import { type ChildProcess, execFile, spawn } from 'node:child_process';

@@ -1,6 +1,6 @@
 /**
- * UnbrokenWriter: a client of one server that writes without pause, one write at a time, and must
- * notice nothing: no write fails, and the connection it began with is the one it ends with.
+ * UnbrokenWriter: a client of one server that writes continuously, one write at a time. No write
+ * may fail, and it must keep its original connection.
  */
 
 import assert from 'node:assert/strict';

@@ -1,7 +1,7 @@
 /**
- * Upgrade and downgrade of an ensemble of ours, one server after another on its own directories,
- * from each earlier release to this one and back, under load: what a server writes to disk and what
- * it says to other members is understood by the version before and by the version after (ADR 19).
+ * Tests a rolling upgrade from each earlier release to this one and back, under load and on the
+ * same directories. The previous and the next version must both understand a server's files and its
+ * messages to other members (ADR 19).
  */
 
 import assert from 'node:assert/strict';

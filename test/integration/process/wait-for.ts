@@ -1,4 +1,4 @@
-/** Waiting for a condition with a deadline: tests never sleep for luck. */
+/** Waits for a condition with a deadline, so that tests need no fixed sleeps. */
 
 import { runningMs } from './running-clock.ts';
 

@@ -1,7 +1,7 @@
 /**
- * What people ask of the tools around ZooKeeper and its peers, each wish by the threads in which it
- * stands, and the command that grants it. Members, backups and the disk's alarm have more tests of
- * their own: `tools-page`, `backup` and `peer/disk-room`.
+ * Tests features that users have requested from the tools of ZooKeeper and similar systems. Each
+ * case cites the discussion threads and runs the command that provides the feature. Members,
+ * backups and the disk alarm have more tests in `tools-page`, `backup` and `peer/disk-room`.
  */
 
 import assert from 'node:assert/strict';

@@ -1,4 +1,4 @@
-/** A steady writer, for tests that take away what it writes to. */
+/** A steady writer, for tests that stop the server it writes to. */
 
 import { isZooKeeperError, type ZooKeeperClient } from '@zabra/client';
 import { runningMs } from './running-clock.ts';

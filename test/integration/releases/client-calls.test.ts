@@ -1,7 +1,6 @@
 /**
- * The clients of earlier releases as the oracle: a call that succeeded there succeeds now, with the
- * same result and the same effect. The exceptions are calls that did something else than they
- * asked.
+ * Uses the clients of earlier releases as the oracle: a call that succeeded there must succeed now,
+ * with the same result and effect. The exceptions are calls that did not do what was requested.
  */
 
 import assert from 'node:assert/strict';

@@ -1,4 +1,4 @@
-/** All znodes that a server has, a line each, for the comparison of what two versions read. */
+/** Lists all znodes of a server, one per line, to compare what two versions read. */
 
 import type { ZooKeeperClient } from '@zabra/client';
 

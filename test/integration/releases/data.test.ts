@@ -1,6 +1,7 @@
 /**
- * Data directories of earlier releases, as kills and a power cut left them, open whole: the current
- * server has what the release itself found there, and so has the release after a rollback (ADR 29).
+ * Opens data directories that earlier releases left after kills and a power failure. The current
+ * server must find the same data as that release did, and so must that release after a rollback
+ * (ADR 29).
  */
 
 import assert from 'node:assert/strict';

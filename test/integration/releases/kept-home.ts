@@ -1,7 +1,7 @@
 /**
- * KeptHome: what a server of an earlier release has left, its configuration and its data, as an
- * archive beside what it said of its contents. Directory and ports stand in the configuration as
- * names, since each use has others.
+ * KeptHome: an archive of the configuration and data of a server of an earlier release, with the
+ * contents that this server reported. The configuration has placeholders for the directory and the
+ * ports, which differ on each use.
  */
 
 import { execFileSync } from 'node:child_process';

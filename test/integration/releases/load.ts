@@ -1,6 +1,6 @@
 /**
- * Everything that a server keeps, written by some clients at once while their servers are killed:
- * znodes of every kind, ACLs, multis, sessions with ephemerals.
+ * A workload of concurrent clients that writes every kind of persistent state while servers are
+ * killed: all kinds of znodes, ACLs, multis, and sessions with ephemerals.
  */
 
 import { connect, isZooKeeperError, type ZooKeeperClient } from '@zabra/client';

@@ -1,7 +1,7 @@
 /**
- * Records the data of a release: a server that stood alone, and a member of three, killed
- * again and again under load, with the half of an entry behind the last whole one. What each holds
- * is what the release itself says after a start on a copy.
+ * Records the data directories of a release: a standalone server and a member of three, each killed
+ * repeatedly under load, with a torn entry at the end of the log. The expected contents are what
+ * that release reports after starting on a copy.
  *
  * Usage: node test/dist/integration/releases/make-data.js zabra-0.2.0
  */

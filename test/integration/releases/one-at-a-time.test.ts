@@ -1,4 +1,4 @@
-/** On one machine a server of an earlier release and one of this exclude each other. */
+/** Checks that servers of an earlier release and of this one lock each other out on one machine. */
 
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,6 +1,6 @@
 /**
- * What a power cut leaves of a write that was under way: the first half of an entry behind the last
- * whole one (storage-and-config.md 3).
+ * Simulates a write torn by a power failure: appends the first half of an entry after the last
+ * complete one (storage-and-config.md 3).
  */
 
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';

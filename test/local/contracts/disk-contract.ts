@@ -1,8 +1,7 @@
 /**
- * What every disk keeps, whatever it is made of: one suite that the simulated disk and the file
- * disk both pass. It knows only the requests, completions and reads of `log/disk`; how a disk is
- * made, driven and thrown away is the affair of the caller. What survives a power cut is not here,
- * because only the simulation can cut the power; `sim-disk.test.ts` has it.
+ * The contract tests that both the simulated disk and the file disk must pass. They use only the
+ * requests, completions and reads of `log/disk`; the caller creates, drives and disposes of the
+ * disk. Power failures can only be simulated, so `sim-disk.test.ts` tests those.
  */
 
 import assert from 'node:assert/strict';

@@ -1,6 +1,6 @@
 /**
- * The file disk keeps the contract of a disk, on directories of its own below the system's
- * temporary one: with a log past the page cache, where that file system can, and without.
+ * Runs the disk contract on the file disk in temporary directories, both with a log that bypasses
+ * the page cache (if the file system supports it) and with one that does not.
  */
 
 import fs from 'node:fs';

@@ -1,6 +1,6 @@
 /**
- * The disk of rehearsals keeps the contract of a disk, over real directories of which nothing
- * changes whatever is asked of it.
+ * Runs the disk contract on the overlay disk of dry runs, which must never modify the real
+ * directories under it.
  */
 
 import assert from 'node:assert/strict';

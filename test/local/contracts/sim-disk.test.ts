@@ -1,4 +1,4 @@
-/** The simulated disk keeps the contract of a disk while nothing goes wrong with it. */
+/** Runs the disk contract on the simulated disk, without injected faults. */
 
 import { Prng } from '@zabra/protocol';
 import { SimClock } from '#server/sim/world/sim-clock.js';

@@ -1,7 +1,7 @@
 /**
- * A program written against the released packages goes on working. `golden/exports` has each name
- * that they exported, with the type that it had: the compiler refuses one that is gone or has
- * changed, and here the program runs. A new export is added there when it is released.
+ * Checks that programs written against the released packages still work. `golden/exports` lists
+ * each released export with its type: the compiler rejects a removed or changed one, and this test
+ * runs the program. Add a new export there when it is released.
  */
 
 import assert from 'node:assert/strict';

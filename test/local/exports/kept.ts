@@ -1,6 +1,6 @@
 /**
- * What a change of a type may not take from programs that were written against it. For the lists of
- * exports in `golden/exports`, which name today's types as the released declarations named theirs.
+ * Type-level checks for backward compatibility. The export lists in `golden/exports` use them to
+ * compare the current types with the released declarations.
  */
 
 /** Programs read values of the type: all that it had is there. */

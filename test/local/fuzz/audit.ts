@@ -1,6 +1,6 @@
 /**
- * Audit: whether a server at rest is what it must be: its state is what the transactions on its
- * disk say, and when the fuzzed clients are gone nothing of them is left.
+ * Audit: checks an idle server. Its state must match the transactions on its disk, and nothing may
+ * remain of the fuzzed clients after they have left.
  */
 
 import type { Bed } from './bed.ts';

@@ -1,8 +1,8 @@
 /**
- * Bed: the server that is fuzzed, as a whole machine and without sockets, alone or with the other
- * two of its ensemble, which are real servers as well. The bed is the driver of them all: a turn
- * is open while inputs come, and what the machines wrote is carried out when it closes. Disks and
- * links take a turn; time passes when it is told to.
+ * Bed: the fixture that runs the fuzzed server as a complete state machine without sockets, either
+ * standalone or with two other real servers. It drives all of them: inputs arrive during a turn,
+ * and the outputs are processed at its end. Disks and links take one turn, and time advances only
+ * on request.
  */
 
 import { PlainDisk } from '#server/log/plain-disk.test-kit.js';

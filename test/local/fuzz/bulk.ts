@@ -1,6 +1,6 @@
 /**
- * Requests as big as a frame may be, and a little bigger: one long field, or as many small ones as
- * there is room for, which is where memory is most easily multiplied.
+ * Requests at and just above the frame size limit, with one long field or as many small fields as
+ * fit. These are the most likely to amplify memory use.
  */
 
 import {

@@ -1,7 +1,6 @@
 /**
- * The coverage of a run: which kinds of messages met connections in which states, how often, and
- * what became of them. States are what the server's connection was seen to be in when the message
- * came, not what the run had in mind.
+ * The coverage of a run: how often each kind of message arrived in each connection state, and with
+ * what outcome. The state is the one observed on the server, not the one that the run intended.
  */
 
 export type Outcome = 'answered' | 'refused' | 'closed' | 'silent';

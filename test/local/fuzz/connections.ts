@@ -1,6 +1,6 @@
 /**
- * The fuzzed connections of a visit: they are made, judged, and in the end brought to rest, when
- * everything that was asked must be answered and what they hold must be within bounds.
+ * Creates and checks the fuzzed connections of a visit. At the end it lets them go idle; then every
+ * request must have been answered and their memory use must be within limits.
  */
 
 import type { Bed } from './bed.ts';

@@ -1,8 +1,8 @@
 /**
- * Conversation: what one client may hear for what it has said, judged from the bytes alone: replies
- * come in the order of the requests and to each at most one, nothing that cannot be decoded is
- * carried out, no session opens with a wrong password, and a connection whose client did nothing
- * wrong is not closed. From client-protocol.md 1, 2 and 6.
+ * Conversation: validates a server's replies to one client from the bytes alone. Replies are in
+ * request order, with at most one per request; no undecodable request is executed; no session opens
+ * with a wrong password; and a well-behaved client is not disconnected (client-protocol.md 1, 2 and
+ * 6).
  */
 
 import {

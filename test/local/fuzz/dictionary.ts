@@ -1,7 +1,7 @@
 /**
- * What the grammar makes its fields of: paths that meet each other, numbers at the edges of their
- * types, schemes and credentials that exist and that do not. Nothing here is a secret of the
- * healthy sessions or of the janitor, and no quota lies on their znodes.
+ * The field values that the grammar uses: overlapping paths, boundary numbers, and valid and
+ * invalid schemes and credentials. It has no credentials of the healthy sessions or the janitor,
+ * and sets no quota on their znodes.
  */
 
 import type { Prng } from '@zabra/protocol';

@@ -1,6 +1,6 @@
 /**
- * What a run must have met to be worth something: every kind of message in every state that its
- * servers have, and every operation of clients carried out at least once.
+ * The minimum coverage of a run: every kind of message in every state that its servers have, and
+ * every client operation executed at least once.
  */
 
 import { OpCode, opName } from '@zabra/protocol';

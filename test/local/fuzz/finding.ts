@@ -1,4 +1,4 @@
-/** Finding: something that a server must not do was seen; the message says what. */
+/** Finding: a violation that the fuzzer observed in a server. The message describes it. */
 
 export class Finding extends Error {}
 

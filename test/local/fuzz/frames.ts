@@ -1,4 +1,4 @@
-/** Frames of careful clients: what brings a connection into a state. */
+/** Well-formed frames that put a connection into a given state. */
 
 import {
   JuteWriter,

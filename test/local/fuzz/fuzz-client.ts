@@ -1,7 +1,7 @@
 /**
- * FuzzClient: a connection of a bed as the network and its client see it: bytes go in while the
- * server reads, at most one more read of a socket in the turn in which it stops, and what comes out
- * is split into frames. The client may stop to read.
+ * FuzzClient: simulates the network and client side of a fixture's connection. It delivers bytes
+ * while the server reads, plus at most one socket read in the turn in which the server pauses, and
+ * splits the output into frames. The client may stop reading.
  */
 
 import type { ClientConnection } from '#server/peer/clients/client-connection.js';

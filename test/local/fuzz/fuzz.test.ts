@@ -1,6 +1,6 @@
 /**
- * A short fuzz run of every kind of server and over sockets, and that a run repeats itself. The
- * long one, with a million inputs, is `npm run test:fuzz`.
+ * Runs a short fuzz test on every kind of server and over sockets, and checks that a run is
+ * reproducible. `npm run test:fuzz` is the long version, with a million inputs.
  */
 
 import assert from 'node:assert/strict';

@@ -1,7 +1,7 @@
 /**
- * The grammar: from a seed to the bytes of one message as a client would write it, well-formed in
- * its outline and often odd in its values. Requests come with the offsets of their lengths and
- * counts, which is where mutations hurt most.
+ * The grammar: generates one client message from a seed, with a valid structure and often unusual
+ * values. Each request comes with the offsets of its lengths and counts, where mutations are most
+ * effective.
  */
 
 import { JuteWriter, OpCode, type Prng } from '@zabra/protocol';

@@ -1,7 +1,7 @@
 /**
- * HealthyPair: a writer and a watcher with the public client on a real server, the one over a plain
- * connection, the other over TLS: each change is seen as an event, and read, before the next one is
- * made. They must notice nothing of what others send.
+ * HealthyPair: a writer and a watcher that use the public client on a real server, one over a plain
+ * connection and one over TLS. Each change must be seen as an event, and read, before the next is
+ * made. Other clients' input must not affect them.
  */
 
 import { connect, type TlsOptions, type ZooKeeperClient } from '@zabra/client';

@@ -1,7 +1,8 @@
 /**
- * The healthy sessions: a writer that alone changes the znodes below its root, and a watcher that
- * must see each change, in order, before it reads it. What they ask is drawn from a number, what
- * they must hear follows from what they asked, whatever else the server has to bear meanwhile.
+ * The healthy sessions: the only writer of the znodes under its root, and a watcher that must get
+ * an event for each change, in order, before reading it. Their requests are generated from a
+ * number, and the expected replies depend only on those requests, whatever else the server
+ * receives.
  */
 
 import {

@@ -1,8 +1,8 @@
 /**
- * What a client can make a server keep: connections that send as much as is taken from them while
- * nothing they ask is done. Counted here is the memory of the whole process, heap and buffers, so
- * that no buffer is forgotten: at most twice `jute.maxbuffer` for each connection, and the one read
- * that was under way when the server stopped to read.
+ * Tests how much memory a client can make a server retain, with connections that send as much as
+ * the server accepts while none of their requests completes. It measures the whole process, heap
+ * and buffers, so that no buffer is missed. The limit per connection is twice `jute.maxbuffer`,
+ * plus the read that was in progress when the server stopped reading.
  */
 
 import assert from 'node:assert/strict';

@@ -1,6 +1,6 @@
 /**
- * What a fuzz run is made of, as plain data: inputs, visits of a state, batches. A batch is drawn
- * from a seed, cut into pieces by the shrinker, and written to a file as a regression.
+ * The plain data of a fuzz run: inputs, visits to a state, and batches. A batch is generated from a
+ * seed, reduced by the shrinker, and saved to a file as a regression test.
  */
 
 import { brotliCompressSync, brotliDecompressSync, constants } from 'node:zlib';

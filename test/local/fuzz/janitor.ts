@@ -1,7 +1,7 @@
 /**
- * Janitor: the session that makes every batch begin alike: it creates the znodes that the grammar
- * counts on, and at the end removes whatever the fuzzed clients have left behind, as super user and
- * by the paths that the ledger knows.
+ * Janitor: the session that gives every batch the same initial state. It creates the znodes that
+ * the grammar expects. Afterwards, as the super user, it deletes what the fuzzed clients left,
+ * using the paths in the ledger.
  */
 
 import {

@@ -1,6 +1,6 @@
 /**
- * A lane as a process of its own: the child's side. Its order comes by message; a finding is shrunk
- * here before it is reported.
+ * The child side of a lane that runs in its own process. It receives its task in a message, and
+ * shrinks a finding before reporting it.
  */
 
 import { openSync, writeSync } from 'node:fs';

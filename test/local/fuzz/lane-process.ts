@@ -1,7 +1,7 @@
 /**
- * A lane as a process of its own: the parent's side. The child writes to a file in which batch it
- * is, and says by a message what has come out; one that ends without that has been killed by an
- * input, and is a finding as well.
+ * The parent side of a lane that runs in its own process. The child writes its current batch to a
+ * file and reports its result in a message. If it exits without a result, an input crashed it,
+ * which is also a finding.
  */
 
 import { fork } from 'node:child_process';

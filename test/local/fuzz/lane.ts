@@ -1,7 +1,7 @@
 /**
- * A lane: one server of one kind that lives through many batches. Its batches follow from its seed,
- * so that it repeats itself to the byte; the first finding ends it. From time to time its memory is
- * looked at.
+ * A lane runs many batches against one server of one kind and checks its memory periodically. The
+ * batches derive from its seed, so a lane is reproducible byte for byte. It stops at the first
+ * finding.
  */
 
 import { Prng } from '@zabra/protocol';

@@ -1,8 +1,7 @@
 /**
- * Ledger: what the state of a server must be, from nothing but the transactions that it has put on
- * its disk, applied to a tree of the plainest kind. The digest and the number of sessions that the
- * server shows are explained by it or they are findings. From storage-and-config.md 3.4 to 3.6 and
- * 7.
+ * Ledger: computes a server's expected state by applying the transactions on its disk to a minimal
+ * model of the tree. A digest or session count that does not match is a finding
+ * (storage-and-config.md 3.4 to 3.6 and 7).
  */
 
 import {

@@ -1,7 +1,7 @@
 /**
- * LinkNet: the connections between the servers of a bed: opened when one dials where another
- * listens, in order and without loss, until a server is isolated. What is written in one turn
- * arrives in the next.
+ * LinkNet: the simulated connections between the servers of a fixture. A connection opens when a
+ * server connects to an address on which another listens. Delivery is ordered and lossless until a
+ * server is isolated, and takes one turn.
  */
 
 import { isLinkKind, type LinkKind, type Listen, type Output } from '#server/peer/api/ready.js';

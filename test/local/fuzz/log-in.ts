@@ -1,6 +1,6 @@
 /**
- * How the sessions that belong to the test log in: by `auth`, and by SASL before that where the
- * server serves nobody else. The nonces of a bed are known, so the answer to a challenge is, too.
+ * Authenticates the test's own sessions with `auth`, preceded by SASL if the server requires it.
+ * The fixture's nonces are known, so the response to a challenge is known too.
  */
 
 import { base64, DigestResponse, JuteWriter, OpCode } from '@zabra/protocol';

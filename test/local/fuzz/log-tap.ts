@@ -1,7 +1,6 @@
 /**
- * LogTap: hears every transaction that a server has put on its disk, from the bytes of the log
- * itself and in their order; a record that was cut off again is taken back. Format from
- * storage-and-config.md 3.
+ * LogTap: reads every transaction that a server writes to disk, in order, from the bytes of the log
+ * (storage-and-config.md 3). A record that is later truncated is retracted.
  */
 
 import { zxidFromHex } from '@zabra/protocol';

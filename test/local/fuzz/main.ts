@@ -1,8 +1,8 @@
 /**
- * The fuzz run: `main.js [--seed S] [--count N] [--sockets N] [--server KIND [--until BATCH]]`.
- * Each kind of server is a process of its own with its share of the inputs, so that one that dies
- * is seen and named, and so that what they leave behind stays apart; then some of the inputs go
- * over real sockets. Ends with "N passed, N failed".
+ * The fuzzer: `main.js [--seed S] [--count N] [--sockets N] [--server KIND [--until BATCH]]`. Each
+ * kind of server runs its share of the inputs in a separate process, which identifies a crash and
+ * keeps the servers isolated. Some inputs are then sent over real sockets. The last line is "N
+ * passed, N failed".
  */
 
 import { availableParallelism } from 'node:os';

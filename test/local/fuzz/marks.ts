@@ -1,6 +1,6 @@
 /**
- * Fills a message in: where its marks stand for a session and its password, those of a session that
- * fuzzed clients have got take their places.
+ * Replaces the session and password placeholders in a message with those of a session that a fuzzed
+ * client opened.
  */
 
 import { sessionPassword } from '@zabra/protocol';

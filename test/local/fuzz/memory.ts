@@ -1,8 +1,8 @@
 /**
- * Memory of a run: samples taken when nothing is going on and the collector has run, and whether
- * they rise. What the disk in memory holds is not the server's and is left out. A big transaction
- * stays among the last few hundred that a server keeps for its learners, so single samples say
- * little: compared are the least of the earlier and the least of the later ones.
+ * Detects memory growth from samples taken while the server is idle, after garbage collection. The
+ * contents of the in-memory disk are excluded. Single samples are noisy, because a large
+ * transaction stays among the last few hundred that a server keeps for its learners. So the minimum
+ * of the earlier samples is compared with that of the later ones.
  */
 
 import { setFlagsFromString } from 'node:v8';

@@ -1,7 +1,6 @@
 /**
- * Mutations of a message: its lengths and counts lie, bytes flip, parts are cut out, repeated,
- * filled in or exchanged with those of another message, and the frame's length follows or stays
- * as it was.
+ * Mutates a message: falsifies lengths and counts, flips bytes, and deletes, repeats, fills or
+ * swaps parts with another message. The frame length is either updated or left unchanged.
  */
 
 import type { Prng } from '@zabra/protocol';

@@ -1,7 +1,7 @@
 /**
- * Rules that keep clients apart from each other and from the server's memory, and how to break
- * them: each is one place in the compiled code and what stands there instead. A fuzz run that does
- * not notice has gone blind.
+ * Mutations that break the rules that isolate clients from each other and protect the server's
+ * memory. Each is one location in the compiled code and its replacement. The fuzzer must detect all
+ * of them.
  */
 
 export interface Edit {

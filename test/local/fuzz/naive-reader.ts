@@ -1,7 +1,7 @@
 /**
- * A reader of requests that knows nothing of how the server reads them: it walks over the fields
- * of a schema with plain arithmetic and says whether they are there. What it finds undecodable must
- * not be carried out; what it finds decodable may still be refused.
+ * A request parser that is independent of the server's. It walks a schema's fields with plain
+ * arithmetic and reports whether they are present. The server must not execute a request that it
+ * finds undecodable, and may still reject one that it finds decodable.
  */
 
 import { isKeeperOp, OpCode } from '@zabra/protocol';

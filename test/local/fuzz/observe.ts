@@ -1,6 +1,4 @@
-/**
- * In which state a connection is, as the server has it: what a message that comes now will meet.
- */
+/** Reads the server's current state of a connection, in which the next message will arrive. */
 
 import type { ClientConnection } from '#server/peer/clients/client-connection.js';
 import type { FuzzClient } from './fuzz-client.ts';

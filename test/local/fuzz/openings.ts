@@ -1,7 +1,7 @@
 /**
- * Messages that are no requests: ConnectRequests good and bad, four-letter words, and what comes
- * to a port by mistake: TLS, HTTP, rubbish, a length with nothing behind it. In a ConnectRequest
- * marks stand for the session and password that are only known when it is sent.
+ * Messages other than requests: valid and invalid ConnectRequests, four-letter words, and traffic
+ * that reaches a port by mistake (TLS, HTTP, garbage, a length without a body). A ConnectRequest
+ * has placeholders for the session and password, which are known only when it is sent.
  */
 
 import { JuteWriter, PASSWORD_BYTES, type Prng } from '@zabra/protocol';

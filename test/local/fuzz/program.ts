@@ -1,7 +1,7 @@
 /**
- * From a seed to a batch: visits of states that the kind of server has, inputs drawn by the grammar
- * for each of them, most of them mutated, and how they arrive. It knows nothing of the server that
- * will get them, so that the same seed gives the same batch whatever happens.
+ * Generates a batch from a seed: visits to the states of a kind of server, inputs from the grammar
+ * for each (mostly mutated), and how they are delivered. It does not depend on the running server,
+ * so a seed always gives the same batch.
  */
 
 import { JUTE_MAXBUFFER_DEFAULT, opName, Prng } from '@zabra/protocol';

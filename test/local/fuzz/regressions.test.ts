@@ -1,6 +1,6 @@
 /**
- * What once brought a server down, or to a standstill, does not any more: each file of
- * `regressions` is run against a new server of its kind.
+ * Runs each file in `regressions`, an input that once crashed or hung a server, against a new
+ * server of its kind.
  */
 
 import assert from 'node:assert/strict';

@@ -1,6 +1,6 @@
 /**
- * What a fuzz run prints: what each server bore, which messages met which states and what became
- * of them, and of a failure what repeats it.
+ * Prints the results of a fuzz run: each server's load, the outcomes by message kind and state, and
+ * how to reproduce a failure.
  */
 
 import { type Cells, OUTCOMES } from './cells.ts';

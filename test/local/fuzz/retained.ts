@@ -1,6 +1,6 @@
 /**
- * What a server holds of one connection's input, counted from its buffers: a frame that is still
- * coming in, requests that wait, replies that wait for their turn, and who it says it is.
+ * Measures, from its buffers, what a server retains for one connection: a partial frame, queued
+ * requests, queued replies and the client's identities.
  */
 
 import type { ClientConnection } from '#server/peer/clients/client-connection.js';

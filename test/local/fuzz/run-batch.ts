@@ -1,7 +1,7 @@
 /**
- * A server under test with its healthy sessions, and how a batch is run against it: connections are
- * brought into the state of the visit, inputs arrive cut and merged, the healthy sessions do their
- * work in between, and at the end of each visit and batch everything must be as it should be.
+ * Runs a batch against a server with its healthy sessions. It puts connections into the state of
+ * each visit, delivers the inputs split and merged, and runs the healthy sessions in between. All
+ * invariants are checked after each visit and each batch.
  */
 
 import { Audit } from './audit.ts';

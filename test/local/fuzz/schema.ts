@@ -1,7 +1,7 @@
 /**
- * The records of client requests as lists of fields, from the protocol's own tables: from these the
- * grammar writes them, and the naive reader judges what came out of the mutations. An operation
- * that is added to the tables is fuzzed from then on.
+ * Client request records as lists of fields, derived from the protocol's tables. The grammar uses
+ * them to write requests, and the naive reader to validate mutated ones. An operation that is added
+ * to the tables is fuzzed automatically.
  */
 
 import {

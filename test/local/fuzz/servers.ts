@@ -1,6 +1,6 @@
 /**
- * The servers that are fuzzed: how each is configured, alone or as a member of an ensemble of
- * three, and which part of the inputs it gets.
+ * The fuzzed servers: the configuration of each, standalone or in an ensemble of three, and its
+ * share of the inputs.
  */
 
 import { NO_SCHEMES } from '#server/ops/auth.js';

@@ -1,6 +1,6 @@
 /**
- * From batches that fail to the shortest ones that still fail alike: first batches are left out,
- * then inputs, then what is odd about their arrival, then bytes.
+ * Shrinks failing batches to the shortest ones that fail in the same way. It removes batches first,
+ * then inputs, then irregularities of delivery, then bytes.
  */
 
 import { shrinkList } from '../../integration/differential/shrink.ts';

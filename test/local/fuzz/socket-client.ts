@@ -1,6 +1,6 @@
 /**
- * SocketClient: a fuzzed connection to a real server, plain or over TLS. It writes what it is told
- * in the pieces that it is told, and its conversation judges what comes back.
+ * SocketClient: a fuzzed plain or TLS connection to a real server. It writes its input in the given
+ * chunks, and its `Conversation` validates the replies.
  */
 
 import { connect as connectPlain, type Socket } from 'node:net';

@@ -1,7 +1,7 @@
 /**
- * The same inputs over real sockets: several connections at a time to a server process, plain and
- * over TLS, a healthy pair beside them, and the memory of the process watched. States are those
- * that a client can bring about by itself.
+ * Sends the same inputs over real sockets: several concurrent plain and TLS connections to a server
+ * process, alongside a healthy pair, while the process's memory is monitored. It covers only the
+ * states that a client can reach by itself.
  */
 
 import { Prng } from '@zabra/protocol';

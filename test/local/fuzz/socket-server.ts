@@ -1,6 +1,6 @@
 /**
- * A server process as the fuzz run over sockets wants it: a plain port that takes TLS as well, a
- * port for TLS alone, and its memory to be asked for.
+ * The server process for fuzzing over sockets. It has a plain port that also accepts TLS and a
+ * TLS-only port, and its memory use can be queried.
  */
 
 import { execFileSync } from 'node:child_process';

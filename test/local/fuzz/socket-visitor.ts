@@ -1,6 +1,6 @@
 /**
- * SocketVisitor: carries out the visits of batches on connections to a real server, one connection
- * after another. What the server does not owe is not waited for; what it owes comes in time or is a
+ * SocketVisitor: runs the visits of batches on a real server, one connection at a time. It waits
+ * only for responses that the server is required to send; one that does not arrive in time is a
  * finding.
  */
 

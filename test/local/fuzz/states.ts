@@ -1,6 +1,6 @@
 /**
- * How a connection comes into each of the states, by what careful clients do, and which servers
- * have it. Nothing that is sent here counts as an input.
+ * How a well-behaved client puts a connection into each state, and which servers have that state.
+ * These messages do not count as fuzz inputs.
  */
 
 import { type JuteWriter, OpCode, writeAuthPacket } from '@zabra/protocol';

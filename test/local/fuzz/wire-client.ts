@@ -1,7 +1,7 @@
 /**
- * WireClient: a careful client of a bed, for those that must know what they said: it writes whole
- * frames, keeps its session over connections, and gives each reply to whoever asked. A reply out of
- * order or a connection that ends is a finding unless it was announced.
+ * WireClient: a well-behaved client of the fixture, for callers that need the reply to each
+ * request. It writes whole frames and keeps its session across connections. An out-of-order reply
+ * or an unexpected disconnect is a finding.
  */
 
 import {

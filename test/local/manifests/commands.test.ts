@@ -1,4 +1,4 @@
-/** What containers run exists: each option in a manifest is one that the command knows. */
+/** Checks that every command and option that the manifests' containers use exists. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';

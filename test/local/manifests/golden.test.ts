@@ -1,6 +1,6 @@
 /**
- * The golden files are of the present manifests and chart. Rendering them anew needs kustomize and
- * helm: `npm run test:interop` does, and writes them with ZABRA_REWRITE=1.
+ * Checks that the golden files match the current manifests and chart. Rendering needs kustomize and
+ * helm, so `npm run test:interop` does it, and rewrites the files with ZABRA_REWRITE=1.
  */
 
 import assert from 'node:assert/strict';

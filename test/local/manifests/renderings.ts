@@ -1,7 +1,7 @@
 /**
- * What is rendered from the manifests and from the chart, by which command, and where the result is
- * kept: the golden files that are judged. A golden file begins with a hash of what it was rendered
- * from, so that one that is out of date is noticed without the programs that render.
+ * The renderings of the manifests and the chart: the command for each, and its golden file. A
+ * golden file starts with a hash of its inputs, so a stale one is detected without the rendering
+ * tools.
  */
 
 import { createHash } from 'node:crypto';

@@ -1,7 +1,6 @@
 /**
- * Every manifest has the fields that Kubernetes' own schemas have, required ones and no others,
- * with values of their types. The models are types, so the compiler judges: an object literal with
- * an unknown field does not compile.
+ * Validates every manifest against Kubernetes' schemas: required fields, no unknown fields, and
+ * correct types. The schemas are TypeScript types, so the compiler performs the check.
  */
 
 import assert from 'node:assert/strict';

@@ -1,6 +1,6 @@
 /**
- * What the manifests tell a server is what a server understands: every zoo.cfg in them starts one
- * without a warning, and the alerts ask for metrics that there are.
+ * Checks that every zoo.cfg in the manifests starts a server without a warning, and that the alerts
+ * use metrics that exist.
  */
 
 import assert from 'node:assert/strict';

@@ -1,6 +1,6 @@
 /**
- * What no schema knows: that selectors meet labels, ports have names that exist, every set has its
- * headless service and budget, and pods of production keep to the restricted standard.
+ * Checks what the schemas cannot: selectors match labels, named ports exist, every StatefulSet has
+ * a headless service and a disruption budget, and production pods meet the restricted standard.
  */
 
 import assert from 'node:assert/strict';

@@ -1,6 +1,6 @@
 /**
- * Runs the scripts of this folder and compares what they see with what is written below each verb.
- * `ZABRA_REWRITE=1` writes it anew; the review then reads the difference.
+ * Runs the scripts in this directory and compares the results with the expected output under each
+ * command. `ZABRA_REWRITE=1` regenerates that output; review the diff.
  */
 
 import assert from 'node:assert/strict';

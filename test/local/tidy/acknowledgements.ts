@@ -1,7 +1,7 @@
 /**
- * Persist before you speak, as far as a text shows it: a learner's acknowledgements are written in
- * places of their own, and those are entered from completion handlers of the disk alone. The one
- * exception promises nothing new: ACKEPOCH with -1, of an epoch that is on disk since long.
+ * A static check of the rule "persist before acknowledging". A learner sends acknowledgements only
+ * from dedicated places, which only disk completion handlers may call. The one exception makes no
+ * new promise: ACKEPOCH with -1, for an epoch that is already on disk.
  */
 
 import { lineAt, type Source } from './sources.ts';

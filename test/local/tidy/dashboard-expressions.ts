@@ -1,4 +1,4 @@
-/** The expressions of a Grafana dashboard, or of a file of alert rules, as they stand there. */
+/** Extracts the expressions, verbatim, from a Grafana dashboard or a file of alert rules. */
 
 import { readFileSync } from 'node:fs';
 import { ROOT } from './generated-table.ts';

@@ -1,4 +1,4 @@
-/** Every expression of the dashboard and of the alert rules names metrics that there are. */
+/** Checks that the dashboard and the alert rules use only metrics that exist. */
 
 import assert from 'node:assert/strict';
 import { it } from 'node:test';

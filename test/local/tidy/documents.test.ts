@@ -1,6 +1,6 @@
 /**
- * Documents have the tables of the registries that they describe. With ZABRA_REWRITE=1 the tables
- * are written anew.
+ * Checks that tables in the documents match the registries that they describe. ZABRA_REWRITE=1
+ * regenerates them.
  */
 
 import assert from 'node:assert/strict';

@@ -1,4 +1,4 @@
-/** The driver that ARCHITECTURE.md gives to readers runs, and prints what stands below it. */
+/** Checks that the sample driver in ARCHITECTURE.md runs and prints the output shown after it. */
 
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';

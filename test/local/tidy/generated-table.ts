@@ -1,5 +1,5 @@
 /**
- * Tables of documents that are written from the code, between two markers:
+ * Tables in documents that are generated from the code, between two markers:
  *
  *   <!-- table: NAME -->
  *   | ... |

@@ -1,6 +1,6 @@
 /**
- * The files of the repository as the rules of `tidy.test.ts` see them: every text file that people
- * write, none that a tool writes. Paths are relative to the root, with forward slashes.
+ * Lists the files that `tidy.test.ts` checks: every text file in the repository that is not
+ * generated. Paths are relative to the root, with forward slashes.
  */
 
 import { readdirSync, readFileSync } from 'node:fs';

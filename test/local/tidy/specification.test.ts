@@ -1,4 +1,4 @@
-/** Chapters of the specification that comments and pages cite are there. */
+/** Checks that the specification chapters cited in comments and documents exist. */
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';

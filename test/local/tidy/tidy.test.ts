@@ -1,7 +1,7 @@
 /**
- * Style as a test: what the compiler and the linter cannot see. Lengths of files and functions,
- * the number of imports and the ambient sources of nondeterminism are the linter's affair; see
- * STYLE.md for the rules and their reasons.
+ * Checks the style rules that the compiler and the linter cannot. The linter covers file and
+ * function length, the number of imports, and global sources of nondeterminism. STYLE.md has the
+ * rules and their reasons.
  */
 
 import assert from 'node:assert/strict';

@@ -1,6 +1,7 @@
 /**
- * Words that have no place in the repository: unfinished business, paths of one machine, and talk
- * of how the text came about. Some names are kept as digests, so that this file may hold itself.
+ * Finds text that is banned from the repository: markers of unfinished work, machine-specific
+ * paths, and remarks on how the text was written. Some names are stored as digests, so that this
+ * file passes its own check.
  */
 
 import { createHash } from 'node:crypto';

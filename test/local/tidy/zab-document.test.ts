@@ -1,4 +1,4 @@
-/** The tests that docs/zab.md names against the bugs of others are there, word for word. */
+/** Checks that the tests that docs/zab.md cites for other implementations' bugs exist by name. */
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';

@@ -1,4 +1,7 @@
-/** The archive against its model. `ZABRA_SEEDS` sets the number of seeds; the night runs 500. */
+/**
+ * Tests the archive against its model. `ZABRA_SEEDS` sets the number of seeds; the nightly run uses
+ * 500.
+ */
 
 import assert from 'node:assert/strict';
 import { it } from 'node:test';

@@ -1,6 +1,6 @@
 /**
- * Imports an export of 1 GB and one of a tenth of that into a real server, for the night: memory
- * stays below 300 MiB, and time grows no faster than the size. Ends with "N passed, N failed".
+ * A nightly test that imports exports of 1 GB and 100 MB into a real server. Memory must stay below
+ * 300 MiB, and time must grow at most linearly with size. The last line is "N passed, N failed".
  */
 
 import assert from 'node:assert/strict';

@@ -1,7 +1,6 @@
 /**
- * The fuzz run finds what it is there to find: each rule of `fuzz/mutations.ts` is broken in a copy
- * of the build, and a short run must object. The code that ships is not touched and knows nothing
- * of it.
+ * Tests the fuzzer: each mutation in `fuzz/mutations.ts` is applied to a copy of the build, and a
+ * short run must detect it. The shipped code is not modified and has no hooks for this.
  */
 
 import assert from 'node:assert/strict';

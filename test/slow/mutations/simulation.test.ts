@@ -1,7 +1,6 @@
 /**
- * The simulation finds what it is there to find: each rule of `mutations.test-kit` is broken in a
- * copy of the build, and some seed must object. The copy lives in a temporary directory; the code
- * that ships is not touched and knows nothing of it.
+ * Tests the simulation: each mutation in `mutations.test-kit` is applied to a temporary copy of the
+ * build, and some seed must detect it. The shipped code is not modified and has no hooks for this.
  */
 
 import assert from 'node:assert/strict';

@@ -1,4 +1,4 @@
-/** Locks as they are often written, each with a mistake that the drill must find. */
+/** Locks with common implementation mistakes, each of which the simulation must detect. */
 
 import type { LockWork, ZooKeeperClient } from '@zabra/client';
 import { acquireLock, ensurePath } from '@zabra/client';

@@ -1,7 +1,7 @@
 /**
- * One case of the contract: a scenario in which one request of the subject meets one event. It runs
- * under a chroot and with an ACL, then once more undisturbed on the same path. In the end no
- * ephemeral, watch, timer or listener may be left.
+ * One case of the contract: a scenario in which one event is injected into one request of the
+ * client under test. It runs under a chroot and with an ACL, then again without faults on the same
+ * path. No ephemeral, watch, timer or listener may remain.
  */
 
 import assert from 'node:assert/strict';

@@ -1,4 +1,4 @@
-/** The events of the recipes' contract (docs/client.md). Each strikes one request of a recipe. */
+/** The events of the recipes' contract (docs/client.md). Each is injected into one request. */
 
 import { deleteRecursive, ensurePath, type ZooKeeperError } from '@zabra/client';
 import type { Request } from '@zabra/client/session';

@@ -1,6 +1,6 @@
 /**
- * One use of each recipe by a subject, which the events strike, beside a peer that they spare. Each
- * scenario asserts the recipe's safety, and resolves only if the peer makes progress.
+ * One scenario per recipe, with a client under test that receives the events and a peer that does
+ * not. Each scenario asserts the recipe's safety, and resolves only if the peer makes progress.
  */
 
 import assert from 'node:assert/strict';

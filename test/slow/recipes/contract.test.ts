@@ -1,6 +1,6 @@
 /**
- * Every recipe against every event of the contract, before and after each of its requests, in
- * simulated time. Without ZABRA_NIGHT each event strikes only every fifth request.
+ * Tests every recipe against every event of the contract, before and after each of its requests, in
+ * simulated time. Without ZABRA_NIGHT, each event is injected into only every fifth request.
  */
 
 import assert from 'node:assert/strict';

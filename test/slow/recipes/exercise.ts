@@ -1,4 +1,4 @@
-/** Exercise: what programs do with one recipe, again and again, and what must be true of it. */
+/** Exercise: a repeated workload for one recipe, with its invariants. */
 
 import type { User } from './recipe-world.ts';
 

@@ -1,4 +1,4 @@
-/** Some of the exercises for each seed; five seeds in a row have all of them. */
+/** Selects the exercises for a seed. Five consecutive seeds cover all of them. */
 
 import type { Exercise } from './exercise.ts';
 import { allHolds } from './holds.ts';

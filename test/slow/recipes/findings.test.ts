@@ -1,6 +1,6 @@
 /**
- * Faults that the recipes once had, in simulated time. R2 and the part of R8 about Apache 3.8 are
- * in test/integration/interop, R5's load is in test/integration/process, and R16 is beside
+ * Regression tests for past bugs in the recipes, in simulated time. R2 and the Apache 3.8 part of
+ * R8 are in test/integration/interop, R5's load is in test/integration/process, and R16 is next to
  * `zabra/testing`.
  */
 

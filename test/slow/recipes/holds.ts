@@ -1,6 +1,6 @@
 /**
- * What one has and others do not, or only so many at once: nobody has it while another still
- * believes to have it, and tokens grow.
+ * Exercises for recipes that admit one holder or a limited number. No client may acquire while that
+ * would conflict with another that still considers itself a holder, and tokens must increase.
  */
 
 import {

@@ -1,6 +1,6 @@
 /**
- * Programs that use recipes while servers die, hosts are cut off and connections break. Each recipe
- * keeps what it promises, and when the trouble is over everybody gets on.
+ * Runs programs that use recipes while servers crash, hosts are partitioned and connections break.
+ * Each recipe must keep its guarantees, and all programs must make progress once the faults stop.
  */
 
 import assert from 'node:assert/strict';

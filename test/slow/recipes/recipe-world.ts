@@ -1,7 +1,7 @@
 /**
- * RecipeWorld: the client of this package, promises and all, in simulated time against simulated
- * servers. What recipes ask of timers and clocks is the simulation's while it runs; between two of
- * its steps every promise that can go on does.
+ * RecipeWorld: runs the real client, including its promises, in simulated time against simulated
+ * servers. The simulation supplies the recipes' timers and clocks, and all runnable promise
+ * callbacks run between two steps.
  */
 
 import crypto, { type UUID } from 'node:crypto';

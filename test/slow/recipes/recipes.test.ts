@@ -1,4 +1,4 @@
-/** A few seeds of the recipes in simulated time; and mistakes in locks, which must be found. */
+/** Runs a few seeds of the recipes in simulated time, and checks that faulty locks are detected. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';

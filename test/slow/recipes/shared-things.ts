@@ -1,4 +1,4 @@
-/** What all see and change: a queue, a number, a group, a value. */
+/** Exercises for recipes with shared state: a queue, a counter, a group and a value. */
 
 import {
   count,

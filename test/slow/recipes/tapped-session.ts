@@ -1,4 +1,6 @@
-/** A client's session that lets a test see and disturb each request, and counts state listeners. */
+/**
+ * A client session that lets a test inspect and disrupt each request, and counts state listeners.
+ */
 
 import type { StateListener } from '@zabra/client';
 import type { Request } from '@zabra/client/session';

@@ -1,7 +1,6 @@
 /**
- * Whether this build writes the same bytes as that of another commit: for each seed of the
- * simulation, all that goes to each connection and to each file. So a change that only moves code
- * can be told from one that changes what it does.
+ * Checks that this build writes the same bytes as that of another commit, to every connection and
+ * file, for each simulation seed. This distinguishes a refactoring from a change in behavior.
  *
  *   npm run test:bytes -- COMMIT [--seed S] [--count N]
  */

@@ -1,10 +1,10 @@
 /**
- * What the simulated ensembles of one build write: to each connection and to each file, in order
- * and without times. A line for each seed, its number and a hash, or how the run failed.
+ * Hashes what one build's simulated ensembles write to each connection and file, in order and
+ * without times. Prints one line per seed, with its number and the hash or the failure.
  *
  *   written.js DIST PLANS FIRST-SEED COUNT
  *
- * The plans are those of the build at PLANS, the older one. What it does not know yet is off.
+ * The plans come from the older build, at PLANS. Features that it lacks are disabled.
  */
 
 import { createHash, type Hash } from 'node:crypto';

@@ -1,6 +1,5 @@
-# A laboratory of containers for test/system/image: podman with storage, networks and settings of
-# its own,
-# and the words of its checks. Sourced.
+# The container lab for test/system/image: podman with its own storage, networks and settings, and
+# the assertion helpers. Source this file.
 
 PASSED=0
 FAILED=0

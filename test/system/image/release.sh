@@ -1,10 +1,9 @@
 #!/usr/bin/env bash
-# A release as it would be handed out: made by scripts/release.sh from a clean copy of this
-# checkout, with the network cut off once the inputs are there, then used: the npm packages in an
-# empty folder, the OCI archives by podman, that for arm64 under emulation. Needs what
-# test/system/image/run.sh needs, and Debian's git, qemu-user-static and arch-test, which it
-# installs. Ends
-# with "N passed, N failed".
+# Tests a release as it would be distributed. scripts/release.sh builds it from a clean copy of this
+# checkout, with the network disabled once the inputs are downloaded. The npm packages are then used
+# in an empty directory, and the OCI archives with podman (arm64 under emulation). Has the
+# requirements of test/system/image/run.sh, and installs Debian's git, qemu-user-static and
+# arch-test. The last line is "N passed, N failed".
 set -uo pipefail
 cd "$(dirname "$0")/../../.."
 # shellcheck source=test/system/image/lab.sh

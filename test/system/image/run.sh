@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# The image as a cluster would run it: built from this checkout, then the steps of the Kubernetes
-# tutorial that happen inside pods, by podman on this machine; a root file system that is read-only,
-# another user, a limit of memory; ten thousand probes. `restart` below stands in for the kubelet.
-# Runs as root, installs podman and what it needs where it is missing, leaves nothing running. Ends
-# with "N passed, N failed".
+# Builds the image from this checkout and runs it with podman as a cluster would. Covers the steps
+# of the Kubernetes tutorial that run inside pods, a read-only root file system, another user, a
+# memory limit and ten thousand probes. `restart` below simulates the kubelet. Runs as root,
+# installs podman and its dependencies if they are missing, and leaves nothing running. The last
+# line is "N passed, N failed".
 set -uo pipefail
 cd "$(dirname "$0")/../../.."
 golden=test/golden/kubernetes

@@ -1,6 +1,6 @@
 /**
- * Bed: what every part of the run uses: the shell, the transcript, the volumes that stand ready for
- * claims, and the manifests as this cluster takes them.
+ * Bed: the fixture that all parts of the run share: the shell, the transcript, the volumes
+ * provisioned for claims, and the manifests adapted to this cluster.
  */
 
 import { mkdirSync, writeFileSync } from 'node:fs';

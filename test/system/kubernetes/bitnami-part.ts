@@ -1,4 +1,4 @@
-/** A release with Bitnami's names and volumes: to our chart and back, and then to our image. */
+/** Migrates a release with Bitnami's names and volumes to our chart and back, then to our image. */
 
 import { join } from 'node:path';
 import { CACHE, ROOT } from '../../integration/process/server-process.ts';

@@ -1,10 +1,10 @@
-# A cluster of four nodes on this machine, for test/system/kubernetes: control plane, registry, name
-# service, and for each node a containerd and a kubelet with mounts of their own. All of it hangs on
-# one bridge that leads nowhere else. Sourced after test/system/image/lab.sh, whose LAB is where
-# everything is kept. cluster_up expects its own network and mount namespaces.
+# A four-node cluster on this machine, for test/system/kubernetes: a control plane, a registry, DNS,
+# and for each node a containerd and a kubelet with their own mounts. All are attached to one
+# isolated bridge. Source this file after test/system/image/lab.sh, whose LAB directory holds all
+# state. cluster_up expects its own network and mount namespaces.
 #
-# Every process is born in the control group GROUP, containers in those of their nodes; so what has
-# to be ended is known by its id, whatever became of its parent.
+# Every process starts in the control group GROUP, and containers in the groups of their nodes, so
+# the IDs of the processes to stop are known even if their parents have exited.
 
 BRIDGE=cni0
 ADDRESS=10.244.0.1

@@ -1,7 +1,6 @@
 /**
- * Commands as somebody types them: each goes to a shell, in a folder where the paths of the
- * tutorial lead to the laboratory's files. All have a deadline. A watch goes on until it is
- * stopped, as by Ctrl-C.
+ * Runs commands as a user would type them: in a shell, with a deadline, in a directory where the
+ * tutorial's paths resolve to the lab's files. A watch runs until it is stopped, as with Ctrl-C.
  */
 
 import { type ChildProcess, spawn } from 'node:child_process';

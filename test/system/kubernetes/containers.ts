@@ -1,4 +1,4 @@
-/** Container: the processes of a pod as this machine's kernel tells of them. */
+/** Container: the processes of a pod, as the host's kernel reports them. */
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

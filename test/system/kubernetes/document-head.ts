@@ -1,4 +1,4 @@
-/** The beginning of docs/kubernetes-tutorial-run.md: what ran, on what, when, with what outcome. */
+/** The introduction of docs/kubernetes-tutorial-run.md: what ran, where, when, and the outcome. */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,7 +1,7 @@
 /**
- * FirstAnswers: when the server at each new address of a pod first answered `ruok`, and when its
- * container was started, by this machine's clocks. Addresses are known from the leases of the
- * nodes, so before the API server knows them.
+ * FirstAnswers: records, by the host's clocks, when the server at each new pod address first
+ * answered `ruok` and when its container started. Addresses come from the nodes' leases, so they
+ * are known before the API server has them.
  */
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';

@@ -1,8 +1,8 @@
 /**
- * What writes while the tutorial takes servers away: a client that makes twenty znodes a second and
- * remembers which were acknowledged, and another one that only lives, with an ephemeral. Both have
- * sessions of ten seconds. A process of its own, because it resolves names as pods do; it answers
- * the one who started it, `load.ts`.
+ * The workload that runs while the tutorial stops servers. One client creates twenty znodes per
+ * second and records which were acknowledged; another only holds an ephemeral. Both have ten-second
+ * sessions. It is a separate process, controlled by `load.ts`, because it resolves names as pods
+ * do.
  */
 
 import assert from 'node:assert/strict';

@@ -1,4 +1,6 @@
-/** Load: the process of `load-process.ts`, in a mount of its own where names are the cluster's. */
+/**
+ * Load: runs `load-process.ts` in its own mount namespace, where it resolves the cluster's names.
+ */
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { writeFileSync } from 'node:fs';

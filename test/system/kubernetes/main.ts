@@ -1,10 +1,10 @@
 /**
- * The tutorial and what goes beyond it, on the cluster that run.sh has started:
+ * Runs the tutorial and further scenarios on the cluster that run.sh started:
  *
  *   main.js LAB [PART...]
  *
- * Runs all parts unless some are named. Writes the transcript to transcript.md in LAB.
- * Ends with "N passed, N failed".
+ * Runs all parts unless some are named. Writes the transcript to transcript.md in LAB. The last
+ * line is "N passed, N failed".
  */
 
 import { writeFileSync } from 'node:fs';

@@ -1,8 +1,8 @@
 /**
- * The cluster's name service: `names.js LAB` answers over UDP on the bridge what CoreDNS would,
- * for addresses of version 4. A service has its cluster address; a headless one those of its pods
- * that are published, that is the ready ones unless it says otherwise, and each of these pods has a
- * name. Everything else is not there. Services and endpoints are asked for often, not watched.
+ * The cluster's DNS server: `names.js LAB` answers IPv4 queries over UDP on the bridge, as CoreDNS
+ * would. A service resolves to its cluster address. A headless service resolves to its published
+ * pods (by default, the ready ones), each of which also has a name. No other names exist. Services
+ * and endpoints are polled, not watched.
  */
 
 import { createSocket } from 'node:dgram';

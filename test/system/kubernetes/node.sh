@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# One node of cluster.sh: a containerd and a kubelet that see mounts of their own, so that four of
-# them can use the same paths. Becomes the kubelet. Run below "unshare --mount":
+# One node of cluster.sh: a containerd and a kubelet with private mounts, so that four nodes can use
+# the same paths. The script execs the kubelet. Run it under "unshare --mount":
 #
 #   node.sh NUMBER LAB ADDRESS BRIDGE REGISTRY GROUP FOLDERS
 set -euo pipefail

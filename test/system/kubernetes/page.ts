@@ -1,6 +1,6 @@
 /**
- * Page: the commands of docs/kubernetes-tutorial.md. The run may only give commands that stand
- * there, and must give all of them, so that the page and what is tried cannot part.
+ * Page: the commands in docs/kubernetes-tutorial.md. The run must execute all of them and no
+ * others, so that the page and the test cannot diverge.
  */
 
 import { ManualPage } from '../manual/manual-page.ts';

@@ -1,6 +1,6 @@
 /**
- * Pods as the API server tells of them: a watch that keeps every change with the time at which it
- * came, so that what happened between two looks is known as well.
+ * Watches pods through the API server and records every change with its arrival time, so that
+ * changes between two checks are not missed.
  */
 
 import { waitFor } from '../../integration/process/wait-for.ts';

@@ -1,6 +1,6 @@
 /**
- * The manifests for production: all pods at once, an update under load, and a set that grows to
- * five and shrinks to three as docs/kubernetes.md says.
+ * Tests the production manifests: starting all pods at once, an update under load, and scaling to
+ * five and back to three as described in docs/kubernetes.md.
  */
 
 import { readFileSync } from 'node:fs';

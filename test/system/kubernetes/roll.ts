@@ -1,4 +1,4 @@
-/** What must hold of a rolling update, whoever asked for it: order, number, leaders, exit codes. */
+/** Checks any rolling update: the order and number of restarts, the leaders, and the exit codes. */
 
 import type { Load } from './load.ts';
 import { containerOf, type Pods } from './pods.ts';

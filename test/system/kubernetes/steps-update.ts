@@ -1,4 +1,4 @@
-/** T23 to T30: updates, and what happens when a process ends or its probe does. */
+/** T23 to T30: updates, process exits and probe failures. */
 
 import type { Load } from './load.ts';
 import { containerOf, statesOf } from './pods.ts';

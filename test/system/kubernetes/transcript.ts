@@ -1,8 +1,7 @@
 /**
- * Transcript: what was typed, what was shown, what was asserted of it and how that came out, step
- * by step. All of it is printed as the run goes on; what was asserted becomes the tables of a
- * document at the end. A check that fails stops nothing; a step that throws ends its part, since
- * those behind rely on it.
+ * Transcript: records each step's commands, output, assertions and results. It prints them during
+ * the run, and the assertions become the tables of a document at the end. A failed check does not
+ * stop the run. A step that throws stops its part, because later steps depend on it.
  */
 
 import { isDeepStrictEqual } from 'node:util';

@@ -1,6 +1,6 @@
 /**
- * Tutorial: what the steps hand on to one another. A step takes its commands from the page, so that
- * each is given as the page has it.
+ * Tutorial: the state that the steps share. Each step takes its commands from the page, so that
+ * they run exactly as written.
  */
 
 import type { Bed } from './bed.ts';

@@ -1,7 +1,8 @@
 /**
- * The manifest that Kubernetes' own page publishes today. It has the objects of ours under other
- * labels: `app.kubernetes.io/name` where the anti-affinity and the page's commands still say `app`.
- * So it is made from ours, and a digest shows that nothing else differs from what is published.
+ * Reconstructs the manifest that the Kubernetes documentation currently publishes. It has the same
+ * objects as ours with other labels: `app.kubernetes.io/name`, although its anti-affinity and the
+ * page's commands still use `app`. It is derived from ours, and a digest shows that it matches the
+ * published one.
  */
 
 import { createHash } from 'node:crypto';

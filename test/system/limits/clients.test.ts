@@ -1,7 +1,7 @@
 /**
- * L1: every client survives every refusal. On a follower of a full ensemble, each one creates an
- * ephemeral, is refused a create, a larger setData, a multi and a watch, deletes, and writes once
- * there is room again, all on one connection. The programs are in `clients/`.
+ * L1: every client survives every refusal. On one connection to a follower of a full ensemble, each
+ * client creates an ephemeral; is refused a create, a larger setData, a multi and a watch; deletes;
+ * and writes once space is available again. The programs are in `clients/`.
  */
 
 import assert from 'node:assert/strict';

@@ -1,4 +1,4 @@
-/** A memory control group for one server, of either version. Needs root. */
+/** A memory control group (cgroup v1 or v2) for one server. Needs root. */
 
 import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

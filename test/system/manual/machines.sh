@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Machines for commands that want one to themselves: each is a container with systemd, a network of
-# its own and a copy of this machine's files that is gone with it. The checkout is at /srv/zabra,
-# also a copy. Runs in namespaces of its own (`machines.ts`), until it is ended.
+# Starts machines for commands that need a dedicated host. Each is a container with systemd, its own
+# network and a temporary copy of this machine's files, with a copy of the checkout at /srv/zabra.
+# The script runs in its own namespaces (`machines.ts`) until it is stopped.
 #
 #   machines.sh FOLDER CHECKOUT NAME...
 set -euo pipefail

@@ -1,7 +1,7 @@
 /**
- * Machines: a few hosts with systemd on one network, for commands that name /opt, /etc or port 2181
- * and are to be run as they stand. They know each other by name; what is done to them touches
- * nothing outside (`machines.sh`).
+ * Machines: a few systemd hosts on one network, for running commands that use /opt, /etc or port
+ * 2181 unmodified. The hosts resolve each other by name and are isolated from the real machine
+ * (`machines.sh`).
  */
 
 import { type ChildProcess, execFile, spawn } from 'node:child_process';

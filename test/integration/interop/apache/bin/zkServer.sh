@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Starts and stops the Apache server that install-peers.sh installed, which comes without scripts:
-# the two commands of Apache's own zkServer.sh that the documented procedure uses, with the same
-# file of the process id. ZABRA_CLASS_PATH says where the server is.
+# Starts and stops the Apache server from install-peers.sh, which has no scripts. Implements the two
+# commands of Apache's zkServer.sh that the documented procedure uses, with the same PID file.
+# ZABRA_CLASS_PATH is the server's class path.
 set -euo pipefail
 
 command=$1
