@@ -6,16 +6,16 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { isZooKeeperError, WatchStream, type ZooKeeperClient } from '@zabra/client';
-import { ClientBed, rejection, stateOf } from '../process/client-bed.test-kit.ts';
+import { ClientFixture, rejection, stateOf } from '../process/client-fixture.test-kit.ts';
 import { askWord } from '../process/four-letter-word.ts';
 import type { ServerProcess } from '../process/server-process.ts';
 import { waitFor } from '../process/wait-for.ts';
 
 async function withBed(
-  use: (bed: ClientBed) => Promise<void>,
+  use: (bed: ClientFixture) => Promise<void>,
   ...lines: readonly string[]
 ): Promise<void> {
-  const bed = await ClientBed.start('apache-3.9.5', ...lines);
+  const bed = await ClientFixture.start('apache-3.9.5', ...lines);
   let failed = true;
   try {
     await use(bed);

@@ -8,7 +8,7 @@ import { once } from 'node:events';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import net from 'node:net';
 import { after, before, describe, it } from 'node:test';
-import { KerberosDoor } from '#server/io/kerberos/kerberos-door.js';
+import { KerberosAdapter } from '#server/io/kerberos/kerberos-adapter.js';
 import type { SaslAnswer } from '#server/peer/api/ready.js';
 import { waitFor } from '../process/wait-for.ts';
 import { Kdc, REALM } from './kdc.ts';
@@ -19,7 +19,7 @@ const PATIENCE_MS = 30_000;
 
 describe('Kerberos tickets of a member', () => {
   let kdc: Kdc;
-  let door: KerberosDoor;
+  let door: KerberosAdapter;
   let isSilent = false;
   let lastId = 0;
   const held: net.Socket[] = [];
@@ -72,7 +72,7 @@ describe('Kerberos tickets of a member', () => {
       clients: null,
       members: { accepting: other, dialing: own, mustDial: true },
     };
-    door = await KerberosDoor.open(logins, onAnswer, (message) => warnings.push(message));
+    door = await KerberosAdapter.open(logins, onAnswer, (message) => warnings.push(message));
   });
   after(() => {
     resume();

@@ -9,7 +9,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { connect } from '@zabra/client';
-import { KerberosDoor } from '#server/io/kerberos/kerberos-door.js';
+import { KerberosAdapter } from '#server/io/kerberos/kerberos-adapter.js';
 import { TestEnsemble } from '../process/ensemble.ts';
 import { classPathOf, type ServerKind } from '../process/server-process.ts';
 import { waitFor } from '../process/wait-for.ts';
@@ -108,7 +108,7 @@ describe('Kerberos', () => {
     };
     const results: string[] = [];
     // Each dialed link talks to the client connection with the same number.
-    const door = await KerberosDoor.open(logins, ({ lane, connectionId, token, ...answer }) => {
+    const door = await KerberosAdapter.open(logins, ({ lane, connectionId, token, ...answer }) => {
       if (token === null) results.push(answer.failure ?? answer.userName ?? '');
       else
         door.submit({

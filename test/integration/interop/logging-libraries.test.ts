@@ -11,7 +11,7 @@ import { basename, dirname, join } from 'node:path';
 import { after, before, it } from 'node:test';
 import { Prng } from '@zabra/protocol';
 import { loggerNameOf } from '#server/config/logger-names.js';
-import { filesBelow, LogRig } from '#server/io/logging/log-rig.test-kit.js';
+import { filesBelow, LogRig } from '#server/io/logging/log-fixture.test-kit.js';
 import type { LogEvent } from '#server/peer/api/ready.js';
 import { CACHE, classPathOf, SHORT_LIVED_JVM } from '../process/server-process.ts';
 import {

@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { it } from 'node:test';
 import { connect } from '@zabra/client';
 import { freePort } from '#server/host/free-ports.test-kit.js';
-import { configurationOf, filesBelow } from '#server/io/logging/log-rig.test-kit.js';
+import { configurationOf, filesBelow } from '#server/io/logging/log-fixture.test-kit.js';
 import { askSrvr } from '../process/four-letter-word.ts';
 import { classPathOf, ROOT, SHORT_LIVED_JVM } from '../process/server-process.ts';
 import { waitFor } from '../process/wait-for.ts';

@@ -14,7 +14,7 @@ import {
   schedule,
   stop,
   withServer,
-} from './backup-bed.ts';
+} from './backup-fixture.ts';
 import { ChangingEnsemble } from './changing-ensemble.ts';
 import { zabra } from './recover-command.ts';
 import { programIn } from './releases.ts';

@@ -4,7 +4,7 @@ import fs from 'node:fs';
 import { join } from 'node:path';
 import { it } from 'node:test';
 import { connect } from '@zabra/client';
-import { createMany, expect, PATIENCE_MS, schedule, stop, withServer } from './backup-bed.ts';
+import { createMany, expect, PATIENCE_MS, schedule, stop, withServer } from './backup-fixture.ts';
 import { TestEnsemble } from './ensemble.ts';
 import { zabra } from './recover-command.ts';
 import { waitFor } from './wait-for.ts';

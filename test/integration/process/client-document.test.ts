@@ -10,7 +10,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { promisify } from 'node:util';
-import { ClientBed } from './client-bed.test-kit.ts';
+import { ClientFixture } from './client-fixture.test-kit.ts';
 import { ROOT } from './server-process.ts';
 
 const run = promisify(execFile);
@@ -58,9 +58,9 @@ function moduleOf(code: string, servers: string): string {
 describe('the examples of docs/client.md', { concurrency: 1 }, () => {
   const examples = examplesIn(TEXT);
   const directory = mkdtempSync(join(tmpdir(), 'zabra-document-'));
-  let bed: ClientBed;
+  let bed: ClientFixture;
   before(async () => {
-    bed = await ClientBed.start('zabra');
+    bed = await ClientFixture.start('zabra');
     await using zk = await bed.connect();
     await zk.create('/app');
     const { ca, cert } = bed.as('me');

@@ -13,13 +13,13 @@ import {
   WatchStream,
 } from '@zabra/client';
 import { catchUp } from './catch-up.ts';
-import { type ClientBed, rejection, stateOf } from './client-bed.test-kit.ts';
+import { type ClientFixture, rejection, stateOf } from './client-fixture.test-kit.ts';
 
 const SASL = { username: 'bob', password: 'bobsecret' };
 
 const aclOf = (scheme: string, id: string): readonly Acl[] => [{ scheme, id, perms: 31 }];
 
-export function sessionMethods(bed: () => ClientBed): void {
+export function sessionMethods(bed: () => ClientFixture): void {
   describe('sessions', { concurrency: 1 }, () => {
     chroots(bed);
     handovers(bed);
@@ -30,7 +30,7 @@ export function sessionMethods(bed: () => ClientBed): void {
   });
 }
 
-function chroots(bed: () => ClientBed): void {
+function chroots(bed: () => ClientFixture): void {
   it('a chroot is the root of its client', async () => {
     await using whole = await bed().connect();
     await using zk = await bed().connect({}, '/chroot/app');
@@ -59,7 +59,7 @@ function chroots(bed: () => ClientBed): void {
   });
 }
 
-function handovers(bed: () => ClientBed): void {
+function handovers(bed: () => ClientFixture): void {
   it('a session goes over to whoever has its id and password', async () => {
     const first = await bed().connect();
     await first.create('/handed-over', null, { ephemeral: true });
@@ -89,7 +89,7 @@ function handovers(bed: () => ClientBed): void {
   });
 }
 
-function identities(bed: () => ClientBed): void {
+function identities(bed: () => ClientFixture): void {
   it('SASL DIGEST-MD5 makes a session an identity, and keeps others off', async () => {
     await using bob = await bed().connect({ sasl: SASL });
     const known = (await bob.whoAmI()).map(({ authScheme, user }) => `${authScheme} ${user}`);
@@ -122,7 +122,7 @@ function identities(bed: () => ClientBed): void {
   });
 }
 
-function servers(bed: () => ClientBed): void {
+function servers(bed: () => ClientFixture): void {
   it('updateServerList moves a session with its ephemerals and watches', async () => {
     const [first, second] = bed().ensemble.servers.map((one) => `127.0.0.1:${one.clientPort}`);
     await using zk = await bed().connect({}, '', first);
@@ -149,7 +149,7 @@ function servers(bed: () => ClientBed): void {
   });
 }
 
-function manyWatches(bed: () => ClientBed): void {
+function manyWatches(bed: () => ClientFixture): void {
   it('more watches than one request may carry are all set again on another server', async () => {
     const [first, second] = bed().ensemble.servers.map((one) => `127.0.0.1:${one.clientPort}`);
     await using zk = await bed().connect({}, '', first);
@@ -171,7 +171,7 @@ function manyWatches(bed: () => ClientBed): void {
   });
 }
 
-function losses(bed: () => ClientBed): void {
+function losses(bed: () => ClientFixture): void {
   it('a server that dies takes no session, watch, identity or order with it', async () => {
     await using other = await bed().connect();
     await using zk = await bed().connect({ sasl: SASL });

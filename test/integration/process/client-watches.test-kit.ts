@@ -11,7 +11,7 @@ import {
   WatchStream,
   type ZooKeeperClient,
 } from '@zabra/client';
-import { type ClientBed, rejection } from './client-bed.test-kit.ts';
+import { type ClientFixture, rejection } from './client-fixture.test-kit.ts';
 
 /** Type and path of the next events, in their order. */
 async function nextOf(stream: WatchStream, count: number): Promise<string[]> {
@@ -23,7 +23,7 @@ async function nextOf(stream: WatchStream, count: number): Promise<string[]> {
   return heard;
 }
 
-export function watchMethods(bed: () => ClientBed): void {
+export function watchMethods(bed: () => ClientFixture): void {
   /** One client watches what the other one does. */
   let zk: ZooKeeperClient;
   let other: ZooKeeperClient;

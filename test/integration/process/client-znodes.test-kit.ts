@@ -6,10 +6,10 @@ import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { isZooKeeperError, Perms, READ_ACL_UNSAFE, type ZooKeeperClient } from '@zabra/client';
 import { catchUp } from './catch-up.ts';
-import { type ClientBed, rejection } from './client-bed.test-kit.ts';
+import { type ClientFixture, rejection } from './client-fixture.test-kit.ts';
 import { waitFor } from './wait-for.ts';
 
-export function znodeMethods(bed: () => ClientBed): void {
+export function znodeMethods(bed: () => ClientFixture): void {
   let zk: ZooKeeperClient;
   before(async () => {
     zk = await bed().connect();
@@ -210,7 +210,7 @@ function dataMethods(client: () => ZooKeeperClient): void {
   });
 }
 
-function permissionMethods(bed: () => ClientBed, client: () => ZooKeeperClient): void {
+function permissionMethods(bed: () => ClientFixture, client: () => ZooKeeperClient): void {
   it('getACL, setACL and addAuth keep others off', async () => {
     const zk = client();
     await using bob = await bed().connect({ auth: [{ scheme: 'digest', auth: 'bob:secret' }] });
@@ -251,7 +251,7 @@ function permissionMethods(bed: () => ClientBed, client: () => ZooKeeperClient):
   });
 }
 
-function quotaMethods(bed: () => ClientBed, client: () => ZooKeeperClient): void {
+function quotaMethods(bed: () => ClientFixture, client: () => ZooKeeperClient): void {
   it('a hard quota refuses with QUOTAEXCEEDED', async () => {
     const zk = client();
     await zk.create('/znodes/q');

@@ -1,7 +1,7 @@
 /**
  * Tests features that users have requested from the tools of ZooKeeper and similar systems. Each
  * case cites the discussion threads and runs the command that provides the feature. Members,
- * backups and the disk alarm have more tests in `tools-page`, `backup` and `peer/disk-room`.
+ * backups and the disk alarm have more tests in `tools-page`, `backup` and `peer/disk-headroom`.
  */
 
 import assert from 'node:assert/strict';

@@ -16,7 +16,7 @@ import {
   writeAclVector,
 } from '@zabra/protocol';
 import { digestIdentity } from '#server/ops/digest-provider.js';
-import { HASHES } from '#server/peer/bed-config.test-kit.js';
+import { HASHES } from '#server/peer/fixture-config.test-kit.js';
 import type { Bed } from './bed.ts';
 import { HEALTHY_ROOT } from './dictionary.ts';
 import { expectThat } from './finding.ts';

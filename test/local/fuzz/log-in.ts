@@ -5,7 +5,7 @@
 
 import { base64, DigestResponse, JuteWriter, OpCode } from '@zabra/protocol';
 import { SASL_SCHEME } from '#server/ops/auth.js';
-import { HASHES } from '#server/peer/bed-config.test-kit.js';
+import { HASHES } from '#server/peer/fixture-config.test-kit.js';
 import type { Bed } from './bed.ts';
 import { SASL_JANITOR, SASL_JANITOR_PASSWORD, SASL_PASSWORD, SASL_USER } from './servers.ts';
 import type { WireClient } from './wire-client.ts';

@@ -8,7 +8,7 @@ import { digestIdentity } from '#server/ops/digest-provider.js';
 import { SaslUsers } from '#server/ops/sasl-users.js';
 import type { PeerConfig } from '#server/peer/api/peer-config.js';
 import { NO_THROTTLE } from '#server/peer/api/throttle-config.js';
-import { HASHES } from '#server/peer/bed-config.test-kit.js';
+import { HASHES } from '#server/peer/fixture-config.test-kit.js';
 
 export type Place = 'alone' | 'follower' | 'leader';
 

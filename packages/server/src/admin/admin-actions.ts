@@ -19,7 +19,7 @@ import { SnapshotReader } from '../log/snapshot-reader.ts';
 import { SnapshotSource } from '../log/snapshot-source.ts';
 import type { StateLoad } from '../ops/whole-state.ts';
 import { X509_SCHEME } from '../ops/x509-provider.ts';
-import type { AdminDoor } from '../peer/admin-door.ts';
+import type { AdminAdapter } from '../peer/admin-adapter.ts';
 import type { Json } from '../peer/view/json-text.ts';
 import { AdminIdentity } from './admin-identity.ts';
 import { allowUpload } from './bounded-server.ts';
@@ -49,14 +49,14 @@ const BODY_BYTES_MAX = 4096;
 const NOT_SERVING = 'This ZooKeeper instance is not currently serving requests';
 
 export class AdminActions {
-  readonly #door: AdminDoor;
+  readonly #adapter: AdminAdapter;
   readonly #options: ActionOptions;
   readonly #identity: AdminIdentity;
   #nextSnapshotMs = Number.NEGATIVE_INFINITY;
   #nextRestoreMs = Number.NEGATIVE_INFINITY;
 
-  constructor(door: AdminDoor, options: ActionOptions) {
-    this.#door = door;
+  constructor(adapter: AdminAdapter, options: ActionOptions) {
+    this.#adapter = adapter;
     this.#options = options;
     this.#identity = new AdminIdentity(options, options.warn);
   }
@@ -93,7 +93,7 @@ export class AdminActions {
     const refuse = (status: number, error: string): ActionAnswer => {
       return { status, json: { command: name, error } };
     };
-    if (!this.#door.isServing) return refuse(200, NOT_SERVING);
+    if (!this.#adapter.isServing) return refuse(200, NOT_SERVING);
     const { authorization } = headers;
     if (authorization === undefined) return refuse(401, 'Auth info is missing for the command');
     // A password may contain spaces.
@@ -101,7 +101,7 @@ export class AdminActions {
       /^([^ ]*)(?: (.*))?$/s.exec(headerText(authorization)) ?? [];
     const host = javaHost(socket.remoteAddress ?? '');
     const proven = scheme === X509_SCHEME ? await this.#x509Identities(socket, host) : [];
-    const judgement = this.#door.judge({ host, proven, scheme, data });
+    const judgement = this.#adapter.judge({ host, proven, scheme, data });
     if (judgement === 'unknown') return refuse(401, 'Not authenticated');
     return judgement === 'forbidden' ? refuse(403, 'Not authorized') : null;
   }
@@ -118,13 +118,13 @@ export class AdminActions {
     const json = { command: 'snapshot', error: null };
     if (!takesSnapshots) return { status: 503, json };
     const nowMs = performance.now();
-    const { stats } = this.#door;
+    const { stats } = this.#adapter;
     if (nowMs < this.#nextSnapshotMs) {
       stats.snapshotLimitedCount++;
       return { status: 429, json };
     }
     this.#nextSnapshotMs = nowMs + snapshotIntervalMs;
-    const zxid = await new Promise<number>((resolve) => this.#door.takeSnapshot(resolve));
+    const zxid = await new Promise<number>((resolve) => this.#adapter.takeSnapshot(resolve));
     if (zxid < 0) {
       stats.snapshotErrorCount++;
       return { status: 500, json };
@@ -143,13 +143,13 @@ export class AdminActions {
     const json = { command: 'restore', error: null };
     if (!takesRestores) return { status: 503, json };
     const nowMs = performance.now();
-    const { stats } = this.#door;
+    const { stats } = this.#adapter;
     if (nowMs < this.#nextRestoreMs) {
       stats.restoreLimitedCount++;
       return { status: 429, json };
     }
     this.#nextRestoreMs = nowMs + restoreIntervalMs;
-    const load = this.#door.beginRestore();
+    const load = this.#adapter.beginRestore();
     if (load === null) {
       const error = 'Cannot restore one member of an ensemble: restore the files of all members';
       return { status: 500, json: { command: 'restore', error } };
@@ -159,7 +159,7 @@ export class AdminActions {
       allowUpload(request);
       await pipeline(request, fs.createWriteStream(file));
       const zxid = await readInto(load, directory);
-      await new Promise<void>((resolve) => this.#door.restore(load, zxid, resolve));
+      await new Promise<void>((resolve) => this.#adapter.restore(load, zxid, resolve));
       stats.restoreMs.add(Math.round(performance.now() - nowMs));
       return { status: 200, json: { last_zxid: zxid, ...json } };
     } catch (error) {
@@ -187,7 +187,7 @@ export class AdminActions {
     const part = typeof percentage === 'number' ? Math.trunc(percentage) : 0;
     if (part < 0 || part > 100) return refuse('Percentage must be between 0 and 100');
     const json = {
-      connections_shed: this.#door.shed(part),
+      connections_shed: this.#adapter.shed(part),
       percentage_requested: part,
       command: 'shed_connections',
       error: null,

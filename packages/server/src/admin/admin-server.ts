@@ -11,7 +11,7 @@ import { exposureWarning } from '../config/admin-settings.ts';
 import { listenAt } from '../io/net/listening.ts';
 import type { Preface } from '../io/net/net.ts';
 import type { SocketGate } from '../io/net/socket-gate.ts';
-import type { AdminDoor } from '../peer/admin-door.ts';
+import type { AdminAdapter } from '../peer/admin-adapter.ts';
 import { ADMIN_COMMANDS, type AdminWorld } from '../peer/view/admin-commands.ts';
 import { type Json, jsonText } from '../peer/view/json-text.ts';
 import { ACTION_NAMES, type ActionOptions, AdminActions, sendFile } from './admin-actions.ts';
@@ -33,7 +33,7 @@ const SERVING_POLL_MS = 1000;
 const ALLOWED = 'GET, HEAD, POST, TRACE, OPTIONS';
 
 export class AdminServer {
-  readonly #door: AdminDoor;
+  readonly #adapter: AdminAdapter;
   readonly #actions: AdminActions;
   readonly #world: AdminWorld;
   readonly #options: AdminOptions;
@@ -41,9 +41,9 @@ export class AdminServer {
   /** Accepts connections, and passes them to `#http` after the preface. */
   readonly #listener: net.Server;
 
-  constructor(door: AdminDoor, world: AdminWorld, options: AdminOptions) {
-    this.#door = door;
-    this.#actions = new AdminActions(door, options);
+  constructor(adapter: AdminAdapter, world: AdminWorld, options: AdminOptions) {
+    this.#adapter = adapter;
+    this.#actions = new AdminActions(adapter, options);
     this.#world = world;
     this.#options = options;
     const { preface, gate, idleMsMax, warn } = options;
@@ -72,11 +72,11 @@ export class AdminServer {
 
   /** The ACL of the root is known only when the server serves. */
   #warnOfExposure(): void {
-    if (!this.#door.isServing) {
+    if (!this.#adapter.isServing) {
       setTimeout(() => this.#warnOfExposure(), SERVING_POLL_MS).unref();
       return;
     }
-    const warning = this.#door.isOpenToAnyone ? exposureWarning(this.#options) : null;
+    const warning = this.#adapter.isOpenToAnyone ? exposureWarning(this.#options) : null;
     if (warning !== null) this.#options.warn(warning);
   }
 
@@ -125,7 +125,7 @@ export class AdminServer {
     } else if (request.method === 'POST') {
       await respond(response, 405, { command: name, error: 'This command requires GET' });
     } else {
-      const answer = this.#door.answer(name, parameters, this.#world);
+      const answer = this.#adapter.answer(name, parameters, this.#world);
       await respond(response, 200, answer ?? { command: name, error: `Unknown command: ${name}` });
     }
   }

@@ -10,7 +10,7 @@ import v8 from 'node:v8';
 import vm from 'node:vm';
 import { orElse } from '../config/attempt.ts';
 import { memoryLimitBytes } from '../host/memory-limit.ts';
-import type { MemorySample } from '../peer/headroom/memory-room.ts';
+import type { MemorySample } from '../peer/headroom/memory-headroom.ts';
 
 const FAR_MS = 250;
 const NEAR_MS = 25;

@@ -29,7 +29,7 @@ import { ConfigFiles } from '../io/disk/config-files.ts';
 import { watchDiskSpace } from '../io/disk/disk-space.ts';
 import { type Fences, FileDisk } from '../io/disk/file-disk.ts';
 import { nodeHashes } from '../io/hashes.ts';
-import { KerberosDoor } from '../io/kerberos/kerberos-door.ts';
+import { KerberosAdapter } from '../io/kerberos/kerberos-adapter.ts';
 import type { LogSink } from '../io/logging/log-lines.ts';
 import { Loop, type LoopParts } from '../io/loop.ts';
 import { SocketGate } from '../io/net/socket-gate.ts';
@@ -59,7 +59,7 @@ export class ServerProcess {
   readonly #configs: ConfigFiles | null;
   readonly #peer: Peer;
   readonly #loop: Loop;
-  #kerberos: KerberosDoor | null = null;
+  #kerberos: KerberosAdapter | null = null;
   readonly #health: HealthServer | null;
   /** The Prometheus port and the AdminServer. Their failures do not stop the server. */
   readonly #extras: readonly Extra[];
@@ -154,7 +154,7 @@ export class ServerProcess {
   async #openKerberos(): Promise<void> {
     const { kerberos } = this.#settings.edge;
     if (kerberos === null) return;
-    this.#kerberos = await KerberosDoor.open(
+    this.#kerberos = await KerberosAdapter.open(
       kerberos,
       (answer) => this.#loop.onSaslAnswer(answer),
       (message) => this.#say('warn', 'Login', message),

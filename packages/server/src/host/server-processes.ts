@@ -32,13 +32,13 @@ export function commandLineOf(pid: number): readonly string[] {
 
 /** A server's arguments: a zoo.cfg, or a port and a directory. Null for any other program. */
 export function serverArguments(commandLine: readonly string[]): readonly string[] | null {
-  const [command, ...ours] = wordsBehind(commandLine, OUR_PROGRAM);
-  const words = command === 'server' ? ours : wordsBehind(commandLine, APACHE_CLASS);
+  const [command, ...ours] = wordsAfter(commandLine, OUR_PROGRAM);
+  const words = command === 'server' ? ours : wordsAfter(commandLine, APACHE_CLASS);
   const args = words.filter((word) => !isJvmFlag(word));
   return args.length === 0 ? null : args;
 }
 
-function wordsBehind(words: readonly string[], program: RegExp): readonly string[] {
+function wordsAfter(words: readonly string[], program: RegExp): readonly string[] {
   const at = words.findIndex((word) => program.test(word));
   return at < 0 ? [] : words.slice(at + 1);
 }

@@ -71,7 +71,7 @@ export class LogCursor {
   /** The reason for the failure. */
   failure = '';
   /** The match point: the header of the starting zxid's transaction, if the log contains it. */
-  joint: Uint8Array | null = null;
+  matchPoint: Uint8Array | null = null;
   /** The entry that `next` last reached. Its bytes are valid until the next call. */
   zxid = ZXID_NONE;
   buffer: Uint8Array;
@@ -129,7 +129,7 @@ export class LogCursor {
         if (this.#take()) return true;
         if (this.state !== 'searching') return false;
       } else if (found === 'unread') this.#read();
-      else if (this.#isStale) this.#readAnew();
+      else if (this.#isStale) this.#readAgain();
       else if (found === 'damage') return this.#fail(this.failure);
       else if (!this.#goOn()) return false;
     }
@@ -146,7 +146,7 @@ export class LogCursor {
     if (this.#next === null) {
       return this.#fail(`the log ends after zxid 0x${zxidToHex(this.#lastZxid)}`);
     }
-    this.#readAnew();
+    this.#readAgain();
     return true;
   }
 
@@ -156,7 +156,7 @@ export class LogCursor {
     this.#isHeaderRead = false;
     this.#windowPosition = 0;
     this.#at = 0;
-    this.#readAnew();
+    this.#readAgain();
   }
 
   #look(): Found {
@@ -211,7 +211,7 @@ export class LogCursor {
     if (this.state !== 'searching') return true;
     if (zxid > this.#afterZxid) this.#onFirst(last);
     else if (zxid === this.#afterZxid)
-      this.joint = this.buffer.slice(start, start + TXN_HEADER_BYTES);
+      this.matchPoint = this.buffer.slice(start, start + TXN_HEADER_BYTES);
     return false;
   }
 
@@ -224,11 +224,11 @@ export class LogCursor {
 
   /** Handles the first entry after the zxid; `before` is the zxid that precedes it. */
   #onFirst(before: number): void {
-    this.state = this.#isJoint(before) ? 'found' : 'absent';
+    this.state = this.#isMatchPoint(before) ? 'found' : 'absent';
     this.#isFirstHeld = true;
   }
 
-  #isJoint(before: number): boolean {
+  #isMatchPoint(before: number): boolean {
     const after = this.#afterZxid;
     if (before === after) return true;
     // An epoch mark is not a transaction: a learner at the mark has all earlier epochs.
@@ -251,7 +251,7 @@ export class LogCursor {
   }
 
   /** Reads the rest of the window again, because the file may have changed. */
-  #readAnew(): void {
+  #readAgain(): void {
     this.#windowEnd = this.#at;
     this.#isFileEnd = false;
     this.#isStale = false;

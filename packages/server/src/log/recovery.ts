@@ -155,7 +155,7 @@ export class Recovery {
     const { port, options } = this.#parts;
     this.#survey = surveyDirectories(port.reader);
     this.#readEpochs();
-    this.#judgeWatermark();
+    this.#classifyWatermark();
     this.#correctEpochs();
     const { segments, snapshots } = this.#survey;
     if ([...segments, ...snapshots].some((file) => file.zxid === ZXID_MAX)) {
@@ -200,7 +200,7 @@ export class Recovery {
     return (current ?? 0) > 0 || (damage !== null && accepted !== 0);
   }
 
-  #judgeWatermark(): void {
+  #classifyWatermark(): void {
     const { port, options, watermark } = this.#parts;
     const aside = watermark.setUnreadAside();
     if (aside !== null) this.#log('warn', aside);

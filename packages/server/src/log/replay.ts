@@ -237,12 +237,12 @@ export class Replay {
     } else if (!this.#isNewest) {
       this.#refuse(damage?.reason ?? 'bytes follow the end of an older log file');
     } else {
-      this.#judgeTail(scan, damage?.kind ?? 'cut', position);
+      this.#classifyTail(scan, damage?.kind ?? 'cut', position);
     }
     return 1;
   }
 
-  #judgeTail(scan: TailScan, kind: 'cut' | 'bad' | 'foreign', position: number): void {
+  #classifyTail(scan: TailScan, kind: 'cut' | 'bad' | 'foreign', position: number): void {
     const reason = this.#segment.damage?.reason ?? 'bytes follow the last entry';
     const { syncedZxid } = this.#bounds;
     const follows = scan.followingZxid !== ZXID_NONE;

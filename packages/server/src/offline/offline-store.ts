@@ -158,7 +158,7 @@ interface OfflineDisk {
 }
 
 /** A disk for dry runs: it writes nothing, and lists the intended writes in `changes`. */
-export class RehearsalDisk implements OfflineDisk {
+export class DryRunDisk implements OfflineDisk {
   readonly #files: FileReader;
   readonly reader: OverlayDisk;
 

@@ -14,7 +14,7 @@ import { listSegments } from '../log/survey.ts';
 import type { ReplicatedState } from '../ops/replicated-state.ts';
 import type { DataTree } from '../tree/data-tree.ts';
 import { type Cut, CutReader, cutBeforeLog, findCut, firstBehind, type Moment } from './cut.ts';
-import { anyOptions, OfflineStore, RehearsalDisk } from './offline-store.ts';
+import { anyOptions, OfflineStore, DryRunDisk } from './offline-store.ts';
 
 /** A backup in memory. */
 export interface StoredState {
@@ -74,10 +74,10 @@ export async function loadHistory(place: string, moment: Moment | null): Promise
     throw new Error(`Cannot read "${place}": there is no snapshot and no log`);
   }
   if (moment === null)
-    return { store: await recovered(place, new RehearsalDisk(paths, true)), cut: null };
+    return { store: await recovered(place, new DryRunDisk(paths, true)), cut: null };
   for (let snapshotZxidMax = ZXID_MAX; ; ) {
     let cut = NO_CUT;
-    const disk = new RehearsalDisk(paths, true, (reader) => {
+    const disk = new DryRunDisk(paths, true, (reader) => {
       cut = findCut(reader, moment) ?? cutBeforeLog(reader, moment);
       return new CutReader(reader, cut, snapshotZxidMax);
     });
@@ -108,7 +108,7 @@ async function assertNothingLost(
 ): Promise<void> {
   const last = store.state.lastProcessedZxid;
   let isKnown = false;
-  const disk = new RehearsalDisk(paths, true, (reader) => {
+  const disk = new DryRunDisk(paths, true, (reader) => {
     const next = firstBehind(reader, last);
     const hasLog = listSegments(reader).some(({ zxid }) => zxid <= last + 1);
     // Before the start of the log, only the snapshots are needed.
@@ -119,7 +119,7 @@ async function assertNothingLost(
   else await recovered(place, disk);
 }
 
-async function recovered(place: string, disk: RehearsalDisk): Promise<OfflineStore> {
+async function recovered(place: string, disk: DryRunDisk): Promise<OfflineStore> {
   const store = new OfflineStore(disk, anyOptions());
   const failure = await store.recover();
   await store.close();

@@ -8,7 +8,7 @@ import { test } from 'node:test';
 import { AddWatchMode, type JuteWriter, OpCode, Perms, readAclVector } from '@zabra/protocol';
 import { DigestResponse, utf8Encode, writeStringVector } from '@zabra/protocol';
 import { DigestMd5 } from './digest-md5.ts';
-import { keeperBed, listBody, removeBody } from './keeper-bed.test-kit.ts';
+import { keeperFixture, listBody, removeBody } from './keeper-fixture.test-kit.ts';
 import { parseQuota } from './quota-text.ts';
 import { SaslUsers } from './sasl-users.ts';
 import {
@@ -22,18 +22,18 @@ import {
   pathVersionBody,
   reader,
   setDataBody,
-  StateBed,
+  StateFixture,
   TestWatcher,
   type Who,
   worldAcl,
-} from './state-bed.test-kit.ts';
+} from './state-fixture.test-kit.ts';
 
 const OWNER_ID = { scheme: 'digest', id: 'owner:hash' };
 const OWNER: Who = { ...BOB, identities: [OWNER_ID] };
 const PRIVATE = { acl: [{ perms: Perms.ALL, ...OWNER_ID }] };
 
 /** A connection of the owner, and one without any permission on the owner's znodes. */
-function watchersOf(bed: StateBed) {
+function watchersOf(bed: StateFixture) {
   const [owner, stranger] = [new TestWatcher(1, OWNER.identities), new TestWatcher(2)];
   for (const watcher of [owner, stranger]) bed.state.addWatcher(watcher);
   return { owner, stranger };
@@ -57,7 +57,7 @@ test('CVE-2024-23944: a persistent watch reports nothing about a znode without R
   // With 0 every event is delivered later, from the backlog.
   for (const eventsAtOnceMax of [256, 0]) {
     for (const [opcode, body] of PERSISTENT_WATCHES) {
-      const bed = keeperBed({ eventsAtOnceMax });
+      const bed = keeperFixture({ eventsAtOnceMax });
       const { owner, stranger } = watchersOf(bed);
       for (const watcher of [owner, stranger]) bed.read(opcode, body, ALICE, watcher);
       bed.write(OpCode.createSession, (w) => w.int(10_000), OWNER);
@@ -80,7 +80,7 @@ test('CVE-2024-23944: a persistent watch reports nothing about a znode without R
 test('CVE-2026-59739: setWatches replays no event about a znode without READ', () => {
   const paths = ['/private'];
   for (const opcode of [OpCode.setWatches, OpCode.setWatches2]) {
-    const bed = new StateBed();
+    const bed = new StateFixture();
     const { owner, stranger } = watchersOf(bed);
     bed.create('/private', PRIVATE, OWNER);
     const body = setWatchesBody(paths, paths, paths, [], []);
@@ -91,7 +91,7 @@ test('CVE-2026-59739: setWatches replays no event about a znode without READ', (
 });
 
 test('CVE-2019-0201: getACL requires READ or ADMIN, and shows hashes only with ADMIN', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   const rows = [
     [Perms.WRITE | Perms.CREATE | Perms.DELETE, 'NOAUTH'],
     [Perms.ALL & ~Perms.ADMIN, 'owner:x'],
@@ -105,7 +105,7 @@ test('CVE-2019-0201: getACL requires READ or ADMIN, and shows hashes only with A
 });
 
 test("multi and Keeper's operations reveal neither version nor data of a private znode", () => {
-  const bed = keeperBed();
+  const bed = keeperFixture();
   bed.create('/parent');
   const path = bed.create('/parent/private', { ...PRIVATE, data: 'secret' }, OWNER);
   for (const type of [OpCode.check, OpCode.checkNotExists] as const) {
@@ -145,7 +145,7 @@ test('CVE-2026-100252: a DIGEST-MD5 client never becomes the authorization id it
 });
 
 test('CVE-2026-100300: malformed quota data and paths are refused, and the log replays', () => {
-  const bed = new StateBed({ enforceQuota: true });
+  const bed = new StateFixture({ enforceQuota: true });
   for (const path of ['/q', '/zookeeper/quota/q']) bed.create(path);
   const manyKeys = Array.from({ length: 100 }, (_, index) => `k${index}=1`).join(';');
   const data = 'count=1,bytes=0';
@@ -163,7 +163,7 @@ test('CVE-2026-100300: malformed quota data and paths are refused, and the log r
     assert.equal(bed.write(OpCode.create, ofNoPath).err, 'BADARGUMENTS');
   }
   bed.create('/q/a');
-  const restarted = new StateBed({ enforceQuota: true });
+  const restarted = new StateFixture({ enforceQuota: true });
   for (const entry of bed.entries) restarted.apply({ entry });
   assert.deepEqual(restarted.dump(), bed.dump());
 });

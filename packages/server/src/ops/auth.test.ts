@@ -25,10 +25,10 @@ import {
   HASHES,
   pathWatchBody,
   setAclBody,
-  StateBed,
+  StateFixture,
   type Who,
   worldAcl,
-} from './state-bed.test-kit.ts';
+} from './state-fixture.test-kit.ts';
 
 const SUPER_DIGEST = 'super:D/InIHSb7yEEbrWz8b9l71RjZJU=';
 const BOB_ID = 'bob:X1SKGw3XQQSIPMZRf5lW7e07VPY=';
@@ -93,7 +93,7 @@ test('without a super digest nobody becomes super', () => {
 });
 
 test('trap 39: a wrong password authenticates, and shows up as NOAUTH', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   const as = (text: string): Who => {
     const { code, add } = bed.state.authenticate('digest', bytes(text), ALICE.identities);
     assert.deepEqual([errorName(code), add.length], ['OK', 1], text);
@@ -109,13 +109,13 @@ test('trap 39: a wrong password authenticates, and shows up as NOAUTH', () => {
 });
 
 test('super and skipACL pass every check', () => {
-  const bed = new StateBed({ superDigest: SUPER_DIGEST });
+  const bed = new StateFixture({ superDigest: SUPER_DIGEST });
   bed.create('/n', { acl: worldAcl(0) });
   const { add } = bed.state.authenticate('digest', bytes('super:test'), []);
   const root: Who = { ...ALICE, identities: add };
   assert.equal(bed.write(OpCode.create, createBody('/n/c'), root).err, 'OK');
   assert.equal(bed.write(OpCode.create, createBody('/n/d')).err, 'NOAUTH');
-  const lax = new StateBed({ skipAcl: true });
+  const lax = new StateFixture({ skipAcl: true });
   lax.create('/n', { acl: worldAcl(0) });
   assert.equal(lax.write(OpCode.create, createBody('/n/c')).err, 'OK');
 });
@@ -135,7 +135,7 @@ function ipEntry(id: string): Acl {
 
 /** What becomes of an ACL: the same by create and by setACL. */
 function stored(acl: readonly Acl[], identities: readonly Id[]): string | readonly Acl[] {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   bed.create('/old');
   const ways: readonly [path: string, opcode: number, body: Body][] = [
     ['/new', OpCode.create, createBody('/new', { acl })],

@@ -6,8 +6,8 @@ import { JuteReader, type JuteWriter, OpCode, Prng } from '@zabra/protocol';
 import { CACHED_CHILDREN_MIN } from '../tree/child-lists.ts';
 import { WatchMode } from '../tree/watch-mode.ts';
 import { LONG_TURN_WORK } from './bulk-work.ts';
-import { keeperBed } from './keeper-bed.test-kit.ts';
-import { ALICE, TestWatcher, StateBed } from './state-bed.test-kit.ts';
+import { keeperFixture } from './keeper-fixture.test-kit.ts';
+import { ALICE, TestWatcher, StateFixture } from './state-fixture.test-kit.ts';
 
 const CHILDREN = 600;
 /** The work that the turn has left before it is a long one. */
@@ -38,7 +38,7 @@ function removal(w: JuteWriter): void {
 }
 
 /** Each row prepares its operation and returns it. */
-const OPERATIONS: Record<string, (bed: StateBed) => () => unknown> = {
+const OPERATIONS: Record<string, (bed: StateFixture) => () => unknown> = {
   'preparing closeSession': (bed) => () => bed.prepare(OpCode.closeSession, () => {}),
   'preparing a multi': (bed) => () => bed.prepare(OpCode.multi, checks),
   'preparing removeRecursive': (bed) => () => bed.prepare(OpCode.removeRecursive, removal),
@@ -55,14 +55,14 @@ const OPERATIONS: Record<string, (bed: StateBed) => () => unknown> = {
   },
 };
 
-function applying(bed: StateBed, opcode: number, body: (w: JuteWriter) => void): () => unknown {
+function applying(bed: StateFixture, opcode: number, body: (w: JuteWriter) => void): () => unknown {
   const prepared = bed.prepare(opcode, body, ALICE);
   return () => bed.apply(prepared);
 }
 
 describe('BulkWork', () => {
   it('does not count ordinary requests', () => {
-    const bed = new StateBed();
+    const bed = new StateFixture();
     const { bulk } = bed.state.database;
     bulk.onLongTurn = () => assert.fail('a long turn was announced');
     bulk.beforeChanges(LONG_TURN_WORK - 1);
@@ -72,7 +72,7 @@ describe('BulkWork', () => {
 
   for (const [name, prepare] of Object.entries(OPERATIONS)) {
     it(`announces a long turn once, before the tree changes: ${name}`, () => {
-      const bed = keeperBed();
+      const bed = keeperFixture();
       bed.create('/p');
       for (let n = 0; n < CHILDREN; n++) bed.create(`/p/${n}`, { flags: EPHEMERAL });
       const run = prepare(bed);
@@ -91,7 +91,7 @@ describe('BulkWork', () => {
 
 describe('a long child list', () => {
   it('is current after any change, and is encoded only after one', () => {
-    const bed = new StateBed();
+    const bed = new StateFixture();
     const prng = new Prng(26);
     const model = new Set<string>();
     const toggle = (name: string): void => {

@@ -33,15 +33,15 @@ import {
   reader,
   setAclBody,
   setDataBody,
-  StateBed,
+  StateFixture,
   type Who,
   worldAcl,
-} from './state-bed.test-kit.ts';
+} from './state-fixture.test-kit.ts';
 import type { StateOptions } from './state-options.ts';
 
 /** A tree in which every check of create can fail. */
-function bedWithTraps(options: Partial<StateOptions> = {}): StateBed {
-  const bed = new StateBed({ enforceQuota: true, ...options });
+function bedWithTraps(options: Partial<StateOptions> = {}): StateFixture {
+  const bed = new StateFixture({ enforceQuota: true, ...options });
   bed.create('/locked', { acl: worldAcl(1) });
   bed.create('/eph', { flags: CreateMode.EPHEMERAL });
   bed.create('/full');
@@ -104,7 +104,7 @@ const CREATES: readonly CreateOptions[] = [
 ];
 
 /** The code by which each of them refuses, when it is one. */
-function refusalOfCreates(bed: StateBed, path: string, acl = worldAcl(31)): string {
+function refusalOfCreates(bed: StateFixture, path: string, acl = worldAcl(31)): string {
   const codes = CREATES.map((options) => {
     return bed.write(options.opcode ?? 0, createBody(path, { ...options, acl })).err;
   });
@@ -112,7 +112,7 @@ function refusalOfCreates(bed: StateBed, path: string, acl = worldAcl(31)): stri
 }
 
 test('trap 31: NOAUTH hides whether the znode is there, NONODE of its parent comes first', () => {
-  const bed = new StateBed({ extendedTypes: true });
+  const bed = new StateFixture({ extendedTypes: true });
   bed.create('/p');
   bed.create('/p/c');
   assert.equal(bed.write(OpCode.setACL, setAclBody('/p', worldAcl(1))).err, 'OK');
@@ -136,7 +136,7 @@ test('trap 32: the ACL is judged before existence, a trailing slash only after t
 });
 
 test('an undecodable create is not well-formed', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   const request = bed.request(OpCode.create, createBody('/a'));
   assert.equal(bed.isWellFormed(request), true);
   for (let end = request.start; end < request.end; end++) {
@@ -146,7 +146,7 @@ test('an undecodable create is not well-formed', () => {
 
 type Kind = 'persistent' | 'ephemeral' | 'container' | 'ttl' | ErrorName;
 
-function kindAfter(bed: StateBed, opcode: number, flags: number, ttlMs: number): Kind {
+function kindAfter(bed: StateFixture, opcode: number, flags: number, ttlMs: number): Kind {
   const reply = bed.write(opcode, createBody('/n', { opcode, flags, ttlMs }));
   if (reply.err !== 'OK') return reply.err as ErrorName;
   const { nodes } = bed.state.database.tree;
@@ -191,14 +191,14 @@ const KINDS: readonly [number, number, number, Kind, Kind][] = [
 test('the kind of a znode follows from opcode and flags together', () => {
   for (const [opcode, flags, ttlMs, plain, extended] of KINDS) {
     const name = `opcode ${opcode}, flags ${flags}, ttl ${ttlMs}`;
-    assert.equal(kindAfter(new StateBed(), opcode, flags, ttlMs), plain, name);
-    const bed = new StateBed({ extendedTypes: true });
+    assert.equal(kindAfter(new StateFixture(), opcode, flags, ttlMs), plain, name);
+    const bed = new StateFixture({ extendedTypes: true });
     assert.equal(kindAfter(bed, opcode, flags, ttlMs), extended, `${name}, extended`);
   }
 });
 
 test('trap 41: containers and TTL znodes show no owner, and are stored with one', () => {
-  const bed = new StateBed({ extendedTypes: true });
+  const bed = new StateFixture({ extendedTypes: true });
   const shown = (opcode: number, body: Body): number[] => {
     const reply = bed.state.operations.isWrite(opcode)
       ? bed.write(opcode, body)
@@ -250,7 +250,7 @@ test('trap 41: containers and TTL znodes show no owner, and are stored with one'
 
 test('trap 27: flags 4 make a persistent znode by create, and a container inside a multi', () => {
   for (const type of [OpCode.create, OpCode.create2]) {
-    const bed = new StateBed();
+    const bed = new StateFixture();
     bed.create('/p', { opcode: type, flags: 4 });
     const request = { path: '/m', data: null, acl: worldAcl(31), flags: 4 };
     assert.equal(bed.write(OpCode.multi, multiBody([{ type, request }])).err, 'OK');
@@ -262,7 +262,7 @@ test('trap 27: flags 4 make a persistent znode by create, and a container inside
 
 test('trap 28: createTTL without TTL flags and with a negative ttl is not logged', () => {
   for (const extendedTypes of [true, false]) {
-    const bed = new StateBed({ extendedTypes });
+    const bed = new StateFixture({ extendedTypes });
     for (const flags of [0, 1, 2, 3, 4]) {
       for (const ttlMs of [-1, -2, -(2 ** 40)]) {
         const body = createBody('/n', { opcode: OpCode.createTTL, flags, ttlMs });
@@ -278,7 +278,7 @@ test('trap 28: createTTL without TTL flags and with a negative ttl is not logged
 });
 
 test('a created znode and its parent have the Stat of the protocol', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   bed.create('/p');
   const before = bed.mustStat('/p');
   bed.create('/p/c', { data: 'xyz', flags: 1 });
@@ -300,7 +300,7 @@ test('a created znode and its parent have the Stat of the protocol', () => {
 });
 
 test('create replies with the path, its kin with path and Stat', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   const plain = bed.write(OpCode.create, createBody('/a'));
   assert.equal(plain.body.length, 4 + 2);
   for (const opcode of [OpCode.create2, OpCode.createContainer]) {
@@ -312,7 +312,7 @@ test('create replies with the path, its kin with path and Stat', () => {
 });
 
 test('null data stays null, empty data stays empty', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   bed.create('/null', { data: null });
   bed.create('/empty', { data: '' });
   assert.equal(bed.data('/null'), null);
@@ -321,7 +321,7 @@ test('null data stays null, empty data stays empty', () => {
 });
 
 test('trap 36: perms of any value are accepted and stored', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   const odd = [999, 32, -1, -0x80000000, 0].flatMap(worldAcl);
   const kept = (): unknown => readAclVector(reader(bed.read(OpCode.getACL, pathBody('/odd'))));
   bed.create('/odd', { acl: odd });

@@ -14,7 +14,7 @@ import { DigestLog } from './digest-log.ts';
 import { KeeperNodes } from './keeper-nodes.ts';
 import { isPermitted } from './permission.ts';
 import { QuotaUsage } from './quota-usage.ts';
-import type { Hashes, ReconfigJudge, StateOptions } from './state-options.ts';
+import type { Hashes, ReconfigValidator, StateOptions } from './state-options.ts';
 import { WatchEvents } from './watch-events.ts';
 
 /**
@@ -61,7 +61,7 @@ export class Database {
   sessions = new SessionTable();
   tree: DataTree;
   /** Validates reconfig requests; null on a standalone server, where none may be proposed. */
-  reconfigJudge: ReconfigJudge | null = null;
+  reconfigValidator: ReconfigValidator | null = null;
 
   constructor(options: StateOptions, hashes: Hashes) {
     this.options = options;

@@ -28,16 +28,16 @@ import {
   reader,
   setAclBody,
   setDataBody,
-  StateBed,
+  StateFixture,
   TestWatcher,
   type Who,
   worldAcl,
-} from './state-bed.test-kit.ts';
+} from './state-fixture.test-kit.ts';
 
 type Row = readonly [string, ErrorName, Body, Who?];
 
 /** Every row changes nothing: its first failing check gives the code. */
-function checkRows(bed: StateBed, opcode: number, rows: readonly Row[]): void {
+function checkRows(bed: StateFixture, opcode: number, rows: readonly Row[]): void {
   for (const [name, expected, body, who] of rows) {
     const before = bed.dump();
     assert.equal(bed.write(opcode, body, who).err, expected, name);
@@ -46,7 +46,7 @@ function checkRows(bed: StateBed, opcode: number, rows: readonly Row[]): void {
 }
 
 test('the first check of delete that fails decides the code', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   bed.create('/locked');
   bed.create('/locked/child');
   bed.write(OpCode.setACL, setAclBody('/locked', worldAcl(1 | 2 | 4 | 16)));
@@ -78,7 +78,7 @@ test('the first check of delete that fails decides the code', () => {
 });
 
 test('trap 34: permission to delete is on the parent, and nothing on the znode matters', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   bed.create('/p', { acl: worldAcl(31) });
   bed.create('/p/c', { acl: worldAcl(0) });
   bed.create('/p/e', { acl: worldAcl(0), flags: CreateMode.EPHEMERAL });
@@ -94,7 +94,7 @@ test('trap 34: permission to delete is on the parent, and nothing on the znode m
 });
 
 test('a delete raises the pzxid of the parent and its displayed cversion, nothing else', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   bed.create('/p');
   bed.create('/p/c');
   const before = bed.mustStat('/p');
@@ -104,7 +104,7 @@ test('a delete raises the pzxid of the parent and its displayed cversion, nothin
 });
 
 test('the first check of setData that fails decides the code', () => {
-  const bed = new StateBed({ enforceQuota: true });
+  const bed = new StateFixture({ enforceQuota: true });
   bed.create('/locked', { acl: worldAcl(1) });
   bed.create('/full', { data: '12345' });
   bed.create('/zookeeper/quota/full');
@@ -127,7 +127,7 @@ test('the first check of setData that fails decides the code', () => {
 });
 
 test('setData changes data, version, mzxid and mtime only, and replies with the Stat', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   bed.create('/p');
   bed.create('/p/n', { data: 'old' });
   const before = bed.mustStat('/p/n');
@@ -152,8 +152,8 @@ const VERSIONED: readonly [opcode: number, body: (version: number) => Body][] = 
   ],
 ];
 
-function bedOfVersion(version: number): StateBed {
-  const bed = new StateBed();
+function bedOfVersion(version: number): StateFixture {
+  const bed = new StateFixture();
   bed.create('/n');
   const { tree } = bed.state.database;
   assert.equal(tree.setData('/n', new Uint8Array(0), 0, 0, version, 1, 1), 0);
@@ -195,7 +195,7 @@ test('trap 26: a version wraps at 32 bits, and is never -1, which means any', ()
 });
 
 test('the first check of setACL that fails decides the code', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   bed.create('/locked', { acl: worldAcl(15) });
   bed.create('/open');
   const open = worldAcl(31);
@@ -212,7 +212,7 @@ test('the first check of setACL that fails decides the code', () => {
 });
 
 test('trap 35: setACL changes the aversion alone, which is the version it asks for', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   bed.create('/n');
   bed.create('/n/c');
   bed.setData('/n', 'x');
@@ -238,7 +238,7 @@ test('trap 35: setACL changes the aversion alone, which is the version it asks f
 });
 
 test('the first check of check that fails decides the code', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   bed.create('/locked', { acl: worldAcl(30) });
   bed.create('/open');
   const rows: readonly [string, number, string | null, number, Who?][] = [
@@ -259,7 +259,7 @@ test('the first check of check that fails decides the code', () => {
 });
 
 test('deleteContainer takes away empty containers and TTL znodes, and nothing else', () => {
-  const bed = new StateBed({ extendedTypes: true });
+  const bed = new StateFixture({ extendedTypes: true });
   bed.create('/c', { opcode: OpCode.createContainer });
   bed.create('/full', { opcode: OpCode.createContainer });
   bed.create('/full/x');

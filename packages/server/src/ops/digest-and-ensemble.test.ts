@@ -8,7 +8,7 @@ import { test } from 'node:test';
 import { ErrorCode, type Id, utf8Encode } from '@zabra/protocol';
 import { AclFixUp } from './acl-fix-up.ts';
 import { AuthProviders, NO_SCHEMES } from './auth.ts';
-import { HASHES } from './state-bed.test-kit.ts';
+import { HASHES } from './state-fixture.test-kit.ts';
 
 const IP: Id = { scheme: 'ip', id: '10.0.0.1' };
 const SHA256_ID = 'bob:7vkVsr4UlKzXEI9fVqtJ3SMMm5PxYIDRHi8TBOHD9oM=';

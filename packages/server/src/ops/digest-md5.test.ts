@@ -9,7 +9,7 @@ import { DigestResponse, utf8Decode, utf8Encode } from '@zabra/protocol';
 import fc from 'fast-check';
 import { CLIENT_SERVICE, DigestMd5, type DigestService, QUORUM_SERVICE } from './digest-md5.ts';
 import { SaslUsers } from './sasl-users.ts';
-import { HASHES } from './state-bed.test-kit.ts';
+import { HASHES } from './state-fixture.test-kit.ts';
 
 const USERS = new SaslUsers(
   new Map([

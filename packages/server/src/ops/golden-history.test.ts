@@ -10,7 +10,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { int64Hex, JuteReader, JuteWriter, readStat, type Stat } from '@zabra/protocol';
 import { ReplicatedState } from './replicated-state.ts';
-import { HASHES, OPTIONS } from './state-bed.test-kit.ts';
+import { HASHES, OPTIONS } from './state-fixture.test-kit.ts';
 
 const GOLDEN = new URL('../../../../test/golden/apache-3.8.0/', import.meta.url);
 const FILE_HEADER_BYTES = 16;

@@ -7,7 +7,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ErrorCode, type MultiOp, OpCode, Perms, readMultiResponse } from '@zabra/protocol';
-import { keeperBed, txnText } from './keeper-bed.test-kit.ts';
+import { keeperFixture, txnText } from './keeper-fixture.test-kit.ts';
 import { MultiForm } from './multi-form.ts';
 import {
   BOB,
@@ -18,9 +18,9 @@ import {
   type Prepared,
   reader,
   type Reply,
-  StateBed,
+  StateFixture,
   worldAcl,
-} from './state-bed.test-kit.ts';
+} from './state-fixture.test-kit.ts';
 
 const OPEN = worldAcl(31);
 
@@ -57,12 +57,12 @@ function results(reply: Reply): string[] {
   });
 }
 
-function multi(bed: StateBed, ...ops: MultiOp[]): Prepared {
+function multi(bed: StateFixture, ...ops: MultiOp[]): Prepared {
   return bed.prepare(OpCode.multi, multiBody(ops));
 }
 
 test('each operation has its result in its place, with the number it was asked by', () => {
-  const bed = keeperBed();
+  const bed = keeperFixture();
   for (const path of ['/r', '/r/a', '/r/a/b', '/s']) bed.create(path);
   const prepared = multi(
     bed,
@@ -103,7 +103,7 @@ test('each operation has its result in its place, with the number it was asked b
 });
 
 test('a removal sees what the multi has created before it, pending or not', () => {
-  const bed = keeperBed();
+  const bed = keeperFixture();
   bed.create('/r');
   const first = bed.prepare(OpCode.create, createBody('/r/pending'));
   const prepared = multi(bed, create('/r/own'), create('/r/own/deep'), remove('/r'));
@@ -118,7 +118,7 @@ test('a removal sees what the multi has created before it, pending or not', () =
 });
 
 test('what fails fails alone, and undoes everything', () => {
-  const bed = keeperBed();
+  const bed = keeperFixture();
   for (const path of ['/r', '/r/a', '/s', '/s/a']) bed.create(path);
   bed.create('/locked', { acl: worldAcl(Perms.WRITE) });
   bed.create('/closed', { acl: worldAcl(Perms.READ) });
@@ -156,7 +156,7 @@ test('what fails fails alone, and undoes everything', () => {
 });
 
 test('a multi that a removal makes too long for a transaction is refused, and nothing goes', () => {
-  const bed = keeperBed({ txnBytesMax: 3400 });
+  const bed = keeperFixture({ txnBytesMax: 3400 });
   bed.create('/r');
   for (let index = 0; index < 12; index++) bed.create(`/r/${'x'.repeat(200)}${index}`);
   const before = bed.dump();
@@ -171,8 +171,8 @@ test('a multi that a removal makes too long for a transaction is refused, and no
 });
 
 test('a server without the extensions has a multi with one of them refused, by any leader', () => {
-  const off = new StateBed();
-  const on = keeperBed();
+  const off = new StateFixture();
+  const on = keeperFixture();
   for (const op of [checkNot('/a'), createIf('/a'), remove('/a')]) {
     const body = multiBody([create('/b'), op]);
     assert.equal(formOf(off.state, off.request(OpCode.multi, body)), MultiForm.LOGGED_FAULT);
@@ -185,7 +185,7 @@ test('a server without the extensions has a multi with one of them refused, by a
 });
 
 test('a multi of another session does not see the ephemerals of this one as its own', () => {
-  const bed = keeperBed();
+  const bed = keeperFixture();
   bed.create('/r');
   const ours = bed.prepare(OpCode.multi, multiBody([createIf('/r/e', 1)]));
   const theirs = bed.prepare(OpCode.multi, multiBody([createIf('/r/e', 1), remove('/r')]), BOB);

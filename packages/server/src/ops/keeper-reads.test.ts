@@ -18,7 +18,13 @@ import {
   utf8Decode,
   writeStringVector,
 } from '@zabra/protocol';
-import { filteredBody, keeperBed, listBody, removeBody, ZONE } from './keeper-bed.test-kit.ts';
+import {
+  filteredBody,
+  keeperFixture,
+  listBody,
+  removeBody,
+  ZONE,
+} from './keeper-fixture.test-kit.ts';
 import {
   ALICE,
   type Body,
@@ -29,15 +35,15 @@ import {
   pathWatchBody,
   type Reply,
   reader,
-  StateBed,
+  StateFixture,
   TestWatcher,
   worldAcl,
-} from './state-bed.test-kit.ts';
+} from './state-fixture.test-kit.ts';
 
 const FILTERED = OpCode.filteredList;
 const WITH_DATA = OpCode.filteredListWithStatsAndData;
 
-function plantChildren(bed: StateBed): void {
+function plantChildren(bed: StateFixture): void {
   bed.create('/p');
   bed.create('/p/plain', { data: 'one' });
   bed.create('/p/e', { flags: 1, data: 'two' });
@@ -52,7 +58,7 @@ const NAMES: readonly [ListType, string[]][] = [
 ];
 
 test('a filtered list names the children of one kind, with the Stat of the parent', () => {
-  const bed = keeperBed({ extendedTypes: true });
+  const bed = keeperFixture({ extendedTypes: true });
   plantChildren(bed);
   for (const [listType, names] of NAMES) {
     const reply = bed.read(FILTERED, filteredBody('/p', { listType }));
@@ -66,7 +72,7 @@ test('a filtered list names the children of one kind, with the Stat of the paren
 });
 
 test('a list with Stats and data has either, both or none, in the order of the names', () => {
-  const bed = keeperBed({ extendedTypes: true });
+  const bed = keeperFixture({ extendedTypes: true });
   plantChildren(bed);
   for (const [listType, names] of NAMES) {
     for (const [withStat, withData] of [
@@ -90,7 +96,7 @@ test('a list with Stats and data has either, both or none, in the order of the n
 });
 
 test('below the root, names are whole', () => {
-  const bed = keeperBed();
+  const bed = keeperFixture();
   bed.create('/a');
   bed.create('/e', { flags: 1 });
   const reply = bed.read(FILTERED, filteredBody('/', { listType: 1 }));
@@ -98,7 +104,7 @@ test('below the root, names are whole', () => {
 });
 
 test('what a list says of a child beyond its name is for those who may read the child', () => {
-  const bed = keeperBed();
+  const bed = keeperFixture();
   bed.create('/p');
   bed.create('/p/open');
   bed.create('/p/locked', { acl: worldAcl(Perms.WRITE) });
@@ -126,7 +132,7 @@ test('what a list says of a child beyond its name is for those who may read the 
 });
 
 test('the watch of a list fires for every child, and is not set by a list that fails', () => {
-  const bed = keeperBed();
+  const bed = keeperFixture();
   plantWatched(bed);
   const watcher = new TestWatcher(1);
   bed.state.addWatcher(watcher);
@@ -140,13 +146,13 @@ test('the watch of a list fires for every child, and is not set by a list that f
   assert.deepEqual(watcher.take(), []);
 });
 
-function plantWatched(bed: StateBed): void {
+function plantWatched(bed: StateFixture): void {
   for (const path of ['/p', '/q', '/locked']) bed.create(path);
   bed.create('/locked/secret', { acl: worldAcl(Perms.WRITE) });
 }
 
 test('checkNotExists on its own is a read', () => {
-  const bed = keeperBed();
+  const bed = keeperFixture();
   bed.create('/n');
   bed.create('/locked', { acl: worldAcl(Perms.WRITE) });
   const rows: readonly [string | null, number, ErrorName][] = [
@@ -185,7 +191,7 @@ function readList(path: string) {
 }
 
 test('multiRead takes every read of a znode, and a client of Keeper has its watches', () => {
-  const bed = keeperBed();
+  const bed = keeperFixture();
   bed.create('/p');
   bed.create('/p/c', { data: 'x' });
   const watcher = new TestWatcher(1);
@@ -211,7 +217,7 @@ test('multiRead takes every read of a znode, and a client of Keeper has its watc
 });
 
 test('a read that fails inside a multiRead has the form that its client can decode', () => {
-  const bed = keeperBed();
+  const bed = keeperFixture();
   const end = 'ffffffff 01 ffffffff';
   const apache = `ffffffff 00 ffffff9b ffffff9b ${end}`;
   const asks: readonly [TestWatcher, MultiOp, string][] = [
@@ -238,7 +244,7 @@ function filtered(path: string): MultiOp {
 }
 
 test('any other client gets no watch from a multiRead, as from Apache', () => {
-  const bed = keeperBed();
+  const bed = keeperFixture();
   bed.create('/p');
   const watcher = new TestWatcher(1);
   bed.state.addWatcher(watcher);
@@ -248,7 +254,7 @@ test('any other client gets no watch from a multiRead, as from Apache', () => {
 });
 
 test('without the extensions nothing of all this exists', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   bed.create('/p');
   const watcher = new TestWatcher(1);
   bed.state.addWatcher(watcher);
@@ -260,7 +266,7 @@ test('without the extensions nothing of all this exists', () => {
   }
   for (const opcode of [OpCode.createIfNotExists, OpCode.removeRecursive]) {
     assert.equal(bed.state.operations.isKnown(opcode), false);
-    assert.equal(keeperBed().state.operations.isKnown(opcode), true);
+    assert.equal(keeperFixture().state.operations.isKnown(opcode), true);
   }
   for (const op of WATCHED.slice(1, -1)) {
     if (op.type === OpCode.getChildren) continue;
@@ -284,7 +290,7 @@ function dataOf(reply: Reply): string | null {
 }
 
 test('the znodes below /keeper can be read in every way', () => {
-  const bed = keeperBed();
+  const bed = keeperFixture();
   const flags = '/keeper/feature_flags';
   const names = ['api_version', 'feature_flags', 'availability_zone'];
   const list = bed.read(OpCode.getChildren2, pathWatchBody('/keeper'));
@@ -319,7 +325,7 @@ test('the znodes below /keeper can be read in every way', () => {
 });
 
 test('they hide what the tree has at their paths alone, and writes know none of them', () => {
-  const bed = keeperBed();
+  const bed = keeperFixture();
   for (const path of ['/keeper', '/keeper/other', '/keeper/api_version', '/keepers']) {
     assert.equal(bed.write(OpCode.setData, pathVersionBody(path, 0)).err, 'MARSHALLINGERROR');
     bed.create(path, { data: 'mine' });
@@ -336,7 +342,7 @@ test('they hide what the tree has at their paths alone, and writes know none of 
 });
 
 test('they say what the present leader can do, and where this server is', () => {
-  const bed = new StateBed({ keeper: { availabilityZone: '' } });
+  const bed = new StateFixture({ keeper: { availabilityZone: '' } });
   const flags = () => {
     const r = reader(bed.read(OpCode.getData, pathWatchBody('/keeper/feature_flags')));
     return decodeKeeperFeatures(r.bytes() ?? new Uint8Array(0));
@@ -358,7 +364,7 @@ test('they say what the present leader can do, and where this server is', () => 
 });
 
 test('a watch on one of them is kept, by a client that comes back as well, and never fires', () => {
-  const bed = keeperBed();
+  const bed = keeperFixture();
   const watcher = new TestWatcher(1);
   bed.state.addWatcher(watcher);
   const read = (opcode: number, body: Body) => bed.read(opcode, body, ALICE, watcher).err;

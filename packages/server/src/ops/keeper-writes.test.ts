@@ -16,7 +16,7 @@ import {
   writeTxnHeader,
   JuteWriter,
 } from '@zabra/protocol';
-import { keeperBed, removeBody, txnText } from './keeper-bed.test-kit.ts';
+import { keeperFixture, removeBody, txnText } from './keeper-fixture.test-kit.ts';
 import {
   ALICE,
   type Body,
@@ -31,16 +31,16 @@ import {
   type Prepared,
   reader,
   setDataBody,
-  StateBed,
+  StateFixture,
   TestWatcher,
   worldAcl,
-} from './state-bed.test-kit.ts';
+} from './state-fixture.test-kit.ts';
 
 const IF_NOT = OpCode.createIfNotExists;
 const REMOVE = OpCode.removeRecursive;
 
 test('createIfNotExists creates what is not there and is content with what is', () => {
-  const bed = keeperBed();
+  const bed = keeperFixture();
   bed.create('/p');
   const first = bed.prepare(IF_NOT, createBody('/p/c', { data: 'one' }));
   const reply = bed.commit(first);
@@ -56,7 +56,7 @@ test('createIfNotExists creates what is not there and is content with what is', 
 });
 
 test('createIfNotExists makes ephemerals, and sees what is not applied yet', () => {
-  const bed = keeperBed();
+  const bed = keeperFixture();
   const first = bed.prepare(IF_NOT, createBody('/e', { flags: 1 }));
   const second = bed.prepare(IF_NOT, createBody('/e', { flags: 1 }), BOB);
   const gone = bed.prepare(OpCode.delete, pathVersionBody('/e', 0));
@@ -70,7 +70,7 @@ test('createIfNotExists makes ephemerals, and sees what is not applied yet', () 
 });
 
 test('createIfNotExists is refused as create is, whether or not the znode is there', () => {
-  const bed = keeperBed();
+  const bed = keeperFixture();
   bed.create('/closed', { acl: worldAcl(31) });
   bed.create('/closed/c');
   bed.write(OpCode.setACL, (w) => {
@@ -111,7 +111,7 @@ test('createIfNotExists is refused as create is, whether or not the znode is the
 });
 
 test('a body that is cut short gets no zxid', () => {
-  const bed = keeperBed();
+  const bed = keeperFixture();
   for (const [opcode, body] of [
     [IF_NOT, createBody('/a', { data: 'x' })],
     [REMOVE, removeBody('/a')],
@@ -124,14 +124,14 @@ test('a body that is cut short gets no zxid', () => {
   }
 });
 
-function plantTree(bed: StateBed): void {
+function plantTree(bed: StateFixture): void {
   for (const path of ['/r', '/r/a', '/r/a/x', '/r/a/x/deep', '/r/b', '/rest']) bed.create(path);
   bed.create('/r/e', { flags: 1 }, BOB);
   bed.create('/r/a/n', { data: null });
 }
 
 test('removeRecursive is logged as deletes, children first, and spares what is beside', () => {
-  const bed = keeperBed();
+  const bed = keeperFixture();
   plantTree(bed);
   const prepared = bed.prepare(REMOVE, removeBody('/r', 7));
   const { err, body } = bed.commit(prepared);
@@ -150,7 +150,7 @@ test('removeRecursive is logged as deletes, children first, and spares what is b
 });
 
 test('one znode more than the client allows is NOTEMPTY, and nothing goes', () => {
-  const bed = keeperBed();
+  const bed = keeperFixture();
   plantTree(bed);
   const before = bed.dump();
   for (const nodesMax of [0, 1, 6]) {
@@ -168,7 +168,7 @@ test('a subtree that no transaction holds is NOTEMPTY', () => {
     [14, 'OK'],
     [20, 'NOTEMPTY'],
   ] as const) {
-    const bed = keeperBed({ txnBytesMax: 3400 });
+    const bed = keeperFixture({ txnBytesMax: 3400 });
     bed.create('/r');
     for (let index = 0; index < count; index++) bed.create(`/r/${long}${index}`);
     assert.equal(bed.write(REMOVE, removeBody('/r')).err, err, `${count} children`);
@@ -177,7 +177,7 @@ test('a subtree that no transaction holds is NOTEMPTY', () => {
 });
 
 test('a znode that is not there is removed already', () => {
-  const bed = keeperBed();
+  const bed = keeperFixture();
   bed.create('/r');
   const before = bed.dump();
   for (const path of ['/missing', '/missing/c', '/r/c', '/r/']) {
@@ -189,7 +189,7 @@ test('a znode that is not there is removed already', () => {
 });
 
 test('removeRecursive asks what each delete asks, and spares what every tree has', () => {
-  const bed = keeperBed();
+  const bed = keeperFixture();
   bed.create('/p', { acl: worldAcl(Perms.ALL) });
   bed.create('/p/leaf', { acl: worldAcl(Perms.READ) });
   bed.create('/q');
@@ -221,7 +221,7 @@ test('removeRecursive asks what each delete asks, and spares what every tree has
 });
 
 test('every znode that goes has its event, and so has its parent', () => {
-  const bed = keeperBed();
+  const bed = keeperFixture();
   plantTree(bed);
   const watcher = new TestWatcher(1);
   bed.state.addWatcher(watcher);
@@ -253,7 +253,7 @@ const growth = fc.array(
 
 type Growth = typeof growth extends fc.Arbitrary<infer T> ? T : never;
 
-function grow(bed: StateBed, steps: Growth): void {
+function grow(bed: StateFixture, steps: Growth): void {
   for (const { path, kind, acl, flags } of steps) {
     if (kind === 'create') bed.write(OpCode.create, createBody(path, { acl, flags }));
     else if (kind === 'set') bed.write(OpCode.setData, setDataBody(path, 'x'));
@@ -262,7 +262,7 @@ function grow(bed: StateBed, steps: Growth): void {
 }
 
 /** What a client of Apache would send: the deletes that it takes, from what it sees. */
-function deletesOf(bed: StateBed, root: string): MultiOp[] {
+function deletesOf(bed: StateFixture, root: string): MultiOp[] {
   const { nodes } = bed.state.database.tree;
   const ref = nodes.find(root);
   const ops: MultiOp[] = [];
@@ -276,8 +276,8 @@ function deletesOf(bed: StateBed, root: string): MultiOp[] {
 test('it does what a multi of the deletes does, or nothing where that is refused', () => {
   fc.assert(
     fc.property(growth, fc.constantFrom(...STEP_PATHS), (steps, root) => {
-      const ours = keeperBed();
-      const theirs = new StateBed();
+      const ours = keeperFixture();
+      const theirs = new StateFixture();
       grow(ours, steps);
       grow(theirs, steps);
       const multi = theirs.prepare(OpCode.multi, multiBody(deletesOf(theirs, root)));
@@ -295,7 +295,7 @@ test('it does what a multi of the deletes does, or nothing where that is refused
 
 test('no transaction has the number of an operation of Keeper', () => {
   for (const type of [OpCode.checkNotExists, IF_NOT, REMOVE, OpCode.filteredList]) {
-    const bed = keeperBed();
+    const bed = keeperFixture();
     bed.create('/n');
     const w = new JuteWriter();
     const header = { clientHi: 1, clientLo: 2, cxid: 1, zxid: 2, timeMs: 5, type };

@@ -26,7 +26,7 @@ const HEADER_BYTES = 9;
 const NULL_LENGTH = -1;
 
 /** `find` looks up the operations allowed in a multi. */
-export function judgeMulti(
+export function checkMulti(
   r: JuteReader,
   find: (type: number) => WriteOperation | null,
 ): MultiForm {
@@ -46,7 +46,7 @@ export function judgeMulti(
       r.bool();
       hasReads = true;
     } else {
-      const form = judgeWrite(r, type, find(type));
+      const form = checkWrite(r, type, find(type));
       if (form !== MultiForm.SOUND) return form;
       hasWrites = true;
     }
@@ -54,16 +54,16 @@ export function judgeMulti(
   }
 }
 
-function judgeWrite(r: JuteReader, type: number, op: WriteOperation | null): MultiForm {
+function checkWrite(r: JuteReader, type: number, op: WriteOperation | null): MultiForm {
   if (op === null) return MultiForm.LOGGED_FAULT;
   if (type === OpCode.create || type === OpCode.create2 || type === OpCode.createContainer) {
-    return judgeCreate(r);
+    return checkCreate(r);
   }
   return op.skip(r) ? MultiForm.SOUND : MultiForm.LOGGED_FAULT;
 }
 
 /** Checks a create without a ttl, whose mode must not require one. */
-function judgeCreate(r: JuteReader): MultiForm {
+function checkCreate(r: JuteReader): MultiForm {
   r.range();
   r.range();
   const aclCount = skipAcl(r);

@@ -32,9 +32,9 @@ import {
   reader,
   setAclBody,
   setDataBody,
-  StateBed,
+  StateFixture,
   worldAcl,
-} from './state-bed.test-kit.ts';
+} from './state-fixture.test-kit.ts';
 
 const OPEN = worldAcl(31);
 
@@ -83,7 +83,7 @@ function txnOf(entry: Uint8Array): { type: number; subs: string[]; hasDigest: bo
 }
 
 test('the operations of a multi see each other, share zxid and time, and answer in order', () => {
-  const bed = new StateBed({ extendedTypes: true });
+  const bed = new StateFixture({ extendedTypes: true });
   bed.create('/p');
   const ttl = { path: '/p/t', data: null, acl: OPEN, flags: 5, ttlMs: 9 };
   const prepared = bed.prepare(
@@ -122,7 +122,7 @@ test('the operations of a multi see each other, share zxid and time, and answer 
 });
 
 test('a Stat in a result is that right after its operation', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   bed.create('/n');
   const reply = bed.write(OpCode.multi, multiBody([setOp('/n', 'a'), setOp('/n', 'bcd')]));
   const [first, second] = readMultiResponse(reader(reply)) ?? [];
@@ -142,7 +142,7 @@ test('trap 14: a refused multi has header OK, changes nothing, and costs a zxid'
     [setOp('/zookeeper/config', 'x'), ErrorCode.NOAUTH],
   ];
   for (const [fault, err] of faults) {
-    const bed = new StateBed();
+    const bed = new StateFixture();
     for (const path of ['/a', '/p', '/p/c']) bed.create(path);
     const before = bed.dump();
     const ops = [deleteOp('/a'), fault, createOp('/c'), createOp('/d')];
@@ -162,7 +162,7 @@ test('trap 14: a refused multi has header OK, changes nothing, and costs a zxid'
 });
 
 test('the golden reply of a failed multi', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   bed.create('/a');
   const reply = bed.write(OpCode.multi, multiBody([deleteOp('/a'), checkOp('/b', 0)]));
   assert.equal(
@@ -174,7 +174,7 @@ test('the golden reply of a failed multi', () => {
 });
 
 test('what a refused multi announced is forgotten, what was announced before is not', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   bed.create('/s');
   const first = bed.prepare(OpCode.create, createBody('/s/n', { flags: 2 }));
   const refused = bed.prepare(
@@ -199,7 +199,7 @@ test('what a refused multi announced is forgotten, what was announced before is 
 });
 
 test('a multi that sets a znode twice, another between, has the digest of the last data', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   bed.create('/a');
   bed.create('/b');
   const ops = [setOp('/a', 'first'), setOp('/b', 'between'), setOp('/a', 'last')];
@@ -209,14 +209,14 @@ test('a multi that sets a znode twice, another between, has the digest of the la
 });
 
 test('an empty multi is a success and a transaction', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   const prepared = bed.prepare(OpCode.multi, multiBody([]), EXPIRED);
   assert.deepEqual(results(bed.commit(prepared)), []);
   assert.deepEqual(txnOf(prepared.entry), { type: OpCode.multi, subs: [], hasDigest: true });
 });
 
 test('a multi of a session that has moved is not answered but closed', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   const reply = bed.write(OpCode.multi, multiBody([createOp('/a'), createOp('/b')]), MOVED);
   assert.deepEqual([reply.err, reply.body.length], ['SESSIONMOVED', 0]);
   const expired = bed.write(OpCode.multi, multiBody([createOp('/a'), createOp('/b')]), EXPIRED);
@@ -224,14 +224,14 @@ test('a multi of a session that has moved is not answered but closed', () => {
 });
 
 test('TTL without extended types fails as an operation of its own', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   const request = { path: '/t', data: null, acl: OPEN, flags: 5, ttlMs: 9 };
   const reply = bed.write(OpCode.multi, multiBody([{ type: OpCode.createTTL, request }]));
   assert.deepEqual(results(reply), ['error -6']);
 });
 
 test('createTTL without a TTL mode is a plain create inside a multi', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   const request = { path: '/t', data: null, acl: OPEN, flags: 0, ttlMs: 9 };
   const prepared = bed.prepare(OpCode.multi, multiBody([{ type: OpCode.createTTL, request }]));
   assert.deepEqual(results(bed.commit(prepared)), ['1 /t']);
@@ -280,7 +280,7 @@ const UNDECODABLE: readonly [string, Body, boolean][] = [
 
 test('one undecodable operation makes the whole multi undecodable', () => {
   for (const [name, body, logged] of UNDECODABLE) {
-    const bed = new StateBed();
+    const bed = new StateFixture();
     bed.create('/kept');
     const whole: Body = (w) => {
       writeMultiHeader(w, { type: OpCode.delete, done: false, err: -1 });
@@ -297,7 +297,7 @@ test('one undecodable operation makes the whole multi undecodable', () => {
 });
 
 test('a null id of an ACL spoils the whole multi, not one operation of it', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   const acl = [{ perms: 31, scheme: 'world', id: null }];
   const ops: MultiOp[] = [
     createOp('/a'),
@@ -311,7 +311,7 @@ test('a null id of an ACL spoils the whole multi, not one operation of it', () =
 });
 
 test('a multi of reads alone is refused with a zxid, whatever stands behind them', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   const reads = rawMulti(OpCode.getData, readBody('/a'));
   assert.equal(bed.isWellFormed(bed.request(OpCode.multi, reads)), true);
   assert.equal(bed.write(OpCode.multi, reads).err, 'MARSHALLINGERROR');
@@ -323,7 +323,7 @@ test('a multi of reads alone is refused with a zxid, whatever stands behind them
 });
 
 test('reading stops at the first header that says done, whatever else it says', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   const body: Body = (w) => {
     writeMultiHeader(w, { type: OpCode.create, done: false, err: -1 });
     createBody('/a')(w);
@@ -334,7 +334,7 @@ test('reading stops at the first header that says done, whatever else it says', 
 });
 
 test('a multi that would be too long to log is refused', () => {
-  const bed = new StateBed({ txnBytesMax: 3084 });
+  const bed = new StateFixture({ txnBytesMax: 3084 });
   bed.create('/n');
   const long = 'x'.repeat(1400);
   const ops = [setOp('/n', long), setOp('/n', long), setOp('/n', long)];
@@ -345,7 +345,7 @@ test('a multi that would be too long to log is refused', () => {
 });
 
 test('a refusal that would be too long to log is a plain error', () => {
-  const bed = new StateBed({ txnBytesMax: 3084 });
+  const bed = new StateFixture({ txnBytesMax: 3084 });
   const identities = Array.from({ length: 90 }, (_, index) => {
     return { scheme: 'digest', id: `user-${index}:hash` };
   });
@@ -363,7 +363,7 @@ test('a refusal that would be too long to log is a plain error', () => {
 });
 
 test('a create2 that another leader logged as such inside a multi is applied', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   const prepared = bed.prepare(OpCode.multi, multiBody([createOp('/a', 0, OpCode.create2)]));
   const entry = prepared.entry.slice();
   assert.equal(entry[32 + 4 + 3], OpCode.create);
@@ -374,7 +374,7 @@ test('a create2 that another leader logged as such inside a multi is applied', (
 });
 
 test('a znode that a multi sets twice, with another one between, keeps its digest', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   bed.create('/a');
   const ops = [setOp('/a', 'first'), createOp('/b', 0, OpCode.create), setOp('/a', 'second')];
   // The bed compares the digest of the tree with the one that was foretold.

@@ -16,7 +16,7 @@
 import { ErrorCode, type JuteReader, OpCode } from '@zabra/protocol';
 import type { ApplyContext } from './apply-context.ts';
 import { wantsEphemeral } from './ephemeral-wish.ts';
-import { judgeMulti, MultiForm } from './multi-form.ts';
+import { checkMulti, MultiForm } from './multi-form.ts';
 import { hasStat, MultiReply, NO_STAT } from './multi-reply.ts';
 import type { WriteLookup, WriteOperation } from './operation.ts';
 import type { PrepareContext } from './prepare-context.ts';
@@ -56,7 +56,7 @@ export class Multi {
 
   /** Checks the encoding, allowing only the operations that this server's clients may send. */
   judge(r: JuteReader): MultiForm {
-    return judgeMulti(r, this.#findSpoken);
+    return checkMulti(r, this.#findSpoken);
   }
 
   /** Whether a multi, or a write that might be part of one, asks for an ephemeral. */
@@ -141,7 +141,7 @@ export class Multi {
   /** Whether the whole request is well-formed. Does not move the cursor. */
   #isDecodable(r: JuteReader): boolean {
     const start = r.position;
-    if (judgeMulti(r, this.#findAny) !== MultiForm.SOUND) return false;
+    if (checkMulti(r, this.#findAny) !== MultiForm.SOUND) return false;
     r.position = start;
     return true;
   }

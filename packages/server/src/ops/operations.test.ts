@@ -21,7 +21,7 @@ import {
   writeMultiHeader,
   writeReconfigRequest,
 } from '@zabra/protocol';
-import { filteredBody, keeperBed, listBody, removeBody } from './keeper-bed.test-kit.ts';
+import { filteredBody, keeperFixture, listBody, removeBody } from './keeper-fixture.test-kit.ts';
 import { checkBody, FACTS } from './operation-facts.test-kit.ts';
 import type { OperationFacts } from './operation-facts.ts';
 import { PEER_OPERATIONS } from './peer-operations.ts';
@@ -34,16 +34,16 @@ import {
   reader,
   setAclBody,
   setDataBody,
-  type StateBed,
+  type StateFixture,
   worldAcl,
-} from './state-bed.test-kit.ts';
+} from './state-fixture.test-kit.ts';
 import type { StateOptions } from './state-options.ts';
 
 const OF_THE_PEER: readonly OperationFacts[] = PEER_OPERATIONS;
 const ABOUT_THE_TREE = FACTS.filter((facts) => !OF_THE_PEER.includes(facts));
 
 /** The code by which the operation answers. What stands in a multi only is asked for in one. */
-function answerOf(bed: StateBed, facts: OperationFacts, body: Body): ErrorName {
+function answerOf(bed: StateFixture, facts: OperationFacts, body: Body): ErrorName {
   const { opcode } = facts;
   if ('admission' in facts && facts.admission === 'sub') {
     const reply = bed.write(OpCode.multi, (w) => {
@@ -97,8 +97,8 @@ function about(opcode: number, path: string): Body {
 }
 
 /** In which every refusal but those of the configuration can be had. */
-function bedWithAll(options: Partial<StateOptions> = {}): StateBed {
-  const bed = keeperBed({ enforceQuota: true, extendedTypes: true, ...options });
+function bedWithAll(options: Partial<StateOptions> = {}): StateFixture {
+  const bed = keeperFixture({ enforceQuota: true, extendedTypes: true, ...options });
   bed.create('/open', { data: '12345' });
   bed.create('/open/child');
   bed.create('/shut');
@@ -112,11 +112,11 @@ function bedWithAll(options: Partial<StateOptions> = {}): StateBed {
   return bed;
 }
 
-function setAcl(bed: StateBed, path: string, perms: number): void {
+function setAcl(bed: StateFixture, path: string, perms: number): void {
   assert.equal(bed.state.database.tree.setAcl(path, worldAcl(perms), 7), ErrorCode.OK);
 }
 
-type Refusal = readonly [code: ErrorName, body: Body, bed?: () => StateBed];
+type Refusal = readonly [code: ErrorName, body: Body, bed?: () => StateFixture];
 
 const atChild: readonly OpName[] = ['delete', 'removeRecursive'];
 const CREATES: readonly OpName[] = [
@@ -142,7 +142,7 @@ function commonRefusals(name: OpName): Refusal[] {
 function createRefusals(name: OpName): Refusal[] {
   const opcode = OpCode[name];
   const ttl = opcode === OpCode.createTTL ? { opcode, flags: 5, ttlMs: 9 } : {};
-  const plain = (): StateBed => bedWithAll({ extendedTypes: false });
+  const plain = (): StateFixture => bedWithAll({ extendedTypes: false });
   return [
     ['UNIMPLEMENTED', createBody('/t', { ...ttl, flags: 5 }), plain],
     ['INVALIDACL', createBody('/a', { ...ttl, acl: [] })],
@@ -154,9 +154,9 @@ function createRefusals(name: OpName): Refusal[] {
 
 /** Of a server that may be reconfigured, judged so. */
 function reconfigRefusals(): Refusal[] {
-  const judged = (code: ErrorCode) => (): StateBed => {
+  const judged = (code: ErrorCode) => (): StateFixture => {
     const bed = bedWithAll({ reconfigEnabled: true });
-    bed.state.database.reconfigJudge = () => ({ code, text: '' });
+    bed.state.database.reconfigValidator = () => ({ code, text: '' });
     return bed;
   };
   const codes = ['RECONFIGINPROGRESS', 'BADVERSION', 'BADARGUMENTS', 'NEWCONFIGNOQUORUM'] as const;
@@ -219,8 +219,8 @@ test('every operation asks for the permission that it names, and for no other', 
     const judgedPath = on === 'znode' ? '/p/n' : on === 'parent' ? '/p' : CONFIG_PATH;
     const isNew = CREATES.includes(opName(opcode) as OpName);
     const answer = (granted: number): ErrorName => {
-      const bed = keeperBed({ extendedTypes: true, reconfigEnabled: true });
-      bed.state.database.reconfigJudge = () => ({ code: ErrorCode.OK, text: 'x' });
+      const bed = keeperFixture({ extendedTypes: true, reconfigEnabled: true });
+      bed.state.database.reconfigValidator = () => ({ code: ErrorCode.OK, text: 'x' });
       bed.create('/p');
       bed.create('/p/n');
       for (const path of ['/p', '/p/n', CONFIG_PATH]) setAcl(bed, path, 0);
@@ -239,8 +239,8 @@ test('requests and replies are the records that the table of operations names', 
   for (const facts of ABOUT_THE_TREE) {
     const { opcode } = facts;
     if (ABOUT[opName(opcode) as OpName] === undefined) continue;
-    const bed = keeperBed({ extendedTypes: true, reconfigEnabled: true });
-    bed.state.database.reconfigJudge = () => ({ code: ErrorCode.OK, text: 'x' });
+    const bed = keeperFixture({ extendedTypes: true, reconfigEnabled: true });
+    bed.state.database.reconfigValidator = () => ({ code: ErrorCode.OK, text: 'x' });
     bed.create('/p');
     bed.create('/c', { opcode: OpCode.createContainer });
     setAcl(bed, CONFIG_PATH, Perms.ALL);

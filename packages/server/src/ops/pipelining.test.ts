@@ -28,10 +28,10 @@ import {
   type Prepared,
   setAclBody,
   setDataBody,
-  StateBed,
+  StateFixture,
   type Who,
   worldAcl,
-} from './state-bed.test-kit.ts';
+} from './state-fixture.test-kit.ts';
 
 const RUNS = 500;
 
@@ -182,7 +182,7 @@ interface Outcome {
 
 /** Sessions that have asked to close are expired from then on, as the session tracker says. */
 class Driver {
-  readonly bed = new StateBed({ extendedTypes: true });
+  readonly bed = new StateFixture({ extendedTypes: true });
   readonly outcomes: Outcome[] = [];
   readonly #queue: Prepared[] = [];
   readonly #closed = new Set<number>();
@@ -211,7 +211,7 @@ class Driver {
   }
 }
 
-function setQuotas(bed: StateBed): void {
+function setQuotas(bed: StateFixture): void {
   bed.create('/zookeeper/quota/a');
   bed.create('/zookeeper/quota/a/zookeeper_limits', { data: 'count=5,bytes=5' });
   bed.create('/zookeeper/quota/a/zookeeper_stats');
@@ -233,7 +233,7 @@ test('pipelining changes nothing, and the transactions alone rebuild the tree', 
       assert.deepEqual(pipelined.bed.dump(), alone.bed.dump());
       assert.deepEqual(pipelined.bed.state.digest(), alone.bed.state.digest());
       assert.equal(pipelined.bed.state.pendingCount, 0);
-      const replayed = new StateBed({ extendedTypes: true });
+      const replayed = new StateFixture({ extendedTypes: true });
       for (const entry of pipelined.bed.entries) {
         assert.equal(replayed.state.replay(entry, 0, entry.length).isMalformed, false);
       }
@@ -259,7 +259,7 @@ test('the steps of the property above succeed often enough to mean something', (
 });
 
 test('a pipeline that never runs empty forgets what is applied', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   const lag = 7;
   const paths = ['/a', '/b', '/c'];
   for (const one of paths) bed.create(one);

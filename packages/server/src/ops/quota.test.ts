@@ -24,15 +24,15 @@ import {
   type Prepared,
   reader,
   setDataBody,
-  StateBed,
+  StateFixture,
   worldAcl,
-} from './state-bed.test-kit.ts';
+} from './state-fixture.test-kit.ts';
 
 const LIMITS = 'zookeeper_limits';
 const STATS = 'zookeeper_stats';
 
 /** As the shell sets a quota: the znodes above, the limits, the usage. */
-function setQuota(bed: StateBed, path: string, limits: string): void {
+function setQuota(bed: StateFixture, path: string, limits: string): void {
   let parent = '/zookeeper/quota';
   for (const name of path.slice(1).split('/')) {
     parent += `/${name}`;
@@ -42,7 +42,7 @@ function setQuota(bed: StateBed, path: string, limits: string): void {
   bed.create(`${parent}/${STATS}`, { data: 'count=0,bytes=0' });
 }
 
-function usage(bed: StateBed, path: string): string | null {
+function usage(bed: StateFixture, path: string): string | null {
   return bed.data(`/zookeeper/quota${path}/${STATS}`);
 }
 
@@ -82,7 +82,7 @@ test('the text of a quota', () => {
 });
 
 test('limits and usage that nobody could read, or of no path, are refused', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   setQuota(bed, '/q', 'count=9');
   bed.create('/zookeeper/quota/new');
   for (const name of [LIMITS, STATS]) {
@@ -101,7 +101,7 @@ test('limits and usage that nobody could read, or of no path, are refused', () =
 });
 
 test('what usage says beside count and bytes stays, in order of its keys', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   bed.create('/q');
   setQuota(bed, '/q', 'count=9');
   bed.setData(`/zookeeper/quota/q/${STATS}`, 'foo=3;count=1;bytes=2,countHardLimit=4;bar=+5');
@@ -112,7 +112,7 @@ test('what usage says beside count and bytes stays, in order of its keys', () =>
 });
 
 test('a new quota is counted, its own znode included, and follows every write below it', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   bed.create('/q', { data: '12' });
   bed.create('/q/a', { data: '345' });
   bed.create('/quiet', { data: 'no' });
@@ -132,7 +132,7 @@ test('a new quota is counted, its own znode included, and follows every write be
 });
 
 /** Writes below a quota, each with the usage after it. */
-const WRITES: readonly [act: (bed: StateBed) => void, usage: string][] = [
+const WRITES: readonly [act: (bed: StateFixture) => void, usage: string][] = [
   [(bed) => bed.create('/q/a', { data: 'xyz' }), 'count=2,bytes=3'],
   [(bed) => bed.setData('/q/a', 'x'.repeat(1000)), 'count=2,bytes=1000'],
   [(bed) => bed.create('/q/e', { data: 'x', flags: 1 }), 'count=3,bytes=1001'],
@@ -147,7 +147,7 @@ const WRITES: readonly [act: (bed: StateBed) => void, usage: string][] = [
 ];
 
 test('trap 40: usage changes no Stat but its length, and no digest', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   bed.create('/q');
   setQuota(bed, '/q', 'count=9');
   const path = `/zookeeper/quota/q/${STATS}`;
@@ -169,7 +169,7 @@ test('trap 40: usage changes no Stat but its length, and no digest', () => {
 });
 
 test('only the deepest quota counts, and a path is matched by names', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   bed.create('/q');
   bed.create('/q/deep');
   setQuota(bed, '/q', 'count=9');
@@ -183,7 +183,7 @@ test('only the deepest quota counts, and a path is matched by names', () => {
 });
 
 test('deleting the limits ends the quota', () => {
-  const bed = new StateBed({ enforceQuota: true });
+  const bed = new StateFixture({ enforceQuota: true });
   bed.create('/q');
   setQuota(bed, '/q', 'countHardLimit=1');
   assert.equal(bed.write(OpCode.create, createBody('/q/a')).err, 'QUOTAEXCEEDED');
@@ -193,7 +193,7 @@ test('deleting the limits ends the quota', () => {
 });
 
 test('missing usage is nobody to tell', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   bed.create('/q');
   setQuota(bed, '/q', 'count=9');
   bed.delete(`/zookeeper/quota/q/${STATS}`);
@@ -224,7 +224,7 @@ test('hard limits refuse what would exceed them, soft ones nothing', () => {
   ];
   for (const { limits, data = '12345', child, set } of rows) {
     for (const enforceQuota of [true, false]) {
-      const bed = new StateBed({ enforceQuota });
+      const bed = new StateFixture({ enforceQuota });
       bed.create('/q');
       bed.create('/q/n', { data: '1234' });
       setQuota(bed, '/q', limits);
@@ -243,7 +243,7 @@ test('hard limits refuse what would exceed them, soft ones nothing', () => {
 });
 
 test('trap 42: a setData that shrinks is refused while usage stays above the limit', () => {
-  const bed = new StateBed({ enforceQuota: true });
+  const bed = new StateFixture({ enforceQuota: true });
   bed.create('/q');
   bed.create('/q/n', { data: '12345678' });
   setQuota(bed, '/q', 'byteHardLimit=3');
@@ -252,7 +252,7 @@ test('trap 42: a setData that shrinks is refused while usage stays above the lim
 });
 
 test('pipelined writes count against a hard quota until they are applied or discarded', () => {
-  const bed = new StateBed({ enforceQuota: true });
+  const bed = new StateFixture({ enforceQuota: true });
   bed.create('/q');
   setQuota(bed, '/q', 'countHardLimit=2');
   const create = (path: string) => bed.prepare(OpCode.create, createBody(path));
@@ -271,7 +271,7 @@ test('pipelined writes count against a hard quota until they are applied or disc
 });
 
 test('the operations of a multi count against a hard quota, and not once it has failed', () => {
-  const bed = new StateBed({ enforceQuota: true });
+  const bed = new StateFixture({ enforceQuota: true });
   bed.create('/q');
   setQuota(bed, '/q', 'countHardLimit=3');
   const multi = (...names: string[]): number =>
@@ -280,7 +280,7 @@ test('the operations of a multi count against a hard quota, and not once it has 
 });
 
 test('a quota counts the writes that were in flight when it was set', () => {
-  const bed = new StateBed({ enforceQuota: true });
+  const bed = new StateFixture({ enforceQuota: true });
   for (const path of ['/q', '/zookeeper/quota/q']) bed.create(path);
   bed.create(`/zookeeper/quota/q/${STATS}`);
   const limits = createBody(`/zookeeper/quota/q/${LIMITS}`, { data: 'countHardLimit=2' });
@@ -311,7 +311,7 @@ function randomWrite(prng: Prng): readonly [opcode: number, body: Body] {
 
 test('hard quotas give the same answers at any depth of the pipeline', () => {
   const answers = (depthMax: number): number[] => {
-    const bed = new StateBed({ enforceQuota: true });
+    const bed = new StateFixture({ enforceQuota: true });
     for (const path of ['/q', '/q/inner', '/free']) bed.create(path);
     setQuota(bed, '/q', 'countHardLimit=4;byteHardLimit=15');
     setQuota(bed, '/q/inner', 'countHardLimit=3;byteHardLimit=12');

@@ -57,8 +57,8 @@ export class ReadContext {
   /** There is no memory for a watch or for the reply, so the request fails as a whole. */
   isOutOfMemory = false;
   /** The ACL last checked for this request, or null. Many znodes have the same ACL. */
-  #judgedAclId: number | null = null;
-  #judgedPerms = 0;
+  #checkedAclId: number | null = null;
+  #checkedPerms = 0;
   #judgement: number = ErrorCode.OK;
   readonly #replyBytesMax: number;
   /** Where the reply begins in its writer. */
@@ -81,7 +81,7 @@ export class ReadContext {
     this.#admittedBytes = Math.max(w.buffer.length, SMALL_BUFFER_BYTES);
     this.cost = 0;
     this.isOutOfMemory = false;
-    this.#judgedAclId = null;
+    this.#checkedAclId = null;
   }
 
   /**
@@ -119,10 +119,10 @@ export class ReadContext {
     this.ref = database.tree.nodes.findBytes(reader.buffer, this.pathStart, this.pathEnd);
     if (this.ref === 0) return ErrorCode.NONODE;
     const aclId = database.tree.nodes.aclId(this.ref);
-    if (aclId !== this.#judgedAclId || wanted !== this.#judgedPerms) {
+    if (aclId !== this.#checkedAclId || wanted !== this.#checkedPerms) {
       this.#judgement = this.#judge(wanted);
-      this.#judgedAclId = aclId;
-      this.#judgedPerms = wanted;
+      this.#checkedAclId = aclId;
+      this.#checkedPerms = wanted;
     }
     return this.#judgement;
   }

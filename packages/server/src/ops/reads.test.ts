@@ -30,10 +30,10 @@ import {
   pathVersionBody,
   pathWatchBody,
   reader,
-  StateBed,
+  StateFixture,
   TestWatcher,
   worldAcl,
-} from './state-bed.test-kit.ts';
+} from './state-fixture.test-kit.ts';
 
 const PATH_WATCH_READS = [
   OpCode.exists,
@@ -49,7 +49,7 @@ function bodyFor(opcode: number, path: string | null): Body {
 }
 
 test('the first check of a read that fails decides the code', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   bed.create('/locked', { acl: worldAcl(2 | 4 | 8) });
   bed.create('/open');
   const rows: readonly [string | null, ErrorName, ErrorName][] = [
@@ -76,7 +76,7 @@ test('the first check of a read that fails decides the code', () => {
 });
 
 test('trap 18: a read with bytes behind it passes; cut anywhere it is undecodable', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   const watcher = new TestWatcher(1);
   bed.state.addWatcher(watcher);
   bed.create('/n');
@@ -110,7 +110,7 @@ test('trap 18: a read with bytes behind it passes; cut anywhere it is undecodabl
 });
 
 test('exists and getData give the Stat, getData the data as it is', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   bed.create('/n', { data: 'abc' });
   bed.create('/null', { data: null });
   const stat = bed.mustStat('/n');
@@ -122,7 +122,7 @@ test('exists and getData give the Stat, getData the data as it is', () => {
 });
 
 test('getChildren gives bare names, getChildren2 the Stat as well, neither a null vector', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   bed.create('/p');
   const empty = bed.read(OpCode.getChildren, pathWatchBody('/p'));
   assert.equal(bytesToHex(empty.body), '00000000');
@@ -147,7 +147,7 @@ function aclIds(r: JuteReader): (string | null)[] {
 }
 
 test('getACL masks digest ids for whoever lacks ADMIN', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   bed.create('/n', { acl: DIGEST_ACL });
   const stranger = reader(bed.read(OpCode.getACL, pathBody('/n')));
   assert.deepEqual(aclIds(stranger), ['bob:x', 'anyone', '10.0.0.1/8']);
@@ -158,7 +158,7 @@ test('getACL masks digest ids for whoever lacks ADMIN', () => {
 });
 
 test('getACL writes any character of an id as UTF-8', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   const id = 'bob\u{1f600}:\u00e4';
   bed.create('/n', { acl: [{ perms: 31, scheme: 'digest', id }, ...worldAcl(31)] });
   const { body } = bed.read(OpCode.getACL, pathBody('/n'));
@@ -167,7 +167,7 @@ test('getACL writes any character of an id as UTF-8', () => {
 });
 
 test('getACL needs READ or ADMIN', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   for (let perms = 0; perms <= 31; perms++) {
     bed.create(`/n${perms}`, { acl: worldAcl(perms) });
     const expected = (perms & 17) === 0 ? 'NOAUTH' : 'OK';
@@ -176,7 +176,7 @@ test('getACL needs READ or ADMIN', () => {
 });
 
 test('the ACLs of the built-in znodes', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   const perms = (path: string): number[] => {
     const r = reader(bed.read(OpCode.getACL, pathBody(path)));
     return (readAclVector(r) ?? []).map((entry) => entry.perms);
@@ -186,7 +186,7 @@ test('the ACLs of the built-in znodes', () => {
 });
 
 test('getAllChildrenNumber counts all below, READ asked for at the top only', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   const count = (path: string): number =>
     reader(bed.read(OpCode.getAllChildrenNumber, pathBody(path))).int();
   assert.deepEqual([count('/'), count(''), count('/zookeeper')], [3, 4, 2]);
@@ -198,7 +198,7 @@ test('getAllChildrenNumber counts all below, READ asked for at the top only', ()
 });
 
 test('getEphemerals lists those of the session, by a plain prefix', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   bed.create('/m');
   for (const name of ['eph', 'e', 'x']) bed.create(`/m/${name}`, { flags: 1 });
   bed.create('/m/eve', { flags: 1 }, BOB);
@@ -217,7 +217,7 @@ test('getEphemerals lists those of the session, by a plain prefix', () => {
 });
 
 test('whoAmI shows each identity as its provider would', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   const identities: Id[] = [
     { scheme: 'ip', id: '10.0.0.1' },
     { scheme: 'digest', id: 'bob:hash' },
@@ -238,7 +238,7 @@ function readOp(type: typeof OpCode.getData | typeof OpCode.getChildren, path: s
 }
 
 test('trap 53: multiRead answers each read for itself, and sets no watch', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   const watcher = new TestWatcher(1);
   bed.state.addWatcher(watcher);
   bed.create('/p', { data: 'text' });
@@ -263,7 +263,7 @@ test('trap 53: multiRead answers each read for itself, and sets no watch', () =>
 });
 
 test('multiRead with a null path is refused as a whole', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   const body: Body = (w) => {
     writeMultiHeader(w, { type: OpCode.getChildren, done: false, err: -1 });
     pathWatchBody('/', false)(w);
@@ -276,7 +276,7 @@ test('multiRead with a null path is refused as a whole', () => {
 });
 
 test('multiRead with a write, another read, or no end is undecodable', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   const rows: readonly [number, Body, boolean][] = [
     [OpCode.create, createBody('/a'), true],
     [OpCode.delete, pathVersionBody('/a', 0), true],

@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { ErrorCode, JuteReader, OpCode, readStat } from '@zabra/protocol';
-import { ALICE, type Body, EXPIRED, StateBed, type Who } from './state-bed.test-kit.ts';
-import type { ReconfigJudge, ReconfigRequest } from './state-options.ts';
+import { ALICE, type Body, EXPIRED, StateFixture, type Who } from './state-fixture.test-kit.ts';
+import type { ReconfigValidator, ReconfigRequest } from './state-options.ts';
 
 const TEXT = 'server.9=h:1:2:participant\nversion=1';
 const BODY: Body = (w) => {
@@ -14,17 +14,17 @@ const BODY: Body = (w) => {
   w.number(-1);
 };
 const SUPER: Who = { ...ALICE, identities: [{ scheme: 'super', id: '' }] };
-const FIT: ReconfigJudge = () => ({ code: ErrorCode.OK, text: TEXT });
-const UNFIT: ReconfigJudge = () => ({ code: ErrorCode.NEWCONFIGNOQUORUM, text: '' });
+const FIT: ReconfigValidator = () => ({ code: ErrorCode.OK, text: TEXT });
+const UNFIT: ReconfigValidator = () => ({ code: ErrorCode.NEWCONFIGNOQUORUM, text: '' });
 
-function bedOf(judge: ReconfigJudge | null, reconfigEnabled = true): StateBed {
-  const bed = new StateBed({ reconfigEnabled });
-  bed.state.database.reconfigJudge = judge;
+function bedOf(judge: ReconfigValidator | null, reconfigEnabled = true): StateFixture {
+  const bed = new StateFixture({ reconfigEnabled });
+  bed.state.database.reconfigValidator = judge;
   return bed;
 }
 
 describe('reconfig', () => {
-  const rows: readonly [name: string, bed: StateBed, who: Who, err: string][] = [
+  const rows: readonly [name: string, bed: StateFixture, who: Who, err: string][] = [
     ['is disabled before all else', bedOf(UNFIT, false), EXPIRED, 'RECONFIGDISABLED'],
     ['needs a session', bedOf(UNFIT), EXPIRED, 'SESSIONEXPIRED'],
     ['needs an ensemble', bedOf(null), SUPER, 'UNIMPLEMENTED'],

@@ -60,12 +60,12 @@ function prepare(p: PrepareContext): number {
   const newMembers = r.string();
   const fromVersion = r.zxid();
   if (r.failed) return ErrorCode.MARSHALLINGERROR;
-  const { options, reconfigJudge } = p.database;
+  const { options, reconfigValidator } = p.database;
   if (options.reconfigEnabled !== true) return ErrorCode.RECONFIGDISABLED;
   if (p.sessionError !== ErrorCode.OK) return p.sessionError;
-  if (reconfigJudge === null) return ErrorCode.UNIMPLEMENTED;
+  if (reconfigValidator === null) return ErrorCode.UNIMPLEMENTED;
   const { zxid, pending } = p;
-  const { code, text } = reconfigJudge({ joining, leaving, newMembers, fromVersion }, zxid);
+  const { code, text } = reconfigValidator({ joining, leaving, newMembers, fromVersion }, zxid);
   if (code !== ErrorCode.OK) return code;
   const node = pending.find(CONFIG_PATH);
   if (node === null) return ErrorCode.NONODE;

@@ -23,12 +23,12 @@ import {
   pathWatchBody,
   reader,
   setDataBody,
-  StateBed,
+  StateFixture,
   worldAcl,
-} from './state-bed.test-kit.ts';
+} from './state-fixture.test-kit.ts';
 
 /** An entry as another server might have logged it. */
-function foreign(bed: StateBed, type: number, body: Body): Uint8Array {
+function foreign(bed: StateFixture, type: number, body: Body): Uint8Array {
   bed.zxid++;
   const w = new JuteWriter();
   const { hi, lo } = ALICE;
@@ -38,7 +38,7 @@ function foreign(bed: StateBed, type: number, body: Body): Uint8Array {
 }
 
 test('transactions of no known type or with too few bytes are reported and change nothing', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   bed.create('/n', { data: 'kept' });
   const dump = bed.dump();
   const rows: readonly [string, Uint8Array][] = [
@@ -67,7 +67,7 @@ test('transactions of no known type or with too few bytes are reported and chang
 });
 
 test('a create without parentCversion raises the parent by one', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   bed.create('/p');
   const entry = foreign(bed, OpCode.create, (w) => {
     w.string('/p/c');
@@ -83,7 +83,7 @@ test('a create without parentCversion raises the parent by one', () => {
 
 test('T17: a create onto an existing znode fixes the parent for type 1 only', () => {
   for (const type of [OpCode.create, OpCode.create2]) {
-    const bed = new StateBed();
+    const bed = new StateFixture();
     bed.create('/p');
     bed.create('/p/c', { data: 'kept' });
     const before = bed.mustStat('/p/c');
@@ -106,7 +106,7 @@ test('T17: a create onto an existing znode fixes the parent for type 1 only', ()
 });
 
 test('T16: a replayed delete of what is gone still raises the pzxid of the parent', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   bed.create('/p');
   const entry = foreign(bed, OpCode.delete, pathBody('/p/gone'));
   assert.equal(bed.state.replay(entry, 0, entry.length).code, ErrorCode.NONODE);
@@ -115,7 +115,7 @@ test('T16: a replayed delete of what is gone still raises the pzxid of the paren
 });
 
 test('T15: a duplicate zxid of an error has no effect', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   bed.create('/p');
   bed.zxid--;
   const entry = foreign(bed, OpCode.error, (w) => w.int(ErrorCode.MARSHALLINGERROR));
@@ -130,8 +130,8 @@ test('reconfig is refused, and the transaction of another leader is applied', ()
     w.string('');
     w.number(-1);
   };
-  assert.equal(new StateBed().write(OpCode.reconfig, request).err, 'RECONFIGDISABLED');
-  const bed = new StateBed({ reconfigEnabled: true });
+  assert.equal(new StateFixture().write(OpCode.reconfig, request).err, 'RECONFIGDISABLED');
+  const bed = new StateFixture({ reconfigEnabled: true });
   assert.equal(bed.write(OpCode.reconfig, request).err, 'UNIMPLEMENTED');
   const before = bed.mustStat('/zookeeper/config');
   const text = 'server.1=h:1:2:participant\nversion=200000000';

@@ -32,9 +32,9 @@ import {
   reader,
   setAclBody,
   setDataBody,
-  StateBed,
+  StateFixture,
   worldAcl,
-} from './state-bed.test-kit.ts';
+} from './state-fixture.test-kit.ts';
 
 const CLIENT_WRITES = ['create', 'delete', 'setData', 'setACL', 'multi', 'create2', 'reconfig'];
 const MORE_WRITES = ['createContainer', 'createTTL', 'closeSession'];
@@ -44,7 +44,7 @@ const MORE_READS = ['checkWatches', 'removeWatches', 'multiRead', 'setWatches', 
 const REST_OF_READS = ['getEphemerals', 'getAllChildrenNumber', 'setWatches2', 'addWatch'];
 
 test('which number is a read, a write, and admitted from clients', () => {
-  const { state } = new StateBed();
+  const { state } = new StateFixture();
   const writes = [...CLIENT_WRITES, ...MORE_WRITES, ...SERVER_WRITES];
   const reads = [...READS, ...MORE_READS, ...REST_OF_READS];
   for (let opcode = -200; opcode <= 300; opcode++) {
@@ -70,7 +70,7 @@ function headerOf(entry: Uint8Array): { header: TxnHeader; r: JuteReader } {
 }
 
 test('every write becomes one transaction with the header of its request', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   const { entry, request } = bed.prepare(OpCode.create2, createBody('/a'), BOB);
   assert.deepEqual(headerOf(entry).header, {
     clientHi: BOB.hi,
@@ -94,8 +94,8 @@ const REFUSED_WRITES: readonly [opcode: number, body: Body, code: ErrorName][] =
 ];
 
 test('trap 20: a refused write is an error transaction without digest, and moves the zxid', () => {
-  const bed = new StateBed();
-  const replayed = new StateBed();
+  const bed = new StateFixture();
+  const replayed = new StateFixture();
   for (const [opcode, body, code] of REFUSED_WRITES) {
     const prepared = bed.prepare(opcode, body);
     assert.equal(errorName(prepared.code), code);
@@ -114,7 +114,7 @@ test('trap 20: a refused write is an error transaction without digest, and moves
 });
 
 test('a transaction may be as long as an entry that every member can read, to the byte', () => {
-  const bed = new StateBed({ txnBytesMax: 2048 });
+  const bed = new StateFixture({ txnBytesMax: 2048 });
   const { length } = bed.prepare(OpCode.create, createBody('/a', { data: 'x' })).entry;
   const most = 1 + 2048 - length;
   const longest = bed.prepare(OpCode.create, createBody('/b', { data: 'x'.repeat(most) }));
@@ -124,7 +124,7 @@ test('a transaction may be as long as an entry that every member can read, to th
 });
 
 test('a write too long to be logged is refused, and only the refusal is logged', () => {
-  const bed = new StateBed({ txnBytesMax: 1036 });
+  const bed = new StateFixture({ txnBytesMax: 1036 });
   bed.create('/n');
   const long = 'x'.repeat(1000);
   const rows: readonly [number, Body][] = [
@@ -141,7 +141,7 @@ test('a write too long to be logged is refused, and only the refusal is logged',
 });
 
 test('an undecodable write that is prepared all the same is refused as such', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   const rows: readonly [number, Body][] = [
     [OpCode.create, (w) => w.string('/a')],
     [OpCode.delete, (w) => w.string('/a')],
@@ -175,8 +175,8 @@ const SOUND_WRITES: readonly [number, Body][] = [
 ];
 
 test('trap 18: bytes behind a write are ignored, and no part of its transaction', () => {
-  const bed = new StateBed({ extendedTypes: true });
-  const plain = new StateBed({ extendedTypes: true });
+  const bed = new StateFixture({ extendedTypes: true });
+  const plain = new StateFixture({ extendedTypes: true });
   for (const [opcode, body] of SOUND_WRITES) {
     const longer: Body = (w) => {
       body(w);
@@ -190,7 +190,7 @@ test('trap 18: bytes behind a write are ignored, and no part of its transaction'
 });
 
 test('the body of a transaction is what the storage document says', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   const bodyOf = (opcode: number, body: Body): string => {
     const { entry } = bed.prepare(opcode, body);
     bed.apply({ entry });
@@ -223,7 +223,7 @@ test('the body of a transaction is what the storage document says', () => {
 });
 
 test('createTTL logs its ttl, and an expanded ACL is logged expanded', () => {
-  const bed = new StateBed({ extendedTypes: true });
+  const bed = new StateFixture({ extendedTypes: true });
   const identities = [...ALICE.identities, { scheme: 'digest', id: 'a:b' }];
   const acl = [{ perms: 3, scheme: 'auth', id: null }];
   const ttl = createBody('/t', { opcode: OpCode.createTTL, flags: 5, ttlMs: 258, acl });
@@ -238,7 +238,7 @@ test('createTTL logs its ttl, and an expanded ACL is logged expanded', () => {
 });
 
 test('the digest of a transaction is that of the tree after it', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   assert.deepEqual(bed.state.digest(), { hi: 0, lo: 0x51c6d660, zxid: 0 });
   const prepared = bed.prepare(OpCode.create, CREATE_A);
   const { r } = headerOf(prepared.entry);
@@ -251,7 +251,7 @@ test('the digest of a transaction is that of the tree after it', () => {
 });
 
 test('with digests off no transaction has one, and none is compared', () => {
-  const bed = new StateBed({ digestEnabled: false });
+  const bed = new StateFixture({ digestEnabled: false });
   const prepared = bed.prepare(OpCode.delete, pathVersionBody('/zookeeper/x', -1));
   const create = bed.prepare(OpCode.create, CREATE_A);
   const { r } = headerOf(create.entry);
@@ -265,7 +265,7 @@ test('with digests off no transaction has one, and none is compared', () => {
 });
 
 test('a digest that differs is counted and remembered, and changes nothing', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   const wrong = (version: number): void => {
     const { entry } = bed.prepare(OpCode.create, createBody(`/n${bed.zxid}`));
     entry[entry.length - 1] = (entry.at(-1) ?? 0) ^ 1;
@@ -325,7 +325,7 @@ const ON_THEIR_WAY: readonly [opcode: number, body: Body, code: ErrorName, name?
 ];
 
 test('trap 33: a write is judged by what is on its way, whoever sent it', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   bed.create('/p');
   const prepared = ON_THEIR_WAY.map(([opcode, body, code], index) => {
     const one = bed.prepare(opcode, body, index % 2 === 0 ? ALICE : BOB);
@@ -342,7 +342,7 @@ test('trap 33: a write is judged by what is on its way, whoever sent it', () => 
 });
 
 test('discardPending forgets what will never be applied', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   bed.prepare(OpCode.create, CREATE_A);
   bed.prepare(OpCode.create, createBody('/b'));
   bed.state.discardPending();
@@ -352,7 +352,7 @@ test('discardPending forgets what will never be applied', () => {
 });
 
 test('reset leaves an empty tree at zxid 0', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   const fresh = bed.dump();
   bed.write(OpCode.createSession, (w) => w.int(1));
   bed.create('/a', { flags: 1 });

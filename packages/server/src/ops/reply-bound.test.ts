@@ -6,8 +6,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { JuteWriter, type MultiOp, OpCode, readMultiResponse } from '@zabra/protocol';
-import { keeperBed, listBody } from './keeper-bed.test-kit.ts';
-import { multiBody, pathBody, pathWatchBody, reader, StateBed } from './state-bed.test-kit.ts';
+import { keeperFixture, listBody } from './keeper-fixture.test-kit.ts';
+import {
+  multiBody,
+  pathBody,
+  pathWatchBody,
+  reader,
+  StateFixture,
+} from './state-fixture.test-kit.ts';
 
 const REPLY_BYTES_MAX = 10_000;
 const DATA = 'x'.repeat(1000);
@@ -18,7 +24,7 @@ const readOf = (path: string): MultiOp => ({
 });
 
 test('a multiRead is refused as soon as its reply is too long', () => {
-  const bed = new StateBed({ replyBytesMax: REPLY_BYTES_MAX });
+  const bed = new StateFixture({ replyBytesMax: REPLY_BYTES_MAX });
   bed.create('/big', { data: DATA });
   const reads = (count: number) => multiBody(Array.from({ length: count }, () => readOf('/big')));
   const fits = bed.read(OpCode.multiRead, reads(9));
@@ -31,7 +37,7 @@ test('a multiRead is refused as soon as its reply is too long', () => {
 });
 
 test('a list with data is refused as soon as it is too long', () => {
-  const bed = keeperBed({ replyBytesMax: REPLY_BYTES_MAX });
+  const bed = keeperFixture({ replyBytesMax: REPLY_BYTES_MAX });
   bed.create('/p');
   for (let index = 0; index < 200; index++) bed.create(`/p/${index}`, { data: DATA });
   const names = bed.read(OpCode.filteredListWithStatsAndData, listBody('/p'));
@@ -44,7 +50,7 @@ test('a list with data is refused as soon as it is too long', () => {
 });
 
 test('getEphemerals is refused as soon as its reply is too long', () => {
-  const bed = new StateBed({ replyBytesMax: REPLY_BYTES_MAX });
+  const bed = new StateFixture({ replyBytesMax: REPLY_BYTES_MAX });
   for (let index = 0; index < 200; index++) bed.create(`/${index}-${DATA}`, { flags: 1 });
   assert.equal(bed.read(OpCode.getEphemerals, pathBody('/7-')).err, 'OK');
   const w = new JuteWriter(16);
@@ -53,7 +59,7 @@ test('getEphemerals is refused as soon as its reply is too long', () => {
 });
 
 test('a read of one znode is answered however long it is', () => {
-  const bed = new StateBed({ replyBytesMax: REPLY_BYTES_MAX });
+  const bed = new StateFixture({ replyBytesMax: REPLY_BYTES_MAX });
   bed.create('/huge', { data: 'x'.repeat(2 * REPLY_BYTES_MAX) });
   assert.equal(bed.read(OpCode.getData, pathWatchBody('/huge')).err, 'OK');
 });

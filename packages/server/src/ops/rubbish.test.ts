@@ -22,10 +22,10 @@ import {
   pathWatchBody,
   setAclBody,
   setDataBody,
-  StateBed,
+  StateFixture,
   TestWatcher,
   worldAcl,
-} from './state-bed.test-kit.ts';
+} from './state-fixture.test-kit.ts';
 
 const RUNS = 2000;
 
@@ -104,8 +104,8 @@ interface Damage {
   readonly cut: number;
 }
 
-function newBed(): { bed: StateBed; watcher: TestWatcher } {
-  const bed = new StateBed({ extendedTypes: true, keeper: { availabilityZone: 'z' } });
+function newBed(): { bed: StateFixture; watcher: TestWatcher } {
+  const bed = new StateFixture({ extendedTypes: true, keeper: { availabilityZone: 'z' } });
   const watcher = new TestWatcher(1);
   bed.state.addWatcher(watcher);
   bed.create('/n');
@@ -113,7 +113,7 @@ function newBed(): { bed: StateBed; watcher: TestWatcher } {
   return { bed, watcher };
 }
 
-function damagedBody(bed: StateBed, opcode: number, body: Body, how: Damage): Body {
+function damagedBody(bed: StateFixture, opcode: number, body: Body, how: Damage): Body {
   const { buffer, start, end } = bed.request(opcode, body);
   const bytes = damaged(buffer.slice(start, end), 0, how);
   return (w) => w.raw(bytes, 0, bytes.length);

@@ -10,7 +10,7 @@ import { AclFixUp } from './acl-fix-up.ts';
 import { AuthProviders, NO_SCHEMES } from './auth.ts';
 import { isDistinguishedName } from './distinguished-name.ts';
 import { isPermitted } from './permission.ts';
-import { HASHES } from './state-bed.test-kit.ts';
+import { HASHES } from './state-fixture.test-kit.ts';
 
 const SCHEMES = {
   ...NO_SCHEMES,

@@ -11,12 +11,12 @@ import {
   multiBody,
   NO_BODY,
   reader,
-  StateBed,
+  StateFixture,
   worldAcl,
-} from './state-bed.test-kit.ts';
+} from './state-fixture.test-kit.ts';
 
 test('trap 23: the displayed cversion counts creates and deletes, the suffix creates only', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   assert.equal(bed.mustStat('/').cversion, -1);
   assert.equal(bed.mustStat('/zookeeper').cversion, -2);
   bed.create('/s');
@@ -34,7 +34,7 @@ test('trap 23: the displayed cversion counts creates and deletes, the suffix cre
 });
 
 /** What is done below /s, and by how much it advances the sequence. */
-const ADVANCES: readonly [name: string, count: number, act: (bed: StateBed) => void][] = [
+const ADVANCES: readonly [name: string, count: number, act: (bed: StateFixture) => void][] = [
   ['create', 1, (bed) => bed.create('/s/a')],
   ['an ephemeral', 1, (bed) => bed.create('/s/e', { flags: 1 })],
   ['a sequential ephemeral', 1, (bed) => bed.create('/s/e', { flags: 3 })],
@@ -56,13 +56,13 @@ function createOp(path: string, flags = 0): MultiOp {
   return { type: OpCode.create, request: { path, data: null, acl: worldAcl(31), flags } };
 }
 
-function multi(bed: StateBed, ...ops: readonly MultiOp[]): void {
+function multi(bed: StateFixture, ...ops: readonly MultiOp[]): void {
   assert.equal(bed.write(OpCode.multi, multiBody(ops)).err, 'OK');
 }
 
 test('trap 24: any create advances the sequence, deletes and failed multis do not', () => {
   for (const [name, count, act] of ADVANCES) {
-    const bed = new StateBed({ extendedTypes: true });
+    const bed = new StateFixture({ extendedTypes: true });
     bed.create('/s');
     bed.create('/s/old');
     bed.create('/s/mine', { flags: 1 });
@@ -72,7 +72,7 @@ test('trap 24: any create advances the sequence, deletes and failed multis do no
 });
 
 test('pipelined sequential creates count each other', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   bed.create('/s');
   const prepared = [0, 1, 2].map(() =>
     bed.prepare(OpCode.create, createBody('/s/n', { flags: 2 })),
@@ -82,7 +82,7 @@ test('pipelined sequential creates count each other', () => {
 });
 
 test('trap 25: at the end of the counter no number is given twice, and pzxid stands still', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   bed.create('/s');
   bed.state.database.tree.raiseParent('/s', 0x7ffffffe, bed.zxid);
   const prepared = ['/s/a', '/s/b', '/s/a'].map((path) =>

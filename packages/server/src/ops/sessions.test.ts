@@ -26,8 +26,8 @@ import {
   type Prepared,
   reader,
   setDataBody,
-  StateBed,
-} from './state-bed.test-kit.ts';
+  StateFixture,
+} from './state-fixture.test-kit.ts';
 
 function headerOf({ entry }: Prepared): TxnHeader {
   return readTxnHeader(new JuteReader().reset(entry, 0, entry.length));
@@ -43,7 +43,7 @@ function pathsOf({ entry }: Prepared): readonly string[] | null {
 }
 
 test('createSession makes the session known to the state, under the id of its header', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   const prepared = bed.prepare(OpCode.createSession, (w) => w.int(30_000), BOB);
   assert.equal(prepared.code, ErrorCode.OK);
   const { clientHi, clientLo } = headerOf(prepared);
@@ -55,7 +55,7 @@ test('createSession makes the session known to the state, under the id of its he
 });
 
 test('closeSession ends the session and its ephemerals, committed and pending, no others', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   bed.write(OpCode.createSession, (w) => w.int(1000));
   bed.create('/p');
   bed.create('/p/e1', { flags: 1 });
@@ -81,7 +81,7 @@ test('closeSession ends the session and its ephemerals, committed and pending, n
 });
 
 test('a closing session frees the parent for a delete that is prepared behind it', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   bed.create('/p');
   bed.create('/p/e', { flags: 1 });
   const close = bed.prepare(OpCode.closeSession, NO_BODY);
@@ -92,7 +92,7 @@ test('a closing session frees the parent for a delete that is prepared behind it
 });
 
 test('closeSession asks nobody: an expired session closes too, and an unknown one', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   bed.create('/e', { flags: 1 });
   assert.equal(bed.write(OpCode.closeSession, NO_BODY, EXPIRED).err, 'OK');
   assert.equal(bed.stat('/e'), null);
@@ -102,7 +102,7 @@ test('closeSession asks nobody: an expired session closes too, and an unknown on
 });
 
 test('without closeSessionTxn the transaction is bare, and all ephemerals go all the same', () => {
-  const bed = new StateBed({ closeSessionTxn: false });
+  const bed = new StateFixture({ closeSessionTxn: false });
   bed.create('/e1', { flags: 1 });
   bed.create('/e2', { flags: 1 });
   const close = bed.prepare(OpCode.closeSession, NO_BODY);
@@ -112,7 +112,7 @@ test('without closeSessionTxn the transaction is bare, and all ephemerals go all
 });
 
 test('T8: a list too long to be read back is cut, and the rest dies with the session', () => {
-  const bed = new StateBed({ txnBytesMax: 2048 });
+  const bed = new StateFixture({ txnBytesMax: 2048 });
   for (let index = 0; index < 50; index++)
     bed.create(`/e-${index}-${'x'.repeat(40)}`, { flags: 1 });
   const close = bed.prepare(OpCode.closeSession, NO_BODY);
@@ -125,7 +125,7 @@ test('T8: a list too long to be read back is cut, and the rest dies with the ses
 });
 
 test('an entry of closeSession takes what the list forgot, and forgives what is gone', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   bed.create('/e1', { flags: 1 });
   bed.create('/e2', { flags: 1 });
   const close = bed.prepare(OpCode.closeSession, NO_BODY);
@@ -140,7 +140,7 @@ test('an entry of closeSession takes what the list forgot, and forgives what is 
 });
 
 test('forEachDeadOwner finds owners without a session', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   bed.write(OpCode.createSession, (w) => w.int(1000));
   bed.create('/e', { flags: 1 });
   bed.create('/d', { flags: 1 }, BOB);
@@ -150,14 +150,14 @@ test('forEachDeadOwner finds owners without a session', () => {
 });
 
 test('the reply to a session that has moved or expired is its code and no body', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   const reply = bed.write(OpCode.create, createBody('/a'), EXPIRED);
   assert.deepEqual([reply.err, reply.body.length], ['SESSIONEXPIRED', 0]);
   assert.equal(reader(reply).remaining(), 0);
 });
 
 test('closeSession keeps no record of each of many ephemerals, yet writes see them gone', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   bed.create('/p');
   for (let index = 0; index <= RECORDED_EPHEMERALS_MAX; index++) {
     bed.create(`/p/${index}`, { flags: 1 });

@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { JuteWriter, OpCode, Perms, writeSetWatches, writeSetWatches2 } from '@zabra/protocol';
-import { ALICE, type Body, bedWithWatcher, worldAcl } from './state-bed.test-kit.ts';
+import { ALICE, type Body, bedWithWatcher, worldAcl } from './state-fixture.test-kit.ts';
 
 interface Lists {
   readonly data?: string[];

@@ -60,7 +60,7 @@ export interface ReconfigVerdict {
 }
 
 /** `zxid` is the zxid of the reconfig transaction. */
-export type ReconfigJudge = (request: ReconfigRequest, zxid: number) => ReconfigVerdict;
+export type ReconfigValidator = (request: ReconfigRequest, zxid: number) => ReconfigVerdict;
 
 /** The schemes that are enabled in addition to `world` and `ip`, and their super users. */
 export interface SchemeOptions {

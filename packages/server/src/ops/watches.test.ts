@@ -23,17 +23,17 @@ import {
   pathWatchBody,
   setAclBody,
   setDataBody,
-  type StateBed,
+  type StateFixture,
   TestWatcher,
   worldAcl,
-} from './state-bed.test-kit.ts';
+} from './state-fixture.test-kit.ts';
 
-function addWatch(bed: StateBed, watcher: TestWatcher, path: string, mode: number): void {
+function addWatch(bed: StateFixture, watcher: TestWatcher, path: string, mode: number): void {
   const reply = bed.read(OpCode.addWatch, pathVersionBody(path, mode), ALICE, watcher);
   assert.equal(bytesToHex(reply.body), '00000000');
 }
 
-function watchBy(bed: StateBed, watcher: TestWatcher, opcode: number, path: string): void {
+function watchBy(bed: StateFixture, watcher: TestWatcher, opcode: number, path: string): void {
   bed.read(opcode, pathWatchBody(path, true), ALICE, watcher);
 }
 
@@ -110,7 +110,7 @@ test('a read that fails sets no watch, except exists of a missing znode', () => 
 });
 
 /** Every watch that one connection can have on a znode; none of getData where there is none. */
-function watchAll(bed: StateBed, watcher: TestWatcher, path: string): void {
+function watchAll(bed: StateFixture, watcher: TestWatcher, path: string): void {
   for (const opcode of [OpCode.exists, OpCode.getData, OpCode.getChildren, OpCode.getChildren2]) {
     watchBy(bed, watcher, opcode, path);
   }
@@ -249,7 +249,7 @@ const DENIED: readonly [
   name: string,
   opcode: number,
   path: string,
-  act: (bed: StateBed) => void,
+  act: (bed: StateFixture) => void,
 ][] = [
   ['a change', OpCode.getData, '/p/n', (bed) => bed.setData('/p/n', 'secret')],
   ['a change after exists', OpCode.exists, '/p/n', (bed) => bed.setData('/p/n', 'secret')],

@@ -20,14 +20,14 @@ import {
   pathWatchBody,
   setAclBody,
   setDataBody,
-  StateBed,
+  StateFixture,
   TestWatcher,
   worldAcl,
-} from './state-bed.test-kit.ts';
+} from './state-fixture.test-kit.ts';
 import type { StateBody, StateLoad } from './whole-state.ts';
 
-function bedWithHistory(): StateBed {
-  const bed = new StateBed();
+function bedWithHistory(): StateFixture {
+  const bed = new StateFixture();
   bed.write(OpCode.createSession, (w) => w.int(30_000), ALICE);
   bed.write(OpCode.createSession, (w) => w.int(10_000), BOB);
   bed.create('/p', { data: null });
@@ -65,7 +65,7 @@ test('what is streamed out loads into the same state, wherever it is cut', () =>
   const body = readAll(bed.state.openStream(), 500);
   const trailing = new Uint8Array([...body, 1, 2, 3]);
   for (const size of [1, 7, 1000, trailing.length]) {
-    const other = new StateBed();
+    const other = new StateFixture();
     other.create('/old', { flags: 1 });
     const load = other.state.beginLoad();
     assert.equal(pushAll(load, trailing, size), body.length);
@@ -82,7 +82,7 @@ test('what is streamed out loads into the same state, wherever it is cut', () =>
 
 test('a loaded state goes on where the other is', () => {
   const bed = bedWithHistory();
-  const other = new StateBed();
+  const other = new StateFixture();
   const load = other.state.beginLoad();
   pushAll(load, readAll(bed.state.openStream(), 4096), 4096);
   load.install(bed.zxid);
@@ -111,7 +111,7 @@ test('a stream is a point in time, several at once', () => {
   bed.write(OpCode.closeSession, () => undefined, BOB);
   const bodies = [readAll(stream, 64), readAll(second, 64)];
   const dumps = bodies.map((body) => {
-    const other = new StateBed();
+    const other = new StateFixture();
     const load = other.state.beginLoad();
     pushAll(load, body, body.length);
     load.install(stream.zxid);
@@ -130,7 +130,7 @@ test('installing counts quotas afresh and knows them again', () => {
   const stats = '/zookeeper/quota/p/zookeeper_stats';
   const right = bed.data(stats);
   bed.setData(stats, 'count=0,bytes=0');
-  const other = new StateBed();
+  const other = new StateFixture();
   const load = other.state.beginLoad();
   pushAll(load, readAll(bed.state.openStream(), 4096), 4096);
   load.install(bed.zxid);
@@ -145,7 +145,7 @@ test('the quotas of the state before are forgotten', () => {
   const other = bedWithHistory();
   assert.equal(other.state.database.quota.isIdle, false);
   const load = other.state.beginLoad();
-  pushAll(load, readAll(new StateBed().state.openStream(), 4096), 4096);
+  pushAll(load, readAll(new StateFixture().state.openStream(), 4096), 4096);
   load.install(0);
   assert.equal(other.state.database.quota.isIdle, true);
 });
@@ -170,7 +170,7 @@ function damagedBody(): Uint8Array {
 }
 
 test('a znode whose ACL nobody knows can be neither read nor written, and tells nobody', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   const watcher = new TestWatcher(1);
   bed.state.addWatcher(watcher);
   const load = bed.state.beginLoad();
@@ -199,10 +199,10 @@ test('a znode whose ACL nobody knows can be neither read nor written, and tells 
 });
 
 test('digests are not compared where a snapshot may be ahead of its name', () => {
-  const bed = new StateBed();
+  const bed = new StateFixture();
   bed.create('/a');
   const body = readAll(bed.state.openStream(), 4096);
-  const other = new StateBed();
+  const other = new StateFixture();
   const load = other.state.beginLoad();
   pushAll(load, body, body.length);
   load.install(bed.zxid, bed.zxid + 2);

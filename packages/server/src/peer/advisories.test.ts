@@ -14,15 +14,15 @@ import {
   pathWatchBody,
   setAclBody,
   worldAcl,
-} from '../ops/state-bed.test-kit.ts';
+} from '../ops/state-fixture.test-kit.ts';
 import { NO_AUTHENTICATION } from './api/authentication-config.ts';
-import { ReportBed } from './report-bed.test-kit.ts';
+import { ReportFixture } from './report-fixture.test-kit.ts';
 
 const CONTAINER = { opcode: OpCode.createContainer, flags: 4 };
 const TTL = { opcode: OpCode.createTTL, flags: 5, ttlMs: 1_000_000 };
 
 test('CVE-2026-79993: no client deletes a znode with deleteContainer, alone or in a multi', () => {
-  const bed = new ReportBed({ extendedTypesEnabled: true });
+  const bed = new ReportFixture({ extendedTypesEnabled: true });
   const owner = bed.client();
   for (const [name, options] of Object.entries({ plain: { opcode: 1 }, CONTAINER, TTL })) {
     const path = `/${name}`;
@@ -40,7 +40,7 @@ test('CVE-2026-79993: no client deletes a znode with deleteContainer, alone or i
 
 test('CVE-2026-84501: an ensemble name or an auth scheme forges no log line', () => {
   const schemes = { ...NO_SCHEMES, ensemble: true, ensembleNames: new Set(['ours']) };
-  const bed = new ReportBed({ authentication: { ...NO_AUTHENTICATION, schemes } });
+  const bed = new ReportFixture({ authentication: { ...NO_AUTHENTICATION, schemes } });
   const text = `theirs\r\nERROR forged\x1b[2J${'x'.repeat(100_000)}`;
   assert.equal(bed.authenticate(bed.client(), 'ensemble', text), 'no reply');
   assert.equal(bed.authenticate(bed.client(), text, ''), 'AUTHFAILED');
@@ -53,13 +53,13 @@ test('CVE-2026-84501: an ensemble name or an auth scheme forges no log line', ()
 });
 
 test('a log message is truncated, whatever it quotes', () => {
-  const bed = new ReportBed();
+  const bed = new ReportFixture();
   bed.server.log('warn', 'Peer', 'x'.repeat(1_000_000));
   assert.equal(bed.events[0]?.message, `${'x'.repeat(16_384)}...[truncated]`);
 });
 
 test('CVE-2026-100235: writes in flight after a setACL are checked against the new ACL', () => {
-  const bed = new ReportBed();
+  const bed = new ReportFixture();
   const [owner, other] = [bed.client(), bed.client()];
   for (const path of ['/a', '/a/child']) bed.ask(owner, OpCode.create, createBody(path));
   bed.disk.isLogStuck = true;
@@ -83,7 +83,7 @@ test('CVE-2026-100235: writes in flight after a setACL are checked against the n
 });
 
 test('CVE-2026-100302: a small multiRead cannot make the server build a huge reply', () => {
-  const bed = new ReportBed({ clientOutputBytesMax: 1 << 21 });
+  const bed = new ReportFixture({ clientOutputBytesMax: 1 << 21 });
   const client = bed.client();
   bed.ask(client, OpCode.create, createBody('/big', { data: new Uint8Array(500_000) }));
   const op: MultiOp = { type: OpCode.getData, request: { path: '/big', watch: false } };

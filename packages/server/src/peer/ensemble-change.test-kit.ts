@@ -1,5 +1,5 @@
 /**
- * Changes of the ensemble for a `MemberBed`: server 3 of three, with what the others propose and
+ * Changes of the ensemble for a `MemberFixture`: server 3 of three, with what the others propose and
  * commit of configurations.
  */
 
@@ -8,9 +8,9 @@ import { CONFIG_PATH, makeZxid, OpCode, PacketType } from '@zabra/protocol';
 import type { EnsembleConfig } from '../zab/ensemble-config.ts';
 import { parseEnsembleText } from '../zab/ensemble-text.ts';
 import type { PeerConfig } from './api/peer-config.ts';
-import type { BedLink } from './bed-link.test-kit.ts';
+import type { FixtureLink } from './fixture-link.test-kit.ts';
 import { finish, follow, written } from './ensemble-script.test-kit.ts';
-import { MemberBed } from './member-bed.test-kit.ts';
+import { MemberFixture } from './member-fixture.test-kit.ts';
 
 const { PROPOSAL, COMMITANDACTIVATE, DIFF } = PacketType;
 export const ON: Partial<PeerConfig> = { reconfigEnabled: true, skipAcl: true };
@@ -51,8 +51,8 @@ export function sidBytes(sid: number): Uint8Array {
 }
 
 /** Server 3 follows server 2 in epoch 1, with nothing in its history. */
-export function followerOf(changes: Partial<PeerConfig> = {}): [MemberBed, BedLink] {
-  const bed = new MemberBed({ ...ON, ...changes });
+export function followerOf(changes: Partial<PeerConfig> = {}): [MemberFixture, FixtureLink] {
+  const bed = new MemberFixture({ ...ON, ...changes });
   const link = follow(bed, 1);
   link.say(DIFF, 0);
   finish(bed, link, 1);
@@ -62,13 +62,18 @@ export function followerOf(changes: Partial<PeerConfig> = {}): [MemberBed, BedLi
 }
 
 /** Has the follower take that configuration, committed under 1:1, with the leader that follows. */
-export function change(bed: MemberBed, link: BedLink, leaderSid: number, ...lines: string[]): void {
+export function change(
+  bed: MemberFixture,
+  link: FixtureLink,
+  leaderSid: number,
+  ...lines: string[]
+): void {
   link.say(PROPOSAL, z(1, 1), reconfig(z(1, 1), ...lines));
   bed.run();
   link.say(COMMITANDACTIVATE, z(1, 1), sidBytes(leaderSid));
   bed.run();
 }
 
-export function stored(bed: MemberBed): string[] {
+export function stored(bed: MemberFixture): string[] {
   return bed.configs.map(({ kind, config }) => `${kind} ${config.version.toString(16)}`);
 }

@@ -1,5 +1,5 @@
 /**
- * Scripts for the other two servers of a `MemberBed`: a leader that syncs the member, or a learner
+ * Scripts for the other two servers of a `MemberFixture`: a leader that syncs the member, or a learner
  * that follows it.
  */
 
@@ -18,9 +18,9 @@ import {
 import type { GeneralCode } from '../ops/general-refusals.ts';
 import { ReplicatedState } from '../ops/replicated-state.ts';
 import { stateOptions } from './api/options.ts';
-import { configOf, HASHES, WALL_START_MS } from './bed-config.test-kit.ts';
-import type { BedLink } from './bed-link.test-kit.ts';
-import { AGREE, ledBy2, MemberBed } from './member-bed.test-kit.ts';
+import { configOf, HASHES, WALL_START_MS } from './fixture-config.test-kit.ts';
+import type { FixtureLink } from './fixture-link.test-kit.ts';
+import { AGREE, ledBy2, MemberFixture } from './member-fixture.test-kit.ts';
 
 const SESSION_HI = 0x01000000;
 
@@ -98,7 +98,7 @@ export function createBody(path: string, flags = 0): Uint8Array {
 const LEADER_INFO = written((w) => w.int(0x10000));
 
 /** A follower of server 2 that has promised `epoch`. */
-export function follow(bed: MemberBed, epoch: number, leaderInfo = LEADER_INFO): BedLink {
+export function follow(bed: MemberFixture, epoch: number, leaderInfo = LEADER_INFO): FixtureLink {
   bed.voter = ledBy2(epoch);
   bed.until(() => bed.quorum.some(({ closed }) => closed === ''));
   bed.run();
@@ -109,7 +109,7 @@ export function follow(bed: MemberBed, epoch: number, leaderInfo = LEADER_INFO):
 }
 
 /** NEWLEADER and UPTODATE behind the history. */
-export function finish(bed: MemberBed, link: BedLink, epoch: number): void {
+export function finish(bed: MemberFixture, link: FixtureLink, epoch: number): void {
   link.say(PacketType.NEWLEADER, makeZxid(epoch, 0), new Uint8Array(0));
   bed.run();
   link.say(PacketType.UPTODATE, -1);
@@ -118,7 +118,7 @@ export function finish(bed: MemberBed, link: BedLink, epoch: number): void {
 }
 
 /** A member with znodes /0, /1, ... as transactions 1:1, 1:2, ..., learnt from server 2. */
-export function memberWith(count: number, bed = new MemberBed()): History {
+export function memberWith(count: number, bed = new MemberFixture()): History {
   const history = new History(1);
   const link = follow(bed, 1);
   link.say(PacketType.DIFF, makeZxid(1, count));
@@ -130,7 +130,7 @@ export function memberWith(count: number, bed = new MemberBed()): History {
   return history;
 }
 
-export function hello(bed: MemberBed, sid: number, acceptedEpoch: number): BedLink {
+export function hello(bed: MemberFixture, sid: number, acceptedEpoch: number): FixtureLink {
   const link = bed.join(sid);
   const info = { sid, protocolVersion: 0x10000, configVersion: 0 };
   link.say(
@@ -143,7 +143,7 @@ export function hello(bed: MemberBed, sid: number, acceptedEpoch: number): BedLi
 }
 
 /** The member leads, with server 1 behind it; returns that server's end. */
-export function lead(bed: MemberBed, learnerZxid: number, currentEpoch: number): BedLink {
+export function lead(bed: MemberFixture, learnerZxid: number, currentEpoch: number): FixtureLink {
   bed.voter = AGREE;
   bed.until(() => bed.peer.status().role === 'leader');
   const link = hello(bed, 1, currentEpoch);
@@ -160,7 +160,7 @@ export function lead(bed: MemberBed, learnerZxid: number, currentEpoch: number):
 }
 
 /** One more learner of the established leader of epoch 1, without history. */
-export function joinLate(bed: MemberBed, sid: number): BedLink {
+export function joinLate(bed: MemberFixture, sid: number): FixtureLink {
   const link = hello(bed, sid, 0);
   link.say(
     PacketType.ACKEPOCH,
@@ -175,7 +175,7 @@ export function joinLate(bed: MemberBed, sid: number): BedLink {
 
 /** A request that a learner forwards; session 0 is nobody's and always lives. */
 export function forward(
-  link: BedLink,
+  link: FixtureLink,
   sessionHi: number,
   sessionLo: number,
   opcode: number,
@@ -193,18 +193,18 @@ export function forward(
   );
 }
 
-export function forwardCreate(link: BedLink, path: string): void {
+export function forwardCreate(link: FixtureLink, path: string): void {
   forward(link, 0, 0, OpCode.create, createBody(path));
 }
 
 /** The vote on the wire is what a restart would find on the disk (I13, I14). */
-export function assertVotesAsDisk(bed: MemberBed, zxid: number): void {
+export function assertVotesAsDisk(bed: MemberFixture, zxid: number): void {
   bed.voter = () => null;
   bed.until(() => bed.peer.status().phase === 'election');
   const status = bed.peer.status();
   assert.equal(status.lastProcessedZxid, zxid);
   assert.equal(status.lastLoggedZxid, zxid);
-  const other = new MemberBed({}, bed.disk.copy());
+  const other = new MemberFixture({}, bed.disk.copy());
   other.run();
   const restarted = other.peer.status();
   assert.equal(restarted.lastLoggedZxid, zxid);

@@ -22,7 +22,7 @@ import {
   pathWatchBody,
   setAclBody,
   setDataBody,
-} from '../ops/state-bed.test-kit.ts';
+} from '../ops/state-fixture.test-kit.ts';
 
 /** World and anyone, as two strings. */
 const ANYONE = '00000005776f726c6400000006616e796f6e65';

@@ -4,13 +4,13 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { configOf } from './ensemble-change.test-kit.ts';
 import { foreignAddressHint } from './foreign-address.ts';
-import { MemberBed } from './member-bed.test-kit.ts';
+import { MemberFixture } from './member-fixture.test-kit.ts';
 
 const REASON = 'listen EADDRNOTAVAIL: address not available';
 
 describe('a member that cannot listen', () => {
   it('at the address of another machine hears which line its myid takes', () => {
-    const bed = new MemberBed();
+    const bed = new MemberFixture();
     bed.run();
     bed.peer.onListenFailed('quorum', 'h3', 2888, REASON);
     bed.peer.onListenFailed('election', 'h3', 3888, REASON);

@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { utf8Encode } from '@zabra/protocol';
-import { judgeLoneStart } from './lone-start.ts';
-import { ServerBed } from './server-bed.test-kit.ts';
+import { checkLoneStart } from './lone-start.ts';
+import { ServerFixture } from './server-fixture.test-kit.ts';
 
 const LIST = ['server.1=a:1:2', 'server.2=b:1:2', 'server.3=c:1:2:observer'].join('\n');
 
@@ -44,12 +44,12 @@ const ROWS: readonly Row[] = [
   },
 ];
 
-describe('judgeLoneStart', () => {
+describe('checkLoneStart', () => {
   for (const { name, voters, shown, mayGoOn = false, says, isRefused = false } of ROWS) {
     it(`judges ${name}`, () => {
-      const { tree } = new ServerBed().server.state.database;
+      const { tree } = new ServerFixture().server.state.database;
       tree.setConfigNode(utf8Encode(shown), 0, 0);
-      const judgement = judgeLoneStart(voters, tree.nodes, mayGoOn);
+      const judgement = checkLoneStart(voters, tree.nodes, mayGoOn);
       if (says === null) assert.equal(judgement, null);
       else {
         assert.match(judgement?.sentence ?? '', says);

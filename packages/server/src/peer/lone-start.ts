@@ -20,7 +20,7 @@ export interface LoneStart {
  * `voters`: the servers that wrote the history, or null if unknown. `mayGoOn`: the operator allows
  * a standalone start, or the server has no member ID. Returns null if there is nothing to report.
  */
-export function judgeLoneStart(
+export function checkLoneStart(
   voters: readonly number[] | null,
   nodes: NodeStore,
   mayGoOn: boolean,

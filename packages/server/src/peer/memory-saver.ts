@@ -6,7 +6,7 @@
 import type { Compaction } from '../tree/compaction.ts';
 import { type DataTree, RETAINED_BYTES_MAX_DEFAULT } from '../tree/data-tree.ts';
 import type { ServerContext } from './context/server-context.ts';
-import { Level } from './headroom/resource-room.ts';
+import { Level } from './headroom/resource-headroom.ts';
 
 /** A fraction of the memory limit. */
 const COMMITTED_LOG_PART = 1 / 32;

@@ -7,11 +7,11 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { makeZxid, PacketType } from '@zabra/protocol';
 import { follow, forwardCreate, History, lead } from './ensemble-script.test-kit.ts';
-import { AGREE, MemberBed } from './member-bed.test-kit.ts';
+import { AGREE, MemberFixture } from './member-fixture.test-kit.ts';
 
 const ALONE = { sid: 1, ensemble: null } as const;
 
-function existsNode(bed: MemberBed, path: string): string | undefined {
+function existsNode(bed: MemberFixture, path: string): string | undefined {
   const client = bed.connect();
   assert.equal(client.handshake()?.timeoutMs, 10_000);
   client.getData(1, path);
@@ -21,7 +21,7 @@ function existsNode(bed: MemberBed, path: string): string | undefined {
 
 describe('a server that stands alone', () => {
   it('opens its port at once, serves its history when loaded, keeps what it answered', () => {
-    const bed = new MemberBed(ALONE);
+    const bed = new MemberFixture(ALONE);
     const early = bed.connect();
     bed.turn();
     assert.deepEqual([...bed.ports], ['client:2181']);
@@ -32,14 +32,14 @@ describe('a server that stands alone', () => {
     client.create(1, '/a');
     bed.run();
     assert.deepEqual(client.xids(), [1]);
-    const killed = new MemberBed(ALONE, bed.disk.copy());
+    const killed = new MemberFixture(ALONE, bed.disk.copy());
     killed.run();
     assert.equal(existsNode(killed, '/a'), 'OK');
     assert.equal(existsNode(killed, '/b'), 'NONODE');
   });
 
   it('begins a history even where members of an ensemble may not', () => {
-    const bed = new MemberBed({ ...ALONE, dbAutocreate: false });
+    const bed = new MemberFixture({ ...ALONE, dbAutocreate: false });
     bed.run();
     assert.equal(existsNode(bed, '/'), 'OK');
   });
@@ -47,7 +47,7 @@ describe('a server that stands alone', () => {
 
 describe('stop', () => {
   it('reads no more, answers what was asked, and ends when all that was logged is on disk', () => {
-    const bed = new MemberBed(ALONE);
+    const bed = new MemberFixture(ALONE);
     bed.run();
     const client = bed.connect();
     client.handshake();
@@ -62,13 +62,13 @@ describe('stop', () => {
     bed.run();
     assert.deepEqual([client.xids(), client.closed], [[1], 'gently']);
     assert.deepEqual(bed.exit, { code: 0, reason: 'stopped' });
-    const other = new MemberBed(ALONE, bed.disk.copy());
+    const other = new MemberFixture(ALONE, bed.disk.copy());
     other.run();
     assert.deepEqual([existsNode(other, '/a'), existsNode(other, '/b')], ['OK', 'NONODE']);
   });
 
   it('waits a second for answers, and for the disk as long as that takes', () => {
-    const bed = new MemberBed(ALONE);
+    const bed = new MemberFixture(ALONE);
     bed.run();
     const client = bed.connect();
     client.handshake();
@@ -83,20 +83,20 @@ describe('stop', () => {
     bed.disk.isLogStuck = false;
     bed.run();
     assert.deepEqual(bed.exit, { code: 0, reason: 'stopped' });
-    const next = new MemberBed(ALONE, bed.disk.copy());
+    const next = new MemberFixture(ALONE, bed.disk.copy());
     next.run();
     assert.equal(existsNode(next, '/a'), 'OK');
   });
 
   it('ends a server that is loading, electing, leading or following', () => {
-    const prepare: readonly ((bed: MemberBed) => void)[] = [
+    const prepare: readonly ((bed: MemberFixture) => void)[] = [
       () => undefined,
       (bed) => bed.pass(500),
       (bed) => void lead(bed, 0, 0),
       (bed) => void follow(bed, 1),
     ];
     for (const toRole of prepare) {
-      const bed = new MemberBed();
+      const bed = new MemberFixture();
       toRole(bed);
       bed.peer.stop();
       bed.pass(200);
@@ -107,7 +107,7 @@ describe('stop', () => {
   });
 
   it('takes up no role that was won in its very turn', () => {
-    const bed = new MemberBed();
+    const bed = new MemberFixture();
     bed.run();
     let isStopped = false;
     bed.voter = (sid, heard) => {
@@ -123,14 +123,14 @@ describe('stop', () => {
 
 describe('a port that cannot be opened', () => {
   it('ends the server when it is the clients', () => {
-    const bed = new MemberBed(ALONE);
+    const bed = new MemberFixture(ALONE);
     bed.peer.onListenFailed('client', '', 2181, 'EADDRINUSE');
     bed.run();
     assert.equal(bed.exit?.code, 1);
   });
 
   it('is tried again for elections, three times, then ends the server', () => {
-    const bed = new MemberBed();
+    const bed = new MemberFixture();
     bed.taken.add('election:3888');
     bed.run();
     const failures = (): number => bed.says().filter((line) => /EADDRINUSE/.test(line)).length;
@@ -144,7 +144,7 @@ describe('a port that cannot be opened', () => {
   });
 
   it('costs a leader its role when nobody can join it (S17)', () => {
-    const bed = new MemberBed();
+    const bed = new MemberFixture();
     const link = lead(bed, 0, 0);
     bed.voter = () => null;
     bed.peer.onListenFailed('quorum', 'h3', 2888, 'EADDRINUSE');
@@ -156,7 +156,7 @@ describe('a port that cannot be opened', () => {
 
 describe('a disk that fails', () => {
   it('ends the server, and no word is spoken on its strength', () => {
-    const bed = new MemberBed();
+    const bed = new MemberFixture();
     const link = follow(bed, 1);
     const history = new History(1);
     link.say(PacketType.DIFF, 0);
@@ -172,7 +172,7 @@ describe('a disk that fails', () => {
   });
 
   it('is no quorum for a leader', () => {
-    const bed = new MemberBed();
+    const bed = new MemberFixture();
     const link = lead(bed, 0, 0);
     link.heard();
     bed.diskError = 'EIO';

@@ -13,7 +13,7 @@ import { formatHostPort, type Id } from '@zabra/protocol';
 import { EXIT_WRITE } from '../log/storage-types.ts';
 import { endSessions } from '../ops/end-sessions.ts';
 import type { StateLoad } from '../ops/whole-state.ts';
-import { AdminDoor } from './admin-door.ts';
+import { AdminAdapter } from './admin-adapter.ts';
 import type { PeerStatus } from './api/peer-status.ts';
 import type { LinkKind, ListenKind, Output, Ready, SaslAnswer } from './api/ready.ts';
 import { Clients } from './clients/clients.ts';
@@ -21,10 +21,10 @@ import { type PeerSeed, ServerContext } from './context/server-context.ts';
 import type { TlsStats } from './context/server-stats.ts';
 import { foreignAddressHint } from './foreign-address.ts';
 import { GracefulShutdown } from './graceful-shutdown.ts';
-import type { DiskSpaces } from './headroom/disk-room.ts';
-import type { MemorySample } from './headroom/memory-room.ts';
+import type { DiskSpaces } from './headroom/disk-headroom.ts';
+import type { MemorySample } from './headroom/memory-headroom.ts';
 import { SoloServer } from './leader/solo-server.ts';
-import { judgeLoneStart, standaloneGapText } from './lone-start.ts';
+import { checkLoneStart, standaloneGapText } from './lone-start.ts';
 import { MemorySaver } from './memory-saver.ts';
 import { EnsembleMember } from './roles/ensemble-member.ts';
 import { SnapshotKeeper } from './snapshot-keeper.ts';
@@ -42,7 +42,7 @@ const EXIT_ELECTION_PORT = 14;
 
 export class Peer {
   readonly ready: Ready;
-  readonly admin: AdminDoor;
+  readonly admin: AdminAdapter;
   readonly #server: ServerContext;
   readonly #clients: Clients;
   /** Null on a standalone server. */
@@ -77,7 +77,7 @@ export class Peer {
     this.#member =
       ensemble === null ? null : new EnsembleMember(this.#server, this.#clients, ensemble);
     this.#view = new PeerView(this.#server, this.#clients, this.#member);
-    this.admin = new AdminDoor(this.#server, this.#view, this.#snapshots, this);
+    this.admin = new AdminAdapter(this.#server, this.#view, this.#snapshots, this);
     this.#farewell = new GracefulShutdown(this.#server, this.#clients, this.#member, () =>
       this.#onFarewell(),
     );
@@ -311,12 +311,12 @@ export class Peer {
       this.#member.start();
       return;
     }
-    if (!this.#mayStandAlone()) return;
+    if (!this.#mayBeStandalone()) return;
     this.#solo = new SoloServer(this.#server, this.#clients);
     this.#solo.start();
   }
 
-  #mayStandAlone(): boolean {
+  #mayBeStandalone(): boolean {
     const { disk, state, config } = this.#server;
     const { gap } = state.agreement;
     // With snapshot.trust.empty, the operator has accepted that the beginning may be missing.
@@ -325,7 +325,7 @@ export class Peer {
       return false;
     }
     const { nodes } = state.database.tree;
-    const judgement = judgeLoneStart(disk.origin.voters, nodes, config.mayGoOnAlone);
+    const judgement = checkLoneStart(disk.origin.voters, nodes, config.mayGoOnAlone);
     if (judgement === null) return true;
     if (judgement.isRefused) this.#end(EXIT_INVALID_CONFIG, judgement.sentence);
     else this.#server.log('warn', 'Peer', judgement.sentence);

@@ -4,8 +4,8 @@
  */
 
 import type { ServerContext } from './context/server-context.ts';
-import { Level } from './headroom/resource-room.ts';
-import { RoomSnapshots } from './room-snapshots.ts';
+import { Level } from './headroom/resource-headroom.ts';
+import { SpaceSnapshots } from './space-snapshots.ts';
 
 /** Bytes of a snapshot written in one turn. */
 const SLICE_BYTES = 128 * 1024;
@@ -31,14 +31,14 @@ export class SnapshotKeeper {
   #failedCount = 0;
   /** The zxid that a snapshot to free space must reach to cover the closed log file; -1: none. */
   #roomZxid = -1;
-  readonly #forRoom: RoomSnapshots;
+  readonly #forRoom: SpaceSnapshots;
   /** The newest snapshot at the last purge. */
   #purgedZxid = -1;
 
   constructor(server: ServerContext) {
     this.#server = server;
     this.#purgeAtMs = server.nowMs();
-    this.#forRoom = new RoomSnapshots(server);
+    this.#forRoom = new SpaceSnapshots(server);
   }
 
   /** Requests a snapshot. An existing one that covers the current state is sufficient. */

@@ -5,7 +5,7 @@
 
 import type { ClientConnection } from './clients/client-connection.ts';
 import type { ServerContext } from './context/server-context.ts';
-import { mibText } from './headroom/resource-room.ts';
+import { mibText } from './headroom/resource-headroom.ts';
 
 /** Less than this is not counted. */
 const LARGE_BYTES = 64 * 1024;

@@ -201,7 +201,7 @@ class Simulation {
    */
   #idle(): void {
     const { checkers } = this.#ensemble;
-    const roleChanges = () => checkers.electionCount + checkers.durability.reignCount;
+    const roleChanges = () => checkers.electionCount + checkers.durability.leadershipCount;
     const { expiredCount } = this.#workload.counts;
     const before = roleChanges();
     const { workload, tickTimeMs, localSessions } = this.#plan;
@@ -341,7 +341,7 @@ class Simulation {
       /** Times that a server has decided whom to follow, or to lead. */
       elections: checkers.electionCount,
       /** Leaders that a quorum has followed. */
-      reigns: checkers.durability.reignCount,
+      reigns: checkers.durability.leadershipCount,
       crashes: killCount + powerCutCount + stopCount,
       powerCuts: powerCutCount,
       partitions: partitionCount,

@@ -38,7 +38,7 @@ export const Since = {
   PENDING_CONFIG: 3,
   KEPT_SESSIONS: 3,
   TOLD_HISTORY: 4,
-  JOINT: 4,
+  MATCH_POINT: 4,
   DIGEST_CHECK: 5,
   HEADROOM: 6,
 } as const;

@@ -6,8 +6,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { bytesToHex, makeZxid, PacketType } from '@zabra/protocol';
-import { LeaderRig } from './leader/leader-rig.test-kit.ts';
-import { LearnerRig } from './learner/learner-rig.test-kit.ts';
+import { LeaderFixture } from './leader/leader-fixture.test-kit.ts';
+import { LearnerFixture } from './learner/learner-fixture.test-kit.ts';
 import { MemberPace } from './member-pace.ts';
 import { bytesOf, type ScriptLink } from './script-host.test-kit.ts';
 
@@ -17,8 +17,8 @@ const DETECTION_MS = 600;
 const NOTICE_MS = 40;
 
 /** A leader with one established learner of our own kind, at 1000 ms; tick 2 s, syncLimit 5. */
-function leaderRig(detectionMs = DETECTION_MS): { rig: LeaderRig; two: ScriptLink } {
-  const rig = new LeaderRig();
+function leaderRig(detectionMs = DETECTION_MS): { rig: LeaderFixture; two: ScriptLink } {
+  const rig = new LeaderFixture();
   rig.host.limits.tickTimeMs = 2000;
   rig.host.pace = new MemberPace(detectionMs);
   const two = rig.establish();
@@ -27,17 +27,17 @@ function leaderRig(detectionMs = DETECTION_MS): { rig: LeaderRig; two: ScriptLin
   return { rig, two };
 }
 
-function turn(rig: LeaderRig, ms: number): void {
+function turn(rig: LeaderFixture, ms: number): void {
   rig.host.pace.onTurn(ms, rig.host.now + ms);
   rig.after(ms);
 }
 
 /** In turns of 20 ms. */
-function pass(rig: LeaderRig, ms: number): void {
+function pass(rig: LeaderFixture, ms: number): void {
   for (let passed = 0; passed < ms; passed += 20) turn(rig, 20);
 }
 
-function answer(rig: LeaderRig, link: ScriptLink, floorMs = 0): void {
+function answer(rig: LeaderFixture, link: ScriptLink, floorMs = 0): void {
   rig.packet(link, PacketType.PING, 0, bytesOf(floorMs.toString(16).padStart(8, '0')));
 }
 
@@ -133,8 +133,8 @@ describe('a leader with fast failure detection', () => {
 });
 
 /** A learner that serves; tick 2 s, syncLimit 5. */
-function learnerRig(detectionMs = DETECTION_MS): LearnerRig {
-  const rig = new LearnerRig();
+function learnerRig(detectionMs = DETECTION_MS): LearnerFixture {
+  const rig = new LearnerFixture();
   rig.host.limits.tickTimeMs = 2000;
   rig.host.pace = new MemberPace(detectionMs);
   rig.serve();
@@ -143,7 +143,7 @@ function learnerRig(detectionMs = DETECTION_MS): LearnerRig {
   return rig;
 }
 
-function passLearner(rig: LearnerRig, ms: number): void {
+function passLearner(rig: LearnerFixture, ms: number): void {
   for (let passed = 0; passed < ms; passed += 20) {
     rig.host.pace.onTurn(20, rig.host.now + 20);
     rig.after(20);

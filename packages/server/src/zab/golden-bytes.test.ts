@@ -18,8 +18,8 @@ import {
 import { ElectionMesh } from './election/election-mesh.ts';
 import { FastLeaderElection } from './election/fast-leader-election.ts';
 import { formatEnsembleText } from './ensemble-text.ts';
-import { LeaderRig } from './leader/leader-rig.test-kit.ts';
-import { LearnerRig } from './learner/learner-rig.test-kit.ts';
+import { LeaderFixture } from './leader/leader-fixture.test-kit.ts';
+import { LearnerFixture } from './learner/learner-fixture.test-kit.ts';
 import { makeVerifier } from './quorum-verifier.ts';
 import { bytesOf, configOf, ScriptLink } from './script-host.test-kit.ts';
 import type { Vote } from './vote.ts';
@@ -119,14 +119,14 @@ test('the answer of an established leader and the vote of an observer are as cap
 });
 
 test('a learner says what the captured learners said', () => {
-  const fresh = new LearnerRig();
+  const fresh = new LearnerFixture();
   fresh.connect();
   assert.equal(
     fresh.link.takeHex(),
     hex(`0000000b | 0000000000000000 | 0000001c | 0000000000000001 00010000 0000000000000000
       ${DECLARATION} | ffffffff`),
   );
-  const observer = new LearnerRig();
+  const observer = new LearnerFixture();
   Object.assign(observer.host, { sid: 4, isObserver: true });
   observer.connect();
   assert.equal(
@@ -134,7 +134,7 @@ test('a learner says what the captured learners said', () => {
     hex(`00000010 | 0000000000000000 | 0000001c | 0000000000000004 00010000 0000000000000000
       ${DECLARATION} | ffffffff`),
   );
-  const rig = new LearnerRig();
+  const rig = new LearnerFixture();
   rig.host.holds([z(1, 0x15)], 1);
   rig.connect();
   rig.link.takeHex();
@@ -181,7 +181,7 @@ test('a learner says what the captured learners said', () => {
 });
 
 test('a rejoin in an epoch that was accepted is answered as in the capture', () => {
-  const rig = new LearnerRig();
+  const rig = new LearnerFixture();
   rig.host.holds([z(1, 0x0e)], 1);
   rig.discover(1);
   assert.equal(
@@ -191,7 +191,7 @@ test('a rejoin in an epoch that was accepted is answered as in the capture', () 
 });
 
 test('a leader says what the captured leaders said', () => {
-  const rig = new LeaderRig();
+  const rig = new LeaderFixture();
   rig.host.holds([z(1, 0x12), z(1, 0x13)], 1);
   const two = rig.javaHello(2);
   rig.stored();
@@ -230,7 +230,7 @@ test('a leader says what the captured leaders said', () => {
 });
 
 test('an observer is told as in the capture, a truncation and a snapshot too', () => {
-  const rig = new LeaderRig();
+  const rig = new LeaderFixture();
   rig.host.holds([z(1, 0x14), z(1, 0x15)], 1);
   const two = rig.establish();
   const observer = rig.join(4, z(1, 0x15), PacketType.OBSERVERINFO);
@@ -240,7 +240,7 @@ test('an observer is told as in the capture, a truncation and a snapshot too', (
   rig.leader.broadcast?.onSynced(zxid);
   rig.ack(two, zxid);
   assert.equal(observer.takeHex(), hex('00000008 | 0000000200000001 | 00000001 | 79 | ffffffff'));
-  const cut = new LeaderRig();
+  const cut = new LeaderFixture();
   cut.host.holds([z(1, 0x15)], 1);
   cut.establish();
   const ahead = cut.hello(3);

@@ -8,8 +8,8 @@ import { describe, it } from 'node:test';
 import { JuteReader, JuteWriter, makeZxid, PacketType } from '@zabra/protocol';
 import { declare, readDeclaration, Since, ZABRA_VERSION } from './declaration.ts';
 import { encodeLeaderInfo, encodeLearnerInfo } from './learner-info.ts';
-import { LeaderRig } from './leader/leader-rig.test-kit.ts';
-import { LearnerRig } from './learner/learner-rig.test-kit.ts';
+import { LeaderFixture } from './leader/leader-fixture.test-kit.ts';
+import { LearnerFixture } from './learner/learner-fixture.test-kit.ts';
 import { MemberPace } from './member-pace.ts';
 import { isOwnPacket, OwnPacket } from './own-packets.ts';
 import { bytesOf, type ScriptLink } from './script-host.test-kit.ts';
@@ -50,8 +50,8 @@ describe('a declaration', () => {
 });
 
 /** An established leader with fast failure detection and the learner 3 of that version. */
-function leaderWith(version: number, more = ''): { rig: LeaderRig; three: ScriptLink } {
-  const rig = new LeaderRig();
+function leaderWith(version: number, more = ''): { rig: LeaderFixture; three: ScriptLink } {
+  const rig = new LeaderFixture();
   rig.host.pace = new MemberPace(600);
   rig.establish();
   const three = rig.connect();
@@ -99,8 +99,8 @@ describe('a leader', () => {
 });
 
 /** A learner of an established leader of that version. */
-function learnerOf(leaderVersion: number, more = ''): LearnerRig {
-  const rig = new LearnerRig();
+function learnerOf(leaderVersion: number, more = ''): LearnerFixture {
+  const rig = new LearnerFixture();
   rig.host.pace = new MemberPace(600);
   rig.connect();
   const info = Buffer.concat([encodeLeaderInfo(leaderVersion), bytesOf(more)]);

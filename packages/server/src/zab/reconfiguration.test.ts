@@ -7,8 +7,8 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { bytesToHex, JuteWriter, makeZxid, PacketType, utf8Encode } from '@zabra/protocol';
 import { designateLeader } from './leader/designated-leader.ts';
-import { LeaderRig } from './leader/leader-rig.test-kit.ts';
-import { LearnerRig } from './learner/learner-rig.test-kit.ts';
+import { LeaderFixture } from './leader/leader-fixture.test-kit.ts';
+import { LearnerFixture } from './learner/learner-fixture.test-kit.ts';
 import { makeVerifier } from './quorum-verifier.ts';
 import { configOf, type ScriptLink } from './script-host.test-kit.ts';
 
@@ -18,8 +18,8 @@ const START = z(2, 0);
 const [A, B, C, D] = ['a', 'b', 'c', 'd'].map((host, index) => `server.${index + 1}=${host}:1:2`);
 
 /** The rig's leader is server 1 of three; 2 and 3 follow, and so do those that are given. */
-function established(...others: readonly number[]): [LeaderRig, Map<number, ScriptLink>] {
-  const rig = new LeaderRig();
+function established(...others: readonly number[]): [LeaderFixture, Map<number, ScriptLink>] {
+  const rig = new LeaderFixture();
   rig.host.holds([HELD], 1);
   const links = new Map([[2, rig.establish()]]);
   for (const sid of [3, ...others]) {
@@ -37,7 +37,7 @@ function hexOf(...lines: readonly (string | undefined)[]): string {
 }
 
 /** Proposes that configuration, which counts beside the committed one from here on. */
-function reconfigure(rig: LeaderRig, ...lines: readonly (string | undefined)[]): number {
+function reconfigure(rig: LeaderFixture, ...lines: readonly (string | undefined)[]): number {
   const text = lines.join('\n');
   const { host } = rig;
   const zxid = rig.propose(text);
@@ -133,7 +133,7 @@ test('who joins hears of a reconfiguration under way as if it came later', () =>
 });
 
 test('a leader that completes a configuration without a place for it serves nobody', () => {
-  const rig = new LeaderRig();
+  const rig = new LeaderFixture();
   rig.host.reconfig.end = 'no place';
   const link = rig.hello(2);
   rig.stored();
@@ -188,7 +188,7 @@ test('whoever is furthest leads next, if it is there to hear of it', () => {
 });
 
 test('a learner sees what is proposed at once, in history and live', () => {
-  const rig = new LearnerRig();
+  const rig = new LearnerFixture();
   rig.discover();
   rig.hear(PacketType.DIFF, z(1, 1));
   rig.hear(PacketType.PROPOSAL, z(1, 1), [A, B].join('\n'));
@@ -205,7 +205,7 @@ test('a learner sees what is proposed at once, in history and live', () => {
 test('a learner leaves when its role changes, wherever that finds it', () => {
   const sid = new JuteWriter();
   sid.number(2);
-  const serving = new LearnerRig();
+  const serving = new LearnerFixture();
   serving.serve();
   serving.hear(PacketType.PROPOSAL, z(2, 1), [A, B].join('\n'));
   serving.host.reconfig.end = 'another role';
@@ -215,14 +215,14 @@ test('a learner leaves when its role changes, wherever that finds it', () => {
     'activate 200000001 2',
     'leave: another role',
   ]);
-  const syncing = new LearnerRig();
+  const syncing = new LearnerFixture();
   syncing.discover();
   syncing.hear(PacketType.DIFF, z(1, 1));
   syncing.hear(PacketType.PROPOSAL, z(1, 1), [A, B].join('\n'));
   syncing.host.reconfig.end = 'another role';
   syncing.hear(PacketType.COMMITANDACTIVATE, z(1, 1), sid.toBytes());
   assert.equal(syncing.host.takeDeeds().at(-1), 'leave: another role');
-  const told = new LearnerRig();
+  const told = new LearnerFixture();
   told.synchronise();
   told.host.reconfig.end = 'another role';
   told.hear(PacketType.UPTODATE, -1);

@@ -9,8 +9,8 @@ import test from 'node:test';
 import { makeZxid, PacketType, Prng, ServerState } from '@zabra/protocol';
 import { ElectionMesh } from './election/election-mesh.ts';
 import { FastLeaderElection } from './election/fast-leader-election.ts';
-import { LeaderRig } from './leader/leader-rig.test-kit.ts';
-import { LearnerRig } from './learner/learner-rig.test-kit.ts';
+import { LeaderFixture } from './leader/leader-fixture.test-kit.ts';
+import { LearnerFixture } from './learner/learner-fixture.test-kit.ts';
 import { makeVerifier } from './quorum-verifier.ts';
 import { bytesOf, configOf, ScriptLink, THREE_TEXT } from './script-host.test-kit.ts';
 import type { Vote } from './vote.ts';
@@ -19,7 +19,7 @@ const z = makeZxid;
 const { PROPOSAL, COMMIT, NEWLEADER, UPTODATE, DIFF, TRUNC, SNAP } = PacketType;
 
 test('S1: the leader compares learners with the end of its log, committed or not', () => {
-  const rig = new LeaderRig();
+  const rig = new LeaderFixture();
   rig.host.holds([z(1, 1), z(1, 2)], 1);
   const behind = rig.hello(2, 1);
   rig.stored();
@@ -37,7 +37,7 @@ test('S1: the leader compares learners with the end of its log, committed or not
 });
 
 test('S2: a learner that is not known to drop dirty snapshots gets SNAP in place of TRUNC', () => {
-  const rig = new LeaderRig();
+  const rig = new LeaderFixture();
   rig.host.holds([z(1, 1), z(1, 2)], 1);
   rig.establish();
   const java = rig.javaHello(3);
@@ -50,7 +50,7 @@ test('S2: a learner that is not known to drop dirty snapshots gets SNAP in place
 });
 
 test('S3: nothing goes on behind SNAP or TRUNC before the disk stands where memory does', () => {
-  const rig = new LearnerRig();
+  const rig = new LearnerFixture();
   rig.discover();
   rig.hear(SNAP, z(1, 9));
   rig.learner.onSnapshotReceived(null);
@@ -61,7 +61,7 @@ test('S3: nothing goes on behind SNAP or TRUNC before the disk stands where memo
 });
 
 test('S4, S10: history, then currentEpoch, then the word; a crash between leaves no lie', () => {
-  const rig = new LearnerRig();
+  const rig = new LearnerFixture();
   rig.discover();
   rig.hear(DIFF, z(1, 1));
   rig.hear(PROPOSAL, z(1, 1), 'x');
@@ -79,7 +79,7 @@ test('S4, S10: history, then currentEpoch, then the word; a crash between leaves
 });
 
 test('S5: NEWLEADER comes behind the whole body, which is of one point in time', () => {
-  const rig = new LeaderRig();
+  const rig = new LeaderFixture();
   rig.host.limits.queueBytesMax = 1 << 22;
   rig.host.holds([z(1, 5)], 1);
   const two = rig.establish();
@@ -109,7 +109,7 @@ test('S5: NEWLEADER comes behind the whole body, which is of one point in time',
 });
 
 test('S6, leader: ACKs before that of NEWLEADER are not taken for it, and count behind it', () => {
-  const rig = new LeaderRig();
+  const rig = new LeaderFixture();
   rig.establish();
   const zxid = rig.propose();
   const early = rig.join(3, z(1, 0));
@@ -124,7 +124,7 @@ test('S6, leader: ACKs before that of NEWLEADER are not taken for it, and count 
 });
 
 test('S6, learner: the first ACK is that of NEWLEADER, whatever the log says sooner', () => {
-  const rig = new LearnerRig();
+  const rig = new LearnerFixture();
   rig.discover();
   rig.hear(DIFF, 0);
   rig.hear(PROPOSAL, z(2, 1), 'x');
@@ -139,7 +139,7 @@ test('S6, learner: the first ACK is that of NEWLEADER, whatever the log says soo
 });
 
 test('S7, leader: between NEWLEADER and UPTODATE leave neither proposals nor commits', () => {
-  const rig = new LeaderRig();
+  const rig = new LeaderFixture();
   const two = rig.establish();
   const before = rig.propose('before');
   const link = rig.join(3, z(1, 0));
@@ -159,7 +159,7 @@ test('S7, leader: between NEWLEADER and UPTODATE leave neither proposals nor com
 });
 
 test('S7, learner: a COMMIT between NEWLEADER and UPTODATE finds its proposal', () => {
-  const rig = new LearnerRig();
+  const rig = new LearnerFixture();
   rig.discover();
   rig.hear(DIFF, 0);
   rig.hear(PROPOSAL, z(2, 1), 'x');
@@ -173,7 +173,7 @@ test('S7, learner: a COMMIT between NEWLEADER and UPTODATE finds its proposal', 
 });
 
 test('S8: a role that is over neither logs, nor speaks, nor takes a late completion', () => {
-  const rig = new LearnerRig();
+  const rig = new LearnerFixture();
   rig.serve();
   rig.hear(PROPOSAL, z(2, 1), 'x');
   rig.host.storage.takeAsked();
@@ -187,7 +187,7 @@ test('S8: a role that is over neither logs, nor speaks, nor takes a late complet
 });
 
 test('S13: what was synchronised is applied before the word that speaks of it', () => {
-  const rig = new LearnerRig();
+  const rig = new LearnerFixture();
   rig.discover();
   rig.hear(DIFF, z(1, 2));
   for (const counter of [1, 2]) {
@@ -203,7 +203,7 @@ test('S13: what was synchronised is applied before the word that speaks of it', 
 });
 
 test('S14: what a learner takes over it can pass on: its committed log has no hole', () => {
-  const rig = new LearnerRig();
+  const rig = new LearnerFixture();
   rig.host.holds([z(1, 1)], 1);
   rig.discover();
   rig.hear(DIFF, z(1, 3));
@@ -221,7 +221,7 @@ test('S14: what a learner takes over it can pass on: its committed log has no ho
 });
 
 test('S15: no transaction falls between the sync decision and the registration', () => {
-  const rig = new LeaderRig();
+  const rig = new LeaderFixture();
   const two = rig.establish();
   const zxids = [1, 2, 3].map(() => rig.propose());
   rig.leader.broadcast?.onSynced(zxids[0] as number);
@@ -343,7 +343,7 @@ test('S20: truncated and malformed votes are dropped, and the mesh lives on', ()
 
 test('what a follower acknowledged is never truncated while it may be counted', () => {
   // Released leaders answer this follower with TRUNC, though its ACK may commit the proposal.
-  const rig = new LeaderRig();
+  const rig = new LeaderFixture();
   const two = rig.establish();
   const zxid = rig.propose();
   rig.ack(two, zxid);
@@ -357,7 +357,7 @@ test('what a follower acknowledged is never truncated while it may be counted', 
 });
 
 test('S11: a TRUNC that the disk cannot do is never taken for done', () => {
-  const rig = new LearnerRig();
+  const rig = new LearnerFixture();
   rig.host.holds([z(1, 5)], 1);
   rig.discover();
   rig.hear(TRUNC, z(1, 2));

@@ -6,7 +6,7 @@ import type { HistoryStream } from './zab-host.ts';
 export class ScriptHistory implements HistoryStream {
   state: HistoryStream['state'] = 'searching';
   failure = '';
-  joint: Uint8Array | null = null;
+  matchPoint: Uint8Array | null = null;
   zxid = -1;
   buffer = new Uint8Array(0);
   start = 0;

@@ -198,7 +198,7 @@ export interface HistoryStream extends Proposal {
   /** Why it failed, as a sentence. */
   readonly failure: string;
   /** The match point: the header of the learner's last transaction, if the files contain it. */
-  readonly joint: Uint8Array | null;
+  readonly matchPoint: Uint8Array | null;
   /** Lets the stream read up to `zxid`. Returns false if the files do not reach it yet. */
   reach(zxid: number): boolean;
   /**

@@ -9,7 +9,7 @@ import { withExamples } from '../terminal/examples.ts';
 import { endWith } from '../terminal/exit.ts';
 import { parseSeconds } from '../terminal/quantities.ts';
 import { withSession } from '../terminal/session-options.ts';
-import { type Finding, judgeDelays, judgeDisk, judgeTrips } from './judgement.ts';
+import { type Finding, rateDelays, rateDisk, rateTrips } from './rating.ts';
 import { measureDisk, measureTrips, measureWrites, whileWatchingDelays } from './measuring.ts';
 
 interface PerfFlags extends SessionFlags {
@@ -45,13 +45,13 @@ async function checkPerf(servers: readonly string[], flags: PerfFlags): Promise<
   const { result, delayMs } = await whileWatchingDelays(() =>
     measureDisk(directory, flags.seconds),
   );
-  tell(judgeDisk(directory, result));
-  tell(judgeDelays(delayMs));
+  tell(rateDisk(directory, result));
+  tell(rateDelays(delayMs));
   for (const server of servers) {
     const client = await openSession(server, flags);
     try {
       const trips = await measureTrips(client, flags.seconds);
-      tell(judgeTrips(server, trips, await measureWrites(client, flags.seconds)));
+      tell(rateTrips(server, trips, await measureWrites(client, flags.seconds)));
     } finally {
       await client.close();
     }

@@ -8,8 +8,8 @@ import path from 'node:path';
 import { exposureWarning } from '../../config/admin-settings.ts';
 import { offlineOptions } from '../../offline/offline-store.ts';
 import type { ReplicatedState } from '../../ops/replicated-state.ts';
-import { controlsRoot } from '../../peer/admin-door.ts';
-import { judgeLoneStart } from '../../peer/lone-start.ts';
+import { controlsRoot } from '../../peer/admin-adapter.ts';
+import { checkLoneStart } from '../../peer/lone-start.ts';
 import { type ExaminedConfig, examineConfig } from './config-examination.ts';
 import { Findings } from './findings.ts';
 import { examineHistory } from './history-examination.ts';
@@ -132,7 +132,7 @@ class Examination {
   #examineLoneStart(voters: readonly number[] | null, { database }: ReplicatedState): void {
     const peer = this.#config.settings?.peer;
     if (peer === undefined || peer.ensemble !== null) return;
-    const judgement = judgeLoneStart(voters, database.tree.nodes, peer.mayGoOnAlone);
+    const judgement = checkLoneStart(voters, database.tree.nodes, peer.mayGoOnAlone);
     if (judgement === null) return;
     const code = judgement.isRefused ? 'CONFIG-REFUSED' : 'CONFIG-WARNING';
     this.#findings.add(code, judgement.sentence);

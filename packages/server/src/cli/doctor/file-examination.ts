@@ -59,8 +59,8 @@ export class FileExamination {
     const segment = new SegmentReader(this.#reader, this.#options.recordBytesMax);
     const checkedZxid = Math.max(baseZxid, agreed.zxid, 0);
     const unlinked = segments.find(({ name, zxid }, index) => {
-      const isJoint = zxid === makeZxid(epochOf(zxid), 1) && zxid > checkedZxid + 1;
-      if (!isJoint || index === 0 || zxid > storage.lastLoggedZxid) return false;
+      const isMatchPoint = zxid === makeZxid(epochOf(zxid), 1) && zxid > checkedZxid + 1;
+      if (!isMatchPoint || index === 0 || zxid > storage.lastLoggedZxid) return false;
       if (this.#reader.sizeBytes('log', name) < 0) return false;
       segment.open(name);
       return segment.link === ZXID_NONE;

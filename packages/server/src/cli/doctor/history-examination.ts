@@ -17,7 +17,7 @@ import {
   wrongDirectories,
 } from '../../log/survey.ts';
 import { readWatermark } from '../../log/watermark.ts';
-import { OfflineStore, RehearsalDisk, type StoreOptions } from '../../offline/offline-store.ts';
+import { OfflineStore, DryRunDisk, type StoreOptions } from '../../offline/offline-store.ts';
 import { ReadProgress } from '../../offline/read-progress.ts';
 import type { ReplicatedState } from '../../ops/replicated-state.ts';
 import { FileExamination } from './file-examination.ts';
@@ -54,7 +54,7 @@ export async function examineHistory(
   findings: Findings,
 ): Promise<ExaminedHistory> {
   const { watch } = new ReadProgress();
-  const disk = new RehearsalDisk(directories, isLive, watch);
+  const disk = new DryRunDisk(directories, isLive, watch);
   const before = lookAround(disk.reader, isLive);
   const { survey } = before;
   const facts = { ...factsOf(survey), recovered: null };
@@ -84,14 +84,14 @@ export async function examineHistory(
       findings.add('HISTORY-INCOMPLETE', `No snapshot, and the first log is "${first.name}"`);
     } else findings.add('HISTORY-WITHOUT-SNAPSHOT', outcome.failure.message);
     // Retry with the logs trusted, to collect the remaining findings.
-    outcome = await rehearse(new RehearsalDisk(directories, isLive, watch), {
+    outcome = await rehearse(new DryRunDisk(directories, isLive, watch), {
       ...storeOptions,
       storage: { ...storage, snapshotTrustEmpty: true },
     });
   }
   const { store } = outcome;
   // The trial has changed its own view of the files.
-  const untouched = new RehearsalDisk(directories, false, watch);
+  const untouched = new DryRunDisk(directories, false, watch);
   const files = new FileExamination(untouched.reader, storage, findings);
   files.run(store.storage.ownSinceZxid, isLive);
   if (outcome.failure === null) files.noteUnchecked(store);
@@ -122,7 +122,7 @@ interface Outcome {
   readonly changes: readonly DiskRequest[];
 }
 
-async function rehearse(disk: RehearsalDisk, options: StoreOptions): Promise<Outcome> {
+async function rehearse(disk: DryRunDisk, options: StoreOptions): Promise<Outcome> {
   const { awaitsRepair, isEnsemble } = options.storage;
   const store = new OfflineStore(disk, { ...options, toleratesDamage: awaitsRepair });
   try {

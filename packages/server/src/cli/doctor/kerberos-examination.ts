@@ -4,12 +4,12 @@
  */
 
 import type { ServerSettings } from '../../config/settings.ts';
-import { KerberosDoor } from '../../io/kerberos/kerberos-door.ts';
+import { KerberosAdapter } from '../../io/kerberos/kerberos-adapter.ts';
 import type { Findings } from './findings.ts';
 
 export async function examineKerberos({ edge }: ServerSettings, findings: Findings): Promise<void> {
   if (edge.kerberos === null) return;
-  await KerberosDoor.open(edge.kerberos, () => {}).catch(({ message }: Error) => {
+  await KerberosAdapter.open(edge.kerberos, () => {}).catch(({ message }: Error) => {
     findings.add('CONFIG-REFUSED', `Cannot log in by Kerberos: ${message}`);
   });
 }

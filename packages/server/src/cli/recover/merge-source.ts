@@ -16,7 +16,7 @@ import { SalvageReader } from '../../log/salvage-reader.ts';
 import { SegmentReader } from '../../log/segment-reader.ts';
 import { type NamedFile, surveyDirectories } from '../../log/survey.ts';
 import { readWatermark } from '../../log/watermark.ts';
-import { OfflineStore, RehearsalDisk, type StoreOptions } from '../../offline/offline-store.ts';
+import { OfflineStore, DryRunDisk, type StoreOptions } from '../../offline/offline-store.ts';
 import type { ReadProgress } from '../../offline/read-progress.ts';
 
 /** Beyond this many, only a sample of the transactions is compared between directories. */
@@ -44,7 +44,7 @@ export async function examineSource(
   options: StoreOptions,
   progress: ReadProgress,
 ) {
-  const disk = new RehearsalDisk(directories, false, progress.watch);
+  const disk = new DryRunDisk(directories, false, progress.watch);
   const isLogDirectorySeparate = directories.log !== directories.snap;
   const storage = { ...options.storage, isLogDirectorySeparate };
   const store = new OfflineStore(disk, { ...options, storage, toleratesDamage: true });

@@ -1,6 +1,6 @@
 /**
  * Builds one history from the intact parts of several directories. It traces the path of the
- * history backwards from its end, epoch by epoch (`epoch-joint`), loads the newest intact snapshot
+ * history backwards from its end, epoch by epoch (`epoch-match-point`), loads the newest intact snapshot
  * on that path, and replays the rest. Only zxids on the path are applied, so a discarded tail never
  * is. Where the path is uncertain, the digests choose between the candidates. The replay stops at
  * the first transaction without an intact copy: it never continues after a gap.
@@ -9,7 +9,7 @@
 import { epochOf, makeZxid } from '@zabra/protocol';
 import type { NamedFile } from '../../log/survey.ts';
 import type { StoreOptions } from '../../offline/offline-store.ts';
-import { findJoint, type Proof } from './epoch-joint.ts';
+import { findMatchPoint, type Proof } from './epoch-match-point.ts';
 import { hex, MergeReplay } from './merge-replay.ts';
 import type { MergeSource } from './merge-source.ts';
 
@@ -69,7 +69,7 @@ function tracePath(
   const legs: Leg[] = [];
   for (let lastZxid: number | undefined = endZxid; lastZxid !== undefined; ) {
     const epoch = epochOf(lastZxid);
-    const { candidates, proof, marks } = findJoint(sources, epoch);
+    const { candidates, proof, marks } = findMatchPoint(sources, epoch);
     const choice = choices.get(epoch) ?? 0;
     const isBroken = choice >= candidates.length;
     const isGuess = choice > 0 && !isBroken;
@@ -148,20 +148,25 @@ class PathReplay {
     return merged;
   }
 
-  #replayLeg(merged: MergedHistory, leg: Leg, hasJoint: boolean): 'done' | 'stopped' | 'refuted' {
+  #replayLeg(
+    merged: MergedHistory,
+    leg: Leg,
+    hasMatchPoint: boolean,
+  ): 'done' | 'stopped' | 'refuted' {
     const { replay, losses, notes } = merged;
     const { agreement } = replay.state;
     const from = Math.max(replay.zxid + 1, makeZxid(leg.epoch, 1));
     const between = `between ${hex(replay.zxid)} and ${hex(from)}`;
-    if (hasJoint && leg.proof === 'broken') {
+    if (hasMatchPoint && leg.proof === 'broken') {
       losses.push(`Transactions ${between} are missing, or damage hides whether there were any`);
       return 'stopped';
     }
     const { mismatchCount } = agreement;
     const isComplete = replay.apply(from, leg.lastZxid);
     if (!isComplete) losses.push(this.#holeText(Math.max(from, replay.zxid + 1), leg.lastZxid));
-    const isCrossed = hasJoint && leg.proof !== 'proven' && (isComplete || replay.zxid >= from);
-    if (isCrossed || (hasJoint && leg.isGuess)) {
+    const isCrossed =
+      hasMatchPoint && leg.proof !== 'proven' && (isComplete || replay.zxid >= from);
+    if (isCrossed || (hasMatchPoint && leg.isGuess)) {
       const hasMismatch = agreement.mismatchCount > mismatchCount;
       const isConfirmed = !hasMismatch && agreement.agreed.zxid >= from;
       if (leg.proof === 'unknown' && !isConfirmed) return 'refuted';

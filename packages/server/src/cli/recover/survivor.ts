@@ -9,7 +9,7 @@ import { ConfigError, EXIT_UNEXPECTED } from '../../config/config-error.ts';
 import type { ServerSettings } from '../../config/settings.ts';
 import { type DataLock, lockData } from '../../host/data-lock.ts';
 import { readWatermark } from '../../log/watermark.ts';
-import { OfflineStore, offlineOptions, RehearsalDisk } from '../../offline/offline-store.ts';
+import { OfflineStore, offlineOptions, DryRunDisk } from '../../offline/offline-store.ts';
 import { askServer, findRunningServer } from '../doctor/running-server.ts';
 
 const MERGE = 'To combine what is intact here and on the other members, use zabra recover --merge';
@@ -20,7 +20,7 @@ export type Survivor = Awaited<ReturnType<typeof examineSurvivor>>;
 export async function examineSurvivor(settings: ServerSettings) {
   const { ensemble, sid } = settings.peer;
   if (ensemble === null) refuse('this server is not a member of an ensemble and needs no quorum');
-  const disk = new RehearsalDisk(settings.edge.directories);
+  const disk = new DryRunDisk(settings.edge.directories);
   const watermark = readWatermark(disk.reader);
   const store = new OfflineStore(disk, { ...offlineOptions(settings), toleratesDamage: true });
   try {

@@ -2,7 +2,7 @@
 
 import { counterOf, epochOf, zxidToHex } from '@zabra/protocol';
 import { counted, sizeText } from '../../host/amount-text.ts';
-import { Level } from '../../peer/headroom/resource-room.ts';
+import { Level } from '../../peer/headroom/resource-headroom.ts';
 import { WARNING_RATIO } from '../../peer/view/parent-limits.ts';
 import type { LimitRatios, MemberState } from '../../remote/member-state.ts';
 import { addressOf } from '../../remote/members.ts';
@@ -58,13 +58,13 @@ export function judge(states: readonly MemberState[]): Judgement {
   }
   const unchecked = states.flatMap((state) => uncheckedOf(state, digest.has(state)));
   if (isUnseen) unchecked.push('the leader: it was not found. Name all members, with commas');
-  const limits = judgeLimits(states);
-  const room = judgeRoom(states);
+  const limits = checkLimits(states);
+  const room = checkHeadroom(states);
   const warnings = [...room.warnings, ...limits.warnings];
   return { digest, faults: [...faults, ...room.faults, ...limits.faults], warnings, unchecked };
 }
 
-function judgeRoom(states: readonly MemberState[]): Pick<Judgement, 'faults' | 'warnings'> {
+function checkHeadroom(states: readonly MemberState[]): Pick<Judgement, 'faults' | 'warnings'> {
   const faults: string[] = [];
   const warnings: string[] = [];
   for (const { place, room } of states) {
@@ -87,7 +87,7 @@ function judgeRoom(states: readonly MemberState[]): Pick<Judgement, 'faults' | '
 }
 
 /** All members have the same data, so each limit is named once, for the member closest to it. */
-function judgeLimits(states: readonly MemberState[]): Pick<Judgement, 'faults' | 'warnings'> {
+function checkLimits(states: readonly MemberState[]): Pick<Judgement, 'faults' | 'warnings'> {
   const highest = (kind: keyof LimitRatios) => {
     const ratio = Math.max(0, ...states.map(({ limits }) => limits?.[kind] ?? 0));
     const state = states.find(({ limits }) => limits?.[kind] === ratio);

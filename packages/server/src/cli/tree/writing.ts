@@ -11,7 +11,7 @@ import { MOVING_NAME, MovingError, SYSTEM_NAME, withoutSystemZnode } from './com
 import { hasCode } from './failure.ts';
 import { LiveTree } from './live-tree.ts';
 import { refuseErasing } from './move-guards.ts';
-import { Rehearsal } from './rehearsal.ts';
+import { DryRun } from './dry-run.ts';
 import { isSameEnsemble } from './same-ensemble.ts';
 import { type Copied, type ReadZnode, TreeCopy } from './tree-copy.ts';
 import { TreeWriter } from './tree-writer.ts';
@@ -138,7 +138,7 @@ export async function copyOnce(
     onOpen,
     from,
     to: withoutSystemZnode(to),
-    target: dryRun ? new Rehearsal((line) => (brief ? undefined : say(`${line}\n`))) : writer,
+    target: dryRun ? new DryRun((line) => (brief ? undefined : say(`${line}\n`))) : writer,
     meanwhileAcl: hasIdentity ? CREATOR_ALL_ACL : OPEN_ACL_UNSAFE,
     isMirror: mirror,
     beforeChange: (...change) =>

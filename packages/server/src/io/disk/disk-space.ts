@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { stat, statfs } from 'node:fs/promises';
 import process from 'node:process';
 import type { DiskDirectory } from '../../log/disk.ts';
-import type { DiskSpace, DiskSpaces } from '../../peer/headroom/disk-room.ts';
+import type { DiskSpace, DiskSpaces } from '../../peer/headroom/disk-headroom.ts';
 
 const INTERVAL_MS = 1000;
 const STAT_MS_MAX = 2000;

@@ -9,7 +9,7 @@ import type { KerberosClientSettings } from '../../config/kerberos-client-settin
 import { CallLimit } from './call-limit.ts';
 import { GssApi } from './gssapi.ts';
 import { waitForKdc } from './kdc-waits.ts';
-import { DialedVisit, type TicketSource } from './kerberos-door.ts';
+import { DialedVisit, type TicketSource } from './kerberos-adapter.ts';
 import { type ReachedServer, serverPrincipal } from './server-principal.ts';
 
 const KEYTAB_CACHE = `MEMORY:${randomUUID()}`;

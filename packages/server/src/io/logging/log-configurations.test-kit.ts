@@ -6,7 +6,7 @@ import path from 'node:path';
 import process from 'node:process';
 import { afterEach, beforeEach } from 'node:test';
 import type { LogEvent, LogLevel } from '../../peer/api/ready.ts';
-import { LogRig } from './log-rig.test-kit.ts';
+import { LogRig } from './log-fixture.test-kit.ts';
 
 export const AUDIT = 'org.apache.zookeeper.audit.Slf4jAuditLogger';
 export const CORE = 'ch.qos.logback.core';

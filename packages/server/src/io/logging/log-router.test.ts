@@ -24,7 +24,7 @@ import {
   START_MS,
   useWorkingDirectory,
 } from './log-configurations.test-kit.ts';
-import { filesBelow, LogRig } from './log-rig.test-kit.ts';
+import { filesBelow, LogRig } from './log-fixture.test-kit.ts';
 
 useWorkingDirectory();
 

@@ -15,7 +15,7 @@ import {
   START_MS,
   useWorkingDirectory,
 } from './log-configurations.test-kit.ts';
-import { filesBelow, type LogRig } from './log-rig.test-kit.ts';
+import { filesBelow, type LogRig } from './log-fixture.test-kit.ts';
 import { RETRY_MS } from './rolling-file.ts';
 
 useWorkingDirectory();

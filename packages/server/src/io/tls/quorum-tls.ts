@@ -111,14 +111,14 @@ export class QuorumTls {
       );
       const onError = (): void => void stream.destroy();
       stream.once('error', onError);
-      const onJudged = (objection: string | null): void => {
+      const onVerdict = (objection: string | null): void => {
         clearTimeout(timer);
         if (stream.destroyed) return;
         stream.off('error', onError);
         if (objection === null) onReady(stream, null);
         else refuse(stream, objection);
       };
-      void judged.then(onJudged);
+      void judged.then(onVerdict);
     };
     this.#front.unified('election', 'accepted', socket, onStream, address);
   }

@@ -7,23 +7,23 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { JuteWriter, OPEN_ACL_UNSAFE, OpCode, writeAclVector } from '@zabra/protocol';
 import { NO_THROTTLE, type ThrottleConfig } from '../api/throttle-config.ts';
-import type { BedClient } from '../bed-client.test-kit.ts';
-import { ServerBed } from '../server-bed.test-kit.ts';
+import type { FixtureClient } from '../fixture-client.test-kit.ts';
+import { ServerFixture } from '../server-fixture.test-kit.ts';
 
-function bedWith(changes: Partial<ThrottleConfig>): ServerBed {
-  return new ServerBed({ throttle: { ...NO_THROTTLE, ...changes } });
+function bedWith(changes: Partial<ThrottleConfig>): ServerFixture {
+  return new ServerFixture({ throttle: { ...NO_THROTTLE, ...changes } });
 }
 
-function codes(client: BedClient): string[] {
+function codes(client: FixtureClient): string[] {
   return client.replies().map(({ xid, err }) => `${xid} ${err}`);
 }
 
-function held(bed: ServerBed): number {
+function held(bed: ServerFixture): number {
   return bed.server.stats.throttleWaitCount;
 }
 
 /** What one connection makes the server hold: queued requests and bytes that are no frame yet. */
-function inputBytes({ connection }: BedClient): number {
+function inputBytes({ connection }: FixtureClient): number {
   return connection.queuedBytes + connection.reader.bytesHeld;
 }
 
@@ -206,7 +206,7 @@ describe('request_throttle_max_requests', () => {
 
 describe('globalOutstandingLimit', () => {
   it('is not reached by the reads of a client that does not take their replies', () => {
-    const bed = new ServerBed({ globalOutstandingLimit: 10 });
+    const bed = new ServerFixture({ globalOutstandingLimit: 10 });
     const [slow, client] = [bed.client(), bed.client()];
     slow.create(1, '/big', new Uint8Array(512 * 1024));
     bed.run();
@@ -232,7 +232,7 @@ describe('globalOutstandingLimit', () => {
 
 describe('a client that is not read because too much is in process', () => {
   it('is not taken for silent', () => {
-    const bed = new ServerBed({ globalOutstandingLimit: 2 });
+    const bed = new ServerFixture({ globalOutstandingLimit: 2 });
     const client = bed.client(4000);
     bed.disk.isLogStuck = true;
     for (let xid = 1; xid <= 9; xid++) client.create(xid, `/a${xid}`);
@@ -346,7 +346,7 @@ describe('the memory of the input of one connection', () => {
   const CHUNK = 65_536;
 
   /** Sends it as a socket would, and keeps the most that the server held. */
-  function feed(bed: ServerBed, client: BedClient, bytes: Uint8Array): number {
+  function feed(bed: ServerFixture, client: FixtureClient, bytes: Uint8Array): number {
     let most = 0;
     for (let at = 0; at < bytes.length && client.closed === ''; at += CHUNK) {
       client.sendRaw(bytes.subarray(at, at + CHUNK));
@@ -357,7 +357,7 @@ describe('the memory of the input of one connection', () => {
   }
 
   it('is bounded for many connections together, and all are served in turn', () => {
-    const bed = new ServerBed({ juteMaxBufferBytes: JUTE_MAX_BUFFER });
+    const bed = new ServerFixture({ juteMaxBufferBytes: JUTE_MAX_BUFFER });
     const sample = { limitBytes: 32 << 20, source: '', residentBytes: 0, allocatedBytes: 0 };
     bed.server.room.memory.onSample(sample);
     const clients = Array.from({ length: 40 }, () => bed.client());
@@ -378,7 +378,7 @@ describe('the memory of the input of one connection', () => {
 
   it('is at most twice jute.maxbuffer, whatever waits', () => {
     for (const dataBytes of [10, 5000, 90_000, 299_000]) {
-      const bed = new ServerBed({
+      const bed = new ServerFixture({
         juteMaxBufferBytes: JUTE_MAX_BUFFER,
         globalOutstandingLimit: 1_000_000,
       });
@@ -401,7 +401,7 @@ describe('the memory of the input of one connection', () => {
   });
 
   it('takes a frame of the largest size and none above it', () => {
-    const bed = new ServerBed({ juteMaxBufferBytes: JUTE_MAX_BUFFER });
+    const bed = new ServerFixture({ juteMaxBufferBytes: JUTE_MAX_BUFFER });
     const [client, other] = [bed.client(), bed.client()];
     const overhead = multiOf(1, 0).length - 4;
     feed(bed, client, multiOf(1, JUTE_MAX_BUFFER - overhead));

@@ -3,15 +3,20 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type MultiOp, OPEN_ACL_UNSAFE, OpCode } from '@zabra/protocol';
-import { removeBody } from '../../ops/keeper-bed.test-kit.ts';
-import { createBody, multiBody, setAclBody, setDataBody } from '../../ops/state-bed.test-kit.ts';
+import { removeBody } from '../../ops/keeper-fixture.test-kit.ts';
+import {
+  createBody,
+  multiBody,
+  setAclBody,
+  setDataBody,
+} from '../../ops/state-fixture.test-kit.ts';
 import type { PeerConfig } from '../api/peer-config.ts';
-import { ReportBed } from '../report-bed.test-kit.ts';
+import { ReportFixture } from '../report-fixture.test-kit.ts';
 
 const KEEPER = { keeper: { availabilityZone: '' } };
 
 function audited(changes: Partial<PeerConfig> = {}) {
-  const bed = new ReportBed({ auditEnabled: true, ...changes });
+  const bed = new ReportFixture({ auditEnabled: true, ...changes });
   const client = bed.client();
   /** The fields from `operation` on, with spaces between them. */
   const changed = () => bed.takeAudit().map((line) => line.split('\t').slice(3).join(' '));

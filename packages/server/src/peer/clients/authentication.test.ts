@@ -19,12 +19,12 @@ import {
 } from '@zabra/protocol';
 import { NO_SCHEMES } from '../../ops/auth.ts';
 import { SaslUsers } from '../../ops/sasl-users.ts';
-import { createBody } from '../../ops/state-bed.test-kit.ts';
+import { createBody } from '../../ops/state-fixture.test-kit.ts';
 import type { AuthenticationConfig } from '../api/authentication-config.ts';
 import { NO_AUTHENTICATION } from '../api/authentication-config.ts';
-import type { BedClient, Reply } from '../bed-client.test-kit.ts';
-import { HASHES } from '../bed-config.test-kit.ts';
-import { ServerBed } from '../server-bed.test-kit.ts';
+import type { FixtureClient, Reply } from '../fixture-client.test-kit.ts';
+import { HASHES } from '../fixture-config.test-kit.ts';
+import { ServerFixture } from '../server-fixture.test-kit.ts';
 
 const SASL: AuthenticationConfig = {
   ...NO_AUTHENTICATION,
@@ -38,18 +38,18 @@ const SASL: AuthenticationConfig = {
 };
 const NULL_TOKEN = 'ffffffff';
 
-function bedWith(changes: Partial<AuthenticationConfig> = {}): ServerBed {
-  return new ServerBed({ authentication: { ...SASL, ...changes } });
+function bedWith(changes: Partial<AuthenticationConfig> = {}): ServerFixture {
+  return new ServerFixture({ authentication: { ...SASL, ...changes } });
 }
 
-function one(bed: ServerBed, client: BedClient): Reply {
+function one(bed: ServerFixture, client: FixtureClient): Reply {
   bed.run();
   const replies = client.replies();
   assert.equal(replies.length, 1);
   return replies[0] as Reply;
 }
 
-function sendToken(bed: ServerBed, client: BedClient, xid: number, token: string): Reply {
+function sendToken(bed: ServerFixture, client: FixtureClient, xid: number, token: string): Reply {
   client.request(xid, OpCode.sasl, (w) => w.bytes(utf8Encode(token)));
   return one(bed, client);
 }
@@ -79,12 +79,12 @@ function responseTo(challenge: string, userName: string, password: string): stri
   );
 }
 
-function logIn(bed: ServerBed, client: BedClient, user: string, password: string): Reply {
+function logIn(bed: ServerFixture, client: FixtureClient, user: string, password: string): Reply {
   const challenge = tokenOf(sendToken(bed, client, 1, ''));
   return sendToken(bed, client, 2, responseTo(challenge, user, password));
 }
 
-function identitiesOf(client: BedClient): string[] {
+function identitiesOf(client: FixtureClient): string[] {
   return client.connection.identities.map(({ scheme, id }) => `${scheme} ${id}`);
 }
 
@@ -96,7 +96,7 @@ describe('a connection that has proved nothing', () => {
   it('trap 11: is its address to ACLs, IPv4 or IPv6, which is written out', () => {
     const addresses = ['10.0.0.1', '0:0:0:0:0:0:0:1'];
     for (const id of addresses) {
-      const bed = new ServerBed();
+      const bed = new ServerFixture();
       const clients = addresses.map((host) => bed.connect(host, 4000));
       for (const client of clients) client.handshake();
       clients[0]?.request(
@@ -177,7 +177,7 @@ describe('the SASL exchange', () => {
   });
 
   it('answers nothing where there is no SASL, and goes on', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const client = bed.client();
     const reply = sendToken(bed, client, 1, '');
     assert.deepEqual([reply.err, reply.zxid, hex(reply)], ['OK', 0, NULL_TOKEN]);

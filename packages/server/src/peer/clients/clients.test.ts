@@ -6,11 +6,11 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { JuteReader, type MultiOp, OpCode, opName, readStringVector } from '@zabra/protocol';
-import { multiBody, pathWatchBody } from '../../ops/state-bed.test-kit.ts';
-import type { BedClient } from '../bed-client.test-kit.ts';
+import { multiBody, pathWatchBody } from '../../ops/state-fixture.test-kit.ts';
+import type { FixtureClient } from '../fixture-client.test-kit.ts';
 import { SUCCESSES } from '../every-request.test-kit.ts';
 import { LeaderSequencer } from '../leader/leader-sequencer.ts';
-import { ServerBed } from '../server-bed.test-kit.ts';
+import { ServerFixture } from '../server-fixture.test-kit.ts';
 
 const HALF_MIB = new Uint8Array(512 * 1024).fill(7);
 const PING = new Uint8Array([0, 0, 0, 8, 255, 255, 255, 254, 0, 0, 0, 11]);
@@ -20,7 +20,7 @@ function joined(parts: readonly Uint8Array[]): Uint8Array {
 }
 
 /** Reads of `path` in one chunk, xids from `first` on. */
-function readsOf(client: BedClient, path: string, first: number, count: number): void {
+function readsOf(client: FixtureClient, path: string, first: number, count: number): void {
   const parts: Uint8Array[] = [];
   const send = client.sendRaw;
   client.sendRaw = (bytes) => parts.push(bytes);
@@ -35,7 +35,7 @@ function range(first: number, count: number): number[] {
 
 describe('how many connections there may be', () => {
   it('maxClientCnxns closes what is more from one address, and counts each address alone', () => {
-    const bed = new ServerBed({ maxClientCnxns: 2 });
+    const bed = new ServerFixture({ maxClientCnxns: 2 });
     const clients = [bed.connect(), bed.connect(), bed.connect(), bed.connect('10.0.0.2')];
     bed.run();
     assert.deepEqual(
@@ -48,7 +48,7 @@ describe('how many connections there may be', () => {
   });
 
   it('maxCnxns closes what is more in all', () => {
-    const bed = new ServerBed({ maxClientCnxns: 0, maxCnxns: 2 });
+    const bed = new ServerFixture({ maxClientCnxns: 0, maxCnxns: 2 });
     const clients = ['10.0.0.1', '10.0.0.2', '10.0.0.3'].map((host) => bed.connect(host));
     bed.run();
     assert.deepEqual(
@@ -58,7 +58,7 @@ describe('how many connections there may be', () => {
   });
 
   it('0 is no limit', () => {
-    const bed = new ServerBed({ maxClientCnxns: 0 });
+    const bed = new ServerFixture({ maxClientCnxns: 0 });
     for (let count = 0; count < 100; count++) bed.connect();
     bed.run();
     assert.equal(bed.clients.connectionCount, 100);
@@ -67,7 +67,7 @@ describe('how many connections there may be', () => {
 
 describe('globalOutstandingLimit', () => {
   it('stops to read who has a request outstanding, and goes on when there are fewer', () => {
-    const bed = new ServerBed({ globalOutstandingLimit: 5 });
+    const bed = new ServerFixture({ globalOutstandingLimit: 5 });
     const client = bed.client();
     const other = bed.client();
     bed.disk.isLogStuck = true;
@@ -87,7 +87,7 @@ describe('globalOutstandingLimit', () => {
   });
 
   it('never stops for good a connection that waits for nothing any more', () => {
-    const bed = new ServerBed({ globalOutstandingLimit: 1 });
+    const bed = new ServerFixture({ globalOutstandingLimit: 1 });
     const clients = [bed.client(), bed.client(), bed.client()];
     for (const client of clients) client.create(1, `/of${client.connection.id}`);
     bed.run();
@@ -101,7 +101,7 @@ describe('globalOutstandingLimit', () => {
   });
 
   it('counts pings, so that nobody can queue them without bound', () => {
-    const bed = new ServerBed({ globalOutstandingLimit: 10 });
+    const bed = new ServerFixture({ globalOutstandingLimit: 10 });
     const client = bed.client();
     bed.disk.isLogStuck = true;
     client.create(1, '/a');
@@ -120,7 +120,7 @@ describe('globalOutstandingLimit', () => {
 
 describe('a client that is not read because its writes wait', () => {
   it('keeps its session for as long as they do', () => {
-    const bed = new ServerBed({ globalOutstandingLimit: 1 });
+    const bed = new ServerFixture({ globalOutstandingLimit: 1 });
     const client = bed.client();
     bed.disk.isLogStuck = true;
     for (let xid = 1; xid <= 3; xid++) client.create(xid, `/a${xid}`);
@@ -135,7 +135,7 @@ describe('a client that is not read because its writes wait', () => {
 
 describe('a client that does not read', () => {
   it('is heard while its output waits, up to a bound, and loses nothing by it', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const client = bed.client();
     client.create(1, '/big', HALF_MIB);
     bed.run();
@@ -157,7 +157,7 @@ describe('a client that does not read', () => {
   });
 
   it('is heard too when it was not read because its write waited', () => {
-    const bed = new ServerBed({ globalOutstandingLimit: 5 });
+    const bed = new ServerFixture({ globalOutstandingLimit: 5 });
     const client = bed.client();
     client.create(1, '/big', HALF_MIB);
     bed.run();
@@ -174,7 +174,7 @@ describe('a client that does not read', () => {
 
   it('keeps its session while it pings, and loses it when it says nothing', () => {
     for (const isThere of [true, false]) {
-      const bed = new ServerBed();
+      const bed = new ServerFixture();
       const client = bed.client();
       client.create(1, '/big', HALF_MIB);
       bed.run();
@@ -190,7 +190,7 @@ describe('a client that does not read', () => {
   });
 
   it('is not answered on either when its reads wait behind a write', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const client = bed.client();
     client.create(1, '/big', HALF_MIB);
     bed.run();
@@ -210,7 +210,7 @@ describe('a client that does not read', () => {
   });
 
   it('has its reads run before its next write is applied, however much that is', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const client = bed.client();
     client.create(1, '/big', HALF_MIB);
     bed.run();
@@ -236,7 +236,7 @@ describe('a client that does not read', () => {
   });
 
   it('is closed when it asks for more than may wait, in front of a write', () => {
-    const bed = new ServerBed({ clientOutputBytesMax: 4 << 20 });
+    const bed = new ServerFixture({ clientOutputBytesMax: 4 << 20 });
     const client = bed.client();
     client.create(1, '/big', HALF_MIB);
     bed.run();
@@ -256,7 +256,7 @@ describe('a client that does not read', () => {
   });
 
   it('is closed when more waits for it than may', () => {
-    const bed = new ServerBed({ clientOutputBytesMax: 10_000 });
+    const bed = new ServerFixture({ clientOutputBytesMax: 10_000 });
     const client = bed.client();
     const writer = bed.client();
     client.create(1, '/a');
@@ -278,7 +278,7 @@ describe('a client that does not read', () => {
 
 describe('a connection that says nothing', () => {
   it('is closed without a session after 10 s', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const client = bed.connect();
     bed.pass(9900);
     assert.equal(client.closed, '');
@@ -288,7 +288,7 @@ describe('a connection that says nothing', () => {
   });
 
   it('trap 6: is closed without a frame when its session expires', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const client = bed.client(4000);
     client.create(1, '/e', null, 1);
     bed.run();
@@ -312,7 +312,7 @@ describe('a session that is over here', () => {
       // These are about the connection, and the end of the session is wanted from anywhere.
       const { auth, sasl, closeSession } = OpCode;
       if (opcode === auth || opcode === sasl || opcode === closeSession) continue;
-      const bed = new ServerBed();
+      const bed = new ServerFixture();
       const client = bed.client();
       const { hi, lo } = client.connection.session ?? assert.fail('There is no session');
       const { order } = bed.clients;
@@ -325,7 +325,7 @@ describe('a session that is over here', () => {
   });
 
   it('trap 7: that is about to be closed has its requests dropped, and its connection ends', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const client = bed.client(4000);
     bed.disk.isLogStuck = true;
     bed.pass(6500);
@@ -349,7 +349,7 @@ describe('a session that is over here', () => {
 
 describe('the end of a role', () => {
   it('leaves no request outstanding, whatever was in hand', () => {
-    const bed = new ServerBed({ globalOutstandingLimit: 5 });
+    const bed = new ServerFixture({ globalOutstandingLimit: 5 });
     const clients = [bed.client(), bed.client()];
     bed.disk.isLogStuck = true;
     for (const client of clients) {
@@ -367,7 +367,7 @@ describe('the end of a role', () => {
   });
 
   it('closes a connection that waits for the answer to its closeSession', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const client = bed.client();
     bed.disk.isLogStuck = true;
     client.request(1, OpCode.closeSession);
@@ -378,7 +378,7 @@ describe('the end of a role', () => {
   });
 
   it('lets a client come back to the next role with its session', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const first = bed.connect();
     const session = first.handshake();
     bed.endRole();

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { ConnectionLimits } from './connection-limits.ts';
-import { ServerBed } from '../server-bed.test-kit.ts';
+import { ServerFixture } from '../server-fixture.test-kit.ts';
 
 describe('ConnectionLimits', () => {
   it('says which limit is reached, and makes room when a connection is gone', () => {
@@ -33,7 +33,7 @@ describe('a connection that says nothing', () => {
   const HOST = '10.0.0.1';
   const OTHER = '10.0.0.2';
   /** What the port answers to a word of somebody new. */
-  const ask = (bed: ServerBed): string => {
+  const ask = (bed: ServerFixture): string => {
     const client = bed.connect(HOST);
     client.sendRaw(Buffer.from('ruok'));
     bed.run();
@@ -42,7 +42,7 @@ describe('a connection that says nothing', () => {
 
   for (const limits of [{ maxClientCnxns: 2 }, { maxClientCnxns: 0, maxCnxns: 2 }]) {
     it(`makes room for a new one after a while, with ${JSON.stringify(limits)}`, () => {
-      const bed = new ServerBed(limits);
+      const bed = new ServerFixture(limits);
       const silent = [bed.connect(HOST), bed.connect(HOST)];
       assert.equal(ask(bed), '');
       bed.pass(2100);
@@ -55,7 +55,7 @@ describe('a connection that says nothing', () => {
   }
 
   it('makes none where its own address is not the one with too many', () => {
-    const bed = new ServerBed({ maxClientCnxns: 1, maxCnxns: 2 });
+    const bed = new ServerFixture({ maxClientCnxns: 1, maxCnxns: 2 });
     const silent = bed.connect(OTHER);
     const client = bed.client();
     bed.pass(5000);
@@ -66,7 +66,7 @@ describe('a connection that says nothing', () => {
 
 describe('a port for TLS', () => {
   it('counts its connections apart from those of the plain port', () => {
-    const bed = new ServerBed({ maxClientCnxns: 1, maxCnxns: 0 });
+    const bed = new ServerFixture({ maxClientCnxns: 1, maxCnxns: 0 });
     const states = [null, null, [], []].map(
       (proven, index) => bed.clients.onOpen('10.0.0.1', 1000 + index, proven).destroy,
     );

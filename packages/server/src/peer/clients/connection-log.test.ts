@@ -2,14 +2,14 @@
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { ServerBed } from '../server-bed.test-kit.ts';
+import { ServerFixture } from '../server-fixture.test-kit.ts';
 
 const FACTORY = 'NIOServerCxn.Factory:0.0.0.0/0.0.0.0:2181';
 
 /** What one connection that asks a word, and one with a session, leave in the log. */
 function logged(connectionLog: boolean): string[] {
   const clientAddress = { host: '0.0.0.0', port: 2181 };
-  const bed = new ServerBed({ connectionLog, clientAddress });
+  const bed = new ServerFixture({ connectionLog, clientAddress });
   const lines: string[] = [];
   const { ready } = bed.server;
   const listen = ready.log.bind(ready);

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { Prng } from '@zabra/protocol';
 import { type ConnectionThrottleConfig, NO_THROTTLE } from '../api/throttle-config.ts';
-import { ServerBed } from '../server-bed.test-kit.ts';
+import { ServerFixture } from '../server-fixture.test-kit.ts';
 import { ConnectionThrottle } from './connection-throttle.ts';
 
 function configOf(changes: Partial<ConnectionThrottleConfig>): ConnectionThrottleConfig {
@@ -103,8 +103,8 @@ describe('ConnectionThrottle', () => {
 });
 
 describe('connection_throttle_tokens', () => {
-  const throttled = (changes: Partial<ConnectionThrottleConfig>): ServerBed =>
-    new ServerBed({
+  const throttled = (changes: Partial<ConnectionThrottleConfig>): ServerFixture =>
+    new ServerFixture({
       maxClientCnxns: 0,
       throttle: { ...NO_THROTTLE, connections: configOf(changes) },
     });

@@ -3,14 +3,14 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { JuteWriter, OpCode, Xid } from '@zabra/protocol';
-import type { BedClient } from '../bed-client.test-kit.ts';
-import { ServerBed } from '../server-bed.test-kit.ts';
+import type { FixtureClient } from '../fixture-client.test-kit.ts';
+import { ServerFixture } from '../server-fixture.test-kit.ts';
 import { SHARE_WORK, TURN_WORK_MAX } from './fair-shares.ts';
 
 const LARGE = 300_000;
 
-function bedWith(sizes: Readonly<Record<string, number>>): ServerBed {
-  const bed = new ServerBed();
+function bedWith(sizes: Readonly<Record<string, number>>): ServerFixture {
+  const bed = new ServerFixture();
   const client = bed.client();
   for (const [path, bytes] of Object.entries(sizes)) client.create(1, path, new Uint8Array(bytes));
   bed.run();
@@ -18,7 +18,7 @@ function bedWith(sizes: Readonly<Record<string, number>>): ServerBed {
 }
 
 /** Reads with the xids 1 to `count`, which reach the server in one read. */
-function pipeline(client: BedClient, count: number, path: string): void {
+function pipeline(client: FixtureClient, count: number, path: string): void {
   const w = new JuteWriter();
   for (let xid = 1; xid <= count; xid++) {
     const frame = w.reserve(4);
@@ -110,7 +110,7 @@ describe('fair shares', () => {
   });
 
   it('keep reading a light writer while another fills globalOutstandingLimit', () => {
-    const bed = new ServerBed({ globalOutstandingLimit: 100 });
+    const bed = new ServerFixture({ globalOutstandingLimit: 100 });
     const [flood, light] = [bed.client(), bed.client()];
     bed.disk.isLogStuck = true;
     for (const client of [flood, light]) {
@@ -150,7 +150,7 @@ describe('a raised jute.maxbuffer', () => {
     [4 << 20, ''],
   ] as const) {
     it(`of ${juteMaxBufferBytes} ${closed ? 'leaves' : 'raises'} the limit of output`, () => {
-      const bed = new ServerBed({ juteMaxBufferBytes, clientOutputBytesMax: 100_000 });
+      const bed = new ServerFixture({ juteMaxBufferBytes, clientOutputBytesMax: 100_000 });
       const client = bed.client();
       client.create(1, '/a', new Uint8Array(LARGE));
       bed.run();

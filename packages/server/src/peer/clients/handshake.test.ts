@@ -14,10 +14,10 @@ import {
   sessionPassword,
   ZXID_MAX,
 } from '@zabra/protocol';
-import { pathVersionBody, pathWatchBody } from '../../ops/state-bed.test-kit.ts';
-import { WALL_START_MS } from '../bed-config.test-kit.ts';
-import type { Greeting } from '../bed-client.test-kit.ts';
-import { ServerBed } from '../server-bed.test-kit.ts';
+import { pathVersionBody, pathWatchBody } from '../../ops/state-fixture.test-kit.ts';
+import { WALL_START_MS } from '../fixture-config.test-kit.ts';
+import type { Greeting } from '../fixture-client.test-kit.ts';
+import { ServerFixture } from '../server-fixture.test-kit.ts';
 
 const ZEROS = '00'.repeat(16);
 /** A ConnectRequest of 44 bytes: without the readOnly byte. */
@@ -35,7 +35,7 @@ const CREATE = bytesFromHex(
 
 describe('a new session', () => {
   it('trap 8: gets the clamped timeout, which is the one that the server enforces', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const rows: [asked: number, given: number][] = [
       [-1, 4000],
       [0, 4000],
@@ -47,7 +47,7 @@ describe('a new session', () => {
     for (const [timeoutMs, given] of rows) {
       assert.equal(bed.connect().handshake({ timeoutMs })?.timeoutMs, given);
     }
-    const other = new ServerBed();
+    const other = new ServerFixture();
     const silent = [3999, 12_345].map((timeoutMs) => other.client(timeoutMs));
     // One that comes back is given what it asks for now.
     const session = other.connect().handshake({ timeoutMs: 40_000 });
@@ -65,7 +65,7 @@ describe('a new session', () => {
   });
 
   it('trap 9: has a negative id on a high server, exact in every bit and unsigned in print', () => {
-    const bed = new ServerBed({ sid: 254 });
+    const bed = new ServerFixture({ sid: 254 });
     const client = bed.connect();
     const session = client.handshake();
     assert.ok(session !== null && session.sessionHi < 0);
@@ -91,14 +91,14 @@ describe('a new session', () => {
 
   it('trap 10: gets the password that Java has for its id, on any server', () => {
     for (const sid of [1, 254]) {
-      const session = new ServerBed({ sid }).connect().handshake();
+      const session = new ServerFixture({ sid }).connect().handshake();
       assert.ok(session !== null);
       assert.deepEqual(session.password, sessionPassword(session.sessionHi, session.sessionLo));
     }
   });
 
   it('gets an id of this server and the password that belongs to it', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const first = bed.connect().handshake();
     const second = bed.connect().handshake();
     assert.equal((first?.sessionHi ?? 0) >>> 24, 1);
@@ -110,7 +110,7 @@ describe('a new session', () => {
   it('gets an id with the time of day, which no restart of the machine sets back', () => {
     for (const wallShiftMs of [0, 86_400_000]) {
       // The monotonic clock says the same in both.
-      const bed = new ServerBed();
+      const bed = new ServerFixture();
       bed.wallShiftMs = wallShiftMs;
       const session = bed.connect().handshake();
       assert.ok(session !== null);
@@ -121,7 +121,7 @@ describe('a new session', () => {
   });
 
   it('takes any password, a null one too', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     for (const password of [null, new Uint8Array(0), new Uint8Array(33).fill(1)]) {
       assert.equal(bed.connect().handshake({ password })?.timeoutMs, 10_000);
     }
@@ -135,7 +135,7 @@ describe('a new session', () => {
       [OLD_CONNECT.length + 9],
     ];
     for (const cuts of ways) {
-      const bed = new ServerBed();
+      const bed = new ServerFixture();
       const client = bed.connect();
       bed.disk.isLogStuck = true;
       const bytes = Uint8Array.from([...OLD_CONNECT, ...CREATE, ...PING]);
@@ -164,7 +164,7 @@ describe('the readOnly byte of the response', () => {
       [false, 37],
       [true, 37],
     ];
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const session = bed.connect().handshake();
     const greetings: readonly [name: string, greeting: Greeting, closed: string][] = [
       ['a new session', {}, ''],
@@ -185,7 +185,7 @@ describe('the readOnly byte of the response', () => {
   });
 
   it('trap 18: is the first of what stands behind the record, the rest is ignored', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const client = bed.connect();
     const bytes = Uint8Array.from([...OLD_CONNECT, 0, 1, 1, 1, 1]);
     bytes[3] = (bytes[3] ?? 0) + 5;
@@ -198,7 +198,7 @@ describe('the readOnly byte of the response', () => {
 
 describe('the order of checks', () => {
   it('closes without a word while the server does not serve', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     bed.endRole();
     const client = bed.connect();
     assert.equal(client.handshake(), null);
@@ -206,7 +206,7 @@ describe('the order of checks', () => {
   });
 
   it('trap 5: closes without a word a client that has seen more, whose session lives on', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const session = bed.connect().handshake();
     const last = bed.server.state.lastProcessedZxid;
     const rows: Greeting[] = [{ session }, {}, { session, password: new Uint8Array(16) }];
@@ -222,7 +222,7 @@ describe('the order of checks', () => {
   });
 
   it('looks at what the client has seen before it throws anybody out', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const holder = bed.connect();
     const session = holder.handshake();
     bed.connect().handshake({ session, lastZxidSeen: ZXID_MAX });
@@ -230,7 +230,7 @@ describe('the order of checks', () => {
   });
 
   it('trap 4: throws the holder out before it looks at the password', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const holder = bed.connect();
     const session = holder.handshake();
     const intruder = bed.connect();
@@ -241,7 +241,7 @@ describe('the order of checks', () => {
   });
 
   it('closes on a ConnectRequest that ends too soon', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const client = bed.connect();
     client.sendRaw(Uint8Array.of(0, 0, 0, 4, 0, 0, 0, 0));
     bed.run();
@@ -252,7 +252,7 @@ describe('the order of checks', () => {
 
 /** The raw answers to everything that is no session of the asker. */
 function rejections(readOnly: boolean | null): string[] {
-  const bed = new ServerBed();
+  const bed = new ServerFixture();
   const [alive, expired] = [bed.connect(), bed.connect()];
   const session = alive.handshake({ timeoutMs: 40_000 });
   const dead = expired.handshake({ timeoutMs: 4000 });
@@ -293,7 +293,7 @@ describe('a session that is refused', () => {
 
 describe('a session that comes back', () => {
   it('dies as soon as it was told last, however long it was to live before', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const session = bed.connect().handshake({ timeoutMs: 40_000 });
     const client = bed.connect();
     assert.equal(client.handshake({ session, timeoutMs: 4000 })?.timeoutMs, 4000);
@@ -304,7 +304,7 @@ describe('a session that comes back', () => {
   });
 
   it('trap 44: takes its new timeout, keeps its ephemerals and loses its watches', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const first = bed.connect();
     const session = first.handshake({ timeoutMs: 5000 });
     first.create(1, '/e', null, 1);
@@ -330,7 +330,7 @@ describe('a session that comes back', () => {
   });
 
   it('goes to whoever asked last when two ask at once', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const session = bed.connect().handshake();
     const clients = [bed.connect(), bed.connect()];
     for (const client of clients) client.greet({ session });
@@ -343,7 +343,7 @@ describe('a session that comes back', () => {
   });
 
   it('is closed by a closeSession that came in while it was away', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const holder = bed.connect();
     const session = holder.handshake();
     const killer = bed.connect();
@@ -358,7 +358,7 @@ describe('a session that comes back', () => {
 
 describe('a session that could not be made', () => {
   it('costs its connection: there is nothing to answer', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const client = bed.connect();
     bed.disk.isLogStuck = true;
     client.greet({});

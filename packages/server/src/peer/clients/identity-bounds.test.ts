@@ -12,10 +12,10 @@ import {
   utf8Encode,
   writeAuthPacket,
 } from '@zabra/protocol';
-import type { BedClient } from '../bed-client.test-kit.ts';
-import { ServerBed } from '../server-bed.test-kit.ts';
+import type { FixtureClient } from '../fixture-client.test-kit.ts';
+import { ServerFixture } from '../server-fixture.test-kit.ts';
 
-function authenticate(client: BedClient, xid: number, credentials: string): void {
+function authenticate(client: FixtureClient, xid: number, credentials: string): void {
   client.request(xid, OpCode.auth, (w) =>
     writeAuthPacket(w, { type: 0, scheme: 'digest', auth: utf8Encode(credentials) }),
   );
@@ -23,7 +23,7 @@ function authenticate(client: BedClient, xid: number, credentials: string): void
 
 describe('Authentication, of a connection with many identities', () => {
   it('refuses one too many, and closes', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const client = bed.client();
     // The address is one already.
     for (let count = 1; count <= CONNECTION_IDENTITIES_MAX; count++) {
@@ -38,7 +38,7 @@ describe('Authentication, of a connection with many identities', () => {
   });
 
   it('refuses names that are too long together', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const client = bed.client();
     authenticate(client, 1, `${'x'.repeat(CONNECTION_IDENTITY_CHARACTERS_MAX / 2)}:password`);
     authenticate(client, 2, `${'y'.repeat(CONNECTION_IDENTITY_CHARACTERS_MAX / 2)}:password`);
@@ -51,7 +51,7 @@ describe('Authentication, of a connection with many identities', () => {
   });
 
   it('takes the same identity as often as it comes', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const client = bed.client();
     const count = 2 * CONNECTION_IDENTITIES_MAX;
     for (let xid = 1; xid <= count; xid++) authenticate(client, xid, 'bob:bob');

@@ -16,7 +16,7 @@ import {
   readMultiTxn,
   readTxnHeader,
 } from '@zabra/protocol';
-import { filteredBody, removeBody, txnText } from '../../ops/keeper-bed.test-kit.ts';
+import { filteredBody, removeBody, txnText } from '../../ops/keeper-fixture.test-kit.ts';
 import {
   type Body,
   createBody,
@@ -24,13 +24,13 @@ import {
   pathVersionBody,
   pathWatchBody,
   worldAcl,
-} from '../../ops/state-bed.test-kit.ts';
+} from '../../ops/state-fixture.test-kit.ts';
 import { encodeLeaderInfo } from '../../zab/learner-info.ts';
-import type { BedClient, Reply } from '../bed-client.test-kit.ts';
-import type { BedLink } from '../bed-link.test-kit.ts';
+import type { FixtureClient, Reply } from '../fixture-client.test-kit.ts';
+import type { FixtureLink } from '../fixture-link.test-kit.ts';
 import { finish, follow, forward, History, lead, written } from '../ensemble-script.test-kit.ts';
-import { MemberBed } from '../member-bed.test-kit.ts';
-import { ServerBed } from '../server-bed.test-kit.ts';
+import { MemberFixture } from '../member-fixture.test-kit.ts';
+import { ServerFixture } from '../server-fixture.test-kit.ts';
 
 const KEEPER = { keeper: { availabilityZone: 'zone-a' } };
 const { createIfNotExists, removeRecursive, filteredList, checkNotExists } = OpCode;
@@ -57,13 +57,13 @@ function featuresOf(reply: Reply | undefined): string[] {
   return decodeKeeperFeatures(readerOf(reply).bytes() ?? new Uint8Array(0));
 }
 
-function codes(client: BedClient): [xid: number, err: string][] {
+function codes(client: FixtureClient): [xid: number, err: string][] {
   return client.replies().map(({ xid, err }) => [xid, err]);
 }
 
 describe('a server that stands alone', () => {
   it('answers what was asked at once in its order, reads seeing the writes before them', () => {
-    const bed = new ServerBed(KEEPER);
+    const bed = new ServerFixture(KEEPER);
     const client = bed.client();
     client.create(1, '/r');
     client.request(2, createIfNotExists, createBody('/r/a'));
@@ -101,7 +101,7 @@ describe('a server that stands alone', () => {
   });
 
   it('says at /keeper what it can do', () => {
-    const bed = new ServerBed(KEEPER);
+    const bed = new ServerFixture(KEEPER);
     const client = bed.client();
     client.getData(1, '/keeper/feature_flags');
     client.getData(2, '/keeper/availability_zone');
@@ -115,7 +115,7 @@ describe('a server that stands alone', () => {
 
   it('that is not told to closes on each of them, as on any that it does not know', () => {
     for (const opcode of [500, 501, 502, 503, 506, 504]) {
-      const bed = new ServerBed();
+      const bed = new ServerFixture();
       const client = bed.client();
       client.request(1, opcode, pathVersionBody('/a', -1));
       client.getData(2, '/');
@@ -127,7 +127,7 @@ describe('a server that stands alone', () => {
   });
 
   it('that is not told to refuses a multi with one of them in its place, with a zxid', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const client = bed.client();
     client.request(1, OpCode.multi, multiBody([create('/a'), checkNot('/b')]));
     client.create(2, '/b');
@@ -149,15 +149,15 @@ describe('a server that stands alone', () => {
 
 /** A follower that serves, and what its leader gets. */
 class Following {
-  readonly bed: MemberBed;
-  readonly link: BedLink;
+  readonly bed: MemberFixture;
+  readonly link: FixtureLink;
   readonly history = new History(1);
 
   constructor(
     leaderInfo?: Uint8Array,
-    changes: ConstructorParameters<typeof MemberBed>[0] = KEEPER,
+    changes: ConstructorParameters<typeof MemberFixture>[0] = KEEPER,
   ) {
-    this.bed = new MemberBed(changes);
+    this.bed = new MemberFixture(changes);
     this.link = follow(this.bed, 1, leaderInfo);
     this.link.say(PacketType.DIFF, 0);
     finish(this.bed, this.link, 1);
@@ -180,7 +180,7 @@ class Following {
     });
   }
 
-  client(): BedClient {
+  client(): FixtureClient {
     const client = this.bed.connect();
     client.greet({});
     for (const { order } of this.take()) order();
@@ -291,7 +291,7 @@ describe('a follower without the extensions', () => {
 describe('a leader', () => {
   it('orders them for its learners, with or without the extensions, as Apache writes', () => {
     for (const changes of [{}, KEEPER]) {
-      const bed = new MemberBed(changes);
+      const bed = new MemberFixture(changes);
       const link = lead(bed, 0, 0);
       link.packets();
       forward(link, 0, 0, createIfNotExists, bytesOf(createBody('/r')));

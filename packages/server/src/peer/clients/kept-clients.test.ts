@@ -16,11 +16,11 @@ import {
 import { declare, Since } from '../../zab/declaration.ts';
 import { parseEnsembleText } from '../../zab/ensemble-text.ts';
 import { OwnPacket } from '../../zab/own-packets.ts';
-import { type BedClient, eventsOf } from '../bed-client.test-kit.ts';
-import type { BedLink } from '../bed-link.test-kit.ts';
+import { type FixtureClient, eventsOf } from '../fixture-client.test-kit.ts';
+import type { FixtureLink } from '../fixture-link.test-kit.ts';
 import { finish, follow, History, written } from '../ensemble-script.test-kit.ts';
-import { FollowerBed } from '../follower-bed.test-kit.ts';
-import { THREE_TEXT } from '../member-bed.test-kit.ts';
+import { FollowerFixture } from '../follower-fixture.test-kit.ts';
+import { THREE_TEXT } from '../member-fixture.test-kit.ts';
 
 /** What a leader of our own kind says of itself. */
 const OUR_LEADER = written((w) => {
@@ -31,14 +31,14 @@ const OUR_LEADER = written((w) => {
 const KEPT = `${packetName(OwnPacket.KEPT_SESSION)} ffffffffffffffff`;
 
 interface Scene {
-  readonly bed: FollowerBed;
-  readonly client: BedClient;
+  readonly bed: FollowerFixture;
+  readonly client: FixtureClient;
   readonly session: ConnectResponse;
 }
 
 /** A follower whose leader hands over to itself while a client watches /late and writes /mine. */
 function handOver(): Scene {
-  const bed = new FollowerBed({}, OUR_LEADER);
+  const bed = new FollowerFixture({}, OUR_LEADER);
   const { client, session } = bed.client();
   client.request(1, OpCode.exists, (w) => {
     w.string('/late');
@@ -54,7 +54,7 @@ function handOver(): Scene {
 }
 
 /** Behind its last commit: what it has not ordered by then never was. */
-function sayHandOver(bed: FollowerBed): void {
+function sayHandOver(bed: FollowerFixture): void {
   bed.link.say(
     OwnPacket.HAND_OVER,
     bed.history.zxid,
@@ -64,7 +64,7 @@ function sayHandOver(bed: FollowerBed): void {
 }
 
 /** The follower comes when the new reign has ordered this already. */
-function comeLate({ bed }: Pick<Scene, 'bed'>, history: History, entry: Uint8Array): BedLink {
+function comeLate({ bed }: Pick<Scene, 'bed'>, history: History, entry: Uint8Array): FixtureLink {
   const link = follow(bed.bed, 2, OUR_LEADER);
   link.say(PacketType.DIFF, history.zxid);
   link.say(PacketType.PROPOSAL, history.zxid, entry);
@@ -74,7 +74,7 @@ function comeLate({ bed }: Pick<Scene, 'bed'>, history: History, entry: Uint8Arr
 }
 
 /** The leader says whether the session is still this follower's. */
-function sayValid(link: BedLink, { bed, session }: Scene, valid: boolean): void {
+function sayValid(link: FixtureLink, { bed, session }: Scene, valid: boolean): void {
   const data = written((w) => {
     w.long(session.sessionHi, session.sessionLo);
     w.bool(valid);
@@ -108,7 +108,7 @@ describe('a client that is kept across a hand-over', () => {
 
   it('whose session was to become global finds it, although it was away (seed 702129)', () => {
     const upgrading = { localSessionsEnabled: true, localSessionsUpgradingEnabled: true };
-    const bed = new FollowerBed(upgrading, OUR_LEADER);
+    const bed = new FollowerFixture(upgrading, OUR_LEADER);
     const client = bed.bed.connect();
     assert.ok(client.handshake({ timeoutMs: 10_000 }) !== null);
     client.create(1, '/e', null, CreateMode.EPHEMERAL);
@@ -170,7 +170,7 @@ describe('a client that is kept across a hand-over', () => {
     const { config } = parseEnsembleText(text);
     const options = { ensemble: config, observerMasterPort: 2191, localSessionsEnabled: true };
     for (const version of [Since.HAND_OVER, Since.KEPT_SESSIONS]) {
-      const bed = new FollowerBed(options, OUR_LEADER);
+      const bed = new FollowerFixture(options, OUR_LEADER);
       const client = bed.bed.connect();
       assert.ok(client.handshake({ timeoutMs: 10_000 }) !== null);
       sayHandOver(bed);

@@ -18,27 +18,27 @@ import {
   PacketType,
   writeMultiRequest,
 } from '@zabra/protocol';
-import type { BedClient } from '../bed-client.test-kit.ts';
-import type { BedLink } from '../bed-link.test-kit.ts';
+import type { FixtureClient } from '../fixture-client.test-kit.ts';
+import type { FixtureLink } from '../fixture-link.test-kit.ts';
 import { createBody, finish, follow, forward, lead } from '../ensemble-script.test-kit.ts';
-import { FollowerBed } from '../follower-bed.test-kit.ts';
-import { MemberBed } from '../member-bed.test-kit.ts';
+import { FollowerFixture } from '../follower-fixture.test-kit.ts';
+import { MemberFixture } from '../member-fixture.test-kit.ts';
 
 const LOCAL = { localSessionsEnabled: true };
 const UPGRADING = { ...LOCAL, localSessionsUpgradingEnabled: true };
 
 /** A client with a local session of that follower. */
 function join(
-  { bed }: FollowerBed,
+  { bed }: FollowerFixture,
   timeoutMs = 10_000,
-): { client: BedClient; session: ConnectResponse } {
+): { client: FixtureClient; session: ConnectResponse } {
   const client = bed.connect();
   const session = client.handshake({ timeoutMs });
   assert.ok(session !== null);
   return { client, session };
 }
 
-function multi(client: BedClient, xid: number, flags: number): void {
+function multi(client: FixtureClient, xid: number, flags: number): void {
   const create = (path: string, mode: number): MultiOp => ({
     type: OpCode.create,
     request: { path, data: null, acl: OPEN_ACL_UNSAFE, flags: mode },
@@ -47,12 +47,12 @@ function multi(client: BedClient, xid: number, flags: number): void {
   client.request(xid, OpCode.multi, (w) => writeMultiRequest(w, ops));
 }
 
-function codesOf(client: BedClient): [number, string][] {
+function codesOf(client: FixtureClient): [number, string][] {
   return client.replies().map(({ xid, err }) => [xid, err]);
 }
 
 /** What the leader proposes, in words; server 1 acknowledges it. */
-function proposed(bed: MemberBed, link: BedLink): string[] {
+function proposed(bed: MemberFixture, link: FixtureLink): string[] {
   bed.run();
   const found: string[] = [];
   for (const { type, zxid, data } of link.packets()) {
@@ -68,7 +68,7 @@ function proposed(bed: MemberBed, link: BedLink): string[] {
 
 describe('a local session of a follower', () => {
   it('costs no word to the leader, but for its writes', () => {
-    const bed = new FollowerBed(UPGRADING);
+    const bed = new FollowerFixture(UPGRADING);
     const { client, session } = join(bed);
     assert.equal(session.sessionHi >>> 24, 3);
     client.getData(1, '/');
@@ -82,14 +82,14 @@ describe('a local session of a follower', () => {
   });
 
   it('becomes global ahead of the first request that wants an ephemeral, under its id', () => {
-    const wishes: ((client: BedClient) => void)[] = [
+    const wishes: ((client: FixtureClient) => void)[] = [
       (client) => client.create(1, '/e', null, CreateMode.EPHEMERAL),
       (client) => client.create(1, '/e-', null, CreateMode.EPHEMERAL_SEQUENTIAL),
       (client) => client.create(1, 'no path', null, CreateMode.EPHEMERAL),
       (client) => multi(client, 1, CreateMode.EPHEMERAL),
     ];
     for (const wish of wishes) {
-      const bed = new FollowerBed(UPGRADING);
+      const bed = new FollowerFixture(UPGRADING);
       const { client, session } = join(bed);
       wish(client);
       const [first, second, ...rest] = bed.heard();
@@ -111,7 +111,7 @@ describe('a local session of a follower', () => {
   });
 
   it('stays local whatever else it creates', () => {
-    const bed = new FollowerBed(UPGRADING);
+    const bed = new FollowerFixture(UPGRADING);
     const { client } = join(bed);
     client.create(1, '/a');
     client.create(2, '/b-', null, CreateMode.PERSISTENT_SEQUENTIAL);
@@ -122,7 +122,7 @@ describe('a local session of a follower', () => {
   });
 
   it('is told why it gets no ephemeral where sessions stay what they are', () => {
-    const bed = new FollowerBed(LOCAL);
+    const bed = new FollowerFixture(LOCAL);
     const { client, session } = join(bed);
     client.create(1, '/e', null, CreateMode.EPHEMERAL);
     client.create(2, '/a');
@@ -145,7 +145,7 @@ describe('a local session of a follower', () => {
   });
 
   it('is closed here, behind what it has asked for', () => {
-    const bed = new FollowerBed(UPGRADING);
+    const bed = new FollowerFixture(UPGRADING);
     const { client, session } = join(bed);
     client.create(1, '/a');
     client.request(2, OpCode.closeSession);
@@ -162,7 +162,7 @@ describe('a local session of a follower', () => {
   });
 
   it('expires here when nothing is heard of it, and lives on while something is', () => {
-    const bed = new FollowerBed(UPGRADING);
+    const bed = new FollowerFixture(UPGRADING);
     const [silent, alive] = [join(bed, 5000), join(bed, 5000)];
     for (let count = 0; count < 10; count++) {
       alive.client.request(-2, OpCode.ping);
@@ -176,7 +176,7 @@ describe('a local session of a follower', () => {
   });
 
   it('is resumed here without a question, by its password', () => {
-    const bed = new FollowerBed(UPGRADING);
+    const bed = new FollowerFixture(UPGRADING);
     const { client, session } = join(bed);
     const second = bed.bed.connect();
     assert.deepEqual(second.handshake({ session }), session);
@@ -187,7 +187,7 @@ describe('a local session of a follower', () => {
   });
 
   it('becomes global with the timeout that it was told last', () => {
-    const bed = new FollowerBed(UPGRADING);
+    const bed = new FollowerFixture(UPGRADING);
     const { session } = join(bed, 5000);
     const client = bed.bed.connect();
     client.handshake({ session, timeoutMs: 30_000 });
@@ -198,7 +198,7 @@ describe('a local session of a follower', () => {
   });
 
   it('dies as soon as it was told last', () => {
-    const bed = new FollowerBed(UPGRADING);
+    const bed = new FollowerFixture(UPGRADING);
     const { session } = join(bed, 40_000);
     const client = bed.bed.connect();
     client.handshake({ session, timeoutMs: 5000 });
@@ -210,7 +210,7 @@ describe('a local session of a follower', () => {
   });
 
   it('outlives the role of its server', () => {
-    const bed = new FollowerBed(UPGRADING);
+    const bed = new FollowerFixture(UPGRADING);
     const { client, session } = join(bed);
     bed.bed.hangUp(bed.link);
     bed.bed.run();
@@ -222,7 +222,7 @@ describe('a local session of a follower', () => {
   });
 
   it('of a server that stands alone does not exist', () => {
-    const bed = new MemberBed({ ...UPGRADING, ensemble: null });
+    const bed = new MemberFixture({ ...UPGRADING, ensemble: null });
     bed.until(() => bed.peer.status().serving);
     const client = bed.connect();
     assert.equal(client.handshake()?.timeoutMs, 10_000);
@@ -233,7 +233,7 @@ describe('a local session of a follower', () => {
 
 describe('a local session of the leader', () => {
   it('is made, used and closed like one of a follower', () => {
-    const bed = new MemberBed(UPGRADING);
+    const bed = new MemberFixture(UPGRADING);
     const link = lead(bed, 0, 0);
     const client = bed.connect();
     assert.notEqual(client.handshake(), null);
@@ -253,7 +253,7 @@ describe('a local session of the leader', () => {
       [UPGRADING, [String(OpCode.createSession), String(OpCode.create)], 'OK'],
       [LOCAL, ['EPHEMERALONLOCALSESSION'], 'EPHEMERALONLOCALSESSION'],
     ] as const) {
-      const bed = new MemberBed(changes);
+      const bed = new MemberFixture(changes);
       const link = lead(bed, 0, 0);
       const client = bed.connect();
       client.handshake();
@@ -266,7 +266,7 @@ describe('a local session of the leader', () => {
 
 describe('a leader', () => {
   const outcome = (changes: object, sessionHi: number, flags: number): string[] => {
-    const bed = new MemberBed(changes);
+    const bed = new MemberFixture(changes);
     const link = lead(bed, 0, 0);
     forward(link, sessionHi, 1, OpCode.create, createBody('/a', flags));
     return proposed(bed, link);
@@ -282,7 +282,7 @@ describe('a leader', () => {
   });
 
   it('takes none of a session that is over', () => {
-    const bed = new MemberBed(LOCAL);
+    const bed = new MemberFixture(LOCAL);
     const link = lead(bed, 0, 0);
     const HI = 0x01000000;
     forward(link, HI, 1, OpCode.createSession, new Uint8Array([0, 0, 0x20, 0]));

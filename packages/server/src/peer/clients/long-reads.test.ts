@@ -3,11 +3,11 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { OpCode, writeAclVector } from '@zabra/protocol';
-import { ServerBed } from '../server-bed.test-kit.ts';
+import { ServerFixture } from '../server-fixture.test-kit.ts';
 
 describe('reads that take long', () => {
   it('run one in a turn, so that others have theirs', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const client = bed.client();
     const acl = Array.from({ length: 2500 }, (_, n) => {
       return { perms: 31, scheme: 'ip', id: `10.9.${n >> 8}.${n & 255}` };

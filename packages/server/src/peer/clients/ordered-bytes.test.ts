@@ -5,16 +5,16 @@
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { BedClient } from '../bed-client.test-kit.ts';
-import { ServerBed } from '../server-bed.test-kit.ts';
+import type { FixtureClient } from '../fixture-client.test-kit.ts';
+import { ServerFixture } from '../server-fixture.test-kit.ts';
 
-function codes(client: BedClient): string[] {
+function codes(client: FixtureClient): string[] {
   return client.replies().map(({ xid, err }) => `${xid} ${err}`);
 }
 
 describe('bytes of writes in process', () => {
   it('hold back further writes, never a read, and everything is answered', () => {
-    const bed = new ServerBed({ maxClientCnxns: 0 });
+    const bed = new ServerFixture({ maxClientCnxns: 0 });
     const clients = Array.from({ length: 80 }, () => bed.client());
     const reader = bed.client();
     bed.disk.isLogStuck = true;
@@ -39,7 +39,7 @@ describe('bytes of writes in process', () => {
   });
 
   it('are as many as before once a role is over', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const data = new Uint8Array(1_000_000);
     for (let reign = 0; reign < 2; reign++) {
       const clients = Array.from({ length: 60 }, () => bed.client());

@@ -15,19 +15,19 @@ import {
   ZXID_MAX,
 } from '@zabra/protocol';
 import type { PeerConfig } from '../api/peer-config.ts';
-import type { BedClient } from '../bed-client.test-kit.ts';
+import type { FixtureClient } from '../fixture-client.test-kit.ts';
 import { finish, follow, type History, memberWith } from '../ensemble-script.test-kit.ts';
-import { MemberBed } from '../member-bed.test-kit.ts';
+import { MemberFixture } from '../member-fixture.test-kit.ts';
 
 const READ_ONLY = { readOnlyAfterMs: 2000, fourLetterWords: new Set(['*']) };
 const WITH_LOCAL = { ...READ_ONLY, localSessionsEnabled: true };
 
 /** Followed server 2 through znodes /0 and /1 and a session of its own, and has lost it since. */
 function partitioned(changes: Partial<PeerConfig>): {
-  readonly bed: MemberBed;
+  readonly bed: MemberFixture;
   readonly history: History;
 } {
-  const bed = new MemberBed(changes);
+  const bed = new MemberFixture(changes);
   const history = memberWith(2, bed);
   const body = new Uint8Array([0, 0, 0x20, 0]);
   const entry = history.nextOf(0x03000000, 77, 0, OpCode.createSession, body);
@@ -40,20 +40,20 @@ function partitioned(changes: Partial<PeerConfig>): {
   return { bed, history };
 }
 
-function readOnly(changes: Partial<PeerConfig>): { bed: MemberBed; history: History } {
+function readOnly(changes: Partial<PeerConfig>): { bed: MemberFixture; history: History } {
   const found = partitioned(changes);
   found.bed.until(() => found.bed.peer.status().readOnly);
   return found;
 }
 
-function join(bed: MemberBed): { client: BedClient; session: ConnectResponse } {
+function join(bed: MemberFixture): { client: FixtureClient; session: ConnectResponse } {
   const client = bed.connect();
   const session = client.handshake({ readOnly: true });
   assert.ok(session !== null);
   return { client, session };
 }
 
-function word(bed: MemberBed, name: string): string {
+function word(bed: MemberFixture, name: string): string {
   const client = bed.connect();
   client.sendRaw(Buffer.from(name));
   bed.run();

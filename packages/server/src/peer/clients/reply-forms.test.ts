@@ -24,12 +24,18 @@ import {
   pathVersionBody,
   pathWatchBody,
   setDataBody,
-} from '../../ops/state-bed.test-kit.ts';
-import type { BedClient, Reply } from '../bed-client.test-kit.ts';
+} from '../../ops/state-fixture.test-kit.ts';
+import type { FixtureClient, Reply } from '../fixture-client.test-kit.ts';
 import { authBody, REFUSALS, SUCCESSES } from '../every-request.test-kit.ts';
-import { ServerBed } from '../server-bed.test-kit.ts';
+import { ServerFixture } from '../server-fixture.test-kit.ts';
 
-function ask(bed: ServerBed, client: BedClient, opcode: number, body: Body, xid = 7): Reply {
+function ask(
+  bed: ServerFixture,
+  client: FixtureClient,
+  opcode: number,
+  body: Body,
+  xid = 7,
+): Reply {
   client.request(xid, opcode, body);
   bed.run();
   const [reply, ...more] = client.replies();
@@ -47,7 +53,7 @@ const XIDS = [1, 0, -1, -4, -8, 0x7fffffff, -0x80000000];
 
 test('trap 13: every xid comes back as it was sent, that of a ping always as -2', () => {
   for (const xid of XIDS) {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const client = bed.client();
     for (const [opcode, body] of [...REFUSALS.slice(1), ...SUCCESSES]) {
       const expected = opcode === OpCode.ping ? -2 : xid;
@@ -57,7 +63,7 @@ test('trap 13: every xid comes back as it was sent, that of a ping always as -2'
 });
 
 test('requests and replies are the records that the table of operations names', () => {
-  const bed = new ServerBed();
+  const bed = new ServerFixture();
   const client = bed.client();
   for (const [opcode, body] of SUCCESSES) {
     const w = new JuteWriter();
@@ -68,7 +74,7 @@ test('requests and replies are the records that the table of operations names', 
 });
 
 test('trap 15: a reply that refuses is its header and nothing else', () => {
-  const bed = new ServerBed();
+  const bed = new ServerFixture();
   const client = bed.client();
   client.create(1, '/a');
   bed.run();
@@ -92,7 +98,7 @@ test('trap 15: a reply that refuses is its header and nothing else', () => {
 });
 
 test('trap 16: success of addWatch carries four zero bytes, that of many others nothing', () => {
-  const bed = new ServerBed();
+  const bed = new ServerFixture();
   const client = bed.client();
   for (const [opcode, body, expected] of SUCCESSES) {
     const name = opName(opcode);
@@ -109,7 +115,7 @@ test('trap 16: success of addWatch carries four zero bytes, that of many others 
 });
 
 test('trap 17: no vector and no string of a reply is null, but null data is', () => {
-  const bed = new ServerBed();
+  const bed = new ServerFixture();
   const client = bed.client();
   // As a snapshot of another server may hold it: an ACL entry without an id.
   const acl = [{ perms: 31, scheme: 'auth', id: null }];
@@ -146,7 +152,7 @@ test('trap 17: no vector and no string of a reply is null, but null data is', ()
 });
 
 test('trap 18: bytes behind any request are ignored', () => {
-  const [plain, other] = [new ServerBed(), new ServerBed()];
+  const [plain, other] = [new ServerFixture(), new ServerFixture()];
   const [client, talker] = [plain.client(), other.client()];
   for (const [opcode, body] of SUCCESSES) {
     const longer: Body = (w) => {
@@ -159,7 +165,7 @@ test('trap 18: bytes behind any request are ignored', () => {
 });
 
 test('trap 54: sync asks nothing of its path, but that there is one', () => {
-  const bed = new ServerBed();
+  const bed = new ServerFixture();
   const client = bed.client();
   for (const path of ['/missing', 'relative garbage', '', '/a\0', '/\u{1f600}']) {
     const reply = ask(bed, client, OpCode.sync, pathBody(path));
@@ -169,7 +175,7 @@ test('trap 54: sync asks nothing of its path, but that there is one', () => {
 });
 
 test('trap 19: an unknown operation ends the connection, an unsupported TTL does not', () => {
-  const bed = new ServerBed();
+  const bed = new ServerFixture();
   const client = bed.client();
   const { createTTL, create, create2, createContainer } = OpCode;
   for (const flags of [5, 6]) {
@@ -189,7 +195,7 @@ test('trap 19: an unknown operation ends the connection, an unsupported TTL does
 });
 
 test('trap 20: a refused write has a zxid of its own, and whoever reads is told of it', () => {
-  const bed = new ServerBed();
+  const bed = new ServerFixture();
   const [client, reader] = [bed.client(), bed.client()];
   const { state, disk } = bed.server;
   ask(bed, client, OpCode.create, createBody('/a'));
@@ -203,7 +209,7 @@ test('trap 20: a refused write has a zxid of its own, and whoever reads is told 
 });
 
 test('trap 21: a read answers with the last zxid of the server, not that of the znode', () => {
-  const bed = new ServerBed();
+  const bed = new ServerFixture();
   const [client, writer] = [bed.client(), bed.client()];
   for (const [opcode, body] of SUCCESSES) {
     // What is read is older than this.
@@ -216,7 +222,7 @@ test('trap 21: a read answers with the last zxid of the server, not that of the 
 });
 
 test('trap 22: no ordinary reply has a zxid of 0 or -1, on an empty server either', () => {
-  const bed = new ServerBed();
+  const bed = new ServerFixture();
   const client = bed.client();
   assert.ok(ask(bed, client, OpCode.exists, pathWatchBody('/a')).zxid > 0);
   for (const [opcode, body] of [...SUCCESSES.slice(0, 1), ...REFUSALS, ...SUCCESSES.slice(1)]) {

@@ -14,14 +14,14 @@ import {
   writeMultiEnd,
   writeMultiHeader,
 } from '@zabra/protocol';
-import { type Body, createBody, pathBody } from '../../ops/state-bed.test-kit.ts';
-import type { BedClient } from '../bed-client.test-kit.ts';
-import { ServerBed } from '../server-bed.test-kit.ts';
+import { type Body, createBody, pathBody } from '../../ops/state-fixture.test-kit.ts';
+import type { FixtureClient } from '../fixture-client.test-kit.ts';
+import { ServerFixture } from '../server-fixture.test-kit.ts';
 
 const ONE = Uint8Array.of(1);
 const TWO = Uint8Array.of(2);
 
-function auth(client: BedClient, xid: number, scheme: string, data: string): void {
+function auth(client: FixtureClient, xid: number, scheme: string, data: string): void {
   client.request(xid, OpCode.auth, (w) => {
     w.int(0);
     w.string(scheme);
@@ -29,11 +29,11 @@ function auth(client: BedClient, xid: number, scheme: string, data: string): voi
   });
 }
 
-function ping(client: BedClient, xid = -2): void {
+function ping(client: FixtureClient, xid = -2): void {
   client.request(xid, OpCode.ping);
 }
 
-function sync(client: BedClient, xid: number, path: string | null): void {
+function sync(client: FixtureClient, xid: number, path: string | null): void {
   client.request(xid, OpCode.sync, (w) => w.string(path));
 }
 
@@ -45,7 +45,7 @@ function dataOf(body: Uint8Array): string {
 
 describe('FIFO', () => {
   it('answers reads, pings, auth, syncs and refusals in their place behind slow writes', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const client = bed.client();
     client.create(1, '/a', ONE);
     bed.run();
@@ -85,7 +85,7 @@ describe('FIFO', () => {
   });
 
   it('answers a read at once when nothing is before it, with the last zxid applied', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const client = bed.client();
     const other = bed.client();
     client.create(1, '/a', ONE);
@@ -101,7 +101,7 @@ describe('FIFO', () => {
   });
 
   it('gives replies to writes the zxid of their transaction, refused or not', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const client = bed.client();
     const first = bed.server.state.lastProcessedZxid + 1;
     client.create(1, '/a');
@@ -119,7 +119,7 @@ describe('FIFO', () => {
   });
 
   it('keeps xids as they come, even the same one twice', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const client = bed.client();
     for (const xid of [0, 7, 7, -8, 0x7fffffff, -0x80000000]) client.getData(xid, '/');
     bed.run();
@@ -129,7 +129,7 @@ describe('FIFO', () => {
 
 describe('ping', () => {
   it('is answered with xid -2 whatever its own was, and keeps the session alive', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const client = bed.client(4000);
     for (let count = 0; count < 10; count++) {
       ping(client, count);
@@ -142,7 +142,7 @@ describe('ping', () => {
 
 describe('auth', () => {
   it('holds for what comes behind it, not for what came before', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const client = bed.client();
     const whoAmI = (xid: number): void => client.request(xid, OpCode.whoAmI);
     bed.disk.isLogStuck = true;
@@ -165,7 +165,7 @@ describe('auth', () => {
   });
 
   it('is refused and closes behind what was asked before', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const client = bed.client();
     bed.disk.isLogStuck = true;
     client.create(1, '/a');
@@ -186,7 +186,7 @@ describe('auth', () => {
   });
 
   it('that cannot be decoded closes without a word', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const client = bed.client();
     client.request(-4, OpCode.auth, (w) => w.int(0));
     bed.run();
@@ -200,7 +200,7 @@ describe('requests that are none', () => {
 
   for (const opcode of unknown) {
     it(`type ${opcode} is answered with UNIMPLEMENTED and zxid -1, then closed`, () => {
-      const bed = new ServerBed();
+      const bed = new ServerFixture();
       const client = bed.client();
       const before = bed.server.disk.lastLoggedZxid;
       bed.disk.isLogStuck = true;
@@ -222,7 +222,7 @@ describe('requests that are none', () => {
   }
 
   /** What a client gets for an operation that servers keep among themselves. */
-  function refusalOf(bed: ServerBed, opcode: number, body: Body): void {
+  function refusalOf(bed: ServerFixture, opcode: number, body: Body): void {
     const client = bed.client();
     const before = bed.server.disk.lastLoggedZxid;
     client.request(1, opcode, body);
@@ -235,7 +235,7 @@ describe('requests that are none', () => {
   }
 
   it('trap 29: no client deletes an empty znode by deleteContainer, which asks for no ACL', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const owner = bed.client();
     owner.create(1, '/p');
     owner.request(2, OpCode.createContainer, createBody('/c'));
@@ -256,14 +256,14 @@ describe('requests that are none', () => {
   });
 
   it('trap 30: createSession behind the handshake gets no second ConnectResponse', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const before = bed.server.state.database.sessions.size;
     refusalOf(bed, OpCode.createSession, (w) => w.int(10_000));
     assert.equal(bed.server.state.database.sessions.size, before + 1, 'that of the handshake');
   });
 
   it('a write that cannot be decoded takes no zxid and keeps its connection', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const client = bed.client();
     const before = bed.server.disk.lastLoggedZxid;
     client.request(1, OpCode.create, (w) => w.int(100));
@@ -283,7 +283,7 @@ describe('requests that are none', () => {
   });
 
   it('a sync repeats its path as text, whatever bytes it came in', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const client = bed.client();
     client.request(1, OpCode.sync, (w) => w.bytes(Uint8Array.of(0x2f, 0xff)));
     bed.run();
@@ -293,7 +293,7 @@ describe('requests that are none', () => {
 
   it('a frame too short for a header closes without a word', () => {
     for (const length of [0, 4, 7]) {
-      const bed = new ServerBed();
+      const bed = new ServerFixture();
       const client = bed.client();
       client.sendRaw(Uint8Array.from([0, 0, 0, length, ...new Array(length).fill(0)]));
       bed.run();
@@ -310,7 +310,7 @@ describe('requests that are none', () => {
       [0x72756f6b, 'cut'],
     ];
     for (const [length, closed] of rows) {
-      const bed = new ServerBed({ juteMaxBufferBytes: 1000 });
+      const bed = new ServerFixture({ juteMaxBufferBytes: 1000 });
       const client = bed.client();
       const bytes = new Uint8Array(4 + 1000);
       const view = new DataView(bytes.buffer);
@@ -326,7 +326,7 @@ describe('requests that are none', () => {
 
 describe('closeSession', () => {
   it('is answered behind all that was asked before, then closed, and nothing follows it', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const client = bed.client();
     client.create(1, '/e', null, 1);
     client.getData(2, '/e');
@@ -356,7 +356,7 @@ describe('closeSession', () => {
 
 describe('a session that another connection has taken', () => {
   it('lets its pending writes be, and answers nobody', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const first = bed.connect();
     const session = first.handshake();
     bed.disk.isLogStuck = true;

@@ -3,11 +3,11 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { makeZxid } from '@zabra/protocol';
-import type { Greeting } from '../bed-client.test-kit.ts';
-import { ServerBed } from '../server-bed.test-kit.ts';
+import type { Greeting } from '../fixture-client.test-kit.ts';
+import { ServerFixture } from '../server-fixture.test-kit.ts';
 
 /** What becomes of a client that nobody serves. */
-function answerTo(bed: ServerBed, greeting: Greeting): string {
+function answerTo(bed: ServerFixture, greeting: Greeting): string {
   const client = bed.connect();
   client.greet(greeting);
   bed.run();
@@ -18,15 +18,15 @@ function answerTo(bed: ServerBed, greeting: Greeting): string {
 
 describe('a server alone, whose data was lost', () => {
   it('ends a session that has seen more of a server alone', () => {
-    const bed = new ServerBed();
-    const session = new ServerBed({ sid: 2 }).connect().handshake();
+    const bed = new ServerFixture();
+    const session = new ServerFixture({ sid: 2 }).connect().handshake();
     const last = bed.server.state.lastProcessedZxid;
     assert.equal(answerTo(bed, { session, lastZxidSeen: last + 1 }), 'expired');
   });
 
   it('ends one of an ensemble when nobody has served it for its timeout', () => {
-    const bed = new ServerBed();
-    const session = new ServerBed({ sid: 2 }).connect().handshake();
+    const bed = new ServerFixture();
+    const session = new ServerFixture({ sid: 2 }).connect().handshake();
     const greeting = { session, lastZxidSeen: makeZxid(3, 9), timeoutMs: 10_000 };
     const tryFor = (ms: number): string[] => {
       const answers = new Set<string>();

@@ -14,8 +14,8 @@ import {
   readWatcherEvent,
   writeAclVector,
 } from '@zabra/protocol';
-import { type BedClient, eventsOf } from '../bed-client.test-kit.ts';
-import { ServerBed } from '../server-bed.test-kit.ts';
+import { type FixtureClient, eventsOf } from '../fixture-client.test-kit.ts';
+import { ServerFixture } from '../server-fixture.test-kit.ts';
 
 const COUNT = 1000;
 const DATA = new Uint8Array(3);
@@ -23,14 +23,14 @@ const DATA = new Uint8Array(3);
 const U_P = `u:${createHash('sha1').update('u:p').digest('base64')}`;
 
 interface Herd {
-  readonly bed: ServerBed;
-  readonly writer: BedClient;
-  readonly herd: readonly BedClient[];
+  readonly bed: ServerFixture;
+  readonly writer: FixtureClient;
+  readonly herd: readonly FixtureClient[];
 }
 
 /** Many clients that watch the data of /a. */
 function herdOf(count = COUNT): Herd {
-  const bed = new ServerBed({ maxClientCnxns: 0, maxSessionTimeoutMs: 1_000_000 });
+  const bed = new ServerFixture({ maxClientCnxns: 0, maxSessionTimeoutMs: 1_000_000 });
   const writer = bed.client(1_000_000);
   writer.create(1, '/a');
   bed.run();
@@ -63,7 +63,7 @@ function toldCount({ herd }: Herd): number {
 }
 
 /** What the client gets, in order: events as `type path`, replies as their xids. */
-function heard(client: BedClient): string[] {
+function heard(client: FixtureClient): string[] {
   return client.replies().map(({ xid, body }) => {
     if (xid !== -1) return String(xid);
     const { type, path } = readWatcherEvent(new JuteReader().reset(body, 0, body.length));
@@ -93,10 +93,10 @@ describe('a herd of watchers', () => {
   it('hears of the change before any reply, to whatever it asked', () => {
     const scene = herdOf();
     const [reader, pinger, creator, rearmer] = scene.herd.slice(-4) as [
-      BedClient,
-      BedClient,
-      BedClient,
-      BedClient,
+      FixtureClient,
+      FixtureClient,
+      FixtureClient,
+      FixtureClient,
     ];
     change(scene);
     reader.getData(7, '/a');
@@ -145,7 +145,7 @@ describe('a herd of watchers', () => {
   it('hears of the change before replies that had to wait', () => {
     const scene = herdOf();
     const { bed } = scene;
-    const waiting = scene.herd.at(-1) as BedClient;
+    const waiting = scene.herd.at(-1) as FixtureClient;
     scene.writer.setData(2, '/a', DATA);
     bed.turn();
     // Behind its own write, a read and a setWatches wait for their turn.
@@ -174,7 +174,7 @@ describe('a herd of watchers', () => {
     authenticate(writer, 4);
     bed.run();
     writer.replies();
-    const [early, late] = scene.herd.slice(-2) as [BedClient, BedClient];
+    const [early, late] = scene.herd.slice(-2) as [FixtureClient, FixtureClient];
     authenticate(early, 5);
     bed.run();
     early.replies();
@@ -221,7 +221,7 @@ describe('a herd of watchers', () => {
   });
 });
 
-function authenticate(client: BedClient, xid: number): void {
+function authenticate(client: FixtureClient, xid: number): void {
   client.request(xid, OpCode.auth, (w: JuteWriter) => {
     w.int(0);
     w.string('digest');

@@ -23,9 +23,9 @@ import {
   pathVersionBody,
   pathWatchBody,
   setDataBody,
-} from '../../ops/state-bed.test-kit.ts';
-import { type BedClient, eventsOf, type Reply } from '../bed-client.test-kit.ts';
-import { ServerBed } from '../server-bed.test-kit.ts';
+} from '../../ops/state-fixture.test-kit.ts';
+import { type FixtureClient, eventsOf, type Reply } from '../fixture-client.test-kit.ts';
+import { ServerFixture } from '../server-fixture.test-kit.ts';
 
 const ONE = Uint8Array.of(1);
 const TWO = Uint8Array.of(2);
@@ -58,7 +58,7 @@ const READS = [
 describe('watches', () => {
   it('trap 46: tell the writer itself before its own reply', () => {
     for (const [opcode, body, told] of OWN_WRITES) {
-      const bed = new ServerBed();
+      const bed = new ServerFixture();
       const client = bed.client();
       client.create(1, '/a', ONE);
       client.create(2, '/e', null, 1);
@@ -75,7 +75,7 @@ describe('watches', () => {
 
   it('trap 46: tell a reader before it can see what changed', () => {
     for (const opcode of READS) {
-      const bed = new ServerBed();
+      const bed = new ServerFixture();
       const [reader, writer] = [bed.client(), bed.client()];
       writer.create(1, '/a', ONE);
       bed.run();
@@ -99,7 +99,7 @@ describe('watches', () => {
 
   it('trap 46: of a setWatches that comes too late tell before its reply', () => {
     for (const opcode of [OpCode.setWatches, OpCode.setWatches2]) {
-      const bed = new ServerBed();
+      const bed = new ServerFixture();
       const client = bed.client();
       client.create(1, '/a');
       bed.run();
@@ -127,7 +127,7 @@ describe('watches', () => {
   });
 
   it('trap 44: end with their connection', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const [watcher, writer] = [bed.client(), bed.client()];
     writer.create(1, '/a');
     bed.run();
@@ -152,7 +152,7 @@ function shown(opcode: number, { err, body }: Reply): string {
   return `version ${version}, ${numChildren} children`;
 }
 
-type Act = (client: BedClient) => void;
+type Act = (client: FixtureClient) => void;
 
 const set: Act = (client) => client.setData(2, '/a', TWO);
 const breed: Act = (client) => client.create(2, '/a/c');
@@ -184,7 +184,7 @@ describe('a read that sets a watch', () => {
         };
         for (let turns = 0; turns <= TURNS_MAX; turns++) {
           for (const readerIsFirst of [true, false]) {
-            const bed = new ServerBed();
+            const bed = new ServerFixture();
             const [reader, writer] = [bed.client(), bed.client()];
             writer.create(1, '/a', ONE);
             bed.run();
@@ -214,7 +214,7 @@ describe('a read that sets a watch', () => {
 
   it('trap 45: setWatches tells of a change or sets the watch, whenever the change is made', () => {
     for (let turns = 0; turns <= TURNS_MAX; turns++) {
-      const bed = new ServerBed();
+      const bed = new ServerFixture();
       const [watcher, writer] = [bed.client(), bed.client()];
       writer.create(1, '/a', ONE);
       bed.run();

@@ -7,7 +7,7 @@ import { describe, it } from 'node:test';
 import { OpCode, writeMultiRequest } from '@zabra/protocol';
 import fc from 'fast-check';
 import { CurrentRequest } from '../../ops/request.ts';
-import { ReportBed } from '../report-bed.test-kit.ts';
+import { ReportFixture } from '../report-fixture.test-kit.ts';
 import { type ActivityReport, activityReport, ROWS_MAX } from '../view/activity-report.ts';
 import { Activity, WINDOW_MS } from './activity.ts';
 
@@ -15,7 +15,7 @@ const SOURCE = { remoteHost: '10.0.0.9', remotePort: 1, identities: [] };
 
 /** One window with a client that reads a large znode, and one that polls and creates. */
 function busyBed(...words: string[]) {
-  const bed = new ReportBed({ fourLetterWords: new Set(words) });
+  const bed = new ReportFixture({ fourLetterWords: new Set(words) });
   const [reader, poller] = [bed.client(), bed.client()];
   bed.authenticate(reader, 'digest', 'alice:password');
   reader.create(1, '/secret', new Uint8Array(50_000));

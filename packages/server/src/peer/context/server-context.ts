@@ -160,9 +160,9 @@ export class ServerContext {
 
   /** Reloads the state from disk in slices, then calls `then`. Only the last callback is kept. */
   reload(then: () => void): void {
-    const isUnderWay = this.#afterLoad !== null;
+    const isInProgress = this.#afterLoad !== null;
     this.#afterLoad = then;
-    if (isUnderWay) return;
+    if (isInProgress) return;
     this.#recovery = new StateRecovery(this.state, this.committedLog);
     this.#loadAtMs = this.clock.nowMs;
     this.#snapshotLoadedAtMs = -1;

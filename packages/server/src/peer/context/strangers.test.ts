@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { foreignProtocol } from '@zabra/protocol';
-import { configOf } from '../bed-config.test-kit.ts';
-import { MemberBed } from '../member-bed.test-kit.ts';
+import { configOf } from '../fixture-config.test-kit.ts';
+import { MemberFixture } from '../member-fixture.test-kit.ts';
 import { Strangers } from './strangers.ts';
 
 const CLIENT_HELLO = Uint8Array.of(0x16, 3, 1, 2, 0, 1, 0, 1, 0xfc, 3, 3, 0, 0, 0, 0, 0, 0, 0, 0);
@@ -38,7 +38,7 @@ describe('a server that is spoken to by the wrong protocol', () => {
   ] as const;
   for (const [protocol, bytes, says] of rows) {
     it(`names ${protocol} at the client port, and closes`, () => {
-      const bed = new MemberBed({ ensemble: configOf({}).ensemble });
+      const bed = new MemberFixture({ ensemble: configOf({}).ensemble });
       for (let count = 0; count < 3; count++) {
         const client = bed.connect('10.0.0.7');
         bed.onClientBytes(client.connection.id, bytes);
@@ -52,7 +52,7 @@ describe('a server that is spoken to by the wrong protocol', () => {
 
   for (const kind of ['quorum', 'election'] as const) {
     it(`names both at the ${kind} port`, () => {
-      const bed = new MemberBed();
+      const bed = new MemberFixture();
       bed.run();
       for (const bytes of [CLIENT_HELLO, REQUEST, REQUEST]) {
         const { id } = bed.peer.onLinkOpen(kind, '10.0.0.7', 40_000);

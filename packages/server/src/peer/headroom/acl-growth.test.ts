@@ -3,7 +3,16 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { type Acl, CreateMode, OpCode, writeAclVector, writeCreateRequest } from '@zabra/protocol';
-import { create, erase, MIB, multi, type Op, REFUSED, RoomBed, set } from './room-bed.test-kit.ts';
+import {
+  create,
+  erase,
+  MIB,
+  multi,
+  type Op,
+  REFUSED,
+  HeadroomFixture,
+  set,
+} from './headroom-fixture.test-kit.ts';
 
 const OPEN: Acl = { perms: 31, scheme: 'world', id: 'anyone' };
 const hosts = (count: number, net = 0): Acl[] => [
@@ -32,8 +41,8 @@ const setAcl = (path: string, acl: Acl[]): Op => [
 ];
 const replace = (path: string, acl: Acl[]): Op => multi(erase(path), createWith(path, acl));
 
-function fullMemory(identityCount: number): RoomBed {
-  const bed = new RoomBed();
+function fullMemory(identityCount: number): HeadroomFixture {
+  const bed = new HeadroomFixture();
   bed.user.connection.identities = Array.from({ length: identityCount }, (_, at) => {
     return { scheme: 'digest', id: `user${at}:${'x'.repeat(28)}` };
   });
@@ -69,7 +78,7 @@ it('without a reserve, a multi may not trade one znode for another, but may shri
 });
 
 it('the cost of a transaction covers the memory of its ACL entries', () => {
-  const bed = new RoomBed();
+  const bed = new HeadroomFixture();
   const { room } = bed.server;
   const ops = [
     createWith('/a', hosts(500, 1)),
@@ -85,7 +94,7 @@ it('the cost of a transaction covers the memory of its ACL entries', () => {
 });
 
 it('a burst of writes in flight stops at its share of the reserve on disk', () => {
-  const bed = new RoomBed();
+  const bed = new HeadroomFixture();
   bed.setFree(64 * MIB + 100_000);
   for (let xid = 100; xid < 400; xid++) {
     bed.user.request(xid, ...create(`/e${xid}`, 1900, CreateMode.EPHEMERAL));

@@ -6,8 +6,8 @@ import { CreateMode, OpCode, writeAclVector, writeStringVector } from '@zabra/pr
 import { Demand, RESERVE_EPHEMERALS_MAX } from '../../ops/demand.ts';
 import { FAILURES_MAX } from './failing-writes.ts';
 import { RESERVE_WATCHES_MAX } from './headroom.ts';
-import { capacityOf, MemoryRoom } from './memory-room.ts';
-import { Level } from './resource-room.ts';
+import { capacityOf, MemoryHeadroom } from './memory-headroom.ts';
+import { Level } from './resource-headroom.ts';
 import {
   children,
   create,
@@ -18,10 +18,10 @@ import {
   multi,
   type Op,
   REFUSED,
-  RoomBed,
+  HeadroomFixture,
   set,
   versioned,
-} from './room-bed.test-kit.ts';
+} from './headroom-fixture.test-kit.ts';
 
 /** Each write, and the most free disk space in MiB at which it is refused; 0: never. */
 const WRITES: readonly (readonly [name: string, op: Op, refusedAtMib: number])[] = [
@@ -48,7 +48,7 @@ describe('a full disk', () => {
   for (const [name, op, refusedAtMib] of WRITES) {
     it(`refuses ${name} ${refusedAtMib === 0 ? 'never' : `at ${refusedAtMib} MiB`}`, () => {
       for (const freeMib of [300, 250, 100, 50]) {
-        const bed = new RoomBed();
+        const bed = new HeadroomFixture();
         bed.setFree(freeMib * MIB);
         assert.equal(bed.ask(op) === REFUSED, freeMib <= refusedAtMib, `at ${freeMib} MiB`);
       }
@@ -56,7 +56,7 @@ describe('a full disk', () => {
   }
 
   it('L1: logs nothing for a refusal, opens sessions, and takes writes when there is room', () => {
-    const bed = new RoomBed();
+    const bed = new HeadroomFixture();
     bed.setFree(100 * MIB);
     const other = bed.client();
     const { lastLoggedZxid } = bed.server.disk;
@@ -73,7 +73,7 @@ describe('a full disk', () => {
   });
 
   it('keeps the room for deletes from other writes, and refuses them before the log fails', () => {
-    const { disk } = new RoomBed().server.room;
+    const { disk } = new HeadroomFixture().server.room;
     const refusalsAt = (freeMib: number): number => {
       const space = { freeBytes: freeMib * MIB, sizeBytes: 50 * GIB };
       disk.onSpaces({ log: space, snap: space, isShared: true });
@@ -94,7 +94,7 @@ describe('a full disk', () => {
   });
 
   it('stops logging the retries of a delete that fails, and still serves one that succeeds', () => {
-    const bed = new RoomBed();
+    const bed = new HeadroomFixture();
     bed.ask(create('/small/child'));
     bed.setFree(100 * MIB);
     assert.equal(
@@ -107,7 +107,7 @@ describe('a full disk', () => {
   });
 
   it('limits large multis that fail by their bytes, for each connection and for all', () => {
-    const bed = new RoomBed({ maxClientCnxns: 0 });
+    const bed = new HeadroomFixture({ maxClientCnxns: 0 });
     const names = Array.from({ length: 500 }, (_, index) => `/${'n'.repeat(1000)}${index}`);
     for (const op of [create('/small/child'), ...names.map((name) => create(name))]) bed.ask(op);
     const failing = multi(erase('/small'), ...names.map(erase));
@@ -122,7 +122,7 @@ describe('a full disk', () => {
   });
 
   it('does not hold a logged refusal against the deletes of a client', () => {
-    const bed = new RoomBed({ autopurgeIntervalMs: 3_600_000 });
+    const bed = new HeadroomFixture({ autopurgeIntervalMs: 3_600_000 });
     const name = `/${'n'.repeat(3000)}`;
     bed.ask(create(name));
     bed.setFree(200 * MIB);
@@ -139,7 +139,7 @@ describe('a full disk', () => {
       [set('/large', 0), shrinking],
     ];
     for (const ops of pairs) {
-      const bed = new RoomBed();
+      const bed = new HeadroomFixture();
       bed.setFree(250 * MIB);
       for (const [index, [opcode, write]] of ops.entries())
         bed.user.request(100 + index, opcode, write);
@@ -149,14 +149,14 @@ describe('a full disk', () => {
   });
 
   it('counts what was logged since the system reported the space', () => {
-    const bed = new RoomBed();
+    const bed = new HeadroomFixture();
     bed.setFree(258 * MIB);
     // 2 MiB of headroom, and less than a twentieth of the reserve.
     assert.ok(bed.repeat(() => set('/large', 10_000)) < 1500);
   });
 
   it('begins no snapshot that would take the reserve of the log', () => {
-    const bed = new RoomBed();
+    const bed = new HeadroomFixture();
     const { disk } = bed.server.room;
     bed.setFree(200 * MIB);
     assert.equal(disk.whyNoSnapshot(50 * MIB, 'regular'), null);
@@ -168,7 +168,7 @@ describe('a full disk', () => {
   });
 
   it('counts a snapshot from its start, until a report shows all of it', () => {
-    const { room } = new RoomBed().server;
+    const { room } = new HeadroomFixture().server;
     const refusesBulkyAt = (freeMib: number): boolean => {
       const space = { freeBytes: freeMib * MIB, sizeBytes: 50 * GIB };
       room.disk.onSpaces({ log: space, snap: space, isShared: true });
@@ -185,8 +185,8 @@ describe('a full disk', () => {
 
 describe('full memory', () => {
   const LIMIT = 4 * MIB;
-  const filled = (): RoomBed => {
-    const bed = new RoomBed();
+  const filled = (): HeadroomFixture => {
+    const bed = new HeadroomFixture();
     bed.setLimit(LIMIT);
     bed.repeat((index) => create(`/fill${index}`, 10_000));
     return bed;
@@ -204,7 +204,7 @@ describe('full memory', () => {
   });
 
   it('keeps the reserve from a session that hoards ephemerals, and bounds it for all', () => {
-    const bed = new RoomBed();
+    const bed = new HeadroomFixture();
     bed.setLimit(2 * LIMIT);
     bed.repeat((index) => create(`/fill${index}`, 100_000));
     const ephemeral = (bytes: number) => () => create('/e', bytes, CreateMode.EPHEMERAL_SEQUENTIAL);
@@ -214,7 +214,7 @@ describe('full memory', () => {
   });
 
   it('refuses the watches of a hoarder before any write, and leaves others theirs', () => {
-    const bed = new RoomBed();
+    const bed = new HeadroomFixture();
     bed.setLimit(LIMIT);
     const count = bed.repeat((index) => exists(`/${index}`.padEnd(5000, 'w'), true));
     assert.equal(bed.server.state.database.watches.pathCount, count);
@@ -225,7 +225,7 @@ describe('full memory', () => {
   });
 
   it('closes a connection whose watches cannot be restored', () => {
-    const bed = new RoomBed();
+    const bed = new HeadroomFixture();
     bed.setLimit(LIMIT);
     bed.repeat((index) => exists(`/${index}`.padEnd(5000, 'w'), true));
     const client = bed.client();
@@ -239,7 +239,7 @@ describe('full memory', () => {
   });
 
   it('keeps room for the longest child list, and refuses it while the process is too large', () => {
-    const bed = new RoomBed();
+    const bed = new HeadroomFixture();
     const limitBytes = 48 * MIB;
     bed.setLimit(limitBytes);
     const child = (index: number): string => `/small/${index}`.padEnd(20_000, 'n');
@@ -258,7 +258,7 @@ describe('full memory', () => {
   });
 
   it('bounds the events of one transaction, and closes only a watcher that is flooded', () => {
-    const bed = new RoomBed();
+    const bed = new HeadroomFixture();
     const [owner, flooded, modest] = [bed.client(), bed.client(), bed.client()];
     const pathOf = (index: number): string => `/small/${index}`.padEnd(20_000, 'e');
     for (let index = 0; index < 700; index++) {
@@ -276,7 +276,7 @@ describe('full memory', () => {
   });
 
   it('counts the events that an ACL hides from a watcher', () => {
-    const bed = new RoomBed();
+    const bed = new HeadroomFixture();
     const [owner, flooded] = [bed.client(), bed.client()];
     const acl = [{ scheme: 'ip', id: '192.0.2.1', perms: 31 }];
     for (let index = 0; index < 700; index++) {
@@ -295,14 +295,14 @@ describe('full memory', () => {
   });
 
   it('only warns of the budget', () => {
-    const bed = new RoomBed({ memoryBudgetBytes: 10_000 });
+    const bed = new HeadroomFixture({ memoryBudgetBytes: 10_000 });
     bed.setLimit(GIB);
     assert.equal(bed.server.room.memoryLevel, Level.LOW);
     assert.equal(bed.ask(create('/new', 100_000)), 'OK');
   });
 
   it('counts as full while the process is near its limit, until memory is freed', () => {
-    const room = new MemoryRoom(() => undefined);
+    const room = new MemoryHeadroom(() => undefined);
     const levelAt = (residentMib: number, allocatedMib: number): number => {
       const [residentBytes, allocatedBytes] = [residentMib * MIB, allocatedMib * MIB];
       room.onSample({ limitBytes: 1000 * MIB, source: '', residentBytes, allocatedBytes });
@@ -325,7 +325,7 @@ describe('full memory', () => {
   });
 
   it('lets no cycle of deletes and creates grow the process to its limit', () => {
-    const room = new MemoryRoom(() => undefined);
+    const room = new MemoryHeadroom(() => undefined);
     let residentBytes = 890 * MIB;
     const levelAt = (dataMib: number): number => {
       const allocatedBytes = dataMib * MIB;

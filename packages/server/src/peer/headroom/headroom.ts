@@ -15,10 +15,10 @@ import type { PendingChanges } from '../../ops/pending-changes.ts';
 import type { OpRequest } from '../../ops/request.ts';
 import type { Proposal } from '../../zab/proposal.ts';
 import type { PeerConfig } from '../api/peer-config.ts';
-import { DiskRoom } from './disk-room.ts';
+import { DiskHeadroom } from './disk-headroom.ts';
 import { FailingWrites } from './failing-writes.ts';
-import { MemoryRoom } from './memory-room.ts';
-import { Level, mibText, type RoomLog } from './resource-room.ts';
+import { MemoryHeadroom } from './memory-headroom.ts';
+import { Level, mibText, type HeadroomLog } from './resource-headroom.ts';
 import { costOf } from './txn-cost.ts';
 
 const MEASURE_MS = 100;
@@ -36,14 +36,14 @@ const FAILED_PART = 1 / 8;
 const PASS_MS = 1000;
 const REFUSAL_LOG_MS = 60_000;
 
-type RoomConfig = Pick<
+type HeadroomConfig = Pick<
   PeerConfig,
   'memoryBudgetBytes' | 'autopurgeIntervalMs' | 'autopurgeRetainCount'
 >;
 
 export class Headroom {
-  readonly disk: DiskRoom;
-  readonly memory: MemoryRoom;
+  readonly disk: DiskHeadroom;
+  readonly memory: MemoryHeadroom;
   /** The demands that are refused now, by the decision of the leader or a standalone server. */
   refusals = 0;
   /** Rises with each measurement. */
@@ -53,7 +53,7 @@ export class Headroom {
   refusedWatchCount = 0;
   readonly #database: Database;
   readonly #failingWrites = new FailingWrites();
-  readonly #log: RoomLog;
+  readonly #log: HeadroomLog;
   /** `-Xmx` or `zabra.memory`, which only warn; 0 for none. */
   readonly #budgetBytes: number;
   #isOverBudget = false;
@@ -73,7 +73,7 @@ export class Headroom {
   readonly #hasAutopurge: boolean;
   #passAtMs = 0;
 
-  constructor(database: Database, config: RoomConfig, reader: DiskReader, log: RoomLog) {
+  constructor(database: Database, config: HeadroomConfig, reader: DiskReader, log: HeadroomLog) {
     this.#database = database;
     this.#budgetBytes = config.memoryBudgetBytes;
     this.#hasAutopurge = config.autopurgeIntervalMs > 0;
@@ -83,8 +83,8 @@ export class Headroom {
       /\.(gz|snappy)$/.test(name) ? database.snapshotBytes : reader.sizeBytes('snap', name);
     const snapshotSizes = (): number[] => surveyDirectories(reader).snapshots.map(sizeOf);
     const purge = { retainCount: config.autopurgeRetainCount, snapshotSizes };
-    this.disk = new DiskRoom(log, this.#hasAutopurge ? purge : null);
-    this.memory = new MemoryRoom(log);
+    this.disk = new DiskHeadroom(log, this.#hasAutopurge ? purge : null);
+    this.memory = new MemoryHeadroom(log);
   }
 
   /** The demands that this server cannot afford. */

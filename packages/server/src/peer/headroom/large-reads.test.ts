@@ -3,7 +3,15 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { OpCode, writeStringVector } from '@zabra/protocol';
-import { create, exists, MIB, multi, type Op, REFUSED, RoomBed } from './room-bed.test-kit.ts';
+import {
+  create,
+  exists,
+  MIB,
+  multi,
+  type Op,
+  REFUSED,
+  HeadroomFixture,
+} from './headroom-fixture.test-kit.ts';
 
 const readMany = (count: number): Op => {
   const part: Op = [OpCode.getData, exists('/big', false)[1]];
@@ -17,8 +25,8 @@ const missingWatches: Op = [
   },
 ];
 
-function bedWith(residentMib: number): RoomBed {
-  const bed = new RoomBed();
+function bedWith(residentMib: number): HeadroomFixture {
+  const bed = new HeadroomFixture();
   bed.ask(create('/big', 1e6));
   bed.setLimit(256 * MIB, residentMib * MIB);
   return bed;

@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { errorName, JuteReader, makeZxid, OpCode, packetName, PacketType } from '@zabra/protocol';
-import type { BedLink } from '../bed-link.test-kit.ts';
+import type { FixtureLink } from '../fixture-link.test-kit.ts';
 import {
   assertVotesAsDisk,
   createBody,
@@ -16,12 +16,16 @@ import {
   lead,
   written,
 } from '../ensemble-script.test-kit.ts';
-import { MemberBed } from '../member-bed.test-kit.ts';
+import { MemberFixture } from '../member-fixture.test-kit.ts';
 
 const HI = 0x01000000;
 
 /** Server 1 acknowledges every proposal and answers every PING, with the touches given. */
-function follows(bed: MemberBed, link: BedLink, touches: readonly [number, number][] = []): void {
+function follows(
+  bed: MemberFixture,
+  link: FixtureLink,
+  touches: readonly [number, number][] = [],
+): void {
   bed.run();
   for (const { type, zxid } of link.packets()) {
     if (type === PacketType.PROPOSAL) link.say(PacketType.ACK, zxid);
@@ -37,14 +41,19 @@ function follows(bed: MemberBed, link: BedLink, touches: readonly [number, numbe
   bed.run();
 }
 
-function pass(bed: MemberBed, link: BedLink, ms: number, touches?: [number, number][]): void {
+function pass(
+  bed: MemberFixture,
+  link: FixtureLink,
+  ms: number,
+  touches?: [number, number][],
+): void {
   for (const endMs = bed.nowMs + ms; bed.nowMs < endMs; ) {
     bed.pass(500);
     follows(bed, link, touches);
   }
 }
 
-function createSession(bed: MemberBed, link: BedLink, lo: number, timeoutMs: number): void {
+function createSession(bed: MemberFixture, link: FixtureLink, lo: number, timeoutMs: number): void {
   forward(
     link,
     HI,
@@ -55,7 +64,7 @@ function createSession(bed: MemberBed, link: BedLink, lo: number, timeoutMs: num
   follows(bed, link);
 }
 
-function revalidate(bed: MemberBed, link: BedLink, lo: number, timeoutMs: number): boolean {
+function revalidate(bed: MemberFixture, link: FixtureLink, lo: number, timeoutMs: number): boolean {
   link.packets();
   link.say(
     PacketType.REVALIDATE,
@@ -74,7 +83,7 @@ function revalidate(bed: MemberBed, link: BedLink, lo: number, timeoutMs: number
 
 describe('a leader whose own disk is stuck', () => {
   it('steps down after syncLimit, and votes only when the disk works again', () => {
-    const bed = new MemberBed();
+    const bed = new MemberFixture();
     const link = lead(bed, 0, 0);
     bed.disk.isLogStuck = true;
     forwardCreate(link, '/x');
@@ -90,7 +99,7 @@ describe('a leader whose own disk is stuck', () => {
   });
 
   it('goes on while its disk is slow and comes forward', () => {
-    const bed = new MemberBed();
+    const bed = new MemberFixture();
     const link = lead(bed, 0, 0);
     for (let count = 0; count < 10; count++) {
       bed.disk.isLogStuck = true;
@@ -109,7 +118,7 @@ describe('a leader that stood still', () => {
       [9000, true],
       [11_000, false],
     ] as const) {
-      const bed = new MemberBed();
+      const bed = new MemberFixture();
       const link = lead(bed, 0, 0);
       const client = bed.connect();
       client.greet({ timeoutMs: 40_000 });
@@ -128,7 +137,7 @@ describe('a leader that stood still', () => {
 
 describe('a session of a learner', () => {
   it('that moves lives as long as its client was told, not as long as when it was made', () => {
-    const bed = new MemberBed();
+    const bed = new MemberFixture();
     const link = lead(bed, 0, 0);
     createSession(bed, link, 1, 4000);
     createSession(bed, link, 2, 4000);
@@ -143,7 +152,7 @@ describe('a session of a learner', () => {
   });
 
   it('lives while its learner hears of it', () => {
-    const bed = new MemberBed();
+    const bed = new MemberFixture();
     const link = lead(bed, 0, 0);
     createSession(bed, link, 1, 4000);
     createSession(bed, link, 2, 4000);
@@ -153,7 +162,7 @@ describe('a session of a learner', () => {
   });
 
   it('outlives a stall of the leader, whose learner could not tell what it heard', () => {
-    const bed = new MemberBed();
+    const bed = new MemberFixture();
     const link = lead(bed, 0, 0);
     createSession(bed, link, 1, 4000);
     pass(bed, link, 4000, [[1, 4000]]);
@@ -168,7 +177,7 @@ describe('a session of a learner', () => {
   });
 
   it('that moves is known to live once all is committed that it asked for before', () => {
-    const bed = new MemberBed();
+    const bed = new MemberFixture();
     const first = lead(bed, 0, 0);
     const second = joinLate(bed, 2);
     createSession(bed, first, 1, 10_000);
@@ -188,7 +197,7 @@ describe('a session of a learner', () => {
   });
 
   it('that has moved is refused through the learner that it has left', () => {
-    const bed = new MemberBed();
+    const bed = new MemberFixture();
     const first = lead(bed, 0, 0);
     const second = joinLate(bed, 2);
     createSession(bed, first, 1, 10_000);
@@ -197,7 +206,7 @@ describe('a session of a learner', () => {
       w.bytes(new Uint8Array(0));
       w.int(-1);
     });
-    const outcomeOf = (link: BedLink): string => {
+    const outcomeOf = (link: FixtureLink): string => {
       first.packets();
       forward(link, HI, 1, OpCode.setData, body);
       bed.run();

@@ -18,10 +18,10 @@ import type {
   SnapshotStream,
   SyncKind,
 } from '../../zab/zab-host.ts';
-import { QuorumRoom } from '../headroom/quorum-room.ts';
+import { QuorumHeadroom } from '../headroom/quorum-headroom.ts';
 import type { Campaign } from '../member/campaign.ts';
 import type { MemberContext } from '../member/member-context.ts';
-import { judgeReconfig, type ReconfigContext } from '../member/reconfig-judge.ts';
+import { validateReconfig, type ReconfigContext } from '../member/reconfig-validator.ts';
 import { RoleHost } from '../member/role-host.ts';
 import { LeaderSequencer } from './leader-sequencer.ts';
 
@@ -36,7 +36,7 @@ export class Leading extends RoleHost implements LeaderHost {
   /** The last synced zxid, and when it last advanced. */
   #syncedZxid: number;
   #syncedAtMs: number;
-  readonly #room = new QuorumRoom(this.server.room, this);
+  readonly #room = new QuorumHeadroom(this.server.room, this);
 
   constructor(parts: MemberContext, campaign: Campaign, onLeft: (reason: string) => void) {
     super(parts, campaign, onLeft, parts.membership.sid);
@@ -104,8 +104,8 @@ export class Leading extends RoleHost implements LeaderHost {
     assert(broadcast !== null, 'An established leader must be able to propose');
     this.order = new LeaderSequencer(this.server, clients.orderClient, broadcast);
     this.commits = this.order;
-    state.database.reconfigJudge = (request, zxid) => {
-      const verdict = judgeReconfig(request, zxid, this.#context);
+    state.database.reconfigValidator = (request, zxid) => {
+      const verdict = validateReconfig(request, zxid, this.#context);
       if (verdict.code === ErrorCode.OK) return verdict;
       this.log('warn', 'PrepRequestProcessor', `Refusing a reconfiguration: ${verdict.text}`);
       return verdict;
@@ -207,7 +207,7 @@ export class Leading extends RoleHost implements LeaderHost {
 
   /** The term has ended; requests that still arrive in this turn are not ordered. */
   end(): void {
-    this.server.state.database.reconfigJudge = null;
+    this.server.state.database.reconfigValidator = null;
     this.order?.end();
     this.order = null;
     this.commits = this;

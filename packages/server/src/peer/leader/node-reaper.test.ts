@@ -7,14 +7,14 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { CreateMode, OPEN_ACL_UNSAFE, OpCode, writeAclVector } from '@zabra/protocol';
 import { REAPER_DEFAULTS, type ReaperConfig } from '../api/reaper-config.ts';
-import { type BedClient, eventsOf } from '../bed-client.test-kit.ts';
-import { ServerBed } from '../server-bed.test-kit.ts';
+import { type FixtureClient, eventsOf } from '../fixture-client.test-kit.ts';
+import { ServerFixture } from '../server-fixture.test-kit.ts';
 
 const MINUTE_MS = 60_000;
 const DATA = new Uint8Array(3);
 
-function bedWith(changes: Partial<ReaperConfig> = {}): ServerBed {
-  return new ServerBed({
+function bedWith(changes: Partial<ReaperConfig> = {}): ServerFixture {
+  return new ServerFixture({
     reaper: { ...REAPER_DEFAULTS, ...changes },
     extendedTypesEnabled: true,
     maxSessionTimeoutMs: 1_000_000,
@@ -22,11 +22,11 @@ function bedWith(changes: Partial<ReaperConfig> = {}): ServerBed {
 }
 
 /** A session that outlives every sweep of a test. */
-function clientOf(bed: ServerBed): BedClient {
+function clientOf(bed: ServerFixture): FixtureClient {
   return bed.client(1_000_000);
 }
 
-function container(client: BedClient, path: string): void {
+function container(client: FixtureClient, path: string): void {
   client.request(1, OpCode.createContainer, (w) => {
     w.string(path);
     w.bytes(DATA);
@@ -36,7 +36,7 @@ function container(client: BedClient, path: string): void {
 }
 
 /** So many in one chunk. */
-function containers(client: BedClient, count: number): void {
+function containers(client: FixtureClient, count: number): void {
   const parts: Uint8Array[] = [];
   const send = client.sendRaw;
   client.sendRaw = (bytes) => parts.push(bytes);
@@ -45,7 +45,7 @@ function containers(client: BedClient, count: number): void {
   client.sendRaw(Uint8Array.from(Buffer.concat(parts)));
 }
 
-function ttlNode(client: BedClient, path: string, ttlMs: number): void {
+function ttlNode(client: FixtureClient, path: string, ttlMs: number): void {
   client.request(1, OpCode.createTTL, (w) => {
     w.string(path);
     w.bytes(DATA);
@@ -55,7 +55,7 @@ function ttlNode(client: BedClient, path: string, ttlMs: number): void {
   });
 }
 
-function remove(client: BedClient, path: string): void {
+function remove(client: FixtureClient, path: string): void {
   client.request(1, OpCode.delete, (w) => {
     w.string(path);
     w.int(-1);
@@ -63,7 +63,7 @@ function remove(client: BedClient, path: string): void {
 }
 
 /** Containers that have had a child. */
-function used(bed: ServerBed, client: BedClient, paths: readonly string[]): void {
+function used(bed: ServerFixture, client: FixtureClient, paths: readonly string[]): void {
   for (const path of paths) {
     container(client, path);
     client.create(1, `${path}/child`);
@@ -73,7 +73,7 @@ function used(bed: ServerBed, client: BedClient, paths: readonly string[]): void
   for (const { err } of client.replies()) assert.equal(err, 'OK');
 }
 
-function exists(bed: ServerBed, path: string): boolean {
+function exists(bed: ServerFixture, path: string): boolean {
   return bed.server.state.database.tree.nodes.find(path) !== 0;
 }
 

@@ -18,7 +18,7 @@ export class SoloServer implements Proposer {
   readonly #clients: Clients;
   readonly #proposals: Proposals;
   readonly #verifiers: readonly QuorumVerifier[];
-  #roomVersion = -1;
+  #headroomVersion = -1;
 
   constructor(server: ServerContext, clients: Clients) {
     this.#server = server;
@@ -66,8 +66,8 @@ export class SoloServer implements Proposer {
 
   tick(): void {
     const { room } = this.#server;
-    if (room.version !== this.#roomVersion) {
-      this.#roomVersion = room.version;
+    if (room.version !== this.#headroomVersion) {
+      this.#headroomVersion = room.version;
       room.decide(room.ownRefusals, room.appliedCost + room.slackBytes, 'memory or disk is full');
     }
     this.order.tick();

@@ -13,7 +13,7 @@ import { createBody, written } from '../ensemble-script.test-kit.ts';
 import { LearnerSequencer } from './learner-sequencer.ts';
 import { ClientSession, PendingRequest } from '../clients/client-connection.ts';
 import type { OrderClient } from '../clients/write-sequencer.ts';
-import { ServerBed } from '../server-bed.test-kit.ts';
+import { ServerFixture } from '../server-fixture.test-kit.ts';
 
 type Code = (typeof ErrorCode)['OK' | 'SESSIONEXPIRED' | 'SESSIONMOVED'];
 
@@ -22,7 +22,7 @@ const NOBODY = { aclFactor: 1 } as ClientConnection;
 
 /** What the leader and the client port see of the order. */
 class OrderBed implements OrderClient {
-  readonly bed = new ServerBed();
+  readonly bed = new ServerFixture();
   readonly order: LearnerSequencer;
   readonly said: string[] = [];
   #zxid = 0;

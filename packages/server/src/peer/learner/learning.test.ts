@@ -6,13 +6,13 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { int64Hex, makeZxid, OpCode, packetName, PacketType } from '@zabra/protocol';
-import { eventsOf } from '../bed-client.test-kit.ts';
+import { eventsOf } from '../fixture-client.test-kit.ts';
 import { finish, follow } from '../ensemble-script.test-kit.ts';
-import { FollowerBed } from '../follower-bed.test-kit.ts';
+import { FollowerFixture } from '../follower-fixture.test-kit.ts';
 
 describe('a client of a follower', () => {
   it('has a session when the leader has committed it', () => {
-    const bed = new FollowerBed();
+    const bed = new FollowerFixture();
     const client = bed.bed.connect();
     client.greet({});
     assert.deepEqual(bed.heard(), ['REQUEST createSession']);
@@ -26,7 +26,7 @@ describe('a client of a follower', () => {
   });
 
   it('reads at once, and gets its writes answered when they are committed', () => {
-    const bed = new FollowerBed();
+    const bed = new FollowerFixture();
     const { client } = bed.client();
     client.create(1, '/a');
     client.getData(2, '/a');
@@ -60,7 +60,7 @@ describe('a client of a follower', () => {
   });
 
   it('gets a sync answered behind all that was committed before it', () => {
-    const bed = new FollowerBed();
+    const bed = new FollowerFixture();
     const { client } = bed.client();
     client.request(1, OpCode.sync, (w) => w.string('/'));
     client.getData(2, '/late');
@@ -80,7 +80,7 @@ describe('a client of a follower', () => {
   });
 
   it('comes back with its session when the leader says that it lives', () => {
-    const bed = new FollowerBed();
+    const bed = new FollowerFixture();
     const { client, session } = bed.client();
     const second = bed.bed.connect();
     second.greet({ session });
@@ -98,7 +98,7 @@ describe('a client of a follower', () => {
   });
 
   it('may have seen what was lost before this epoch, and its start, and no more', () => {
-    const bed = new FollowerBed();
+    const bed = new FollowerFixture();
     const { session } = bed.client();
     bed.bed.hangUp(bed.link);
     const link = follow(bed.bed, 2);
@@ -121,7 +121,7 @@ describe('a client of a follower', () => {
   });
 
   it('is not asked about with a wrong password', () => {
-    const bed = new FollowerBed();
+    const bed = new FollowerFixture();
     const { session } = bed.client();
     const other = bed.bed.connect();
     other.greet({ session, password: new Uint8Array(16) });
@@ -130,7 +130,7 @@ describe('a client of a follower', () => {
   });
 
   it('is closed without a frame when the leader closes its session', () => {
-    const bed = new FollowerBed();
+    const bed = new FollowerFixture();
     const { client, session } = bed.client();
     const { sessionHi, sessionLo } = session;
     const none = new Uint8Array(0);
@@ -143,7 +143,7 @@ describe('a client of a follower', () => {
   });
 
   it('is named to the leader once between two PINGs, whatever it sends', () => {
-    const bed = new FollowerBed();
+    const bed = new FollowerFixture();
     const { client, session } = bed.client();
     const name = `${int64Hex(session.sessionHi, session.sessionLo)} 10000`;
     bed.touches();
@@ -155,7 +155,7 @@ describe('a client of a follower', () => {
   });
 
   it('is served while the leader is silent, and called out of step after two ticks of it', () => {
-    const { bed, link, history } = new FollowerBed();
+    const { bed, link, history } = new FollowerFixture();
     // As configOf has them.
     const [tickTimeMs, syncLimitTicks] = [2000, 5];
     const states = (): boolean[] => [bed.peer.status().serving, bed.peer.status().inStep];
@@ -171,7 +171,7 @@ describe('a client of a follower', () => {
   });
 
   it('is closed when the leader is lost, and finds its session with the next one', () => {
-    const bed = new FollowerBed();
+    const bed = new FollowerFixture();
     const { client, session } = bed.client();
     client.create(1, '/a');
     bed.heard();

@@ -21,7 +21,7 @@ import type { Proposal } from '../../zab/proposal.ts';
 import type { Vote } from '../../zab/vote.ts';
 import type { LearnerHost, PacketLink } from '../../zab/zab-host.ts';
 import type { Unanswered } from '../clients/write-sequencer.ts';
-import { RoomReport } from '../headroom/room-report.ts';
+import { HeadroomReport } from '../headroom/headroom-report.ts';
 import type { Campaign } from '../member/campaign.ts';
 import type { LearnerMaster } from '../member/learner-masters.ts';
 import type { MemberContext } from '../member/member-context.ts';
@@ -66,7 +66,7 @@ export class Learning extends RoleHost implements LearnerHost {
   #intake: SnapshotIntake | null = null;
   #installToken = 0;
   /** Null until UPTODATE, and where the leader does not want it. */
-  #roomReport: RoomReport | null = null;
+  #headroomReport: HeadroomReport | null = null;
   /** According to the leader, the local history is not the same as its own. */
   #isHistoryStrange = false;
   #truncationEnd: TruncationEnd = 'none';
@@ -307,7 +307,7 @@ export class Learning extends RoleHost implements LearnerHost {
       this.leaderVersion,
     );
     this.commits = this.order;
-    this.#beginRoomReports();
+    this.#beginHeadroomReports();
     // The leader sees only the observer master, and would not report a session that left us.
     if (this.#isBehindMaster && !this.order.claimsKept) {
       this.closeKept('the observer master cannot take over their sessions');
@@ -324,12 +324,12 @@ export class Learning extends RoleHost implements LearnerHost {
     );
   }
 
-  #beginRoomReports(): void {
+  #beginHeadroomReports(): void {
     const { room } = this.server;
     room.reset();
     this.onRefusals(0);
     if (this.isObserver || this.leaderVersion < Since.HEADROOM) return;
-    this.#roomReport = new RoomReport(room, (...report) => {
+    this.#headroomReport = new HeadroomReport(room, (...report) => {
       this.learner.handOver?.sayHeadroom(...report);
     });
   }
@@ -348,7 +348,7 @@ export class Learning extends RoleHost implements LearnerHost {
 
   onPrepareToLead(onReady: () => void): void {
     this.#sayReady = onReady;
-    this.parts.door.open();
+    this.parts.quorumListener.open();
   }
 
   override onHandOver(successorSid: number, zxid: number): void {
@@ -388,13 +388,13 @@ export class Learning extends RoleHost implements LearnerHost {
     const end = this.#truncationEnd;
     this.#truncationEnd = 'none';
     if (end !== 'none') this.learner.onTruncated(end === 'done');
-    if (this.parts.door.isOpen) {
+    if (this.parts.quorumListener.isOpen) {
       this.#sayReady?.();
       this.#sayReady = null;
     }
     this.learner.tick();
     this.observers?.master.tick(this.server.room.refusals);
-    this.#roomReport?.tick();
+    this.#headroomReport?.tick();
     const doubt = this.learner.serving ? this.stateCheck.tick() : null;
     if (doubt !== null) this.leave(doubt);
   }

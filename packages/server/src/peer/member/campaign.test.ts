@@ -26,7 +26,7 @@ import {
   TWO,
 } from '../ensemble-change.test-kit.ts';
 import { follow } from '../ensemble-script.test-kit.ts';
-import { MemberBed, THREE_TEXT } from '../member-bed.test-kit.ts';
+import { MemberFixture, THREE_TEXT } from '../member-fixture.test-kit.ts';
 
 /** The answer to a vote: one for `leader`, in the same round. */
 function voteFor(leader: number, counter: number, heard: Notification): Notification | null {
@@ -36,7 +36,7 @@ function voteFor(leader: number, counter: number, heard: Notification): Notifica
 
 describe('a voter that has lost its disk', () => {
   it('helps nobody to lead who may lack what it held, until it has heard every voter', () => {
-    const bed = new MemberBed({ emptyNeedsAllVoters: true });
+    const bed = new MemberFixture({ emptyNeedsAllVoters: true });
     const votes = new Set<number>();
     // Server 2 has committed more with us, and is away.
     bed.voter = (sid, heard) => {
@@ -52,7 +52,7 @@ describe('a voter that has lost its disk', () => {
   });
 
   it('has no say either when it has promised an epoch and was given no history yet', () => {
-    const bed = new MemberBed({ emptyNeedsAllVoters: true });
+    const bed = new MemberFixture({ emptyNeedsAllVoters: true });
     const link = follow(bed, 2);
     assert.deepEqual(link.heard(), ['FOLLOWERINFO 0', 'ACKEPOCH 0']);
     link.say(PacketType.SNAP, makeZxid(1, 9));
@@ -64,7 +64,7 @@ describe('a voter that has lost its disk', () => {
 });
 
 /** That server comes to our election port; no configuration of ours knows server 9. */
-function callIn(bed: MemberBed, said: Partial<Said>, sid = 9, host = `h${sid}`): void {
+function callIn(bed: MemberFixture, said: Partial<Said>, sid = 9, host = `h${sid}`): void {
   const vote = { version: 2, leader: sid, zxid: makeZxid(5, 5), electionEpoch: 1, peerEpoch: 5 };
   const w = new JuteWriter();
   writeInit(w, sid, [{ host, port: 3888 }], false);
@@ -84,7 +84,7 @@ describe('a server of another ensemble at our election port', () => {
     // Most ensembles number their servers from 1.
     const theirs = LINES.map((line) => line.replace('=h', '=k'));
     for (const lines of [[NINE], [NINE, elsewhere], theirs]) {
-      const bed = new MemberBed(ON);
+      const bed = new MemberFixture(ON);
       callIn(bed, { config: textOf(version, ...lines) });
       callIn(bed, { pendingText: textOf(version, ...lines) });
       assert.deepEqual(stored(bed), []);
@@ -92,21 +92,21 @@ describe('a server of another ensemble at our election port', () => {
   });
 
   it('is not believed if its configuration is older than the one that removed us', () => {
-    const bed = new MemberBed({ ...ON, configVersionMin: version + 1 });
+    const bed = new MemberFixture({ ...ON, configVersionMin: version + 1 });
     callIn(bed, { config: textOf(version, NINE, THREE) });
     assert.deepEqual(stored(bed), []);
   });
 
   it('is one of ours when its configuration has us where we are', () => {
-    const bed = new MemberBed(ON);
+    const bed = new MemberFixture(ON);
     callIn(bed, { config: textOf(version, NINE, THREE) });
     assert.deepEqual(stored(bed), ['committed 500000000']);
-    const other = new MemberBed(ON);
+    const other = new MemberFixture(ON);
     callIn(other, { pendingText: textOf(version, NINE, THREE) });
     assert.deepEqual(stored(other), ['proposed 500000000']);
     // Who says of itself that it listens everywhere is known by its port alone.
     const wildcard = configOf(0, ONE, THREE.replace('h3', '0.0.0.0'));
-    const third = new MemberBed({ ...ON, ensemble: wildcard });
+    const third = new MemberFixture({ ...ON, ensemble: wildcard });
     callIn(third, { config: textOf(version, NINE, THREE) });
     assert.deepEqual(stored(third), ['committed 500000000']);
   });
@@ -117,7 +117,7 @@ describe('a server of another ensemble at our election port', () => {
       ['k4', []],
       ['h4', ['committed 500000000', 'proposed 500000001']],
     ] as const) {
-      const bed = new MemberBed({ ...ON, ensemble });
+      const bed = new MemberFixture({ ...ON, ensemble });
       callIn(bed, { config: textOf(version, NINE) }, 4, host);
       callIn(bed, { pendingText: textOf(version + 1, elsewhere) }, 4, host);
       assert.deepEqual(stored(bed), wanted);
@@ -130,14 +130,14 @@ describe('a member where we know it', () => {
 
   it('is believed when it tells of a configuration that has nobody whom we know', () => {
     const version = makeZxid(1, 7);
-    const bed = new MemberBed(ON);
+    const bed = new MemberFixture(ON);
     bed.voter = (sid, heard) => {
       const vote = voteFor(sid, 9, heard);
       return vote && { ...vote, pendingText: textOf(version, NINE) };
     };
     bed.until(() => stored(bed).length > 0);
     assert.deepEqual(stored(bed), ['proposed 100000007']);
-    const other = new MemberBed(ON);
+    const other = new MemberFixture(ON);
     other.voter = (sid, heard) => {
       return sid === 1 ? { ...heard, config: textOf(version, NINE) } : null;
     };
@@ -147,7 +147,7 @@ describe('a member where we know it', () => {
 
   it('is still known after somebody has told us where it was before', () => {
     const moved = TWO.replace('3888', '3889');
-    const bed = new MemberBed({ ...ON, ensemble: configOf(0, moved, THREE) });
+    const bed = new MemberFixture({ ...ON, ensemble: configOf(0, moved, THREE) });
     callIn(bed, { config: textOf(makeZxid(1, 1), ...LINES) });
     callIn(bed, { config: textOf(makeZxid(1, 7), moved) });
     assert.deepEqual(stored(bed), ['committed 100000001', 'committed 100000007']);

@@ -35,7 +35,7 @@ import { PendingConfig } from './pending-config.ts';
 /** Names that do not resolve and members that are missing are tried again at least this often. */
 const POLL_MAX_MS = 2000;
 /** How long an election waits for the quorum port to open, which may need a DNS lookup. */
-const DOOR_MS_MAX = 200;
+const LISTEN_MS_MAX = 200;
 
 export class Campaign implements ElectionHost, MeshHost {
   readonly sid: number;
@@ -53,12 +53,12 @@ export class Campaign implements ElectionHost, MeshHost {
   readonly #heldVotes: HeldVotes;
   readonly #candidacy: Candidacy;
   /** A member reported data, or this server has since become leader; see `takeStranger`. */
-  #hasStrangerToJudge = false;
+  #hasStrangerToCheck = false;
   /** A decision not yet acted on. A role never starts inside a call from the election. */
   #decided: Vote | null = null;
   #lookingSinceMs = 0;
   /** The election starts once the quorum port has opened or failed to open. */
-  #isAwaitingDoor = false;
+  #isAwaitingListener = false;
   /** When this round began, the quorum port was open and the local data allowed leading. */
   #mayLead = true;
 
@@ -158,8 +158,8 @@ export class Campaign implements ElectionHost, MeshHost {
     this.#candidacy.onLooking();
     if (disk.damage === null && !state.agreement.isInDoubt) this.#readOnly.onLooking();
     this.#pending.onLooking();
-    this.#parts.door.open();
-    this.#isAwaitingDoor = true;
+    this.#parts.quorumListener.open();
+    this.#isAwaitingListener = true;
   }
 
   /** A member with a different history, while ours has no client writes; or SID_NONE. */
@@ -176,8 +176,8 @@ export class Campaign implements ElectionHost, MeshHost {
 
   /** On a leader: a member with data for which this server must step down, or SID_NONE. */
   takeStranger(): number {
-    if (!this.#hasStrangerToJudge || this.#parts.server.state.pendingCount > 0) return SID_NONE;
-    this.#hasStrangerToJudge = false;
+    if (!this.#hasStrangerToCheck || this.#parts.server.state.pendingCount > 0) return SID_NONE;
+    this.#hasStrangerToCheck = false;
     return this.#stranger;
   }
 
@@ -188,24 +188,24 @@ export class Campaign implements ElectionHost, MeshHost {
 
   tick(): void {
     this.mesh.tick();
-    this.#watchDoor();
+    this.#watchListener();
     this.#election.tick();
     this.#readOnly.tick();
     if (this.#election.looking) this.#candidacy.remind();
     if (this.#election.looking && this.#pending.isOver) {
       this.#pending.forget();
-      this.#beginAnew();
+      this.#startOver();
     }
   }
 
   /** A server that learners cannot reach must not be elected: they would wait for it in vain. */
-  #watchDoor(): void {
-    const { door } = this.#parts;
-    const isAwaited = this.#isAwaitingDoor && !door.isDecided;
-    if (isAwaited && this.nowMs() - this.#lookingSinceMs < DOOR_MS_MAX) return;
+  #watchListener(): void {
+    const { quorumListener } = this.#parts;
+    const isAwaited = this.#isAwaitingListener && !quorumListener.isDecided;
+    if (isAwaited && this.nowMs() - this.#lookingSinceMs < LISTEN_MS_MAX) return;
     const isReopened =
-      this.#election.looking && !this.#mayLead && door.isOpen && this.#candidacy.mayLead;
-    if (this.#isAwaitingDoor || isReopened) this.#beginAnew();
+      this.#election.looking && !this.#mayLead && quorumListener.isOpen && this.#candidacy.mayLead;
+    if (this.#isAwaitingListener || isReopened) this.#startOver();
   }
 
   /** A role has ended. No votes are sent until the disk is settled and `look` is called. */
@@ -219,7 +219,7 @@ export class Campaign implements ElectionHost, MeshHost {
   takeDecision(): Vote | null {
     const vote = this.#decided;
     if (vote === null) return null;
-    this.#hasStrangerToJudge = true;
+    this.#hasStrangerToCheck = true;
     this.#decided = null;
     this.#readOnly.end();
     if (vote.leader === this.sid) this.#pending.forget();
@@ -238,7 +238,7 @@ export class Campaign implements ElectionHost, MeshHost {
   }
 
   stop(): void {
-    this.#isAwaitingDoor = false;
+    this.#isAwaitingListener = false;
     this.#readOnly.end();
     this.#election.stop();
     this.mesh.stop();
@@ -291,9 +291,9 @@ export class Campaign implements ElectionHost, MeshHost {
   }
 
   #onData(): void {
-    this.#hasStrangerToJudge = true;
+    this.#hasStrangerToCheck = true;
     if (!this.#election.looking || this.isYielding) return;
-    if (this.#stranger !== SID_NONE) this.#beginAnew();
+    if (this.#stranger !== SID_NONE) this.#startOver();
   }
 
   #countable(heard: HeardVote): readonly HeardVote[] {
@@ -316,17 +316,17 @@ export class Campaign implements ElectionHost, MeshHost {
     const isCommitted = config !== null && reconfiguration.adopt(config, isOurs);
     const isLooking = state === ServerState.LOOKING;
     const isPending = isLooking && this.#pending.onTold(pendingText, notification, isOurs);
-    if (isCommitted || isPending) this.#beginAnew();
+    if (isCommitted || isPending) this.#startOver();
   }
 
-  #beginAnew(): void {
-    const { server, door } = this.#parts;
+  #startOver(): void {
+    const { server, quorumListener } = this.#parts;
     const { disk } = server;
     this.#decided = null;
-    this.#isAwaitingDoor = false;
+    this.#isAwaitingListener = false;
     // A configuration that was adopted in this election may have moved the port.
-    if (door.failure === null) door.open();
-    this.#mayLead = door.isOpen && this.#candidacy.mayLead;
+    if (quorumListener.failure === null) quorumListener.open();
+    this.#mayLead = quorumListener.isOpen && this.#candidacy.mayLead;
     const stranger = this.#stranger;
     this.isYielding = stranger !== SID_NONE;
     if (this.isYielding) {

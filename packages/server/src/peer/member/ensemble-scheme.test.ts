@@ -8,16 +8,16 @@ import { describe, it } from 'node:test';
 import { OpCode, utf8Encode } from '@zabra/protocol';
 import { NO_SCHEMES } from '../../ops/auth.ts';
 import { NO_AUTHENTICATION } from '../api/authentication-config.ts';
-import type { BedClient } from '../bed-client.test-kit.ts';
-import { ServerBed } from '../server-bed.test-kit.ts';
+import type { FixtureClient } from '../fixture-client.test-kit.ts';
+import { ServerFixture } from '../server-fixture.test-kit.ts';
 
-function bedOf(names: readonly string[] | null): ServerBed {
+function bedOf(names: readonly string[] | null): ServerFixture {
   const ensembleNames = names === null ? null : new Set(names);
   const schemes = { ...NO_SCHEMES, ensemble: true, ensembleNames };
-  return new ServerBed({ authentication: { ...NO_AUTHENTICATION, schemes } });
+  return new ServerFixture({ authentication: { ...NO_AUTHENTICATION, schemes } });
 }
 
-function ask(client: BedClient, xid: number, name: string | null): void {
+function ask(client: FixtureClient, xid: number, name: string | null): void {
   client.request(xid, OpCode.auth, (w) => {
     w.int(0);
     w.string('ensemble');
@@ -25,7 +25,7 @@ function ask(client: BedClient, xid: number, name: string | null): void {
   });
 }
 
-function counts({ server }: ServerBed): number[] {
+function counts({ server }: ServerFixture): number[] {
   const { ensembleAuthSuccessCount, ensembleAuthFailCount, ensembleAuthSkipCount } = server.stats;
   return [ensembleAuthSuccessCount, ensembleAuthFailCount, ensembleAuthSkipCount];
 }

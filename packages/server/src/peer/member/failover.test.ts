@@ -7,11 +7,11 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { makeZxid, PacketType } from '@zabra/protocol';
 import { finish, follow, hello, lead, memberWith } from '../ensemble-script.test-kit.ts';
-import { AGREE, ledBy2, MemberBed } from '../member-bed.test-kit.ts';
+import { AGREE, ledBy2, MemberFixture } from '../member-fixture.test-kit.ts';
 
 /** A member that has just lost the leader that it followed, and has no new one. */
-function orphan(): MemberBed {
-  const bed = new MemberBed();
+function orphan(): MemberFixture {
+  const bed = new MemberFixture();
   memberWith(2, bed);
   bed.voter = () => null;
   bed.hangUp(bed.link);
@@ -22,7 +22,7 @@ function orphan(): MemberBed {
 
 describe('the quorum port', () => {
   it('is open while the member looks or leads, and closed while it follows', () => {
-    const bed = new MemberBed();
+    const bed = new MemberFixture();
     bed.run();
     assert.ok(bed.ports.has('quorum:2888'));
     memberWith(2, bed);
@@ -103,7 +103,7 @@ describe('a client that connects while nobody leads', () => {
     late.greet({});
     bed.run();
     assert.equal(late.closed, 'cut');
-    const fresh = new MemberBed();
+    const fresh = new MemberFixture();
     fresh.voter = ledBy2(1);
     const first = fresh.connect();
     first.greet({});

@@ -19,7 +19,7 @@ export class MemberContext {
   readonly links: PeerLinks;
   readonly membership: Membership;
   readonly reconfiguration: Reconfiguration;
-  readonly door: QuorumListener;
+  readonly quorumListener: QuorumListener;
   readonly masters: LearnerMasters;
 
   constructor(server: ServerContext, clients: Clients, links: PeerLinks, ensemble: EnsembleConfig) {
@@ -29,7 +29,7 @@ export class MemberContext {
     this.links = links;
     this.membership = new Membership(sid, ensemble, proposedEnsemble);
     this.reconfiguration = new Reconfiguration(server, this.membership);
-    this.door = new QuorumListener(server, this.membership);
+    this.quorumListener = new QuorumListener(server, this.membership);
     const { observerMasterPort } = server.config;
     this.masters = new LearnerMasters(this.membership, observerMasterPort, server.prng);
   }

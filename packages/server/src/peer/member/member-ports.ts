@@ -31,7 +31,7 @@ export class MemberPorts implements ReconfigurationOwner {
   }
 
   onListening(kind: ListenKind, host: string, port: number): void {
-    if (kind === 'quorum') this.#parts.door.onListening(host, port);
+    if (kind === 'quorum') this.#parts.quorumListener.onListening(host, port);
     if (kind === 'election') this.#listening.add(placeKey({ host, port }));
   }
 
@@ -46,10 +46,10 @@ export class MemberPorts implements ReconfigurationOwner {
   }
 
   onMembersCommitted(from: EnsembleConfig): void {
-    const { membership, door } = this.#parts;
+    const { membership, quorumListener } = this.#parts;
     const { own, sid, committed } = membership;
     this.onMembersSeen();
-    if (!hasSameQuorumAddresses(sid, from, committed)) door.close();
+    if (!hasSameQuorumAddresses(sid, from, committed)) quorumListener.close();
     const { isSecureOnly } = this.#parts.server.config;
     if (own?.client && !isSecureOnly) this.#parts.clients.listener.move(own.client);
     if (own?.secureClient) this.#parts.clients.listener.tellOfSecure(own.secureClient);

@@ -5,7 +5,7 @@ import { describe, it } from 'node:test';
 import { JuteWriter, PacketType, packetName, writeQuorumPacket } from '@zabra/protocol';
 import type { Packet } from '../../zab/packet.ts';
 import { Ready } from '../api/ready.ts';
-import { configOf } from '../bed-config.test-kit.ts';
+import { configOf } from '../fixture-config.test-kit.ts';
 import { Strangers } from '../context/strangers.ts';
 import { type LinksOwner, type MeshLink, PeerLinks, type QuorumLink } from './peer-links.ts';
 

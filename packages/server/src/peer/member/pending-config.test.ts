@@ -20,7 +20,7 @@ import {
   textOf,
   z,
 } from '../ensemble-change.test-kit.ts';
-import { MemberBed } from '../member-bed.test-kit.ts';
+import { MemberFixture } from '../member-fixture.test-kit.ts';
 
 const { LOOKING, FOLLOWING } = ServerState;
 const COMMITTED = textOf(z(1, 0), ...LINES);
@@ -30,8 +30,8 @@ const ZERO = 'server.0=h0:2888:3888:participant';
 const PENDING = textOf(z(1, 1), ZERO, THREE);
 
 /** Server 3 of three, whose log is empty. */
-function lookingBed(changes: Partial<PeerConfig> = {}): MemberBed {
-  return new MemberBed({ ...ON, ensemble: configOf(z(1, 0), ...LINES), ...changes });
+function lookingBed(changes: Partial<PeerConfig> = {}): MemberFixture {
+  return new MemberFixture({ ...ON, ensemble: configOf(z(1, 0), ...LINES), ...changes });
 }
 
 /** The others hold the proposal, and want server 0 to lead. */
@@ -101,7 +101,7 @@ describe('a member that never heard of a proposed configuration', () => {
   });
 
   it('heeds no one who is not ahead of it, or does not look, and nothing that is old', () => {
-    const rows: readonly (readonly [string, MemberBed, Partial<Said>])[] = [
+    const rows: readonly (readonly [string, MemberFixture, Partial<Said>])[] = [
       ['as far as we are', lookingBed(), { zxid: 0, peerEpoch: 0, leader: 1 }],
       ['a follower', lookingBed(), { state: FOLLOWING, leader: 2 }],
       ['no text', lookingBed(), { pendingText: 'server.4' }],

@@ -24,7 +24,7 @@ import {
   z,
 } from '../ensemble-change.test-kit.ts';
 import { follow } from '../ensemble-script.test-kit.ts';
-import { AGREE, MemberBed } from '../member-bed.test-kit.ts';
+import { AGREE, MemberFixture } from '../member-fixture.test-kit.ts';
 
 const { PROPOSAL, COMMIT, COMMITANDACTIVATE, DIFF, NEWLEADER, UPTODATE } = PacketType;
 
@@ -93,7 +93,7 @@ describe('a follower to whom a configuration is proposed', () => {
 
 describe('a member that joins while a configuration is on its way', () => {
   it('acknowledges NEWLEADER when it cannot forget what it carries', () => {
-    const bed = new MemberBed(ON);
+    const bed = new MemberFixture(ON);
     const link = follow(bed, 1);
     link.heard();
     bed.isConfigStuck = true;
@@ -113,7 +113,7 @@ describe('a member that joins while a configuration is on its way', () => {
   });
 
   it('does not go by what an Apache leader has only proposed', () => {
-    const bed = new MemberBed(ON);
+    const bed = new MemberFixture(ON);
     const link = follow(bed, 1);
     const lines = [ONE, TWO, THREE, FOUR];
     link.say(DIFF, 0);
@@ -130,7 +130,7 @@ describe('a member that joins while a configuration is on its way', () => {
   });
 
   it('forgets what never was committed when the leader does not know of it', () => {
-    const bed = new MemberBed({ ...ON, proposedEnsemble: configOf(z(1, 3), ONE, THREE) });
+    const bed = new MemberFixture({ ...ON, proposedEnsemble: configOf(z(1, 3), ONE, THREE) });
     const link = follow(bed, 2);
     link.say(DIFF, 0);
     link.say(NEWLEADER, z(2, 0), utf8Encode(textOf(z(2, 0), ...LINES)));
@@ -143,14 +143,14 @@ describe('a member that joins while a configuration is on its way', () => {
 
   it('removes a proposal that was committed when the process ended', () => {
     const config = configOf(z(1, 3), ...LINES);
-    const bed = new MemberBed({ ...ON, ensemble: config, proposedEnsemble: config });
+    const bed = new MemberFixture({ ...ON, ensemble: config, proposedEnsemble: config });
     bed.run();
     assert.deepEqual(stored(bed), ['withdrawn 100000003']);
     assert.equal(bed.configs[0]?.isSettled, true);
   });
 
   it('leaves at UPTODATE when what it carries gives it another role', () => {
-    const bed = new MemberBed(ON);
+    const bed = new MemberFixture(ON);
     const link = follow(bed, 1);
     const observer = THREE.replace('participant', 'observer');
     link.say(DIFF, 0);
@@ -165,7 +165,7 @@ describe('a member that joins while a configuration is on its way', () => {
 
 describe('a member that looks for a leader', () => {
   it('counts by what others know to be committed, once it hears of it', () => {
-    const bed = new MemberBed(ON);
+    const bed = new MemberFixture(ON);
     const text = textOf(z(1, 4), ONE, TWO, THREE.replace('participant', 'observer'));
     bed.voter = (sid, heard) => (sid === 1 ? { ...heard, leader: 1, config: text } : null);
     bed.until(() => bed.peer.status().configVersion === z(1, 4));
@@ -192,7 +192,7 @@ describe('a member that looks for a leader', () => {
       [{ reconfigEnabled: false }, newer],
     ];
     for (const [changes, text] of rows) {
-      const bed = new MemberBed(changes);
+      const bed = new MemberFixture(changes);
       const before = bed.peer.status().configVersion;
       bed.voter = (_sid, heard) => ({ ...heard, config: text });
       bed.pass(1000);
@@ -214,7 +214,7 @@ describe('a member that looks for a leader', () => {
     assert.equal(bed.peer.status().role, 'looking', 'server 4 has not spoken');
     const asked = bed.configs.length;
     assert.deepEqual(stored(bed).slice(asked - 1), ['proposed 100000001']);
-    const copy = new MemberBed({ ...ON, proposedEnsemble: configOf(z(1, 7), THREE, FOUR) });
+    const copy = new MemberFixture({ ...ON, proposedEnsemble: configOf(z(1, 7), THREE, FOUR) });
     copy.voter = AGREE;
     copy.until(() => copy.peer.status().role === 'leader');
     assert.equal(stored(copy)[0], 'withdrawn 100000007', 'its log does not have that one');
@@ -226,7 +226,7 @@ describe('a member that looks for a leader', () => {
     link.say(PROPOSAL, z(1, 1), reconfig(z(1, 1), ...moved));
     bed.run();
     const ensemble = configOf(z(1, 0), ...LINES);
-    const restarted = new MemberBed({ ...ON, ensemble }, bed.disk.copy());
+    const restarted = new MemberFixture({ ...ON, ensemble }, bed.disk.copy());
     for (const host of ['h1', 'h2']) restarted.deserted.add(`${host}:3888`);
     restarted.voter = AGREE;
     restarted.until(() => restarted.peer.status().role === 'leader');
@@ -238,12 +238,12 @@ describe('a member that looks for a leader', () => {
     link.say(COMMIT, z(1, 1));
     bed.run();
     const stale = configOf(z(1, 0), ...LINES);
-    const restarted = new MemberBed({ ...ON, ensemble: stale }, bed.disk.copy());
+    const restarted = new MemberFixture({ ...ON, ensemble: stale }, bed.disk.copy());
     restarted.voter = AGREE;
     restarted.pass(3000);
     assert.equal(restarted.peer.status().role, 'looking');
     assert.deepEqual(stored(restarted), ['proposed 100000001']);
-    const moved = new MemberBed({ ...ON, ensemble: configOf(0, ...LINES) }, bed.disk.copy());
+    const moved = new MemberFixture({ ...ON, ensemble: configOf(0, ...LINES) }, bed.disk.copy());
     moved.voter = AGREE;
     moved.until(() => moved.peer.status().role === 'leader');
   });

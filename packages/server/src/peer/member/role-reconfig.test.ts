@@ -14,8 +14,8 @@ import {
   utf8Decode,
 } from '@zabra/protocol';
 import type { PeerConfig } from '../api/peer-config.ts';
-import type { BedClient } from '../bed-client.test-kit.ts';
-import type { BedLink } from '../bed-link.test-kit.ts';
+import type { FixtureClient } from '../fixture-client.test-kit.ts';
+import type { FixtureLink } from '../fixture-link.test-kit.ts';
 import {
   change,
   followerOf,
@@ -30,12 +30,12 @@ import {
   z,
 } from '../ensemble-change.test-kit.ts';
 import { forwardCreate, hello, joinLate, lead } from '../ensemble-script.test-kit.ts';
-import { ledBy2, MemberBed } from '../member-bed.test-kit.ts';
+import { ledBy2, MemberFixture } from '../member-fixture.test-kit.ts';
 
 const { PROPOSAL, COMMITANDACTIVATE, ACK } = PacketType;
 
 /** A client with a session, which takes the first transaction of the epoch. */
-function connected(bed: MemberBed, ...links: readonly BedLink[]): BedClient {
+function connected(bed: MemberFixture, ...links: readonly FixtureLink[]): FixtureClient {
   const client = bed.connect();
   client.greet({});
   bed.run();
@@ -45,7 +45,7 @@ function connected(bed: MemberBed, ...links: readonly BedLink[]): BedClient {
   return client;
 }
 
-function request(client: BedClient, joining: string | null, leaving: string | null): void {
+function request(client: FixtureClient, joining: string | null, leaving: string | null): void {
   client.request(1, OpCode.reconfig, (w) => {
     w.string(joining);
     w.string(leaving);
@@ -154,8 +154,8 @@ describe('a change of ports', () => {
 
 describe('a leader that is asked to change the ensemble', () => {
   /** Server 3 leads epoch 1, with server 1 behind it. */
-  function leader(changes: Partial<PeerConfig> = {}): [MemberBed, BedLink] {
-    const bed = new MemberBed({ ...ON, ...changes });
+  function leader(changes: Partial<PeerConfig> = {}): [MemberFixture, FixtureLink] {
+    const bed = new MemberFixture({ ...ON, ...changes });
     const link = lead(bed, 0, 0);
     link.heard();
     return [bed, link];

@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { parseEnsembleText } from '../../zab/ensemble-text.ts';
-import { AGREE, MemberBed, THREE_TEXT } from '../member-bed.test-kit.ts';
+import { AGREE, MemberFixture, THREE_TEXT } from '../member-fixture.test-kit.ts';
 
 const TWO_ADDRESSES = THREE_TEXT.replace(
   'server.3=h3:2888:3888:participant',
@@ -15,10 +15,10 @@ const TWO_ADDRESSES = THREE_TEXT.replace(
 /** Until an election address is given up. */
 const TRIES_MS = 4000;
 
-function memberOfTwoAddresses(): MemberBed {
+function memberOfTwoAddresses(): MemberFixture {
   const { config, error } = parseEnsembleText(TWO_ADDRESSES);
   assert.equal(error, null);
-  return new MemberBed({ ensemble: config });
+  return new MemberFixture({ ensemble: config });
 }
 
 describe('a member with two addresses', () => {

@@ -44,7 +44,7 @@ export abstract class TicketExchange implements AuthExchange {
 
   onAnswer(answer: Judged): Verdict {
     this.#isAsking = false;
-    return this.onJudged(answer);
+    return this.onVerdict(answer);
   }
 
   protected ask(token: Uint8Array): 'more' {
@@ -56,7 +56,7 @@ export abstract class TicketExchange implements AuthExchange {
   /** The peer sent something other than SASL. */
   protected abstract onOther(): Verdict;
   protected abstract onPacket(status: number, token: Uint8Array): Verdict;
-  protected abstract onJudged(answer: Judged): Verdict;
+  protected abstract onVerdict(answer: Judged): Verdict;
 }
 
 /** The exchange on an incoming connection. */
@@ -80,7 +80,7 @@ export class AcceptedTicket extends TicketExchange {
     return status === ERROR ? { refusal: 'it aborted SASL' } : this.ask(token);
   }
 
-  protected override onJudged({ token, userName, failure }: Judged): Verdict {
+  protected override onVerdict({ token, userName, failure }: Judged): Verdict {
     if (failure !== null) return this.#refuse(failure);
     if (userName === null) {
       this.say(IN_PROGRESS, token ?? NO_TOKEN);
@@ -120,7 +120,7 @@ export class DialedTicket extends TicketExchange {
     };
   }
 
-  protected override onJudged({ token, userName, failure }: Judged): Verdict {
+  protected override onVerdict({ token, userName, failure }: Judged): Verdict {
     if (failure !== null) return { refusal: failure };
     this.#isDone = userName !== null;
     this.say(IN_PROGRESS, token ?? NO_TOKEN);

@@ -17,11 +17,11 @@ import {
   memberWith,
   written,
 } from '../ensemble-script.test-kit.ts';
-import { AGREE, ledBy2, MemberBed } from '../member-bed.test-kit.ts';
+import { AGREE, ledBy2, MemberFixture } from '../member-fixture.test-kit.ts';
 
 describe('a server without history and without leave to begin one', () => {
   it('looks, does not vote, and takes the history of whoever leads', () => {
-    const bed = new MemberBed({ dbAutocreate: false });
+    const bed = new MemberFixture({ dbAutocreate: false });
     bed.voter = AGREE;
     bed.pass(2000);
     assert.equal(bed.peer.status().role, 'looking');
@@ -36,7 +36,7 @@ describe('a server without history and without leave to begin one', () => {
   });
 
   it('is given a snapshot when it comes to us', () => {
-    const bed = new MemberBed();
+    const bed = new MemberFixture();
     memberWith(2, bed);
     bed.hangUp(bed.link);
     const link = lead(bed, makeZxid(1, 2), 1);
@@ -55,7 +55,7 @@ describe('a server without history and without leave to begin one', () => {
 
 describe('a leader that throws us out', () => {
   it('is not asked again without pause, and followed as soon as it lets us', () => {
-    const bed = new MemberBed();
+    const bed = new MemberFixture();
     bed.voter = ledBy2(1);
     const hangUp = (): void => {
       for (const link of bed.quorum) if (link.closed === '' && !link.isDialed) bed.hangUp(link);
@@ -81,7 +81,7 @@ describe('a leader that throws us out', () => {
 
 describe('a follower speaks', () => {
   it('of an epoch, a history and a proposal only when they are on its disk', () => {
-    const bed = new MemberBed();
+    const bed = new MemberFixture();
     bed.run();
     bed.disk.isSnapStuck = true;
     const link = follow(bed, 1);
@@ -114,7 +114,7 @@ describe('a follower speaks', () => {
 
 describe('SNAP', () => {
   it('may take longer than initLimit while its bytes keep coming', () => {
-    const bed = new MemberBed();
+    const bed = new MemberFixture();
     const link = follow(bed, 1);
     const history = new History(1);
     for (let index = 0; index < 100; index++) history.create(`/${index}`);
@@ -130,7 +130,7 @@ describe('SNAP', () => {
   });
 
   it('that never ends costs its leader after initLimit', () => {
-    const bed = new MemberBed();
+    const bed = new MemberFixture();
     const link = follow(bed, 1);
     link.say(PacketType.SNAP, makeZxid(1, 5));
     bed.voter = () => null;
@@ -140,7 +140,7 @@ describe('SNAP', () => {
   });
 
   it('that breaks off leaves the state as it was', () => {
-    const bed = new MemberBed();
+    const bed = new MemberFixture();
     memberWith(3, bed);
     bed.hangUp(bed.link);
     const link = follow(bed, 2);
@@ -156,7 +156,7 @@ describe('SNAP', () => {
 
   it('whose leader is gone while it is stored leaves memory as the disk is (S3)', () => {
     for (const isStuckToTheEnd of [true, false]) {
-      const bed = new MemberBed();
+      const bed = new MemberFixture();
       memberWith(3, bed);
       bed.hangUp(bed.link);
       const link = follow(bed, 2);
@@ -179,7 +179,7 @@ describe('SNAP', () => {
 
 describe('a history that was stored and never became that of an epoch', () => {
   it('votes with the epoch that it reaches into, as after a restart', () => {
-    const bed = new MemberBed();
+    const bed = new MemberFixture();
     const link = follow(bed, 2);
     const history = new History(1);
     history.create('/a');
@@ -195,7 +195,7 @@ describe('a history that was stored and never became that of an epoch', () => {
 describe('a DIFF with a hole', () => {
   it('makes room for a snapshot, even while what came of it is on its way to the disk', () => {
     for (const isGone of [false, true]) {
-      const bed = new MemberBed();
+      const bed = new MemberFixture();
       const first = follow(bed, 1);
       const history = new History(1);
       bed.disk.isLogStuck = true;
@@ -223,7 +223,7 @@ describe('a DIFF with a hole', () => {
 
 describe('TRUNC', () => {
   it('cuts disk, state and committed log alike', () => {
-    const bed = new MemberBed();
+    const bed = new MemberFixture();
     const history = memberWith(2, bed);
     bed.link.say(PacketType.PROPOSAL, makeZxid(1, 3), history.create('/2'));
     bed.run();
@@ -246,7 +246,7 @@ describe('TRUNC', () => {
 
   it('whose leader is gone while the log is cut ends on the disk first', () => {
     for (const stuck of ['isSnapStuck', 'isLogStuck'] as const) {
-      const bed = new MemberBed();
+      const bed = new MemberFixture();
       const history = memberWith(2, bed);
       bed.link.say(PacketType.PROPOSAL, makeZxid(1, 3), history.create('/2'));
       bed.run();
@@ -264,7 +264,7 @@ describe('TRUNC', () => {
   });
 
   it('of what was committed asks for a snapshot, and the files of our history stay', () => {
-    const bed = new MemberBed();
+    const bed = new MemberFixture();
     memberWith(3, bed);
     bed.hangUp(bed.link);
     follow(bed, 2).say(PacketType.TRUNC, makeZxid(1, 2));
@@ -284,7 +284,7 @@ describe('TRUNC', () => {
   });
 
   it('to a point that is not ours asks for a snapshot, and changes nothing', () => {
-    const bed = new MemberBed();
+    const bed = new MemberFixture();
     memberWith(3, bed);
     bed.hangUp(bed.link);
     const link = follow(bed, 2);
@@ -297,7 +297,7 @@ describe('TRUNC', () => {
 
 describe('a leader', () => {
   it('votes for what it logged and nobody committed (S1)', () => {
-    const bed = new MemberBed();
+    const bed = new MemberFixture();
     memberWith(2, bed);
     bed.hangUp(bed.link);
     const link = lead(bed, makeZxid(1, 2), 1);
@@ -312,7 +312,7 @@ describe('a leader', () => {
   });
 
   it('commits by the word of others, and counts its own only when its log is synced', () => {
-    const bed = new MemberBed();
+    const bed = new MemberFixture();
     const link = lead(bed, 0, 0);
     link.heard();
     bed.disk.isLogStuck = true;
@@ -330,7 +330,7 @@ describe('a leader', () => {
 
 describe('a configuration', () => {
   it('is what the znode of it says', () => {
-    const bed = new MemberBed();
+    const bed = new MemberFixture();
     const link = lead(bed, 0, 0);
     const newLeader = link.packets().find(({ type }) => type === PacketType.NEWLEADER);
     const text = newLeader?.data ?? new Uint8Array(0);

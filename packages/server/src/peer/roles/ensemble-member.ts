@@ -29,7 +29,7 @@ import {
   PeerLinks,
   type QuorumLink,
 } from '../member/peer-links.ts';
-import { RolePatience } from '../member/role-patience.ts';
+import { RoleBackoff } from '../member/role-backoff.ts';
 import { announceLongTurn } from './long-turn.ts';
 
 /** How long clients are kept during a leadership transfer before an election is needed. */
@@ -47,7 +47,7 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
   readonly ports: MemberPorts;
   readonly #server: ServerContext;
   readonly #parts: MemberContext;
-  readonly #patience = new RolePatience();
+  readonly #backoff = new RoleBackoff();
   #role: Leading | Learning | null = null;
   /** The token of the pending `settle`; 0 unless a role is being left. */
   #settleToken = 0;
@@ -137,7 +137,7 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
   onLearner(link: QuorumLink): void {
     if (link.kind === 'observerMaster') admitObserver(this.learning?.observers, link);
     else if (this.#role instanceof Leading) this.#role.leader.onLearnerConnected(link);
-    else this.#parts.door.onLinkOpen(link);
+    else this.#parts.quorumListener.onLinkOpen(link);
   }
 
   /** From LinkAuthenticatorOwner. */
@@ -152,7 +152,7 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
       this.campaign.mesh.onLinkClosed(link as MeshLink, reason);
       return;
     }
-    this.#parts.door.onLinkClosed(link as QuorumLink);
+    this.#parts.quorumListener.onLinkClosed(link as QuorumLink);
     if (this.#role instanceof Leading) this.#role.leader.onLearnerClosed(link as QuorumLink);
     else this.#role?.onLinkClosed(link as QuorumLink, reason);
   }
@@ -202,10 +202,10 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
 
   /** Once the whole quorum port is lost nobody could join us any more (scenario S17). */
   onQuorumListenFailed(host: string, port: number, reason: string): void {
-    const { door } = this.#parts;
-    door.onListenFailed(host, port, reason);
-    const isLost = door.failure !== null && this.#role instanceof Leading;
-    if (isLost) this.#leave(`the quorum port is not available: ${door.failure}`);
+    const { quorumListener } = this.#parts;
+    quorumListener.onListenFailed(host, port, reason);
+    const isLost = quorumListener.failure !== null && this.#role instanceof Leading;
+    if (isLost) this.#leave(`the quorum port is not available: ${quorumListener.failure}`);
   }
 
   /** A configuration store has completed. Returns the reason for a fatal error, or null. */
@@ -221,7 +221,7 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
     }
     this.gate.tick();
     // While the disk settles, this server may be the leader that a reconfiguration named.
-    if (this.phase === 'election') this.#parts.door.tick();
+    if (this.phase === 'election') this.#parts.quorumListener.tick();
     this.campaign.tick();
     const vote = this.campaign.takeDecision();
     if (vote !== null && !this.#stopping) this.#takeUp(vote);
@@ -281,7 +281,7 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
     this.#stopping = true;
     if (this.#role !== null) this.#leave('this server is stopping');
     this.campaign.stop();
-    this.#parts.door.close();
+    this.#parts.quorumListener.close();
   }
 
   #look(): void {
@@ -297,19 +297,19 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
       this.#takeUp(this.campaign.appoint(appointment.leaderSid, appointment.zxid));
       return;
     }
-    const { delayMs } = this.#patience;
+    const { delayMs } = this.#backoff;
     if (delayMs === 0) this.#look();
     else this.#lookAtMs = this.#server.nowMs() + delayMs;
   }
 
   #takeUp(vote: Vote): void {
-    this.#patience.onBegun(this.#server.nowMs());
+    this.#backoff.onBegun(this.#server.nowMs());
     const onLeft = (reason: string): void => this.#leave(reason);
     if (vote.state === ServerState.LEADING) {
       this.#lead(onLeft);
       return;
     }
-    this.#parts.door.close();
+    this.#parts.quorumListener.close();
     const what = this.#parts.isObserver ? 'OBSERVING' : 'FOLLOWING';
     this.#server.log('info', 'QuorumPeer', `${what} ${vote.leader}`);
     this.#tellElection(what);
@@ -323,14 +323,14 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
     this.#tellElection('LEADING');
     const role = new Leading(this.#parts, this.campaign, onLeft);
     this.#role = role;
-    const { failure } = this.#parts.door;
+    const { failure } = this.#parts.quorumListener;
     if (failure !== null) {
       this.#leave(`the quorum port is not available: ${failure}`);
       return;
     }
-    this.#parts.door.open();
+    this.#parts.quorumListener.open();
     role.leader.start();
-    this.#parts.door.admit(role.leader);
+    this.#parts.quorumListener.admit(role.leader);
   }
 
   #tellElection(what: string): void {
@@ -347,7 +347,7 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
     this.#unapplied = [...role.unapplied()];
     const hasServed = role.order !== null;
     this.campaign.silence(hasServed);
-    this.#patience.onOver(hasServed, now);
+    this.#backoff.onOver(hasServed, now);
     const isHandedOver = this.#parts.clients.kept.takeEnd();
     this.#server.log(
       isHandedOver ? 'info' : 'warn',
@@ -371,7 +371,7 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
     // A client whose reconfiguration ends this role must still get its reply.
     const isGraceful = appointment !== null || this.#isGoing || this.#stopping;
     if (!isHandedOver) this.#parts.clients.closeAll(reason, isGraceful);
-    if (appointment?.leaderSid === this.sid) this.#parts.door.open();
+    if (appointment?.leaderSid === this.sid) this.#parts.quorumListener.open();
     if (hasServed && !this.#stopping) this.#parts.clients.awaitRole(now + CONNECT_WAIT_MS);
     this.#server.state.discardPending();
     if (this.#server.isLoading) {

@@ -5,19 +5,19 @@ import { describe, it } from 'node:test';
 import { JuteReader, PacketType } from '@zabra/protocol';
 import { LONG_TURN_WORK } from '../../ops/bulk-work.ts';
 import { ANNOUNCEMENT_MS } from '../../zab/member-pace.ts';
-import { configOf } from '../bed-config.test-kit.ts';
-import type { BedLink } from '../bed-link.test-kit.ts';
-import { FollowerBed } from '../follower-bed.test-kit.ts';
+import { configOf } from '../fixture-config.test-kit.ts';
+import type { FixtureLink } from '../fixture-link.test-kit.ts';
+import { FollowerFixture } from '../follower-fixture.test-kit.ts';
 
 const FLOOR_OF_ZERO = new Uint8Array(4);
 
-function floors(link: BedLink): number[] {
+function floors(link: FixtureLink): number[] {
   const pings = link.packets().filter(({ type }) => type === PacketType.PING);
   return pings.map(({ data }) => new JuteReader().reset(data ?? new Uint8Array(0), 0, 4).int());
 }
 
 /** The floors that leave before the work begins. */
-function announced({ bed, link }: FollowerBed): number[] {
+function announced({ bed, link }: FollowerFixture): number[] {
   bed.peer.ready.flushLinks = () => link.takeOutput();
   bed.peer.state.database.bulk.beforeChanges(LONG_TURN_WORK);
   return floors(link);
@@ -25,7 +25,7 @@ function announced({ bed, link }: FollowerBed): number[] {
 
 describe('a follower before a long turn', () => {
   it('announces syncLimit at once, and returns to fast detection afterwards', () => {
-    const follower = new FollowerBed({ failureDetectionMs: 1500 });
+    const follower = new FollowerFixture({ failureDetectionMs: 1500 });
     const { bed, link } = follower;
     const { syncLimitTicks, tickTimeMs } = configOf({});
     const ping = (): number[] => {
@@ -45,7 +45,7 @@ describe('a follower before a long turn', () => {
   });
 
   it("sends nothing to Apache's leader", () => {
-    const follower = new FollowerBed({ failureDetectionMs: 1500 });
+    const follower = new FollowerFixture({ failureDetectionMs: 1500 });
     follower.touches();
     assert.deepEqual(announced(follower), []);
   });

@@ -3,21 +3,21 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { AssertionError, OpCode, utf8Encode } from '@zabra/protocol';
-import { createBody, pathVersionBody, pathWatchBody } from '../../ops/state-bed.test-kit.ts';
-import { ReportBed } from '../report-bed.test-kit.ts';
+import { createBody, pathVersionBody, pathWatchBody } from '../../ops/state-fixture.test-kit.ts';
+import { ReportFixture } from '../report-fixture.test-kit.ts';
 import { answerOf, viewOf } from './word-view.test-kit.ts';
 
 const EPHEMERAL = 1;
 const MEGABYTE = 1_000_000;
 const FAILED = "failed; see the server's log.\n";
 
-function namespacesOf(bed: ReportBed, metric: string): (string | null)[] {
+function namespacesOf(bed: ReportFixture, metric: string): (string | null)[] {
   return bed.view.metrics().flatMap(({ name, key }) => (name === metric ? [key] : []));
 }
 
 describe('namespaces in metrics', () => {
   it('are not created by reads of missing paths, however long or odd', () => {
-    const bed = new ReportBed();
+    const bed = new ReportFixture();
     const client = bed.client();
     const paths = ['/x\nzk_made_up\t1\n', `/${'n'.repeat(MEGABYTE)}`, '/missing'];
     for (const path of paths) {
@@ -31,7 +31,7 @@ describe('namespaces in metrics', () => {
   });
 
   it('are whole up to 128 characters, and truncated beyond', () => {
-    const bed = new ReportBed();
+    const bed = new ReportFixture();
     const client = bed.client();
     for (const name of ['日'.repeat(128), '本'.repeat(129), 'n'.repeat(MEGABYTE)]) {
       assert.equal(bed.ask(client, OpCode.create, createBody(`/${name}`)), 'OK');
@@ -44,14 +44,14 @@ describe('namespaces in metrics', () => {
   });
 
   it('do not collide in mntr when one looks like the encoding of another', () => {
-    const bed = new ReportBed();
+    const bed = new ReportFixture();
     for (const path of ['/a b', '/a%20b']) bed.ask(bed.client(), OpCode.create, createBody(path));
     const keys = bed.word('mntr').match(/^\S+/gm) ?? [];
     assert.equal(new Set(keys).size, keys.length);
   });
 
   it('forge no value for a reader that splits mntr at white space', () => {
-    const bed = new ReportBed();
+    const bed = new ReportFixture();
     bed.ask(bed.client(), OpCode.create, createBody('/latency 999\u2028x'));
     const lines = bed.word('mntr').split('\n');
     assert.equal(lines.filter((line) => line.split(/\s/)[0] === 'zk_avg_latency').length, 1);
@@ -61,7 +61,7 @@ describe('namespaces in metrics', () => {
   });
 
   it('are 1000 at most, and those that were deleted make room for new ones', () => {
-    const bed = new ReportBed();
+    const bed = new ReportFixture();
     const client = bed.client();
     bed.ask(client, OpCode.create, createBody('/old'));
     for (let index = 0; index < 1100; index++) {
@@ -77,7 +77,7 @@ describe('namespaces in metrics', () => {
   });
 
   it('make room for one that is used continuously', () => {
-    const bed = new ReportBed();
+    const bed = new ReportFixture();
     const client = bed.client();
     const paths = Array.from({ length: 1001 }, (_, index) => `/old-${index}`);
     for (const path of paths) bed.ask(client, OpCode.create, createBody(path));
@@ -90,7 +90,7 @@ describe('namespaces in metrics', () => {
 
 describe('paths in reports', () => {
   it('forge no line in wchc and wchp, and are exact in JSON', () => {
-    const bed = new ReportBed();
+    const bed = new ReportFixture();
     const client = bed.client();
     const path = '/a\n\t0xbad\r\n\x1b[2J\x9b';
     bed.ask(client, OpCode.addWatch, pathVersionBody(path, 0));
@@ -105,7 +105,7 @@ describe('paths in reports', () => {
   });
 
   it('are whole up to 16384 characters, and truncated beyond', () => {
-    const bed = new ReportBed();
+    const bed = new ReportFixture();
     const client = bed.client();
     const [whole, long] = [`/${'日'.repeat(16_383)}`, `/${'本'.repeat(300_000)}`];
     for (const path of [whole, long]) {
@@ -126,7 +126,7 @@ describe('paths in reports', () => {
   });
 
   it('CVE-2017-5637: wchp and wchc share a bounded amount of work per turn', () => {
-    const bed = new ReportBed();
+    const bed = new ReportFixture();
     const paths = Array.from({ length: 3000 }, (_, index) => `/w/${index}`);
     bed.ask(bed.client(), OpCode.setWatches, (w) => {
       w.long(0, 0);
@@ -150,8 +150,8 @@ describe('paths in reports', () => {
 });
 
 describe('a report that throws', () => {
-  function brokenBed(error: Error): ReportBed {
-    const bed = new ReportBed();
+  function brokenBed(error: Error): ReportFixture {
+    const bed = new ReportFixture();
     const fail = (): never => {
       throw error;
     };
@@ -161,7 +161,7 @@ describe('a report that throws', () => {
     return bed;
   }
 
-  const errorsOf = ({ events }: ReportBed): string[] =>
+  const errorsOf = ({ events }: ReportFixture): string[] =>
     events.flatMap(({ level, message }) => (level === 'error' ? [message] : []));
 
   // The first fails at once, the others while they are written.
@@ -186,7 +186,7 @@ describe('a report that throws', () => {
   }
 
   it('is not mistaken for a report when the word changes the leadership', () => {
-    const bed = new ReportBed({ fourLetterWords: new Set(['ydld']) });
+    const bed = new ReportFixture({ fourLetterWords: new Set(['ydld']) });
     bed.view.yieldLead = () => assert.fail('half done');
     assert.throws(() => bed.word('ydld'), /half done/);
   });

@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { int64Decimal } from '@zabra/protocol';
 import { DigestLog } from '../../ops/digest-log.ts';
-import { ServerBed } from '../server-bed.test-kit.ts';
+import { ServerFixture } from '../server-fixture.test-kit.ts';
 import { javaDouble } from './four-letter-words.ts';
 import {
   answerOf,
@@ -171,7 +171,7 @@ describe('the mask of traces', () => {
   });
 
   it('comes behind its word on the connection', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const client = bed.connect();
     client.sendRaw(Buffer.from('stm'));
     bed.run();
@@ -203,7 +203,7 @@ describe('hash', () => {
   });
 
   it('is of the tree of the server', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const client = bed.client();
     for (let xid = 1; xid < 128; xid++) client.create(xid, `/n${xid}`);
     bed.run();
@@ -233,7 +233,7 @@ describe('javaDouble', () => {
 
 describe('a word on a connection', () => {
   it('is answered without a header, then closed; what follows it is ignored', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     for (const tail of ['', '\n', '\r\n', 'stat', 'x'.repeat(5000)]) {
       const client = bed.connect();
       client.sendRaw(Buffer.from(`ruok${tail}`));
@@ -244,7 +244,7 @@ describe('a word on a connection', () => {
   });
 
   it('may come in pieces', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const client = bed.connect();
     for (const letter of 'ruok') {
       client.sendRaw(Buffer.from(letter));
@@ -254,7 +254,7 @@ describe('a word on a connection', () => {
   });
 
   it('that does not exist closes without a word', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const client = bed.connect();
     client.sendRaw(Buffer.from('what'));
     bed.run();
@@ -264,7 +264,7 @@ describe('a word on a connection', () => {
   });
 
   it('is no word once the connection has a session', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const client = bed.client();
     client.sendRaw(Buffer.from('ruok'));
     bed.run();
@@ -273,7 +273,7 @@ describe('a word on a connection', () => {
   });
 
   it('shows the connection itself', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     bed.client();
     const client = bed.connect('10.0.0.9', 999);
     client.sendRaw(Buffer.from('stat'));
@@ -285,7 +285,7 @@ describe('a word on a connection', () => {
   });
 
   it('is answered while nobody is served', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     bed.endRole();
     for (const [word, text] of [
       ['ruok', 'imok'],

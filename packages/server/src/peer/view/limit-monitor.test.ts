@@ -3,13 +3,13 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { CreateMode, OpCode, utf8Encode } from '@zabra/protocol';
-import { createBody, pathVersionBody } from '../../ops/state-bed.test-kit.ts';
+import { createBody, pathVersionBody } from '../../ops/state-fixture.test-kit.ts';
 import type { PeerConfig } from '../api/peer-config.ts';
-import { ReportBed } from '../report-bed.test-kit.ts';
+import { ReportFixture } from '../report-fixture.test-kit.ts';
 
 const HOUR_MS = 3_600_000;
 
-class LimitBed extends ReportBed {
+class LimitBed extends ReportFixture {
   #client = this.client();
 
   constructor(changes: Partial<PeerConfig> = {}) {
@@ -24,7 +24,7 @@ class LimitBed extends ReportBed {
     return this.#client.replies().filter(({ err }) => err === 'OK').length;
   }
 
-  write(opcode: number, body: Parameters<ReportBed['ask']>[2]): string {
+  write(opcode: number, body: Parameters<ReportFixture['ask']>[2]): string {
     return this.ask(this.#client, opcode, body);
   }
 

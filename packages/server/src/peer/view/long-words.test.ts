@@ -13,7 +13,7 @@ import { WatchMode } from '../../tree/watch-mode.ts';
 import { WatchTable } from '../../tree/watch-table.ts';
 import { AnswerStats } from '../clients/answer-stats.ts';
 import type { LongWordView } from './long-words.ts';
-import { ServerBed } from '../server-bed.test-kit.ts';
+import { ServerFixture } from '../server-fixture.test-kit.ts';
 import { SessionTracker } from '../clients/session-tracker.ts';
 import { answerOf, connectionOf, golden, listsOf, viewOf } from './word-view.test-kit.ts';
 
@@ -167,7 +167,7 @@ describe('long words of real servers', () => {
 });
 
 /** All that a connection gets for a word. */
-function ask(bed: ServerBed, word: string): string {
+function ask(bed: ServerFixture, word: string): string {
   const asker = bed.connect();
   asker.sendRaw(Buffer.from(word));
   bed.run();
@@ -177,7 +177,7 @@ function ask(bed: ServerBed, word: string): string {
 
 describe('long words of a server', () => {
   it('cons tells of the answers, crst begins anew', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const client = bed.client(20_000);
     client.create(1, '/a');
     bed.run();
@@ -198,7 +198,7 @@ describe('long words of a server', () => {
   });
 
   it('cons of a new session, and of one that came back', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const client = bed.connect();
     const session = client.handshake({ timeoutMs: 10_000 });
     assert.match(ask(bed, 'cons'), /lop=SESS,est=\d+,to=10000,lcxid=0x0,lzxid=0x1,/);
@@ -208,7 +208,7 @@ describe('long words of a server', () => {
   });
 
   it('dump names session, ephemerals and connections', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const client = bed.client();
     client.create(1, '/e', null, 1);
     bed.run();
@@ -220,14 +220,14 @@ describe('long words of a server', () => {
   });
 
   it('dump leaves out who has had its last word and has not hung up', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     bed.connect().connection.closeAfterFlush = true;
     assert.equal(bed.clients.connectionCount, 1);
     assert.match(ask(bed, 'dump'), /Connections Sets \(1\)\/\(1\):\n1 expire at /);
   });
 
   it('wchs counts the data table alone', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const client = bed.client();
     client.getData(1, '/', true);
     client.request(2, OpCode.getChildren, (w) => {
@@ -250,7 +250,7 @@ describe('a long answer', () => {
   const pathOf = (index: number) => `/watched/${String(index).padStart(30, '0')}`;
 
   it('is made turn by turn, as the network takes it, while others are served', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const client = bed.client(1_000_000);
     const { watches } = bed.server.state.database;
     const { id } = client.connection;
@@ -285,7 +285,7 @@ describe('a long answer', () => {
   });
 
   it('takes no more than some thousand steps of a turn', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const { watches } = bed.server.state.database;
     for (let index = 0; index < COUNT; index++) watches.add(pathOf(index), 1, WatchMode.DATA);
     const asker = bed.connect();
@@ -296,7 +296,7 @@ describe('a long answer', () => {
   });
 
   it('ends with its asker', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     const { watches } = bed.server.state.database;
     for (let index = 0; index < COUNT; index++) watches.add(pathOf(index), 1, WatchMode.DATA);
     const asker = bed.connect();

@@ -4,13 +4,13 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { makeZxid, OpCode, PacketType } from '@zabra/protocol';
 import { forward, forwardCreate, joinLate, lead, memberWith } from '../ensemble-script.test-kit.ts';
-import { MemberBed } from '../member-bed.test-kit.ts';
-import { ServerBed } from '../server-bed.test-kit.ts';
+import { MemberFixture } from '../member-fixture.test-kit.ts';
+import { ServerFixture } from '../server-fixture.test-kit.ts';
 
 /** As Prometheus wants them; the prefix `zk_` of `mntr` is not part of a name. */
 const NAME = /^[a-z][a-z0-9_]*$/;
 
-function mntr(bed: ServerBed): string[][] {
+function mntr(bed: ServerFixture): string[][] {
   const client = bed.connect();
   client.sendRaw(Buffer.from('mntr'));
   bed.run();
@@ -24,7 +24,7 @@ function mntr(bed: ServerBed): string[][] {
 
 describe('the table of metrics', () => {
   it('has each name once, with a help text and a value', () => {
-    const bed = new MemberBed();
+    const bed = new MemberFixture();
     lead(bed, 0, 0);
     const rows = bed.peer.metrics();
     assert.ok(rows.length > 40, `only ${rows.length} metrics`);
@@ -39,7 +39,7 @@ describe('the table of metrics', () => {
   });
 
   it('has the size of paths and data that Apache has for a new tree', () => {
-    const rows = new ServerBed().view.metrics();
+    const rows = new ServerFixture().view.metrics();
     const paths = '/ /zookeeper /zookeeper/quota /zookeeper/config'.replaceAll(' ', '');
     assert.equal(rows.find(({ name }) => name === 'approximate_data_size')?.value, paths.length);
   });
@@ -47,8 +47,8 @@ describe('the table of metrics', () => {
   it('shows what only a leader or a member has to those alone', () => {
     const names = (rows: readonly { readonly name: string }[]): Set<string> =>
       new Set(rows.map(({ name }) => name));
-    const alone = names(new ServerBed().view.metrics());
-    const member = new MemberBed();
+    const alone = names(new ServerFixture().view.metrics());
+    const member = new MemberFixture();
     member.run();
     const looking = names(member.peer.metrics());
     lead(member, 0, 0);
@@ -62,22 +62,22 @@ describe('the table of metrics', () => {
   });
 
   it('counts how learners are brought up to date, and what a learner receives', () => {
-    const value = (bed: MemberBed, name: string): number | undefined =>
+    const value = (bed: MemberFixture, name: string): number | undefined =>
       bed.peer.metrics().find((row) => row.name === name)?.value;
-    const leader = new MemberBed();
+    const leader = new MemberFixture();
     lead(leader, 0, 0);
     joinLate(leader, 2);
     assert.equal(value(leader, 'diff_count'), 1);
     assert.equal(value(leader, 'snap_count'), 1);
     assert.equal(value(leader, 'snapshottime'), 1, 'the first snapshot, of nothing');
-    const learner = new MemberBed();
+    const learner = new MemberFixture();
     memberWith(5, learner);
     assert.equal(value(learner, 'learner_proposal_received_count'), 5);
     assert.equal(value(learner, 'learner_commit_received_count'), 5);
   });
 
   it('tells voters, observers and strangers apart, and counts syncs that wait', () => {
-    const bed = new MemberBed();
+    const bed = new MemberFixture();
     const link = lead(bed, 0, 0);
     joinLate(bed, 2);
     joinLate(bed, 77);
@@ -99,7 +99,7 @@ describe('the table of metrics', () => {
   });
 
   it('is what mntr prints, each key once', () => {
-    const bed = new ServerBed();
+    const bed = new ServerFixture();
     bed.client().create(1, '/a');
     bed.run();
     const lines = mntr(bed);

@@ -20,7 +20,7 @@ import {
 } from './metric-spec.ts';
 import { LIMIT_METRICS } from './limit-metrics.ts';
 import { PIPELINE_METRICS } from './pipeline-metrics.ts';
-import { ROOM_METRICS } from './room-metrics.ts';
+import { HEADROOM_METRICS } from './headroom-metrics.ts';
 
 export interface MetricRow {
   readonly name: string;
@@ -243,7 +243,7 @@ const INTEGRITY_METRICS: readonly MetricSpec[] = [
 export const METRICS: readonly MetricSpec[] = [
   ...OWN_METRICS,
   ...INTEGRITY_METRICS,
-  ...ROOM_METRICS,
+  ...HEADROOM_METRICS,
   ...LIMIT_METRICS,
   ...PIPELINE_METRICS,
 ];

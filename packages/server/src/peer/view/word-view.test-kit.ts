@@ -7,7 +7,7 @@ import { DigestLog } from '../../ops/digest-log.ts';
 import { DataTree } from '../../tree/data-tree.ts';
 import { SessionTable } from '../../tree/session-table.ts';
 import { WatchTable } from '../../tree/watch-table.ts';
-import { configOf } from '../bed-config.test-kit.ts';
+import { configOf } from '../fixture-config.test-kit.ts';
 import { AnswerStats } from '../clients/answer-stats.ts';
 import type { ClientConnection } from '../clients/client-connection.ts';
 import { ServerStats } from '../context/server-stats.ts';

@@ -50,7 +50,7 @@ export class Durability {
   }
 
   /** How many times a leader was established. */
-  get reignCount(): number {
+  get leadershipCount(): number {
     return this.#leaderByEpoch.size;
   }
 

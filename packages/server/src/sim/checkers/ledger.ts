@@ -22,11 +22,11 @@ import {
 import type { LocalSessionsPlan } from '../world/plan.ts';
 import type { Configurations } from './configurations.ts';
 import type { DurableHistory } from './durable-history.ts';
-import { judgeReconfig } from './reconfig-judge.ts';
+import { validateReconfig } from './reconfig-checker.ts';
 import { TreeModel } from './tree-model.ts';
 import { parseTxn, type Txn } from './txn.ts';
 import { expectThat } from './violation.ts';
-import { judgeWrite } from './write-judge.ts';
+import { checkWrite } from './write-checker.ts';
 
 /** A client's request, waiting to be matched with a committed transaction. */
 export interface IssuedRequest {
@@ -217,8 +217,8 @@ export class Ledger {
     this.#expectOrder(issued, txn);
     issued.txn = txn;
     const { request } = issued;
-    if (request instanceof ReconfigRequest) judgeReconfig(this.configurations, request, txn);
-    else judgeWrite(this.model, request, txn, this.localSessions);
+    if (request instanceof ReconfigRequest) validateReconfig(this.configurations, request, txn);
+    else checkWrite(this.model, request, txn, this.localSessions);
   }
 
   /** A delayed request through a server that its session has left must be refused. */

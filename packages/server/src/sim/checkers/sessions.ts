@@ -35,7 +35,7 @@ import { clientStat } from './tree-model.ts';
 import { sessionKey, type Txn } from './txn.ts';
 import { expectThat } from './violation.ts';
 import { ModelWatch, Watches, type WatchKindName } from './watches.ts';
-import { describe, sameAcl, sameBytes, wantsEphemeral } from './write-judge.ts';
+import { describe, sameAcl, sameBytes, wantsEphemeral } from './write-checker.ts';
 
 const ORDER = 'Replies are well-formed and come in the order of their requests';
 const NONSENSE = /the server (answered|sent)/;

@@ -6,7 +6,7 @@ import { ServerState, SID_NONE, ZXID_MIN, ZXID_NONE } from '@zabra/protocol';
 import { makeVerifier } from '../quorum-verifier.ts';
 import { configOf, THREE_TEXT } from '../script-host.test-kit.ts';
 import type { Vote } from '../vote.ts';
-import { ElectionBed, looking, settled, show, started } from './election-bed.test-kit.ts';
+import { ElectionFixture, looking, settled, show, started } from './election-fixture.test-kit.ts';
 
 const { FOLLOWING, LEADING, OBSERVING } = ServerState;
 
@@ -16,7 +16,7 @@ test('start tells every other voter, and nobody else, our own vote', () => {
 });
 
 test('an observer and a server outside the configuration vote for nobody', () => {
-  const observer = new ElectionBed(4);
+  const observer = new ElectionFixture(4);
   observer.isObserver = true;
   observer.election.start(7, 3);
   const nobody = `LOOKING ${SID_NONE} ${ZXID_MIN} r1 e${ZXID_MIN}`;
@@ -178,7 +178,7 @@ test('between role and next election it is silent, then a new round begins', () 
 });
 
 test('what others said just before we look counts, unless they are gone', () => {
-  const lost = (isGone: boolean, isStopped: boolean): ElectionBed => {
+  const lost = (isGone: boolean, isStopped: boolean): ElectionFixture => {
     const host = started(2, 5, 1);
     host.hear(3, looking(3, 5, 1, 1));
     host.after(200);
@@ -219,7 +219,7 @@ test('a late joiner finds the established leader, whatever the rounds', () => {
 
 test('followers of a leader that does not say that it leads decide nothing', () => {
   const text = `${THREE_TEXT.replace('observer', 'participant')}\nserver.5=e:1:2`;
-  const host = new ElectionBed(1);
+  const host = new ElectionFixture(1);
   host.verifiers = [makeVerifier(configOf(text))];
   host.election.start(0, 0);
   for (const sid of [2, 4, 5]) host.hear(sid, settled(FOLLOWING, 3, 1, 5));
@@ -290,7 +290,7 @@ test('a new connection of a voter hears our vote of now', () => {
 });
 
 test('a vote needs a quorum of the committed and of the proposed configuration', () => {
-  const host = new ElectionBed(2);
+  const host = new ElectionFixture(2);
   const wider = ['server.1=a:1:2', 'server.2=b:1:2', 'server.3=c:1:2', 'server.5=e:1:2'].join('\n');
   host.verifiers = [makeVerifier(configOf(THREE_TEXT)), makeVerifier(configOf(wider))];
   host.election.start(0, 0);
@@ -298,7 +298,7 @@ test('a vote needs a quorum of the committed and of the proposed configuration',
   host.hear(3, looking(5));
   host.hear(5, looking(5));
   assert.deepEqual(host.after(500), ['FOLLOWING 5 0 r1 e0']);
-  const half = new ElectionBed(2);
+  const half = new ElectionFixture(2);
   half.verifiers = host.verifiers;
   half.election.start(0, 0);
   half.hear(3, looking(3));
@@ -307,7 +307,7 @@ test('a vote needs a quorum of the committed and of the proposed configuration',
 
 test('a candidate without weight never wins', () => {
   const text = ['server.1=a:1:2', 'server.2=b:1:2', 'server.3=c:1:2'].join('\n');
-  const host = new ElectionBed(2);
+  const host = new ElectionFixture(2);
   host.verifiers = [makeVerifier(configOf(`${text}\ngroup.1=1:2:3\nweight.3=0`))];
   host.election.start(0, 0);
   host.sent = [];
@@ -317,8 +317,8 @@ test('a candidate without weight never wins', () => {
 const PENDING = ['server.8=h:1:2', 'server.9=i:1:2', 'server.2=b:1:2'].join('\n');
 
 /** Server 2, by whose configurations `THREE_TEXT` is committed and `PENDING` proposed. */
-function between(): ElectionBed {
-  const host = new ElectionBed(2);
+function between(): ElectionFixture {
+  const host = new ElectionFixture(2);
   host.verifiers = [...host.verifiers, makeVerifier(configOf(PENDING))];
   host.election.start(5, 1);
   host.told = host.sent.splice(0);

@@ -6,12 +6,12 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { ServerState, SID_NONE } from '@zabra/protocol';
-import { ElectionBed, looking, settled } from './election-bed.test-kit.ts';
+import { ElectionFixture, looking, settled } from './election-fixture.test-kit.ts';
 
 const { FOLLOWING } = ServerState;
 
 test('who could not lead proposes nobody, and votes for whoever has all that it has', () => {
-  const host = new ElectionBed(3);
+  const host = new ElectionFixture(3);
   host.election.start(7, 1, false);
   const nobody = `LOOKING ${SID_NONE} 7 r1 e1`;
   assert.deepEqual(host.sent.splice(0), [`1 ${nobody}`, `2 ${nobody}`]);
@@ -25,7 +25,7 @@ test('who could not lead proposes nobody, and votes for whoever has all that it 
 });
 
 test('who could not lead votes at once for a candidate of an earlier round', () => {
-  const host = new ElectionBed(3);
+  const host = new ElectionFixture(3);
   host.election.start(7, 1, false);
   host.election.start(7, 1, false);
   host.sent = [];
@@ -35,7 +35,7 @@ test('who could not lead votes at once for a candidate of an earlier round', () 
 });
 
 test('who could not lead any more makes others forget that they voted for it', () => {
-  const host = new ElectionBed(3);
+  const host = new ElectionFixture(3);
   host.election.start(7, 1, false);
   host.sent = [];
   assert.equal(host.hear(1, looking(3, 7, 4, 1))[0], `1 LOOKING ${SID_NONE} 7 r5 e1`);

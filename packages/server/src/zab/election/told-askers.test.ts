@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { ServerState, SID_NONE, ZXID_MIN } from '@zabra/protocol';
-import { ElectionBed, looking, settled, show, started } from './election-bed.test-kit.ts';
+import { ElectionFixture, looking, settled, show, started } from './election-fixture.test-kit.ts';
 import { makeVerifier } from '../quorum-verifier.ts';
 import { configOf, THREE_TEXT } from '../script-host.test-kit.ts';
 import { ToldAskers } from './told-askers.ts';
@@ -39,8 +39,8 @@ test('who has found its leader asks nothing', () => {
 });
 
 test('two servers do not answer each other for ever', () => {
-  const asker = new ElectionBed(4);
-  const other = new ElectionBed(5);
+  const asker = new ElectionFixture(4);
+  const other = new ElectionFixture(5);
   // To the one the other is a voter, behind by a round; to that one the first only asks.
   asker.verifiers = [makeVerifier(configOf(`${THREE_TEXT}\nserver.5=h5:1:2`))];
   other.verifiers = [makeVerifier(configOf(THREE_TEXT))];

@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { JuteWriter, makeZxid, PacketType, ZXID_NONE, zxidToHex } from '@zabra/protocol';
-import { LeaderRig } from './leader-rig.test-kit.ts';
-import { LearnerRig } from '../learner/learner-rig.test-kit.ts';
+import { LeaderFixture } from './leader-fixture.test-kit.ts';
+import { LearnerFixture } from '../learner/learner-fixture.test-kit.ts';
 import { OwnPacket } from '../own-packets.ts';
 import { bytesOf, type ScriptLink } from '../script-host.test-kit.ts';
 
@@ -15,14 +15,14 @@ const SETTLED_MS = 100;
 const request = (body: string): Uint8Array => bytesOf(`0000000000000005 00000006 00000001 ${body}`);
 
 interface Ensemble {
-  readonly rig: LeaderRig;
+  readonly rig: LeaderFixture;
   readonly two: ScriptLink;
   readonly three: ScriptLink;
 }
 
 /** Leader 1 of epoch 1 with followers 2 and 3, all in step. */
 function ensemble(): Ensemble {
-  const rig = new LeaderRig();
+  const rig = new LeaderFixture();
   const two = rig.establish();
   const three = rig.join(3, 0);
   rig.ack(three, z(1, 0));
@@ -43,7 +43,7 @@ function own(type: number, zxid: number, data = ''): string {
 const handOver = (sid: number, zxid: number): string =>
   own(OwnPacket.HAND_OVER, zxid, sid.toString(16).padStart(16, '0'));
 
-function commit(rig: LeaderRig, links: readonly ScriptLink[], zxid: number): void {
+function commit(rig: LeaderFixture, links: readonly ScriptLink[], zxid: number): void {
   for (const link of links) rig.ack(link, zxid);
   rig.leader.broadcast?.onSynced(zxid);
 }
@@ -191,7 +191,7 @@ describe('a leader that hands over', () => {
     const between = ensemble();
     between.rig.host.verifiers = [...between.rig.host.verifiers, ...between.rig.host.verifiers];
     assert.equal(between.rig.leader.handOver(-1), 'a reconfiguration is in progress');
-    const fresh = new LeaderRig();
+    const fresh = new LeaderFixture();
     assert.equal(fresh.leader.handOver(-1), 'this server is not the leader');
     assert.equal(fresh.leader.drainAway(), false);
   });
@@ -263,8 +263,8 @@ describe('a leader whose learner has kept clients', () => {
 });
 
 /** As `ensemble`, with few zxids. */
-function brief(zxidsPerEpoch: number, javaSid: number): { rig: LeaderRig; step: () => void } {
-  const rig = new LeaderRig();
+function brief(zxidsPerEpoch: number, javaSid: number): { rig: LeaderFixture; step: () => void } {
+  const rig = new LeaderFixture();
   rig.host.limits.zxidsPerEpoch = zxidsPerEpoch;
   const two = rig.establish();
   if (javaSid > 0) {
@@ -281,7 +281,7 @@ function brief(zxidsPerEpoch: number, javaSid: number): { rig: LeaderRig; step: 
   return { rig, step };
 }
 
-const ends = (rig: LeaderRig): string[] =>
+const ends = (rig: LeaderFixture): string[] =>
   rig.host.takeDeeds().filter((deed) => !deed.startsWith('commit'));
 
 describe('an epoch that runs out of zxids', () => {
@@ -317,8 +317,8 @@ describe('an epoch that runs out of zxids', () => {
 });
 
 /** A learner that serves, with a history up to 2:1. */
-function learner(): LearnerRig {
-  const rig = new LearnerRig();
+function learner(): LearnerFixture {
+  const rig = new LearnerFixture();
   rig.serve();
   rig.hear(PacketType.PROPOSAL, z(2, 1), 'x');
   rig.hear(PacketType.COMMIT, z(2, 1));
@@ -354,7 +354,7 @@ describe('a learner whose leader hands over', () => {
   });
 
   it('does so also at the mark of an epoch in which nothing was proposed', () => {
-    const rig = new LearnerRig();
+    const rig = new LearnerFixture();
     rig.serve();
     rig.hear(OwnPacket.HAND_OVER, z(2, 0), sidData(7));
     assert.deepEqual(rig.host.takeDeeds(), [

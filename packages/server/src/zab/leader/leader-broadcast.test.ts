@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { JuteWriter, makeZxid, OpCode, PacketType, zxidToHex } from '@zabra/protocol';
-import { LeaderRig } from './leader-rig.test-kit.ts';
+import { LeaderFixture } from './leader-fixture.test-kit.ts';
 import { makeVerifier } from '../quorum-verifier.ts';
 import { configOf, ScriptLink } from '../script-host.test-kit.ts';
 
@@ -21,7 +21,7 @@ function requestOf(opcode: number, body: string): Uint8Array {
 }
 
 test('history goes out as PROPOSAL and COMMIT, then NEWLEADER', () => {
-  const rig = new LeaderRig();
+  const rig = new LeaderFixture();
   rig.host.holds([z(1, 1), z(1, 2), z(1, 3)], 1);
   rig.establish();
   const link = rig.join(3, z(1, 1));
@@ -38,7 +38,7 @@ test('history goes out as PROPOSAL and COMMIT, then NEWLEADER', () => {
 });
 
 test('the body of SNAP goes out as the network takes it, and everything else behind it', () => {
-  const rig = new LeaderRig();
+  const rig = new LeaderFixture();
   rig.host.limits.queueBytesMax = 1 << 22;
   rig.host.holds([z(1, 5)], 1);
   rig.establish();
@@ -60,7 +60,7 @@ test('the body of SNAP goes out as the network takes it, and everything else beh
 });
 
 test('who acknowledges a snapshot that has not left yet is let go, and the leader leads on', () => {
-  const rig = new LeaderRig();
+  const rig = new LeaderFixture();
   rig.host.holds([z(1, 5)], 1);
   rig.establish();
   const link = rig.hello(3);
@@ -72,7 +72,7 @@ test('who acknowledges a snapshot that has not left yet is let go, and the leade
 });
 
 test('a snapshot that was given up costs the learner its connection', () => {
-  const rig = new LeaderRig();
+  const rig = new LeaderFixture();
   rig.host.holds([z(1, 5)], 1);
   rig.establish();
   rig.host.snapshotFails = true;
@@ -82,7 +82,7 @@ test('a snapshot that was given up costs the learner its connection', () => {
 });
 
 test('a proposal is committed by a quorum, in order, whatever order the ACKs come in', () => {
-  const rig = new LeaderRig();
+  const rig = new LeaderFixture();
   const two = rig.establish();
   const three = rig.join(3, z(1, 0));
   rig.ack(three, z(1, 0));
@@ -106,7 +106,7 @@ test('a proposal is committed by a quorum, in order, whatever order the ACKs com
 });
 
 test('ACKs that count nothing: of observers, of strangers, of e:0, of what is committed', () => {
-  const rig = new LeaderRig();
+  const rig = new LeaderFixture();
   const two = rig.establish();
   const observer = rig.join(4, z(1, 0), PacketType.OBSERVERINFO);
   const stranger = rig.join(9, z(1, 0));
@@ -133,7 +133,7 @@ test('ACKs that count nothing: of observers, of strangers, of e:0, of what is co
 });
 
 test('S6: a learner may acknowledge the history of this epoch that its DIFF brought', () => {
-  const rig = new LeaderRig();
+  const rig = new LeaderFixture();
   const two = rig.establish();
   const zxid = rig.propose('a');
   rig.leader.broadcast?.onSynced(zxid);
@@ -150,7 +150,7 @@ test('S6: a learner may acknowledge the history of this epoch that its DIFF brou
 });
 
 test('a proposal needs a quorum of the committed and of the proposed configuration', () => {
-  const rig = new LeaderRig();
+  const rig = new LeaderFixture();
   const two = rig.establish();
   const five = ['server.1=a:1:2', 'server.5=e:1:2', 'server.6=f:1:2'].join('\n');
   rig.host.verifiers = [...rig.host.verifiers, makeVerifier(configOf(five))];
@@ -165,7 +165,7 @@ test('a proposal needs a quorum of the committed and of the proposed configurati
 });
 
 test('a follower that returns with an outstanding proposal keeps it, and its word counts', () => {
-  const rig = new LeaderRig();
+  const rig = new LeaderFixture();
   const two = rig.establish();
   const zxids = [rig.propose('a'), rig.propose('b')];
   two.take();
@@ -185,7 +185,7 @@ test('a follower that returns with an outstanding proposal keeps it, and its wor
 });
 
 test('the word of a follower that loses a proposal when it returns is void', () => {
-  const rig = new LeaderRig();
+  const rig = new LeaderFixture();
   rig.establish();
   const three = rig.javaHello(3);
   rig.ackEpoch(three, 0, 0);
@@ -208,7 +208,7 @@ test('the word of a follower that loses a proposal when it returns is void', () 
 });
 
 test('what a follower acknowledged counts no further than what it comes back with', () => {
-  const rig = new LeaderRig();
+  const rig = new LeaderFixture();
   const two = rig.establish();
   const first = rig.propose('a');
   const second = rig.propose('b');
@@ -225,7 +225,7 @@ test('what a follower acknowledged counts no further than what it comes back wit
 });
 
 test('a second server of an id is refused while the first one, which is in step, answers', () => {
-  const rig = new LeaderRig();
+  const rig = new LeaderFixture();
   const two = rig.establish();
   const { tickTimeMs } = rig.host.limits;
   const second = rig.hello(2);
@@ -241,7 +241,7 @@ test('a second server of an id is refused while the first one, which is in step,
 });
 
 test('a connection that broke without a word gives way to the next one of its server', () => {
-  const rig = new LeaderRig();
+  const rig = new LeaderFixture();
   const two = rig.establish();
   const second = rig.hello(2);
   rig.after(rig.host.limits.tickTimeMs);
@@ -255,7 +255,7 @@ test('a connection that broke without a word gives way to the next one of its se
 });
 
 test('syncs are answered behind what was proposed before them, in order', () => {
-  const rig = new LeaderRig();
+  const rig = new LeaderFixture();
   const two = rig.establish();
   rig.packet(two, PacketType.REQUEST, -1, requestOf(OpCode.sync, ''));
   assert.deepEqual(two.take(), ['SYNC 0'], 'nothing is outstanding');
@@ -275,7 +275,7 @@ test('syncs are answered behind what was proposed before them, in order', () => 
 });
 
 test('a learner that does not take what it is sent is closed (T35)', () => {
-  const rig = new LeaderRig();
+  const rig = new LeaderFixture();
   const two = rig.establish();
   const three = rig.join(3, z(1, 0));
   rig.ack(three, z(1, 0));
@@ -286,7 +286,7 @@ test('a learner that does not take what it is sent is closed (T35)', () => {
 });
 
 test('commits wait while more than memory allows waits for our own disk', () => {
-  const rig = new LeaderRig();
+  const rig = new LeaderFixture();
   const two = rig.establish();
   rig.host.limits.queueRoomBytes = () => 1000;
   const zxid = rig.propose();
@@ -301,7 +301,7 @@ test('commits wait while more than memory allows waits for our own disk', () => 
 });
 
 test('who stores a large state may have more waiting, and gets it piece by piece', () => {
-  const rig = new LeaderRig();
+  const rig = new LeaderFixture();
   const two = rig.establish();
   const commit = (text: string): void => {
     const zxid = rig.propose(text);
@@ -341,7 +341,7 @@ test('who stores a large state may have more waiting, and gets it piece by piece
 });
 
 test('what nobody has committed yet waits for all, and closes none', () => {
-  const rig = new LeaderRig();
+  const rig = new LeaderFixture();
   const two = rig.establish();
   const three = rig.join(3, z(1, 0));
   rig.ack(three, z(1, 0));
@@ -362,7 +362,7 @@ test('what nobody has committed yet waits for all, and closes none', () => {
 });
 
 test('a history larger than half the queue goes out as a snapshot', () => {
-  const rig = new LeaderRig();
+  const rig = new LeaderFixture();
   rig.establish();
   const two = [...rig.leader.handlers.values()][0];
   for (let count = 0; count < 4; count++) {
@@ -379,7 +379,7 @@ test('a history larger than half the queue goes out as a snapshot', () => {
 });
 
 test('observers beyond ten snapshots at once are turned away, voters are not', () => {
-  const rig = new LeaderRig();
+  const rig = new LeaderFixture();
   rig.host.holds([z(1, 5)], 1);
   rig.establish();
   const slow = (link: ScriptLink): ScriptLink => {

@@ -7,7 +7,7 @@ import { encodeLearnerInfo } from '../learner-info.ts';
 import { makeVerifier } from '../quorum-verifier.ts';
 import { configOf, packetOf, type ScriptLink } from '../script-host.test-kit.ts';
 import type { Vote } from '../vote.ts';
-import { LeaderRig } from './leader-rig.test-kit.ts';
+import { LeaderFixture } from './leader-fixture.test-kit.ts';
 
 const z = makeZxid;
 const VOTE: Vote = {
@@ -31,7 +31,7 @@ function requestOf(opcode: number, body: string): Uint8Array {
 }
 
 test('the first reign of three: every word waits for the disk that it speaks of', () => {
-  const rig = new LeaderRig();
+  const rig = new LeaderFixture();
   const { host } = rig;
   rig.leader.onLearnerClosed(rig.connect());
   assert.deepEqual(host.takeDeeds(), ['gone -1']);
@@ -59,7 +59,7 @@ test('the first reign of three: every word waits for the disk that it speaks of'
 });
 
 test('a lone voter is its own quorum', () => {
-  const rig = new LeaderRig();
+  const rig = new LeaderFixture();
   rig.host.ensemble = configOf('server.1=a:1:2');
   rig.host.verifiers = [makeVerifier(rig.host.ensemble)];
   assert.equal(rig.leader.epoch, 1);
@@ -72,7 +72,7 @@ test('a lone voter is its own quorum', () => {
 });
 
 test('the epoch is one more than any accepted by a member that was heard', () => {
-  const rig = new LeaderRig();
+  const rig = new LeaderFixture();
   rig.hello(4, 9, PacketType.OBSERVERINFO);
   rig.hello(9, 50);
   assert.equal(rig.leader.epoch, -1, 'neither an observer nor a stranger makes a quorum');
@@ -81,7 +81,7 @@ test('the epoch is one more than any accepted by a member that was heard', () =>
 });
 
 test('what a learner says first decides whether it is let in', () => {
-  const rows: [string, (rig: LeaderRig) => ScriptLink, RegExp | null][] = [
+  const rows: [string, (rig: LeaderFixture) => ScriptLink, RegExp | null][] = [
     ['a Zabra follower', (rig) => rig.hello(3), null],
     ['an Apache follower', (rig) => rig.javaHello(3), null],
     ['a server outside the configuration', (rig) => rig.javaHello(77), null],
@@ -92,18 +92,18 @@ test('what a learner says first decides whether it is let in', () => {
     ['the last epoch', (rig) => rig.hello(3, EPOCH_MAX), /accepted epoch is 2097151 or more/],
   ];
   for (const [name, hello, wanted] of rows) {
-    const link = hello(new LeaderRig());
+    const link = hello(new LeaderFixture());
     if (wanted === null) assert.equal(link.closedFor, null, name);
     else assert.match(String(link.closedFor), wanted, name);
   }
-  const rig = new LeaderRig();
+  const rig = new LeaderFixture();
   const link = rig.connect();
   rig.packet(link, PacketType.ACK, 0);
   assert.match(String(link.closedFor), /its first packet is ACK/);
 });
 
 test('a leader without an epoch left does not begin', () => {
-  const rig = new LeaderRig();
+  const rig = new LeaderFixture();
   rig.host.storage.acceptedEpoch = EPOCH_MAX;
   assert.equal(rig.leader.phase, 'over');
   assert.match(rig.host.takeDeeds().join(), /leave: no epoch is left/);
@@ -118,7 +118,7 @@ test('a learner that is ahead is refused while the quorum is open, and led after
     [-1, z(9, 9), null],
   ];
   for (const [epoch, zxid, wanted] of rows) {
-    const rig = new LeaderRig();
+    const rig = new LeaderFixture();
     rig.host.holds([z(3, 3), z(3, 4)], 3);
     const link = rig.hello(2, 3);
     rig.stored();
@@ -128,7 +128,7 @@ test('a learner that is ahead is refused while the quorum is open, and led after
     const counts = wanted === null && epoch >= 0;
     assert.equal(rig.host.storage.takeAsked().includes('sync'), counts);
   }
-  const rig = new LeaderRig();
+  const rig = new LeaderFixture();
   rig.host.holds([z(3, 3), z(3, 4)], 3);
   rig.establish(rig.hello(2, 3));
   const late = rig.hello(3, 3);
@@ -137,7 +137,7 @@ test('a learner that is ahead is refused while the quorum is open, and led after
 });
 
 test('a reign that only those could follow who are ahead of it ends at once', () => {
-  const rig = new LeaderRig();
+  const rig = new LeaderFixture();
   const [two, three] = [rig.hello(2, 3), rig.hello(3, 3)];
   rig.stored();
   rig.host.takeDeeds();
@@ -148,7 +148,7 @@ test('a reign that only those could follow who are ahead of it ends at once', ()
 });
 
 test('requests, sessions and touches of learners reach the server whole', () => {
-  const rig = new LeaderRig();
+  const rig = new LeaderFixture();
   const two = rig.establish();
   const auth = [{ scheme: 'ip', id: '127.0.0.1' }];
   const request = requestOf(OpCode.create, 'body');
@@ -191,12 +191,12 @@ test('malformed packets cost the learner its connection', () => {
     [PacketType.REVALIDATE, short, /REVALIDATE is too short/],
   ];
   for (const [type, data, wanted] of rows) {
-    const rig = new LeaderRig();
+    const rig = new LeaderFixture();
     const link = rig.establish();
     rig.packet(link, type, 0, data);
     assert.match(String(link.closedFor), wanted);
   }
-  const rig = new LeaderRig();
+  const rig = new LeaderFixture();
   const link = rig.hello(2);
   rig.ackEpoch(link, 0, 0);
   assert.match(String(link.closedFor), /too early/);
@@ -207,7 +207,7 @@ test('malformed packets cost the learner its connection', () => {
 });
 
 test('pings come every half tick, on every whole one the quorum is counted', () => {
-  const rig = new LeaderRig();
+  const rig = new LeaderFixture();
   const two = rig.establish();
   rig.propose();
   two.take();
@@ -225,7 +225,7 @@ test('pings come every half tick, on every whole one the quorum is counted', () 
 });
 
 test('a voter that only observes does not keep a leader in office', () => {
-  const rig = new LeaderRig();
+  const rig = new LeaderFixture();
   const two = rig.establish();
   const three = rig.join(3, z(1, 0), PacketType.OBSERVERINFO);
   rig.ack(three, z(1, 0));
@@ -237,7 +237,7 @@ test('a voter that only observes does not keep a leader in office', () => {
 });
 
 test('a follower that is being synchronised counts as live for initLimit and syncLimit', () => {
-  const rig = new LeaderRig();
+  const rig = new LeaderFixture();
   const two = rig.establish();
   rig.leader.onLearnerClosed(two);
   const again = rig.hello(2);
@@ -253,7 +253,7 @@ test('a follower that is being synchronised counts as live for initLimit and syn
 });
 
 test('learners that are late are closed', () => {
-  const rig = new LeaderRig();
+  const rig = new LeaderFixture();
   const two = rig.establish();
   const three = rig.join(3, z(1, 0));
   rig.ack(three, z(1, 0));
@@ -284,7 +284,7 @@ test('learners that are late are closed', () => {
 });
 
 test('each step towards broadcast has initLimit, and then the reign ends', () => {
-  const steps: [RegExp, (rig: LeaderRig) => void][] = [
+  const steps: [RegExp, (rig: LeaderFixture) => void][] = [
     [/too few FOLLOWERINFO/, () => {}],
     [/our disk is too slow/, (rig) => void rig.hello(2)],
     [
@@ -306,7 +306,7 @@ test('each step towards broadcast has initLimit, and then the reign ends', () =>
     ],
   ];
   for (const [wanted, step] of steps) {
-    const rig = new LeaderRig();
+    const rig = new LeaderFixture();
     assert.equal(rig.leader.phase, 'discovery');
     rig.after(900);
     step(rig);
@@ -319,7 +319,7 @@ test('each step towards broadcast has initLimit, and then the reign ends', () =>
 });
 
 test('stop closes every learner, and later inputs do nothing', () => {
-  const rig = new LeaderRig();
+  const rig = new LeaderFixture();
   const two = rig.establish();
   rig.leader.stop('this server is stopping');
   assert.equal(two.closedFor, 'this server is stopping');
@@ -332,7 +332,7 @@ test('stop closes every learner, and later inputs do nothing', () => {
 });
 
 test('an anonymous learner is led under a sid of its own', () => {
-  const rig = new LeaderRig();
+  const rig = new LeaderFixture();
   rig.establish();
   const silent = rig.connect();
   const link = rig.connect();
@@ -348,7 +348,7 @@ test('an anonymous learner is led under a sid of its own', () => {
 });
 
 test('a member that promised a later epoch is waited for, and then made room for', () => {
-  const rig = new LeaderRig();
+  const rig = new LeaderFixture();
   const two = rig.establish();
   const outgrown = (sid: number): void => {
     const link = rig.hello(sid, 2);
@@ -372,7 +372,7 @@ test('a member that promised a later epoch is waited for, and then made room for
 });
 
 test('a member with a history of a later epoch is of another ensemble, and ends no reign', () => {
-  const rig = new LeaderRig();
+  const rig = new LeaderFixture();
   const two = rig.establish();
   rig.host.claimedEpochs.onVote(3, { ...VOTE, leader: 2, peerEpoch: 7 });
   assert.equal(rig.host.claimedEpochOf(3), -1, 'a vote for another says nothing of oneself');

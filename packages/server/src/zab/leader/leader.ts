@@ -2,7 +2,7 @@
  * The leader of one epoch (upstream `Leader` and `LearnerHandler`; quorum-protocol.md 6, 9 and 19).
  * There is one object per term, so no state carries over. This file handles connections, phases and
  * the expected order of packets. `leader-discovery.ts` chooses the epoch, `leader-broadcast.ts`
- * sends and commits proposals, and `reign-timers.ts` handles timeouts.
+ * sends and commits proposals, and `leader-timers.ts` handles timeouts.
  *
  * Persist before sending: LEADERINFO is sent only after acceptedEpoch is stored. The leader's own
  * ACK of NEWLEADER counts only after the log and currentEpoch are stored, and its own ACK of a
@@ -22,7 +22,7 @@ import {
 } from '@zabra/protocol';
 import { EPOCH_UNKNOWN } from '../election/claimed-epochs.ts';
 import { type BroadcastOwner, LeaderBroadcast } from './leader-broadcast.ts';
-import { ReignTimers, type ReignTimersOwner } from './reign-timers.ts';
+import { LeaderTimers, type LeaderTimersOwner } from './leader-timers.ts';
 import { Disputes } from './disputes.ts';
 import { LeaderDiscovery } from './leader-discovery.ts';
 import { LearnerConnections } from './learner-connections.ts';
@@ -38,7 +38,7 @@ import type { LeaderHost, PacketLink } from '../zab-host.ts';
 
 export type LeaderPhase = 'discovery' | 'synchronization' | 'broadcast' | 'over';
 
-export class Leader implements BroadcastOwner, ReignTimersOwner {
+export class Leader implements BroadcastOwner, LeaderTimersOwner {
   /** Learner connections by link id. */
   readonly handlers: Map<number, LearnerHandler>;
   readonly #connections: LearnerConnections;
@@ -49,7 +49,7 @@ export class Leader implements BroadcastOwner, ReignTimersOwner {
   #broadcast: LeaderBroadcast | null = null;
   #phase: LeaderPhase = 'discovery';
   readonly #ackedNewLeader = new Set<number>();
-  readonly #clock: ReignTimers;
+  readonly #clock: LeaderTimers;
   readonly #hello: LearnerHello;
   readonly #disputes: Disputes;
 
@@ -58,7 +58,7 @@ export class Leader implements BroadcastOwner, ReignTimersOwner {
     this.handlers = this.#connections.byLinkId;
     this.#host = host;
     this.#discovery = new LeaderDiscovery(host);
-    this.#clock = new ReignTimers(host, this, this.#discovery);
+    this.#clock = new LeaderTimers(host, this, this.#discovery);
     this.#requests = new LearnerRequests(host, this, this.#clock.handOver);
     this.#disputes = new Disputes(host, this.handlers);
     this.#hello = new LearnerHello(host, this.#discovery);

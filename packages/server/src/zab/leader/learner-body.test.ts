@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { makeZxid, PacketType } from '@zabra/protocol';
-import { LeaderRig } from './leader-rig.test-kit.ts';
+import { LeaderFixture } from './leader-fixture.test-kit.ts';
 import { ScriptHistory } from '../script-history.test-kit.ts';
 import type { ScriptLink } from '../script-host.test-kit.ts';
 
@@ -15,13 +15,13 @@ const UNSENT_BYTES_MAX = 1 << 20;
 
 /** An established leader whose memory begins with 1:5; learner 3 has come with 1:2. */
 function withLearnerBehind(type: number = PacketType.FOLLOWERINFO): {
-  rig: LeaderRig;
+  rig: LeaderFixture;
   link: ScriptLink;
   history: ScriptHistory;
   /** Time passes, and the follower that makes a quorum answers. */
   pass: (ms: number) => void;
 } {
-  const rig = new LeaderRig();
+  const rig = new LeaderFixture();
   rig.host.holds([z(1, 5), z(1, 6)], 1);
   const two = rig.establish();
   const history = new ScriptHistory();

@@ -2,10 +2,10 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { LeaderRig } from './leader-rig.test-kit.ts';
+import { LeaderFixture } from './leader-fixture.test-kit.ts';
 
 test('connections that say nothing are few: the oldest gives way', () => {
-  const rig = new LeaderRig();
+  const rig = new LeaderFixture();
   const follower = rig.hello(2);
   const silent = Array.from({ length: 64 }, () => rig.connect());
   assert.ok(silent.every(({ closedFor }) => closedFor === null));

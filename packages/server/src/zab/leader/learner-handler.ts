@@ -193,8 +193,8 @@ export class LearnerHandler implements LearnerOwner {
   }
 
   /** `zxid` is the DIFF's zxid. The body closes its source. */
-  startHistory(zxid: number, joint: Uint8Array | null, body: LearnerBody): void {
-    this.link.send(PacketType.DIFF, zxid, joint);
+  startHistory(zxid: number, matchPoint: Uint8Array | null, body: LearnerBody): void {
+    this.link.send(PacketType.DIFF, zxid, matchPoint);
     this.#body = body;
     this.search = null;
   }

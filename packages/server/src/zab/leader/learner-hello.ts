@@ -12,7 +12,7 @@ import type { Packet } from '../packet.ts';
 import type { LeaderHost } from '../zab-host.ts';
 
 /** Validates a learner's accepted epoch against the owner's epoch. */
-export interface EpochJudge {
+export interface EpochValidator {
   objectionTo(acceptedEpoch: number): string | null;
 }
 
@@ -20,11 +20,11 @@ export type LearnerHelloHost = Pick<LeaderHost, 'sid' | 'ensemble' | 'reconfig'>
 
 export class LearnerHello {
   readonly #host: LearnerHelloHost;
-  readonly #epochs: EpochJudge;
+  readonly #epochs: EpochValidator;
   /** Learners without a sid get negative ones; -1 means that the learner has not sent its hello. */
   #anonymousNext = -2;
 
-  constructor(host: LearnerHelloHost, epochs: EpochJudge) {
+  constructor(host: LearnerHelloHost, epochs: EpochValidator) {
     this.#host = host;
     this.#epochs = epochs;
   }

@@ -7,7 +7,7 @@
 import { JuteWriter, PacketType, zxidToHex } from '@zabra/protocol';
 import type { CommittedLog } from '../committed-log.ts';
 import { Since } from '../declaration.ts';
-import { jointIn } from '../joint.ts';
+import { matchPointIn } from '../match-point.ts';
 import { HistoryBody } from './learner-body.ts';
 import type { LearnerHandler } from './learner-handler.ts';
 import { planSync, SNAP_PLAN, type SyncPlan } from './synchronization.ts';
@@ -64,8 +64,8 @@ export class LearnerSync {
     this.#host.log('info', 'LearnerHandler', sending);
     this.#host.onSynchronise(kind, isFromLog);
     if (isFromLog && search !== null) {
-      const joint = handler.has(Since.JOINT) ? search.joint : null;
-      handler.startHistory(plan.zxid, joint, new HistoryBody(search, history));
+      const matchPoint = handler.has(Since.MATCH_POINT) ? search.matchPoint : null;
+      handler.startHistory(plan.zxid, matchPoint, new HistoryBody(search, history));
       return kind;
     }
     handler.endSearch();
@@ -119,10 +119,10 @@ export class LearnerSync {
 
 function queueHistory(handler: LearnerHandler, history: CommittedLog, plan: SyncPlan): void {
   const isDiff = plan.kind === 'DIFF';
-  const joint = handler.has(Since.JOINT)
-    ? jointIn(history, isDiff ? handler.lastZxid : plan.zxid)
+  const matchPoint = handler.has(Since.MATCH_POINT)
+    ? matchPointIn(history, isDiff ? handler.lastZxid : plan.zxid)
     : null;
-  handler.send(isDiff ? PacketType.DIFF : PacketType.TRUNC, plan.zxid, joint);
+  handler.send(isDiff ? PacketType.DIFF : PacketType.TRUNC, plan.zxid, matchPoint);
   for (let index = plan.from; index < history.length; index++) {
     const { zxid, buffer, start, end } = history.at(index);
     handler.sendRange(PacketType.PROPOSAL, zxid, buffer, start, end);

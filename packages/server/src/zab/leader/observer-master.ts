@@ -194,7 +194,7 @@ export class ObserverMaster {
     this.#connections.drop(handler, why);
   }
 
-  /** Implements EpochJudge: an observer that has accepted a later epoch has a newer leader. */
+  /** Implements EpochValidator: an observer that has accepted a later epoch has a newer leader. */
   objectionTo(acceptedEpoch: number): string | null {
     if (acceptedEpoch <= this.#epoch) return null;
     return `it has accepted epoch ${acceptedEpoch}, later than our epoch ${this.#epoch}`;

@@ -6,13 +6,13 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { JuteWriter, makeZxid, OpCode, PacketType } from '@zabra/protocol';
-import { LearnerRig } from './learner-rig.test-kit.ts';
+import { LearnerFixture } from './learner-fixture.test-kit.ts';
 import { txn } from '../script-host.test-kit.ts';
 
 const z = makeZxid;
 const { PROPOSAL, COMMIT, INFORM, NEWLEADER, UPTODATE, DIFF, SNAP } = PacketType;
 
-function left(rig: LearnerRig): string {
+function left(rig: LearnerFixture): string {
   return rig.host.deeds.filter((deed) => deed.startsWith('leave')).join();
 }
 
@@ -129,7 +129,7 @@ const misplaced: readonly Misplaced[] = [
 
 test('packets out of place end the role', () => {
   for (const { name, from, packets, wanted } of misplaced) {
-    const rig = new LearnerRig();
+    const rig = new LearnerFixture();
     rig[from]();
     for (const [type, zxid, data] of packets) rig.hear(type, zxid, data ?? null);
     assert.match(left(rig), wanted, name);
@@ -139,14 +139,14 @@ test('packets out of place end the role', () => {
 });
 
 test('the end of the connection is the end of the role', () => {
-  const rig = new LearnerRig();
+  const rig = new LearnerFixture();
   rig.serve();
   rig.learner.onLinkClosed(rig.link, 'reset');
   assert.match(left(rig), /leader closed: reset/);
 });
 
 test('ACKs are one for each proposal, in order, when its log is on disk', () => {
-  const rig = new LearnerRig();
+  const rig = new LearnerFixture();
   rig.serve();
   for (let counter = 1; counter <= 5; counter++) rig.hear(PROPOSAL, z(2, counter), 'x');
   rig.learner.onSynced(z(2, 3));
@@ -158,7 +158,7 @@ test('ACKs are one for each proposal, in order, when its log is on disk', () => 
 });
 
 test('the connection lives with PINGs, which take the touch table along', () => {
-  const rig = new LearnerRig();
+  const rig = new LearnerFixture();
   rig.synchronise();
   rig.link.take();
   rig.hear(PacketType.PING, z(2, 0));
@@ -170,7 +170,7 @@ test('the connection lives with PINGs, which take the touch table along', () => 
 });
 
 test('requests go to the leader whole, and answers find their way back', () => {
-  const rig = new LearnerRig();
+  const rig = new LearnerFixture();
   rig.serve();
   const body = txn(1, 'body').buffer;
   const auth = [{ scheme: 'ip', id: 'a' }];
@@ -197,7 +197,7 @@ test('requests go to the leader whole, and answers find their way back', () => {
 });
 
 test('an observer logs what is committed, acknowledges NEWLEADER and nothing else', () => {
-  const rig = new LearnerRig();
+  const rig = new LearnerFixture();
   rig.host.isObserver = true;
   rig.discover();
   assert.match(rig.link.take()[0] as string, /^OBSERVERINFO/);
@@ -219,7 +219,7 @@ test('an observer logs what is committed, acknowledges NEWLEADER and nothing els
 });
 
 test('an activated configuration is applied and told with the leader that is to come', () => {
-  const rig = new LearnerRig();
+  const rig = new LearnerFixture();
   rig.serve();
   rig.hear(PROPOSAL, z(2, 1), 'x');
   const w = new JuteWriter();
@@ -232,7 +232,7 @@ test('an activated configuration is applied and told with the leader that is to 
 });
 
 test('unknown packets are passed over', () => {
-  const rig = new LearnerRig();
+  const rig = new LearnerFixture();
   rig.serve();
   rig.hear(99, 0);
   assert.equal(left(rig), '');

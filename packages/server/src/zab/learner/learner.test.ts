@@ -5,17 +5,17 @@ import test from 'node:test';
 import { makeZxid, PacketType } from '@zabra/protocol';
 import { ZABRA_VERSION } from '../declaration.ts';
 import { encodeLeaderInfo } from '../learner-info.ts';
-import { LearnerRig } from './learner-rig.test-kit.ts';
+import { LearnerFixture } from './learner-fixture.test-kit.ts';
 
 const z = makeZxid;
 const { PROPOSAL, COMMIT, NEWLEADER, UPTODATE, DIFF, TRUNC, SNAP } = PacketType;
 
-function left(rig: LearnerRig): string {
+function left(rig: LearnerFixture): string {
   return rig.host.deeds.filter((deed) => deed.startsWith('leave')).join();
 }
 
 test('a fresh follower: every word waits for the disk that it speaks of', () => {
-  const rig = new LearnerRig();
+  const rig = new LearnerFixture();
   rig.connect();
   const { host, learner } = rig;
   assert.equal(learner.phase, 'discovery');
@@ -58,12 +58,12 @@ test('a fresh follower: every word waits for the disk that it speaks of', () => 
 });
 
 test('an epoch that was promised before is answered with -1, a lower one with leaving', () => {
-  const rig = new LearnerRig();
+  const rig = new LearnerFixture();
   rig.host.holds([z(1, 1)], 5);
   rig.discover(5);
   assert.deepEqual(rig.link.take().slice(1), ['ACKEPOCH 100000001 ffffffff']);
   assert.deepEqual(rig.host.storage.takeAsked(), []);
-  const low = new LearnerRig();
+  const low = new LearnerFixture();
   low.host.holds([z(1, 1)], 5);
   low.discover(4);
   assert.match(left(low), /its epoch 4 is below 5/);
@@ -71,7 +71,7 @@ test('an epoch that was promised before is answered with -1, a lower one with le
 });
 
 test('the leader is dialled 25 times, 20 ms apart, at all its addresses', () => {
-  const rig = new LearnerRig();
+  const rig = new LearnerFixture();
   rig.addresses.push({ host: 'other', port: 2889 });
   void rig.learner;
   for (let attempt = 1; attempt <= 25; attempt++) {
@@ -85,7 +85,7 @@ test('the leader is dialled 25 times, 20 ms apart, at all its addresses', () => 
 });
 
 test('the first address that answers is kept, the others are hung up', () => {
-  const rig = new LearnerRig();
+  const rig = new LearnerFixture();
   rig.addresses.push({ host: 'other', port: 2889 });
   void rig.learner;
   const [first, second] = rig.host.dials.map(({ link }) => link);
@@ -99,21 +99,21 @@ test('the first address that answers is kept, the others are hung up', () => {
 });
 
 test('connecting takes initLimit at most, and needs an address', () => {
-  const rig = new LearnerRig();
+  const rig = new LearnerFixture();
   void rig.learner;
   rig.after(1000);
   assert.equal(left(rig), '');
   rig.after(1);
   assert.match(left(rig), /within 10 ticks/);
   assert.equal(rig.link.closedFor, 'no connection within 10 ticks');
-  const nowhere = new LearnerRig();
+  const nowhere = new LearnerFixture();
   nowhere.addresses.pop();
   nowhere.after(1);
   assert.match(left(nowhere), /no known address/);
 });
 
 test('TRUNC waits for the cut, and goes on where our history then ends', () => {
-  const rig = new LearnerRig();
+  const rig = new LearnerFixture();
   rig.host.holds([z(1, 1), z(1, 2), z(1, 3)], 1);
   rig.discover();
   rig.hear(TRUNC, z(1, 2));
@@ -129,14 +129,14 @@ test('TRUNC waits for the cut, and goes on where our history then ends', () => {
 });
 
 test('a cut at an epoch mark may end before it, any other must end at its zxid', () => {
-  const rig = new LearnerRig();
+  const rig = new LearnerFixture();
   rig.host.holds([z(1, 9), z(2, 1)], 2);
   rig.discover(3);
   rig.hear(TRUNC, z(2, 0));
   rig.host.storage.lastLoggedZxid = z(1, 9);
   rig.learner.onTruncated(true);
   assert.equal(rig.learner.phase, 'synchronization');
-  const wrong = new LearnerRig();
+  const wrong = new LearnerFixture();
   wrong.host.holds([z(1, 8), z(1, 9)], 2);
   wrong.discover(3);
   wrong.hear(TRUNC, z(1, 8));
@@ -144,7 +144,7 @@ test('a cut at an epoch mark may end before it, any other must end at its zxid',
 });
 
 test('T31: what cannot be truncated is replaced: the learner claims to have nothing', () => {
-  const rig = new LearnerRig();
+  const rig = new LearnerFixture();
   rig.host.holds([z(1, 5)], 1);
   rig.discover();
   const first = rig.link;
@@ -161,7 +161,7 @@ test('T31: what cannot be truncated is replaced: the learner claims to have noth
 });
 
 test('an epoch that begins meanwhile is not promised by who claims to have nothing', () => {
-  const rig = new LearnerRig();
+  const rig = new LearnerFixture();
   rig.host.holds([z(1, 5)], 1);
   rig.discover();
   rig.hear(TRUNC, z(1, 2));
@@ -177,18 +177,18 @@ test('an epoch that begins meanwhile is not promised by who claims to have nothi
 });
 
 test('what a leader declares behind its LEADERINFO tells whether it is one of our kind', () => {
-  const rig = new LearnerRig();
+  const rig = new LearnerFixture();
   rig.connect();
   rig.hear(PacketType.LEADERINFO, z(1, 0), Uint8Array.of(0, 1, 0, 0));
   assert.equal(rig.host.leaderVersion, 0);
-  const other = new LearnerRig();
+  const other = new LearnerFixture();
   other.connect();
   other.hear(PacketType.LEADERINFO, z(1, 0), encodeLeaderInfo());
   assert.equal(other.host.leaderVersion, ZABRA_VERSION);
 });
 
 test('a TRUNC to no zxid is not followed', () => {
-  const rig = new LearnerRig();
+  const rig = new LearnerFixture();
   rig.host.holds([z(1, 5)], 1);
   rig.discover();
   rig.hear(TRUNC, -1);
@@ -197,7 +197,7 @@ test('a TRUNC to no zxid is not followed', () => {
 });
 
 test('SNAP is received, stored, and only then does the history go on', () => {
-  const rig = new LearnerRig();
+  const rig = new LearnerFixture();
   rig.host.holds([z(1, 5)], 1);
   rig.discover();
   rig.hear(SNAP, z(1, 9));
@@ -225,12 +225,12 @@ test('SNAP is received, stored, and only then does the history go on', () => {
 });
 
 test('a snapshot that stops coming, or is malformed, ends the role', () => {
-  const rig = new LearnerRig();
+  const rig = new LearnerFixture();
   rig.discover();
   rig.hear(SNAP, z(1, 9));
   rig.after(1001);
   assert.match(left(rig), /the leader was silent for 1001 ms/);
-  const bad = new LearnerRig();
+  const bad = new LearnerFixture();
   bad.discover();
   bad.hear(SNAP, z(1, 9));
   bad.learner.onSnapshotReceived('no signature');
@@ -238,14 +238,14 @@ test('a snapshot that stops coming, or is malformed, ends the role', () => {
 });
 
 test('a hole in the history of a DIFF is answered by asking for a snapshot', () => {
-  const holes: ((rig: LearnerRig) => void)[] = [
+  const holes: ((rig: LearnerFixture) => void)[] = [
     (rig) => rig.hear(PROPOSAL, z(1, 3), 'x'),
     (rig) => rig.hear(PROPOSAL, z(2, 2), 'x'),
     (rig) => rig.hear(COMMIT, z(1, 2)),
     (rig) => rig.hear(NEWLEADER, z(2, 0), 'cfg'),
   ];
   for (const hole of holes) {
-    const rig = new LearnerRig();
+    const rig = new LearnerFixture();
     rig.host.holds([z(1, 1)], 1);
     rig.discover();
     rig.hear(DIFF, z(1, 2));
@@ -254,7 +254,7 @@ test('a hole in the history of a DIFF is answered by asking for a snapshot', () 
     assert.deepEqual(rig.link.take(), []);
     assert.equal(rig.learner.phase, 'connecting');
   }
-  const rig = new LearnerRig();
+  const rig = new LearnerFixture();
   rig.discover();
   rig.hear(SNAP, z(1, 2));
   rig.learner.onSnapshotReceived(null);
@@ -265,7 +265,7 @@ test('a hole in the history of a DIFF is answered by asking for a snapshot', () 
 });
 
 test('silence ends the role: initLimit until ACK of NEWLEADER, then syncLimit', () => {
-  const rig = new LearnerRig();
+  const rig = new LearnerFixture();
   rig.discover();
   rig.after(1000);
   rig.hear(DIFF, 0);
@@ -279,7 +279,7 @@ test('silence ends the role: initLimit until ACK of NEWLEADER, then syncLimit', 
 });
 
 test('a disk that takes long is not taken for a silent leader', () => {
-  const rig = new LearnerRig();
+  const rig = new LearnerFixture();
   rig.discover();
   rig.hear(DIFF, 0);
   rig.hear(NEWLEADER, z(2, 0), 'cfg');
@@ -293,7 +293,7 @@ test('a disk that takes long is not taken for a silent leader', () => {
 });
 
 test('a history that comes faster than our disk takes it is held back, not kept in memory', () => {
-  const rig = new LearnerRig();
+  const rig = new LearnerFixture();
   rig.host.holds([z(1, 1)], 1);
   rig.discover();
   rig.hear(DIFF, z(1, 4));
@@ -315,7 +315,7 @@ test('a history that comes faster than our disk takes it is held back, not kept 
 });
 
 test('an epoch that is current already is stored once more all the same', () => {
-  const rig = new LearnerRig();
+  const rig = new LearnerFixture();
   rig.host.holds([z(2, 1)], 2);
   rig.synchronise(2);
   assert.deepEqual(rig.host.storage.takeAsked(), ['sync', 'currentEpoch 2']);
@@ -323,7 +323,7 @@ test('an epoch that is current already is stored once more all the same', () => 
 });
 
 test('stop hangs up, and later inputs do nothing', () => {
-  const rig = new LearnerRig();
+  const rig = new LearnerFixture();
   rig.discover();
   rig.hear(DIFF, 0);
   rig.hear(NEWLEADER, z(2, 0), 'cfg');

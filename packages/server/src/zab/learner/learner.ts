@@ -23,7 +23,7 @@ import {
   utf8Decode,
   zxidToHex,
 } from '@zabra/protocol';
-import { isOneHistory, jointIn } from '../joint.ts';
+import { isOneHistory, matchPointIn } from '../match-point.ts';
 import { LeaderDial } from './leader-dial.ts';
 import { LeaderTimeout } from './leader-timeout.ts';
 import { decodeLeaderInfo, encodeEpoch, encodeLearnerInfo } from '../learner-info.ts';
@@ -360,7 +360,7 @@ export class Learner {
     }
     const zxid = isCut ? this.#opZxid : lastLoggedZxid;
     const told = start < 0 ? EMPTY_BYTES : buffer.subarray(start, end);
-    const own = jointIn(committedLog, zxid);
+    const own = matchPointIn(committedLog, zxid);
     if (!isOneHistory(own, told)) return `its transaction ${zxidToHex(zxid)} differs from ours`;
     // A copy of a member's files, such as a backup, does not record what was committed.
     const isKnown = storage.historyId !== 0 || (own !== null && told.length > 0);

@@ -5,7 +5,7 @@ import { describe, it } from 'node:test';
 import { type MemberState, type MemberStates } from '../../../remote/ensemble-view.ts';
 import type { EnsembleConfig } from '../../../zab/ensemble-config.ts';
 import { parseEnsembleText } from '../../../zab/ensemble-text.ts';
-import { haveCaughtUp, highestZxid, judgeLeaving, leavingMembers } from './leave-plan.ts';
+import { haveCaughtUp, highestZxid, checkLeaving, leavingMembers } from './leave-plan.ts';
 
 function configOf(voters: readonly number[], observers: readonly number[] = []): EnsembleConfig {
   const line = (role: string) => (sid: number) => `server.${sid}=h${sid}:1:2:${role};3`;
@@ -48,7 +48,7 @@ describe('leavingMembers', () => {
   }
 });
 
-describe('judgeLeaving', () => {
+describe('checkLeaving', () => {
   const rows: readonly (readonly [
     string,
     readonly number[],
@@ -77,7 +77,7 @@ describe('judgeLeaving', () => {
   ];
   for (const [name, voters, zxids, sid, wanted] of rows) {
     it(`${wanted === null ? 'lets it go' : 'refuses'}: ${name}`, () => {
-      const { refusal } = judgeLeaving(configOf(voters), sid, statesOf(zxids));
+      const { refusal } = checkLeaving(configOf(voters), sid, statesOf(zxids));
       if (wanted === null) assert.equal(refusal, null);
       else assert.match(String(refusal), wanted);
     });
@@ -86,8 +86,8 @@ describe('judgeLeaving', () => {
   it('does not count observers', () => {
     const config = configOf([1, 2, 3], [4, 5]);
     const states = statesOf({ 1: 9, 2: -1, 3: 9, 4: 9, 5: 9 });
-    assert.match(String(judgeLeaving(config, 3, states).refusal), /1 serve/);
-    assert.equal(judgeLeaving(config, 5, states).refusal, null);
+    assert.match(String(checkLeaving(config, 3, states).refusal), /1 serve/);
+    assert.equal(checkLeaving(config, 5, states).refusal, null);
   });
 });
 

@@ -38,7 +38,7 @@ export function without(config: EnsembleConfig, sid: number): EnsembleConfig {
  * Checks whether the remaining members form a quorum. Returns the remaining voters, those that are
  * serving, and the reason for a refusal, which is null if the removal is safe.
  */
-export function judgeLeaving(config: EnsembleConfig, sid: number, states: MemberStates) {
+export function checkLeaving(config: EnsembleConfig, sid: number, states: MemberStates) {
   const next = without(config, sid);
   const verifier = makeVerifier(next);
   const { voters } = verifier;

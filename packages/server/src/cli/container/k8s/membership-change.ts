@@ -15,7 +15,7 @@ import {
   describeMembers,
   haveCaughtUp,
   highestZxid,
-  judgeLeaving,
+  checkLeaving,
   leavingMembers,
   type SetSize,
   without,
@@ -69,7 +69,7 @@ export async function removeSurplus(
     const [member] = leavingMembers(config, options);
     if (member === undefined) break;
     const states = await view.states(config);
-    const { refusal, serving, voters } = judgeLeaving(config, member.sid, states);
+    const { refusal, serving, voters } = checkLeaving(config, member.sid, states);
     if (refusal !== null) throw new Error(refusal);
     const mode = states.get(member.sid)?.mode ?? 'it does not serve';
     const counts = `${serving.length} of the ${voters.length} remaining voters are serving`;

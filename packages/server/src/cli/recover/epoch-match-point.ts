@@ -1,0 +1,170 @@
+/**
+ * MatchPoint: the transaction that precedes the first one of an epoch. It is the same on every member,
+ * so evidence from any member counts. Within an epoch, the zxids determine the order. Between
+ * epochs, a wrong answer would drop committed transactions, or add a tail that a later leader had
+ * discarded.
+ */
+
+import { counterOf, epochOf, makeZxid, ZXID_NONE } from '@zabra/protocol';
+import { whyDiscontinuous } from '../../log/continuity.ts';
+import { type MergeSource, openRun } from './merge-source.ts';
+
+/** Each one that is tried costs a replay. */
+const ALTERNATIVES_MAX = 32;
+
+/**
+ * How certain the first candidate is.
+ *   proven    a link, or the positions of entries in one file
+ *   likely    the order of files without links, on two members or contradicted by none
+ *   disputed  the order of files on one member, while another has transactions in between
+ *   unknown   damage hides it, so only digests can confirm a candidate
+ */
+export type Proof = 'proven' | 'likely' | 'disputed' | 'unknown';
+
+export interface MatchPoint {
+  /** The first is part of the history in any case; the others are later. */
+  readonly candidates: readonly number[];
+  readonly proof: Proof;
+  /** Snapshots at the start of an earlier epoch that hold the same state as the joint. */
+  readonly marks: readonly number[];
+}
+
+interface Witness {
+  readonly zxid: number;
+  readonly proof: 'proven' | 'likely' | 'unknown';
+}
+
+export function findMatchPoint(sources: readonly MergeSource[], epoch: number): MatchPoint {
+  const first = makeZxid(epoch, 1);
+  const trusted = sources.filter(({ isDiverged }) => !isDiverged);
+  const all = trusted.flatMap((source) => witnessOf(source, epoch, sources) ?? []);
+  const witnesses = all.filter(({ zxid }) => !isMark(zxid));
+  const proven = witnesses.filter(({ proof }) => proof === 'proven');
+  // A member that once received a DIFF with a gap records a predecessor that is too early.
+  const stated = Math.max(ZXID_NONE, ...(proven.length > 0 ? proven : witnesses).map(zxidOf));
+  const snapshots = trusted.flatMap((source) => source.snapshots.map(zxidOf));
+  const zxid = stated === ZXID_NONE ? lastBelow(snapshots, first - 1) : stated;
+  const later = proven.length > 0 ? [] : knownBetween(sources, zxid, first);
+  const isLast = (mark: number): boolean => mark > Math.max(zxid, ...later) || mark === zxid;
+  const marks = all.filter((one) => isMark(one.zxid) && one.proof !== 'unknown');
+  const clean = witnesses.filter((one) => one.zxid === zxid && one.proof === 'likely').length;
+  return {
+    candidates: zxid === ZXID_NONE ? [] : [zxid, ...later],
+    proof: proven.length > 0 ? 'proven' : proofByOrder(clean, later.length > 0),
+    marks: marks.filter((one) => one.proof === 'proven' || isLast(one.zxid)).map(zxidOf),
+  };
+}
+
+function proofByOrder(witnessCount: number, isContradicted: boolean): Proof {
+  if (witnessCount === 0) return 'unknown';
+  return witnessCount > 1 || !isContradicted ? 'likely' : 'disputed';
+}
+
+/** One member's last zxid before the epoch; null if its log did not continue from there. */
+function witnessOf(
+  source: MergeSource,
+  epoch: number,
+  all: readonly MergeSource[],
+): Witness | null {
+  const { runs, segments, links } = source;
+  const first = makeZxid(epoch, 1);
+  const link = links.get(first);
+  if (link !== undefined && whyDiscontinuous(link, first, link) === null) {
+    return { zxid: link, proof: 'proven' };
+  }
+  const starts = [...runs.map(({ firstZxid }) => firstZxid), ...segments.map(zxidOf)];
+  const next = Math.min(...starts.filter((zxid) => zxid >= first));
+  if (next === Infinity) {
+    return source.epoch === epoch && source.zxid < first
+      ? { zxid: source.zxid, proof: 'likely' }
+      : null;
+  }
+  // Apache keeps its old log, with any discarded tail, when it receives a snapshot.
+  const snapshot = lastBelow(source.snapshots.map(zxidOf), next);
+  if (epochOf(next) !== epoch || snapshot >= first) return null;
+  const zxid = Math.max(snapshot, lastBelow([...starts, ...runs.map(lastOf)], first));
+  if (zxid === ZXID_NONE) return null;
+  if (runs.some((run) => run.firstZxid === first && run.afterZxid === zxid)) {
+    return { zxid, proof: 'proven' };
+  }
+  const measured = measureDamage(source, zxid, first, all);
+  if (measured !== ZXID_NONE) return { zxid: measured, proof: 'proven' };
+  const run = runs.find(({ lastZxid }) => lastZxid === zxid);
+  const isEnd = run?.isFileEnd ?? (zxid === snapshot && !hasLogAfter(source, zxid, first));
+  const isClean = isEnd && segments.some((file) => file.zxid === first);
+  return { zxid, proof: isClean ? 'likely' : 'unknown' };
+}
+
+/**
+ * Where damage covers the change of epoch within a file, its length tells which entries it has
+ * destroyed, if other members have them. Returns the last one before `first`, or ZXID_NONE.
+ */
+function measureDamage(
+  { runs }: MergeSource,
+  lastZxid: number,
+  first: number,
+  all: readonly MergeSource[],
+): number {
+  const index = runs.findIndex((run) => run.lastZxid === lastZxid);
+  const [before, after] = [runs[index], runs[index + 1]];
+  if (before === undefined || after?.name !== before.name) return ZXID_NONE;
+  if (after.firstZxid < first || after.firstZxid > first + ALTERNATIVES_MAX) return ZXID_NONE;
+  let bytes = after.position - before.endPosition;
+  for (let zxid = first; zxid < after.firstZxid; zxid++) bytes -= entryBytes(all, zxid);
+  // Entries of an epoch in between could have the same length as a discarded tail.
+  const lastMax = lastZxid + (epochOf(lastZxid) + 1 === epochOf(first) ? ALTERNATIVES_MAX : 0);
+  let zxid = lastZxid;
+  while (bytes > 0 && zxid < lastMax) bytes -= entryBytes(all, ++zxid);
+  return bytes === 0 ? zxid : ZXID_NONE;
+}
+
+/** Infinity if it has no intact copy. */
+function entryBytes(sources: readonly MergeSource[], zxid: number): number {
+  for (const source of sources) {
+    const run = source.runs.find((one) => one.firstZxid <= zxid && zxid <= one.lastZxid);
+    if (run === undefined) continue;
+    const segment = openRun(source, run);
+    while (segment.next() === 'entry') {
+      if (segment.zxid === zxid) return segment.position - segment.entryPosition;
+    }
+  }
+  return Infinity;
+}
+
+/** Whether a damaged log file may have held entries after the snapshot at `zxid`. */
+function hasLogAfter({ segments, runs }: MergeSource, zxid: number, first: number): boolean {
+  const file = segments.findLast((one) => one.zxid < first);
+  if (file === undefined || isMark(zxid)) return false;
+  return !runs.some(({ name, isFileEnd }) => name === file.name && isFileEnd);
+}
+
+/** The last transactions between the two that any member has a trace of, in order. */
+function knownBetween(sources: readonly MergeSource[], after: number, before: number): number[] {
+  const known = new Set<number>();
+  for (const { runs, segments, snapshots } of sources) {
+    for (const { zxid } of [...segments, ...snapshots]) known.add(zxid);
+    for (const { firstZxid, lastZxid } of runs) {
+      const from = Math.max(firstZxid, lastZxid - ALTERNATIVES_MAX);
+      for (let zxid = from; zxid <= lastZxid; zxid++) known.add(zxid);
+    }
+  }
+  const between = [...known].filter((zxid) => zxid > after && zxid < before && !isMark(zxid));
+  return between.sort((a, b) => a - b).slice(-ALTERNATIVES_MAX);
+}
+
+function lastBelow(zxids: readonly number[], limit: number): number {
+  return zxids.reduce((last, zxid) => (zxid < limit ? Math.max(last, zxid) : last), ZXID_NONE);
+}
+
+/** The start of an epoch: a snapshot can have this zxid, but no transaction. */
+function isMark(zxid: number): boolean {
+  return zxid > 0 && counterOf(zxid) === 0;
+}
+
+function zxidOf({ zxid }: { readonly zxid: number }): number {
+  return zxid;
+}
+
+function lastOf({ lastZxid }: { readonly lastZxid: number }): number {
+  return lastZxid;
+}

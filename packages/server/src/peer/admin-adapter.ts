@@ -1,0 +1,123 @@
+/**
+ * AdminAdapter: the AdminServer's interface to a server (operations.md 2). It answers commands and,
+ * for callers with all permissions on the root, takes snapshots and sheds connections. Calls arrive
+ * between turns. Callbacks run within a turn and may only record their arguments.
+ */
+
+import { type Id, Perms, utf8Encode } from '@zabra/protocol';
+import type { Database } from '../ops/database.ts';
+import type { StateLoad } from '../ops/whole-state.ts';
+import type { ServerContext } from './context/server-context.ts';
+import type { ServerStats } from './context/server-stats.ts';
+import type { SnapshotKeeper } from './snapshot-keeper.ts';
+import { type AdminWorld, answerCommand, type Parameters } from './view/admin-commands.ts';
+import { type Json, Monitored } from './view/json-text.ts';
+import type { PeerView } from './view/peer-view.ts';
+
+/** The caller: the credentials that it presents, and what is known about its connection. */
+export interface Asker {
+  readonly host: string;
+  /** Identities proven by its certificate. */
+  readonly proven: readonly Id[];
+  readonly scheme: string;
+  readonly data: string | null;
+}
+
+export type Judgement = 'permitted' | 'unknown' | 'forbidden';
+
+const PERMISSIONS = [Perms.READ, Perms.WRITE, Perms.CREATE, Perms.DELETE, Perms.ADMIN] as const;
+const PERCENT = 100;
+
+/** Whether these identities have every permission on the root, as protected commands need. */
+export function controlsRoot(database: Database, identities: readonly Id[]): boolean {
+  const acl = database.aclOf(database.tree.nodes.root) ?? [];
+  return PERMISSIONS.every((permission) => database.permits(acl, permission, identities));
+}
+
+/** Replaces the state by stopping the current role and starting a new one. */
+interface Restorer {
+  readonly isAlone: boolean;
+  restore(load: StateLoad, zxid: number, then: () => void): void;
+}
+
+export class AdminAdapter {
+  readonly #server: ServerContext;
+  readonly #view: PeerView;
+  readonly #snapshots: SnapshotKeeper;
+  readonly #restorer: Restorer;
+
+  constructor(
+    server: ServerContext,
+    view: PeerView,
+    snapshots: SnapshotKeeper,
+    restorer: Restorer,
+  ) {
+    this.#restorer = restorer;
+    this.#server = server;
+    this.#view = view;
+    this.#snapshots = snapshots;
+  }
+
+  get stats(): ServerStats {
+    return this.#server.stats;
+  }
+
+  get isServing(): boolean {
+    return this.#view.serving;
+  }
+
+  /** Null for a command that does not exist. A failure, now or while it is printed, is logged. */
+  answer(name: string, parameters: Parameters, world: AdminWorld): Json | null {
+    const { guard } = this.#view;
+    const json = guard.run(name, () => answerCommand(name, parameters, this.#view, world));
+    return json === null ? null : new Monitored(json, (error) => guard.onFailure(name, error));
+  }
+
+  judge(asker: Asker): Judgement {
+    const identities = this.#identitiesOf(asker);
+    if (identities.length === 0) return 'unknown';
+    return controlsRoot(this.#server.state.database, identities) ? 'permitted' : 'forbidden';
+  }
+
+  /** Whether a caller without credentials may use the protected commands. */
+  get isOpenToAnyone(): boolean {
+    return controlsRoot(this.#server.state.database, []);
+  }
+
+  /** Passes `whenOver` the zxid of a snapshot of the current state, or -1 if not serving. */
+  takeSnapshot(whenOver: (zxid: number) => void): void {
+    this.#snapshots.wish(whenOver);
+  }
+
+  /** Starts building a restored state next to the current one; null on an ensemble member. */
+  beginRestore(): StateLoad | null {
+    return this.#restorer.isAlone ? this.#server.state.beginLoad() : null;
+  }
+
+  /** Replaces the current state with `load`, and calls `then` once it is on stable storage. */
+  restore(load: StateLoad, zxid: number, then: () => void): void {
+    this.#restorer.restore(load, zxid, then);
+  }
+
+  /** Closes roughly this percentage of connections at random; their sessions remain valid. */
+  shed(percentage: number): number {
+    let count = 0;
+    for (const connection of this.#view.lists.connections()) {
+      if (!this.#server.prng.chance(percentage, PERCENT)) continue;
+      connection.closeNow();
+      count++;
+    }
+    this.#server.log('info', 'Commands', `Shed ${count} connections (${percentage}%)`);
+    return count;
+  }
+
+  #identitiesOf({ host, proven, scheme, data }: Asker): readonly Id[] {
+    const known: readonly Id[] = [{ scheme: 'ip', id: host }, ...proven];
+    if (scheme !== 'digest') {
+      const { providers } = this.#server.state.database;
+      return known.filter((one) => one.scheme === scheme).flatMap((one) => providers.earned(one));
+    }
+    const bytes = data === null ? null : utf8Encode(data);
+    return this.#server.state.authenticate(scheme, bytes, []).add;
+  }
+}

@@ -1,0 +1,202 @@
+/**
+ * DiskHeadroom: how much this server may still write. A failed write to the log ends the process, so it
+ * keeps a reserve and room for snapshots, and gives up the reserve step by step (ADR 33).
+ */
+
+import { Demand } from '../../ops/demand.ts';
+import { Level, mibText, ResourceHeadroom, type HeadroomLog } from './resource-headroom.ts';
+
+const RESERVE_BYTES_MAX = 256 << 20;
+/** Of a small disk. */
+const RESERVE_PART = 1 / 20;
+/** A snapshot that repairs damage leaves only this much for the log. */
+const REPAIR_SPARE_BYTES = 1 << 20;
+const PURGE_SPARE_BYTES = 128 << 10;
+/** A high `autopurge.snapRetainCount` must not make an almost empty disk count as full. */
+const KEPT_SNAPSHOTS_MAX = 3;
+
+export type SnapshotPurpose = 'regular' | 'purge' | 'repair';
+
+export interface Autopurge {
+  readonly retainCount: number;
+  /** From the newest on. */
+  snapshotSizes(): readonly number[];
+}
+
+export interface DiskSpace {
+  readonly freeBytes: number;
+  readonly sizeBytes: number;
+}
+
+export interface DiskSpaces {
+  readonly log: DiskSpace;
+  readonly snap: DiskSpace;
+  /** Both directories are on one file system. */
+  readonly isShared: boolean;
+}
+
+function reserveOf({ sizeBytes }: DiskSpace): number {
+  return Math.min(RESERVE_BYTES_MAX, Math.floor(sizeBytes * RESERVE_PART));
+}
+
+export class DiskHeadroom extends ResourceHeadroom {
+  #spaces: DiskSpaces | null = null;
+  /** Logged since the system reported the spaces. */
+  loggedBytes = 0;
+  #snapshotBytes = 0;
+  #deletionBytes = 0;
+  /** Sizes of the snapshots, from the newest on, if space is scarce enough for them to matter. */
+  #snapshotSizes: readonly number[] = [];
+  /** What will be free in dataDir after the snapshots that the last report does not show whole. */
+  #afterSnapshotBytes = Number.POSITIVE_INFINITY;
+  isWritingSnapshot = false;
+  /** Null without autopurge. */
+  readonly #purge: Autopurge | null;
+
+  constructor(log: HeadroomLog, purge: Autopurge | null) {
+    super('Disk', log);
+    this.#purge = purge;
+  }
+
+  /** The most that snapshots will add before a purge can remove the present log files. */
+  get seriesBytes(): number {
+    const replacedBytes = this.#snapshotSizes.slice(1).reduce((sum, bytes) => sum + bytes, 0);
+    const newBytes = (this.#purge?.retainCount ?? 1) * this.#snapshotBytes;
+    return Math.max(this.#snapshotBytes, newBytes - replacedBytes);
+  }
+
+  get #keptBytes(): number {
+    return Math.min(this.seriesBytes, KEPT_SNAPSHOTS_MAX * this.#snapshotBytes);
+  }
+
+  /** Of the fuller disk, as the system last reported it; -1 if unknown. */
+  get freeBytes(): number {
+    const spaces = this.#spaces;
+    return spaces === null ? -1 : Math.min(spaces.log.freeBytes, spaces.snap.freeBytes);
+  }
+
+  /** Infinity until the system has reported the space. */
+  get reserveBytes(): number {
+    return this.#spaces === null ? Number.POSITIVE_INFINITY : reserveOf(this.#spaces.log);
+  }
+
+  get refusals(): number {
+    return this.level === Level.FULL ? this.refusalsAfter(0) : 0;
+  }
+
+  /** The demands that it cannot afford once the writes in flight have been logged. */
+  refusalsAfter(inFlightBytes: number): number {
+    const isFull = this.level === Level.FULL || inFlightBytes > this.headroomBytes;
+    if (this.#spaces === null || !isFull) return 0;
+    const { log } = this.#spaces;
+    const freeBytes = this.#logFreeBytes(this.#spaces) - inFlightBytes;
+    /** `demand`, unless that part of the reserve is left beside `keptBytes`. */
+    const below = (part: number, keptBytes: number, demand: number): number =>
+      freeBytes - keptBytes < part * reserveOf(log) ? demand : 0;
+    // Rewrites must not take the room of the snapshots after which a purge ends the refusal.
+    const isPurging = this.#isPurgingLogDisk(this.#spaces);
+    // Elections do not yield to deletes that no longer fit anyway.
+    const deletionBytes = freeBytes >= this.#deletionBytes ? this.#deletionBytes : 0;
+    return (
+      Demand.GROWING |
+      (isPurging ? Demand.BULKY : below(1, this.#deletionBytes, Demand.BULKY)) |
+      below(1 / 2, this.#remedyBytes(this.#spaces), Demand.NEUTRAL) |
+      below(1 / 4, deletionBytes, Demand.RESERVE) |
+      below(1 / 16, 0, Demand.DELETION)
+    );
+  }
+
+  get slackBytes(): number {
+    return this.headroomBytes + (this.#spaces === null ? 0 : reserveOf(this.#spaces.log) / 4);
+  }
+
+  onSpaces(spaces: DiskSpaces): void {
+    this.#spaces = spaces;
+    if (!this.isWritingSnapshot) {
+      this.#afterSnapshotBytes = Number.POSITIVE_INFINITY;
+      const ampleBytes = 2 * KEPT_SNAPSHOTS_MAX * (this.#snapshotBytes + reserveOf(spaces.snap));
+      const isAmple = this.level === Level.AMPLE && spaces.snap.freeBytes > ampleBytes;
+      // The first reports may come before the tree is loaded.
+      const isKnown = this.#snapshotBytes > 0;
+      this.#snapshotSizes = isAmple && isKnown ? [] : (this.#purge?.snapshotSizes() ?? []);
+    } else if (spaces.isShared) {
+      this.#afterSnapshotBytes -= this.loggedBytes;
+    }
+    this.loggedBytes = 0;
+  }
+
+  /** Its space counts as used from now on. */
+  onSnapshot(bytes: number): void {
+    if (this.#spaces === null) return;
+    const { freeBytes } = this.#spaces.snap;
+    this.#afterSnapshotBytes = Math.min(freeBytes, this.#afterSnapshotBytes) - bytes;
+    this.#snapshotSizes = [bytes, ...this.#snapshotSizes];
+    this.isWritingSnapshot = true;
+  }
+
+  /** `deletionBytes` is what it would take in the log to delete the tree. */
+  measure(snapshotBytes: number, deletionBytes: number): void {
+    if (this.#spaces === null) return;
+    const { log, snap } = this.#spaces;
+    [this.#snapshotBytes, this.#deletionBytes] = [snapshotBytes, deletionBytes];
+    const ofLog = this.#logFreeBytes(this.#spaces) - reserveOf(log) - deletionBytes;
+    const ofSnap = this.#snapFreeBytes(this.#spaces) - this.#keptBytes - reserveOf(snap);
+    const reserve = reserveOf(ofLog < ofSnap ? log : snap);
+    const thresholds = { lowBytes: 2 * reserve + snapshotBytes, marginBytes: reserve / 4 };
+    this.setHeadroom(Math.min(ofLog, ofSnap), thresholds);
+  }
+
+  /** Null if a snapshot of that size would leave the log enough, and at least `logBytes`. */
+  whyNoSnapshot(bytes: number, purpose: SnapshotPurpose, logBytes = 0): string | null {
+    const spaces = this.#spaces;
+    if (spaces === null) return null;
+    const reserve = reserveOf(spaces.log);
+    const spareBytes = {
+      regular: Math.max(reserve / 2, logBytes),
+      // For what is logged meanwhile. After deletes, a small snapshot can free the whole disk.
+      purge: Math.max(Math.min(reserve / 4, PURGE_SPARE_BYTES + bytes / 4), logBytes),
+      repair: REPAIR_SPARE_BYTES,
+    };
+    const needed = bytes + spareBytes[spaces.isShared ? purpose : 'repair'];
+    const free = this.#snapFreeBytes(spaces);
+    if (free >= needed) return null;
+    return `it needs ${mibText(needed)} in dataDir, and ${mibText(Math.max(free, 0))} are free`;
+  }
+
+  protected describe(): string {
+    const spaces = this.#spaces as DiskSpaces;
+    const { log, isShared } = spaces;
+    const snap = { ...spaces.snap, freeBytes: Math.max(0, this.#snapFreeBytes(spaces)) };
+    const free = ({ freeBytes }: DiskSpace, name: string): string =>
+      `${mibText(freeBytes)} are free in ${name}`;
+    const places = isShared
+      ? [free(snap, 'dataDir')]
+      : [free(snap, 'dataDir'), free(log, 'dataLogDir')];
+    const kept = `${mibText(reserveOf(log))} and ${mibText(this.#keptBytes)} of snapshots`;
+    const forLog = isShared ? '' : ', and for the log of deletes';
+    const purge = this.#purge === null ? 'set autopurge.purgeInterval and ' : '';
+    const remedy = `Enlarge the disk, or ${purge}delete znodes`;
+    return `${places.join(', ')}, and the server keeps room for ${kept}${forLog}. ${remedy}`;
+  }
+
+  /** What ending the refusal takes of the log's disk: deletes, or a series while it still fits. */
+  #remedyBytes(spaces: DiskSpaces): number {
+    const hasSeries =
+      this.#isPurgingLogDisk(spaces) && this.whyNoSnapshot(this.seriesBytes, 'purge') === null;
+    return Math.max(this.#deletionBytes, hasSeries ? this.seriesBytes : 0);
+  }
+
+  /** Whether the snapshots that precede a purge are written to the log's file system. */
+  #isPurgingLogDisk({ isShared }: DiskSpaces): boolean {
+    return this.#purge !== null && isShared;
+  }
+
+  #logFreeBytes({ log, isShared }: DiskSpaces): number {
+    const freeBytes = isShared ? Math.min(log.freeBytes, this.#afterSnapshotBytes) : log.freeBytes;
+    return freeBytes - this.loggedBytes;
+  }
+
+  #snapFreeBytes({ snap, isShared }: DiskSpaces): number {
+    return Math.min(snap.freeBytes, this.#afterSnapshotBytes) - (isShared ? this.loggedBytes : 0);
+  }
+}

@@ -1,0 +1,32 @@
+/** HeadroomReport: when a follower tells its leader its headroom: whenever the last report is stale. */
+
+import type { Headroom } from './headroom.ts';
+
+const STALE_COST_MIN = 64 * 1024;
+
+export class HeadroomReport {
+  readonly #room: Headroom;
+  readonly #send: (refusals: number, slackBytes: number) => void;
+  #version = -1;
+  /** What the leader assumes. */
+  #told = { refusals: 0, slackBytes: Number.POSITIVE_INFINITY, atCost: 0 };
+
+  constructor(room: Headroom, send: (refusals: number, slackBytes: number) => void) {
+    this.#room = room;
+    this.#send = send;
+  }
+
+  /** Once a turn. */
+  tick(): void {
+    if (this.#version === this.#room.version) return;
+    const { version, ownRefusals: refusals, slackBytes, appliedCost } = this.#room;
+    this.#version = version;
+    if (slackBytes === Number.POSITIVE_INFINITY) return;
+    const told = this.#told;
+    const assumedBytes = told.slackBytes - (appliedCost - told.atCost);
+    const isStale = Math.abs(assumedBytes - slackBytes) > Math.max(STALE_COST_MIN, slackBytes / 8);
+    if (refusals === told.refusals && !isStale) return;
+    this.#told = { refusals, slackBytes, atCost: appliedCost };
+    this.#send(refusals, Math.floor(slackBytes));
+  }
+}

@@ -1,0 +1,147 @@
+/**
+ * MemoryHeadroom: how much data and how many watches this server can still take (ADR 33). They are
+ * counted against a capacity, which is the limit less what the runtime, buffers and snapshots need.
+ * The size of the process is a second guard, for memory that is not counted.
+ */
+
+import { Demand } from '../../ops/demand.ts';
+import { Level, mibText, ResourceHeadroom, type HeadroomLog } from './resource-headroom.ts';
+
+const MIB = 1 << 20;
+const BUFFER_BYTES_MIN = 4 * MIB;
+/** Parts of the limit. */
+const RESERVE_PART = 1 / 16;
+const PRESSED_PART = 0.92;
+const RELIEVED_PART = 0.88;
+const GROWN_PART = 0.94;
+const ALLOCATED_PART = 0.97;
+/** Of the capacity. With less data, what was freed is contiguous enough to be reused. */
+const FRAGMENTED_PART = 1 / 4;
+
+export interface MemorySample {
+  readonly limitBytes: number;
+  /** Where the limit comes from, for messages. */
+  readonly source: string;
+  readonly residentBytes: number;
+  /** Of heap and buffers. It falls when memory is freed, which the resident size need not. */
+  readonly allocatedBytes: number;
+}
+
+/** What data and watches may use of a limit. */
+export function capacityOf(limitBytes: number): number {
+  const keptBytes = Math.min(96 * MIB + limitBytes / 5, 768 * MIB + limitBytes / 20);
+  return Math.floor(Math.max(limitBytes - keptBytes, limitBytes / 4));
+}
+
+export class MemoryHeadroom extends ResourceHeadroom {
+  /** Infinity until the first sample, like the capacity. */
+  limitBytes = Number.POSITIVE_INFINITY;
+  capacityBytes = Number.POSITIVE_INFINITY;
+  usedBytes = 0;
+  watchBytes = 0;
+  #sample: MemorySample | null = null;
+  /** The sample at which the process was too large, while that lasts. */
+  #pressed: MemorySample | null = null;
+  /** Up to this size the process reuses memory that it has freed. */
+  #pressedResidentBytes = 0;
+  /** Granted by `allocate` since the sample. */
+  #grantedBytes = 0;
+  #usedAtSampleBytes = 0;
+
+  constructor(log: HeadroomLog) {
+    super('Memory', log);
+  }
+
+  /** The process is close to its limit, whatever the data needs. */
+  get isPressed(): boolean {
+    return this.#pressed !== null;
+  }
+
+  /** What output and snapshots may use beside the data. */
+  get spareBytes(): number {
+    return this.limitBytes * RESERVE_PART + Math.max(0, this.headroomBytes);
+  }
+
+  /** For all clients together, of input and of output each. Copies take three times as much. */
+  get bufferBytesMax(): number {
+    return Math.max(BUFFER_BYTES_MIN, this.spareBytes / 3);
+  }
+
+  /** For what waits for one learner, or for the disk. */
+  get queueBytesMax(): number {
+    return Math.max(2 * BUFFER_BYTES_MIN, this.bufferBytesMax / 2);
+  }
+
+  get hasReserve(): boolean {
+    return this.headroomBytes > -this.limitBytes * RESERVE_PART;
+  }
+
+  get refusals(): number {
+    if (this.level !== Level.FULL) return 0;
+    return this.hasReserve ? Demand.GROWING : Demand.GROWING | Demand.RESERVE;
+  }
+
+  get slackBytes(): number {
+    return this.headroomBytes + (this.limitBytes * RESERVE_PART) / 4;
+  }
+
+  /** What counts as data so that such a child list can be read. The reserve has the rest. */
+  roomForList(bytes: number): number {
+    return Math.max(0, bytes - (this.limitBytes * RESERVE_PART) / 2);
+  }
+
+  /** Whether the process can take one large buffer now. Earlier ones may not be collected yet. */
+  allocate(bytes: number): boolean {
+    const residentBytes = (this.#sample?.residentBytes ?? 0) + this.#grantedBytes;
+    if (residentBytes + bytes > this.limitBytes * ALLOCATED_PART) return false;
+    this.#grantedBytes += bytes;
+    return true;
+  }
+
+  onSample(sample: MemorySample): void {
+    const { limitBytes, residentBytes, allocatedBytes } = sample;
+    this.#sample = sample;
+    this.#grantedBytes = 0;
+    this.#usedAtSampleBytes = this.usedBytes;
+    this.limitBytes = limitBytes;
+    this.capacityBytes = capacityOf(limitBytes);
+    const pressedBytes = Math.max(limitBytes * PRESSED_PART, this.#pressedResidentBytes);
+    if (residentBytes < limitBytes * RELIEVED_PART) {
+      this.#pressed = null;
+      this.#pressedResidentBytes = 0;
+    } else if (residentBytes > pressedBytes) {
+      this.#pressed = sample;
+      this.#pressedResidentBytes = residentBytes + limitBytes / 256;
+    } else if (allocatedBytes < (this.#pressed?.allocatedBytes ?? 0) - limitBytes / 32) {
+      this.#pressed = null;
+    }
+  }
+
+  measure(dataBytes: number, watchBytes: number): void {
+    this.usedBytes = dataBytes + watchBytes;
+    this.watchBytes = watchBytes;
+    if (this.#sample === null) return;
+    const capacity = this.capacityBytes;
+    const free = Math.min(capacity - this.usedBytes, this.#growableBytes(this.#sample));
+    const thresholds = { lowBytes: capacity / 5, marginBytes: capacity / 64 };
+    this.setHeadroom(this.isPressed ? Math.min(free, 0) : free, thresholds);
+  }
+
+  /** The holes between large znodes may not fit new ones, so these may all enlarge the process. */
+  #growableBytes({ limitBytes, residentBytes }: MemorySample): number {
+    const grownBytes = residentBytes + Math.max(0, this.usedBytes - this.#usedAtSampleBytes);
+    const isAtRisk =
+      grownBytes > limitBytes * RELIEVED_PART &&
+      this.usedBytes > this.capacityBytes * FRAGMENTED_PART;
+    return isAtRisk ? Math.max(0, limitBytes * GROWN_PART - grownBytes) : Number.POSITIVE_INFINITY;
+  }
+
+  protected describe(): string {
+    const { limitBytes, source, residentBytes } = this.#sample as MemorySample;
+    const data = `data uses ${mibText(this.usedBytes - this.watchBytes)}`;
+    const watches = `watches ${mibText(this.watchBytes)}`;
+    const used = `${data} and ${watches} of ${mibText(this.capacityBytes)}`;
+    const limit = `the process ${mibText(residentBytes)} of ${mibText(limitBytes)} (${source})`;
+    return `${used}, ${limit}. Delete znodes, end clients with many watches, or raise the limit`;
+  }
+}

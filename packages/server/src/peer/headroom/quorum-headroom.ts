@@ -1,0 +1,79 @@
+/**
+ * QuorumHeadroom: a leader's decision for the ensemble (ADR 33). A demand is refused if the leader
+ * cannot afford it, or if the members that can are not a quorum. Members that do not report, such
+ * as Apache's, count as having room.
+ */
+
+import { Demand } from '../../ops/demand.ts';
+import type { LearnerHandler } from '../../zab/leader/learner-handler.ts';
+import { hasQuorumOfAll, type QuorumVerifier } from '../../zab/quorum-verifier.ts';
+import type { Headroom } from './headroom.ts';
+
+export interface Electorate {
+  readonly sid: number;
+  readonly verifiers: readonly QuorumVerifier[];
+}
+
+export class QuorumHeadroom {
+  readonly #room: Headroom;
+  readonly #electorate: Electorate;
+  /** The running cost at which each follower's reported slack is used up. */
+  readonly #costsMax = new WeakMap<LearnerHandler, number>();
+  #version = -1;
+
+  constructor(room: Headroom, electorate: Electorate) {
+    this.#room = room;
+    this.#electorate = electorate;
+  }
+
+  /** Once a turn. */
+  tick(handlers: ReadonlyMap<unknown, LearnerHandler>): void {
+    const room = this.#room;
+    for (const handler of handlers.values()) {
+      const { headroom } = handler;
+      if (!headroom.isNew) continue;
+      headroom.isNew = false;
+      this.#costsMax.set(handler, room.appliedCost + headroom.slackBytes);
+      this.#version = -1;
+    }
+    if (this.#version === room.version) return;
+    this.#version = room.version;
+    const learners = [...handlers.values()].filter(({ state }) => state === 'broadcast');
+    this.#decide(learners.filter(({ isObserver }) => !isObserver));
+    for (const learner of learners) learner.tellRefusals(room.refusals);
+  }
+
+  #decide(followers: readonly LearnerHandler[]): void {
+    const room = this.#room;
+    let refusals = room.ownRefusals;
+    let costMax = room.appliedCost + room.slackBytes;
+    // Without a quorum nothing commits anyway, and a lack of room would be the wrong reason.
+    if (this.#isQuorum(followers)) {
+      for (const demand of Object.values(Demand)) {
+        const able = followers.filter(({ headroom }) => (headroom.refusals & demand) === 0);
+        if (able.length < followers.length && !this.#isQuorum(able)) refusals |= demand;
+      }
+      costMax = Math.min(costMax, this.#quorumCostMax(followers));
+    }
+    const short = followers.filter(({ headroom }) => headroom.refusals !== 0).map(({ sid }) => sid);
+    if (room.ownRefusals !== 0) short.push(this.#electorate.sid);
+    const who = `memory or disk is full on server ${short.sort((a, b) => a - b).join(', ')}`;
+    room.decide(refusals, costMax, who);
+  }
+
+  /** The highest cost that a quorum can take. */
+  #quorumCostMax(followers: readonly LearnerHandler[]): number {
+    const costOf = (handler: LearnerHandler): number =>
+      this.#costsMax.get(handler) ?? Number.POSITIVE_INFINITY;
+    const reachable = [Number.POSITIVE_INFINITY, ...followers.map(costOf)].filter((cost) =>
+      this.#isQuorum(followers.filter((follower) => costOf(follower) >= cost)),
+    );
+    return Math.max(...reachable);
+  }
+
+  #isQuorum(followers: readonly LearnerHandler[]): boolean {
+    const { sid: ownSid, verifiers } = this.#electorate;
+    const has = (sid: number): boolean => sid === ownSid || followers.some((f) => f.sid === sid);
+    return hasQuorumOfAll(verifiers, has);
+  }
+}

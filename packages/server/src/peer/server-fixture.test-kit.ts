@@ -1,0 +1,150 @@
+/**
+ * ServerFixture: the client port of a standalone server with an in-memory disk and scripted clients,
+ * run turn by turn. The fixture acts as the driver: it delivers input unless a connection is
+ * paused, takes output as fast as the client reads, and reports closed connections.
+ */
+
+import assert from 'node:assert/strict';
+import type { Id } from '@zabra/protocol';
+import { MemoryDisk } from '../log/memory-disk.test-kit.ts';
+import type { PeerConfig } from './api/peer-config.ts';
+import { FixtureClient, type ClientHost } from './fixture-client.test-kit.ts';
+import { configOf, HASHES, START_MS, WALL_START_MS } from './fixture-config.test-kit.ts';
+import { Clients } from './clients/clients.ts';
+import { ServerContext } from './context/server-context.ts';
+import { SoloServer } from './leader/solo-server.ts';
+import { PeerView } from './view/peer-view.ts';
+
+const TURNS_MAX = 1000;
+
+export class ServerFixture implements ClientHost {
+  readonly disk = new MemoryDisk({ preallocates: false });
+  readonly server: ServerContext;
+  readonly clients: Clients;
+  readonly view: PeerView;
+  readonly #clients = new Map<number, FixtureClient>();
+  #solo: SoloServer | null = null;
+  #syncedZxid = 0;
+  nowMs: number = START_MS;
+  /** How far somebody has moved the wall clock. */
+  wallShiftMs = 0;
+
+  constructor(changes: Partial<PeerConfig> = {}) {
+    const seed = { config: configOf(changes), disk: this.disk, hashes: HASHES, seed: 1 };
+    const listener = { onStored: () => undefined, onTruncated: () => undefined };
+    this.server = new ServerContext(seed, listener, this.nowMs, WALL_START_MS);
+    this.clients = new Clients(this.server, (word, tail) => this.view.answer(word, tail));
+    this.view = new PeerView(this.server, this.clients, null);
+    this.server.reload(() => this.serve());
+    this.#settle(() => this.server.disk.snapshotZxid === 0);
+  }
+
+  /** A new role begins to serve. */
+  serve(): void {
+    this.#solo = new SoloServer(this.server, this.clients);
+    this.#solo.start();
+  }
+
+  /** The role ends, and nothing that it has in hand will be answered. */
+  endRole(reason = 'the role is over'): void {
+    this.#solo = null;
+    this.clients.closeAll(reason);
+    this.server.state.discardPending();
+  }
+
+  /** The server begins to stop; nothing follows. */
+  stop(): void {
+    this.#solo?.stop('this server is stopping');
+  }
+
+  /** A connection that has said nothing yet. */
+  connect(
+    host = '10.0.0.1',
+    port = 40_000 + this.#clients.size,
+    proven: readonly Id[] | null = null,
+  ): FixtureClient {
+    const client = new FixtureClient(this, this.clients.onOpen(host, port, proven));
+    this.#clients.set(client.connection.id, client);
+    return client;
+  }
+
+  /** A connection with a session. */
+  client(timeoutMs = 10_000): FixtureClient {
+    const client = this.connect();
+    client.handshake({ timeoutMs });
+    assert.equal(client.connection.state, 'open');
+    return client;
+  }
+
+  /** Turns until nothing more happens by itself; the clock stands still. */
+  run(): void {
+    for (let count = 0; count < TURNS_MAX; count++) if (!this.turn()) return;
+    assert.fail('The server never comes to rest');
+  }
+
+  /** Lets time pass, in turns of 20 ms. */
+  pass(ms: number): void {
+    for (const endMs = this.nowMs + ms; this.nowMs < endMs; ) {
+      this.nowMs += 20;
+      this.turn();
+    }
+    this.run();
+  }
+
+  /** The clock jumps, as when the process was stopped, and one turn follows. */
+  stall(ms: number): void {
+    this.nowMs += ms;
+    this.turn();
+  }
+
+  /** One turn of the driver; true when another one would do something. */
+  turn(): boolean {
+    const { server } = this;
+    server.setClock(this.nowMs, WALL_START_MS + this.nowMs - START_MS + this.wallShiftMs);
+    const tokens = this.disk.complete();
+    for (const token of tokens) server.onDisk(token, null);
+    let moved = tokens.length > 0;
+    for (const client of this.#clients.values()) if (client.deliver()) moved = true;
+    this.#endTurn();
+    const { ready } = server;
+    if (ready.wantsTurn || ready.disk.length > 0) moved = true;
+    for (const request of ready.disk) this.disk.submit(request);
+    for (const output of ready.outputs) {
+      if (this.#clients.get(output.id)?.takeOutput() === true) moved = true;
+    }
+    ready.clear();
+    return moved;
+  }
+
+  onClientBytes(id: number, bytes: Uint8Array): void {
+    this.clients.onBytes(id, bytes, 0, bytes.length);
+  }
+
+  onGone(client: FixtureClient): void {
+    this.#clients.delete(client.connection.id);
+    this.clients.onClosed(client.connection.id);
+  }
+
+  #endTurn(): void {
+    const { server, clients } = this;
+    server.loadStep(1 << 20);
+    server.room.tick(this.nowMs);
+    this.#solo?.tick();
+    const { syncedZxid } = server.disk;
+    if (syncedZxid > this.#syncedZxid) this.#solo?.onSynced(syncedZxid);
+    this.#syncedZxid = syncedZxid;
+    clients.endTurn();
+    if (!server.isLoading) {
+      if (server.disk.wantsSnapshot()) server.startSnapshot();
+      if (server.stepWork(1 << 20)) server.ready.wantsTurn = true;
+      server.disk.flush();
+    }
+    clients.boundOutputs();
+    this.view.tick();
+  }
+
+  #settle(isReady: () => boolean): void {
+    for (let count = 0; count < TURNS_MAX && !isReady(); count++) this.turn();
+    assert.ok(isReady(), 'The server does not begin to serve');
+  }
+}

@@ -1,0 +1,73 @@
+/**
+ * SpaceSnapshots: schedules extra snapshots when autopurge is on and disk space is low. A purge can
+ * remove old files only after as many newer snapshots as it retains have been written (ADR 33).
+ */
+
+import { surveyDirectories } from '../log/survey.ts';
+import type { ServerContext } from './context/server-context.ts';
+import { Level } from './headroom/resource-headroom.ts';
+
+const PAUSE_MS = 100;
+/** Space that a purge has freed shows in the next report. */
+const RETRY_MS = 1000;
+/**
+ * A series begins when the disk becomes low or full, and when the tree has halved. While the disk
+ * is full, another begins after this time, or when the log has grown by this part of the reserve.
+ */
+const FULL_MS = 60_000;
+const FULL_PART = 1 / 4;
+
+export class SpaceSnapshots {
+  readonly #server: ServerContext;
+  #level: number = Level.AMPLE;
+  #wantsSeries = false;
+  #seriesAtMs = 0;
+  #seriesBytes = 0;
+  #seriesCost = 0;
+  #seriesLeft = 0;
+  #nextAtMs = 0;
+
+  constructor(server: ServerContext) {
+    this.#server = server;
+  }
+
+  /** Once a turn. */
+  isDue(): boolean {
+    const { disk, state, room } = this.#server;
+    const { level } = room.disk;
+    const hasRisen = level > this.#level;
+    this.#level = level;
+    if (level === Level.AMPLE) {
+      this.#seriesLeft = 0;
+      return false;
+    }
+    const bytes = state.database.snapshotBytes;
+    const nowMs = this.#server.nowMs();
+    const hasLogged = room.appliedCost > this.#seriesCost + room.disk.reserveBytes * FULL_PART;
+    const isOld = level === Level.FULL && (hasLogged || nowMs >= this.#seriesAtMs + FULL_MS);
+    this.#wantsSeries ||= hasRisen || isOld || bytes <= this.#seriesBytes / 2;
+    if (nowMs < this.#nextAtMs || (!this.#wantsSeries && this.#seriesLeft === 0)) return false;
+    if (!disk.maySnapshot || state.lastProcessedZxid <= disk.snapshotZxid) return false;
+    if (this.#wantsSeries && this.#seriesFits()) {
+      [this.#wantsSeries, this.#seriesAtMs, this.#seriesBytes] = [false, nowMs, bytes];
+      this.#seriesCost = room.appliedCost;
+      this.#seriesLeft = this.#server.config.autopurgeRetainCount;
+    }
+    const isDue = this.#seriesLeft > 0 && room.disk.whyNoSnapshot(bytes, 'purge') === null;
+    this.#nextAtMs = nowMs + (isDue ? PAUSE_MS : RETRY_MS);
+    if (isDue) this.#seriesLeft--;
+    return isDue;
+  }
+
+  /** Counting the space that it finally frees, a series must leave enough to delete the tree. */
+  #seriesFits(): boolean {
+    const { reader, room, state } = this.#server;
+    const { snapshots, segments } = surveyDirectories(reader);
+    const freedBytes = [
+      ...snapshots.slice(0, 1).map(({ name }) => reader.sizeBytes('snap', name)),
+      ...segments.map(({ name }) => reader.sizeBytes('log', name)),
+    ].reduce((sum, bytes) => sum + bytes, 0);
+    const logBytes = state.database.deletionBytes - freedBytes;
+    return room.disk.whyNoSnapshot(room.disk.seriesBytes, 'purge', logBytes) === null;
+  }
+}

@@ -1,0 +1,40 @@
+/** Metrics of scarce memory and disk space (ADR 33). */
+
+import { gauge, type MetricSpec, viewCounter } from './metric-spec.ts';
+
+const STATES = '0: ample, 1: low, 2: full';
+
+/** 0 stands for a size that is not known. */
+const known = (bytes: number): number => (Number.isFinite(bytes) ? Math.round(bytes) : 0);
+
+export const HEADROOM_METRICS: readonly MetricSpec[] = [
+  gauge('zabra_memory_state', STATES, ({ room }) => room.memoryLevel),
+  gauge('zabra_memory_limit_bytes', 'Memory limit of the process', ({ room }) =>
+    known(room.memory.limitBytes),
+  ),
+  gauge('zabra_memory_capacity_bytes', 'Memory available for data and watches', ({ room }) =>
+    known(room.memory.capacityBytes),
+  ),
+  gauge(
+    'zabra_memory_used_bytes',
+    'Memory used by data and watches',
+    (v) => v.room.memory.usedBytes,
+  ),
+  gauge('zabra_disk_state', STATES, ({ room }) => room.disk.level),
+  gauge('zabra_disk_headroom_bytes', 'Disk space until growth is refused', ({ room }) =>
+    known(room.disk.headroomBytes),
+  ),
+  gauge('zabra_refusing_writes', '1 while writes that grow the data are refused', ({ room }) =>
+    Number(room.refusals !== 0),
+  ),
+  viewCounter(
+    'zabra_refused_writes',
+    'Writes refused for lack of memory or disk space',
+    ({ room }) => room.refusedWriteCount,
+  ),
+  viewCounter(
+    'zabra_refused_watches',
+    'Requests for watches refused for lack of memory',
+    ({ room }) => room.refusedWatchCount,
+  ),
+];

@@ -1,0 +1,28 @@
+/**
+ * MatchPoint: the match point, that is, the transaction after which a learner continues with its
+ * leader's history. Between Zabra members, DIFF and TRUNC include it. A zxid alone does not prove
+ * that two histories are the same: an ensemble that lost its volumes restarts at epoch 1, and its
+ * history would be mixed with that of a surviving member.
+ *
+ *   joint = header of the transaction: long session, int cxid, zxid, long time, int type
+ */
+
+import type { CommittedLog } from './committed-log.ts';
+
+/** Only the header is compared, because other server versions may encode the rest differently. */
+const HEADER_BYTES = 32;
+
+/** Returns null if the transaction is not in memory or does not exist, as at an epoch mark. */
+export function matchPointIn(history: CommittedLog, zxid: number): Uint8Array | null {
+  const index = history.indexFrom(zxid);
+  if (index === history.length) return null;
+  const found = history.at(index);
+  if (found.zxid !== zxid) return null;
+  return found.buffer.slice(found.start, Math.min(found.end, found.start + HEADER_BYTES));
+}
+
+/** Returns false if both match points are known and differ, despite equal zxids. */
+export function isOneHistory(own: Uint8Array | null, told: Uint8Array): boolean {
+  if (own === null || told.length === 0) return true;
+  return own.every((byte, index) => byte === told[index]);
+}
