@@ -5,7 +5,14 @@
  * checks whether the write is valid.
  */
 
-import { CreateMode, isEphemeralMode, isSequentialMode, JuteReader, OpCode } from '@zabra/protocol';
+import {
+  CreateMode,
+  isEphemeralMode,
+  isSequentialMode,
+  JUTE_BYTES_MAX_DEFAULT,
+  JuteReader,
+  OpCode,
+} from '@zabra/protocol';
 import { skipAcl } from './acl-memo.ts';
 import { AclWeight } from './acl-weight.ts';
 import type { Database } from './database.ts';
@@ -37,6 +44,8 @@ export const RESERVE_EPHEMERALS_MAX = 1000;
 /** The approximate memory of a znode, excluding its path and data. */
 export const ZNODE_BYTES = 160;
 
+/** Memory of a znode with a change in flight, approximately. */
+const PENDING_ZNODE_BYTES = 400;
 /** The length prefixes of the path and data in a request. */
 const LENGTHS_BYTES = 8;
 
@@ -94,7 +103,25 @@ export function partCountOf(database: Database, { opcode, buffer, start, end }: 
   ).addMulti();
 }
 
+/** What a write may take in memory beyond its own bytes, until it is applied. */
+export function hiddenBytesOf(database: Database, request: OpRequest): number {
+  const { opcode, buffer, start, end } = request;
+  const mayRecurse = opcode === OpCode.multi || opcode === OpCode.removeRecursive;
+  if (database.keeper === null || !mayRecurse) return 0;
+  const reader = new JuteReader(end - start).reset(buffer, start, end);
+  const tally = new Tally(database, null, reader, null);
+  if (opcode === OpCode.multi) tally.addMulti();
+  else tally.add(opcode, false);
+  if (tally.recursiveCount === 0) return 0;
+  const { txnBytesMax = JUTE_BYTES_MAX_DEFAULT } = database.options;
+  const count = Math.min(tally.recursiveCount, database.tree.nodes.count);
+  // The paths are in the transaction and in the pending znodes.
+  return 2 * txnBytesMax + count * PENDING_ZNODE_BYTES;
+}
+
 class Tally {
+  /** The most znodes that its recursive deletes may remove. */
+  recursiveCount = 0;
   growthBytes = 0;
   hasGrowingPart = false;
   /** Whether the write creates a znode that is deleted automatically. */
@@ -151,7 +178,8 @@ class Tally {
     }
     this.hasGrowingPart ||= this.growthBytes > before;
     // Skip the version, or the limit on the number of znodes to remove.
-    if (!isCreate) r.int();
+    const limit = isCreate ? 0 : r.int() >>> 0;
+    if (opcode === OpCode.removeRecursive) this.recursiveCount += limit;
     return true;
   }
 

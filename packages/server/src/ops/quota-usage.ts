@@ -7,14 +7,17 @@
 
 import { baseName, JuteWriter, parentPath, QUOTA_PATH, utf8Write } from '@zabra/protocol';
 import type { DataTree } from '../tree/data-tree.ts';
+import type { BulkWork } from './bulk-work.ts';
 import type { QuotaIndex } from './pending-usage.ts';
 import { isQuotaText, parseQuota, type QuotaNumbers, usageText } from './quota-text.ts';
+import { SubtreeSizes } from './subtree-sizes.ts';
 
 const LIMITS_NAME = 'zookeeper_limits';
 const STATS_NAME = 'zookeeper_stats';
 const QUOTA_PREFIX = `${QUOTA_PATH}/`;
 
 export interface QuotaHolder {
+  readonly bulk: BulkWork;
   readonly tree: DataTree;
   readonly options: { readonly enforceQuota: boolean };
 }
@@ -24,15 +27,16 @@ export class QuotaUsage implements QuotaIndex {
   readonly #holder: QuotaHolder;
   /** Paths that have a limits znode; never the root. */
   readonly #paths = new Set<string>();
+  readonly #sizes = new SubtreeSizes();
   readonly #scratch = new JuteWriter(64);
 
   constructor(holder: QuotaHolder) {
     this.#holder = holder;
   }
 
-  /** Whether no quota exists, in which case all methods are no-ops. */
+  /** Whether no usage is tracked, in which case all methods are no-ops. */
   get isIdle(): boolean {
-    return this.#paths.size === 0;
+    return this.#paths.size === 0 && this.#sizes.isEmpty;
   }
 
   /** An enforced quota must also count the writes that are in flight when it is set. */
@@ -52,17 +56,20 @@ export class QuotaUsage implements QuotaIndex {
   }
 
   onCreated(path: string, dataBytes: number): void {
+    this.#sizes.onChanged(path, dataBytes, 1);
     if (path.startsWith(QUOTA_PREFIX)) this.#onQuotaNodeCreated(path);
     if (!this.isIdle) this.#add(path, dataBytes, 1);
   }
 
   onDeleted(path: string, dataBytes: number): void {
     if (this.isIdle) return;
+    this.#sizes.onChanged(path, -dataBytes, -1);
     if (isLimitsPath(path) && this.#paths.delete(quotedPath(path))) this.generation++;
     this.#add(path, -dataBytes, -1);
   }
 
   onDataChanged(path: string, bytesMore: number): void {
+    this.#sizes.onChanged(path, bytesMore, 0);
     if (!this.isIdle) this.#add(path, bytesMore, 0);
   }
 
@@ -70,6 +77,7 @@ export class QuotaUsage implements QuotaIndex {
   recountAll(): void {
     this.generation++;
     this.#paths.clear();
+    this.#sizes.clear();
     const { nodes } = this.#holder.tree;
     const limits: string[] = [];
     const quotaRoot = nodes.find(QUOTA_PATH);
@@ -118,15 +126,8 @@ export class QuotaUsage implements QuotaIndex {
   #recount(quoted: string): void {
     const { nodes } = this.#holder.tree;
     if (nodes.find(statsPath(quoted)) === 0) return;
-    let count = 0;
-    let bytes = 0;
-    const root = nodes.find(quoted);
-    if (root !== 0) {
-      nodes.forEachInSubtree(root, (ref) => {
-        count++;
-        bytes += Math.max(nodes.dataBytes(ref), 0);
-      });
-    }
+    const { tree, bulk } = this.#holder;
+    const { count, bytes } = this.#sizes.of(tree, quoted, (visits) => bulk.beforeVisits(visits));
     this.#write(statsPath(quoted), usageText(count, bytes));
   }
 
@@ -144,6 +145,10 @@ export class QuotaUsage implements QuotaIndex {
   #write(path: string, text: string): void {
     const encoded = new Uint8Array(text.length * 3);
     const length = utf8Write(encoded, 0, text);
+    if (!this.#sizes.isEmpty) {
+      const { nodes } = this.#holder.tree;
+      this.#sizes.onChanged(path, length - Math.max(nodes.dataBytes(nodes.find(path)), 0), 0);
+    }
     this.#holder.tree.setDataSilently(path, encoded.slice(0, length));
   }
 }

@@ -7,16 +7,16 @@
  *   request  path, int most znodes
  */
 
-import { ErrorCode, OpCode, parentPath, Perms } from '@zabra/protocol';
-import { applyNothing, prepareNothing, prepareParts } from './keeper-writes.ts';
+import { ErrorCode, OpCode, Perms, parentPath } from '@zabra/protocol';
 import type { ApplyResult } from './apply-result.ts';
+import type { Database } from './database.ts';
+import { applyNothing, prepareNothing, prepareParts } from './keeper-writes.ts';
 import type { WriteOperation } from './operation.ts';
 import type { Permission } from './operation-facts.ts';
+import { skipPathAndInt } from './path-and-int.ts';
 import { checkDeletable } from './path-rules.ts';
 import type { PendingNode } from './pending-node.ts';
-import { skipPathAndInt } from './path-and-int.ts';
 import type { PrepareContext } from './prepare-context.ts';
-import type { Database } from './database.ts';
 import { SUB_HEAD_BYTES } from './sub-transactions.ts';
 
 /** Also required on each znode that has children. */
@@ -107,6 +107,7 @@ class Found {
       const node = pending.find(nodes.path(ref));
       if (node === null) continue;
       if (!this.#add(node)) return false;
+      database.bulk.beforeVisits(node.childCount);
       for (let child = nodes.firstChild(ref); child !== 0; child = nodes.nextSibling(child)) {
         refs.push(child);
         if (refs.length + this.nodes.length > refsMax) return false;
@@ -118,6 +119,10 @@ class Found {
   /** Adds the znodes whose creation is still pending. */
   addPending(rootPath: string): boolean {
     const { pending } = this.#p;
+    // If every child has been found, there is no need to look through all pending changes.
+    const childCount = this.nodes.reduce((sum, node) => sum + node.childCount, 0);
+    if (this.nodes.length === childCount + 1) return true;
+    this.#p.database.bulk.beforeVisits(pending.size);
     const seen = new Set(this.nodes);
     const below = `${rootPath}/`;
     let fits = true;

@@ -1,6 +1,6 @@
 /**
- * StateFixture: a fixture that drives a replicated state as a peer does, for this module's tests. It
- * assigns zxids, keeps the transactions' bytes, and decodes replies into records.
+ * StateFixture: a fixture that drives a replicated state as a peer does, for this module's tests.
+ * It assigns zxids, keeps the transactions' bytes, and decodes replies into records.
  */
 
 import assert from 'node:assert/strict';

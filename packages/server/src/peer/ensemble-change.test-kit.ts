@@ -1,6 +1,6 @@
 /**
- * Changes of the ensemble for a `MemberFixture`: server 3 of three, with what the others propose and
- * commit of configurations.
+ * Changes of the ensemble for a `MemberFixture`: server 3 of three, with what the others propose
+ * and commit of configurations.
  */
 
 import assert from 'node:assert/strict';
@@ -8,8 +8,8 @@ import { CONFIG_PATH, makeZxid, OpCode, PacketType } from '@zabra/protocol';
 import type { EnsembleConfig } from '../zab/ensemble-config.ts';
 import { parseEnsembleText } from '../zab/ensemble-text.ts';
 import type { PeerConfig } from './api/peer-config.ts';
-import type { FixtureLink } from './fixture-link.test-kit.ts';
 import { finish, follow, written } from './ensemble-script.test-kit.ts';
+import type { FixtureLink } from './fixture-link.test-kit.ts';
 import { MemberFixture } from './member-fixture.test-kit.ts';
 
 const { PROPOSAL, COMMITANDACTIVATE, DIFF } = PacketType;

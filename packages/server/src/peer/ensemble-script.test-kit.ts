@@ -1,6 +1,6 @@
 /**
- * Scripts for the other two servers of a `MemberFixture`: a leader that syncs the member, or a learner
- * that follows it.
+ * Scripts for the other two servers of a `MemberFixture`: a leader that syncs the member, or a
+ * learner that follows it.
  */
 
 import assert from 'node:assert/strict';

@@ -1,7 +1,7 @@
 /**
- * FixtureClient: a scripted client of a `ServerFixture` or `MemberFixture`. It sends what the test specifies,
- * records received frames, and can stop reading. Every error code that it receives must be one that
- * docs/protocol.md lists for the request.
+ * FixtureClient: a scripted client of a `ServerFixture` or `MemberFixture`. It sends what the test
+ * specifies, records received frames, and can stop reading. Every error code that it receives must
+ * be one that docs/protocol.md lists for the request.
  */
 
 import assert from 'node:assert/strict';
@@ -10,9 +10,9 @@ import {
   errorName,
   JuteReader,
   JuteWriter,
+  OPEN_ACL_UNSAFE,
   OpCode,
   opName,
-  OPEN_ACL_UNSAFE,
   readConnectResponse,
   readReplyHeader,
   readWatcherEvent,

@@ -1,6 +1,6 @@
 /**
- * FixtureLink: the scripted remote end of a `MemberFixture`'s quorum connection. It records the server's
- * packets, and delivers the test's packets while the server is reading.
+ * FixtureLink: the scripted remote end of a `MemberFixture`'s quorum connection. It records the
+ * server's packets, and delivers the test's packets while the server is reading.
  */
 
 import {

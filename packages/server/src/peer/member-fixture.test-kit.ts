@@ -1,7 +1,7 @@
 /**
- * MemberFixture: runs server 3 of a three-member ensemble, or optionally a standalone server. The test
- * scripts the votes of servers 1 and 2 and the remote end of each quorum connection. The fixture
- * acts as the driver, with an in-memory disk.
+ * MemberFixture: runs server 3 of a three-member ensemble, or optionally a standalone server. The
+ * test scripts the votes of servers 1 and 2 and the remote end of each quorum connection. The
+ * fixture acts as the driver, with an in-memory disk.
  */
 
 import assert from 'node:assert/strict';
@@ -10,11 +10,11 @@ import { MemoryDisk } from '../log/memory-disk.test-kit.ts';
 import { parseEnsembleText } from '../zab/ensemble-text.ts';
 import type { PeerConfig } from './api/peer-config.ts';
 import type { Dial, Listen, LogEvent, Output, StoreConfig } from './api/ready.ts';
-import { FixtureClient, type ClientHost } from './fixture-client.test-kit.ts';
-import { configOf, HASHES, START_MS, WALL_START_MS } from './fixture-config.test-kit.ts';
-import { FixtureLink } from './fixture-link.test-kit.ts';
 import { type Answer, Booth, type BoothHost, type Voter } from './booth.test-kit.ts';
 import type { ClientConnection } from './clients/client-connection.ts';
+import { type ClientHost, FixtureClient } from './fixture-client.test-kit.ts';
+import { configOf, HASHES, START_MS, WALL_START_MS } from './fixture-config.test-kit.ts';
+import { FixtureLink } from './fixture-link.test-kit.ts';
 import { Peer } from './peer.ts';
 
 const TURNS_MAX = 2000;

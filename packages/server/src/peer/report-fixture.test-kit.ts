@@ -1,12 +1,15 @@
-/** ReportFixture: a ServerFixture that records its log lines and requests reports as an operator would. */
+/**
+ * ReportFixture: a ServerFixture that records its log lines and requests reports as an operator
+ * would.
+ */
 
 import type { JuteWriter } from '@zabra/protocol';
 import { OpCode, utf8Encode } from '@zabra/protocol';
 import { AdminAdapter } from './admin-adapter.ts';
 import type { PeerConfig } from './api/peer-config.ts';
 import type { LogEvent } from './api/ready.ts';
-import type { FixtureClient } from './fixture-client.test-kit.ts';
 import { AUDIT_SOURCE } from './clients/audit-log.ts';
+import type { FixtureClient } from './fixture-client.test-kit.ts';
 import { ServerFixture } from './server-fixture.test-kit.ts';
 import { SnapshotKeeper } from './snapshot-keeper.ts';
 import { jsonText } from './view/json-text.ts';

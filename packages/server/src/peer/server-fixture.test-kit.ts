@@ -1,17 +1,17 @@
 /**
- * ServerFixture: the client port of a standalone server with an in-memory disk and scripted clients,
- * run turn by turn. The fixture acts as the driver: it delivers input unless a connection is
- * paused, takes output as fast as the client reads, and reports closed connections.
+ * ServerFixture: the client port of a standalone server with an in-memory disk and scripted
+ * clients, run turn by turn. The fixture acts as the driver: it delivers input unless a connection
+ * is paused, takes output as fast as the client reads, and reports closed connections.
  */
 
 import assert from 'node:assert/strict';
 import type { Id } from '@zabra/protocol';
 import { MemoryDisk } from '../log/memory-disk.test-kit.ts';
 import type { PeerConfig } from './api/peer-config.ts';
-import { FixtureClient, type ClientHost } from './fixture-client.test-kit.ts';
-import { configOf, HASHES, START_MS, WALL_START_MS } from './fixture-config.test-kit.ts';
 import { Clients } from './clients/clients.ts';
 import { ServerContext } from './context/server-context.ts';
+import { type ClientHost, FixtureClient } from './fixture-client.test-kit.ts';
+import { configOf, HASHES, START_MS, WALL_START_MS } from './fixture-config.test-kit.ts';
 import { SoloServer } from './leader/solo-server.ts';
 import { PeerView } from './view/peer-view.ts';
 

@@ -288,12 +288,12 @@ export class Admission {
     return this.#server.stats.outstandingRequests - this.#restingCount;
   }
 
-  #mayGoOn({ kind, frameBytes }: PendingRequest): boolean {
+  #mayGoOn({ kind, orderedBytes }: PendingRequest): boolean {
     if (kind === 'dropped') return true;
     const { requestsMax } = this.#config;
     const isFull = requestsMax > 0 && this.#inProcess >= requestsMax;
     const hasRoom =
-      this.#orderedBytes === 0 || this.#orderedBytes + frameBytes <= this.#orderedBytesMax;
+      this.#orderedBytes === 0 || this.#orderedBytes + orderedBytes <= this.#orderedBytesMax;
     return !isFull && hasRoom;
   }
 

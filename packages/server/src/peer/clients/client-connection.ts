@@ -327,7 +327,7 @@ export class PendingRequest implements OpRequest {
   /** Size of the request's frame. */
   readonly frameBytes: number;
   /** The size that is counted while the write is in flight. */
-  readonly orderedBytes: number;
+  orderedBytes: number;
   /** The whole reply of a request that was finished before an earlier one; null otherwise. */
   reply: Uint8Array | null = null;
   /** The code of a canned reply. For a write, overrides the code of a refusal unless OK. */

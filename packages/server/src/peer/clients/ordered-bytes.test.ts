@@ -5,6 +5,7 @@
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { OpCode } from '@zabra/protocol';
 import type { FixtureClient } from '../fixture-client.test-kit.ts';
 import { ServerFixture } from '../server-fixture.test-kit.ts';
 
@@ -36,6 +37,23 @@ describe('bytes of writes in process', () => {
     for (const client of clients) assert.deepEqual(codes(client), ['1 OK']);
     assert.deepEqual(codes(reader), ['2 OK']);
     assert.equal(bed.server.stats.outstandingRequests, 0);
+  });
+
+  it('count a recursive delete as the largest transaction that it may become', () => {
+    const bed = new ServerFixture({ keeper: { availabilityZone: '' } });
+    const client = bed.client();
+    bed.disk.isLogStuck = true;
+    for (let xid = 1; xid <= 100; xid++) {
+      client.request(xid, OpCode.removeRecursive, (w) => {
+        w.string(`/a${xid}`);
+        w.int(1_000_000);
+      });
+    }
+    bed.run();
+    assert.ok(bed.server.stats.outstandingRequests < 25);
+    bed.disk.isLogStuck = false;
+    bed.run();
+    assert.equal(codes(client).filter((code) => code.endsWith('OK')).length, 100);
   });
 
   it('are as many as before once a role is over', () => {

@@ -16,6 +16,7 @@ import {
   ZXID_NONE,
 } from '@zabra/protocol';
 import type { ApplyResult } from '../../ops/apply-result.ts';
+import { hiddenBytesOf } from '../../ops/demand.ts';
 import { MultiForm } from '../../ops/multi-form.ts';
 import { CurrentRequest, type OpRequest } from '../../ops/request.ts';
 import { RequestKind } from '../../ops/table.ts';
@@ -314,12 +315,14 @@ export class Requests implements OrderClient {
     bodyEnd: number,
   ): PendingRequest {
     const { opcode, buffer, start } = request;
-    const kind = this.admission.holds(request.end - start) ? 'held' : 'order';
+    const hiddenBytes = hiddenBytesOf(this.#server.state.database, request);
+    const kind = this.admission.holds(request.end - start + hiddenBytes) ? 'held' : 'order';
     // A multi's reply depends on its request, a sync's repeats it.
     const isNeeded = kind === 'held' || opcode === OpCode.multi || opcode === OpCode.sync;
     const keeps = isNeeded || this.order?.keepsBodies === true || this.#audit.isOn;
     const body = keeps ? copyBytes(buffer, start, bodyEnd) : NO_BODY;
     const pending = new PendingRequest(connection, kind, request, body, this.#server.nowMs());
+    pending.orderedBytes += hiddenBytes;
     pending.closes = opcode === OpCode.closeSession;
     if (pending.closes) connection.state = 'closing';
     this.admission.enqueue(pending);

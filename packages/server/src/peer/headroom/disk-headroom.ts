@@ -1,10 +1,10 @@
 /**
- * DiskHeadroom: how much this server may still write. A failed write to the log ends the process, so it
- * keeps a reserve and room for snapshots, and gives up the reserve step by step (ADR 33).
+ * DiskHeadroom: how much this server may still write. A failed write to the log ends the process,
+ * so it keeps a reserve and room for snapshots, and gives up the reserve step by step (ADR 33).
  */
 
 import { Demand } from '../../ops/demand.ts';
-import { Level, mibText, ResourceHeadroom, type HeadroomLog } from './resource-headroom.ts';
+import { type HeadroomLog, Level, mibText, ResourceHeadroom } from './resource-headroom.ts';
 
 const RESERVE_BYTES_MAX = 256 << 20;
 /** Of a small disk. */

@@ -1,4 +1,6 @@
-/** HeadroomReport: when a follower tells its leader its headroom: whenever the last report is stale. */
+/**
+ * HeadroomReport: when a follower tells its leader its headroom: whenever the last report is stale.
+ */
 
 import type { Headroom } from './headroom.ts';
 

@@ -1,0 +1,54 @@
+/**
+ * SubtreeSizes: counts the znodes and bytes below a path, for a new quota. The size of a large
+ * subtree is kept up to date afterwards, because one multi can set its quota thousands of times.
+ */
+
+import { parentPath } from '@zabra/protocol';
+import type { DataTree } from '../tree/data-tree.ts';
+
+/** Smaller subtrees are counted again. */
+const KEPT_COUNT_MIN = 256;
+
+interface Size {
+  count: number;
+  bytes: number;
+}
+
+export class SubtreeSizes {
+  readonly #kept = new Map<string, Size>();
+
+  get isEmpty(): boolean {
+    return this.#kept.size === 0;
+  }
+
+  /** Includes the znode itself. `onVisits` is told of the work. */
+  of({ nodes }: DataTree, path: string, onVisits: (count: number) => void): Readonly<Size> {
+    const known = this.#kept.get(path);
+    if (known !== undefined) return known;
+    const size = { count: 0, bytes: 0 };
+    const root = nodes.find(path);
+    if (root === 0) return size;
+    nodes.forEachInSubtree(root, (ref) => {
+      if (++size.count % KEPT_COUNT_MIN === 0) onVisits(KEPT_COUNT_MIN);
+      size.bytes += Math.max(nodes.dataBytes(ref), 0);
+    });
+    if (size.count >= KEPT_COUNT_MIN) this.#kept.set(path, size);
+    return size;
+  }
+
+  /** Must be told of every change of the tree. */
+  onChanged(path: string, bytesMore: number, countMore: number): void {
+    if (this.isEmpty) return;
+    for (let at = path; at.length > 1; at = parentPath(at)) {
+      const size = this.#kept.get(at);
+      if (size === undefined) continue;
+      size.count += countMore;
+      size.bytes += bytesMore;
+      if (size.count < KEPT_COUNT_MIN) this.#kept.delete(at);
+    }
+  }
+
+  clear(): void {
+    this.#kept.clear();
+  }
+}
