@@ -107,6 +107,14 @@ check 'the next upgrade has the former users' helm upgrade u $CHART --reuse-valu
 said 'it gives no password to another user' "$before" password_of_bob
 says 'an upgrade that renames the StatefulSet is refused' 'by an empty one' 'upgrade u' \
   '--set nameOverride=other'
+says 'another first ordinal is refused' 'ordinals.start cannot change' 'upgrade u --reuse-values' \
+  '--set ordinals.start=1'
+says 'data outside the volumes is refused' 'not on a volume' 'install t' \
+  '--set extraConfig=dataLogDir=/var/lib/zookeeper-log'
+check 'data on the volume is accepted' rendered --set extraConfig=dataLogDir=/var/lib/zookeeper/l
+jobs_of() { helm get hooks "$1" | grep -oE "$1-zookeeper-(scale|shrink)" | sort -u; }
+helm install first $CHART >/dev/null
+said 'a rollback to the install ends the job of a later upgrade' first-zookeeper-scale jobs_of first
 claim() {
   kubectl apply --filename - >/dev/null <<CLAIM
 apiVersion: v1

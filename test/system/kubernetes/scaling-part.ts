@@ -114,6 +114,9 @@ async function scale(release: Release): Promise<void> {
     await to(step, 3);
     step.same('no server was restarted', pods.get(`${set}-0`).metadata.uid, first);
     await release.helm(step, 'test y');
+    const status = `zabra k8s status ${release.service}:2281,${set}-3:2281`;
+    const { output } = await release.exec(step, 0, status, { code: 1 });
+    step.matches('a pod that is no member is reported', output, /zookeeper-3 is not a member/);
   });
 }
 

@@ -46,6 +46,14 @@
 {{- if and (not $values.persistence.enabled) (or $values.persistence.existingClaim ($values.persistence.dataLogDir).existingClaim) -}}
 {{- fail "An existingClaim is not mounted with persistence.enabled=false. Remove one of them" -}}
 {{- end -}}
+{{- $mounts := list "/var/lib/zookeeper" ($values.dataLogDir | default "/var/lib/zookeeper") -}}
+{{- range $values.extraVolumeMounts }}{{ $mounts = append $mounts .mountPath }}{{ end -}}
+{{- range $line := regexFindAll `(?m)^\s*data(Log)?Dir[\s=:]+\S+` (toString $values.extraConfig) -1 -}}
+{{- $path := regexReplaceAll `^\s*\w+[\s=:]+` $line "" | clean -}}
+{{- $isMounted := not $values.persistence.enabled -}}
+{{- range $mounts }}{{ $isMounted = or $isMounted (hasPrefix (print (clean .) "/") (print $path "/")) }}{{ end -}}
+{{- if not $isMounted }}{{ fail (printf "extraConfig puts data into %s, which is not on a volume. Use the value dataLogDir, or mount a volume there" $path) }}{{ end -}}
+{{- end -}}
 {{- range $key := list "service" "externalAccess" -}}
 {{- $service := get $values $key | default dict -}}
 {{- if and $service.loadBalancerSourceRanges (eq (toString $service.type) "NodePort") -}}
@@ -67,6 +75,9 @@
 {{- $size := int $.Values.replicaCount -}}
 {{- if and (or $isTheirs $isRolling) $size (int .spec.replicas) (ne $size (int .spec.replicas)) -}}
 {{- fail (printf "Keep replicaCount at %d until all pods have been replaced, and scale afterwards" (int .spec.replicas)) -}}
+{{- end -}}
+{{- if ne (int (.spec.ordinals).start) (int (include "zookeeper.firstOrdinal" $)) -}}
+{{- fail (printf "ordinals.start cannot change, because other pods have other volumes. Set it to %d" (int (.spec.ordinals).start)) -}}
 {{- end -}}
 {{- $stopped := int (get (.metadata.annotations | default dict) "zabra/stopped-replicas") -}}
 {{- range $index := ternary (untilStep $size $stopped 1) list (gt $size 0) -}}

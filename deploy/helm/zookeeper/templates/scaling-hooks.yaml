@@ -30,9 +30,10 @@
 {{- $shrink = append $shrink (printf "--former-replicas=%d" (int $live.spec.replicas)) }}
 {{- end }}
 {{- /* With one name, the first job ends one that an interrupted upgrade has left running. Tools that
-render without a cluster need two names. */}}
+render without a cluster need two names; for them, even a list is empty. */}}
+{{- $isOffline := empty (lookup "v1" "ConfigMap" .Release.Namespace "") }}
 {{- range list
-  (dict "suffix" (empty $live | ternary "-shrink" "-scale") "events" $before "args" (concat $args $shrink))
+  (dict "suffix" ($isOffline | ternary "-shrink" "-scale") "events" $before "args" (concat $args $shrink))
   (dict "suffix" "-scale" "events" $after "args" $args) }}
 {{- $notes := dict "helm.sh/hook" (join "," .events) "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" "helm.sh/hook-output-log-policy" "hook-failed" }}
 ---

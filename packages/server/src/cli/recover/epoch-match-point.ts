@@ -1,8 +1,8 @@
 /**
- * MatchPoint: the transaction that precedes the first one of an epoch. It is the same on every member,
- * so evidence from any member counts. Within an epoch, the zxids determine the order. Between
- * epochs, a wrong answer would drop committed transactions, or add a tail that a later leader had
- * discarded.
+ * MatchPoint: the transaction that precedes the first one of an epoch. It is the same on every
+ * member, so evidence from any member counts. Within an epoch, the zxids determine the order.
+ * Between epochs, a wrong answer would drop committed transactions, or add a tail that a later
+ * leader had discarded.
  */
 
 import { counterOf, epochOf, makeZxid, ZXID_NONE } from '@zabra/protocol';

@@ -1,9 +1,9 @@
 /**
  * Builds one history from the intact parts of several directories. It traces the path of the
- * history backwards from its end, epoch by epoch (`epoch-match-point`), loads the newest intact snapshot
- * on that path, and replays the rest. Only zxids on the path are applied, so a discarded tail never
- * is. Where the path is uncertain, the digests choose between the candidates. The replay stops at
- * the first transaction without an intact copy: it never continues after a gap.
+ * history backwards from its end, epoch by epoch (`epoch-match-point`), loads the newest intact
+ * snapshot on that path, and replays the rest. Only zxids on the path are applied, so a discarded
+ * tail never is. Where the path is uncertain, the digests choose between the candidates. The replay
+ * stops at the first transaction without an intact copy: it never continues after a gap.
  */
 
 import { epochOf, makeZxid } from '@zabra/protocol';

@@ -1,6 +1,6 @@
 /**
- * ElectionFixture: a fixture for one election with a scripted host. Tests feed it votes, advance its
- * clock, and read its messages and decisions as text.
+ * ElectionFixture: a fixture for one election with a scripted host. Tests feed it votes, advance
+ * its clock, and read its messages and decisions as text.
  */
 
 import { ServerState } from '@zabra/protocol';

@@ -4,7 +4,6 @@
  * the Kubernetes API. Each command's code is loaded on demand.
  */
 
-import process from 'node:process';
 import { Command, Option } from 'commander';
 import { withExamples } from '../../terminal/examples.ts';
 import { parseCount as count, parseSeconds } from '../../terminal/quantities.ts';
@@ -62,12 +61,8 @@ export function k8sCommand(): Command {
     .action(async (flags: BackupFlags) => (await import('./change-main.ts')).runBackup(flags));
   program
     .command('status <servers>')
-    .description("Run zabra status with this pod's credentials")
-    .action(async (servers: string) => {
-      (await import('./pod-logins.ts')).useLogins(process.env);
-      const { statusCommand } = await import('../../status/status-main.ts');
-      await statusCommand().parseAsync([servers], { from: 'user' });
-    });
+    .description('Run zabra status, and check that each named pod is a member')
+    .action(async (servers: string) => (await import('./pod-status.ts')).runPodStatus(servers));
   return withExamples(program, EXAMPLES);
 }
 
