@@ -121,7 +121,7 @@ function addServers(program: Command): void {
     .description('Run a local ensemble and show its state. Ctrl-C stops it and keeps its data.')
     .option(
       '--base-port <port>',
-      'Client port of the first server; ports from 100, 200 and 1000 above it are used too',
+      'Client port of the first server; ranges at this port +100, +200 and +1000 are also used',
       '2181',
     )
     .option('--data <directory>', 'Directory for data and logs', './data')
@@ -152,7 +152,11 @@ function addOperations(program: Command): void {
     .command('hand-over')
     .summary('Transfer leadership to another server')
     .description('Transfer leadership away from a server, or to it, and wait for the result')
-    .argument('[host:port]', 'A server that enables the words ydld and rqld', '127.0.0.1:2181')
+    .argument(
+      '[host:port]',
+      'The server; it must allow the four-letter words ydld and rqld',
+      '127.0.0.1:2181',
+    )
     .option('--to', 'Make this server the leader')
     .option(...SECURE_OPTION)
     .action(async (address: string, options: HandOverOptions) => {
@@ -200,8 +204,14 @@ function addRepairs(program: Command): void {
     .addOption(repeated('--add <line>', 'Add a member by its server line; may be repeated'))
     .option('--epoch <number>', 'The new epoch (default: well above all known epochs)')
     .option('--backup <directory>', 'Copy the current files here before changing them')
-    .option('--kept <directory>', 'Extract superseded data to this directory, and do nothing else')
-    .option('--yes <confirmation>', 'Apply the plan without a prompt; the plan shows the value')
+    .option(
+      '--kept <directory>',
+      'Only extract the data that this server set aside when its history was replaced',
+    )
+    .option(
+      '--yes <confirmation>',
+      'Skip the prompt; pass the confirmation code printed with the plan',
+    )
     .allowUnknownOption()
     .action(async (args: string[], options: RecoverCommandOptions) => {
       await (await import('./recover/recover-main.ts')).runRecover(args, options);

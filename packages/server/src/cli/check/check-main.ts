@@ -9,8 +9,8 @@ import { withExamples } from '../terminal/examples.ts';
 import { endWith } from '../terminal/exit.ts';
 import { parseSeconds } from '../terminal/quantities.ts';
 import { withSession } from '../terminal/session-options.ts';
-import { type Finding, rateDelays, rateDisk, rateTrips } from './rating.ts';
 import { measureDisk, measureTrips, measureWrites, whileWatchingDelays } from './measuring.ts';
+import { type Finding, rateDelays, rateDisk, rateTrips } from './rating.ts';
 
 interface PerfFlags extends SessionFlags {
   readonly directory: string;
@@ -27,7 +27,11 @@ export function checkCommand(): Command {
     .showHelpAfterError();
   withSession(program.command('perf [servers...]'))
     .description('Measure disk, CPU and the latency to each host:port (writes test data)')
-    .option('--directory <directory>', 'Directory on the disk for the transaction log', '.')
+    .option(
+      '--directory <directory>',
+      'Directory to test; use the disk of the transaction log',
+      '.',
+    )
     .option('--seconds <count>', 'Duration of each measurement', seconds, 10)
     .action((servers: string[], flags: PerfFlags) => {
       return endWith(EXIT_BAD, () => checkPerf(servers, flags));

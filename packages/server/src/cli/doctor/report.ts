@@ -4,6 +4,7 @@
  */
 
 import type { DataDirectories } from '../../config/data-directories.ts';
+import { columns } from '../terminal/table.ts';
 import type { KeyReport } from './config-examination.ts';
 import { counted, type Finding, type Findings, mebibytes, someOf } from './findings.ts';
 import type { HistoryFacts } from './history-examination.ts';
@@ -49,16 +50,13 @@ export function reportJson(report: Report): string {
 }
 
 export function reportText(report: Report): string {
-  const facts = factLines(report);
-  const width = Math.max(...facts.map(([name]) => name.length));
-  const lines = facts.map(([name, text]) => `${name.padEnd(width)}  ${text}`);
   const { findings } = report;
   const sorted = SEVERITIES.flatMap((severity) =>
     findings.list.filter((finding) => finding.severity === severity),
   );
   const counts = SEVERITIES.map((severity) => counted(findings.count(severity), severity));
   const verdict = `${VERDICTS[findings.verdict]}: ${counts.join(', ')}`;
-  return `${[...lines, '', ...sorted.flatMap(findingLines), verdict].join('\n')}\n`;
+  return `${columns(factLines(report))}\n${[...sorted.flatMap(findingLines), verdict].join('\n')}\n`;
 }
 
 function findingLines({ code, severity, sentence, advice }: Finding): string[] {

@@ -39,12 +39,20 @@ export function snapshotCommand(): Command {
     // A closed pipe must not interrupt a restore. A backup to `-` reports the error itself.
     .hook('preSubcommand', () => void process.stdout.on('error', () => {}));
   withMoment(withSession(program.command('save <from> <to>')))
-    .description('Back up host:port, a zoo.cfg or a backup to a file, a directory/ or -')
+    .summary('Save a backup, once or on a schedule')
+    .description(
+      'Save a backup. <from> is host:port, a zoo.cfg or another backup. <to> is a file, ' +
+        'a directory (ending in /), or - for standard output.',
+    )
     .option('--schedule <duration>', 'Record continuously; snapshot at this interval', positive)
     .option('--keep <count>', 'Number of scheduled snapshots to keep; 0 keeps all', parseCount, 24)
     .option('--metrics <host:port>', 'With --schedule, serve /metrics at this address', address)
     .option('--config <path>', "The members' zoo.cfg, for quorum TLS or SASL", '')
-    .option('--id <id>', 'Server ID of the recording observer (default: random)', parseCount)
+    .option(
+      '--id <id>',
+      'Server ID with which the backup joins as an observer (default: random)',
+      parseCount,
+    )
     .option('--timeout <duration>', 'Exit after this long without progress', positive, 600)
     .action((from: string, to: string, flags: Typed<SaveFlags>, command: Command) =>
       run(() => {
@@ -58,18 +66,27 @@ export function snapshotCommand(): Command {
   program
     .command('show <backup>')
     .description('List the snapshots of a backup and the times that it can restore')
-    .option('--max-age <duration>', 'Exit with 1 if a scheduled backup is older', parseSeconds)
+    .option(
+      '--max-age <duration>',
+      'Exit with 1 if the newest data of a scheduled backup is older than this',
+      parseSeconds,
+    )
     .action((backup: string, { maxAge }: { readonly maxAge?: number }) =>
       run(() => describe(backup, maxAge ?? null, say)),
     );
   withMoment(program.command('verify <backup>'))
-    .description('Check a whole backup, or with --at the files needed for that point')
+    .summary('Check a backup for damage')
+    .description(
+      'Check a backup for damage. With --at, check only the files that this restore needs.',
+    )
     .action((backup: string, flags: Typed<Wanted>) =>
       run(() => verify(backup, withParsed(flags), say)),
     );
   withCounters(withMoment(withSession(program.command('restore <backup> <to>'))))
+    .summary('Restore a backup')
     .description(
-      'Restore to a zoo.cfg or an empty directory, or restore BACKUP:/path to host:port/path',
+      'Restore a backup into the data directories of a zoo.cfg, or into an empty directory. ' +
+        'To restore a subtree on running servers, pass BACKUP:/path and host:port/path.',
     )
     .option('--epoch <number>', 'The new epoch (default: above all known epochs)', parseCount)
     .option('--keep-sessions', 'Keep sessions; safe only if nothing was written after the backup')
@@ -88,7 +105,7 @@ function withMoment(command: Command): Command {
     )
     .option(
       '--timeline <number>',
-      'Use this timeline of a scheduled backup; show lists them',
+      'Timeline of a scheduled backup, as listed by "snapshot show"',
       parseCount,
     )
     .option('--accept-inexact', 'Allow a fuzzy snapshot, which is not consistent');

@@ -121,7 +121,11 @@ function addSearching(program: Command): void {
     .option('--name <pattern>', 'Match names against a pattern with * and ?')
     .option('--kind <kind>', 'Match one kind: persistent, ephemeral, container or ttl')
     .option('--larger <size>', 'Match data larger than this, such as 500 or 64k', parseBytes)
-    .option('--newer <duration>', 'Match changes within this time, such as 90s or 1h', parseSeconds)
+    .option(
+      '--newer <duration>',
+      'Match znodes modified within this period, such as 90s or 1h',
+      parseSeconds,
+    )
     .option('-l, --long', 'Show details, like ls --long')
     .action((place: string, flags: Flags<FindFlags>) => {
       return look(place, flags, (subtree) => find(subtree, flags, say));

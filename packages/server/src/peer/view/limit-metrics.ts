@@ -5,12 +5,12 @@ import { counterSet, gauge, gaugeSet, type MetricSpec } from './metric-spec.ts';
 export const LIMIT_METRICS: readonly MetricSpec[] = [
   gaugeSet(
     'quota_count_limit_per_namespace',
-    'Znode limit of quotas, by top-level znode',
+    'Znodes that the quotas allow, by top-level znode',
     (v) => v.limits.quotas.countLimit,
   ),
   gaugeSet(
     'quota_bytes_limit_per_namespace',
-    'Byte limit of quotas, by top-level znode',
+    'Bytes that the quotas allow, by top-level znode',
     (v) => v.limits.quotas.bytesLimit,
   ),
   gaugeSet(

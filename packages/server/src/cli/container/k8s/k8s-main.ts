@@ -25,7 +25,11 @@ export function k8sCommand(): Command {
     .showHelpAfterError();
   withPod(program.command('start').description('Run the server of this pod'))
     .option('--config <path>', 'Shared zoo.cfg, or a directory of *.cfg files', CONFIG)
-    .option('--home <directory>', 'Directory on the volume for conf/', '/var/lib/zookeeper')
+    .option(
+      '--home <directory>',
+      'Persistent directory in which conf/ is created',
+      '/var/lib/zookeeper',
+    )
     .option('--members-file <file>', 'Read --members from this file', '')
     .action(async (flags: StartFlags) => (await import('./start-main.ts')).runStart(flags));
   const leaving = program.command('leave').description('Remove members before scaling down');
@@ -40,7 +44,9 @@ export function k8sCommand(): Command {
   withChange(withPod(program.command('join').description('Add this pod to the ensemble')))
     .option('--line <server line>', 'Add this server.N=… line instead of this pod')
     .action(async (flags: JoinFlags) => (await import('./change-main.ts')).runJoin(flags));
-  const scaling = program.command('scale').description('Make the voters match the pods');
+  const scaling = program
+    .command('scale')
+    .description('Add or remove voters to match the number of pods');
   withPorts(withFirstOrdinal(withSession(scaling)))
     .requiredOption('--replicas <count>', 'New number of pods', count)
     .requiredOption('--set <name>', 'Name of the StatefulSet')
@@ -55,9 +61,21 @@ export function k8sCommand(): Command {
     .requiredOption('--to <directory>', 'Directory for the backups')
     .option('--keep <count>', 'Number of backups to keep; 0 keeps all', count, 0)
     .option('--config <path>', "The members' configuration, for quorum TLS", '')
-    .option('--id <id>', 'Server ID of the recording observer (default: random)', count)
-    .option('--quorum-port <port>', 'Quorum port of that observer (default: a free port)', count)
-    .option('--election-port <port>', 'Its election port (default: a free port)', count)
+    .option(
+      '--id <id>',
+      'Server ID with which the backup joins as an observer (default: random)',
+      count,
+    )
+    .option(
+      '--quorum-port <port>',
+      'Quorum port of the backup observer (default: a free port)',
+      count,
+    )
+    .option(
+      '--election-port <port>',
+      'Election port of the backup observer (default: a free port)',
+      count,
+    )
     .action(async (flags: BackupFlags) => (await import('./change-main.ts')).runBackup(flags));
   program
     .command('status <servers>')
@@ -108,7 +126,7 @@ function withChange(command: Command): Command {
     .option('--dry-run', 'Print the changes without making them');
   if (!command.options.some(({ long }) => long === '--client-port')) {
     command
-      .option('--client-port <port>', 'Client port of members whose line has none', count, 2181)
+      .option('--client-port <port>', 'Client port to use if a server.N line has none', count, 2181)
       .option('--admin-password-file <file>', 'File with the password of super', PASSWORD_FILE);
   }
   return command;
