@@ -1,7 +1,7 @@
 /**
  * `zabra cleanup`: purges old snapshots and logs immediately. It takes the arguments of Apache's
  * PurgeTxnLog: `dataLogDir [snapDir] -n count` (operations.md 5.3). It selects the same files as
- * autopurge, and is likewise safe while a server is running.
+ * autopurge. Like autopurge, it is safe while a server is running.
  */
 
 import fs from 'node:fs';

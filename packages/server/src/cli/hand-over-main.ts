@@ -1,6 +1,7 @@
 /**
- * `zabra hand-over`: transfers leadership away from a server, or to it, and waits for the result.
- * It uses the words `ydld` and `rqld`, which must be in the server's `4lw.commands.whitelist`.
+ * `zabra hand-over`: transfers leadership from or to a given server, and waits for the result. It
+ * uses the four-letter words `ydld` and `rqld`, which must be in the server's
+ * `4lw.commands.whitelist`.
  */
 
 import process from 'node:process';

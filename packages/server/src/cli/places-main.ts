@@ -1,7 +1,7 @@
 /**
- * `zabra places`: prints shell assignments for `bin/zkServer.sh` from a zoo.cfg: the paths of the
- * data, the logs and the PID file, and the PID if a server is running. It does not validate the
- * rest of the configuration.
+ * `zabra places`: reads a zoo.cfg and prints shell variable assignments for `bin/zkServer.sh`. The
+ * variables hold the paths of the data, the logs and the PID file, and the PID if a server is
+ * running. The command does not validate the rest of the configuration.
  */
 
 import path from 'node:path';

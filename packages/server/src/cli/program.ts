@@ -1,6 +1,7 @@
 /**
- * The commands of `zabra`. Each is loaded only when it runs, so that a server starts without the
- * simulator and the shell without the server.
+ * Defines the commands of `zabra`. The code of a command is loaded only when the command runs.
+ * Starting a server therefore does not load the simulator, and starting the shell does not load the
+ * server.
  */
 
 import process from 'node:process';

@@ -1,7 +1,7 @@
 /**
- * `zabra sim`: simulates seeds one after another and prints statistics. A failing seed is reported
- * with the commit and the command that reproduces it. The remaining seeds still run, and the exit
- * code indicates the failure.
+ * `zabra sim`: runs one simulation for each random seed in turn, and prints statistics. A failing
+ * seed is reported with the Git commit and the command that reproduces the failure. The remaining
+ * seeds still run, and the exit code indicates the failure.
  */
 
 import { execFileSync } from 'node:child_process';

@@ -1,6 +1,7 @@
 /**
- * Samples this process's memory for the state machine. Near the limit it samples more often and
- * runs the garbage collector, because V8 does not know how little memory is left for dead buffers.
+ * Samples the memory use of this process, and reports it to the state machine. Near the memory
+ * limit, it samples more often and runs the garbage collector. V8 does not know how little memory
+ * is left, and could otherwise keep unreachable buffers for too long.
  */
 
 import fs from 'node:fs';

@@ -1,6 +1,6 @@
 /**
- * ServerLog: the log of a server process, on the console and in the files that its logging
- * configuration names.
+ * ServerLog: writes the log messages of a server process to the console, and to the files named in
+ * the logging configuration.
  */
 
 import fs from 'node:fs';

@@ -1,8 +1,9 @@
 /**
  * `zabra server`: parses the arguments, runs a server and shuts it down. The first SIGTERM, SIGINT
- * or SIGHUP starts a graceful shutdown, and a second one exits immediately. SIGHUP instead reopens
- * the log files if there are any, and is ignored under `nohup`. The exit of the parent process (the
- * local ensemble) counts as a signal. Every fatal error prints one line on standard error.
+ * or SIGHUP starts a graceful shutdown, and a second signal ends the process immediately. There are
+ * two exceptions for SIGHUP: it reopens the log files if there are any, and it is ignored under
+ * `nohup`. If the server is a child of `zabra ensemble`, the exit of that parent counts as a
+ * signal. Every fatal error prints one line on standard error.
  */
 
 import fs from 'node:fs';

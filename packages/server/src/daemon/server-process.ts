@@ -1,7 +1,8 @@
 /**
- * ServerProcess: assembles a disk, a state machine, a loop and a health port from the settings.
- * Signals stop it gracefully. A fatal error produces one clear line and the exit code that
- * ZooKeeper would use (storage-and-config.md 15, operations.md 7.4).
+ * ServerProcess: builds a server from the settings, by connecting the disk, the state machine, the
+ * event loop and the health port. Signals stop the server gracefully. A fatal error produces one
+ * clear line of output, and the exit code that ZooKeeper would use (storage-and-config.md 15,
+ * operations.md 7.4).
  */
 
 // oxlint-disable import/max-dependencies -- this file wires the parts of a server together

@@ -1,4 +1,4 @@
-/** Counts and sizes, formatted for people to read. */
+/** Formats counts and sizes for people to read. */
 
 /** `1 znode`, `12,000 znodes` */
 export function counted(count: number, noun: string): string {

@@ -1,4 +1,4 @@
-/** The path of the `zabra` program, for commands that start servers as child processes. */
+/** Provides the path of the `zabra` program to commands that start servers as child processes. */
 
 import path from 'node:path';
 

@@ -1,7 +1,8 @@
 /**
- * The memory limit of this process: the smallest limit of its cgroup (v1 or v2) and that group's
- * ancestors, or else the machine's memory. Depending on how a container was created, the cgroup
- * that the kernel names may not be visible. The root of the mount is then the container's cgroup.
+ * Determines the memory limit of this process. This is the smallest limit among the process's
+ * cgroup (v1 or v2) and that cgroup's ancestors, or the machine's memory if there is no such limit.
+ * Depending on how a container was created, the cgroup path that the kernel reports may not be
+ * visible in the container. In that case, the root of the cgroup mount is the container's cgroup.
  */
 
 import fs from 'node:fs';

@@ -1,7 +1,9 @@
 /**
- * `zabra.merging`: exists while a merge that accepts a loss is being written. Its snapshot and the
- * new history id are stored one after the other. In between, the shortened history would pass for
- * the whole one, and members that still have the rest would delete it.
+ * Manages the marker file `zabra.merging`, which exists while `zabra recover --merge` writes a
+ * result that has lost transactions. The merge stores its snapshot and the new history ID in two
+ * steps. Between these steps, the shortened history could be mistaken for the complete history, and
+ * members that still have the lost transactions would delete them. No server may therefore use the
+ * directory while the marker exists.
  *
  *   line 1: the name of the merged snapshot; line 2: the confirmation; then one line for each loss
  */

@@ -1,7 +1,7 @@
 /**
- * A file that a command creates. It is written under another name first, so that a full disk or an
- * interruption leaves nothing that looks complete. Only its owner can read it, because backups and
- * exports bypass ACLs. `-` is standard output.
+ * Creates the output file of a command. The file is first written under a temporary name, so that a
+ * full disk or an interruption leaves no partial file that looks complete. Only the owner can read
+ * the file, because backups and exports bypass ACLs. The name `-` means standard output.
  */
 
 import fs from 'node:fs';

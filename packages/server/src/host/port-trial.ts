@@ -1,5 +1,6 @@
 /**
- * Tests whether a port is available by listening on it briefly, which does not affect its owner.
+ * Tests whether a port is available by listening on it briefly. The test does not affect a process
+ * that is already using the port.
  */
 
 import net from 'node:net';

@@ -1,7 +1,7 @@
 /**
- * The version string that ZooKeeper's tools parse: the compatible ZooKeeper release, followed by
- * Zabra's version, its revision and its build time (operations.md 1.4). Parsers read the leading
- * digits and dots.
+ * Builds the version string that ZooKeeper's tools parse (operations.md 1.4). The string starts
+ * with the compatible ZooKeeper release, followed by Zabra's version, revision and build time.
+ * Parsers read the leading digits and dots.
  */
 
 import fs from 'node:fs';

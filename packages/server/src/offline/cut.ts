@@ -1,7 +1,8 @@
 /**
- * Cut: a view of a history that ends at one transaction, selected by zxid or as the last one at or
- * before a time. Later transactions are hidden from recovery. So is the watermark, which would
- * report them as missing.
+ * Cut: a view of a server's files in which the history ends at a chosen transaction. That
+ * transaction is selected by zxid, or as the last transaction at or before a given time. The view
+ * hides later transactions from recovery. It also hides the watermark file, which records how far
+ * the log was synced, because recovery would otherwise report those transactions as missing.
  */
 
 import { int64ToNumber, ZXID_MAX, ZXID_NONE, zxidFromHex } from '@zabra/protocol';

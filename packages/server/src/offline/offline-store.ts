@@ -1,6 +1,6 @@
 /**
- * OfflineStore: lets an offline command read a server's files. It uses the server's own recovery,
- * so that what a command reports about a directory matches what the next start will do.
+ * OfflineStore: lets an offline command read a server's files. It uses the server's own recovery
+ * code, so a command's report about a directory matches the server's behaviour at its next start.
  */
 
 import { Prng, ZXID_NONE } from '@zabra/protocol';

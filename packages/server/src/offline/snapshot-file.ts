@@ -1,4 +1,4 @@
-/** SnapshotFile: the contents of one snapshot, for inspection tools. */
+/** SnapshotFile: gives inspection tools access to the contents of one snapshot. */
 
 import path from 'node:path';
 import { ZXID_NONE } from '@zabra/protocol';

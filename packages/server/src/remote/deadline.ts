@@ -1,7 +1,8 @@
 /**
- * Deadline: the overall time limit of a command. All waits share one abort signal. Polling loops
- * pause here with increasing backoff, and the command periodically reports what it is waiting for.
- * The timeout error includes that description.
+ * Deadline: enforces the overall time limit of a command. All waits share one abort signal. Polling
+ * loops use this class to pause, with increasing backoff. The command periodically prints a
+ * description of the condition that it is waiting for, and the timeout error includes the same
+ * description.
  */
 
 import process from 'node:process';

@@ -1,5 +1,5 @@
 /**
- * EnsembleView: a command's access to a running ensemble. It reads and changes the committed
+ * EnsembleView: gives a command access to a running ensemble. It reads and changes the committed
  * configuration through a session, and queries each member with `srvr`, which opens no session. No
  * call waits beyond the command's deadline.
  */

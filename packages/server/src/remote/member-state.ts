@@ -1,6 +1,7 @@
 /**
- * Collects the state of one member. Every server answers `srvr`. `mntr` and `hash` are used if they
- * are enabled; the fallback is the AdminServer, which is on by default in Apache 3.9.
+ * Collects the state of one member. Every server answers the four-letter word `srvr`. The words
+ * `mntr` and `hash` are used if they are enabled. Otherwise, the data comes from the AdminServer,
+ * which is on by default in Apache ZooKeeper 3.9.
  */
 
 import type { ConnectionOptions } from 'node:tls';

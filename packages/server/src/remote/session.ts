@@ -1,6 +1,7 @@
 /**
- * The one way in which commands reach servers: the options, the session, and TLS for four-letter
- * words. TLS keys, a SASL login and `jute.maxbuffer` come from CLIENT_JVMFLAGS, as for the shell.
+ * Connects commands to servers. All commands use this file to apply their connection options, to
+ * open a session, and to set up TLS for four-letter words. As in the shell, the TLS keys, the SASL
+ * login and `jute.maxbuffer` come from CLIENT_JVMFLAGS.
  */
 
 import fs from 'node:fs';

@@ -1,7 +1,8 @@
 /**
- * Grades measured latencies and describes them. The thresholds derive from the servers' own: they
- * warn about a sync that takes a second (`fsync.warningthresholdms`), and drop a member that is
- * silent for `syncLimit` ticks. A tenth of the former, and half a tick, leave a margin for load.
+ * Grades measured latencies and describes them. The thresholds are derived from two limits of the
+ * server. A server warns about a disk sync that takes a second (`fsync.warningthresholdms`), and
+ * drops a member that is silent for `syncLimit` ticks. To leave a margin for load, the grade "bad"
+ * starts at a tenth of a second for a disk sync, and at half a tick for a network round trip.
  */
 
 import type { Waits } from './measuring.ts';

@@ -2,8 +2,9 @@
  * Reads the configuration as the server would at startup. It returns the settings if the server
  * would start, and otherwise reports each distinct error. It also classifies each key and system
  * property as honoured, without effect, refused or unknown. The registries in `config/` make these
- * decisions; this file only words them. Values appear only where the server's own messages show
- * them. Files that the configuration refers to are read, and none is written.
+ * decisions; this file only writes the messages. A configured value is printed only where the
+ * server's own message would show it. Files that the configuration refers to are read, but no file
+ * is written.
  */
 
 import { ACCEPTED_KEYS, ACCEPTED_PREFIXES, isTriggered } from '../../config/accepted-keys.ts';

@@ -1,6 +1,7 @@
 /**
- * `zabra doctor`: reports whether Zabra can run a configuration and its data. The exit code is 0 if
- * it is ready, 1 if it is ready with warnings, and 2 if it is not ready or the check failed.
+ * `zabra doctor`: reports whether Zabra can run with a given configuration and its data. The exit
+ * code is 0 for "ready", 1 for "ready with warnings", and 2 for "not ready" or if the check itself
+ * failed.
  */
 
 import process from 'node:process';

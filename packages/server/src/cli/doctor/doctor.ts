@@ -1,7 +1,7 @@
 /**
- * The doctor checks whether Zabra can run a configuration and its data directories, without
- * changing them. Each examination covers one topic. This file runs them in order, and skips those
- * whose prerequisites are missing.
+ * The doctor checks whether Zabra can run with a given configuration and its data directories,
+ * without changing them. The checks are grouped by topic into examinations. This file runs the
+ * examinations in order, and skips any whose prerequisites are missing.
  */
 
 import path from 'node:path';

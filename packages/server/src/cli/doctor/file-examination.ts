@@ -1,6 +1,7 @@
 /**
  * Checks the files that startup does not read or does not require: old logs and snapshots, the
- * epoch files and the watermark. Leftovers of a killed Apache server do not count as damage.
+ * epoch files, and the watermark file, which records how far the log is known to be synced. Files
+ * left over by an Apache server that was killed do not count as damage.
  */
 
 import { epochOf, makeZxid, ZXID_MAX, ZXID_NONE, zxidToHex } from '@zabra/protocol';

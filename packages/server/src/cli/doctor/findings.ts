@@ -1,10 +1,11 @@
 /**
- * The table of the doctor's findings, from which its output, docs/migration.md and its tests
- * derive. Scripts rely on the codes, so a code never changes its meaning.
+ * Defines every finding that `zabra doctor` can report. The command's output, docs/migration.md and
+ * the tests are derived from this table. Scripts rely on the codes of the findings, so a code never
+ * changes its meaning.
  *
  * A blocker means that the server would not start, would lose data, has damaged data, or would lack
- * a configured security feature. A warning means that it starts but something needs attention. A
- * note requires no action.
+ * a configured security feature. A warning means that the server starts but something needs
+ * attention. A note requires no action.
  */
 
 type Severity = 'blocker' | 'warning' | 'note';

@@ -1,6 +1,7 @@
 /**
- * Checks the history on disk with a dry run of the server's own recovery. Anything that recovery
- * would refuse, truncate, repair or skip becomes a finding, and the recovered state is reported.
+ * Checks the snapshots and transaction logs with a dry run of the server's own recovery. Anything
+ * that recovery would refuse, truncate, repair or skip is reported as a finding. The recovered
+ * state is reported as well.
  */
 
 import { counterOf, EPOCH_MAX, epochOf, int64Hex, ZXID_MAX, zxidToHex } from '@zabra/protocol';

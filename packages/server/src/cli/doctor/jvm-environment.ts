@@ -1,7 +1,7 @@
 /**
- * JvmEnvironment: the flags that a server would be started with: those of the command line, of the
- * environment, and of the files beside zoo.cfg that `bin/zkServer.sh` sources as Apache's script
- * does. Nothing is executed.
+ * JvmEnvironment: collects the JVM flags that a server would be started with. They come from the
+ * command line, the environment, and the shell files beside zoo.cfg. Like Apache's script,
+ * `bin/zkServer.sh` sources those files, but this code only reads them and executes nothing.
  */
 
 import fs from 'node:fs';

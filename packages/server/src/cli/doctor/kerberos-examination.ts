@@ -1,6 +1,6 @@
 /**
- * Whether the server would find its Kerberos library and the keys of its principals. The KDC is not
- * contacted.
+ * Checks whether the server would find the Kerberos library and the keys of the configured
+ * principals. The KDC is not contacted.
  */
 
 import type { ServerSettings } from '../../config/settings.ts';

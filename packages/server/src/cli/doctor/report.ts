@@ -1,6 +1,6 @@
 /**
- * Report: the doctor's results, as text and as JSON. JSON fields may be added; any other change
- * requires a new `schema` number.
+ * Report: formats the results of `zabra doctor` as text and as JSON. Fields may be added to the
+ * JSON; any other change to it requires a new `schema` number.
  */
 
 import type { DataDirectories } from '../../config/data-directories.ts';

@@ -1,7 +1,8 @@
 /**
- * RunningServer: detects whether a Zabra or Apache server is using the data directories. Zabra
- * holds a lock. Apache servers are found by the PID file of zkServer.sh and, on Linux, by their
- * arguments and open files. The server's details come from `srvr`, which is always enabled.
+ * RunningServer: detects whether a Zabra or Apache server is using the data directories. A Zabra
+ * server is detected by the lock that it holds. An Apache server is detected by the PID file of
+ * zkServer.sh and, on Linux, by its arguments and open files. The server's details come from the
+ * four-letter word `srvr`, which is always enabled.
  */
 
 import fs from 'node:fs';

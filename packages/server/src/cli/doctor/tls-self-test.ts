@@ -1,6 +1,7 @@
 /**
- * A TLS handshake of a member with itself, in memory: OpenSSL then validates its certificate
- * against its own truststore in both roles, as the other members will if they have the same store.
+ * Performs a TLS handshake in memory, with one member acting as both client and server. OpenSSL
+ * thereby validates the member's certificate against the member's own truststore in both roles.
+ * Other members will reach the same result if they have the same truststore.
  */
 
 import { duplexPair } from 'node:stream';

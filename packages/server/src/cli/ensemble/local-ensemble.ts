@@ -1,7 +1,7 @@
 /**
- * LocalEnsemble: runs the servers of a plan as child processes, polls them once a second with
- * `srvr`, and stops them together. It draws a table on a terminal, and otherwise prints one line
- * per change.
+ * LocalEnsemble: runs the servers of a local ensemble (see `plan.ts`) as child processes, polls
+ * them once a second with `srvr`, and stops them together. It draws a table on a terminal, and
+ * otherwise prints one line per change.
  */
 
 import { type ChildProcess, spawn } from 'node:child_process';

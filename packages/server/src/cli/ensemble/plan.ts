@@ -1,5 +1,5 @@
 /**
- * The plan of a local ensemble: its servers with their ports, zoo.cfg files and directories.
+ * Plans a local ensemble: assigns ports, a zoo.cfg and directories to each server.
  *
  * With base port b, server n uses b+n-1 (clients), b+100+n-1 (quorum), b+200+n-1 (election) and
  * b+1000+n-1 (health). All ports listen only on the loopback address, because there is no

@@ -1,8 +1,8 @@
 /**
- * Applies a recovery plan in an order that is safe to interrupt at any point: the backup copy, the
- * epochs, the history, the record, the configuration. Until the last step, the old server list,
- * which has no quorum, stays in effect. A retry is always safe, because each attempt uses a higher
- * epoch.
+ * Applies the plan of `zabra recover` in an order that is safe to interrupt at any point. It first
+ * makes a backup copy, then writes the epochs and the new history, then a file that records the
+ * recovery, and finally the configuration. Until the last step, the old server list, which has no
+ * quorum, stays in effect. A retry is always safe, because each attempt uses a higher epoch.
  */
 
 import fs from 'node:fs';

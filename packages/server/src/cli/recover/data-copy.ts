@@ -1,6 +1,7 @@
 /**
- * Copies data directories. It makes a durable backup before a recovery changes anything, and
- * extracts superseded histories. The copies share blocks if the file system supports it.
+ * Copies data directories. This code makes a durable backup before a recovery changes anything. It
+ * also extracts superseded histories, which are snapshots and logs that newer data has replaced. A
+ * copy shares disk blocks with the original if the file system supports that.
  */
 
 import fs from 'node:fs';

@@ -1,8 +1,9 @@
 /**
- * MatchPoint: the transaction that precedes the first one of an epoch. It is the same on every
- * member, so evidence from any member counts. Within an epoch, the zxids determine the order.
- * Between epochs, a wrong answer would drop committed transactions, or add a tail that a later
- * leader had discarded.
+ * MatchPoint: determines which transaction directly precedes the first transaction of an epoch. The
+ * answer is the same on every member, so the files of any member can serve as evidence. Within an
+ * epoch, the zxids determine the order of transactions, but across epochs they are not enough. A
+ * wrong answer would drop committed transactions, or add transactions that a later leader had
+ * discarded.
  */
 
 import { counterOf, epochOf, makeZxid, ZXID_NONE } from '@zabra/protocol';

@@ -1,8 +1,11 @@
 /**
- * The plan of a merge: whose history is followed, whether it is complete, and what is written.
+ * Plans a merge of several members' data directories. The plan states which member's history to
+ * follow, whether that history is complete, and what will be written.
  *
- * It is an election held offline. Every committed transaction is on a quorum, so a history that is
- * at least as new as the upper bounds of a quorum has them all.
+ * The choice works like a leader election held offline. Each member's files give an upper bound on
+ * how far its history reached. Every committed transaction was stored by a quorum. A history
+ * therefore contains all committed transactions if it reaches the upper bound of every member of
+ * some quorum.
  */
 
 import { EPOCH_MAX, makeZxid } from '@zabra/protocol';

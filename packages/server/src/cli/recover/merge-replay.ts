@@ -1,6 +1,7 @@
 /**
- * MergeReplay: one attempt to build a state from a snapshot of any member and the intact entries
- * of all. It records where the state contradicts a digest, and leaves the decisions to its caller.
+ * MergeReplay: makes one attempt to rebuild the state. It loads a snapshot from any one member, and
+ * replays intact log entries from all members. It records where the state does not match a stored
+ * digest, and leaves the decisions to the caller.
  */
 
 import { int64Equal, ZXID_MAX, zxidToHex } from '@zabra/protocol';

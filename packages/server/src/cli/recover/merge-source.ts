@@ -1,6 +1,7 @@
 /**
- * MergeSource: one data directory as input of a merge. A trial recovery gives the bounds of its
- * history, and a pass over its log files lists the runs of intact entries. Nothing is changed.
+ * MergeSource: reads one data directory as an input of `zabra recover --merge`. A trial recovery
+ * gives lower and upper bounds on the end of the directory's history. A scan of the log files lists
+ * the sequences of consecutive intact entries. Nothing on disk is changed.
  */
 
 import fs from 'node:fs';

@@ -1,9 +1,11 @@
 /**
- * Builds one history from the intact parts of several directories. It traces the path of the
- * history backwards from its end, epoch by epoch (`epoch-match-point`), loads the newest intact
- * snapshot on that path, and replays the rest. Only zxids on the path are applied, so a discarded
- * tail never is. Where the path is uncertain, the digests choose between the candidates. The replay
- * stops at the first transaction without an intact copy: it never continues after a gap.
+ * Builds one history from the intact parts of several data directories. It first determines which
+ * zxids belong to the history, working backwards from the end, epoch by epoch (see
+ * `epoch-match-point`). It then loads the newest intact snapshot of that history, and replays the
+ * later transactions. Only zxids that belong to the history are applied, so transactions that a
+ * leader discarded are never applied. If several sequences of zxids are possible, the digests
+ * decide between them. The replay stops at the first transaction without an intact copy: it never
+ * continues after a gap.
  */
 
 import { epochOf, makeZxid } from '@zabra/protocol';

@@ -1,15 +1,16 @@
 /**
- * Plans the recovery from the permanent loss of a quorum: the survivor's history, the remaining
- * members and the new epoch. The plan is based on a dry run and changes nothing.
+ * Plans the recovery from the permanent loss of a quorum. The plan names the surviving member's
+ * history, the remaining members and the new epoch. Planning uses a dry run and changes nothing.
  *
  * Lost transactions cannot silently reappear, for these reasons:
- *   - The history restarts in an epoch above any that the lost members can have seen. None of
- *     their zxids is reused, and clients that were ahead of this server are accepted.
+ *   - The history restarts in an epoch above any epoch that the lost members can have seen. None
+ *     of their zxids is reused, and clients that were ahead of this server are accepted.
  *   - The new history starts with a snapshot, and the earlier log is removed. A member with the old
  *     history cannot be synchronized by a diff, so its history is replaced completely.
- *   - currentEpoch exceeds that of every lost member, so none of them wins an election against
- *     this server.
- *   - A lost member with the old server list has no quorum as long as most of them stay down.
+ *   - This server's currentEpoch is higher than that of every lost member, so no lost member wins
+ *     an election against this server.
+ *   - Lost members that still have the old server list cannot form a quorum, as long as most of
+ *     the lost members stay down.
  */
 
 import { EPOCH_MAX, epochOf, int64Hex, makeZxid, zxidToHex } from '@zabra/protocol';

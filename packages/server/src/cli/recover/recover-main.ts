@@ -1,7 +1,8 @@
 /**
- * `zabra recover`: recovers from the permanent loss of a quorum, offline, on a survivor's disk.
- * Without a confirmation, it only shows the plan. The exit code is 0 if the plan was applied or
- * shown, 1 if it failed or was not confirmed, and 2 for invalid arguments or configuration.
+ * `zabra recover`: recovers from the permanent loss of a quorum. It works offline, on the disk of a
+ * surviving member. Without a confirmation, it only shows the plan. The exit code is 0 if the plan
+ * was applied or shown, 1 if the recovery failed or was not confirmed, and 2 for invalid arguments
+ * or configuration.
  */
 
 import path from 'node:path';

@@ -1,6 +1,6 @@
 /**
- * Survivor: the state of a surviving member, determined by a dry run of its recovery: its last
- * zxid, its epochs and its member list.
+ * Survivor: the last zxid, the epochs and the member list of a member that survived the loss of a
+ * quorum. A dry run of the server's startup recovery determines these values.
  */
 
 import fs from 'node:fs';

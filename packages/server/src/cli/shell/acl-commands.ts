@@ -1,7 +1,7 @@
 /**
- * The commands for permissions and identities: getAcl, setAcl, addauth and whoami. The shell reads
- * and prints ACLs as `scheme:id:perms,scheme:id:perms`, where perms consists of letters from
- * `cdrwa` (operations.md 4.5).
+ * Implements the shell commands for permissions and identities: getAcl, setAcl, addauth and whoami.
+ * The shell reads and prints ACLs as `scheme:id:perms,scheme:id:perms`, where perms consists of
+ * letters from `cdrwa` (operations.md 4.5).
  */
 
 import { type Acl, Perms } from '@zabra/client';

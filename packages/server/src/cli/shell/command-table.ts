@@ -1,6 +1,6 @@
 /**
- * The table of all shell commands, and the usage text. Commands without a `run` function change the
- * state of the shell, which implements them itself.
+ * Lists all shell commands, and builds the usage text. A command without a `run` function changes
+ * the state of the shell, and is implemented in `shell.ts`.
  */
 
 import { ACL_COMMANDS } from './acl-commands.ts';

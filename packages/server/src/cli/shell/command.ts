@@ -1,7 +1,7 @@
 /**
- * Command: one shell command. Commands use the client and the printer, and do not depend on the
- * source of their input. Those that change the shell itself, such as `connect` and `history`, are
- * in `shell.ts`.
+ * Command: one shell command. Commands use the client and the printer, and do not depend on where
+ * their input comes from. Commands that change the shell itself, such as `connect` and `history`,
+ * are in `shell.ts`.
  */
 
 import type { ConnectOptions, WatchEvent, ZooKeeperClient } from '@zabra/client';

@@ -1,11 +1,12 @@
 /**
- * The commands about quotas: setquota, listquota, delquota. A quota is a pair of znodes below
- * `/zookeeper/quota`, which the servers read; nothing here is an operation of its own
- * (operations.md 4.5, client-protocol.md 14). The text of limits and usage:
+ * Implements the shell commands setquota, listquota and delquota. The protocol has no quota
+ * operation. A quota is a pair of znodes below `/zookeeper/quota`, which the servers read
+ * (operations.md 4.5, client-protocol.md 14). These znodes store the limits and the usage in this
+ * format:
  *
  *   count=2,bytes=-1=;byteHardLimit=-1;countHardLimit=-1
  *
- * The stray `=` keeps old readers from seeing the hard limits; -1 is no limit.
+ * The extra `=` hides the hard limits from older parsers. The value -1 means no limit.
  */
 
 import { isZooKeeperError } from '@zabra/client';

@@ -1,6 +1,6 @@
 /**
- * The commands that read and watch: get, stat, ls, getAllChildrenNumber, getEphemerals, sync,
- * config, addWatch, removewatches (operations.md 4.5).
+ * Implements the shell commands that read and watch: get, stat, ls, getAllChildrenNumber,
+ * getEphemerals, sync, config, addWatch and removewatches (operations.md 4.5).
  */
 
 import { ErrorCode } from '@zabra/protocol';

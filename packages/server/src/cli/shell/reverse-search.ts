@@ -1,7 +1,8 @@
 /**
- * Ctrl-R: searches the history for a substring, newest first, like bash and ZooKeeper's shell.
- * Node's line editor lacks this key, so this filter sits between the terminal and the editor and
- * passes on the match as if it had been typed.
+ * Implements Ctrl-R, which searches the command history for a substring, newest first, as in bash
+ * and ZooKeeper's shell. Node's line editor does not support this key. This filter therefore sits
+ * between the terminal and the editor, and passes the matching line to the editor as if the user
+ * had typed it.
  */
 
 import { clearLine, cursorTo } from 'node:readline';

@@ -1,7 +1,7 @@
 /**
- * ShellLogin: the SASL login of the shell's sessions. A Kerberos login that only the shared
- * `java.env` names may be meant for the server's account, so the shell goes on without it if it
- * fails before it has ever succeeded.
+ * ShellLogin: holds the SASL login for the shell's sessions. The shell shares `java.env` with the
+ * server, so a Kerberos login that is configured only in that file may be meant for the server's
+ * account. If such a login fails and has never succeeded, the shell continues without SASL.
  */
 
 import type { ConnectOptions, SaslMechanism } from '@zabra/client';

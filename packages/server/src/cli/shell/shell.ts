@@ -1,7 +1,7 @@
 /**
- * Shell: runs a command, prints its results and returns an exit code (operations.md 4). It owns the
- * client, which `connect` and `close` replace, the history, and the printing of watch events. Input
- * comes from `interactive.ts` or from the command line.
+ * Shell: runs a command, prints its results and returns an exit code (operations.md 4). The shell
+ * keeps the command history and prints watch events. It also owns the client, which the commands
+ * `connect` and `close` replace. Input comes from `interactive.ts` or from the command line.
  */
 
 import { isZooKeeperError, type SessionState, type WatchEvent } from '@zabra/client';

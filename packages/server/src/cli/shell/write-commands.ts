@@ -1,7 +1,7 @@
 /**
- * The commands that change znodes: create, set, delete, deleteall; and the one that changes the
- * ensemble: reconfig, by steps (`-add`, `-remove`) or as a whole (`-members`, `-file`)
- * (operations.md 4.5).
+ * Implements the shell commands that change znodes (create, set, delete and deleteall), and
+ * reconfig, which changes the ensemble. A reconfiguration is either incremental (`-add`, `-remove`)
+ * or replaces the whole member list (`-members`, `-file`). See operations.md 4.5.
  */
 
 import { readFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** `zabra snapshot show` of an archive. */
+/** Prints the output of `zabra snapshot show` for the archive of a scheduled backup. */
 
 import { sizeText } from '../../host/amount-text.ts';
 import { timeText } from '../../host/time-text.ts';

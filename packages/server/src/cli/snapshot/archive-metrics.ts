@@ -1,4 +1,4 @@
-/** `/metrics` of a schedule, for an alert on the age of its archive. */
+/** Serves `/metrics` for a scheduled backup, so that operators can alert on the backup's age. */
 
 import type http from 'node:http';
 import type { HostPort } from '@zabra/protocol';

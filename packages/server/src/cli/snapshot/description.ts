@@ -1,4 +1,7 @@
-/** `zabra snapshot show`: what a backup holds, and to which moments it can be restored. */
+/**
+ * `zabra snapshot show`: prints a summary of a backup's contents, and the points in time to which
+ * the backup can be restored.
+ */
 
 // oxlint-disable import/max-dependencies -- it describes every kind of backup
 import fs from 'node:fs';

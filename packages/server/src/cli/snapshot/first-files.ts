@@ -1,6 +1,7 @@
 /**
- * The files of a restored server: one snapshot at the start of a new epoch. Its zxid is above every
- * old one, so no log that was left behind can undo the restore, and no client is ahead of it.
+ * Writes the initial files of a restored server. The data is one snapshot at the start of a new
+ * epoch, so the snapshot's zxid is higher than every earlier zxid. As a result, a leftover log
+ * cannot undo the restore, and no client has seen a higher zxid.
  */
 
 import fs from 'node:fs';

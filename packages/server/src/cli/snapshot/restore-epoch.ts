@@ -1,7 +1,8 @@
 /**
- * The epoch in which a restored ensemble begins (ADR 36). It must be above every epoch that clients
- * have seen, also after earlier restores, and the same on all members of one restore: a member that
- * joined later with a higher one could replace what the others have written since.
+ * Chooses the epoch in which a restored ensemble begins (ADR 36). The epoch must be higher than
+ * every epoch that clients have seen, including the epochs of earlier restores. It must also be the
+ * same on all members of one restore. Otherwise, a member that joins later with a higher epoch
+ * could replace the data that the other members have written since the restore.
  */
 
 import fs from 'node:fs';

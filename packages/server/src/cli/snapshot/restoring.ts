@@ -1,4 +1,7 @@
-/** `zabra snapshot restore`: into the empty directories of a server, or over a running tree. */
+/**
+ * `zabra snapshot restore`: restores a backup either into the empty data directories of a server,
+ * or over the znodes of a running ensemble.
+ */
 
 import fs from 'node:fs';
 import { timeText } from '../../host/time-text.ts';

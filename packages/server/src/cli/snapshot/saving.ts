@@ -1,4 +1,7 @@
-/** `zabra snapshot save`: one snapshot of running servers or of another backup, or a schedule. */
+/**
+ * `zabra snapshot save`: saves one snapshot from running servers or from another backup, or starts
+ * a scheduled backup.
+ */
 
 import fs from 'node:fs';
 import os from 'node:os';

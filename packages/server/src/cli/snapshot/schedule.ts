@@ -1,6 +1,7 @@
 /**
- * `zabra snapshot save --schedule`: runs a recorder and archives what it receives, until a signal
- * comes or nothing could be recorded for `--timeout`.
+ * `zabra snapshot save --schedule`: runs a recorder, which is a child process that follows the
+ * ensemble as an observer, and archives the data that the recorder receives. The command stops when
+ * it receives a signal, or when recording has been impossible for the duration of `--timeout`.
  */
 
 import fs from 'node:fs';

@@ -1,4 +1,7 @@
-/** `zabra snapshot`: the options of the backup commands, for Apache's ensembles and ours. */
+/**
+ * `zabra snapshot`: defines the options of the backup commands, which work with both Apache and
+ * Zabra ensembles.
+ */
 
 import process from 'node:process';
 import { type HostPort, parseHostPort } from '@zabra/protocol';

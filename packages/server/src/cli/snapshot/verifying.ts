@@ -1,4 +1,7 @@
-/** `zabra snapshot verify`: reads every byte of a backup, or what one moment needs. */
+/**
+ * `zabra snapshot verify`: checks a backup by reading either all of its files, or only the files
+ * needed to restore one point in time.
+ */
 
 import { counted, sizeText } from '../../host/amount-text.ts';
 import { archiveAt, earlierBackupOf } from '../../offline/archive/archive-layout.ts';

@@ -1,7 +1,7 @@
 /**
- * `zabra status` for a zoo.cfg: reports whether its server is serving and in which mode, with the
- * output and exit codes of Apache's `zkServer.sh status`. It finds the client port in the same way
- * as the server.
+ * Implements `zabra status` for a zoo.cfg argument. It reports whether the configured server is
+ * serving and in which mode, with the output and exit codes of Apache's `zkServer.sh status`. It
+ * finds the client port in the same way as the server does.
  */
 
 import process from 'node:process';

@@ -1,6 +1,7 @@
 /**
- * `zabra status`: all members of an ensemble, found from one address; for a zoo.cfg, whether its
- * server serves, as `zkServer.sh status` says it.
+ * `zabra status`: given one server address, discovers all members of the ensemble and shows their
+ * state. Given a zoo.cfg, it reports whether the configured server is serving, in the format of
+ * `zkServer.sh status`.
  */
 
 import fs from 'node:fs';

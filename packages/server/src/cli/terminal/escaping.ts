@@ -1,7 +1,7 @@
 /**
- * Terminal output: znode names, data, ACLs and the answers of servers may contain escape sequences,
- * which a terminal would execute. They are escaped where the output is a terminal. Output to a pipe
- * or a file is unchanged, because programs parse it.
+ * Escapes text for terminal output. Znode names, data, ACLs and the replies of servers may contain
+ * escape sequences, which a terminal would execute. These sequences are escaped if the output is a
+ * terminal. Output to a pipe or a file is unchanged, because programs parse it.
  */
 
 import { printable } from '@zabra/protocol';

@@ -1,4 +1,4 @@
-/** How a command fails: with one message on standard error, and an exit code. */
+/** Ends a failed command with one message on standard error and an exit code. */
 
 import process from 'node:process';
 

@@ -1,4 +1,4 @@
-/** The one parser each for counts, durations and sizes on the command line. */
+/** Parses counts, durations and sizes on the command line. All commands share these parsers. */
 
 import { InvalidArgumentError } from 'commander';
 

@@ -1,4 +1,4 @@
-/** The options of commands that connect to servers. `remote/session` uses their values. */
+/** Defines the options of commands that connect to servers. `remote/session` uses the values. */
 
 import { type Command, Option } from 'commander';
 

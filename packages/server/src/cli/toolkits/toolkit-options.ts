@@ -1,4 +1,7 @@
-/** Parses the options of a toolkit, which prints its own usage in the format of Apache's. */
+/**
+ * Parses the options of the log and snapshot toolkits. Each toolkit prints its own usage text, in
+ * the same format as the corresponding Apache tool.
+ */
 
 import { Command } from 'commander';
 

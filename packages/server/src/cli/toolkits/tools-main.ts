@@ -1,4 +1,7 @@
-/** `zabra tool NAME`: the tools of ZooKeeper's scripts for log files and snapshots. */
+/**
+ * `zabra tool NAME`: runs the equivalent of one of ZooKeeper's scripts for transaction logs and
+ * snapshots.
+ */
 
 import { EXIT_INVALID_CONFIG, EXIT_UNEXPECTED } from '../../config/config-error.ts';
 import { endWith } from '../terminal/exit.ts';

@@ -1,6 +1,7 @@
 /**
- * Formats a transaction like ZooKeeper's TxnLogToolkit (operations.md 5.3): as Java's
- * `Record.toString` for most types, and in the toolkit's own format for the others.
+ * Formats a transaction as ZooKeeper's TxnLogToolkit does (operations.md 5.3). Most transaction
+ * types use the format of Java's `Record.toString`. The remaining types use the toolkit's own
+ * format.
  */
 
 import {

@@ -1,4 +1,7 @@
-/** `zabra top`: the busiest hosts, clients and paths of all members, found from one address. */
+/**
+ * `zabra top`: shows the busiest hosts, clients and paths across all members of an ensemble. It
+ * discovers the members from one server address.
+ */
 
 import process from 'node:process';
 import { setTimeout as pause } from 'node:timers/promises';

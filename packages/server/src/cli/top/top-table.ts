@@ -1,4 +1,4 @@
-/** The tables of `zabra top`. Pure: activity in, text out. */
+/** Formats activity reports as the tables of `zabra top`. All functions are pure. */
 
 import { printable } from '@zabra/protocol';
 import { sizeText } from '../../host/amount-text.ts';

@@ -1,4 +1,7 @@
-/** One entry of an ACL as `scheme:id:perms`, with perms out of `cdrwa`, as in zkCli.sh. */
+/**
+ * Parses and formats an ACL entry as `scheme:id:perms`. As in zkCli.sh, perms consists of letters
+ * from `cdrwa`.
+ */
 
 import { type Acl, Perms } from '@zabra/client';
 import { formatPerms, parseAcl } from '../shell/acl-commands.ts';

@@ -1,4 +1,4 @@
-/** Compares znodes, and selects the children by which two trees are compared. */
+/** Compares znodes, and selects which child znodes are included when two trees are compared. */
 
 import { type Acl, OPEN_ACL_UNSAFE, Perms } from '@zabra/client';
 import { pathAt, type Subtree, type Znode } from './znode.ts';

@@ -1,4 +1,4 @@
-/** The options for sequence counters, of every command that copies a tree. */
+/** Defines the options for sequence counters, which all commands that copy a tree share. */
 
 import type { Command } from 'commander';
 import { parseCount } from '../terminal/quantities.ts';

@@ -1,7 +1,8 @@
 /**
- * One entry of an export, in a small subset of YAML, and a fast reader of exactly that subset
- * (docs/tools.md has the format). General YAML writers choose styles that change whitespace, and
- * general parsers take minutes for a large export.
+ * Writes one entry of an export file in a small subset of YAML, and provides a fast parser for
+ * exactly that subset (docs/tools.md describes the format). A general YAML library is not used
+ * here, because general writers choose styles that change whitespace, and general parsers take
+ * minutes for a large export.
  */
 
 import { isUtf8 } from 'node:buffer';

@@ -1,6 +1,7 @@
 /**
- * An export as a stream: written from a walk, and read in parts into a `WrittenTree`. The whole
- * file is read before anything is imported. A file that begins as an export must end as one.
+ * Writes and reads an export file as a stream. The file is written while a tree is traversed, and
+ * is read in chunks into a `WrittenTree`. The whole file is read before anything is imported. A
+ * file that begins with the header of an export must also have the closing line of an export.
  */
 
 import { counted } from '../../host/amount-text.ts';

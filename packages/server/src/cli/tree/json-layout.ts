@@ -1,4 +1,7 @@
-/** Indents JSON as text, so that numbers, escapes and repeated keys stay exact. */
+/**
+ * Indents JSON text without converting it to values, so that numbers, escapes and repeated keys are
+ * preserved exactly.
+ */
 
 const DEPTH_MAX = 100;
 

@@ -1,6 +1,6 @@
 /**
- * LiveTree: the tree of running Zabra or Apache servers, read over one session. Servers do not
- * report which znodes are containers or have a TTL, so these appear as persistent.
+ * LiveTree: reads the tree of running Zabra or Apache servers over one session. Servers do not
+ * report which znodes are containers or have a TTL, so such znodes appear as persistent.
  */
 
 import type { DataResult, Stat, ZooKeeperClient } from '@zabra/client';

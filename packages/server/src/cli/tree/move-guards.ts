@@ -1,6 +1,6 @@
 /**
- * Checks that keep a move from overwriting data at its target. A move deletes its source, so no
- * other copy would remain.
+ * Prevents a move from overwriting data at its target. A move deletes its source, so no other copy
+ * of the overwritten data would remain.
  */
 
 import { type Acl, Perms } from '@zabra/client';

@@ -1,8 +1,11 @@
 /**
- * `zabra tree mv`: copies, reads the copy back, and deletes each source znode at the version that
- * equals its copy. A marker below the source shows that deleting has begun: from then on the source
- * is incomplete, so a repeated `--mirror` must not delete what it lacks. The last transaction
- * replaces it by a receipt beside the source, which stays until the command has reported success.
+ * `zabra tree mv`: copies a subtree, reads the copy back, and then deletes the source. Each source
+ * znode is deleted only if it still has the version that was found equal to the copy.
+ *
+ * A marker znode below the source shows that deletion has begun. From then on the source is
+ * incomplete, so a repeated command with `--mirror` must not delete target znodes that are missing
+ * from the source. The last transaction deletes the marker and creates a receipt znode beside the
+ * source. The receipt stays until the command has reported success.
  */
 
 import { getText, isZooKeeperError } from '@zabra/client';

@@ -1,6 +1,6 @@
 /**
- * PathIndex: numbers the paths of a tree and keeps a few numbers for each, in about 50 bytes a
- * znode outside the heap. The root has the number 0.
+ * PathIndex: assigns a number to each path of a tree, and stores a few numeric fields for each
+ * path. It uses about 50 bytes per znode, outside the JavaScript heap. The root has the number 0.
  */
 
 import { crc32 } from '@zabra/protocol';

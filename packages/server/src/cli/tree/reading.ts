@@ -1,4 +1,4 @@
-/** The commands that look at a tree: `ls`, `get`, `find`, `grep`, `top` and `diff`. */
+/** Implements the commands that read a tree: `ls`, `get`, `find`, `grep`, `top` and `diff`. */
 
 import process from 'node:process';
 import { gunzipSync } from 'node:zlib';

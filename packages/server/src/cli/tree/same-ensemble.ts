@@ -1,4 +1,7 @@
-/** Whether two sessions see one ensemble, whatever addresses they use and whoever else writes. */
+/**
+ * Determines whether two sessions are connected to the same ensemble. The check works even if the
+ * sessions use different addresses, and while other clients are writing.
+ */
 
 import { randomUUID } from 'node:crypto';
 import type { ZooKeeperClient } from '@zabra/client';

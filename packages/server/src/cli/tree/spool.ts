@@ -1,4 +1,7 @@
-/** Spool: bytes that are appended once and read at random; beyond 4 MiB in an unlinked file. */
+/**
+ * Spool: an append-only store of bytes that can be read at any position. Once it exceeds 4 MiB, the
+ * bytes are kept in an unlinked temporary file.
+ */
 
 import fs from 'node:fs';
 import os from 'node:os';

@@ -1,8 +1,8 @@
 /**
- * TreeCopy: makes a target subtree equal to a source. It writes only the differences, so repeating
- * an interrupted copy resumes it. A parent's ACL is set last, because it may forbid creating
- * children; until then, the parent has no data either. Ephemerals are skipped, because they belong
- * to sessions.
+ * TreeCopy: makes a target subtree equal to a source subtree. It writes only the differences, so an
+ * interrupted copy resumes when it is repeated. A parent's ACL is set after its children are
+ * copied, because the ACL may forbid creating children. The parent's data is also held back until
+ * then. Ephemerals are skipped, because they belong to sessions.
  */
 
 import { type Acl, OPEN_ACL_UNSAFE } from '@zabra/client';

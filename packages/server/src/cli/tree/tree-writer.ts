@@ -1,6 +1,7 @@
 /**
- * TreeWriter: applies changes to running servers in order. It batches them into transactions and
- * keeps several in flight. An error is thrown by a later call, at the latest by `end`.
+ * TreeWriter: applies changes to running servers in order. It batches the changes into
+ * transactions, and keeps several transactions in flight. If a change fails, a later call throws
+ * the error; at the latest, `end` throws it.
  */
 
 import type { Acl, CreateOp, DeleteOp, SetDataOp, ZooKeeperClient } from '@zabra/client';

@@ -1,5 +1,6 @@
 /**
- * `zabra tree watch` and `watchers`: print the changes in a subtree and the clients that watch it.
+ * `zabra tree watch` prints the changes in a subtree. `zabra tree watchers` prints the clients that
+ * watch the subtree.
  */
 
 import process from 'node:process';

@@ -1,4 +1,7 @@
-/** The commands that write to a tree: `put`, `cp` and `import`, and what `mv` shares with them. */
+/**
+ * Implements the commands that write to a tree: `put`, `cp` and `import`. It also contains the code
+ * that `mv` shares with these commands.
+ */
 
 import fs from 'node:fs';
 import process from 'node:process';

@@ -1,6 +1,7 @@
 /**
- * WrittenTree: the tree that an export describes. Data and ACLs wait in a spool, so that memory
- * depends only on the number of znodes. Ancestors of a path need not have an entry.
+ * WrittenTree: the tree that an export file describes. Data and ACLs are stored in a `Spool`, which
+ * overflows to disk, so memory use depends only on the number of znodes. The file need not have
+ * entries for the ancestors of a path.
  */
 
 import { OPEN_ACL_UNSAFE } from '@zabra/client';

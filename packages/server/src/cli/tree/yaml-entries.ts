@@ -1,4 +1,6 @@
-/** The entries of an export in any style of YAML, as people and earlier releases write it. */
+/**
+ * Parses export entries in any style of YAML, such as files written by hand or by earlier releases.
+ */
 
 import type { DocumentOptions, ParseOptions, SchemaOptions } from 'yaml';
 import { isMap, isScalar, parseDocument, type ScalarTag } from 'yaml';

@@ -1,6 +1,6 @@
 /**
- * The representation of a znode in the tree commands, whether it comes from servers, a snapshot or
- * an export file. Only properties that can be recreated elsewhere are compared and copied.
+ * Defines how the tree commands represent a znode, whether the znode comes from servers, a snapshot
+ * or an export file. Only properties that can be recreated elsewhere are compared and copied.
  */
 
 import type { Acl } from '@zabra/client';

@@ -1,6 +1,8 @@
 /**
- * The directory of a schedule. The recorder works at its top, where release 0.2.0 kept the whole
- * backup; `archive` is beside that, and `earlier` holds what such a release had recorded.
+ * Defines the directory layout of a scheduled backup. The recorder (the observer process that
+ * receives the data) keeps its working files at the top level, where release 0.2.0 kept the whole
+ * backup. The subdirectory `archive` holds the backup itself. The subdirectory `earlier` holds any
+ * backup that was recorded in the layout of release 0.2.0.
  */
 
 import fs from 'node:fs';

@@ -1,6 +1,7 @@
 /**
- * Reads an archive strictly (ADR 36): a state is exactly that of the moment, or there is an error.
- * Nothing here is shared with crash recovery, whose job is to tolerate damage.
+ * Reads a backup archive strictly (ADR 36): it either returns exactly the state at the requested
+ * point in time, or fails. It shares no code with crash recovery, which is designed to tolerate
+ * damage.
  */
 
 import path from 'node:path';

@@ -1,7 +1,9 @@
 /**
- * ArchiveWriter: copies transactions and snapshots from a recorder's working directory into an
- * archive (ADR 36). The recorder may truncate or replace its files at any time, so a range is
- * continued only while they still hold its very last transaction or snapshot.
+ * ArchiveWriter: copies transactions and snapshots into a backup archive (ADR 36). It reads them
+ * from the working directory of the recorder, the observer process that follows the ensemble. The
+ * recorder may truncate or replace its files at any time. A range (a gapless part of the archived
+ * history) is therefore extended only while the recorder's files still contain the last transaction
+ * or snapshot of that range.
  */
 
 import fs from 'node:fs';

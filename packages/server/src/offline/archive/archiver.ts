@@ -1,7 +1,9 @@
 /**
- * Archiver: decides in each step what goes from a recorder into the archive (ADR 36): only
- * committed transactions, a snapshot when one is due or the range is broken, and the time up to
- * which nothing is missing. It knows no process and no clock, so the model test can drive it.
+ * Archiver: decides, step by step, which data to copy into the backup archive from the recorder,
+ * the observer process that follows the ensemble (ADR 36). It copies only committed transactions.
+ * It adds a snapshot when a snapshot is due, or when the archived history cannot be continued
+ * without a gap. It also records the time up to which the archive is complete. The class does not
+ * access processes or clocks directly, so the model test can drive it.
  */
 
 import { counterOf, epochOf } from '@zabra/protocol';

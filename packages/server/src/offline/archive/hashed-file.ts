@@ -1,4 +1,4 @@
-/** HashedFile: a new file of an archive, appended to and hashed as it grows. */
+/** HashedFile: writes a new file of a backup archive, and hashes the data as it is appended. */
 
 import { createHash } from 'node:crypto';
 import fs from 'node:fs';

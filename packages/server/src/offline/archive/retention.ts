@@ -1,6 +1,8 @@
 /**
- * Retention, the only code that deletes from an archive. It keeps a number of snapshots and also
- * the time that they are meant to cover, so that extra snapshots after gaps never shorten it.
+ * Deletes old data from a backup archive; no other code deletes from an archive. It keeps a minimum
+ * number of snapshots, and also keeps the whole period that this number of snapshots is meant to
+ * cover. The extra snapshots that are taken after gaps therefore never shorten the restorable
+ * period.
  */
 
 import fs from 'node:fs';

@@ -1,4 +1,7 @@
-/** The recorder's snapshots and their copies in the archive. */
+/**
+ * Copies snapshots into a backup archive from the recorder (the observer process that follows the
+ * ensemble), and checks whether the recorder still has an archived snapshot.
+ */
 
 import fs from 'node:fs';
 import path from 'node:path';

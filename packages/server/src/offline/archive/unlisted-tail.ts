@@ -1,6 +1,7 @@
 /**
- * The end of an archive's last segment that its manifest does not list. After a crash the recorder
- * copies it again, but under an older manifest it may be the only copy, so it is kept.
+ * Moves bytes that the manifest does not list from the end of an archive's last log segment into a
+ * separate file. If a crash left these bytes, they are copied into the archive again. But if the
+ * manifest was replaced by an older version, they may be the only copy, so they are not deleted.
  */
 
 import fs from 'node:fs';

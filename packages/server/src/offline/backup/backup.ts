@@ -1,4 +1,4 @@
-/** A backup of any kind, brought into memory: an archive, a directory of files, or one snapshot. */
+/** Loads any kind of backup into memory: an archive, a directory of files, or one snapshot. */
 
 import fs from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';

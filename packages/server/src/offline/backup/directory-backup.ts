@@ -1,7 +1,8 @@
 /**
- * Reads a directory without a manifest as a backup: a server's data directory, a scheduled backup
- * of an earlier release, or a directory of saved snapshots. Crash recovery loads it, and anything
- * that recovery would silently skip is refused or reported here.
+ * Reads a backup from a directory that has no archive manifest. This can be a server's data
+ * directory, a scheduled backup of an earlier release, or a directory of saved snapshots. The
+ * server's crash recovery loads the directory. This file refuses or reports anything that recovery
+ * would silently skip.
  */
 
 import fs from 'node:fs';

@@ -1,5 +1,6 @@
 /**
- * Reads a directory of saved snapshots as a backup. The newest is used, if it can be determined.
+ * Reads a directory of saved snapshots as a backup. It uses the newest snapshot, provided that it
+ * can determine which snapshot is the newest.
  */
 
 import fs from 'node:fs';

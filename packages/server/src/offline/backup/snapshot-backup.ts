@@ -1,4 +1,4 @@
-/** Reads one snapshot as a backup. Its contents, not its name, determine its zxid. */
+/** Reads one snapshot as a backup. The zxid comes from the contents of the file, not its name. */
 
 import { counterOf, DIGEST_VERSION, epochOf } from '@zabra/protocol';
 import { isUnknown } from '../../log/snapshot-format.ts';

@@ -1,4 +1,7 @@
-/** Writes an in-memory state to any output as a snapshot that any ZooKeeper server can load. */
+/**
+ * Writes an in-memory state to a file or standard output, as a snapshot that any ZooKeeper server
+ * can load.
+ */
 
 import path from 'node:path';
 import { zxidToHex } from '@zabra/protocol';

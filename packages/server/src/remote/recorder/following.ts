@@ -1,4 +1,7 @@
-/** Starts a recorder for an ensemble, and takes a single copy of its state with one. */
+/**
+ * Starts a recorder, a child process that follows an ensemble as an observer. This file also uses a
+ * recorder to take a single copy of the ensemble's state.
+ */
 
 import { randomInt } from 'node:crypto';
 import fs from 'node:fs';

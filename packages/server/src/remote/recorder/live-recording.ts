@@ -1,4 +1,8 @@
-/** LiveRecording: a recorder process and a session with the ensemble, as the archiver sees them. */
+/**
+ * LiveRecording: implements the `Recording` interface, from which a scheduled backup gets its data.
+ * It combines a recorder (a child process that follows the ensemble as an observer) with a client
+ * session to the ensemble.
+ */
 
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,8 @@
-/** The configuration of a recorder: the members' shared settings, overridden by its own. */
+/**
+ * Writes the configuration of a recorder, the observer process that receives data for a backup. The
+ * configuration consists of the settings that the members share, overridden by the recorder's own
+ * settings.
+ */
 
 import fs from 'node:fs';
 import path from 'node:path';

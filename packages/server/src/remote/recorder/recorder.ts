@@ -1,6 +1,7 @@
 /**
- * Recorder: a child process that follows an ensemble, Apache's or ours, as an observer that is in
- * no member list. It writes the files of a server, and exits when its parent does.
+ * Recorder: a child process that follows an Apache or Zabra ensemble as an observer, without being
+ * in any member list. It writes the same files as a server, and exits when its parent process
+ * exits.
  */
 
 import { type ChildProcess, spawn } from 'node:child_process';

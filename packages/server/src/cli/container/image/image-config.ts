@@ -1,6 +1,7 @@
 /**
- * Translates an image's environment variables into the files and flags of its entry point. The only
- * I/O here is reading the secrets that variables refer to.
+ * Translates the environment variables of a container image into the configuration files and server
+ * flags that the image's entry point needs. The only I/O here is reading the secrets that variables
+ * refer to.
  */
 
 import { refusal } from '../../../config/config-error.ts';

@@ -1,4 +1,7 @@
-/** SASL DIGEST-MD5 for clients and between members, from Bitnami's variables. */
+/**
+ * Configures SASL DIGEST-MD5 authentication, for clients and between members, from the environment
+ * variables of Bitnami's image.
+ */
 
 import { refusal } from '../../../config/config-error.ts';
 import type { ImageVariables } from './image-variables.ts';

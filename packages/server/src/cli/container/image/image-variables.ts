@@ -1,7 +1,8 @@
 /**
- * The variables of three common ZooKeeper images: docker-library's, Bitnami's and Confluent's. Each
- * row produces one line of zoo.cfg. If a row has several variables, the first one that is set wins.
- * docker-library's variables come last, because its image sets defaults for them.
+ * Lists the environment variables of three common ZooKeeper images: docker-library's, Bitnami's and
+ * Confluent's. Each row of the table produces one line of zoo.cfg. If a row has several variables,
+ * the first variable that is set is used. The docker-library variables come last, because that
+ * image sets defaults for them.
  */
 
 import fs from 'node:fs';

@@ -1,4 +1,4 @@
-/** `zabra k8s leave`, `join`, `scale` and `backup`: commands on a running ensemble. */
+/** Implements `zabra k8s leave`, `join`, `scale` and `backup`, which act on a running ensemble. */
 
 import { lookup } from 'node:dns/promises';
 import fs from 'node:fs';

@@ -1,7 +1,7 @@
 /**
- * `zabra k8s`: runs a server in a pod, and changes the members as pods are added and removed. A pod
- * runs `start`. `leave`, `join` and `scale` change the voters after safety checks, and never call
- * the Kubernetes API. Each command's code is loaded on demand.
+ * `zabra k8s`: runs a server in a pod, and changes the membership as pods are added and removed.
+ * Each pod runs the `start` command. The commands `leave`, `join` and `scale` change the voters
+ * after safety checks, and never call the Kubernetes API. Each command's code is loaded on demand.
  */
 
 import { Command, Option } from 'commander';

@@ -1,6 +1,7 @@
 /**
- * Plans the removal of members when a StatefulSet shrinks: which ones, in which order, and whether
- * the next removal is safe given the members that are serving. It performs no I/O.
+ * Plans the removal of members when a StatefulSet shrinks. It selects the members and their order,
+ * and decides whether the next removal is safe, given the members that are serving. This file
+ * performs no I/O.
  */
 
 import { zxidToHex } from '@zabra/protocol';

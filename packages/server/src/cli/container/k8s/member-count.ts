@@ -1,4 +1,4 @@
-/** The file in which the chart stores its `replicaCount` for pods and hooks. */
+/** Reads the file in which the Helm chart stores its `replicaCount` for pods and hooks. */
 
 import fs from 'node:fs';
 import { attempt } from '../../../config/attempt.ts';

@@ -1,6 +1,6 @@
 /**
- * Detects a changed log directory. A server that starts without its log loses everything after its
- * last snapshot.
+ * Detects that the directory of the transaction log has changed. A server that starts without its
+ * log loses all transactions after its last snapshot.
  */
 
 import fs from 'node:fs';

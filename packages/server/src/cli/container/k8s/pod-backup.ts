@@ -1,6 +1,7 @@
 /**
- * `zabra k8s backup`: `zabra snapshot save` into a directory named by time and zxid, with a limit
- * on their number. Each has `data` and `log`, like the volume of a pod.
+ * `zabra k8s backup`: saves a snapshot as `zabra snapshot save` does, into a new directory that is
+ * named after the time and the zxid. It keeps a limited number of these directories. Each directory
+ * has the subdirectories `data` and `log`, like the volume of a pod.
  */
 
 import fs from 'node:fs';

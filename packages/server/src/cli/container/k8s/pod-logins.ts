@@ -1,4 +1,7 @@
-/** Configures SASL for pods and jobs from the images' variables, which the chart sets. */
+/**
+ * Configures SASL for pods and jobs. The Helm chart supplies the settings in the same environment
+ * variables that the container images use.
+ */
 
 import { attempt } from '../../../config/attempt.ts';
 import { parseProperties } from '../../../config/properties-file.ts';

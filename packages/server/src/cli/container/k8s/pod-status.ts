@@ -1,4 +1,7 @@
-/** `zabra k8s status`, which `helm test` runs: `zabra status`, and every named pod is a member. */
+/**
+ * `zabra k8s status`: runs `zabra status`, and also checks that every pod named in the argument is
+ * a member of the ensemble. `helm test` runs this command.
+ */
 
 import process from 'node:process';
 import { findMembers } from '../../../remote/members.ts';

@@ -1,7 +1,7 @@
 /**
- * `zabra k8s scale`: makes the pods of a StatefulSet its voters (ADR 38). The chart's hooks run it
- * before and after the set changes. Each attempt starts from the committed configuration, so it can
- * be interrupted and repeated.
+ * `zabra k8s scale`: reconfigures the ensemble so that its voters are the pods of a StatefulSet
+ * (ADR 38). The Helm chart's hooks run the command before and after the StatefulSet changes. Each
+ * attempt starts from the committed configuration, so the command can be interrupted and repeated.
  */
 
 import type { EnsembleView } from '../../../remote/ensemble-view.ts';

@@ -1,4 +1,4 @@
-/** `zabra k8s start`: the server of a pod, with the files that it needs. */
+/** `zabra k8s start`: writes the files that the server in a pod needs, and then runs the server. */
 
 import process from 'node:process';
 import { ConfigError } from '../../../config/config-error.ts';

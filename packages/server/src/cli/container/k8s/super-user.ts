@@ -1,4 +1,4 @@
-/** The user `super` of a set of pods, whose password is in a secret. */
+/** Derives the credentials and digest of the user `super` from the password in the pods' secret. */
 
 import fs from 'node:fs';
 import { attempt } from '../../../config/attempt.ts';

@@ -1,9 +1,10 @@
 /**
- * PodIdentity: derives a pod's server ID and the names of its peers from its host name. `zk-0` is
- * server 1, and all pods share a domain, which is read from the machine and never hard-coded.
+ * PodIdentity: derives a pod's server ID and the names of its peers from the pod's host name. For
+ * example, `zk-0` is server 1. All pods share a DNS domain, which is read from the machine and
+ * never hard-coded.
  *
- * If `.spec.ordinals.start` is not 0, the first pod has another ordinal. Kubernetes gives a pod
- * only its own ordinal, so an environment variable supplies the first one.
+ * The ordinal of the first pod is `.spec.ordinals.start`, which need not be 0. Kubernetes tells a
+ * pod only its own ordinal, so an environment variable supplies the ordinal of the first pod.
  */
 
 import { spawnSync } from 'node:child_process';

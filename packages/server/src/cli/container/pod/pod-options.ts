@@ -1,7 +1,7 @@
 /**
- * One table of the flags of `start-zookeeper` and the equivalent variables of `zkGenConfig.sh`.
- * Names and defaults match the Kubernetes tutorial's images, so that their manifests keep working.
- * Only `--log_format` is specific to Zabra.
+ * Defines the flags of `start-zookeeper` and the equivalent variables of `zkGenConfig.sh` in one
+ * table. Names and defaults match the images of the Kubernetes tutorial, so that manifests written
+ * for those images keep working. Only `--log_format` is specific to Zabra.
  */
 
 import { refusal } from '../../../config/config-error.ts';
