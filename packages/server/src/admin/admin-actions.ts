@@ -1,7 +1,7 @@
 /**
- * The AdminServer commands that need authentication (operations.md 2.5 and 2.6). `snapshot` writes
- * and sends a snapshot, `restore` replaces the data with one, and `shed_connections` moves clients
- * to other servers.
+ * Implements the AdminServer commands that need authentication (operations.md 2.5 and 2.6).
+ * `snapshot` writes and sends a snapshot, `restore` replaces the data with a snapshot, and
+ * `shed_connections` moves clients to other servers.
  */
 
 import { isUtf8 } from 'node:buffer';

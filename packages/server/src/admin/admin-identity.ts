@@ -1,8 +1,9 @@
 /**
- * The `x509` identity of a caller of the AdminServer. Its port uses the quorum's truststore, but
- * the subjects in ACLs and `X509AuthenticationProvider.superUser` are those of clients. So the
- * certificate must also be valid for the clients' truststore, as in Apache: otherwise the quorum's
- * CA could issue any client's name.
+ * Determines the `x509` identity of a caller of the AdminServer. The AdminServer's port verifies
+ * certificates with the quorum's truststore, but ACLs and `X509AuthenticationProvider.superUser`
+ * name the subjects of client certificates. The caller's certificate must therefore also be valid
+ * for the client truststore, as in Apache ZooKeeper. Otherwise the quorum's CA could issue a
+ * certificate in any client's name.
  */
 
 import type net from 'node:net';

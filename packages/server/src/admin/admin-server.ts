@@ -1,7 +1,7 @@
 /**
  * AdminServer: serves ZooKeeper's commands over HTTP on a separate port (operations.md 2).
- * `peer/view/admin-commands` produces the responses. Long ones are streamed over several turns, so
- * that listing a million watches does not block the server.
+ * `peer/view/admin-commands` produces the responses. Long responses are streamed over several event
+ * loop turns, so that listing a million watches does not block the server.
  */
 
 import type http from 'node:http';

@@ -1,6 +1,6 @@
 /**
  * Supplies the AdminServer with process and file information that the state machine does not have,
- * and sets up its TLS.
+ * and sets up TLS for the AdminServer.
  */
 
 import fs from 'node:fs';

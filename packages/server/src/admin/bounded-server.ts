@@ -1,6 +1,6 @@
 /**
- * An HTTP server for probes, scrapers and operators. Connections that send nothing or do not read
- * their response cannot lock them out.
+ * An HTTP server for probes, scrapers and operators. These callers cannot be locked out by
+ * connections that send nothing or do not read their response.
  */
 
 import http from 'node:http';

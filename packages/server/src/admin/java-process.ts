@@ -1,6 +1,7 @@
 /**
- * The JVM metrics that ZooKeeper dashboards use, mapped to this process. The heap is V8's heap plus
- * the buffers that hold the tree, and Java's memory pools are V8's heap spaces.
+ * Computes, for this Node.js process, the JVM metrics that ZooKeeper dashboards use. The reported
+ * heap is V8's heap plus the buffers that hold the tree, and Java's memory pools are V8's heap
+ * spaces.
  */
 
 import fs from 'node:fs';

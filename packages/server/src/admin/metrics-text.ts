@@ -1,7 +1,8 @@
 /**
- * `/metrics` in Prometheus' text format: the server's metrics under ZooKeeper's names, the JVM
- * metrics that dashboards use, and prom-client's Node metrics. The set of metrics depends on the
- * role, so the server's registry is rebuilt for each scrape from the server's own counters.
+ * Renders `/metrics` in Prometheus' text format. The output contains the server's metrics under
+ * ZooKeeper's names, the JVM metrics that dashboards use, and prom-client's Node metrics. The set
+ * of metrics depends on the role, so the server's registry is rebuilt for each scrape from the
+ * server's own counters.
  */
 
 import { collectDefaultMetrics, Gauge, type Metric, Registry } from 'prom-client';

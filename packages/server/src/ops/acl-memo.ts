@@ -1,8 +1,9 @@
 /**
- * AclMemo: decodes ACL vectors and caches the last one. Nearly all creates from a client have the
- * same ACL bytes, so the memo compares bytes instead of decoding and returns the same list object,
- * which lets callers detect repeats by identity. Jute is prefix-free, so equal bytes at the cursor
- * are the whole vector. The lists are shared and must not be modified.
+ * AclMemo: decodes ACL vectors and caches the last decoded vector. Nearly all creates from a client
+ * have the same ACL bytes. The memo therefore compares the bytes instead of decoding them and
+ * returns the same list object, so callers can detect a repeated ACL by object identity. No
+ * Jute-encoded vector is a prefix of another, so if the next bytes equal the cached bytes, they are
+ * the whole vector. The lists are shared and must not be modified.
  */
 
 import {

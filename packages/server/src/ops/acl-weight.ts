@@ -1,7 +1,7 @@
 /**
- * AclWeight: estimates how much the ACLs of one request would add to the log and to memory. That
- * can be a thousand times their size on the wire, because an `auth` entry becomes one entry for
- * each identity of the writer, and each entry is an object.
+ * AclWeight: estimates how much the ACLs of one request would add to the log and to memory. The
+ * added size can be a thousand times the size of the ACLs on the wire, because an `auth` entry
+ * becomes one entry for each identity of the writer, and each entry is an object.
  */
 
 import { type Id, type JuteReader, readAclVector } from '@zabra/protocol';

@@ -1,6 +1,7 @@
 /**
  * addWatch (106): sets a persistent watch on a path that need not exist, be valid or be readable
- * (client-protocol.md 11.1). A successful reply has a body of four zero bytes (trap 16).
+ * (client-protocol.md 11.1). A successful reply has a body of four zero bytes (client-protocol.md
+ * trap 16).
  *
  *   request  path, mode
  *   reply    err

@@ -1,7 +1,8 @@
 /**
  * AuthProvider: the interface of an authentication scheme. Providers do not deal with requests or
- * sessions. Connections collect identities, ACLs name them, and the provider decides whether they
- * match. Based on client-protocol.md 13.3 (ZooKeeper's `AuthenticationProvider`).
+ * sessions. A connection collects identities, an ACL entry names an id, and the provider decides
+ * whether an identity matches that id. Based on client-protocol.md 13.3 (ZooKeeper's
+ * `AuthenticationProvider`).
  */
 
 import type { Id } from '@zabra/protocol';

@@ -1,8 +1,8 @@
 /**
- * The registry of authentication schemes, and the `auth` operation (client-protocol.md 13.5). ACLs
- * have two more schemes without providers: `world`, whose only id is anyone, and `auth`, which
- * stands for the identities of the ACL's writer. `super` is only an identity: it passes every check
- * and cannot appear in an ACL.
+ * Implements the registry of authentication schemes, and the `auth` operation (client-protocol.md
+ * 13.5). ACLs have two more schemes, which have no provider. The only id of `world` is `anyone`,
+ * and `auth` stands for the identities of the client that writes the ACL. `super` is only an
+ * identity: it passes every check and cannot appear in an ACL.
  */
 
 import { ErrorCode, type Id } from '@zabra/protocol';

@@ -1,8 +1,8 @@
 /**
- * BulkWork: counts the work of operations whose size has no small bound, before they do it. They
- * are atomic and cannot be spread over turns, so a member warns its peers that it will be silent
- * (ADR 34). The unit is the deletion of one znode, a few microseconds. Ordinary requests are not
- * counted.
+ * BulkWork: counts the work of a potentially large operation before the operation runs. Such an
+ * operation is atomic and cannot be spread over several event loop turns, so the server first warns
+ * the other members that it will not respond for a while (ADR 34). One unit of work is the deletion
+ * of one znode, which takes a few microseconds. Ordinary requests are not counted.
  */
 
 /** The amount of work that makes a turn long: some tens of milliseconds on an idle CPU. */

@@ -1,7 +1,7 @@
 /**
  * checkNotExists (501) from ClickHouse Keeper: asserts that a znode does not exist, or does not
- * exist with the given version. In a multi it is logged as a check, which changes nothing. On its
- * own it is a read.
+ * exist with the given version. In a multi it is logged as a check, which changes nothing. Outside
+ * a multi it is a read.
  *
  *   request  path, version
  *   txn      path, version       as type check

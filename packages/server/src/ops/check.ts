@@ -1,7 +1,7 @@
 /**
- * check (13): asserts a znode's version, only inside a multi (client-protocol.md 8.5). Its
- * transaction changes nothing. The version in the transaction is the znode's plus one, and is never
- * used (storage-and-config.md 3.4).
+ * check (13): asserts a znode's version. It is allowed only inside a multi (client-protocol.md
+ * 8.5). Its transaction changes nothing. The version in the transaction is the znode's version plus
+ * one, and is never used (storage-and-config.md 3.4).
  *
  *   request  path, version
  *   txn      path, version

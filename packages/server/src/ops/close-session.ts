@@ -1,9 +1,9 @@
 /**
- * closeSession (-11): closes a session and deletes its ephemerals, at the request of the client or,
- * on expiry, of the leader (client-protocol.md 8.7). The transaction lists the committed
- * ephemerals, minus pending deletes, plus pending creates. Applying it also deletes unlisted
- * ephemerals (storage-and-config.md 9), so the list is truncated if the record would be too long
- * for an Apache server to read.
+ * closeSession (-11): closes a session and deletes its ephemerals. The client requests it, or the
+ * leader does when the session expires (client-protocol.md 8.7). The transaction lists the
+ * committed ephemerals, minus pending deletes, plus pending creates. Applying the transaction also
+ * deletes ephemerals that are not listed (storage-and-config.md 9). The list can therefore be
+ * truncated, which happens if the record would be too long for an Apache server to read.
  *
  *   request  anything
  *   txn      paths          nothing at all when `closeSessionTxn` is off

@@ -1,6 +1,7 @@
 /**
- * delete (2), and deleteContainer (20), which the leader uses to remove unused containers and TTL
- * znodes. Clients may not send deleteContainer (client-protocol.md 8.2, 8.6 and trap 29).
+ * delete (2) and deleteContainer (20): delete a znode. The leader uses deleteContainer to remove
+ * unused containers and TTL znodes. Clients may not send deleteContainer (client-protocol.md 8.2,
+ * 8.6 and trap 29).
  *
  *   request  path, version        delete
  *            path                 deleteContainer

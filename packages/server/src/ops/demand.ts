@@ -1,7 +1,8 @@
 /**
- * Demand: classifies a write by the memory and disk space that it needs, so that a server that is
- * short of either can reject the costly kinds and serve the rest (ADR 33). The client's server
- * classifies it against the committed tree, and the leader again with the writes in flight. Neither
+ * Demand: classifies a write by the memory and disk space that it needs. A server that is short of
+ * memory or disk space can then reject the costly classes of writes and serve the rest (ADR 33).
+ * The server that the client is connected to classifies the write against the committed tree. The
+ * leader classifies it again, taking the writes in flight into account. Neither classification
  * checks whether the write is valid.
  */
 

@@ -1,7 +1,7 @@
 /**
  * DigestAgreement: records whether this server's tree matches the digests in transactions (ADR 32).
- * A mismatch does not show whether this server or the proposer is wrong, so this class only
- * collects evidence.
+ * A mismatch does not show which tree is wrong, this server's or that of the leader that proposed
+ * the transaction, so this class only collects evidence.
  */
 
 import { epochOf, ZXID_NONE } from '@zabra/protocol';

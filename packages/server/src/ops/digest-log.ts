@@ -1,7 +1,7 @@
 /**
- * DigestLog: the tree digest after every 128th zxid, for the four-letter word `hash`, which
- * operators use to compare servers (storage-and-config.md 7, operations.md 1.4; ZooKeeper's
- * `DataTree.digestLog`).
+ * DigestLog: records the tree digest after every 128th zxid. The four-letter word `hash` prints
+ * these digests, so that operators can compare servers (storage-and-config.md 7, operations.md 1.4;
+ * ZooKeeper's `DataTree.digestLog`).
  */
 
 import { int64Decimal, zxidToHex } from '@zabra/protocol';

@@ -1,19 +1,20 @@
 /**
- * DigestMd5: the server side of one DIGEST-MD5 exchange (RFC 2831) as ZooKeeper clients use it:
- * realm and server name `zk-sasl-md5`, service `zookeeper`, quality of protection `auth`
+ * DigestMd5: implements the server side of one DIGEST-MD5 exchange (RFC 2831) as ZooKeeper clients
+ * use it: realm and server name `zk-sasl-md5`, service `zookeeper`, quality of protection `auth`
  * (client-protocol.md 13.6). Servers use the same exchange with each other, with different names
  * (quorum-protocol.md 16).
  *
- *   client  anything, by custom nothing
+ *   client  anything (usually empty)
  *   server  realm="zk-sasl-md5",nonce="...",charset=utf-8,algorithm=md5-sess
  *   client  charset=utf-8,username="...",realm="...",nonce="...",nc=00000001,cnonce="...",
  *           digest-uri="zookeeper/zk-sasl-md5",response=...,qop=auth
  *   server  rspauth=...
  *
- * There is one attempt: a failure is final, and a token after the last one is a failure. A client's
- * authorization id is included in the hashes and otherwise ignored, as in Apache, so the identity
- * is always the authenticated user. A server's authorization id must equal the user, also as in
- * Apache. This class does not deal with requests or identities.
+ * Only one attempt is allowed: a failure is final, and any token sent after the exchange has ended
+ * causes a failure. When a client authenticates, its authorization id is included in the hashes and
+ * otherwise ignored, so the identity is always the authenticated user. When another server
+ * authenticates, its authorization id must equal the user. Both rules match Apache ZooKeeper. This
+ * class does not deal with requests or identities.
  */
 
 import {

@@ -1,6 +1,7 @@
 /**
- * Closes every session of a state that was restored to an earlier time (ADR 36). Its clients may
- * hold locks and watches from the discarded history, and only a session expiry tells them so.
+ * Closes every session after the data has been restored to an earlier point in time (ADR 36).
+ * Clients may hold locks and watches from the discarded history, and only a session expiry tells
+ * them that these are gone.
  */
 
 import { JuteWriter, OpCode, writeTxnHeader } from '@zabra/protocol';

@@ -1,7 +1,7 @@
 /**
  * Determines whether a write requests an ephemeral znode, which requires a global session
- * (quorum-protocol.md 11.4, ZooKeeper's `checkUpgradeSession`). Only the request is examined, so a
- * create that will fail also counts.
+ * (quorum-protocol.md 11.4, ZooKeeper's `checkUpgradeSession`). Only the request is examined, so
+ * the result is the same for a create that will fail.
  */
 
 import { isEphemeralMode, type JuteReader, OpCode } from '@zabra/protocol';

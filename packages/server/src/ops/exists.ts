@@ -1,6 +1,7 @@
 /**
  * exists (3): returns a znode's Stat, or NONODE. The watch is set in both cases, but not if READ is
- * denied (client-protocol.md 10). It is the same watch that getData sets (trap 51).
+ * denied (client-protocol.md 10). It is the same watch that getData sets (client-protocol.md trap
+ * 51).
  *
  *   request  path, watch
  *   reply    Stat

@@ -1,8 +1,9 @@
 /**
- * The errors that a request can get in addition to those of its operation, because of its encoding,
- * its session, or the state of the connection or server. The compiler ensures that the peer uses
- * only these codes and those in `peer-operations.ts`. docs/protocol.md is generated from this
- * table, and tests check every reply against it. Based on client-protocol.md 5.
+ * Lists the errors that any request can get in addition to the errors of its operation. They are
+ * caused by the request's encoding, its session, or the state of the connection or server. The
+ * compiler ensures that the peer uses only these codes and those in `peer-operations.ts`.
+ * docs/protocol.md is generated from this table, and tests check every reply against it. Based on
+ * client-protocol.md 5.
  */
 
 import type { ErrorCode, ErrorName } from '@zabra/protocol';

@@ -1,6 +1,6 @@
 /**
- * getACL (6): requires READ or ADMIN. Without ADMIN, the hashes in digest ids are hidden
- * (client-protocol.md 10).
+ * getACL (6): returns a znode's ACL and Stat. It requires READ or ADMIN. Without ADMIN, the hashes
+ * in digest ids are hidden (client-protocol.md 10).
  *
  *   request  path
  *   reply    acl, Stat

@@ -1,6 +1,6 @@
 /**
- * getChildren (8) and getChildren2 (12), which adds the Stat: bare names in no particular order
- * (client-protocol.md 10).
+ * getChildren (8) and getChildren2 (12): return the names (not the paths) of a znode's children, in
+ * no particular order. getChildren2 also returns the znode's Stat (client-protocol.md 10).
  *
  *   request  path, watch
  *   reply    names [, Stat]

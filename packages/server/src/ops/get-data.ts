@@ -1,5 +1,5 @@
 /**
- * getData (4): client-protocol.md 10.
+ * getData (4): returns a znode's data and Stat (client-protocol.md 10).
  *
  *   request  path, watch
  *   reply    data, Stat

@@ -1,8 +1,8 @@
 /**
  * Scheme `ip`: a connection's identity is its remote address. An ACL names an address or a prefix,
- * IPv4 `a.b.c.d[/bits]` or IPv6 `[/bits]`. Addresses of different families never match, nor do
- * mixed IPv6 forms with dots (client-protocol.md 13.3). Every connection has this identity from the
- * start, so authenticating changes nothing.
+ * IPv4 `a.b.c.d[/bits]` or IPv6 `[/bits]`. An IPv4 address never matches an IPv6 address, and IPv6
+ * addresses in the mixed notation with dots never match (client-protocol.md 13.3). Every connection
+ * has this identity from the start, so authenticating changes nothing.
  */
 
 import type { Id } from '@zabra/protocol';

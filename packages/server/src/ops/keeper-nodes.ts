@@ -1,8 +1,9 @@
 /**
- * KeeperNodes: the virtual znodes below /keeper through which ClickHouse Keeper advertises its
- * features. They are not in the tree or the log. Each server with Keeper's extensions serves its
- * own; they hide real znodes at those paths from reads, and do not affect writes. Their content
- * depends on the leader, because other kinds of leaders do not support Keeper's writes.
+ * KeeperNodes: provides the virtual znodes below /keeper through which ClickHouse Keeper advertises
+ * its features. They are not in the tree or the log. Each server that has Keeper's extensions
+ * enabled serves its own copy. Reads return the virtual znodes instead of any real znodes at those
+ * paths; writes are not affected. The advertised features depend on the current leader, because not
+ * every kind of leader supports Keeper's writes.
  */
 
 import {

@@ -1,6 +1,7 @@
 /**
- * The operations of ClickHouse Keeper. Reads exist only if the extensions are enabled. Writes exist
- * on every server, because other members may forward them.
+ * Lists the operations of ClickHouse Keeper. The read operations are available only if Keeper's
+ * extensions are enabled. The write operations are available on every server, because other members
+ * may forward them.
  */
 
 import { checkNotExists, checkNotExistsAlone } from './check-not-exists.ts';

@@ -1,8 +1,9 @@
 /**
- * Reads of the virtual znodes (`keeper-nodes.ts`). Each read operation is wrapped in a check of its
- * path. Anyone may read these znodes and nobody may write them. Their Stats contain only lengths. A
- * watch on one is registered but never fires. A client that reads them is treated as a Keeper
- * client, because all Keeper clients start by reading the feature flags.
+ * Serves reads of ClickHouse Keeper's virtual znodes (`keeper-nodes.ts`). Each read operation is
+ * wrapped in a function that first checks whether the path is a virtual znode. Anyone may read
+ * these znodes and nobody may write them. Their Stats contain only lengths. A watch on a virtual
+ * znode is registered but never fires. A client that reads them is treated as a Keeper client,
+ * because all Keeper clients start by reading the feature flags.
  */
 
 import {

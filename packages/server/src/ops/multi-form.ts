@@ -1,8 +1,8 @@
 /**
- * Checks whether a multi's body can be decoded and, if not, whether the failure is logged. Unlike
- * for other writes, Apache assigns a zxid to nearly every multi that it cannot decode. The
- * exception is a multi whose first fault is a create without an ACL vector. This was observed in
- * 3.9.5; client-protocol.md 9 describes the operations.
+ * Checks whether a multi's body can be decoded and, if not, whether the failure is logged. Apache
+ * ZooKeeper assigns a zxid to nearly every multi that it cannot decode, although it does not do so
+ * for other writes. The exception is a multi whose first fault is a create without an ACL vector.
+ * This was observed in 3.9.5; client-protocol.md 9 describes the operations.
  */
 
 import { isCreateMode, isTtlMode, type JuteReader, OpCode } from '@zabra/protocol';

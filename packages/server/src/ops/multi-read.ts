@@ -1,10 +1,10 @@
 /**
- * multiRead (22): several getData and getChildren operations in one request. Each fails
+ * multiRead (22): runs several getData and getChildren operations in one request. Each fails
  * independently, and none sets a watch, regardless of its flag (client-protocol.md 9 and trap 53).
  * Any other operation, or a missing terminator, makes the whole request undecodable. If Keeper's
- * extensions are enabled, its other reads are allowed too. For a Keeper client, the operations do
- * set watches, and a failed one is reported with its own opcode, the error code in its header and
- * no body. Keeper and Apache clients each require their own form.
+ * extensions are enabled, Keeper's other read operations are allowed too. For a Keeper client, the
+ * operations do set watches, and a failed operation is reported with its own opcode, the error code
+ * in its header and no body. Keeper and Apache clients each require their own reply format.
  *
  *   request  { MultiHeader, request }..., MultiHeader(done)
  *   reply    { MultiHeader, body }..., MultiHeader(done)

@@ -1,8 +1,8 @@
 /**
  * MultiReply: builds the results of a multi, one per requested operation, from the results of its
- * sub-transactions (client-protocol.md 9). They correspond in order, one to one, except that a
- * removeRecursive has one sub-transaction per removed znode, ending with the delete of its own
- * path.
+ * sub-transactions (client-protocol.md 9). Operations and sub-transactions correspond one to one,
+ * in order. The exception is removeRecursive, which has one sub-transaction per removed znode; the
+ * last of these deletes the requested path.
  *
  *   reply    { MultiHeader, body }..., MultiHeader(done)
  */

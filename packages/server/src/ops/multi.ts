@@ -1,16 +1,17 @@
 /**
- * multi (14): several operations as one atomic transaction (client-protocol.md 9). Each is
- * validated against the state after the preceding ones, and the first failure rolls back all of
- * them. A failed multi is also logged as a transaction: the bodies before the failure, then error
- * entries with the failure's code and -2 (storage-and-config.md 3.5).
+ * multi (14): runs several operations as one atomic transaction (client-protocol.md 9). Each
+ * operation is validated against the state after the preceding ones, and the first failure rolls
+ * back all of them. A failed multi is also logged as a transaction. That transaction contains the
+ * bodies of the operations before the failure, an error entry with the failure's code, and an error
+ * entry with code -2 for each later operation (storage-and-config.md 3.5).
  *
  *   request  { MultiHeader, request }..., MultiHeader(done)
  *   txn      vector of { type, body as buffer }
  *   reply    { MultiHeader, body }..., MultiHeader(done)
  *
- * A create2 is logged as a create, because old Apache servers drop a multi that contains create2,
- * and Keeper's operations are logged as Apache's. The result types are therefore taken from the
- * request.
+ * A create2 is logged as a create, because old Apache servers drop a multi that contains create2.
+ * ClickHouse Keeper's operations are logged as Apache operations. The result types are therefore
+ * taken from the request.
  */
 
 import { ErrorCode, type JuteReader, OpCode } from '@zabra/protocol';

@@ -1,9 +1,10 @@
 /**
- * The interfaces of operations. A write has five parts (skip, prepare, apply, reply, and who may
- * request it), and a read has two. Each operation's file exports one such constant, and `table.ts`
- * lists them. The functions take reusable contexts, so calls allocate nothing. Each operation also
- * declares its required permissions and error codes; tests verify these, and docs/protocol.md is
- * generated from them.
+ * Defines the interfaces that operations implement. A write operation has five parts: `skip`,
+ * `prepare`, `apply`, `reply`, and a rule for who may request it. A read operation has two parts.
+ * Each operation's file exports a constant that implements one of these interfaces, and `table.ts`
+ * lists these constants. The functions take reusable contexts, so calls allocate nothing. Each
+ * operation also declares its required permissions and error codes; tests verify these, and
+ * docs/protocol.md is generated from them.
  */
 
 import type { JuteReader, JuteWriter } from '@zabra/protocol';

@@ -1,6 +1,6 @@
 /**
- * The TTL encoding of a znode's owner, which createTTL writes. The tree interprets the other values
- * (storage-and-config.md 6.2).
+ * Encodes a TTL in a znode's `ephemeralOwner` field, for createTTL. The `tree` module interprets
+ * the other values of that field (storage-and-config.md 6.2).
  */
 
 import { numberHi, numberLo } from '@zabra/protocol';

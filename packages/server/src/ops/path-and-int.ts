@@ -1,6 +1,6 @@
 /**
- * The most common request format: a path followed by one integer, usually a version. A write's body
- * is checked against it before the write gets a zxid.
+ * Handles the most common request format: a path followed by one integer, usually a version. A
+ * write's body is checked against this format before the write gets a zxid.
  */
 
 import type { JuteReader } from '@zabra/protocol';

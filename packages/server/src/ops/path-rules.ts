@@ -1,5 +1,5 @@
 /**
- * The path validation rules for writes. Some writes validate the full path at once. Others check
+ * Validates the paths of writes. Some writes validate the full path at once. Other writes check
  * only for a slash and for NUL, because the name is not final yet or because an invalid path would
  * not be found anyway (client-protocol.md 7.2).
  */

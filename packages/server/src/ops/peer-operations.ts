@@ -1,6 +1,6 @@
 /**
- * The metadata of the operations that the peer handles itself, because they concern the connection
- * or timing and do not access the tree: `auth`, `sasl`, `ping` and `sync`.
+ * Defines the metadata of `auth`, `sasl`, `ping` and `sync`. The `peer` module handles these
+ * operations itself, because they concern the connection or timing and do not access the tree.
  */
 
 import { ErrorCode, OpCode } from '@zabra/protocol';

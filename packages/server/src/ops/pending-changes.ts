@@ -2,11 +2,13 @@
  * PendingChanges: an overlay of the changes that are prepared but not yet applied, so that each
  * write is validated against the state after all earlier writes (client-protocol.md 6, trap 33;
  * ZooKeeper's `outstandingChanges`). There is one record per path, updated in place, and a queue of
- * (record, zxid) determines when a record can be dropped. The root has a single key. A running tree
- * digest lets every transaction carry the digest of the tree after it.
+ * (record, zxid) determines when a record can be dropped. The root znode has a single key in the
+ * map of records. The overlay also maintains a running tree digest, so that every transaction can
+ * carry the digest that the tree will have after that transaction.
  *
- * Invariants: a record is in the map iff `held`, and then the queue has it under its `zxid`; the
- * running digest is meaningful iff the queue is not empty, else the tree's is the current one.
+ * Invariants: a record is in the map if and only if its `held` flag is set. Such a record is also
+ * in the queue, under the record's `zxid`. The running digest is valid only while the queue is not
+ * empty; otherwise the committed tree's digest is the current one.
  */
 
 import { parentPath } from '@zabra/protocol';

@@ -1,9 +1,9 @@
 /**
- * PendingNode: the view of one znode during prepare, either read from the committed tree or held in
- * the overlay of pending changes. Instead of the data it keeps the length and the checksum of path
- * and data, which suffice for quotas and the node digest. The digest's CRC covers path, data and
- * then 60 bytes of stat, so it can be continued from that checksum when the stat changes
- * (storage-and-config.md 7).
+ * PendingNode: represents one znode while a write is being prepared. The znode is either read from
+ * the committed tree or held in the overlay of pending changes. The object does not hold the
+ * znode's data. It holds the data's length and a checksum of the path and data, which suffice for
+ * quotas and the node digest. The digest's CRC covers path, data and then 60 bytes of stat, so it
+ * can be continued from that checksum when the stat changes (storage-and-config.md 7).
  */
 
 import { type Acl, crc32, JuteWriter } from '@zabra/protocol';

@@ -1,7 +1,7 @@
 /**
  * PendingUsage: tracks how much the prepared but unapplied transactions will add to each quota's
- * usage. It stores the changes by path, because a quota may be set or removed while they are in
- * flight. The sums per quota are then recomputed.
+ * usage. It stores the changes by path, because a quota may be set or removed while the
+ * transactions are in flight. When that happens, the sums per quota are recomputed.
  */
 
 /** A znode count and a data size. Both may be negative in a change. */

@@ -1,5 +1,5 @@
 /**
- * The permission check (client-protocol.md 13.4). It passes if an ACL entry grants one of the
+ * Checks permissions (client-protocol.md 13.4). The check passes if an ACL entry grants one of the
  * required bits to anyone or to an identity of the connection. A missing ACL grants everything, and
  * so does an identity of scheme `super`.
  */

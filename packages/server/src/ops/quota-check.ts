@@ -1,7 +1,7 @@
 /**
  * Checks whether a write exceeds its quota (client-protocol.md 14). The usage includes all writes
- * prepared before this one, whereas Apache counts only committed writes. The limits are the
- * committed ones.
+ * prepared before this one, whereas Apache ZooKeeper counts only committed writes. The limits are
+ * read from the committed tree.
  */
 
 import { ErrorCode } from '@zabra/protocol';

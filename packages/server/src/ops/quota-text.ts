@@ -1,8 +1,8 @@
 /**
- * The text format of quota znodes (client-protocol.md 14), for both the limits that users set and
- * the usage that the server maintains. It consists of key-number pairs separated by commas or
- * semicolons. An extra `=` precedes the hard limits, for older parsers that do not know them.
- * Anything after a second `=` in a pair is ignored.
+ * Implements the text format of quota znodes (client-protocol.md 14), for both the limits that
+ * users set and the usage that the server maintains. The text consists of key-number pairs
+ * separated by commas or semicolons. An extra `=` precedes the hard limits, for older parsers that
+ * do not know them. Anything after a second `=` in a pair is ignored.
  *
  *   count=<n>,bytes=<n>[=;byteHardLimit=<n>;countHardLimit=<n>]
  *

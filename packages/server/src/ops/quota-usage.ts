@@ -1,8 +1,8 @@
 /**
  * QuotaUsage: tracks which subtrees have a quota, and their usage in the committed tree
- * (client-protocol.md 14, storage-and-config.md 6.4). The usage is stored as the text of a znode,
- * which every write below the quota updates without changing its Stat. It is not logged, and is
- * recomputed after a load. Only the deepest quota above a path applies.
+ * (client-protocol.md 14, storage-and-config.md 6.4). The usage is stored as the text of a znode.
+ * Every write in the quota's subtree updates that text without changing the znode's Stat. The usage
+ * is not logged, and is recomputed after a load. Only the deepest quota above a path applies.
  */
 
 import { baseName, JuteWriter, parentPath, QUOTA_PATH, utf8Write } from '@zabra/protocol';

@@ -1,6 +1,6 @@
 /**
- * The operations that only read the tree or the connection, except multiRead, which is composed of
- * them.
+ * Lists the operations that only read the tree or the connection, except multiRead, which is
+ * composed of these operations.
  */
 
 import { exists } from './exists.ts';

@@ -1,7 +1,7 @@
 /**
  * reconfig (16): changes the ensemble's configuration, with checks in ZooKeeper's order
  * (client-protocol.md 16). The transaction is a setData on the configuration znode and is applied
- * as one. The consensus layer applies the change to the ensemble.
+ * like any other setData. The consensus layer applies the change to the ensemble.
  *
  *   request  joiningServers, leavingServers, newMembers, curConfigId
  *   txn      path, data, version

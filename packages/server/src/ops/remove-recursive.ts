@@ -4,7 +4,7 @@
  * permissions for those deletes. It returns NOTEMPTY if there are more znodes than the client's
  * limit or than fit in one transaction. A missing znode counts as success.
  *
- *   request  path, int most znodes
+ *   request  path, int maximum number of znodes
  */
 
 import { ErrorCode, OpCode, Perms, parentPath } from '@zabra/protocol';

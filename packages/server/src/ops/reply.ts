@@ -1,6 +1,7 @@
 /**
- * The four reply bodies of writes (client-protocol.md 4). The Stat is read from the current tree,
- * which is correct because a reply is written before the next transaction is applied.
+ * Writes the four reply bodies of write operations (client-protocol.md 4). The Stat is read from
+ * the current tree, which is correct because a reply is written before the next transaction is
+ * applied.
  */
 
 import { assert, ErrorCode, type JuteWriter } from '@zabra/protocol';

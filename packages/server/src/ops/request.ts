@@ -1,7 +1,7 @@
 /**
  * OpRequest: one client request as operations see it. The body stays in the receive buffer and is
- * read through a cursor. It must not be retained after the call, because the buffer belongs to the
- * connection (or to the packet of the learner that forwarded it).
+ * read through a cursor. The body must not be retained after the call, because the buffer belongs
+ * to the connection (or to the packet of the learner that forwarded it).
  */
 
 import type { Id } from '@zabra/protocol';

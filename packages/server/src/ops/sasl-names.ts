@@ -1,7 +1,7 @@
 /**
  * SaslNames: maps a SASL login to an identity. The first matching rule of `security.auth_to_local`
- * gives the user; host and realm are appended unless the configuration removes them. A name that no
- * rule matches is left unchanged, so users of other realms never collide with local ones.
+ * gives the user; host and realm are appended unless the configuration says to remove them. A name
+ * that no rule matches is left unchanged, so users of other realms never collide with local ones.
  */
 
 export interface Principal {

@@ -1,8 +1,8 @@
 /**
- * Scheme `sasl`: identities established by the connection's SASL exchange, never by the `auth`
- * operation (client-protocol.md 13.3). An ACL names one as a Kerberos principal or a bare name.
- * There are two special cases: the identity `super` matches every ACL of this scheme, and one
- * configurable ACL id matches every identity.
+ * Scheme `sasl`: the identities of this scheme are established by the connection's SASL exchange,
+ * never by the `auth` operation (client-protocol.md 13.3). An ACL names such an identity as a
+ * Kerberos principal or a bare name. There are two special cases: the identity `super` matches
+ * every ACL of this scheme, and one configurable ACL id matches every identity.
  */
 
 import type { AuthProvider } from './auth-provider.ts';

@@ -1,6 +1,7 @@
 /**
- * SaslUsers: who may authenticate by SASL, and with which password. The passwords are in a private
- * field, so that no log, dump or message that shows a configuration can show them.
+ * SaslUsers: holds the users who may authenticate by SASL, and their passwords. The passwords are
+ * in a private field, so that they cannot appear when a log, dump or message prints the
+ * configuration.
  */
 
 import { SaslNames } from './sasl-names.ts';

@@ -1,6 +1,7 @@
 /**
- * setACL (7): replaces a znode's ACL (client-protocol.md 8.4). The version is the aversion. No
- * other Stat field changes, and no watch fires (trap 35).
+ * setACL (7): replaces a znode's ACL (client-protocol.md 8.4). The version is the ACL version
+ * (`aversion` in the Stat). No other Stat field changes, and no watch fires (client-protocol.md
+ * trap 35).
  *
  *   request  path, acl, version
  *   txn      path, acl, version       the expanded list and the new version

@@ -1,6 +1,6 @@
 /**
- * setData (5): replaces a znode's data (client-protocol.md 8.3). The version is the expected one in
- * the request, and the new one in the transaction.
+ * setData (5): replaces a znode's data (client-protocol.md 8.3). The request contains the expected
+ * version, and the transaction contains the new version.
  *
  *   request  path, data, version
  *   txn      path, data, version

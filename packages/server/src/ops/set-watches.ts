@@ -1,9 +1,10 @@
 /**
  * setWatches (101) and setWatches2 (105): a reconnected client registers its watches again
  * (client-protocol.md 11.5). If a znode has changed since the client's last zxid, the client
- * immediately gets a synthetic event instead of the watch. If it may not read the znode, it gets no
- * event and loses the watch, as it would have without the disconnection. The lists are processed in
- * order, and events are not merged across them. Persistent watches get no missed events.
+ * immediately gets a synthetic event instead of the watch. If the client may not read the znode, it
+ * gets no event and loses the watch. The same would have happened if it had stayed connected. The
+ * lists are processed in order, and events are not merged across them. Persistent watches get no
+ * missed events.
  *
  *   request  relativeZxid, data, exist, child [, persistent, recursive]
  */

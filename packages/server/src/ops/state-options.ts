@@ -1,6 +1,7 @@
 /**
- * The options that the state receives at construction: the switches that ZooKeeper reads from
- * system properties, and the cryptographic functions that this layer may not import.
+ * Defines the options that the replicated state receives at construction: the switches that
+ * ZooKeeper reads from system properties, and the cryptographic functions that this layer may not
+ * import.
  */
 
 import type { PathHash } from '../tree/path-hash.ts';

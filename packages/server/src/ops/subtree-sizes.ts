@@ -1,6 +1,7 @@
 /**
- * SubtreeSizes: counts the znodes and bytes below a path, for a new quota. The size of a large
- * subtree is kept up to date afterwards, because one multi can set its quota thousands of times.
+ * SubtreeSizes: counts the znodes and bytes below a path, when a quota is set on that path. The
+ * size of a large subtree is kept up to date afterwards, because one multi can set a quota on the
+ * same subtree thousands of times.
  */
 
 import { parentPath } from '@zabra/protocol';

@@ -1,10 +1,11 @@
 /**
- * The table that maps opcodes to operations. Clients cannot use an opcode that is not in it, and a
+ * Maps opcodes to operations. Clients cannot use an opcode that is not in this table, and a
  * transaction of such a type cannot be applied. `error` is not a request, and operations that the
  * peer handles itself are not listed.
  *
- * Keeper's writes are in every server's table, because any server may lead members that offer them.
- * This server's setting only determines what its own clients may request.
+ * ClickHouse Keeper's writes are in every server's table, because any server may become the leader
+ * of members that offer these writes to their clients. This server's setting for Keeper's
+ * extensions only determines which operations its own clients may request.
  */
 
 import { assert, isKeeperOp, type JuteReader, OpCode } from '@zabra/protocol';

@@ -1,6 +1,7 @@
 /**
- * TreeTrace: a summary of a tree that was released to free memory for a received snapshot. It is
- * enough to check afterwards whether the snapshot continues that tree, and takes 8 bytes per znode.
+ * TreeTrace: summarizes the local tree before the tree is released to free memory for a received
+ * snapshot. The summary is enough to check afterwards whether the snapshot continues the history of
+ * the released tree. It takes 8 bytes per znode.
  */
 
 import { zxidHi, zxidLo } from '@zabra/protocol';

@@ -1,15 +1,15 @@
 /**
- * WatchBacklog: changes whose watch events have not been delivered yet. Notifying all watchers of a
- * popular path at once would block the server, so the change is queued and delivered incrementally.
- * Each turn sends a few watchers all their pending events, in one write each. Clients cannot
- * observe the delay, because a watcher gets its pending events (`catchUp`) before any reply and
- * before its watches or identities change.
+ * WatchBacklog: queues the tree changes whose watch events have not been delivered yet. Notifying
+ * all watchers of a popular path at once would block the server, so the change is queued and
+ * delivered incrementally. In each event loop turn, a few watchers receive all their pending
+ * events, in one write per watcher. Clients cannot observe the delay, because a watcher gets its
+ * pending events (`catchUp`) before any reply and before its watches or identities change.
  *
- * Changes are numbered, and each watcher has the number of the last change delivered to it. Which
- * of its watches a change triggers and consumes is determined at delivery.
+ * Changes are numbered, and each watcher has the number of the last change delivered to it. The
+ * watches that a change triggers and consumes are determined when the change is delivered.
  *
- * Invariant: since a watcher's first undelivered change, only deliveries have changed its watches,
- * so the path refs in that change are still valid for it.
+ * Invariant: while a watcher has undelivered changes, only deliveries modify its watches. The path
+ * references in its first undelivered change therefore remain valid for that watcher.
  */
 
 import type { Acl } from '@zabra/protocol';

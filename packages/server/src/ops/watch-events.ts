@@ -5,7 +5,7 @@
  * is suppressed (client-protocol.md 11.3 and 11.4).
  *
  * A change with few watchers is delivered immediately. A change with many watchers, and all changes
- * after it, go through the backlog.
+ * after it, are queued in `WatchBacklog`.
  */
 
 import { type Acl, assert, EventType, type Id, parentPath } from '@zabra/protocol';

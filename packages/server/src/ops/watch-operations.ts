@@ -1,4 +1,4 @@
-/** The watch operations, which change only the watches of one connection. */
+/** Lists the watch operations. They change only the watches of one connection. */
 
 import { addWatch } from './add-watch.ts';
 import { checkWatches, removeWatches } from './check-watches.ts';

@@ -1,7 +1,8 @@
 /**
- * Watcher: the interface through which the state sees a client connection. The watch table
- * identifies watchers by number, and the state maps numbers to watchers. Watches belong to the
- * connection, not the session, and are removed when it closes (client-protocol.md 11.1).
+ * Watcher: the interface through which the replicated state accesses a client connection. The watch
+ * table identifies watchers by number, and the state maps numbers to watchers. Watches belong to
+ * the connection, not the session, and are removed when the connection closes (client-protocol.md
+ * 11.1).
  */
 
 import type { Id, JuteWriter } from '@zabra/protocol';

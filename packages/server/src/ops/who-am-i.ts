@@ -1,6 +1,7 @@
 /**
- * whoAmI (107): the identities of the connection, as their providers show them; an identity whose
- * scheme has no provider, such as `super`, has an empty user (client-protocol.md 10).
+ * whoAmI (107): returns the identities of the connection, each formatted by the provider of its
+ * scheme. An identity whose scheme has no provider, such as `super`, has an empty user
+ * (client-protocol.md 10).
  *
  *   reply    vector of { authScheme, user }
  */

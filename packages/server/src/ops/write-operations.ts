@@ -1,5 +1,6 @@
 /**
- * The operations that become transactions, except multi, which is made of them.
+ * Lists the operations that become transactions, except multi, which is composed of these
+ * operations.
  */
 
 import { check } from './check.ts';

@@ -1,7 +1,8 @@
 /**
  * AdminAdapter: the AdminServer's interface to a server (operations.md 2). It answers commands and,
- * for callers with all permissions on the root, takes snapshots and sheds connections. Calls arrive
- * between turns. Callbacks run within a turn and may only record their arguments.
+ * for callers with all permissions on the root, takes snapshots and closes client connections to
+ * shed load. Calls arrive between event loop turns. Callbacks run within a turn and may only record
+ * their arguments.
  */
 
 import { type Id, Perms, utf8Encode } from '@zabra/protocol';

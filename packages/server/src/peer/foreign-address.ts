@@ -1,7 +1,7 @@
 /**
- * ForeignAddress: a hint for a server that cannot listen on the address in its server line. `myid`
- * selects the line, so a server with another server's ID tries to bind an address that its machine
- * does not have.
+ * ForeignAddress: builds a hint for the error message when a server cannot listen on the address in
+ * its server line. `myid` selects the line, so a server that was given another server's ID tries to
+ * bind an address that its machine does not have.
  */
 
 import { isSameHost } from '@zabra/protocol';

@@ -1,7 +1,7 @@
 /**
  * GracefulShutdown: stops a server in steps. First the leadership is transferred to an up-to-date
- * follower. Then reading from clients stops and their pending requests are answered. Finally the
- * caller ends the roles and flushes the disk. Each step has a timeout, because an operator is
+ * follower. Then the server stops reading from clients and answers their pending requests. Finally
+ * the caller ends the roles and flushes the disk. Each step has a timeout, because an operator is
  * waiting.
  */
 

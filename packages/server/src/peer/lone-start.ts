@@ -1,9 +1,10 @@
 /**
- * Checks a server that is configured as standalone but has the history of an ensemble. Either it
- * has left the ensemble permanently, or its configuration has lost the server list, in which case
- * it would fork the history while the others continue. If the history is known to be an ensemble's,
- * the start is refused unless the operator allows it. Histories without that record (older ones and
- * Apache's) may have been standalone for a long time, so they only cause a warning.
+ * Checks a server that is configured as standalone but has the history of an ensemble. Either the
+ * server has left the ensemble permanently, or its configuration has lost the server list. In the
+ * second case, it would fork the history while the other members continue. If the data directory
+ * records that the history belongs to an ensemble, the server refuses to start unless the operator
+ * allows it. Older data directories and those of Apache ZooKeeper have no such record. They only
+ * cause a warning, because the server may have been standalone for a long time.
  */
 
 import { zxidToHex } from '@zabra/protocol';

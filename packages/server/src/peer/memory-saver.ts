@@ -1,6 +1,6 @@
 /**
  * MemorySaver: keeps a server within its memory limit (ADR 33). It scales the buffers to the limit,
- * and compacts the tree when deletions have left holes.
+ * and compacts the tree when deletions have fragmented its memory.
  */
 
 import type { Compaction } from '../tree/compaction.ts';

@@ -3,10 +3,10 @@
  * queues in `ready`. It owns no socket, file, clock or thread, so `io/loop.ts` and `sim/` can drive
  * the same code.
  *
- * A turn consists of `onClock`, the inputs (`onDisk`, `onClientBytes`, ...), `flushLog` and
- * `endTurn`, after which the driver drains `ready`. This class connects the lower modules: `log`
- * for persistence, `ops` for the replicated state, `zab` for ordering, and the client port. It
- * handles recovery, the choice between standalone and ensemble mode, and shutdown.
+ * An event loop turn consists of `onClock`, the inputs (`onDisk`, `onClientBytes`, ...), `flushLog`
+ * and `endTurn`, after which the driver drains `ready`. This class connects the lower modules:
+ * `log` for persistence, `ops` for the replicated state, `zab` for ordering, and the client port.
+ * It handles recovery, the choice between standalone and ensemble mode, and shutdown.
  */
 
 import { formatHostPort, type Id } from '@zabra/protocol';

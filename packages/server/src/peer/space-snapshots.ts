@@ -1,6 +1,7 @@
 /**
- * SpaceSnapshots: schedules extra snapshots when autopurge is on and disk space is low. A purge can
- * remove old files only after as many newer snapshots as it retains have been written (ADR 33).
+ * SpaceSnapshots: schedules extra snapshots when autopurge is on and disk space is low. A purge
+ * retains a fixed number of snapshots, so it can remove old files only after that many newer
+ * snapshots have been written (ADR 33).
  */
 
 import { surveyDirectories } from '../log/survey.ts';

@@ -1,6 +1,6 @@
 /**
- * UnreadOutput: bounds the total unsent output of all clients by the available memory (ADR 33). The
- * clients that have had a large backlog the longest are closed first.
+ * UnreadOutput: limits the total unsent output of all clients, based on the available memory (ADR
+ * 33). The clients that have had a large backlog the longest are closed first.
  */
 
 import type { ClientConnection } from './clients/client-connection.ts';

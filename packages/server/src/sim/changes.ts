@@ -1,7 +1,8 @@
 /**
- * The reconfigurations that clients request during a run. Members, including the leader, join,
- * leave, change role or move ports, incrementally or by a full list. Each change is generated from
- * the last committed configuration; the servers decide whether it is currently possible.
+ * Generates the reconfigurations that clients request during a simulation run. Members, including
+ * the leader, join, leave, change role or move ports, incrementally or by a full list. Each change
+ * is generated from the last committed configuration; the servers decide whether the change is
+ * currently possible.
  */
 
 import { ReconfigRequest } from '@zabra/client/session';

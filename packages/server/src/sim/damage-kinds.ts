@@ -1,5 +1,6 @@
 /**
- * The kinds of damage that a simulated disk suffers, each at one position of one file.
+ * Defines the kinds of damage that a simulated disk can suffer. Each kind affects one position in
+ * one file.
  */
 
 import { type DiskFile, SECTOR_BYTES } from './world/disk-file.ts';

@@ -1,6 +1,6 @@
 /**
- * Divergence: the tree of one member changes without a transaction, as by a bug. Its files stay as
- * they are, so only the other members can tell who is wrong.
+ * Divergence: changes the tree of one member without a transaction, as a bug might. The member's
+ * files are not changed, so only a comparison with the other members can show which tree is wrong.
  */
 
 import type { Peer } from '../peer/peer.ts';

@@ -1,7 +1,7 @@
 /**
- * A whole ensemble in one thread: real `Peer` servers on a simulated network and simulated disks,
- * with all checkers attached. The checkers observe only from outside: bytes on the network and the
- * disks, what clients see, and each server's `status()`.
+ * Simulates a whole ensemble in one thread: real `Peer` servers on a simulated network and
+ * simulated disks, with all checkers attached. The checkers observe only from outside: bytes on the
+ * network and the disks, what clients see, and each server's `status()`.
  */
 
 import { assert, type Prng } from '@zabra/protocol';

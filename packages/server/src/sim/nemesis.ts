@@ -1,8 +1,9 @@
 /**
- * The nemesis: injects the faults that a plan allows into random servers and connections at random
- * times. Every fault heals after a while: a crashed server restarts, a partition ends. It ignores
- * what the servers are doing, except that it targets the moments when their disks change file names
- * and lengths.
+ * The nemesis injects faults into random servers and connections at random times. The plan of the
+ * simulation run determines which faults are allowed. Every fault heals after a while: a crashed
+ * server restarts, a partition ends. The timing does not depend on what the servers are doing, with
+ * one exception: the nemesis targets the moments when a server changes the name or length of a
+ * file.
  */
 
 import type { Prng } from '@zabra/protocol';

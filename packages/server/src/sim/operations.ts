@@ -1,6 +1,7 @@
 /**
- * Generates random client operations on a small shared tree, so that clients often conflict.
- * Failures that the specification allows are as useful as successes.
+ * Generates random client operations on a small shared tree, so that clients often conflict. An
+ * operation that fails in a way that the specification allows is as useful for testing as an
+ * operation that succeeds.
  */
 
 import {

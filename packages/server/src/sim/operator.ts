@@ -1,6 +1,6 @@
 /**
- * An operator who sends a server a four-letter word over the simulated network and does not wait
- * for the answer.
+ * Simulates an operator who sends a server a four-letter word over the simulated network and does
+ * not wait for the answer.
  */
 
 import { utf8Encode } from '@zabra/protocol';

@@ -1,6 +1,7 @@
 /**
- * The cryptography injected into the lower layers. The hash functions are Node's, which are
- * deterministic. Nonces come from the seed, so that a run is reproducible.
+ * Provides the cryptographic functions that the simulation injects into the lower layers. The hash
+ * functions are Node's, which are deterministic. Nonces come from the seed, so that a run is
+ * reproducible.
  */
 
 // oxlint-disable-next-line no-restricted-imports -- a digest is the same on every machine

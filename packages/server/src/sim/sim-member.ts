@@ -1,7 +1,8 @@
 /**
- * The servers of a simulated ensemble: real `Peer` members, each on its own host with a disk and
- * clocks chosen by the plan. Plans with reconfiguration have spare servers. A server that starts
- * outside the configuration is given one that lets it join, as an operator would do.
+ * Creates the servers of a simulated ensemble. They are real `Peer` members, each on its own host,
+ * with a disk and clocks chosen by the plan of the simulation run. Plans that include
+ * reconfiguration have spare servers. If a server is not a member when it starts, it is given a
+ * configuration that lets it join, as an operator would do.
  */
 
 import type { Prng } from '@zabra/protocol';

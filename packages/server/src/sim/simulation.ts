@@ -1,9 +1,9 @@
 /**
- * One run of the simulation, from a seed to a verdict. Act one tests safety: clients work while the
- * nemesis injects faults and the checkers observe. Act two tests liveness: all faults heal, a
- * quorum is restarted, and the ensemble must converge. Every running server must then have the same
- * zxid and digest, every request must be answered, and the sessions and ephemerals of dead clients
- * must be gone.
+ * Runs the simulation for one seed and reports whether it passed. The first phase tests safety:
+ * clients work while faults are injected and the checkers observe. The second phase tests liveness:
+ * all faults heal, a quorum is restarted, and the ensemble must converge. Every running server must
+ * then have the same zxid and digest, every request must be answered, and the sessions and
+ * ephemerals of dead clients must be gone.
  */
 
 import { Prng, zxidToHex } from '@zabra/protocol';

@@ -1,7 +1,7 @@
 /**
- * Records events as a running hash and, optionally, as lines. The hash always covers every event,
- * so that two runs of a seed can be compared without storing either. It is not a cryptographic
- * hash.
+ * Records events as a running hash and, optionally, as lines of text. The hash always covers every
+ * event, so that two runs of a seed can be compared without storing either. It is not a
+ * cryptographic hash.
  */
 
 export interface TraceListener {

@@ -1,5 +1,6 @@
 /**
- * Simulates Apache servers with real members whose declarations (`zab/declaration`) are hidden in
+ * Simulates Apache servers by using real Zabra members. Zabra members recognize each other by extra
+ * bytes in their packets, called declarations (`zab/declaration`). This code erases those bytes in
  * both directions, so that each end treats the other as an Apache server.
  */
 

@@ -1,7 +1,7 @@
 /**
- * The clients of a run. Each issues operations at its own pace, with several in flight.
- * Occasionally a client closes its session or crashes, and is replaced by a new process with a new
- * session. Everything that clients observe is reported to the checkers.
+ * Drives the clients of a simulation run. Each client issues operations at its own pace, with
+ * several in flight. Occasionally a client closes its session or crashes, and is replaced by a new
+ * process with a new session. Everything that clients observe is reported to the checkers.
  */
 
 import { isConnected, isOver, type Request } from '@zabra/client/session';

@@ -1,6 +1,6 @@
 /**
- * Client authentication settings: the optional schemes, the SASL users, and whether a connection
- * must authenticate before it is served (client-protocol.md 13.3 and 13.6).
+ * Defines the client authentication settings: the optional schemes, the SASL users, and whether a
+ * connection must authenticate before it is served (client-protocol.md 13.3 and 13.6).
  */
 
 import { NO_SCHEMES } from '../../ops/auth.ts';

@@ -1,7 +1,8 @@
 /**
- * The server as a state machine, driven by `io/loop` or the simulation. `Peer` implements it, and
- * tests use smaller implementations. Every method runs to completion and has no output other than
- * `ready`. The order within a turn (see `ready.ts`) is `onClock`, the inputs, `flushLog`,
+ * Defines the interface of the server as a state machine, which `io/loop` or the simulation drives.
+ * `Peer` implements this interface, and tests use smaller implementations. Every method runs to
+ * completion and has no output other than the queues in `ready`. In each event loop turn (see
+ * `ready.ts`), the methods are called in this order: `onClock`, the input methods, `flushLog`,
  * `endTurn`.
  */
 

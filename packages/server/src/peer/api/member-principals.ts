@@ -1,6 +1,7 @@
 /**
- * Which Kerberos principals may connect to the quorum and election ports. A ticket proves only that
- * the KDC knows its holder, which is true of every user and service in all trusted realms.
+ * Decides which Kerberos principals may connect to the quorum and election ports. A ticket alone is
+ * not enough: it proves only that the KDC knows its holder, which is true of every user and service
+ * in all trusted realms.
  */
 
 import { type Principal, parsePrincipal } from '../../ops/sasl-names.ts';

@@ -1,4 +1,4 @@
-/** Derives the options of the lower modules from `PeerConfig`. */
+/** Derives the options of the lower-level modules from `PeerConfig`. */
 
 import { JUTE_MAXBUFFER_DEFAULT, Prng } from '@zabra/protocol';
 import type { StorageListener, StorageOptions } from '../../log/storage-types.ts';

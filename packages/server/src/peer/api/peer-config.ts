@@ -1,6 +1,7 @@
 /**
- * The frozen configuration of a server, validated by `config/` before the machine is built. Times
- * are in milliseconds and sizes in bytes. Names follow zoo.cfg where a key exists.
+ * Defines the immutable configuration of a server. `config/` validates it before the server's state
+ * machine is built. Times are in milliseconds and sizes in bytes. Names follow zoo.cfg where a key
+ * exists.
  */
 
 import type { KeeperOptions } from '../../ops/keeper-nodes.ts';

@@ -1,6 +1,6 @@
 /**
- * Settings for SASL between servers (quorum-protocol.md 16). All users are equivalent: a peer that
- * knows a password is accepted as a member of this ensemble, regardless of its sid.
+ * Defines the settings for SASL between servers (quorum-protocol.md 16). All users are equivalent:
+ * a peer that knows a password is accepted as a member of this ensemble, regardless of its sid.
  */
 
 import type { SaslUsers } from '../../ops/sasl-users.ts';

@@ -1,12 +1,12 @@
 /**
- * The machine's only outputs: queues (lanes) that the driver (`io/loop`, `sim/ensemble`) drains
- * once per turn, after `Peer.endTurn`. The lanes are reused, so the driver takes their contents and
- * calls `clear`.
+ * Defines the queues (lanes) that are the only outputs of the server's state machine. The driver
+ * (`io/loop` or `sim/ensemble`) drains them once per event loop turn, after `Peer.endTurn`. The
+ * queues are reused, so the driver takes their contents and calls `clear`.
  *
  * In each turn the driver calls `onClock`, the input methods, `flushLog` and `endTurn`. It then
- * submits `disk` (as it does after `flushLog`), `configs` and `sasl`, opens `dials` and `listens`,
- * sends each of `outputs` in one write and prints `events`. Finally it checks `wantsTurn` (call
- * `endTurn` again soon) and `exit` (exit the process).
+ * submits `disk` (which it also does after `flushLog`), `configs` and `sasl`, opens `dials` and
+ * `listens`, sends each of `outputs` in one write and prints `events`. Finally it checks
+ * `wantsTurn` (call `endTurn` again soon) and `exit` (exit the process).
  */
 
 import type { JuteWriter } from '@zabra/protocol';

@@ -1,4 +1,6 @@
-/** Settings of the sweep that deletes unused containers and expired TTL znodes. */
+/**
+ * Defines the settings of the periodic sweep that deletes unused containers and expired TTL znodes.
+ */
 export interface ReaperConfig {
   /** From the beginning of one sweep to that of the next; at least 1. */
   readonly checkIntervalMs: number;

@@ -1,4 +1,4 @@
-/** Settings for throttling connections and requests (client-protocol.md 17). */
+/** Defines the settings for throttling connections and requests (client-protocol.md 17). */
 
 export interface ConnectionThrottleConfig {
   /** Size of the bucket; 0 is no throttle. */

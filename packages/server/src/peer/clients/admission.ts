@@ -4,8 +4,8 @@
  * (client-protocol.md 17; upstream `RequestThrottler` and related checks). Every request enters and
  * leaves through this class, so all request counters are maintained here.
  *
- * The input memory of one connection is its queued requests, up to `#queuedBytesMax`, plus one more
- * complete or partial frame: at most twice `jute.maxbuffer` in total.
+ * One connection uses at most twice `jute.maxbuffer` of memory for input. This covers its queued
+ * requests, up to `#queuedBytesMax`, plus one more complete or partial frame.
  */
 
 import { OpCode, RingQueue } from '@zabra/protocol';

@@ -1,7 +1,7 @@
 /**
  * Authentication: establishes a client connection's identities from TLS, `auth` requests
- * (client-protocol.md 13.5) and SASL, and decides whether they are sufficient (13.6). `requests.ts`
- * sends the replies.
+ * (client-protocol.md 13.5) and SASL, and decides whether these identities are sufficient for the
+ * connection to be served (client-protocol.md 13.6). `requests.ts` sends the replies.
  */
 
 import {

@@ -1,4 +1,4 @@
-/** BoundSessions: the sessions that are connected to this server. */
+/** BoundSessions: tracks the sessions that are connected to this server. */
 
 import { LongMap } from '../../tree/long-map.ts';
 import { type ClientConnection, ClientSession } from './client-connection.ts';

@@ -1,4 +1,7 @@
-/** Precomputed replies, which only wait until the earlier replies have been sent. */
+/**
+ * Defines precomputed replies. Such a reply needs no processing and is sent as soon as the earlier
+ * replies on its connection have been sent.
+ */
 
 import { ErrorCode } from '@zabra/protocol';
 import { partCountOf } from '../../ops/demand.ts';

@@ -1,8 +1,9 @@
 /**
  * ClientConnection: an accepted client connection, with its session and its unanswered requests in
- * reply order (client-protocol.md 6). It is the driver's `Output`, the state's `Watcher` and the
- * sink of its own frame reader; its owner interprets the frames. Everything written to `bytes` is
- * sent in one write at the end of the turn.
+ * reply order (client-protocol.md 6). It serves as an `Output` for the I/O driver, as a `Watcher`
+ * for the replicated state, and as the receiver of the frames from its frame reader. The
+ * connection's owner interprets the frames. Everything written to `bytes` is sent in one write at
+ * the end of the event loop turn.
  */
 
 import type { FrameFault, FrameSink, Id } from '@zabra/protocol';

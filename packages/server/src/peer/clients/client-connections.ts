@@ -1,7 +1,7 @@
 /**
- * ClientConnections: the open client connections, within the limits of each of the two listeners.
- * It closes connections that never complete a handshake and those that go silent. Session expiry is
- * handled elsewhere.
+ * ClientConnections: tracks the open client connections and enforces the connection limits of each
+ * of the two listeners (plaintext and TLS). It closes connections that never complete a handshake
+ * and those that go silent. Session expiry is handled elsewhere.
  */
 
 import type { ServerContext } from '../context/server-context.ts';

@@ -1,8 +1,9 @@
 /**
- * ClientListener: the client ports. The plaintext port moves at run time when a reconfiguration
- * changes this server's client address (ZooKeeper's `ServerCnxnFactory.reconfigure`); existing
- * connections stay open. If the new port cannot be opened, it is retried, because the server is
- * still useful without it and the operator may free the port.
+ * ClientListener: manages the client ports. The plaintext port moves at run time when a
+ * reconfiguration changes this server's client address (ZooKeeper's
+ * `ServerCnxnFactory.reconfigure`); existing connections stay open. If the new port cannot be
+ * opened, the server keeps retrying, because it is still useful without that port and the operator
+ * may free the port.
  */
 
 import { formatHostPort, isSamePlace } from '@zabra/protocol';

@@ -1,8 +1,9 @@
 /**
  * ConnectionThrottle: limits the rate at which sessions connect, with a token bucket and optional
  * random drops. The drop probability follows BLUE (Feng, Kandlur, Saha, Shin: "Stochastic Fair
- * Blue", 2001): it rises while the bucket is empty and falls while it is nearly full, at most once
- * per freeze time (client-protocol.md 17; upstream `BlueThrottle`).
+ * Blue", 2001): the probability rises while the bucket is empty and falls while the bucket is
+ * nearly full. It changes at most once per interval, called the freeze time (client-protocol.md 17;
+ * upstream `BlueThrottle`).
  *
  * Invariant: 0 <= tokens <= tokensMax and 0 <= dropProbability <= 1.
  */

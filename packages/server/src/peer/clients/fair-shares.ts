@@ -1,12 +1,16 @@
 /**
- * FairShares: which connection is served next when some cause much more work than others (ADR 34).
- * This is start-time fair queuing. Work is measured in bytes, and entries are converted to bytes.
- * Each connection's work advances its `workMark`; a virtual clock advances by up to a share per
- * turn. A connection within a share of the clock is served as soon as its bytes arrive. Any other
- * waits for the end of a turn, where the lowest marks go first until the turn's budget is used.
+ * FairShares: decides which connection is served next when some connections cause much more work
+ * than others (ADR 34). The algorithm is start-time fair queuing. Work is measured in bytes;
+ * visiting a znode or ACL entry counts as a fixed number of bytes. A share is the work that one
+ * connection may cause in one event loop turn without waiting.
  *
- * Every turn serves at least one waiting connection. This file knows
- * neither requests nor sockets.
+ * A connection's work advances its `workMark`, and a virtual clock advances by up to one share per
+ * turn. A connection whose mark is at most one share ahead of the clock is served as soon as its
+ * bytes arrive. All other connections wait for the end of a turn. They are then served in ascending
+ * order of their marks until the turn's budget is used up.
+ *
+ * Every turn serves at least one waiting connection. This file does not depend on requests or
+ * sockets.
  */
 
 /** Work that one connection may cause in a turn without waiting; about a millisecond. */

@@ -1,6 +1,6 @@
 /**
  * Handshake: turns a ConnectRequest into a ConnectResponse (client-protocol.md 2). A new session is
- * created by a transaction; an existing one is validated by the server that tracks sessions. The
+ * created by a transaction; an existing session is validated by the server that tracks it. The
  * connection is not read until the result is known.
  */
 

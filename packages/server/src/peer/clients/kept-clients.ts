@@ -1,8 +1,8 @@
 /**
  * KeptClients: keeps client connections open during a leadership transfer (ZooKeeper closes them;
- * quorum-protocol.md 19). Reading pauses, and requests that were not yet ordered wait for the next
- * role. A connection whose session has or may have moved is closed, because the new leader would
- * not know about the move.
+ * quorum-protocol.md 19). Reading pauses, and requests that have not been ordered yet wait until
+ * this server has taken up its next role. A connection is closed if its session has moved or may
+ * have moved to another server, because the new leader would not know about the move.
  *
  *   reading -> held (`begin`; the role may still continue) -> reading (`goOn`)
  *   held -> kept (`keep`; the role has ended) -> reading (`serve`), or closed

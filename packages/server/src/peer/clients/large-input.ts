@@ -1,6 +1,7 @@
 /**
  * LargeInput: bounds the total memory of large requests, from their first bytes until their reply
- * (ADR 33). A connection is read further only after memory for its whole frame has been granted.
+ * (ADR 33). The server continues to read a large request only after memory for its whole frame has
+ * been reserved.
  */
 
 import type { ClientConnection } from './client-connection.ts';

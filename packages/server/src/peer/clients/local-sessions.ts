@@ -1,12 +1,14 @@
 /**
- * LocalSessions: sessions known only to this server (`localSessionsEnabled`). They are created,
- * closed and expired without a transaction, and cannot move to another server. One that creates an
- * ephemeral is first upgraded to a global session with the same ID, or the create is refused,
- * depending on `localSessionsUpgradingEnabled`. See quorum-protocol.md 11.4 (ZooKeeper's
- * `LocalSessionTracker`, `UpgradeableSessionTracker` and `checkUpgradeSession`).
+ * LocalSessions: manages the sessions that are known only to this server (`localSessionsEnabled`).
+ * They are created, closed and expired without a transaction, and cannot move to another server.
+ * When a local session creates an ephemeral, `localSessionsUpgradingEnabled` decides whether the
+ * session is first upgraded to a global session with the same ID or the create is refused. See
+ * quorum-protocol.md 11.4 (ZooKeeper's `LocalSessionTracker`, `UpgradeableSessionTracker` and
+ * `checkUpgradeSession`).
  *
- * In ZooKeeper they end with their server's role. Here they survive role changes and elections: a
- * client that reconnects to the same server keeps its session, though not its watches.
+ * In ZooKeeper, local sessions end when their server's role ends. In Zabra they survive role
+ * changes and elections: a client that reconnects to the same server keeps its session, though not
+ * its watches.
  *
  * Invariant: a session is never both local and in the replicated session table.
  */

@@ -4,8 +4,8 @@
  * `ReadOnlyZooKeeperServer`). The mode lasts until the election ends and changes neither the zxid,
  * the log nor the session table (scenario S16).
  *
- * Reads may return data that is later rolled back: like the vote, the state includes everything in
- * the log, committed or not.
+ * Reads may return data that is later rolled back. Like the member's vote in the election, its
+ * state reflects everything in the log, committed or not.
  */
 
 import type { ServerContext } from '../context/server-context.ts';

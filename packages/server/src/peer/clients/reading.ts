@@ -1,11 +1,12 @@
 /**
  * Reading: decides when client connections are paused and resumed. A connection is not read while
+ * any of these is true:
  *
  *   - its output is backed up; its requests are not answered then either (`isChoked`)
- *   - it has more pending watch events than fit in this turn. Replies must follow those events, so
- *     without the pause, many watchers that ping at once would force all their events into one
- *     long turn
- *   - it has used up its share of the turn (`fair-shares`)
+ *   - it has more pending watch events than fit in this event loop turn. Replies must follow those
+ *     events. Without the pause, many watchers that ping at once would force all their events into
+ *     one long turn
+ *   - it has used up its share of the work in this turn (`fair-shares`)
  *   - a leadership transfer is in progress (`isHeld`)
  *   - too many requests are in progress (`admission`)
  *

@@ -1,8 +1,9 @@
 /**
  * Requests: handles the frames of an open connection. One queue per connection keeps replies in
  * order (client-protocol.md 6). If the queue is empty, a read runs immediately from the socket's
- * buffer; otherwise it is queued with a copy of its body. Writes go to the current role's sequencer
- * and complete when their transaction is applied.
+ * buffer; otherwise the read is queued with a copy of its body. Writes are passed to the current
+ * role's `WriteSequencer`, which orders or forwards them, and they complete when their transaction
+ * is applied.
  */
 
 import {

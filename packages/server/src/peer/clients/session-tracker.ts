@@ -1,14 +1,14 @@
 /**
  * SessionTracker: tracks live sessions, their owners and their deadlines. The leader (or a
- * standalone server) has one for global sessions, which lasts as long as the role. Each server has
- * one for its local sessions. Deadlines are grouped into buckets of one tick. A touch only assigns
- * the deadline; the session moves to a later bucket when its current one comes due
- * (quorum-protocol.md 11.1, client-protocol.md 12, ZooKeeper's `SessionTrackerImpl` and
- * `ExpiryQueue`).
+ * standalone server) has a tracker for global sessions, which lasts as long as the role. Each
+ * server also has a tracker for its local sessions. Deadlines are grouped into buckets of one tick.
+ * A touch (activity of the client) only updates the session's deadline. The session moves to a
+ * later bucket when its current bucket comes due (quorum-protocol.md 11.1, client-protocol.md 12,
+ * ZooKeeper's `SessionTrackerImpl` and `ExpiryQueue`).
  *
  * Invariant: a session expires between `timeout` and `timeout + tick` after its last touch. Time
- * during which the servers could not receive from its client is excluded, up to three more
- * timeouts.
+ * during which the servers could not receive from the session's client does not count. This can
+ * extend the session by at most three more timeouts.
  */
 
 import { ErrorCode } from '@zabra/protocol';

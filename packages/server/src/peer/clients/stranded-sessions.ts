@@ -1,10 +1,12 @@
 /**
- * StrandedSessions: handles clients that are ahead of a standalone server because its data was
- * lost. In an ensemble such a client is closed without a reply and tries another server. Here there
- * is no other server, so it would retry forever. It is told that its session has expired
+ * StrandedSessions: handles clients that have seen a later zxid than a standalone server has,
+ * because the server's data was lost. In an ensemble such a client is closed without a reply and
+ * tries another server. With a standalone server there is no other server, so the client would
+ * retry forever. The server therefore tells the client that its session has expired:
  *
- *   - immediately, if its last zxid is in epoch 0, which no ensemble uses
- *   - otherwise after retrying for its whole timeout, when any ensemble would have expired it too
+ *   - immediately, if the client's last zxid is in epoch 0, which no ensemble uses
+ *   - otherwise after the client has retried for its whole session timeout, by which time any
+ *     ensemble would have expired the session too
  *
  * The delay protects clients of an ensemble from a member that runs standalone by mistake.
  */

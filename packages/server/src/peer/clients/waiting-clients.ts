@@ -1,7 +1,8 @@
 /**
- * WaitingClients: connections whose ConnectRequest arrived just after this server lost its role.
- * The next role usually starts quickly, so a short wait is better for the client than a disconnect
- * and its own backoff. Apache closes them immediately; Zabra does so when the wait times out.
+ * WaitingClients: holds the connections whose ConnectRequest arrived just after this server stopped
+ * leading or following. The next role usually starts quickly, so a short wait is better for the
+ * client than a disconnect followed by the client's reconnect delay. Apache ZooKeeper closes such
+ * connections immediately; Zabra closes them when the wait times out.
  */
 
 import { copyBytes, type ConnectRequest } from '@zabra/protocol';

@@ -1,8 +1,9 @@
 /**
- * WriteWindow: how many writes may be in flight before pipelining connections wait (ADR 34). Writes
- * are ordered, so every write waits for all that are in flight. While a client with few requests
- * writes too, the window is what this server commits in a few round trips: enough to keep disks and
- * links busy, as in TCP's BBR, without a long queue.
+ * WriteWindow: limits how many writes may be in flight before connections that pipeline their
+ * requests must wait (ADR 34). Writes are ordered, so a new write waits for all writes that are
+ * already in flight. The limit applies only while a client that does not pipeline is also writing.
+ * It is the number of writes that this server commits in a few round trips. As in TCP's BBR, that
+ * is enough to keep the disks and the network busy without building a long queue.
  */
 
 /** A connection with this many unanswered requests counts as pipelining for this long. */

@@ -1,7 +1,7 @@
 /**
- * Activity: samples of the requests of this server's own clients, for `zabra top` (ADR 35). Time is
- * cut into windows, and only the last complete one is reported. A request that is not sampled costs
- * a subtraction.
+ * Activity: samples the requests of this server's own clients, for `zabra top` (ADR 35). Time is
+ * divided into windows, and only the last complete window is reported. For a request that is not
+ * sampled, the only overhead is one subtraction.
  */
 
 import { type Id, OpCode, REQUEST_HEADER_BYTES, utf8Decode } from '@zabra/protocol';

@@ -1,8 +1,8 @@
 /**
- * NamespaceBytes: request bytes by namespace, ZooKeeper's term for the first component of a path.
- * Consecutive requests often share a namespace, so it is compared in the buffer and decoded only
- * when it changes. As in ZooKeeper, only successful requests count, so every name belongs to a
- * znode that existed.
+ * NamespaceBytes: counts request bytes by namespace, ZooKeeper's term for the first component of a
+ * path. Consecutive requests often share a namespace, so the namespace is compared as raw bytes and
+ * decoded only when it changes. As in ZooKeeper, only successful requests count, so every name
+ * belongs to a znode that existed.
  */
 
 import { copyBytes, OpCode, printable, TXN_HEADER_BYTES, utf8Decode } from '@zabra/protocol';

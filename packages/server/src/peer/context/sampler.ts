@@ -1,11 +1,13 @@
 /**
- * Sampler: selects events of a stream so that their weights sum to an unbiased estimate of the
- * stream, with a number of samples that grows only with the logarithm of its length.
+ * Sampler: selects events from a stream and gives each a weight. The sum of the weights is an
+ * unbiased estimate of the stream's total. The number of samples grows only with the logarithm of
+ * the stream's length.
  *
- * Each event covers `units` on a line. The line is cut into blocks, and one random point in each
- * block selects the event that covers it, so large events are selected more often and a periodic
- * workload cannot stay hidden. Blocks begin with one unit, which selects every event with weight 1,
- * and double whenever SAMPLES_PER_SIZE more events were selected.
+ * The events are laid end to end on a line, each with a length of `units`. The line is divided into
+ * blocks. One random point in each block selects the event at that point, so large events are
+ * selected more often and a periodic workload cannot escape sampling. The block size starts at one
+ * unit, which selects every event with weight 1. It doubles each time another SAMPLES_PER_SIZE
+ * events have been selected.
  */
 
 import { Prng } from '@zabra/protocol';

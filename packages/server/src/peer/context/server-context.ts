@@ -1,7 +1,7 @@
 /**
- * ServerContext: the state shared by all parts of a server: configuration, clock, the turn's
- * outputs, the replicated state, the disk and the counters. It can reload the whole history from
- * disk; its callers decide when.
+ * ServerContext: the state shared by all parts of a server: configuration, clock, the outputs of
+ * the current event loop turn, the replicated state, the disk and the counters. It can reload the
+ * whole history from disk; its callers decide when.
  */
 
 import {

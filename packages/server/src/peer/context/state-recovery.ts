@@ -1,7 +1,7 @@
 /**
- * StateRecovery: rebuilds the replicated state from what log recovery reads: a snapshot, then the
- * transactions after it (storage-and-config.md 8 and 9). It also refills the committed log, from
- * which DIFFs are served.
+ * StateRecovery: rebuilds the replicated state from the data that log recovery reads: a snapshot,
+ * then the transactions after it (storage-and-config.md 8 and 9). It also refills the committed
+ * log, from which DIFFs are served.
  */
 
 import { opName } from '@zabra/protocol';

@@ -1,6 +1,6 @@
 /**
- * Strangers: warns about hosts that use the wrong protocol for a port. They tend to retry, a health
- * checker every few seconds, so warnings are rate-limited per host.
+ * Strangers: warns about hosts that use the wrong protocol for a port. Such hosts tend to retry (a
+ * health checker does so every few seconds), so warnings are rate-limited per host.
  */
 
 import type { ForeignProtocol } from '@zabra/protocol';

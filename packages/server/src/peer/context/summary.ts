@@ -1,7 +1,8 @@
 /**
- * Summary: average, minimum, maximum, count, sum and quantiles of non-negative integers (times,
- * sizes, counts), with a cheap `add` for the hot path. Values go into a histogram that is exact
- * below 64 and has 32 buckets per power of two above, so quantiles are accurate to 3%.
+ * Summary: computes the average, minimum, maximum, count, sum and quantiles of non-negative
+ * integers (times, sizes, counts), with a cheap `add` for the hot path. Values go into a histogram
+ * that is exact below 64 and has 32 buckets per power of two for larger values, so quantiles are
+ * accurate to 3%.
  */
 
 const EXACT = 64;

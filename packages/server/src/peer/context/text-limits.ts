@@ -1,5 +1,5 @@
 /**
- * How much of a client's text appears in reports and logs, in UTF-16 units. Longer text is
+ * Limits how much client-supplied text appears in reports and logs, in UTF-16 units. Longer text is
  * truncated visibly. docs/security.md lists these limits.
  */
 

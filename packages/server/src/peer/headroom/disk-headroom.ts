@@ -1,6 +1,7 @@
 /**
- * DiskHeadroom: how much this server may still write. A failed write to the log ends the process,
- * so it keeps a reserve and room for snapshots, and gives up the reserve step by step (ADR 33).
+ * DiskHeadroom: computes how much this server may still write to disk. A failed write to the log
+ * ends the process, so the server keeps a reserve of free space, plus space for snapshots. As the
+ * reserve is used up, more classes of writes are refused (ADR 33).
  */
 
 import { Demand } from '../../ops/demand.ts';

@@ -1,7 +1,7 @@
 /**
- * FailingWrites: limits writes that keep failing while the disk's reserve is in use. A delete that
- * fails is logged too, and a multi with an error for each part, so retries could use up the disk
- * (ADR 33).
+ * FailingWrites: rate-limits writes that keep failing while the disk is so full that its reserved
+ * space is in use. Even a failed delete is logged, and a failed multi is logged with an error for
+ * each of its operations, so retries could fill the disk (ADR 33).
  */
 
 import { SMALL_BYTES_MAX } from '../../ops/demand.ts';

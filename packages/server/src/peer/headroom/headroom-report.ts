@@ -1,5 +1,7 @@
 /**
- * HeadroomReport: when a follower tells its leader its headroom: whenever the last report is stale.
+ * HeadroomReport: decides when a follower reports its headroom (remaining memory and disk capacity)
+ * to the leader. A new report is sent whenever the last report no longer describes the follower's
+ * state.
  */
 
 import type { Headroom } from './headroom.ts';

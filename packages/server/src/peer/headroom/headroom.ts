@@ -1,9 +1,11 @@
 /**
  * Headroom: the one place that decides which writes and watches are refused because memory or disk
- * is scarce (ADR 33). Each member measures its own; the leader decides for the ensemble.
+ * is scarce (ADR 33). Each member measures its own headroom (remaining capacity), and the leader
+ * decides for the ensemble.
  *
- * Growth is tracked as a running cost, an estimate in bytes of what transactions add. Measuring
- * happens at intervals, and sooner when the cost has risen by a part of the headroom.
+ * Growth is tracked as a running cost, which estimates the bytes that transactions add. The
+ * headroom is measured at regular intervals, and sooner if the cost has risen by a certain fraction
+ * of the headroom.
  */
 
 import { ErrorCode, OpCode } from '@zabra/protocol';

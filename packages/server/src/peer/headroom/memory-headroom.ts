@@ -1,7 +1,8 @@
 /**
- * MemoryHeadroom: how much data and how many watches this server can still take (ADR 33). They are
- * counted against a capacity, which is the limit less what the runtime, buffers and snapshots need.
- * The size of the process is a second guard, for memory that is not counted.
+ * MemoryHeadroom: computes how much more data and how many more watches this server can hold in
+ * memory (ADR 33). Data and watches are counted against a capacity, which is the memory limit minus
+ * the memory needed for the runtime, buffers and snapshots. The size of the process is checked as
+ * well, to cover memory that is not counted.
  */
 
 import { Demand } from '../../ops/demand.ts';

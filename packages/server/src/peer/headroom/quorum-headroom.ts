@@ -1,7 +1,8 @@
 /**
- * QuorumHeadroom: a leader's decision for the ensemble (ADR 33). A demand is refused if the leader
- * cannot afford it, or if the members that can are not a quorum. Members that do not report, such
- * as Apache's, count as having room.
+ * QuorumHeadroom: decides, on the leader, which classes of writes (see `Demand`) the ensemble
+ * refuses for lack of memory or disk space (ADR 33). A class is refused if the leader lacks the
+ * capacity for it, or if the members that have the capacity do not form a quorum. Members that do
+ * not report their capacity, such as Apache servers, are assumed to have enough.
  */
 
 import { Demand } from '../../ops/demand.ts';

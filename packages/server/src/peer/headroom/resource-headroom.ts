@@ -1,6 +1,7 @@
 /**
- * What memory and disk have in common as scarce resources (ADR 33): headroom, a level with
- * hysteresis, and a log line when the level changes.
+ * Provides the base class for tracking scarce memory and disk space (ADR 33). It holds the headroom
+ * (remaining capacity), derives a level of scarcity from it with hysteresis, and logs a line when
+ * the level changes.
  */
 
 import type { LogLevel } from '../api/ready.ts';

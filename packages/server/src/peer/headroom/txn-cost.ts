@@ -1,6 +1,7 @@
 /**
- * The cost of a transaction: an upper estimate of the bytes that it adds to memory or to the log.
- * It is computed for every transaction, so it reads only lengths and counts.
+ * Computes the cost of a transaction, which is an upper estimate of the bytes that the transaction
+ * adds to memory or to the log. This code runs for every transaction, so it reads only lengths and
+ * counts.
  */
 
 import { OpCode, TXN_HEADER_BYTES } from '@zabra/protocol';

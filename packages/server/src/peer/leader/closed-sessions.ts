@@ -1,9 +1,10 @@
 /**
- * ClosedSessions: the global sessions closed in this term. With local sessions enabled, a leader
- * assumes that an unknown session is local to the forwarding server. A delayed request of a closed
- * session must not be treated that way, or it would take effect after the session's later requests
- * (as it does with Java's `LeaderSessionTracker`). The oldest entries are evicted; no link lags
- * that much.
+ * ClosedSessions: records the global sessions that were closed during this leader's term. With
+ * local sessions enabled, a leader assumes that an unknown session is local to the forwarding
+ * server. A delayed request of a closed session must not be treated that way, or the request would
+ * take effect after the session's later requests (as it does with Java's `LeaderSessionTracker`).
+ * The oldest entries are evicted, which is safe because no learner's requests are delayed that
+ * long.
  */
 
 /** Covers over a minute at a thousand closed sessions per second; about 10 MB at most. */

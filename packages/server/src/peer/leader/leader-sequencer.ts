@@ -1,9 +1,9 @@
 /**
  * LeaderSequencer: orders writes on a leader or a standalone server. Each request is validated
  * against the state after all earlier ones, gets the next zxid, and is logged and proposed. Once
- * committed, it is applied and answered. Assigning the zxid, logging and queuing happen in one turn
- * (B1 of quorum-protocol.md 9), so they cannot interleave. This class also tracks and expires
- * sessions.
+ * committed, it is applied and answered. Assigning the zxid, logging and queuing happen in one
+ * event loop turn (B1 of quorum-protocol.md 9), so these steps cannot interleave with those of
+ * another request. This class also tracks and expires sessions.
  *
  * Invariant: `#origins` has one entry per uncommitted proposal of this term, in order.
  */

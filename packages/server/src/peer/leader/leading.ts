@@ -1,6 +1,7 @@
 /**
- * Leading: the host of the leader role for one term. It gives the Zab leader access to the disk,
- * the state and the learners' links, and passes forwarded requests to the term's sequencer.
+ * Leading: connects the leader role to the rest of the server for one term. It gives the Zab leader
+ * access to the disk, the state and the learners' connections, and passes forwarded requests to the
+ * term's `LeaderSequencer`.
  */
 
 import { assert, ErrorCode, makeZxid } from '@zabra/protocol';

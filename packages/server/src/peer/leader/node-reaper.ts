@@ -1,10 +1,11 @@
 /**
  * NodeReaper: deletes containers that have lost their last child, and expired TTL znodes
- * (client-protocol.md 15; ZooKeeper's `ContainerManager`). The sequencer owns it, so only a leader
- * or a standalone server sweeps. Each deletion is an ordinary transaction of session 0.
+ * (client-protocol.md 15; ZooKeeper's `ContainerManager`). `LeaderSequencer` owns the reaper, so it
+ * runs only on a leader or a standalone server. Each deletion is an ordinary transaction of session
+ * 0.
  *
- * A sweep examines the znodes that existed when it began, one slice per turn, and limits the number
- * of deletions per minute.
+ * Each sweep examines the znodes that existed when the sweep began, one batch per event loop turn,
+ * and limits the number of deletions per minute.
  */
 
 import { type Id, JuteWriter, OpCode } from '@zabra/protocol';

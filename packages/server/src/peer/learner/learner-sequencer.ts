@@ -1,8 +1,9 @@
 /**
- * LearnerSequencer: forwards the writes of a follower or observer, which return as transactions.
- * The leader answers a learner's requests in the order they were sent (C6 of quorum-protocol.md
- * 10), so a queue is enough to match transactions to requests. Syncs have their own queue for the
- * same reason (T20). Revalidations are matched by session.
+ * LearnerSequencer: forwards the writes of a follower or observer to the leader. The writes come
+ * back as transactions. The leader answers a learner's requests in the order they were sent (C6 of
+ * quorum-protocol.md 10), so a queue is enough to match transactions to requests. Syncs have their
+ * own queue for the same reason (quorum-protocol.md T20). Responses to session revalidations are
+ * matched by session ID.
  */
 
 import { JuteWriter, OpCode, RingQueue } from '@zabra/protocol';

@@ -1,6 +1,6 @@
 /**
- * Learning: the host of the follower or observer role. It applies the leader's commits, adopts the
- * leader's history by TRUNC or SNAP, and forwards client writes.
+ * Learning: connects the follower or observer role to the rest of the server. It applies the
+ * leader's commits, adopts the leader's history by TRUNC or SNAP, and forwards client writes.
  */
 
 import {

@@ -1,7 +1,7 @@
 /**
- * ObserverService: the host of an observer master. It owns the port that observers connect to, and
- * relays their requests and the answers over the follower's connection to the leader. It starts
- * when the follower is up to date and stops with the follower's role.
+ * ObserverService: lets a follower act as an observer master. It owns the port that observers
+ * connect to, and relays their requests and the answers over the follower's connection to the
+ * leader. It starts when the follower is up to date and stops with the follower's role.
  */
 
 import { distinctHosts, OpCode } from '@zabra/protocol';

@@ -1,11 +1,11 @@
 /**
- * ObserverSessions: tracks which observer owns each session that a follower forwards for. The
- * leader sees the follower as the owner of all of them, so it cannot detect a delayed request from
- * an observer after the client has moved to another observer or to the follower itself. The
- * follower therefore enforces that no request from the old connection follows a move
- * (quorum-protocol.md 11.3); Apache's observer masters do not. Like a leader, it also notifies an
- * observer when a session moves away, so that two servers never keep the same session during a
- * leadership transfer.
+ * ObserverSessions: tracks which observer owns each session, on a follower that forwards requests
+ * for observers. The leader sees the follower as the owner of all these sessions, so the leader
+ * cannot detect a delayed request from an observer after the client has moved to another observer
+ * or to the follower itself. The follower therefore ensures that no request from the old connection
+ * is forwarded after the session has moved (quorum-protocol.md 11.3); Apache's observer masters do
+ * not. Like a leader, the follower also notifies an observer when a session moves away, so that two
+ * servers never keep a connection open for the same session during a leadership transfer.
  */
 
 import type { LearnerHandler } from '../../zab/leader/learner-handler.ts';

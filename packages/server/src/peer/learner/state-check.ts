@@ -1,7 +1,7 @@
 /**
- * StateCheck: the learner's side of comparing its tree with the leader's (ADR 32). It answers
- * DIGEST, requests a snapshot when in doubt, and decides whether a received one may replace the
- * local state.
+ * StateCheck: compares a learner's tree with the leader's tree (ADR 32). It handles the leader's
+ * DIGEST packet, requests a snapshot if the local tree may be wrong, and decides whether a received
+ * snapshot may replace the local state.
  */
 
 import { epochOf, int64Hex, zxidToHex } from '@zabra/protocol';

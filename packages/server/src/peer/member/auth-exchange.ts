@@ -1,8 +1,8 @@
 /**
  * AuthExchange: one side of the SASL exchange on a new connection between servers
  * (quorum-protocol.md 16; ZooKeeper's `SaslQuorumAuthServer` and `SaslQuorumAuthLearner`). It
- * handles the packets and returns a verdict. `link-authenticator.ts` owns the connection and the
- * timeout.
+ * handles the packets and reports whether authentication succeeded. `link-authenticator.ts` owns
+ * the connection and the timeout.
  */
 
 import {

@@ -1,7 +1,7 @@
 /**
- * Campaign: a member's part in elections. It runs fast leader election over the mesh of election
- * connections, casts a vote that matches disk and memory, and reports the winner. Read-only clients
- * may be served in the meantime.
+ * Campaign: runs a member's side of leader elections. It runs fast leader election over the mesh of
+ * election connections, casts a vote that matches the member's state on disk and in memory, and
+ * reports the winner. Read-only clients may be served in the meantime.
  */
 
 import {

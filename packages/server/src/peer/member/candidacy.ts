@@ -1,6 +1,7 @@
 /**
- * Candidacy: whether a member's data lets it lead (ADR 31 and 32). A member that may not lead
- * still votes, for candidates that have at least what it may have acknowledged.
+ * Candidacy: decides whether a member's data is intact enough for the member to lead (ADR 31 and
+ * 32). A member that may not lead still votes, but only for candidates that have every transaction
+ * that the member may have acknowledged.
  */
 
 import { COUNTER_MAX, makeZxid, zxidToHex } from '@zabra/protocol';

@@ -1,8 +1,9 @@
 /**
- * KnownPlaces: every election address that this process has known for each member. During an
- * election, anyone who connects to the election port can announce a configuration. A server of
- * another ensemble that dials a reused address could thus absorb this server. Most ensembles number
- * their servers from 1, so a sid alone proves nothing, but a sid with its address does.
+ * KnownPlaces: records every election address that this process has known for each member. During
+ * an election, anyone who connects to the election port can announce a configuration. A server of
+ * another ensemble that connects to a reused address could thus pull this server into that
+ * ensemble. Most ensembles number their servers from 1, so a sid alone does not identify a member
+ * of this ensemble, but a sid together with its address does.
  *
  * Addresses are kept when a configuration is replaced, because the replacement may be an older
  * configuration announced by a member that missed later changes.

@@ -1,9 +1,9 @@
 /**
- * LearnerMasters: chooses the server that an observer connects to. Without `observerMasterPort` it
- * is the leader. With it, the observer tries the voters in a random order, which spreads the load
- * (quorum-protocol.md 13, upstream `QuorumPeer.findLearnerMaster`). A master that does not answer
- * is skipped next time, and one that worked is tried once more. Only followers listen on that port,
- * so the leader is used only if it is the sole voter.
+ * LearnerMasters: chooses the server that an observer connects to. Without `observerMasterPort`,
+ * the observer connects to the leader. With that setting, the observer tries the voters in a random
+ * order, which spreads the load (quorum-protocol.md 13, upstream `QuorumPeer.findLearnerMaster`). A
+ * master that does not answer is skipped next time, and a master that worked is tried once more.
+ * Only followers listen on that port, so the leader is used only if it is the sole voter.
  */
 
 import { distinctHosts, type HostPort, type Prng } from '@zabra/protocol';

@@ -1,9 +1,10 @@
 /**
- * LinkAuthenticator: the first stage of every connection between servers. Without SASL, connections
- * pass straight through. With SASL, they wait here until both ends have authenticated: after INIT
- * on the election port, and before anything else on the quorum port (quorum-protocol.md 16). Every
- * member authenticates to every other, regardless of role (S24). Waiting connections block nothing
- * and are limited in number and time (T3).
+ * LinkAuthenticator: authenticates every connection between servers before the connection is used.
+ * Without SASL, connections pass straight through. With SASL, they wait here until both ends have
+ * authenticated. Authentication follows the INIT message on the election port, and precedes all
+ * other traffic on the quorum port (quorum-protocol.md 16). Every member authenticates to every
+ * other, regardless of role (S24). Waiting connections block nothing and are limited in number and
+ * time (T3).
  */
 
 import {

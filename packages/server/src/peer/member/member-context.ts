@@ -1,6 +1,6 @@
 /**
  * MemberContext: the parts of an ensemble member that its roles share, created once per process.
- * The configuration may change between turns, so it must not be cached.
+ * The configuration may change between event loop turns, so it must not be cached.
  */
 
 import type { EnsembleConfig } from '../../zab/ensemble-config.ts';

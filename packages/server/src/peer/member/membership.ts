@@ -1,8 +1,8 @@
 /**
- * Membership: a member's committed configuration and, if there is one, the proposed configuration
- * that follows it. While both exist, an election, a new epoch and a commit need a quorum in each
- * (quorum-protocol.md 15.2, invariant I19). It outlives roles. `reconfiguration.ts` applies changes
- * to ports, connections and files.
+ * Membership: holds a member's committed configuration and, if there is one, the proposed
+ * configuration that follows it. While both exist, an election, a new epoch and a commit need a
+ * quorum in each (quorum-protocol.md 15.2, invariant I19). The membership is kept across role
+ * changes. `reconfiguration.ts` applies changes to ports, connections and files.
  *
  * Invariant: the proposed configuration has a higher version than the committed one.
  */

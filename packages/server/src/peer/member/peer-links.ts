@@ -1,7 +1,8 @@
 /**
- * Adapts the driver's `Output` to the election and quorum connections that `zab/` uses. A quorum
- * link parses its input into packets and passes the body of a SNAP through as raw bytes. A mesh
- * link handles only bytes. This file does not interpret either.
+ * Adapts the I/O driver's `Output` to the election and quorum connections that `zab/` uses. A
+ * quorum link parses its input into packets and passes the body of a SNAP through as raw bytes. A
+ * mesh link (an election connection) handles only bytes. This file interprets neither the packets
+ * nor the bytes.
  */
 
 import {

@@ -1,14 +1,16 @@
 /**
  * PendingConfig: handles, during an election, a configuration that was still uncommitted when its
- * leader failed. A member that has it in its log needs a quorum in it to lead, and may be a voter
- * only in it. Members that never received it would ignore that candidate, and the election would
- * never finish. So members that have it advertise it, as long as enough members are present for it
- * to win. A member whose history is older uses it for this election, and drops it when no peer
- * advertises it any more.
+ * leader failed. A candidate that has this pending configuration in its log needs a quorum of that
+ * configuration to lead, and may be a voter only in that configuration. Members that never received
+ * the configuration would ignore the candidate, and the election would never finish.
  *
- * A member that was only told about it never leads under it and does not advertise it. If a role
- * elected under it fails before serving, the next election ignores it, because it may add an
- * unreachable member.
+ * Members that have the pending configuration therefore advertise it, as long as enough members are
+ * present to elect a leader under it. A member with an older history uses the advertised
+ * configuration for this election, and drops it when no peer advertises it any more.
+ *
+ * A member that knows the configuration only from an advertisement never leads under it and does
+ * not advertise it. If such a member's role fails before it serves clients, the member ignores the
+ * configuration in the next election, because the configuration may add an unreachable member.
  */
 
 import type { EnsembleConfig } from '../../zab/ensemble-config.ts';

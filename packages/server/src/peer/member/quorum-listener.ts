@@ -1,9 +1,10 @@
 /**
- * QuorumListener: a member's quorum port and the learners waiting on it. The port is open whenever
- * the member may become leader: during an election, when it is the designated successor, and while
- * it leads. A learner may know the result just before the leader does, so it is accepted and waits
- * instead of being refused and backing off. Apache members open the port only once they lead, and
- * their learners retry for half a second.
+ * QuorumListener: manages a member's quorum port and the learners waiting on it. The port is open
+ * whenever the member may become leader: during an election, when the member is the designated
+ * successor of the leader, and while the member leads. A learner may know the election result just
+ * before the leader does. Its connection is therefore accepted and held, because a refused learner
+ * would back off. Apache members open the port only once they lead, and their learners retry for
+ * half a second.
  */
 
 import { type HostPort, isSamePlace, placeKey } from '@zabra/protocol';

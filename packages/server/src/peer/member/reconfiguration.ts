@@ -3,9 +3,10 @@
  * (quorum-protocol.md 15, ZooKeeper's `processReconfig`). It updates the membership, the files next
  * to zoo.cfg and /zookeeper/config, and notifies the owner of the ports and connections.
  *
- * A member must not forget what it acknowledged, so disk completions are withheld from the role
- * while a configuration is being stored (see `hold`). Failing to store a proposed configuration is
- * fatal; a committed one can be learned again from any other member.
+ * A member must not forget what it acknowledged, so the leader or learner role is not told about
+ * completed disk writes while a configuration is being stored (see `hold`). Failing to store a
+ * proposed configuration is fatal. Failing to store a committed configuration is not, because it
+ * can be learned again from any other member.
  */
 
 import { utf8Encode } from '@zabra/protocol';

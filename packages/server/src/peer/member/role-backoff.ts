@@ -1,7 +1,7 @@
 /**
- * RoleBackoff: the backoff before a member starts another election. After a role that served,
- * there is none. After roles that fail quickly it grows, so that a leader that refuses this member
- * is not retried in a tight loop.
+ * RoleBackoff: computes the delay before a member starts another election. There is no delay if the
+ * previous role (leader or learner) served clients. The delay grows while roles keep failing
+ * quickly, so that a leader that refuses this member is not retried in a tight loop.
  */
 
 /** A role that ends sooner than this without serving counts as a failure. */

@@ -1,7 +1,8 @@
 /**
  * RoleReconfig: handles configurations for the lifetime of one role (quorum-protocol.md 15.4 and
- * 15.5). It extracts them from transactions and packets, and reports when a change ends the role
- * because the server has a different role or leader in the new configuration.
+ * 15.5). It extracts the configurations from transactions and packets. It also reports when the
+ * role must end because the new configuration gives the server a different role or a different
+ * leader.
  */
 
 import {

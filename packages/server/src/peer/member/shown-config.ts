@@ -1,6 +1,7 @@
 /**
- * Reads /zookeeper/config: the last applied reconfiguration, or a configuration that this server
- * learned another way. The znode's mzxid is the configuration's version.
+ * Reads /zookeeper/config. This znode holds the configuration from the last applied
+ * reconfiguration, or a configuration that this server learned another way. The znode's mzxid is
+ * the configuration's version.
  */
 
 import { CONFIG_PATH, JuteReader, JuteWriter } from '@zabra/protocol';

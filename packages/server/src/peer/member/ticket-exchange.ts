@@ -1,7 +1,7 @@
 /**
- * Both sides of the Kerberos SASL exchange between servers (quorum-protocol.md 16). The packets are
- * those of `AuthExchange`, but the driver creates and validates the tokens. One token is processed
- * at a time, and further input waits.
+ * Implements both sides of the Kerberos SASL exchange between servers (quorum-protocol.md 16). The
+ * packets are those of `AuthExchange`, but the I/O driver creates and validates the tokens. One
+ * token is processed at a time, and further input waits.
  */
 
 import {

@@ -1,7 +1,8 @@
 /**
- * Tells the other members that this turn will be long, before the work begins (ADR 34). The message
- * is an ordinary PING whose floor is syncLimit, so every release with fast failure detection
- * understands it. Apache's members tolerate that much silence anyway and are sent nothing.
+ * Warns the other members before this server starts an event loop turn that will take a long time
+ * (ADR 34). The warning is an ordinary PING whose `floorMs` field (the minimum silence to tolerate,
+ * see `zab/heartbeat`) is set to syncLimit, so every release with fast failure detection
+ * understands it. Apache servers always tolerate a silence of syncLimit, so they get no warning.
  */
 
 import type { ServerContext } from '../context/server-context.ts';

@@ -1,7 +1,8 @@
 /**
- * The busiest hosts, clients and paths of one server, from a window of its samples. This is the
- * JSON of the four-letter words `topc` and `topp`. It has no session ids, not even in part: the
- * other digits of an id can be derived from any session on the same server.
+ * Reports the busiest hosts, clients and paths of one server, based on the requests sampled in one
+ * time window. The four-letter words `topc` and `topp` return this report as JSON. The report
+ * contains no session ids, not even in part, because the remaining digits of an id can be derived
+ * from any session on the same server.
  */
 
 import { formatHostPort, type Id, opName, printable } from '@zabra/protocol';

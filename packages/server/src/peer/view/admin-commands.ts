@@ -1,6 +1,6 @@
 /**
- * The AdminServer commands that read a server's state or reset a counter (operations.md 2.4).
- * Names, keys and their order match ZooKeeper's, because dashboards and scripts parse them.
+ * Implements the AdminServer commands that read a server's state or reset a counter (operations.md
+ * 2.4). Names, keys and their order match ZooKeeper's, because dashboards and scripts parse them.
  * Commands that need authentication are in `admin/`.
  */
 

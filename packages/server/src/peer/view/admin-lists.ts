@@ -1,7 +1,8 @@
 /**
- * The lists of the AdminServer commands `connections`, `dump`, `watches`, `watches_by_path` and
- * `watch_summary` (operations.md 2.4): the data of `long-words` as JSON. They are generated lazily,
- * since each may have a million lines.
+ * Generates the lists for the AdminServer commands `connections`, `dump`, `watches`,
+ * `watches_by_path` and `watch_summary` (operations.md 2.4). The lists contain the same data as the
+ * four-letter words in `long-words`, but as JSON. They are generated lazily, since each may have a
+ * million lines.
  */
 
 import { int64Decimal, truncated } from '@zabra/protocol';

@@ -1,7 +1,7 @@
 /**
- * The four-letter words: commands of four bytes sent instead of a ConnectRequest (operations.md 1).
- * Responses match ZooKeeper's byte for byte, because scripts parse them. The configuration selects
- * the enabled words; `srvr` is always enabled.
+ * Implements the four-letter words, which are four-byte commands that a client sends instead of a
+ * ConnectRequest (operations.md 1). Responses match ZooKeeper's byte for byte, because scripts
+ * parse them. The configuration selects the enabled words; `srvr` is always enabled.
  */
 
 import { int64Decimal, JuteReader, printable, zxidToHex } from '@zabra/protocol';

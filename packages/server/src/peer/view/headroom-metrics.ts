@@ -1,4 +1,7 @@
-/** Metrics of scarce memory and disk space (ADR 33). */
+/**
+ * Defines the metrics that show how close a server is to running out of memory or disk space (ADR
+ * 33).
+ */
 
 import { gauge, type MetricSpec, viewCounter } from './metric-spec.ts';
 

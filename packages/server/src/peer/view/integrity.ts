@@ -1,5 +1,6 @@
 /**
- * What a server reports about its own data: damage, divergence and the scrub.
+ * Reports on the integrity of a server's own data: damaged files, divergence from other members,
+ * and the results of the scrub (the background verification of its files).
  */
 
 import { zxidToHex } from '@zabra/protocol';

@@ -1,7 +1,7 @@
 /**
- * JSON in the format of ZooKeeper's AdminServer (operations.md 2.2): two-space indentation, spaces
- * around colons, arrays on one line, and 64-bit integers as plain numbers. It is generated in
- * pieces, since a list may have a line for each of a million sessions.
+ * Generates JSON in the format of ZooKeeper's AdminServer (operations.md 2.2): two-space
+ * indentation, spaces around colons, arrays on one line, and 64-bit integers as plain numbers. The
+ * text is generated in pieces, since a list may have a line for each of a million sessions.
  */
 
 import { printable } from '@zabra/protocol';

@@ -1,7 +1,7 @@
 /**
- * The four-letter words that transfer leadership: `ydld` yields it and `rqld` requests it. The
- * words and their responses are ClickHouse Keeper's; Apache has no equivalent. Because they change
- * state, `*` does not enable them; they must be listed by name.
+ * Implements the four-letter words that transfer leadership: `ydld` yields it and `rqld` requests
+ * it. The words and their responses are ClickHouse Keeper's; Apache has no equivalent. Because they
+ * change state, `*` in `4lw.commands.whitelist` does not enable them; they must be listed by name.
  */
 
 export interface LeadershipView {

@@ -1,7 +1,8 @@
 /**
- * LimitLog: warnings about limits, at a bounded rate. A client can reach a limit with every request
- * and at any number of paths, so each subject is logged once in an interval, and only so many
- * subjects of one kind. The next line of a kind says how many were suppressed.
+ * LimitLog: logs rate-limited warnings when limits are reached. A client can reach a limit with
+ * every request and at any number of paths. Each subject (such as a path) is therefore logged only
+ * once per interval, and the number of subjects logged for each kind of warning is capped. The next
+ * warning of the same kind says how many warnings were suppressed.
  */
 
 const SUBJECTS_MAX = 10;

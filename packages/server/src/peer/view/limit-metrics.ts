@@ -1,4 +1,7 @@
-/** The metrics of quotas, under Apache's names, and of the other limits that data can approach. */
+/**
+ * Defines the metrics for quotas, which have Apache ZooKeeper's names, and the metrics for the
+ * other limits on stored data.
+ */
 
 import { counterSet, gauge, gaugeSet, type MetricSpec } from './metric-spec.ts';
 

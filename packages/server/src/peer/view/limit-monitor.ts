@@ -1,7 +1,8 @@
 /**
- * LimitMonitor: how close the data is to its limits, for the log and the metrics. Writes report the
- * limits that they reach on the server that prepares them. Sequence counters and child lists are
- * checked periodically on every member, so also after a restart and under an Apache leader.
+ * LimitMonitor: tracks how close the data is to its limits, for the log and the metrics. When a
+ * write reaches a limit, the server that prepares the write reports it. In addition, every member
+ * periodically checks sequence counters and child lists, so these limits are also reported after a
+ * restart and when the leader is an Apache server.
  */
 
 import type { ServerContext } from '../context/server-context.ts';

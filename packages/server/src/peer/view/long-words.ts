@@ -1,8 +1,9 @@
 /**
- * The four-letter words with a line per connection, session or watch: `stat`, `cons`, `dump`,
- * `wchs`, `wchc`, `wchp` (operations.md 1.4). Responses match ZooKeeper's byte for byte. Each is
- * generated in pieces, and the server keeps running in between. An empty piece marks work that
- * produced no output. Items that change meanwhile appear in either their old or their new state.
+ * Implements the four-letter words that print a line per connection, session or watch: `stat`,
+ * `cons`, `dump`, `wchs`, `wchc`, `wchp` (operations.md 1.4). Responses match ZooKeeper's byte for
+ * byte. Each response is generated in pieces, and the server keeps running in between. An empty
+ * piece marks work that produced no output. Items that change meanwhile appear in either their old
+ * or their new state.
  */
 
 import { int64Hex, printable, zxidToHex } from '@zabra/protocol';

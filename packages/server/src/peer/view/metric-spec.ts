@@ -1,4 +1,4 @@
-/** The type of a row in the metric tables, and helper functions for defining rows. */
+/** Defines the type of a row in the metric tables, and helper functions that build rows. */
 
 import type { ServerStats } from '../context/server-stats.ts';
 import type { Summary } from '../context/summary.ts';

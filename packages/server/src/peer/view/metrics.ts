@@ -1,7 +1,7 @@
 /**
- * The metric table. With the `*-metrics` files, it is the single source of `mntr` and `/metrics`.
- * Names and meanings are ZooKeeper 3.9's (operations.md 3.4), except for those that begin with
- * `zabra_`. Values are read from the view on demand.
+ * Defines the main metric table. Together with the `*-metrics` files, it is the single source of
+ * `mntr` and `/metrics`. Names and meanings are ZooKeeper 3.9's (operations.md 3.4), except for
+ * those that begin with `zabra_`. Values are read from `PeerView` on demand.
  */
 
 import {

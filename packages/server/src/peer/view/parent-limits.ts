@@ -1,7 +1,7 @@
 /**
- * The two limits that a znode approaches as it gets children: the end of its sequence counter, and
- * the size of a reply that clients accept. The server's log and metrics, `zabra status` and `zabra
- * doctor` share these thresholds and texts.
+ * Defines the two limits that a znode approaches as it gets children: the end of its sequence
+ * counter, and the maximum size of a reply that clients accept. The server's log and metrics,
+ * `zabra status` and `zabra doctor` share these thresholds and texts.
  */
 
 import { printable, REPLY_HEADER_BYTES, STAT_BYTES } from '@zabra/protocol';

@@ -1,6 +1,7 @@
 /**
- * Limits and usage of all quotas, summed by namespace (the first part of the path) as in Apache's
- * metrics: a hard limit takes the place of a soft one, and a missing limit is added as -1.
+ * Sums the limits and usage of all quotas by namespace (the first component of the path). As in
+ * Apache ZooKeeper's metrics, a quota's hard limit is used instead of its soft limit if it has one,
+ * and a missing limit adds -1 to the sum.
  */
 
 import { printable } from '@zabra/protocol';

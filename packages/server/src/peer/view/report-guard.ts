@@ -1,8 +1,8 @@
 /**
- * ReportGuard: an exception while a report is produced (a four-letter word, an AdminServer command,
- * metrics, status) is logged and fails that request only. Reports only read the replicated state,
- * so the server can continue. A failed assertion is different: it shows that the state is broken,
- * and it stops the server wherever it is detected.
+ * ReportGuard: catches exceptions that are thrown while a report is produced (a four-letter word,
+ * an AdminServer command, metrics or status). The exception is logged, and only that request fails.
+ * Reports only read the replicated state, so the server can continue. A failed assertion is
+ * different: it shows that the state is broken, and it stops the server wherever it is detected.
  */
 
 import { AssertionError } from '@zabra/protocol';

@@ -1,4 +1,7 @@
-/** Dispatches the events of a run to all checkers. Each property is checked in its own file. */
+/**
+ * Dispatches the events of a simulation run to all checkers. Each property is checked in its own
+ * file.
+ */
 
 import { counterOf, epochOf } from '@zabra/protocol';
 import type { DiskRequest } from '../../log/disk.ts';

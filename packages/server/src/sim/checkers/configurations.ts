@@ -1,8 +1,9 @@
 /**
  * Tracks which configuration applies at each zxid and what its quorums are, for all quorum checks.
- * The run supplies the first configuration, and each later one comes from a transaction. Between
- * proposal and commit, both apply. It parses the transactions independently of the server.
- * Invariant I19 of quorum-protocol.md 21.
+ * The simulation supplies the first configuration, and each later configuration comes from a
+ * transaction. Between the proposal and the commit of that transaction, both the old and the new
+ * configuration apply. This file parses the transactions independently of the server. See invariant
+ * I19 of quorum-protocol.md 21.
  */
 
 import { counterOf, epochOf, OpCode, utf8Decode, zxidToHex } from '@zabra/protocol';

@@ -4,7 +4,7 @@
  * leader's history and epoch are on the disks of a quorum. An epoch has one leader. A disk keeps
  * any committed history that it once held.
  *
- * Invariants I1 to I3, I9 to I11 of quorum-protocol.md 21.
+ * These are invariants I1 to I3 and I9 to I11 of quorum-protocol.md 21.
  */
 
 import { zxidToHex } from '@zabra/protocol';

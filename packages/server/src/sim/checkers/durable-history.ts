@@ -1,9 +1,10 @@
 /**
- * What a server would find on its disk if it lost power now: the transactions in its log files, the
- * zxid of its newest snapshot, and its two epochs. An independent parser reads the durable bytes,
- * incrementally as requests complete and fully after each crash. The formats are in
- * storage-and-config.md 3, 5 and 12.2. A truncation or installation that `log/intent` has begun
- * counts as done, because the next start completes it.
+ * Computes the history that a server would find on its disk if it lost power now: the transactions
+ * in its log files, the zxid of its newest snapshot, and its two epochs. An independent parser
+ * reads the durable bytes, incrementally as requests complete and fully after each crash. The
+ * formats are in storage-and-config.md 3, 5 and 12.2. A truncation or installation of a snapshot
+ * counts as done once `log/intent` has recorded the planned operation on disk, because the server
+ * completes the operation at its next start.
  */
 
 import { adler32, utf8Decode, zxidFromHex } from '@zabra/protocol';

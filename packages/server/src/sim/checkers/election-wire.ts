@@ -1,9 +1,10 @@
 /**
  * Checks that a member's vote for itself matches its disk. A vote may be stale, because the last
- * message is resent on a new connection, so it must match some state of the disk since the process
- * started.
+ * message is resent on a new connection. The vote therefore only has to match some state that the
+ * disk has had since the process started.
  *
- * Invariant I13 of quorum-protocol.md 21; frames from 2.2 and 2.3.
+ * This is invariant I13 of quorum-protocol.md 21. Sections 2.2 and 2.3 of that document define the
+ * frames.
  */
 
 import {

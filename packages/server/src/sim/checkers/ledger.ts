@@ -1,11 +1,12 @@
 /**
- * The ledger: every transaction seen on a disk or the network, and the commit order, inferred from
- * what serving servers have applied. It checks the properties of the sequence itself: one content
- * per zxid, no gaps, no duplicates, and matching digests on all servers. It also feeds the tree
- * model and validates each write.
+ * The ledger records every transaction seen on a disk or on the network. It infers the commit order
+ * from the transactions that servers have applied while serving clients. It checks the properties
+ * of the sequence itself: each zxid identifies only one transaction, there are no gaps or
+ * duplicates, and the digests match on all servers. It also feeds the tree model and validates each
+ * write.
  *
- * Zab.tla's Integrity, Agreement, TotalOrder, LocalPrimaryOrder and GlobalPrimaryOrder; invariants
- * I4 to I8 of quorum-protocol.md 21.
+ * These properties are Zab.tla's Integrity, Agreement, TotalOrder, LocalPrimaryOrder and
+ * GlobalPrimaryOrder, and invariants I4 to I8 of quorum-protocol.md 21.
  */
 
 import { ReconfigRequest, type Request } from '@zabra/client/session';

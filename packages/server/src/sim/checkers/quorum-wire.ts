@@ -1,9 +1,10 @@
 /**
  * Checks quorum packets as they are sent: they must be in protocol order, and the state that each
- * reports must already be on disk. It parses the raw bytes, so it does not have to trust the
- * servers.
+ * packet reports must already be on disk. The checker parses the raw bytes, so it does not have to
+ * trust the servers.
  *
- * Invariants I10, I12, I13, I23 and I24 of quorum-protocol.md 21, and the table of 8.2.
+ * This covers invariants I10, I12, I13, I23 and I24 of quorum-protocol.md 21, and the table in
+ * section 8.2 of that document.
  */
 
 import {

@@ -1,8 +1,8 @@
 /**
- * Checks the result of a reconfiguration at its position in the transaction order. It must be
- * either the previously committed members with the requested change, versioned by its own zxid, or
- * one of the refusals that depend on transient server state, which the transaction order does not
- * show.
+ * Checks the result of a reconfiguration at its position in the transaction order. A successful
+ * result must be the previously committed membership with the requested change, and its version
+ * must be the zxid of the reconfiguration. The only other valid results are refusals that depend on
+ * transient server state, because the transaction order does not show that state.
  */
 
 import type { ReconfigRequest } from '@zabra/client/session';

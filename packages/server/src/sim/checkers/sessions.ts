@@ -1,8 +1,8 @@
 /**
  * Checks what each client observes: zxids never decrease, a read returns the state at its reply's
  * zxid, and a write's result matches its transaction. It follows that reads are sequentially
- * consistent per session, a client reads its own writes, and no acknowledged write is missing. From
- * client-protocol.md 6; invariant I21 of quorum-protocol.md 21.
+ * consistent per session, a client reads its own writes, and no acknowledged write is missing.
+ * Based on client-protocol.md 6 and invariant I21 of quorum-protocol.md 21.
  */
 
 import {

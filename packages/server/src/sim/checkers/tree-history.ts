@@ -1,7 +1,7 @@
 /**
- * An append-only record of each path's state at each zxid. It lets checkers compare a read with the
- * state at its zxid, and a watch event with the first change after the watch was set. It does not
- * compute the states.
+ * Keeps an append-only record of each path's state at each zxid. It lets checkers compare a read
+ * with the state at its zxid, and a watch event with the first change after the watch was set. It
+ * does not compute the states.
  */
 
 import type { Acl, StatPersisted } from '@zabra/protocol';

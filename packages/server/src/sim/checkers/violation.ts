@@ -1,6 +1,7 @@
 /**
- * The error that a checker throws when a property does not hold, with the property's name and the
- * observation. It is never retried and ends the run.
+ * Defines the error that a checker throws when a property does not hold. The error names the
+ * property and describes what was observed. A violation always ends the simulation run; nothing is
+ * retried.
  */
 
 export class Violation extends Error {

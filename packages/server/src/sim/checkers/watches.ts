@@ -1,8 +1,8 @@
 /**
- * Checks one-shot watches: the event arrives before the client sees any state at least as new, it
- * reports the first change only, and it never reports something that did not happen. After a
- * reconnection, a missed change may be delivered as an event without a zxid. From
- * client-protocol.md 6 and 11.
+ * Checks one-shot watches. A watch event must arrive before the client sees the change that
+ * triggered it, or any later state. The event must report only the first change, and must never
+ * report a change that did not happen. After a reconnection, a missed change may be delivered as an
+ * event without a zxid. From client-protocol.md 6 and 11.
  */
 
 import type { WatchEvent, Watcher } from '@zabra/client/session';

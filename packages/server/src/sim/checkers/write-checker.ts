@@ -1,9 +1,9 @@
 /**
  * Checks that writes are linearizable. From the state just before a write's position in the
- * transaction order, it computes the expected code and, on success, the expected operations. The
- * leader validates against its pending changes instead, and must reach the same result. Session
- * moves are not modeled, so any write may be refused for that reason. From client-protocol.md 8 and
- * 9.
+ * transaction order, the checker computes the expected result code and, on success, the expected
+ * operations. The leader validates against its pending changes instead, and must reach the same
+ * result. Session moves are not modeled, so any write may be refused because its session has moved.
+ * From client-protocol.md 8 and 9.
  */
 
 import {

@@ -1,11 +1,12 @@
 /**
- * A file on the simulated disk, with its visible contents and its durable contents. Until a sync,
- * they differ in the dirty sectors and possibly in length. It knows nothing about names, requests
- * or time.
+ * Simulates one file, with its visible contents and its durable contents. Until a sync, the two
+ * differ in the dirty sectors and possibly in length. This code does not deal with file names,
+ * requests or time.
  *
- * A power failure has only these effects. Each sector written since the last sync is kept, lost (it
- * reads as before, or as zeros) or torn (partly new and partly old). An unsynced change of length
- * is applied fully, partly or not at all. Synced bytes that were not rewritten are unchanged.
+ * A power failure has only the following effects. Each sector written since the last sync is kept,
+ * lost (it reads as before, or as zeros) or torn (partly new and partly old). An unsynced change of
+ * length is applied fully, partly or not at all. Synced bytes that were not rewritten are
+ * unchanged.
  */
 
 import type { Prng } from '@zabra/protocol';

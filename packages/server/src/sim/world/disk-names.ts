@@ -1,7 +1,7 @@
 /**
- * A directory of the simulated disk: the mapping from names to files, now and after a power
- * failure. Until the directory is synced, each create, rename and removal may be lost
- * independently. A rename is atomic. File contents are not handled here.
+ * Simulates a directory. It tracks both the current mapping from names to files and the mapping
+ * that would survive a power failure. Until the directory is synced, each create, rename and
+ * removal may be lost independently. A rename is atomic. File contents are not handled here.
  */
 
 import type { Prng } from '@zabra/protocol';

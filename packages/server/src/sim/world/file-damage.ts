@@ -1,6 +1,6 @@
 /**
- * FileDamage: the damage to one file, as an overlay on the written bytes. The process reads the
- * damage, while the checkers still see what it wrote.
+ * FileDamage: represents the damage to one file as an overlay on the written bytes. The server
+ * process reads the damaged bytes, while the checkers still see the bytes that the process wrote.
  */
 
 const UNREADABLE = 'EIO: i/o error, read';

@@ -1,6 +1,7 @@
 /**
- * Hierarchical quorums of a simulated ensemble: random groups of voters and their weights. Voters
- * with weight 0 follow, but neither lead nor count toward a quorum. From quorum-protocol.md 14.
+ * Generates hierarchical quorums for a simulated ensemble: random groups of voters and their
+ * weights. Voters with weight 0 follow, but neither lead nor count toward a quorum. From
+ * quorum-protocol.md 14.
  */
 
 import type { Prng } from '@zabra/protocol';

@@ -1,6 +1,7 @@
 /**
- * The configuration of a simulated member: addresses derived from its sid, limits from the plan,
- * and `zoo.cfg` defaults for the rest.
+ * Builds the configuration of a simulated member. Addresses are derived from the member's sid,
+ * limits come from the plan of the simulation run, and all other settings have their `zoo.cfg`
+ * defaults.
  */
 
 import { SaslUsers } from '../../ops/sasl-users.ts';

@@ -1,8 +1,8 @@
 /**
- * One direction of a simulated connection. As in TCP, bytes arrive in order or the stream is cut;
+ * Simulates one direction of a connection. As in TCP, bytes arrive in order or the stream is cut;
  * they are never reordered, duplicated or changed. The pipe accepts one window of bytes and leaves
  * the rest at the sender, may split chunks, and holds bytes during a partition. It does not
- * interpret them.
+ * interpret the bytes.
  */
 
 import { assert, type Prng } from '@zabra/protocol';

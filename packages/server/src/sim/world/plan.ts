@@ -1,7 +1,8 @@
 /**
- * A plan: everything that a seed decides before a run begins. Each run draws its own sizes, limits,
- * workload and faults ("swarm testing"). A run with every fault at once makes little progress,
- * while a run with only a few reaches states that the others would mask.
+ * A plan holds all parameters that are derived from the seed before a simulation run begins. Each
+ * run draws its own sizes, limits, workload and faults ("swarm testing"). A run with every fault at
+ * once makes little progress, while a run with only a few kinds of faults reaches states that the
+ * other faults would prevent.
  */
 
 import type { Prng } from '@zabra/protocol';

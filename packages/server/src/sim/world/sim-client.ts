@@ -1,7 +1,7 @@
 /**
- * A simulated client process: the real session state machine of `@zabra/client` on a simulated
- * connection. It drives the machine's turns and executes its outputs. The workload chooses the
- * operations, and the checkers validate the replies.
+ * Simulates a client process by running the real session state machine of `@zabra/client` on a
+ * simulated connection. This code drives the state machine and executes the machine's outputs. The
+ * workload chooses the operations, and the checkers validate the replies.
  */
 
 import {

@@ -1,5 +1,5 @@
 /**
- * Simulated time: a queue of events ordered by microsecond, and then by the order in which they
+ * Simulates time with a queue of events ordered by microsecond, and then by the order in which they
  * were scheduled. The clock jumps from one event to the next, so idle time costs nothing. All times
  * are integers, so the same schedule gives the same run on every machine.
  */

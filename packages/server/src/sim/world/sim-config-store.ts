@@ -1,7 +1,8 @@
 /**
- * The configurations that a simulated server stores next to its zoo.cfg. Each request takes some
- * time and is then atomic and durable, like a file that is written, synced and renamed. After a
- * crash or power failure, a prefix of the requests in flight has taken effect.
+ * Simulates the storage of the configurations that a server keeps next to its zoo.cfg. Each request
+ * takes some time and is then atomic and durable, like a file that is written, synced and renamed.
+ * After a crash or power failure, the requests in flight have taken effect in order, up to some
+ * point.
  */
 
 import type { Prng } from '@zabra/protocol';

@@ -1,18 +1,19 @@
 /**
- * The disk of a simulated server. It executes the requests of `log/disk` in steps, as an operating
+ * Simulates the disk of a server. It executes the requests of `log/disk` in steps, as an operating
  * system would, with only the following faults.
  *
- * - The effects of a completed durable request survive crashes: the bytes of a `write` with sync
- * and of `create`, `replace`, `finish`, `sync` and `truncate`, and the names they created or
- * removed.
+ * - The effects of a completed durable request survive crashes. This covers the bytes of a `write`
+ * with sync and of `create`, `replace`, `finish`, `sync` and `truncate`, and the file names that
+ * these requests created or removed.
  * - The process is killed (`kill`): everything passed to the operating system stays, synced or not.
- * In each directory, the request in progress completed some steps, the last possibly in part, and
- * later requests never began.
+ * In each directory, the request in progress has completed some of its steps (the last one possibly
+ * only in part), and later requests never begin.
  * - The power fails (`cutPower`): as above, and then each unsynced sector is kept, lost or torn,
  * and each unsynced name change is kept or undone (`disk-file`, `disk-names`).
  * - A sync fails: the request completes with an error and skips its remaining steps. Unsynced data
- * in that directory is treated and read as after a power failure. Later requests never complete,
- * and the process must exit. A request that is allowed to fail loses only its remaining steps.
+ * in that directory is affected as by a power failure, and later reads see the result. Later
+ * requests never complete, and the process must exit. A request that is allowed to fail loses only
+ * its remaining steps.
  * - A read fails, with no other effect.
  * - Files are damaged from outside (`file-damage`).
  * - Requests take time and occasionally stall.

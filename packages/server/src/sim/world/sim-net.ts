@@ -1,10 +1,15 @@
 /**
- * The simulated network: hosts, listeners, and connections made of two `pipe`s each. It has only
- * these faults. A dial is refused, or unanswered until it times out. A connection is cut: bytes in
- * flight are lost, and each end is notified after its own delay or, after a power failure or a
- * pulled cable, only when a send times out. Two hosts are partitioned in one or both directions,
- * which holds bytes back. A route is slow. Bytes within a connection are never reordered, because
- * Zab and ZooKeeper's client protocol assume FIFO channels.
+ * Simulates the network: hosts, listeners, and connections made of two `pipe`s each. Only the
+ * following faults occur.
+ *
+ * - A connection attempt is refused, or is unanswered until it times out.
+ * - A connection is cut, and the bytes in flight are lost. Each end is notified after its own
+ *   delay. After a power failure or a pulled cable, an end is notified only when a send times out.
+ * - Two hosts are partitioned in one or both directions, which holds bytes back.
+ * - A route is slow.
+ *
+ * Bytes within a connection are never reordered, because Zab and ZooKeeper's client protocol assume
+ * FIFO channels.
  */
 
 import { assert, type Prng } from '@zabra/protocol';
