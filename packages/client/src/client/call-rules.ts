@@ -1,6 +1,7 @@
 /**
- * The validation rules for the arguments and options of each client function, other than the path.
- * A call is rejected only if it would otherwise do something that the caller did not ask for.
+ * Defines the validation rules for the arguments and options of each client function, other than
+ * the path. A call is rejected only if it would otherwise do something that the caller did not ask
+ * for.
  */
 
 import type { Acl } from '@zabra/protocol';

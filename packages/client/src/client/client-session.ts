@@ -1,7 +1,8 @@
 /**
- * ClientSession adapts the session machine to promises and streams. It turns the machine's output
- * into settled calls, watch events and state changes. When the session ends, it ends every stream
- * and every pending wait. It does not depend on specific operations.
+ * ClientSession adapts the session state machine to promises and streams. It uses the state
+ * machine's output to settle calls, deliver watch events and report state changes. When the session
+ * ends, ClientSession ends every stream and every pending wait. It does not depend on specific
+ * operations.
  */
 
 import { type Acl, ErrorCode, formatHostPort, OPEN_ACL_UNSAFE } from '@zabra/protocol';

@@ -1,4 +1,7 @@
-/** What `await using` needs, for compilers and libraries that do not declare it yet. */
+/**
+ * Declares the types that `await using` needs, for compilers and libraries that do not declare them
+ * yet.
+ */
 
 declare global {
   interface SymbolConstructor {

@@ -1,8 +1,9 @@
 /**
- * The client's errors. `code` is one of a fixed list, and `outcome` states whether the operation
- * may have been applied, which determines whether a retry is safe. Two subclasses cover errors that
- * need different recovery. The brand is a registered symbol, so that two installed copies of this
- * package recognize each other's errors. Messages state the operation, the path and the cause.
+ * Defines the client's errors. `code` comes from a fixed list. `outcome` states whether the
+ * operation may have been applied, which determines whether a retry is safe. Two subclasses cover
+ * errors that need different recovery. Each error is marked with a registered symbol, so that two
+ * installed copies of this package recognize each other's errors. Messages state the operation, the
+ * path and the cause.
  */
 
 import {

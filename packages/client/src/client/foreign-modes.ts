@@ -1,7 +1,8 @@
 /**
- * Other clients select the kind of a znode by a field such as `mode: 'EPHEMERAL'` or `flags: 1`.
- * Ignoring it would create a persistent znode, so it is refused, unless our own options say the
- * same. Other values of these fields belong to the application.
+ * Rejects create options that were written for other client libraries. Those libraries select the
+ * kind of a znode with a field such as `mode: 'EPHEMERAL'` or `flags: 1`. Ignoring the field would
+ * create a persistent znode, so the call is rejected unless it also sets this client's equivalent
+ * options. A value that does not name a create mode is treated as application data.
  */
 
 import { convert, converting, isObject, type Rule } from '../session/value-rules.ts';

@@ -1,6 +1,6 @@
 /**
- * Validates and converts a list of operations one by one. An error includes the position of the
- * invalid operation, as it does when a server rejects one.
+ * Validates and converts a list of operations one by one. A validation error includes the position
+ * of the invalid operation, just like the error for an operation that a server rejects.
  */
 
 import { convert, fieldsOf, listOf, OPERATION, type Rule } from '../session/value-rules.ts';

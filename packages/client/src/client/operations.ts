@@ -1,6 +1,7 @@
 /**
- * The operation and result types of `multi` and `multiRead`. ClickHouse Keeper's operations require
- * `zabra.keeperExtensions`; without it, the server rejects the whole request.
+ * Defines the operation and result types of `multi` and `multiRead`. ClickHouse Keeper's operations
+ * require the server setting `zabra.keeperExtensions`. Without that setting, the server rejects the
+ * whole request.
  */
 
 import type { Acl } from '@zabra/protocol';

@@ -1,6 +1,7 @@
 /**
- * SaslRunner: runs the steps that the session machine requests of a program's SASL mechanism. It
- * keeps one exchange per connection and never disposes of an exchange during one of its steps.
+ * SaslRunner runs the application's SASL mechanism, one step each time the session state machine
+ * asks for one. It keeps one SASL exchange per connection, and never disposes of an exchange while
+ * a step is running.
  */
 
 import type { SaslStep, SaslStepResult } from '../session/session-ready.ts';

@@ -1,6 +1,7 @@
 /**
- * SessionDriver connects a session machine to one socket, one timer and one immediate. All requests
- * from one turn of the event loop are sent in one write. It does not interpret the bytes.
+ * SessionDriver connects a session state machine to one socket, one timer and one `setImmediate`
+ * callback. All requests from one turn of the event loop are sent in one write. The driver does not
+ * interpret the bytes.
  */
 
 import { randomInt } from 'node:crypto';

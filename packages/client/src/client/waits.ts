@@ -1,7 +1,7 @@
 /**
- * Promises that are settled later, or earlier by an abort signal. A program may pass one signal to
- * any number of concurrent calls, and Node warns about a leak above ten listeners, so the client
- * adds only one listener per signal.
+ * Provides pending promises that an abort signal can settle early. A program may pass one signal to
+ * any number of concurrent calls. Node warns about a leak when a signal has more than ten
+ * listeners, so the client adds only one listener per signal.
  */
 
 export interface Waiter {

@@ -1,7 +1,8 @@
 /**
- * A queue with acknowledgements, in the znodes of kazoo's LockingQueue. An item stays in `entries`
- * until it is acknowledged. Its consumer owns an ephemeral of the same name in `taken`, so the item
- * is delivered again if the consumer's session ends first.
+ * Implements a queue with acknowledgements, using the znode layout of kazoo's LockingQueue. An item
+ * stays under `entries` until it is acknowledged. The consumer of an item owns an ephemeral znode
+ * of the same name under `taken`. If the consumer's session ends before the acknowledgement, the
+ * item is delivered again.
  */
 
 import { checked } from '../client/arguments.ts';

@@ -1,7 +1,7 @@
 /**
- * Backlog: the sorted names of a queue's items, kept between calls so that a long queue is not
- * listed for each item. It holds no watch: the parent's Stat tells how many children were created
- * since, and their names follow from their sequence numbers.
+ * Backlog caches the sorted names of a queue's items between calls, so that a long queue is not
+ * listed again for each item. The cache needs no watch. The parent's Stat shows how many children
+ * were created since the last call, and the new names can be derived from their sequence numbers.
  */
 
 import type { DataResult, ZooKeeperClient } from '../client/client.ts';

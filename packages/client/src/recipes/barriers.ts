@@ -1,4 +1,7 @@
-/** A barrier: clients wait while its znode exists. Curator and kazoo use the same layout. */
+/**
+ * Implements a barrier: clients wait as long as the barrier's znode exists. Curator and kazoo use
+ * the same layout.
+ */
 
 import type { ZooKeeperClient } from '../client/client.ts';
 import type { CallOptions } from '../client/client-options.ts';

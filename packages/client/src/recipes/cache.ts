@@ -1,7 +1,8 @@
 /**
- * ZnodeCache: a copy of a znode and its descendants, kept current by reading what has changed. An
- * event only marks a path, so an event and a reply can never be applied in the wrong order. Every
- * recipe that yields values is built on it. See ADR 37.
+ * ZnodeCache holds a copy of a znode and its descendants, and keeps the copy current by reading
+ * changed znodes again. A watch event only marks a path to be read, so an event and a reply can
+ * never be applied in the wrong order. Every recipe that yields values is built on this cache. See
+ * ADR 37.
  */
 
 import type { DataResult, ZooKeeperClient } from '../client/client.ts';

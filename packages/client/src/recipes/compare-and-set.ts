@@ -1,4 +1,7 @@
-/** Changes a znode at the version that was read, and backs off when other clients do the same. */
+/**
+ * Reads a znode and writes it back only if its version has not changed. Backs off before retrying
+ * when other clients are updating the same znode.
+ */
 
 import type { ZooKeeperClient } from '../client/client.ts';
 import type { Data } from '../client/client-options.ts';

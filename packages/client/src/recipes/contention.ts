@@ -1,6 +1,7 @@
 /**
- * Contention: random pauses after lost races. Without them n clients that write the same znode need
- * n * n / 2 transactions, since a refused write is logged like any other.
+ * Contention adds a random pause after a client loses a race to write a znode. Without these
+ * pauses, n clients that write the same znode need n * n / 2 transactions, because the server logs
+ * a rejected write like any other write.
  */
 
 import type { ZooKeeperClient } from '../client/client.ts';

@@ -1,6 +1,7 @@
 /**
- * A shared number, stored as Curator's DistributedAtomicLong, its SharedCount or kazoo's Counter
- * store it. The concurrent calls of one client are added in one write.
+ * Implements a shared counter. The value is stored in the format of Curator's
+ * DistributedAtomicLong, Curator's SharedCount or kazoo's Counter. Concurrent increments from one
+ * client are combined into one write.
  */
 
 import type { ZooKeeperClient } from '../client/client.ts';

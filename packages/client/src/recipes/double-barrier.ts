@@ -1,8 +1,9 @@
 /**
- * A double barrier, with the znodes of Curator's and kazoo's: one ephemeral for each worker, and a
- * child `ready` that lets them begin. One round lasts as long as one `ready`. Whoever finds no
- * worker left deletes it and raises the parent's version in one transaction, so a slow worker can
- * neither miss the end of its round nor end the next one.
+ * Implements a double barrier with the same znodes as Curator and kazoo. Each worker has an
+ * ephemeral znode, and the workers begin when a child named `ready` is created. A round lasts until
+ * `ready` is deleted. A client that finds no workers left deletes `ready` and increments the
+ * parent's version in one transaction. As a result, a slow worker can neither miss the end of its
+ * own round nor end the next round.
  */
 
 import type { ZooKeeperClient } from '../client/client.ts';

@@ -1,4 +1,7 @@
-/** Election: a lock whose holder has a name, which other clients can read and watch. */
+/**
+ * Implements leader election as a lock whose holder has a name. Other clients can read and watch
+ * the holder's name.
+ */
 
 import type { ZooKeeperClient } from '../client/client.ts';
 import type { CallOptions } from '../client/client-options.ts';

@@ -1,4 +1,7 @@
-/** Groups: members with a name and data, each an ephemeral child of the group's znode. */
+/**
+ * Implements group membership. Each member has a name and data, and is stored as an ephemeral child
+ * of the group's znode.
+ */
 
 import type { ZooKeeperClient } from '../client/client.ts';
 import type { CallOptions, Data } from '../client/client-options.ts';

@@ -1,6 +1,7 @@
 /**
- * Hold: a lock, a lease or a claim. Its signal is aborted as soon as somebody else may have it: the
- * znode is lost, or no server has answered for so long that the session may have expired.
+ * A Hold represents the ownership of a lock, a semaphore lease or a claimed queue item. The hold's
+ * abort signal fires as soon as another client may have become the owner. That is the case when the
+ * znode is lost, or when no server has answered for so long that the session may have expired.
  */
 
 import type { ZooKeeperClient } from '../client/client.ts';

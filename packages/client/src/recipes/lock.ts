@@ -1,6 +1,7 @@
 /**
- * Locks: contenders queue as sequential znodes, and the first has the lock. Readers share it. The
- * names are Curator's or kazoo's, so that their programs wait in the same queue.
+ * Implements locks. Each contender creates a sequential znode, and the first contender in the
+ * sequence holds the lock. Readers can share a lock. The znodes are named as in Curator or kazoo,
+ * so that programs using those libraries can compete for the same lock.
  */
 
 import type { ZooKeeperClient } from '../client/client.ts';

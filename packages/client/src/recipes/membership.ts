@@ -1,4 +1,7 @@
-/** Membership: an owned znode that is created again in each new session of its client. */
+/**
+ * Membership maintains an ephemeral znode (an `OwnedZnode`), and creates the znode again whenever
+ * the client starts a new session.
+ */
 
 import type { ZooKeeperClient } from '../client/client.ts';
 import type { Returnable } from '../client/disposable.ts';

@@ -1,4 +1,4 @@
-/** The names of znodes, as Curator and kazoo have them. */
+/** Defines the znode names that recipes use, which match those of Curator and kazoo. */
 
 import { randomUUID } from 'node:crypto';
 

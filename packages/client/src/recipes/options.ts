@@ -1,6 +1,7 @@
 /**
- * Checks the arguments of recipes before anything is sent. An ignored `znodes` would make two
- * clients use different names on one path, so that they no longer exclude each other.
+ * Checks the arguments of recipes before anything is sent. For example, the `znodes` option selects
+ * a naming convention. If that option were silently ignored, two clients could use different names
+ * under one path and would no longer exclude each other.
  */
 
 import type { Acl } from '@zabra/protocol';

@@ -1,4 +1,4 @@
-/** Paths, and the creation of missing parents. */
+/** Provides path helpers for recipes, and creates missing parent znodes. */
 
 import { type Acl, Perms } from '@zabra/protocol';
 import type { ZooKeeperClient } from '../client/client.ts';

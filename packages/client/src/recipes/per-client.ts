@@ -1,4 +1,7 @@
-/** State that the recipes of one client share, and serialization of their calls. */
+/**
+ * Stores the state that all recipes on one client share. Also provides `inTurn`, which runs calls
+ * with the same client and key one at a time.
+ */
 
 import type { ZooKeeperClient } from '../client/client.ts';
 import { type Waiter, waitFor } from '../client/waits.ts';

@@ -1,6 +1,7 @@
 /**
- * A queue without acknowledgements: sequential znodes, of which a consumer deletes the first. It is
- * Curator's SimpleDistributedQueue or kazoo's Queue.
+ * Implements a queue without acknowledgements. Items are sequential znodes, and a consumer takes
+ * the first item by deleting it. The layout is that of Curator's SimpleDistributedQueue or kazoo's
+ * Queue.
  */
 
 import type { ZooKeeperClient } from '../client/client.ts';

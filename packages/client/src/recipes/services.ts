@@ -1,4 +1,4 @@
-/** A registry of services, in the JSON of Curator's ServiceDiscovery. */
+/** Implements a service registry that uses the JSON format of Curator's ServiceDiscovery. */
 
 import type { ZooKeeperClient } from '../client/client.ts';
 import type { CallOptions } from '../client/client-options.ts';

@@ -1,4 +1,4 @@
-/** A live copy of a subtree, like Curator's CuratorCache. */
+/** Maintains a live copy of a subtree, like Curator's CuratorCache. */
 
 import type { ZooKeeperClient } from '../client/client.ts';
 import type { CallOptions } from '../client/client-options.ts';

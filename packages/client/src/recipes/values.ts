@@ -1,4 +1,4 @@
-/** The data of one znode as text or JSON: read, written, changed atomically, or watched. */
+/** Reads, writes, atomically updates and watches the data of one znode as text or JSON. */
 
 import type { ZooKeeperClient } from '../client/client.ts';
 import type { CallOptions } from '../client/client-options.ts';

@@ -1,4 +1,7 @@
-/** Watches: reads that set a watch, and the removal of every watch that has not fired. */
+/**
+ * Watches performs reads that set a watch, and later removes each of those watches that has not
+ * fired.
+ */
 
 import type { ChildrenResult, DataResult, ZooKeeperClient } from '../client/client.ts';
 import type { Stat, WatchEvent } from '../client/public-records.ts';

@@ -1,4 +1,7 @@
-/** Creates an ephemeral znode exactly once: after a lost reply it looks for the znode. */
+/**
+ * Creates an ephemeral znode exactly once. If the reply to the create request is lost, the client
+ * checks whether the znode was created.
+ */
 
 import type { ZooKeeperClient } from '../client/client.ts';
 import type { Data } from '../client/client-options.ts';

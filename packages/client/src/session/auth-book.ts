@@ -1,8 +1,8 @@
 /**
  * AuthBook stores the client's identities and its SASL login. Servers keep identities per
- * connection, so the client sends them again first on each new connection: the SASL login, then the
- * other identities, whose replies arrive in the order sent. See client-protocol.md 13.5, 13.6 and
- * 18.
+ * connection, so the client starts each new connection by authenticating again. The SASL login goes
+ * first, followed by the other identities. Replies to those identities arrive in the order of the
+ * requests. See client-protocol.md 13.5, 13.6 and 18.
  */
 
 import { assert, bytesEqual, RingQueue } from '@zabra/protocol';

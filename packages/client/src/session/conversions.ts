@@ -1,7 +1,7 @@
 /**
- * Conversions of loosely typed values whose meaning is clear, such as `"3"` for a version or `1`
- * for a flag. Each returns any other value unchanged, so that a rule of `value-rules.ts` can refuse
- * it.
+ * Converts loosely typed values whose meaning is clear, such as `"3"` for a version or `1` for a
+ * flag. A value that cannot be converted is returned unchanged, so that a rule in `value-rules.ts`
+ * can reject it.
  */
 
 /** Truthy in JavaScript, but the caller most likely means false. */

@@ -1,7 +1,7 @@
 /**
- * ClickHouse Keeper's requests, with one class per operation that can be sent outside a multi. They
- * require `zabra.keeperExtensions`; other servers reply with UNIMPLEMENTED and close the
- * connection.
+ * Defines ClickHouse Keeper's requests, with one class per operation that can be sent outside a
+ * multi. These requests require the server setting `zabra.keeperExtensions`. A server that does not
+ * support them replies with UNIMPLEMENTED and closes the connection.
  */
 
 import {

@@ -1,7 +1,8 @@
 /**
  * MultiRequest runs several writes as one transaction, and MultiReadRequest runs several reads in
- * one round trip. The reply header of both is OK regardless of the results. The failed operation
- * determines the code of a transaction, and each read has its own result. See client-protocol.md 9.
+ * one round trip. For both requests, the reply header says OK regardless of the results. A failed
+ * transaction takes its error code from the operation that failed, whereas each read has its own
+ * result. See client-protocol.md 9.
  */
 
 import {

@@ -1,7 +1,7 @@
 /**
- * RequestQueue: requests that wait for a session and those that wait for a reply, with the xids
- * that join a request to its reply. Replies come in the order of the requests, so the head of
- * `sent` is the only one that a reply may answer. From client-protocol.md 18.
+ * RequestQueue holds the requests that are waiting for a session or for a reply, and matches
+ * replies to requests by xid. Replies arrive in the order of the requests, so a reply may answer
+ * only the oldest request in `sent`. See client-protocol.md 18.
  */
 
 import { RingQueue } from '@zabra/protocol';

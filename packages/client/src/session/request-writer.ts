@@ -1,6 +1,7 @@
 /**
- * RequestWriter is the last validation before the wire. Jute coerces any value to a number, so a
- * version of NaN would be sent as 0. This writer rejects such a value, and with it the request.
+ * RequestWriter validates each value as a request is encoded, which is the last check before
+ * sending. The jute encoder coerces any value to a number, so a version of NaN would be sent as 0.
+ * This writer rejects a request that contains such a value.
  */
 
 import { JuteWriter } from '@zabra/protocol';

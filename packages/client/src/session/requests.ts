@@ -1,7 +1,7 @@
 /**
- * One request class per operation. Watch requests and multi requests are in separate files. Each
- * class writes its record from client-protocol.md 3 and reads the reply. The caller and ultimately
- * the server validate the fields.
+ * Defines one request class per operation. Watch requests and multi requests are in separate files.
+ * Each class writes its request record (client-protocol.md 3) and reads the reply. The caller and
+ * ultimately the server validate the fields.
  */
 
 import {

@@ -1,7 +1,8 @@
 /**
  * SessionLease computes the earliest time at which the session can expire, by the local clock. A
- * server measures the timeout from its last contact with the client, which is no earlier than the
- * send time of the newest answered frame. Replies arrive in the order of the requests.
+ * server measures the timeout from its last contact with the client. That contact cannot have been
+ * earlier than the time at which the client sent its most recently answered request. Replies arrive
+ * in the order of the requests.
  */
 
 export class SessionLease {

@@ -1,4 +1,7 @@
-/** The options of a session machine, and the credentials that transfer a session to another one. */
+/**
+ * Defines the options of a session state machine, and the credentials with which another state
+ * machine can take over a session.
+ */
 
 import { assert } from '@zabra/protocol';
 import type { ServerAddress } from './connect-string.ts';

@@ -1,7 +1,7 @@
 /**
- * SessionOutput encodes the session's outgoing frames into one writer, which the owner empties once
- * per turn. It also records when the last frame was written. The machine decides what to send and
- * when.
+ * SessionOutput encodes the session's outgoing frames into one buffer, which the driver of the
+ * state machine empties once per turn of the event loop. It also records when the last frame was
+ * written. The session state machine decides what to send and when.
  */
 
 import {

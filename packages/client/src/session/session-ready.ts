@@ -1,7 +1,8 @@
 /**
- * The outputs of the session machine, which its owner drains and clears after each turn. The order
- * is `hangUp`, `dial`, `bytes` (to the open connection), and then `happenings`. The happenings are
- * in arrival order, so an event precedes any reply that reflects its change.
+ * Defines the outputs of the session state machine, which the driver processes and clears after
+ * each turn. The driver must process them in this order: `hangUp`, `dial`, `bytes` (sent on the
+ * open connection), and then `happenings`. The entries of `happenings` are in arrival order, so a
+ * watch event precedes any reply that reflects the same change.
  */
 
 import type { JuteWriter } from '@zabra/protocol';

@@ -1,7 +1,8 @@
 /**
- * SessionWatches manages the session machine's watches. It turns notifications into events for
- * watchers, arms a watch when its reply arrives, removes watches, and restores all of them on a new
- * connection. See client-protocol.md 11 and 18.
+ * SessionWatches manages the watches of the session state machine. It turns notifications into
+ * events for watchers, and activates a watch when the reply to the request that set it arrives. It
+ * also removes watches, and restores all watches on a new connection. See client-protocol.md 11 and
+ * 18.
  */
 
 import {

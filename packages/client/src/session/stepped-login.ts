@@ -1,8 +1,11 @@
 /**
- * SteppedLogin: a SASL login on one connection, with a mechanism that the machine's owner runs. It
- * decides what follows each step and each reply, and does not interpret tokens. A server answers
- * OK with a null token when it has no SASL, when it tolerates a failed login, and when it accepts
- * the last token (client-protocol.md 13.6), so only the position of that reply tells them apart.
+ * SteppedLogin tracks a SASL login on one connection, where the SASL mechanism runs outside the
+ * session state machine. It decides what to do after each step and each reply, and does not
+ * interpret tokens.
+ *
+ * A server answers OK with a null token in three cases: it has no SASL support, it tolerates a
+ * failed login, or it accepts the last token (client-protocol.md 13.6). The client can tell these
+ * cases apart only by the point in the exchange at which the reply arrives.
  */
 
 import { ErrorCode } from '@zabra/protocol';

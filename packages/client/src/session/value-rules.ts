@@ -1,7 +1,8 @@
 /**
- * Validation rules for values from untyped callers. A rule takes a value and its name, and returns
- * a description of the problem. Rules for lists and objects are composed from other rules. A rule
- * may also convert loosely typed input: `convert` runs first, and the rule validates its result.
+ * Defines validation rules for values from untyped callers. A rule takes a value and its name, and
+ * returns a description of any problem. Rules for lists and objects are composed from other rules.
+ * A rule may also convert loosely typed input: `convert` runs first, and the rule validates the
+ * converted value.
  */
 
 import { toArray, toBytes, toFlag, toInt, toLimit, toNumber, toText } from './conversions.ts';

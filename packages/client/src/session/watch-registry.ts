@@ -1,8 +1,8 @@
 /**
- * WatchRegistry: the client's side of watches, five tables keyed by the path on the server. The
- * server keeps watches per connection and one per path; the registry records the watchers of each
- * watch, finds those that an event affects, and lists all watches for a new connection. From
- * client-protocol.md 18 (ZooKeeper's `ZKWatchManager`).
+ * WatchRegistry records the client's watches in five tables, keyed by the path on the server. The
+ * server keeps only one watch per connection and path, so the registry records which watchers share
+ * each watch. It finds the watchers that an event affects, and lists all watches so that a new
+ * connection can restore them. See client-protocol.md 18 (ZooKeeper's `ZKWatchManager`).
  */
 
 import { EventType, ROOT_PATH, SET_WATCHES_CHARACTERS_MAX, WatcherType } from '@zabra/protocol';

@@ -1,6 +1,7 @@
 /**
- * Watch events and watchers. The session machine only compares watchers and lists them with an
- * event. Its owner calls them, so that no user code runs inside the machine.
+ * Defines watch events and watchers. The session state machine never calls a watcher: it only
+ * compares watchers and reports which ones an event affects. The code that drives the state machine
+ * calls the watchers, so that no user code runs inside the state machine.
  */
 
 export interface WatchEvent {

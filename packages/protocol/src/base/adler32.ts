@@ -1,6 +1,7 @@
 /**
- * Adler-32 (RFC 1950), the checksum of transaction logs and snapshots. The two sums stay int32
- * between reductions: `BLOCK_BYTES` is the most bytes for which the second one cannot reach 2^31.
+ * Computes Adler-32 (RFC 1950), the checksum of transaction logs and snapshots. Both running sums
+ * must fit in an int32 between modulo reductions. `BLOCK_BYTES` is therefore the largest number of
+ * bytes for which the second sum cannot reach 2^31.
  */
 
 import { findSimdAdler32, SIMD_BYTES_MAX } from './adler32-simd.ts';

@@ -1,7 +1,7 @@
 /**
- * CRC-32 (IEEE 802.3, reflected, as in gzip), for tree digests and Zabra's own auxiliary files. It
- * uses slicing-by-8: eight tables of 256 words process eight bytes per step. Long ranges use the
- * runtime's native implementation if there is one.
+ * Computes CRC-32 (IEEE 802.3, reflected, as in gzip) for tree digests and Zabra's own auxiliary
+ * files. The algorithm is slicing-by-8, which uses eight tables of 256 words to process eight bytes
+ * per step. Long ranges use the runtime's native implementation if there is one.
  */
 
 const POLYNOMIAL = 0xedb88320;

@@ -1,7 +1,7 @@
 /**
- * ZooKeeper's result codes: a table of number, name, outcome and message. Inside the server, a
- * rejected request yields one of these integers, never an exception. Zabra adds no codes, because
- * Java clients fail on numbers that they do not know. See client-protocol.md 5.
+ * Lists ZooKeeper's result codes, each with its number, name, outcome and message. Inside the
+ * server, a rejected request yields one of these integers, never an exception. Zabra adds no codes,
+ * because Java clients fail on numbers that they do not know. See client-protocol.md 5.
  */
 
 export const ErrorCode = {

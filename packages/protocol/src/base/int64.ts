@@ -1,7 +1,8 @@
 /**
- * Signed 64-bit values as two int32 halves (hi, lo): session ids, ephemeral owners, digests. They
- * are compared, printed and passed on, but never added, so two small integers are cheaper than a
- * BigInt. BigInt is used only for the client's public API and for tests.
+ * Represents signed 64-bit values, such as session IDs, ephemeral owners and digests, as two int32
+ * halves (hi, lo). These values are compared, printed and passed on, but never added, so two small
+ * integers are cheaper than a BigInt. BigInt is used only for the client's public API and for
+ * tests.
  */
 
 export interface Int64 {

@@ -1,7 +1,7 @@
 /**
- * Text from clients as it appears in reports, audit lines and terminals: bounded in length, and
- * without characters that end a line or a field, control a terminal, or reorder what is displayed.
- * All other text, backslashes included, is unchanged, so the escaping is not reversible.
+ * Makes text from clients safe for reports, audit lines and terminals. It limits the length, and
+ * escapes characters that end a line or a field, control a terminal, or reorder the displayed text.
+ * All other characters, including backslashes, are unchanged, so the escaping is not reversible.
  */
 
 /** Controls (C0, DEL, C1), line and paragraph separators, and the controls of text direction. */

@@ -1,8 +1,8 @@
 /**
- * Seeded pseudo-random numbers in int32 arithmetic, so that a seed gives the same sequence on
- * every machine and every engine. The generator is sfc32 (Doty-Humphrey's small fast counting
- * generator, 128 bits of state); a splitmix step spreads the seed. Chances are ratios of integers,
- * never floats. Not for secrets.
+ * Generates seeded pseudo-random numbers with int32 arithmetic, so that a seed gives the same
+ * sequence on every machine and every engine. The generator is sfc32 (Doty-Humphrey's small fast
+ * counting generator, with 128 bits of state), and a splitmix step expands the seed. Probabilities
+ * are ratios of integers, never floats. Do not use this generator for secrets.
  */
 
 import { assert } from './assert.ts';

@@ -1,8 +1,10 @@
 /**
- * RingQueue: first in, first out, over a circular array that doubles up to a bound. Used where an
- * array's `shift` would move every element. Invariant: the items are the `length` slots from
- * `#head` on, modulo the size of `#slots`, which is a power of two; every other slot is empty, so
- * that nothing shifted out is kept alive.
+ * RingQueue is a FIFO queue in a circular array that doubles in size up to a limit. It replaces a
+ * plain array where `shift` would move every element.
+ *
+ * Invariant: the items occupy `length` slots, starting at `#head` and wrapping around. The size of
+ * `#slots` is a power of two. All remaining slots are empty, so that removed items can be garbage
+ * collected.
  */
 
 import { assert } from './assert.ts';

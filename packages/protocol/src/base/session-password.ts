@@ -1,8 +1,8 @@
 /**
- * Derives a session's password from its ID. The password is not stored: every server of an
- * ensemble, including Java servers, computes the same one. As in ZooKeeper, it consists of 16 bytes
- * from `java.util.Random` seeded with the ID (client-protocol.md 2.2). Only 48 bits of the ID
- * matter and nothing about it is secret, so it guards against mistakes, not against attacks.
+ * Derives a session's password from the session ID. The password is not stored: every server of an
+ * ensemble, including Java servers, computes the same password. As in ZooKeeper, it consists of 16
+ * bytes from `java.util.Random` seeded with the ID (client-protocol.md 2.2). Only 48 bits of the ID
+ * matter and no secret is involved, so the password guards against mistakes, not against attacks.
  */
 
 import { PASSWORD_BYTES } from './limits.ts';

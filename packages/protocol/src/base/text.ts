@@ -1,10 +1,11 @@
 /**
  * Encodes and decodes UTF-8 in byte ranges. Decoding emits one U+FFFD for each maximal ill-formed
- * subsequence, as Java and WHATWG do, and one for an encoded surrogate, as only Java does. Encoding
- * replaces a lone surrogate with U+FFFD, and emits standard UTF-8 where Java would emit surrogate
- * pairs (client-protocol.md 1). Node's native functions are used if available. They are declared
- * with a minimal local type, because this layer may not depend on Node; the portable code works
- * without them.
+ * subsequence, as Java and WHATWG do. It also emits a single U+FFFD for an encoded surrogate, as
+ * only Java does. Encoding replaces a lone surrogate with U+FFFD, and emits standard UTF-8 where
+ * Java would emit surrogate pairs (client-protocol.md 1).
+ *
+ * Node's native functions are used if available, and portable code is used otherwise. The native
+ * functions are declared with a minimal local type, because this layer may not depend on Node.
  */
 
 interface NativeText {

@@ -1,7 +1,7 @@
 /**
- * ACL and Id records, and vectors of them and of strings (client-protocol.md 3 and 13). An ACL's id
- * may be null on the wire: kazoo encodes "" as null, and the `auth` scheme allows it. Null and
- * empty are therefore kept distinct.
+ * Encodes and decodes ACL and Id records, vectors of these records, and vectors of strings
+ * (client-protocol.md 3 and 13). An ACL's id may be null on the wire: kazoo encodes "" as null, and
+ * the `auth` scheme allows a null id. Null and empty are therefore kept distinct.
  */
 
 import { Perms } from './opcode.ts';

@@ -1,7 +1,8 @@
 /**
- * The two records of the session handshake, which travel without a header. The readOnly byte at
- * the end is optional: clients older than 3.4 and several libraries leave it out, and a server
- * repeats it only if the request had it; null means absent. From client-protocol.md 2.
+ * Encodes and decodes the two records of the session handshake, which are sent without a header.
+ * The final readOnly byte is optional, and is represented as null when absent. Clients older than
+ * 3.4 and several libraries omit the byte, and a server includes it in the response only if the
+ * request had it. See client-protocol.md 2.
  */
 
 import { type Codec, data, int, record, type ValueOf, zxid } from './record.ts';

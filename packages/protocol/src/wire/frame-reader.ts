@@ -4,8 +4,9 @@
  * buffer that grows as bytes arrive. The reader never overwrites a buffer that it has passed to the
  * sink. While paused it buffers all input, so the caller should pause the socket too.
  *
- * Invariant: between calls, held bytes start at a frame's length field; when not paused they are a
- * proper prefix of one frame, so the chunk that completes it is copied only up to that frame's end.
+ * Invariant: between calls, the buffered bytes start at a frame's length field. Unless the reader
+ * is paused, they are less than one complete frame. The chunk that completes the frame is therefore
+ * copied only up to that frame's end.
  *
  * An oversized or negative length is passed to the sink, because before the first frame it may be a
  * four-letter word. No four-letter word is a legal length (client-protocol.md 1).

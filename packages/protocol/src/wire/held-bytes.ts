@@ -4,8 +4,8 @@
  * sink may keep a frame indefinitely. Capacity grows with the bytes received, never with a length
  * that the peer declared, and does not exceed the end of the current frame if that is known.
  *
- * Invariant: the held bytes are buffer[start, end); nothing is held iff start == end, and then
- * `buffer` is the shared empty one.
+ * Invariant: the held bytes are buffer[start, end); when start == end, nothing is held and `buffer`
+ * is a shared empty array.
  */
 
 import { copyInto, EMPTY_BYTES } from '../base/bytes.ts';

@@ -1,8 +1,9 @@
 /**
- * INIT: the unframed first message from the peer that opens an election connection: `long version,
- * long sid, int length, bytes address`. Version 1 has one `host:port`, version 2 several joined by
- * `|`; a first long of 0 or more is the sid of a peer older than 3.5 and nothing follows. Receivers
- * drop wildcard hosts from the list. From quorum-protocol.md 2.2.
+ * Encodes and decodes INIT, the first message from the peer that opens an election connection. The
+ * message has no frame, and consists of `long version, long sid, int length, bytes address`. In
+ * version 1 the address is one `host:port`; in version 2 it is a list joined by `|`. Receivers drop
+ * wildcard hosts from the list. If the first long is 0 or more, it is the server ID of a peer older
+ * than 3.5, and nothing follows. See quorum-protocol.md 2.2.
  */
 
 import { formatHostPort, type HostPort, isEveryHost, parseHostPort } from '../base/host.ts';

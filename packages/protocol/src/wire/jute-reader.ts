@@ -1,5 +1,5 @@
 /**
- * JuteReader: a cursor over (buffer, position, end) that decodes jute, ZooKeeper's big-endian
+ * JuteReader is a cursor over (buffer, position, end) that decodes jute, ZooKeeper's big-endian
  * encoding. It never throws and creates no views of fields: the caller reads all fields of a record
  * and then checks `failed` once. A read beyond the end, or a length that is below -1 or above
  * `bytesMax`, sets `failed` and moves the cursor to the end, so that all further reads give 0,

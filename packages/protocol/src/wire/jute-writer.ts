@@ -1,8 +1,8 @@
 /**
- * JuteWriter: appends jute to a buffer of its own, which doubles when it is full. `position` is
- * both the write cursor and the length of what was written. A grown buffer is a new object: keep
- * offsets across writes, not the buffer or the view. What was written before a `reset` is
- * overwritten after it; `toBytes` copies.
+ * JuteWriter appends values in jute, ZooKeeper's binary encoding, to its own buffer. `position` is
+ * both the write cursor and the number of bytes written. A full buffer is replaced by one of twice
+ * the size, so callers should keep offsets across writes, not references to the buffer or its view.
+ * Writes after a `reset` overwrite the earlier content; `toBytes` returns a copy.
  */
 
 import { copyBytes, copyInto } from '../base/bytes.ts';

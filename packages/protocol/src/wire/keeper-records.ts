@@ -1,7 +1,7 @@
 /**
- * The records that ClickHouse Keeper added to the client protocol, and the bits by which a server
- * advertises its extensions (ClickHouse's `ZooKeeperCommon` and `KeeperFeatureFlags`).
- * checkNotExists and createIfNotExists have the records of check and create.
+ * Defines the records that ClickHouse Keeper added to the client protocol, and the bits by which a
+ * server advertises its extensions (ClickHouse's `ZooKeeperCommon` and `KeeperFeatureFlags`).
+ * checkNotExists uses the same records as check, and createIfNotExists the same records as create.
  *
  *   filteredList                  request  path, watch, byte list type
  *                                 reply    names, Stat

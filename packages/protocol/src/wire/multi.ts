@@ -1,9 +1,10 @@
 /**
- * multi (14) and multiRead (22): a list of operations, each preceded by a MultiHeader, terminated
- * by a header with `done`. The reader rejects anything that makes the whole request undecodable in
- * Apache ZooKeeper: a disallowed operation, reads mixed with writes, or a missing terminator. The
- * operations themselves validate flags and ACLs. See client-protocol.md 9. ClickHouse Keeper's
- * additional operations are at the end of each list.
+ * Encodes and decodes multi (14) and multiRead (22). Both are lists of operations in which a
+ * MultiHeader precedes each operation, and a header with `done` set ends the list. The reader
+ * rejects anything that makes the whole request undecodable in Apache ZooKeeper: a disallowed
+ * operation, reads mixed with writes, or a missing terminator. Flags and ACLs are validated later,
+ * by each operation. See client-protocol.md 9. The lists of operations in this file end with those
+ * that ClickHouse Keeper added.
  */
 
 import type { JuteReader } from './jute-reader.ts';

@@ -1,7 +1,7 @@
 /**
- * The notification of an election, which carries a vote: the payload of one frame of the election
- * mesh. A malformed one reads as null and is to be ignored; the connection stays open. From
- * quorum-protocol.md 3.1.
+ * Encodes and decodes election notifications. A notification carries a vote, and fills one frame on
+ * an election connection. A malformed notification is decoded as null; the caller must ignore it
+ * and keep the connection open. See quorum-protocol.md 3.1.
  *
  *   notification = int state, long leader, long zxid, long electionEpoch, long peerEpoch,
  *                  int version, int length, bytes config

@@ -1,7 +1,8 @@
 /**
- * The numbers of the client protocol: operations, special xids, create modes, permissions, event
- * types and states, watcher types. They are defined once, so that every switch can use names. From
- * client-protocol.md 3 and 4; those of ClickHouse Keeper from its `ZooKeeperConstants`.
+ * Defines the numeric constants of the client protocol: operations, special xids, create modes,
+ * permissions, event types and states, and watcher types. They are defined once, so that every
+ * switch can use names. See client-protocol.md 3 and 4. ClickHouse Keeper's constants come from its
+ * `ZooKeeperConstants`.
  */
 
 export const OpCode = {

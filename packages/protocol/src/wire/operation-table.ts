@@ -1,7 +1,8 @@
 /**
- * The table of operations: for each `OpCode`, the request record, the reply record, and the Apache
- * ZooKeeper release that introduced it (client-protocol.md 4, upstream `ZooDefs.OpCode`). The
- * server defines the required permissions and the errors. docs/protocol.md combines both.
+ * Lists, for each `OpCode`, the request record, the reply record, and the Apache ZooKeeper release
+ * that introduced the operation (client-protocol.md 4, upstream `ZooDefs.OpCode`). The server
+ * defines each operation's required permissions and errors. docs/protocol.md combines this table
+ * with the server's definitions.
  */
 
 import { OpCode, type OpName } from './opcode.ts';

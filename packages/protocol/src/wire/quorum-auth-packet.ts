@@ -1,9 +1,9 @@
 /**
- * QuorumAuthPacket: one step of the SASL exchange between two servers: `long magic, int status,
- * buffer token`, without a frame. It is the first message on the quorum port, and follows INIT on
- * the election port. Its first byte distinguishes it from other messages: INIT begins with ff,
- * quorum packets and election frames with 00. From quorum-protocol.md 16 (ZooKeeper's
- * `QuorumAuth`).
+ * QuorumAuthPacket carries one step of the SASL exchange between two servers. It has no frame, and
+ * consists of `long magic, int status, buffer token`. It is the first message on the quorum port,
+ * and follows the initial message (INIT) on the election port. Its first byte distinguishes it from
+ * other messages: INIT begins with ff, and quorum packets and election frames begin with 00. See
+ * quorum-protocol.md 16 (ZooKeeper's `QuorumAuth`).
  */
 
 import { EMPTY_BYTES } from '../base/bytes.ts';

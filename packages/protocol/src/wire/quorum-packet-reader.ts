@@ -6,9 +6,10 @@
  * length: the sink enters raw mode from `onPacket` and determines where the body ends. See
  * quorum-protocol.md 5.
  *
- * Invariant: between calls, when not paused, held bytes are a proper prefix of one packet, shorter
- * than `#bytesNeeded`, which never exceeds the packet's length. What was scanned of a packet is not
- * scanned again, so bytes that come one by one cost no more than in one chunk.
+ * Invariant: between calls, unless the reader is paused, the buffered bytes are less than one
+ * complete packet. Their count is below `#bytesNeeded`, which never exceeds the packet's length. No
+ * part of a packet is scanned twice, so a packet that arrives byte by byte costs no more to scan
+ * than a packet in one chunk.
  */
 
 import { assert } from '../base/assert.ts';

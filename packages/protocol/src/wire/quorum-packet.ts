@@ -1,7 +1,8 @@
 /**
- * Quorum packets between a leader and its learners: `int type; long zxid; buffer data; vector<Id>
- * authinfo`, 20 bytes when both are null, and the small records that some of them carry as data.
- * The stream has no framing; `quorum-packet-reader.ts` parses it. From quorum-protocol.md 5.
+ * Defines the quorum packets that a leader and its learners exchange, and the small records that
+ * some packets carry as data. A packet consists of `int type; long zxid; buffer data; vector<Id>
+ * authinfo`, and takes 20 bytes when `data` and `authinfo` are null. The stream has no framing;
+ * `quorum-packet-reader.ts` parses it. See quorum-protocol.md 5.
  */
 
 import { QUORUM_PACKET_BYTES_MIN } from '../base/limits.ts';

@@ -1,6 +1,6 @@
 /**
- * Headers and the small records that belong to no single operation: request and reply header,
- * watcher event, auth packet, SASL token. From client-protocol.md 3.
+ * Defines the small records that belong to no single operation: the request and reply headers, the
+ * watcher event, the auth packet and the SASL token. See client-protocol.md 3.
  */
 
 import { data, int, record, text, textOrNull, type ValueOf, zxid } from './record.ts';

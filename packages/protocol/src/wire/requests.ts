@@ -1,7 +1,7 @@
 /**
- * Bodies of client requests, as they follow a RequestHeader. Where several requests have the same
- * fields there is one record and each request's name is an alias of it. A null path, buffer or ACL
- * list stays null: the operation decides whether that is an error. From client-protocol.md 3. The
+ * Defines the bodies of client requests, which follow a RequestHeader. Requests with the same
+ * fields share one record, which has an alias for each request. A null path, buffer or ACL list
+ * stays null, and the operation decides whether that is an error. See client-protocol.md 3. The
  * bodies of multi are in `multi.ts`.
  */
 

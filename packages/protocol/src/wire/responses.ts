@@ -1,8 +1,8 @@
 /**
- * Bodies of successful replies, as they follow a ReplyHeader. Operations that are not here have
- * none (client-protocol.md 4). Our servers never write null strings or vectors here, since several
- * clients cannot decode them; a null that another server sent reads as empty. Null znode data is
- * preserved.
+ * Defines the bodies of successful replies, which follow a ReplyHeader. Operations that are not
+ * listed here have no reply body (client-protocol.md 4). Zabra's servers never write null strings
+ * or vectors in a reply body, because several clients cannot decode them. A null string or vector
+ * from another server is decoded as empty. Null znode data is preserved.
  */
 
 import { acls, stat } from './fields.ts';

@@ -1,7 +1,8 @@
 /**
- * The Stat record, 68 bytes, as clients see it, and StatPersisted, 60 bytes, as snapshots store
- * it. The second has no dataLength and numChildren, and its cversion and ephemeralOwner carry the
- * stored meaning (storage-and-config.md 6). From client-protocol.md 3.
+ * Defines two records: Stat (68 bytes), which clients see, and StatPersisted (60 bytes), which
+ * snapshots store. StatPersisted lacks dataLength and numChildren. Its cversion and ephemeralOwner
+ * hold the server's internal values, not the values that clients see (storage-and-config.md 6). See
+ * client-protocol.md 3.
  */
 
 import { numberHi, numberLo } from '../base/int64.ts';

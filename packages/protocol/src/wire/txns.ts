@@ -1,8 +1,9 @@
 /**
- * Transactions as the log stores them and as PROPOSAL and INFORM carry them: TxnHeader (32 bytes),
- * a body by the header's type, then an optional TxnDigest (12 bytes). Bytes after these are
- * ignored. Two bodies have older, shorter forms, which the readers below accept: a create without
- * parentCversion and a closeSession without paths. From storage-and-config.md 3.4 to 3.6.
+ * Encodes and decodes transactions, in the format used in the log and in PROPOSAL and INFORM
+ * packets. A transaction consists of a TxnHeader (32 bytes), a body that depends on the header's
+ * type, and an optional TxnDigest (12 bytes). Any further bytes are ignored. The readers also
+ * accept two older, shorter bodies: a create without parentCversion and a closeSession without
+ * paths. See storage-and-config.md 3.4 to 3.6.
  *
  *   type                    body
  *   create, create2         CreateTxn

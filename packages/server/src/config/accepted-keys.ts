@@ -1,13 +1,14 @@
 /**
- * ZooKeeper keys that this server validates as ZooKeeper does but otherwise ignores, so that an
- * existing zoo.cfg still starts. A value that requests a missing feature causes a warning (`warn`).
- * If ignoring it would remove protection that the operator relies on, the server refuses to start
- * (`refuse`).
+ * Lists the ZooKeeper keys that this server validates as ZooKeeper does but otherwise ignores, so
+ * that an existing zoo.cfg still starts. A value that requests a missing feature causes a warning
+ * (`warn`). If ignoring a value would remove protection that the operator relies on, the server
+ * refuses to start (`refuse`).
  *
  *   key | property | rule | effect and value | reason
  *
- * Property: `=` is the key with the prefix `zookeeper.`, `-` is none, and `.` is the key itself,
- * which zoo.cfg cannot set. Value: `*` matches any.
+ * The property column names the equivalent system property. `=` means the key with the prefix
+ * `zookeeper.`, and `-` means that there is no property. `.` means that the key itself is the
+ * property, and cannot be set in zoo.cfg. In the value column, `*` matches any value.
  */
 
 import {

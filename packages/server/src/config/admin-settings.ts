@@ -1,7 +1,7 @@
 /**
- * Settings of the HTTP ports for operators: ZooKeeper's AdminServer and its Prometheus port
- * (operations.md 2.1 and 3.1). Both are optional: a misconfigured port stays closed with a warning,
- * and the server still starts.
+ * Reads the settings of the two HTTP ports for operators: ZooKeeper's AdminServer and the
+ * Prometheus port (operations.md 2.1 and 3.1). Both ports are optional. If one is misconfigured,
+ * the server logs a warning and starts without that port.
  */
 
 import { isIP } from 'node:net';

@@ -1,6 +1,7 @@
 /**
- * ArchivePattern: the names of a log's archives, such as `logs/audit.%d{yyyy-MM-dd}.%i.log.gz`.
- * Only names that a pattern produces are ever renamed or deleted.
+ * ArchivePattern describes the names of archived log files, such as
+ * `logs/audit.%d{yyyy-MM-dd}.%i.log.gz`. The server renames or deletes only files whose names the
+ * pattern can produce.
  */
 
 import path from 'node:path';

@@ -1,4 +1,6 @@
-/** Whether the levels of a logging configuration hide the audit lines of successful changes. */
+/**
+ * Determines whether the configured log levels suppress the audit log lines for successful changes.
+ */
 
 import { type AppenderPlan, Level, type LogPlan } from './log-plan.ts';
 import { AUDIT_PACKAGE, auditLoggerOf, effectiveLevel, lineageOf } from './logger-names.ts';

@@ -1,7 +1,7 @@
 /**
- * Authentication settings for clients and other servers: schemes, SASL users from the JAAS file,
- * and who must authenticate (client-protocol.md 13.3 and 13.6, quorum-protocol.md 16,
- * storage-and-config.md 14).
+ * Reads the settings for authenticating clients and other servers: the schemes, the SASL users from
+ * the JAAS file, and who must authenticate (client-protocol.md 13.3 and 13.6, quorum-protocol.md
+ * 16, storage-and-config.md 14).
  */
 
 import { SaslUsers } from '../ops/sasl-users.ts';

@@ -1,6 +1,7 @@
 /**
- * Cipher suites by the names that Java gives them, which ZooKeeper's configurations use, as the
- * names that the runtime's TLS understands. The two differ by rule, not by list:
+ * Translates Java's cipher suite names, which ZooKeeper's configurations use, into the names that
+ * the runtime's TLS library understands. The translation follows naming rules instead of a lookup
+ * table:
  *
  *   TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256   ECDHE-RSA-AES128-GCM-SHA256
  *   TLS_RSA_WITH_AES_256_CBC_SHA            AES256-SHA

@@ -1,5 +1,5 @@
 /**
- * ConfigError: the reason why a server cannot start, with one sentence for the operator and the
+ * ConfigError reports why a server cannot start. It carries one sentence for the operator and the
  * exit code that ZooKeeper would use (storage-and-config.md 15). It is thrown only at startup.
  */
 

@@ -1,8 +1,8 @@
 /**
  * Finds likely mistakes in a configuration: unknown keys, duplicate keys, and values with shell
- * syntax that is taken literally. As in Apache's server, none of them prevents startup. The server
- * logs them at each start, and the doctor reports them in the same words. Values are shown only if
- * they are paths.
+ * syntax that is taken literally. As in Apache's server, these mistakes do not prevent startup. The
+ * server logs them at each start, and `zabra doctor` reports them in the same words. Values are
+ * shown only if they are paths.
  */
 
 import path from 'node:path';

@@ -1,7 +1,7 @@
 /**
- * ConfigValues: the values from zoo.cfg and the system properties, by key. As in ZooKeeper, any key
- * in zoo.cfg that is not a core key becomes a system property and overrides `-D`. Most tunables are
- * set that way, so an unknown key is never an error (storage-and-config.md 13).
+ * ConfigValues holds the values from zoo.cfg and the system properties, by key. As in ZooKeeper,
+ * any key in zoo.cfg that is not a core key becomes a system property and overrides `-D`. Most
+ * tunables are set that way, so an unknown key is never an error (storage-and-config.md 13).
  */
 
 import { ACCEPTED_KEYS, ACCEPTED_PREFIXES, ALL_KEYS, isTriggered } from './accepted-keys.ts';

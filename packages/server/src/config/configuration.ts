@@ -1,8 +1,9 @@
 /**
- * Configuration: the unvalidated input from the arguments of `zabra server` and the environment. It
- * consists of zoo.cfg or the short form `port dataDir [tickTime [maxClientCnxns]]`, and the system
- * properties in the JVM flags of scripts written for Apache's server. The server, the doctor, the
- * scripts in `bin/` and the pod commands all read zoo.cfg through this module.
+ * Configuration holds the unvalidated input from the arguments of `zabra server` and the
+ * environment. The input has two parts. The first is zoo.cfg or the short form `port dataDir
+ * [tickTime [maxClientCnxns]]`. The second is the system properties, which scripts written for
+ * Apache's server pass as JVM flags. The server, `zabra doctor`, the scripts in `bin/` and the
+ * commands for Kubernetes pods all read zoo.cfg through this module.
  */
 
 import path from 'node:path';

@@ -1,7 +1,7 @@
 /**
- * Prepares the data directories at startup. Missing ones are created. They are refused if they or
- * their files are unusable, or if they contain each other's files (storage-and-config.md 2, exit
- * code 3). This module does not lock them.
+ * Prepares the data directories at startup, and creates any that are missing. Startup fails if a
+ * directory or its files are unusable, or if one directory contains files that belong in the other
+ * (storage-and-config.md 2, exit code 3). This module does not lock the directories.
  */
 
 import fs from 'node:fs';

@@ -1,7 +1,8 @@
 /**
- * Java's date patterns, such as `yyyy-MM-dd'T'HH:mm:ss.SSSXXX`. Logback uses `DateTimeFormatter`
- * and log4j uses `SimpleDateFormat`; they differ in a few letters. Names are English, and weeks are
- * those of Java's default locale: they start on Sunday, and week 1 contains January 1.
+ * Implements Java's date patterns, such as `yyyy-MM-dd'T'HH:mm:ss.SSSXXX`. Logback uses
+ * `DateTimeFormatter` and log4j uses `SimpleDateFormat`, which differ in a few pattern letters.
+ * Month and day names are English. Weeks follow Java's default locale: they start on Sunday, and
+ * week 1 contains January 1.
  */
 
 import { zoneLetters } from './calendar.ts';

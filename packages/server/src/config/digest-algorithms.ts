@@ -1,5 +1,5 @@
 /**
- * The hash algorithms of the scheme `digest`, by their case-insensitive Java names
+ * Lists the hash algorithms of the `digest` scheme under their case-insensitive Java names
  * (`DigestAuthenticationProvider.digestAlg`). Java also has MD2, which current OpenSSL lacks.
  */
 

@@ -1,6 +1,7 @@
 /**
- * Names and contents of the files next to zoo.cfg that store the ensemble's configuration
- * (storage-and-config.md 12.6). Zabra and Apache's server can read each other's files.
+ * Defines the names and contents of the files next to zoo.cfg that store the ensemble's
+ * configuration (storage-and-config.md 12.6). Zabra and Apache's server can read each other's
+ * files.
  *
  *   zoo.cfg.dynamic.<hex version>  the committed configuration, without a version line
  *   zoo.cfg.dynamic.next           a proposed, uncommitted configuration, with a version line

@@ -1,7 +1,7 @@
 /**
- * The dynamic part of a configuration: the members, whether they form an ensemble, which of them
- * this server is, and its client address (storage-and-config.md 12.1, 12.3, 12.6 and the mode rule
- * in 13). `zab/ensemble-text` parses the server lines.
+ * Reads the dynamic part of a configuration. It determines the members, whether they form an
+ * ensemble, which member this server is, and this server's client address (storage-and-config.md
+ * 12.1, 12.3, 12.6 and the mode rule in 13). `zab/ensemble-text` parses the server lines.
  */
 
 import net from 'node:net';

@@ -1,7 +1,7 @@
 /**
- * What servers and the shell take from a JAAS file: the options of DIGEST-MD5 logins, and the
- * Kerberos module of a section. Where only DIGEST-MD5 is supported, Kerberos is refused rather than
- * ignored. Messages show no password.
+ * Extracts the settings that servers and the shell need from a JAAS file: the options of DIGEST-MD5
+ * logins, and the Kerberos module of a section. Where only DIGEST-MD5 is supported, a Kerberos
+ * module is rejected rather than ignored. Messages never show a password.
  */
 
 import fs from 'node:fs';

@@ -1,6 +1,7 @@
 /**
- * Java's regular expressions and replacement strings, for settings that contain them. A construct
- * that JavaScript lacks or would read differently is an error, never a different match.
+ * Translates Java's regular expressions and replacement strings in settings into JavaScript's. A
+ * construct that JavaScript lacks or would interpret differently causes an error, so a pattern
+ * never silently matches different text.
  */
 
 const POSIX_CLASSES: Readonly<Record<string, string>> = {

@@ -1,5 +1,6 @@
 /**
- * System properties that a JVM sets by itself, and to which JAAS and logging files may refer.
+ * Provides the system properties that a JVM sets by itself, because JAAS and logging files may
+ * refer to them.
  */
 
 import os from 'node:os';

@@ -1,7 +1,7 @@
 /**
- * The JVM flags that have an effect here: `-Dkey=value` sets a system property, and `-Xmx` sets the
- * memory budget. All others are ignored, so that scripts and manifests written for Apache's server
- * keep working.
+ * Reads the two JVM flags that affect this server: `-Dkey=value` sets a system property, and `-Xmx`
+ * sets the memory budget. All other flags are ignored, so that scripts and manifests written for
+ * Apache's server keep working.
  */
 
 import { ConfigError } from './config-error.ts';

@@ -1,6 +1,7 @@
 /**
- * The Kerberos login of the shell and the tools, from the settings of ZooKeeper's Java client: a
- * `Krb5LoginModule` in the JAAS section, and the properties that name the server's principal.
+ * Reads the Kerberos login settings for the shell and the tools. They use the same settings as
+ * ZooKeeper's Java client: a `Krb5LoginModule` in the JAAS section, and the properties that name
+ * the server's principal.
  */
 
 import fs from 'node:fs';

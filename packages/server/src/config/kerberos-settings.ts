@@ -1,6 +1,6 @@
 /**
- * The Kerberos part of a configuration: this server's principals and keytabs, the principals that
- * may be members, and how principals become user names.
+ * Reads the server's Kerberos settings: its own principals and keytabs, the principals that may
+ * join the ensemble, and the rules that map principals to user names.
  */
 
 import { type NameRule, parsePrincipal, SaslNames } from '../ops/sasl-names.ts';

@@ -1,6 +1,6 @@
 /**
- * Suggests what an unknown key was meant to be: a key that differs only in case, dots and dashes or
- * in one or two letters, a misspelled server line, or a system property.
+ * Suggests a correction for an unknown configuration key. The suggestion is a server line, a system
+ * property, or a known key that differs only in case, dots and dashes or in one or two letters.
  */
 
 import { ALL_KEYS } from './accepted-keys.ts';

@@ -1,7 +1,7 @@
 /**
- * Where the Kerberos configuration comes from, and the default realm in it. Java's properties take
- * precedence over `KRB5_CONFIG` and `/etc/krb5.conf`. Everything else in these files is left to the
- * GSSAPI library.
+ * Locates the Kerberos configuration files and reads the default realm from them. Java's system
+ * properties take precedence over `KRB5_CONFIG` and `/etc/krb5.conf`. The GSSAPI library interprets
+ * everything else in these files.
  */
 
 import fs from 'node:fs';

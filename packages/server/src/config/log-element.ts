@@ -1,6 +1,7 @@
 /**
- * LogElement: one element of a `logback.xml`, or one key of a `log4j.properties` with the keys
- * below it. It remembers what was read from it, so that everything else can be reported as ignored.
+ * LogElement represents one element of a `logback.xml`, or one key of a `log4j.properties` together
+ * with its subkeys. It records which of its settings were read, so that the unread settings can be
+ * reported as ignored.
  */
 
 import { Level, levelNamed } from './log-plan.ts';

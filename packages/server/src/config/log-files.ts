@@ -1,6 +1,7 @@
 /**
- * LogFiles: the files of one logging configuration. It keeps appenders from destroying each other's
- * output: they share a file that they both name, and never share the names of archives.
+ * LogFiles tracks the files of one logging configuration, so that appenders do not destroy each
+ * other's output. Two appenders that name the same file share that file. Two different files are
+ * never rolled to the same archive names.
  */
 
 import fs from 'node:fs';

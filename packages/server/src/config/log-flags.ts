@@ -1,6 +1,7 @@
 /**
- * The logging properties that ZooKeeper's scripts and class path provide. `bin/zkEnv.sh` passes
- * them in variables of their own, because a path in SERVER_JVMFLAGS cannot contain white space.
+ * Reads the logging properties that Apache's server gets from its scripts and class path.
+ * `bin/zkEnv.sh` passes these properties in separate environment variables, because a path in
+ * SERVER_JVMFLAGS cannot contain white space.
  */
 
 import fs from 'node:fs';

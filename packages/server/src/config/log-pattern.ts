@@ -1,10 +1,10 @@
 /**
- * The parser of pattern layouts, such as `%d{ISO8601} [myid:%X{myid}] - %-5p %m%n`:
+ * Parses pattern layouts, such as `%d{ISO8601} [myid:%X{myid}] - %-5p %m%n`:
  *
  *   conversion = '%' [ ['-'] width ] [ '.' ['-'] width ] word [ '(' pattern ')' ] [ '{' ... '}' ]
  *
- * In log4j a word is one letter, and parentheses and backslashes are plain text. Whatever is not
- * supported is reported and prints nothing, so every text gives a pattern.
+ * In log4j a word is one letter, and parentheses and backslashes are plain text. Parsing never
+ * fails: an unsupported construct is reported, and prints nothing in the log line.
  */
 
 import { type DateFormat, dateFormatter, type Library } from './date-format.ts';

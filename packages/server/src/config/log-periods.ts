@@ -1,6 +1,6 @@
 /**
- * The periods of a log that rolls by time. The date format of its archives implies the unit: the
- * smallest one that changes the name.
+ * Computes the periods of a log that rolls over by time. The date format in the archive names
+ * determines the period: it is the smallest unit of time that changes the name.
  */
 
 import { type DateFormat, dateFormatter } from './date-format.ts';

@@ -1,6 +1,6 @@
 /**
- * LogPlan: the loggers, appenders and files that a `logback.xml` or a `log4j.properties` describes,
- * as plain data in one model for both libraries. Making a plan never touches a log file.
+ * LogPlan describes the loggers, appenders and files of a `logback.xml` or a `log4j.properties` as
+ * plain data. Both formats use the same model. Building a plan never touches a log file.
  */
 
 import type { ArchivePattern } from './archive-pattern.ts';

@@ -1,6 +1,7 @@
 /**
- * The logging configuration of this server: a `logback.xml`, else a `log4j.properties`, else
- * standard output. Nothing in these files prevents a start; every problem is a warning.
+ * Loads this server's logging configuration from a `logback.xml` or, if there is none, from a
+ * `log4j.properties`. Without either file, the server logs to standard output. A problem in these
+ * files causes a warning and never prevents startup.
  */
 
 import fs from 'node:fs';

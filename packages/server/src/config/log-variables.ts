@@ -1,6 +1,6 @@
 /**
- * Variables in a logging configuration: `${name}` and `${name:-default}`. Names, defaults and
- * values may contain further variables. The caller decides where a name is looked up.
+ * Expands the variables `${name}` and `${name:-default}` in a logging configuration. Names,
+ * defaults and values may contain further variables. The caller decides where a name is looked up.
  */
 
 export type Lookup = (name: string) => string | undefined;

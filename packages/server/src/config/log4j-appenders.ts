@@ -1,6 +1,6 @@
 /**
- * The appenders of a `log4j.properties`, with their layouts and filters. Where a limit cannot be
- * understood, the file keeps growing and nothing is deleted.
+ * Reads the appenders of a `log4j.properties`, with their layouts and filters. If a rollover limit
+ * cannot be parsed, the log file keeps growing and nothing is deleted.
  */
 
 import path from 'node:path';

@@ -1,6 +1,6 @@
 /**
- * A `log4j.properties` of log4j 1.2 or reload4j, as used by ZooKeeper up to 3.7, by Kafka and by
- * the Kubernetes tutorial. System properties take precedence over the keys of the file.
+ * Reads a `log4j.properties` for log4j 1.2 or reload4j, as used by ZooKeeper up to 3.7, by Kafka
+ * and by the Kubernetes tutorial. System properties take precedence over the keys in the file.
  */
 
 import {

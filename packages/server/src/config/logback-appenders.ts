@@ -1,4 +1,4 @@
-/** The appenders of a `logback.xml`, with their filters and encoders. */
+/** Reads the appenders of a `logback.xml`, with their filters and encoders. */
 
 import path from 'node:path';
 import type { LogElement } from './log-element.ts';

@@ -1,6 +1,7 @@
 /**
- * A `logback.xml`, as ZooKeeper has had since 3.8. As in logback 1.3, includes and variables are
- * processed first and in order, then the loggers, and an appender only if a logger refers to it.
+ * Reads a `logback.xml`, the logging configuration of ZooKeeper since 3.8. As in logback 1.3,
+ * includes and variables are processed first, in file order, and the loggers are processed next. An
+ * appender is processed only if a logger refers to it.
  */
 
 import fs from 'node:fs';

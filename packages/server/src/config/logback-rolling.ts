@@ -1,6 +1,6 @@
 /**
- * The rolling and triggering policies of logback's `RollingFileAppender`. Where a policy cannot be
- * understood, the file keeps growing and nothing is deleted.
+ * Reads the rolling and triggering policies of logback's `RollingFileAppender`. If a policy cannot
+ * be parsed, the log file keeps growing and nothing is deleted.
  */
 
 import {

@@ -1,6 +1,7 @@
 /**
- * The names of loggers. A log event has a short source such as `Leader`, while configuration files
- * use the full name of Apache ZooKeeper's class, or of a package above it.
+ * Maps the sources of log events to logger names. A log event has a short source such as `Leader`,
+ * whereas configuration files use the full name of Apache ZooKeeper's class or of an enclosing
+ * package.
  */
 
 import { Level, type LoggerPlan, ROOT_LOGGER } from './log-plan.ts';

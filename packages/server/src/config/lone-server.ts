@@ -1,7 +1,8 @@
 /**
- * Checks that a server about to run standalone is meant to. A member that starts without its server
- * list accepts writes independently of its ensemble, and the histories diverge. So a list that
- * appears to contain a mistake is refused, although Apache's server would start.
+ * Checks that a server is not about to run standalone by mistake. An ensemble member that starts
+ * without its server list accepts writes on its own, so its history diverges from the ensemble's.
+ * The server therefore refuses to start if the list appears to contain a mistake, although Apache's
+ * server would start.
  */
 
 import { ConfigError } from './config-error.ts';

@@ -1,6 +1,6 @@
 /**
- * `<dataDir>/myid`: the server's ID, on the first line. A byte-order mark and spaces around the
- * number are ignored, although Apache's server rejects them.
+ * Reads the server's ID from the first line of `<dataDir>/myid`. A byte-order mark and spaces
+ * around the number are ignored, although Apache's server rejects them.
  */
 
 import fs from 'node:fs';

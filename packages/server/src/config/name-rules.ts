@@ -1,5 +1,5 @@
 /**
- * The rules of `security.auth_to_local`, which map Kerberos principals to user names:
+ * Implements the rules of `security.auth_to_local`, which map Kerberos principals to user names:
  *
  *   rules = *( "DEFAULT" | "RULE:[" count ":" format "]" [ "(" regex ")" ] [ substitution ] )
  *   substitution = "s/" regex "/" replacement "/" [ "g" ]

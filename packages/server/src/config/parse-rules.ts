@@ -1,8 +1,8 @@
 /**
- * Rules for parsing configuration values and handling invalid ones. ZooKeeper parses some keys
- * strictly, and falls back to the default for most. Existing files rely on both, so each key in the
- * registry names its rule (storage-and-config.md 14). Falling back causes a warning, unless the
- * value is empty.
+ * Defines the rules for parsing configuration values and handling invalid ones. ZooKeeper parses
+ * some keys strictly, and falls back to the default for most. Existing files rely on both
+ * behaviours, so each key in the registry names its rule (storage-and-config.md 14). Falling back
+ * causes a warning, unless the value is empty.
  *
  *   N  decimal number, else startup fails            B  true or false, else startup fails
  *   i  decimal, 0x hexadecimal, 0 octal, else default    b  "true" in any case, all else is false

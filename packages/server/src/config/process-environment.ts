@@ -1,7 +1,8 @@
 /**
- * The process environment, under the names that ZooKeeper logs at startup and shows in `envi`,
- * because monitoring tools look for them. Java-specific names get ZooKeeper's placeholder for a
- * missing value. Names that have an equivalent get the value for this process.
+ * Reports the process environment under the property names that ZooKeeper logs at startup and shows
+ * in `envi`, because monitoring tools look for those names. A property that has an equivalent in
+ * this process gets that value. A Java-specific property gets ZooKeeper's placeholder for a missing
+ * value.
  */
 
 import os from 'node:os';

@@ -1,8 +1,8 @@
 /**
- * The keys that this server uses: ZooKeeper's, with the defaults and parsing rules of
- * storage-and-config.md 14, and Zabra's, which have the prefix `zabra.` and never enter the dynamic
- * configuration. `docs/configuration.md` gives their meanings and units. `server.N`, `group.N` and
- * `weight.N` are parsed in `zab/ensemble-text`.
+ * Lists the configuration keys that this server uses. ZooKeeper's keys have the defaults and
+ * parsing rules of storage-and-config.md 14. Zabra's own keys have the prefix `zabra.` and are
+ * never part of the dynamic configuration. `docs/configuration.md` gives the meanings and units of
+ * the keys. `server.N`, `group.N` and `weight.N` are parsed in `zab/ensemble-text`.
  */
 
 import { JUTE_MAXBUFFER_DEFAULT } from '@zabra/protocol';

@@ -1,6 +1,6 @@
 /**
- * ServerSettings: the validated configuration, in two immutable parts. `peer` is for the state
- * machine, and `edge` is for the I/O layer that runs it.
+ * ServerSettings holds the validated configuration in two immutable parts. `peer` configures the
+ * server's state machine, and `edge` configures the I/O layer that runs the state machine.
  */
 
 import type { PeerConfig } from '../peer/api/peer-config.ts';

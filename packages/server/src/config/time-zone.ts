@@ -1,6 +1,6 @@
 /**
- * Time zones by the names that Java accepts: regions such as `Europe/Berlin`, and fixed offsets
- * such as `GMT+8` or `+05:30`. The empty name is the zone of this machine.
+ * Resolves the time zone names that Java accepts: regions such as `Europe/Berlin`, and fixed
+ * offsets such as `GMT+8` or `+05:30`. An empty name means this machine's time zone.
  */
 
 export const MINUTE_MS = 60_000;

@@ -1,6 +1,7 @@
 /**
- * TLS settings for clients and between servers: files, protocol versions, and who must present a
- * certificate (storage-and-config.md 14, quorum-protocol.md 17). `io/` opens the files.
+ * Reads the TLS settings for client connections and for connections between servers: the files, the
+ * protocol versions, and who must present a certificate (storage-and-config.md 14,
+ * quorum-protocol.md 17). `io/` opens the files.
  */
 
 import { cipherName } from './cipher-suites.ts';

@@ -1,4 +1,7 @@
-/** Warnings about files that several settings read, each of which would repeat them. */
+/**
+ * Reports a warning only once. Several settings may read the same file, and each would otherwise
+ * repeat the warnings about that file.
+ */
 
 import type { ConfigValues } from './config-values.ts';
 

@@ -1,4 +1,4 @@
-/** An XML file as a tree of elements, in the encoding that the file declares. */
+/** Reads an XML file into a tree of elements, using the encoding that the file declares. */
 
 import fs from 'node:fs';
 import { createRequire } from 'node:module';

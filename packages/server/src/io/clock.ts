@@ -1,7 +1,7 @@
 /**
- * The two clocks passed to the state machine once per turn: a monotonic clock for timeouts, and the
- * wall clock with which a leader stamps transactions. Both are in whole milliseconds, as in
- * ZooKeeper.
+ * Reads the two clocks that are passed to the state machine once per turn of the event loop. The
+ * monotonic clock is for timeouts, and a leader uses the wall clock to timestamp transactions. Both
+ * are in whole milliseconds, as in ZooKeeper.
  */
 
 import { performance } from 'node:perf_hooks';

@@ -1,7 +1,8 @@
 /**
- * The number of open files and sockets of this process, and its limit. The count is polled every
- * few seconds and not read on demand, because the code that reports it does no I/O, and older
- * kernels require listing a directory with one entry per descriptor.
+ * Reports how many files and sockets this process has open, and the limit on that number. The count
+ * is polled every few seconds instead of read on demand, for two reasons. The code that reports the
+ * count does no I/O, and on older kernels counting requires listing a directory with one entry per
+ * descriptor.
  */
 
 import { readFileSync } from 'node:fs';

@@ -1,7 +1,7 @@
 /**
  * Replaces files with copies when a process on another machine may still have them open. A process
- * that lost access to a shared disk may have a write in flight that arrives hours later, past its
- * lease check. That write then goes to the old file and not to the copy.
+ * that lost access to a shared disk may have started a write while it still held the directory
+ * lock. That write may reach the disk hours later. It then changes the old file and not the copy.
  */
 
 import fs from 'node:fs/promises';

@@ -1,8 +1,9 @@
 /**
- * DirectFile: synced writes to one log file that bypass the page cache (O_DIRECT with O_DSYNC). A
- * log is written once, and read only in recovery or for a learner that lags far behind. Caching it
- * costs a copy of each byte and, in a container, scarce memory. A direct write also reports its
- * failure to the writer, whereas the page cache may drop a page that it could not write.
+ * DirectFile performs synced writes to one log file, bypassing the page cache (O_DIRECT with
+ * O_DSYNC). A log is written once, and read only in recovery or for a learner that lags far behind.
+ * Caching the log costs a copy of each byte and, in a container, scarce memory. A direct write also
+ * reports its failure to the writer, whereas the page cache may drop a page that it could not
+ * write.
  *
  * O_DIRECT requires block-aligned lengths, offsets and addresses, so bytes pass through an aligned
  * staging buffer. A partial block from an earlier write is rewritten with the same bytes, as the

@@ -1,14 +1,14 @@
 /**
- * DiskChannel: executes the requests for one directory on real files, in order. Synced writes use a
+ * DiskChannel executes the requests for one directory on real files, in order. Synced writes use a
  * descriptor opened with O_DSYNC. That takes one trip to the thread pool instead of two, and avoids
  * waiting for a busy event loop between the write and its sync (`docs/performance.md`). Synced
  * writes to a preallocated file bypass the page cache; see `direct-file`. If unsynced bytes are
  * outstanding, or the system has no durable O_DSYNC (macOS), a write is followed by fdatasync
  * instead.
  *
- * After the first failure, all later requests complete with the same error, because order is
- * guaranteed and a disk that failed once cannot be trusted. Requests that are allowed to fail are
- * exempt.
+ * After the first failure, all later requests complete with the same error, because requests must
+ * take effect in order and a disk that failed once cannot be trusted. Requests that are allowed to
+ * fail are exempt.
  */
 
 import fs from 'node:fs';

@@ -1,7 +1,8 @@
 /**
- * FileDisk: implements `log/disk` on real files. Each of the two directories has a channel. The
- * channels run concurrently, each in order, and report completions through `onDone` from the event
- * loop. Recovery reads synchronously; other reads are requests. It does not interpret the bytes.
+ * FileDisk implements the `log/disk` interface on real files. The log directory and the snapshot
+ * directory each have a `DiskChannel`. The two channels run concurrently, and each executes its
+ * requests in order. Completions are reported through `onDone` from the event loop. Recovery reads
+ * synchronously, whereas other reads are queued as requests. FileDisk does not interpret the bytes.
  */
 
 import fs from 'node:fs';

@@ -1,7 +1,8 @@
 /**
- * FileReader: the synchronous, bounded reads of `log/disk` on real files. Recovery reads each file
- * sequentially in slices, so the last file stays open. Call `forget` after renaming or removing
- * files, because an open descriptor still refers to the old file.
+ * FileReader implements the synchronous, bounded reads of the `log/disk` interface on real files.
+ * Recovery reads each file sequentially in slices, so the most recently read file stays open. Call
+ * `forget` after renaming or removing files, because an open descriptor still refers to the old
+ * file.
  */
 
 import fs from 'node:fs';

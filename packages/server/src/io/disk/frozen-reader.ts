@@ -1,9 +1,13 @@
 /**
- * FrozenReader: a point-in-time view of data directories that a server is still writing. Files and
- * bytes that are added later are not visible. A log is preallocated with zeros, so its end is where
- * the trailing zeros begin. The search runs backwards, so concurrent writes land after the position
- * found. Files that are overwritten in place are copied first, in this order: marks and epochs, the
- * watermark, then the end of the log. So none of them refers to data that the next one lacks.
+ * FrozenReader provides a point-in-time view of data directories that a server is still writing.
+ * Files and bytes that are added later are not visible. A log is preallocated with zeros, so it
+ * ends where the trailing zeros begin. The search for that position runs backwards, so concurrent
+ * writes land after the position found.
+ *
+ * Files that the server overwrites in place are copied into memory. The order is: first the log
+ * marker files (`log/log-mark`) and the epoch files, then the watermark, which records how much of
+ * the log was synced. The end of the log is located last. This order ensures that nothing captured
+ * earlier refers to data that is missing from something captured later.
  *
  * Reading a file that the server has purged in the meantime fails with a system error.
  */

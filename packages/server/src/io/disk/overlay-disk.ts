@@ -1,9 +1,10 @@
 /**
- * OverlayDisk: implements `log/disk` for a dry run. Requests are applied in memory on top of real
- * files: reads see every change, but the files are not modified. It is meant for the small changes
- * of a recovery; logs and snapshots are never written through it.
+ * OverlayDisk implements the `log/disk` interface for a dry run. Requests are applied in memory on
+ * top of real files: reads see every change, but the files are not modified. OverlayDisk is meant
+ * for the small changes that recovery makes; logs and snapshots are never written through it.
  *
- * A changed file is either bytes in memory, or a prefix of a real file under any name.
+ * A changed file is represented either as bytes in memory, or as a prefix of a real file, which may
+ * have a different name.
  */
 
 import { assert, EMPTY_BYTES, unreachable } from '@zabra/protocol';

@@ -1,4 +1,6 @@
-/** CallLimit: runs a few asynchronous calls at a time. The others wait in the order of arrival. */
+/**
+ * CallLimit limits how many asynchronous calls run at once. Further calls wait in order of arrival.
+ */
 
 export class CallLimit {
   readonly #waiting: (() => void)[] = [];

@@ -1,7 +1,7 @@
 /**
  * Binds the system's GSSAPI library (RFC 2744, with MIT's credential stores) through the optional
- * package `koffi`. Both are needed only for Kerberos. Calls run on worker threads, because they may
- * read a keytab or a replay cache, or contact a KDC.
+ * package `koffi`. The library and the package are needed only for Kerberos. Calls run on worker
+ * threads, because they may read a keytab or a replay cache, or contact a KDC.
  */
 
 import fs from 'node:fs';

@@ -1,6 +1,7 @@
 /**
- * Requests of a client that wait for the KDC. The library cannot cancel one, and Node waits for its
- * thread even in `process.exit`, so a silent KDC would keep a finished command from ending.
+ * Tracks a client's pending requests to the Kerberos KDC, so that a finished command can exit. The
+ * GSSAPI library cannot cancel a request, and Node waits for the request's thread even in
+ * `process.exit`. An unresponsive KDC would otherwise keep the process running.
  */
 
 import process from 'node:process';

@@ -1,8 +1,8 @@
 /**
- * KerberosAdapter: SASL GSSAPI exchanges (RFC 4752) with clients and between servers, as in
- * ZooKeeper. After the context is established, the acceptor sends a wrapped message that offers no
- * security layer, and the initiator confirms it. Incoming tickets are validated with the keytab;
- * tickets for outgoing logins come from the KDC.
+ * KerberosAdapter performs SASL GSSAPI exchanges (RFC 4752) with clients and between servers, as
+ * ZooKeeper does. After the context is established, the acceptor sends a wrapped message that
+ * offers no security layer, and the initiator confirms that choice. Incoming tickets are validated
+ * with the keytab; tickets for outgoing logins come from the KDC.
  */
 
 import type { KerberosLogin } from '../../config/jaas-sections.ts';

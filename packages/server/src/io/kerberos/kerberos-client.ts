@@ -1,7 +1,8 @@
 /**
- * KerberosClient: the SASL mechanism GSSAPI for the sessions of the shell and the tools. Each login
- * acquires its credentials again, so it sees a new keytab or a new `kinit`. Tickets from a keytab
- * stay in an in-memory cache, where the library reuses and renews them.
+ * KerberosClient implements the SASL mechanism GSSAPI for the sessions of the shell and the tools.
+ * Each login acquires credentials again, so a replaced keytab or a new `kinit` takes effect.
+ * Tickets obtained with a keytab stay in an in-memory cache, where the GSSAPI library reuses and
+ * renews them.
  */
 
 import { randomUUID } from 'node:crypto';

@@ -1,8 +1,10 @@
 /**
- * KerberosTickets: a service ticket for each member, renewed in the background. The library would
- * renew during a login, and so make an election wait for the KDC although its ticket is valid.
- * Each ticket has credentials and a cache of its own, because the library locks credentials while
- * it waits for the KDC, and a failed renewal must leave the old ticket in place.
+ * KerberosTickets keeps a service ticket for each ensemble member, and renews the tickets in the
+ * background. Otherwise the GSSAPI library would renew a ticket during a login, and an election
+ * would wait for the KDC even though the ticket is still valid.
+ *
+ * Each ticket has its own credentials and cache, for two reasons. The library locks credentials
+ * while it waits for the KDC, and a failed renewal must leave the old ticket in place.
  */
 
 import { randomUUID } from 'node:crypto';

@@ -1,4 +1,7 @@
-/** The principal that a client expects of a server, by the rules of ZooKeeper's Java client. */
+/**
+ * Determines which Kerberos principal a client expects a server to have, using the rules of
+ * ZooKeeper's Java client.
+ */
 
 import dns from 'node:dns/promises';
 import { isIP } from 'node:net';

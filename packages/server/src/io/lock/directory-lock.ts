@@ -1,10 +1,12 @@
 /**
- * DirectoryLock: ensures that only one process at a time uses a data directory. On one machine a
- * socket identifies the holder (`lock-socket`). Between machines that share a disk, a marker file
- * with heartbeats does (`holder-mark`, `lease`). See ADR 26 for the reasons.
+ * DirectoryLock ensures that only one process at a time uses a data directory. On one machine, a
+ * Unix socket identifies the lock holder (`lock-socket`). Between machines that share a disk, the
+ * holder is identified by a marker file, which it renames periodically as a heartbeat
+ * (`holder-mark`, `lease`). See ADR 26 for the reasons.
  *
- * A leftover mark is taken over immediately if its process has provably exited: it ran on this
- * machine, and nothing listens on its socket. Otherwise the mark is first watched for heartbeats.
+ * A leftover marker file is taken over immediately if its process has provably exited, which means
+ * that the process ran on this machine and nothing listens on its socket. Otherwise the new process
+ * first watches the file for heartbeats.
  */
 
 import { randomUUID } from 'node:crypto';

@@ -1,6 +1,6 @@
 /**
- * HolderMark: records which process uses a data directory, in the name of the only file in
- * `zabra.holder`:
+ * HolderMark records which process uses a data directory. The record is the name of the only file
+ * in the directory `zabra.holder`, and has one of two forms:
  *
  *   free
  *   1~<beat>~<token>~<place>~<socket>~<home>~<process id>~<host>      see `Holder`

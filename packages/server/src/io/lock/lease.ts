@@ -1,9 +1,11 @@
 /**
- * Lease: keeps the lock on a data directory while it is in use. Each heartbeat renames the mark. A
- * competitor watches the mark for longer than the lease lasts, and takes it if it has not changed.
- * So a process that was stalled or cut off from a shared disk for that long must renew before it
- * writes again: `check` is called before and after every change to the directory. Clocks are never
- * compared between machines; each side only measures elapsed time.
+ * Lease keeps the lock on a data directory while the directory is in use. Each heartbeat renames
+ * the lock's marker file. A competing process watches that file for longer than the lease lasts,
+ * and takes the lock if the name has not changed.
+ *
+ * A holder that was stalled or cut off from a shared disk for that long must therefore renew the
+ * lease before it writes again. To enforce this, `check` is called before and after every change to
+ * the directory. Clocks are never compared between machines; each side only measures elapsed time.
  */
 
 import { performance } from 'node:perf_hooks';

@@ -1,8 +1,8 @@
 /**
- * LockSocket: ensures that only one process per machine uses a data directory. The holder listens
- * on the Unix socket `zabra.lock`, and sends its process ID to anyone who connects. The kernel
- * knows whether a process is listening, so killing the holder releases the lock. This also works
- * across containers that share a volume.
+ * LockSocket ensures that only one process per machine uses a data directory. The holder listens on
+ * the Unix socket `zabra.lock`, and sends its process ID to anyone who connects. The kernel knows
+ * whether a process is listening, so killing the holder releases the lock. This also works across
+ * containers that share a volume.
  *
  * A process on another machine cannot connect and would consider the holder dead, so
  * `directory-lock` makes further checks first. Not every file system supports sockets.

@@ -1,6 +1,6 @@
 /**
- * ActiveFile: the open file of a log. Lines that it cannot take go to standard error instead, and
- * every later write tries the file again.
+ * ActiveFile is the log file that is currently being written. Lines that cannot be written to the
+ * file go to standard error instead, and every later write tries the file again.
  */
 
 import fs from 'node:fs';

@@ -1,7 +1,7 @@
 /**
- * DatedArchives: the archives of a log that rolls by time, and their retention. Files are found by
- * producing the names of past periods, never by matching wildcards, so a file that the pattern
- * could not have produced is never touched.
+ * DatedArchives manages the archives of a log that rolls over by time, and their retention. It
+ * finds archives by generating the file names for past periods, never by matching wildcards. A file
+ * whose name the archive pattern cannot produce is therefore never touched.
  */
 
 import fs from 'node:fs';

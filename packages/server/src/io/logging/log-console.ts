@@ -1,6 +1,7 @@
 /**
- * LogConsole: standard output and standard error of a server. Pipes, sockets and terminals get a
- * `LogPipe`, which is flushed when the process exits; files are written synchronously.
+ * LogConsole writes to a server's standard output and standard error. Output to a pipe, a socket or
+ * a terminal is queued in a `LogPipe`, which is flushed when the process exits. Output to a file is
+ * written synchronously.
  */
 
 import fs from 'node:fs';

@@ -1,6 +1,6 @@
 /**
- * Layouts: functions that turn an event into a line. Each is built for one logger, so that names
- * are abbreviated once and not for every line.
+ * Builds layouts, which are functions that format a log event as a line. Each layout is built for
+ * one logger, so that the logger's name is abbreviated once and not for every line.
  */
 
 import { dateFormatter, type Library } from '../../config/date-format.ts';

@@ -1,7 +1,8 @@
 /**
- * The text of log events. A message may contain what a client sent, so this is the one place that
- * makes it safe: bounded, on one line, and free of anything that a terminal would act on. Only the
- * frames of a stack trace, which no client controls, get lines of their own.
+ * Sanitizes the text of log events. A message may contain input from a client, so this module
+ * limits its length, keeps it on one line, and ensures that it has no terminal control characters.
+ * No other module does this. Only the frames of a stack trace, which no client controls, are
+ * printed on separate lines.
  */
 
 import { printable, truncated } from '@zabra/protocol';

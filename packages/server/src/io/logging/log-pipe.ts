@@ -1,6 +1,7 @@
 /**
- * LogPipe: the queue of log lines for a pipe, a socket or a terminal, which a `LogRelay` writes.
- * The queue of a Node.js stream has no limit and cannot be written out while the process exits.
+ * LogPipe queues log lines for a pipe, a socket or a terminal, and a `LogRelay` writes them. A
+ * Node.js stream is not used, because its queue has no limit and cannot be flushed while the
+ * process exits.
  */
 
 import { LogRelay, sleep } from './log-relay.ts';

@@ -1,6 +1,7 @@
 /**
- * LogRedirection: standard output or standard error when it is a file. Lines that the file cannot
- * take have nowhere else to go, so they are counted, and reported once it can be written again.
+ * LogRedirection writes to standard output or standard error when the stream is redirected to a
+ * file. Lines that cannot be written have nowhere else to go, so they are dropped and counted. The
+ * count is reported once the file can be written again.
  */
 
 import fs from 'node:fs';

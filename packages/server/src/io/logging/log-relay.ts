@@ -1,8 +1,11 @@
 /**
- * LogRelay: a buffer in shared memory, and a thread that copies it to a pipe, a socket or a
- * terminal. The main thread must not write there itself: O_NONBLOCK belongs to the open file
- * description, and any process that shares it can clear the flag, as Node.js does when it exits.
- * A thread costs about 10 MiB, so a pipe is opened again instead where that is possible.
+ * LogRelay passes log output through a buffer in shared memory to a thread, which copies it to a
+ * pipe, a socket or a terminal. The main thread must not write to such a descriptor, because the
+ * write could block. O_NONBLOCK belongs to the open file description, so any process that shares
+ * the description can clear the flag, as Node.js does when it exits.
+ *
+ * A thread costs about 10 MiB. Where possible, the relay avoids the thread by reopening the pipe,
+ * which gives this process its own non-blocking file description.
  */
 
 import fs from 'node:fs';

@@ -1,6 +1,7 @@
 /**
- * LogRouter: takes each event through the hierarchy of loggers to its appenders, and renders it for
- * each of them. The route of a source is worked out once. It knows nothing of files or clocks.
+ * LogRouter passes each log event through the hierarchy of loggers to the matching appenders, and
+ * formats the event for each appender. The route is computed once per event source. The router does
+ * not use files or clocks.
  */
 
 import { type Pattern, parsePattern } from '../../config/log-pattern.ts';

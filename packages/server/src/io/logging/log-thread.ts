@@ -1,6 +1,7 @@
 /**
- * The thread that writes, rolls and compresses log files for `LogWriter`. It handles commands in
- * order and reports its progress in shared memory, which the main thread can wait on at exit.
+ * Implements the thread that writes, rolls and compresses log files for `LogWriter`. The thread
+ * handles commands in order and reports its progress in shared memory, so that the main thread can
+ * wait for it at exit.
  */
 
 import type { MessagePort } from 'node:worker_threads';

@@ -1,6 +1,6 @@
 /**
- * LogWriter: hands lines to the thread that writes the log files, so that a slow disk, a rollover
- * or a compression never delays a client. Lines that the thread cannot take go to standard error.
+ * LogWriter passes lines to the thread that writes the log files, so that a slow disk, a rollover
+ * or a compression never delays a client. Lines that the thread cannot accept go to standard error.
  */
 
 import { MessageChannel, receiveMessageOnPort, Worker } from 'node:worker_threads';

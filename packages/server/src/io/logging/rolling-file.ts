@@ -1,7 +1,8 @@
 /**
- * RollingFile: one log file with its archives, rolled by size, by time or by both. It blocks on the
- * disk, so the server uses it only in the thread of `LogWriter`. A file is replaced or deleted only
- * where the configuration says that it is no longer kept; after any failure the log keeps growing.
+ * RollingFile manages one log file and its archives, and rolls the file over by size, by time or by
+ * both. Its disk operations block, so the server uses it only in the thread of `LogWriter`. A file
+ * is replaced or deleted only when the configured retention requires it. After any failure, the
+ * current log file keeps growing instead.
  */
 
 import fs from 'node:fs';

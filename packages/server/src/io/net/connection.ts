@@ -1,7 +1,8 @@
 /**
- * Connection: one socket and the state machine's `Output` for it. It sends the output in one write
- * per turn, applies the output's flags, and reports received bytes, drain and close. It does not
- * interpret the bytes, and knows nothing about listening or dialing.
+ * Connection pairs one socket with the `Output` object in which the state machine queues data for
+ * that socket. It sends the output in one write per turn, applies the output's flags, and reports
+ * received bytes, drain events and close events. It does not interpret the bytes, and knows nothing
+ * about listening or dialing.
  *
  * A plain TCP socket reads into one buffer shared by all connections (`onread`), which halves the
  * CPU time of a small request. Other streams emit their own chunks.

@@ -1,7 +1,8 @@
 /**
- * How every port of a server is bound. Any form of wildcard address listens on IPv4 and IPv6, as
- * far as the machine supports them. A host name binds the first of its addresses that is local,
- * IPv4 first, which matches how members dial it and how Java binds it.
+ * Binds the server's listening ports. With any form of wildcard address, a port listens on both
+ * IPv4 and IPv6 if the machine supports them. With a host name, the port binds to the first address
+ * of that name that is local, preferring IPv4. Other members use the same order when they connect,
+ * and so does Java when it binds a port.
  */
 
 import net from 'node:net';

@@ -1,11 +1,13 @@
 /**
- * Names to addresses, looked up for each dial, because the address of a name changes when a member
- * moves. The system's resolver blocks a thread of the pool that the disk uses as well, so there is
- * one lookup of a name at a time, however many dials wait for it. IPv4 comes first, as in Java.
+ * Resolves host names on every connection attempt, because a member's address changes when the
+ * member moves. The system's resolver blocks a thread in the pool that also performs disk I/O, so
+ * concurrent attempts to reach one name share a single lookup. IPv4 addresses come first, as in
+ * Java.
  *
- * An election must not depend on DNS: when a lookup fails or is slow, the last known addresses are
- * used, and its answer, if one comes, serves the next caller. An answer that the name does not
- * exist is trusted, because its old address may belong to another host by now.
+ * An election must not depend on DNS, so the last known addresses are used when a lookup fails or
+ * is slow. If a slow lookup completes later, the next caller uses the result. However, the old
+ * addresses are not used if DNS reports that the name does not exist, because they may now belong
+ * to another host.
  */
 
 import dns from 'node:dns/promises';

@@ -1,10 +1,12 @@
 /**
- * Network: the listeners, accepted connections and dials of one server. It opens what the state
- * machine requests and reports the outcome; `Connection` does the rest. It knows only outputs and
- * kinds of ports, and nothing about the protocols.
+ * Network manages one server's listeners and its incoming and outgoing connections. It opens
+ * listeners and connections as the state machine requests, and reports the outcome. `Connection`
+ * then transfers the data. Network deals only with the state machine's `Output` objects and the
+ * kinds of ports, not with the protocols.
  *
- * A `Preface` runs on a raw socket before the protocol starts, for TLS, port unification or an
- * exchange of credentials. Without one, a plain socket reads into the shared buffer.
+ * A `Preface` is a step that runs on a raw socket before the protocol starts, for TLS, port
+ * unification or an exchange of credentials. A plain socket without a preface reads into the buffer
+ * that all connections share.
  */
 
 import net from 'node:net';

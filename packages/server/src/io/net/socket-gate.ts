@@ -1,10 +1,11 @@
 /**
- * SocketGate: refuses connections before they use up the descriptors that files need. A server that
- * cannot open a snapshot or the next log file must exit, whereas a refused client can try another
- * server.
+ * SocketGate refuses connections before sockets use up the descriptors that files need. A server
+ * that cannot open a snapshot or the next log file must exit, whereas a refused client can try
+ * another server.
  *
- * Each new descriptor gets the lowest free number (POSIX `open`), so a socket's number is a lower
- * bound for the descriptors in use. Numbers above the limit for sockets stay free for files.
+ * Each new descriptor gets the lowest free number (POSIX `open`), so a new socket's number is a
+ * lower bound on how many descriptors are in use. Sockets may use numbers only up to a limit, and
+ * the higher numbers stay free for files.
  */
 
 import type net from 'node:net';

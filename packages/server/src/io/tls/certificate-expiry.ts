@@ -1,6 +1,6 @@
 /**
- * When the loaded certificates stop working. Established connections outlive a certificate, so an
- * expired one is otherwise noticed only at the next election.
+ * Tracks when the loaded certificates expire. Established connections keep working after a
+ * certificate expires, so the expiry would otherwise be noticed only at the next election.
  */
 
 import type { X509Certificate } from 'node:crypto';

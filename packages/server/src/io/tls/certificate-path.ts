@@ -1,7 +1,8 @@
 /**
- * The path from a peer's certificate to a trust anchor. OpenSSL validates that path during the
- * handshake, but Node does not expose it: it only has the certificates that the peer sent. So the
- * path is rebuilt here, with every signature verified, for the checks after the handshake.
+ * Builds the path from a peer's certificate to a trust anchor, for the checks that run after the
+ * handshake. OpenSSL validates such a path during the handshake, but Node exposes only the
+ * certificates that the peer sent. This module therefore rebuilds the path and verifies every
+ * signature.
  */
 
 import { X509Certificate } from 'node:crypto';

@@ -1,7 +1,7 @@
 /**
- * Certificate policy processing (RFC 5280, section 6.1), which Node does not enable in OpenSSL. Any
- * policy is acceptable, so it matters only where a CA requires an explicit one, and a set of
- * policies can stand for the RFC's tree.
+ * Implements certificate policy processing (RFC 5280, section 6.1), which Node does not enable in
+ * OpenSSL. The server accepts any policy, so the check matters only when a CA requires an explicit
+ * policy. For the same reason, a set of policies is enough to replace the RFC's policy tree.
  */
 
 import type { X509Certificate } from 'node:crypto';

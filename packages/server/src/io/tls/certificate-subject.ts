@@ -1,15 +1,16 @@
 /**
- * The subject of a certificate as Java prints it (`X500Principal.getName`, RFC 2253), because ACLs
- * of scheme `x509` compare text:
+ * Formats the subject of a certificate as Java does (`X500Principal.getName`, RFC 2253), because
+ * ACLs of scheme `x509` compare subjects as text:
  *
- *   name   = rdn *( "," rdn )          the last of the certificate first
+ *   name   = rdn *( "," rdn )          in reverse of the order in the certificate
  *   rdn    = pair *( "+" pair )        in the order of the certificate
- *   pair   = keyword "=" text          for the nine keywords and the kinds of text below
+ *   pair   = keyword "=" text          for the nine keywords and the string types below
  *          | ( keyword | oid ) "=#" hex of the DER value
  *
- * A backslash stands before `, + = < > # ; " \` wherever they are and before blanks and carriage
- * returns at either end of a text; the NUL character is `\00`. All kinds of text are taken for
- * UTF-8, right or wrong. From the DER bytes, since Node's own rendering loses what is needed here.
+ * A backslash escapes each of `, + = < > # ; " \` anywhere in a text, and escapes blanks and
+ * carriage returns at either end. The NUL character is written as `\00`. Every string type is
+ * decoded as UTF-8, even if it uses another encoding. The subject is read from the DER bytes,
+ * because Node's own formatting loses necessary information.
  */
 
 import type { X509Certificate } from 'node:crypto';

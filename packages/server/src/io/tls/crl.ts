@@ -1,7 +1,8 @@
 /**
- * Certificate revocation lists (RFC 5280, sections 5 and 6.3): complete lists that the issuer of a
- * certificate signed with the same key. Delta lists and indirect lists are not supported; they
- * never prove that a certificate is good.
+ * Checks certificate revocation lists (RFC 5280, sections 5 and 6.3). A list must be complete, and
+ * must be signed with the same key that signed the certificate being checked. Delta lists and
+ * indirect lists are not supported; they are never accepted as proof that a certificate is not
+ * revoked.
  */
 
 import type { X509Certificate } from 'node:crypto';

@@ -1,7 +1,7 @@
 /**
- * The trust anchors that are valid now. OpenSSL prefers a certificate of the truststore to one that
- * the peer sends, so an expired copy of a renewed intermediate CA would block a valid path to the
- * root.
+ * Selects the trust anchors that are currently valid. OpenSSL prefers a certificate in the
+ * truststore to one that the peer sends. If the truststore still had an expired copy of a renewed
+ * intermediate CA, that copy would block a valid path to the root.
  */
 
 import { certificatesIn, isInValidity, pemBlocks } from './certificate-path.ts';

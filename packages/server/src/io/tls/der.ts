@@ -1,6 +1,6 @@
 /**
- * Reading and writing DER, on node-forge's ASN.1 codec. Every accessor throws when the value does
- * not have the expected type, so that malformed input never reads as an absent field.
+ * Reads and writes DER using node-forge's ASN.1 codec. Every accessor throws when the value does
+ * not have the expected type, so that malformed input is never mistaken for an absent field.
  */
 
 import { createRequire } from 'node:module';

@@ -1,10 +1,11 @@
 /**
- * Java keystores, converted to PEM: JKS and PKCS12, recognized by content, since `keytool` writes
- * PKCS12 into files named `.jks`. A file has key entries and trusted certificate entries. As in
- * Java, only the latter are trust anchors: the chain of a key is not.
+ * Converts Java keystores in the JKS or PKCS12 format to PEM. The format is detected from the
+ * content, because `keytool` writes PKCS12 into files named `.jks`. A keystore has key entries and
+ * trusted certificate entries. As in Java, only trusted certificate entries are trust anchors; the
+ * certificate chain of a key entry is not.
  *
- * JKS follows `sun.security.provider.JavaKeyStore` and `KeyProtector`; no maintained library reads
- * its elliptic curve keys.
+ * The JKS reader follows `sun.security.provider.JavaKeyStore` and `KeyProtector`. It is implemented
+ * here because no maintained library reads elliptic curve keys from JKS files.
  */
 
 import { createHash, createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';

@@ -1,6 +1,7 @@
 /**
- * A truststore as it is now or, while its file is unusable or damaged, as it last was intact. The
- * file is also read when it changes: otherwise the copy could have a CA that was removed since.
+ * LastGoodTrust provides the current contents of a truststore, and falls back to the last intact
+ * copy while the file is unusable or damaged. The file is read on each use and also whenever it
+ * changes. Otherwise the fallback copy could contain a CA that has since been removed.
  */
 
 import fs from 'node:fs';

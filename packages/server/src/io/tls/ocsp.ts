@@ -1,6 +1,6 @@
 /**
- * OCSP (RFC 6960): the request for one certificate, and the checks of section 3.2 that a response
- * must pass. Requests carry no nonce, as in Java, so that responses can be produced in advance.
+ * Builds the OCSP request for one certificate, and checks the response as RFC 6960, section 3.2
+ * requires. As in Java, requests carry no nonce, so that responses can be produced in advance.
  */
 
 import { createHash, X509Certificate } from 'node:crypto';

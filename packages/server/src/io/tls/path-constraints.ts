@@ -1,6 +1,7 @@
 /**
- * For a path that OpenSSL has not validated as a whole: whether its CAs permit it. Only the common
- * constraints are evaluated here. Any other one, such as a name constraint, refuses the path.
+ * Checks the CAs' constraints on a certificate path that OpenSSL has not validated as a whole. Only
+ * the common constraints are evaluated. A path with any other constraint, such as a name
+ * constraint, is rejected.
  */
 
 import type { X509Certificate } from 'node:crypto';

@@ -1,6 +1,7 @@
 /**
- * PeerTrust: the checks of a certificate chain that follow OpenSSL's validation in the handshake:
- * issuers, key sizes, policies and revocation, against the trust anchors that are loaded now.
+ * PeerTrust performs further checks on a certificate chain after OpenSSL has validated the chain in
+ * the handshake. It checks issuers, key sizes, policies and revocation, using the trust anchors
+ * that are currently loaded.
  */
 
 import type { X509Certificate } from 'node:crypto';

@@ -1,13 +1,16 @@
 /**
- * The certificates that a peer sent in its handshake. Node has two calls for them, both flawed:
+ * Retrieves the certificates that a peer sent in its handshake. Node has two methods for this, and
+ * both are flawed:
  *
- * - `getPeerX509Certificate` returns all of them, but removes the issuers from OpenSSL's list
- *   without freeing them, so each call leaks them.
- * - `getPeerCertificate(true)` follows issuer names without verifying signatures, may stop early if
- *   the issuers are out of order, and continues in the truststore, forever if that has a cycle.
+ * - `getPeerX509Certificate` returns all certificates, but removes the issuers from OpenSSL's list
+ *   without freeing them, so each call leaks memory.
+ * - `getPeerCertificate(true)` follows issuer names without verifying signatures, and may stop
+ *   early if the issuers are out of order. It also continues into the truststore, and loops forever
+ *   if the truststore has a cycle.
  *
- * So the second is used where it is provably the path that the whole list would give. Otherwise the
- * first is used, once for each peer certificate and truststore.
+ * This module uses `getPeerCertificate(true)` when the result is provably the same path that the
+ * complete list would give. Otherwise it calls `getPeerX509Certificate`, once for each combination
+ * of peer certificate and truststore.
  */
 
 import { createHash, X509Certificate } from 'node:crypto';

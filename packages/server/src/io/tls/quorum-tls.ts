@@ -1,8 +1,9 @@
 /**
- * QuorumTls: TLS on incoming and outgoing connections between servers (quorum-protocol.md 17;
- * ZooKeeper's `QuorumX509Util` and `UnifiedServerSocket`). The first byte identifies the protocol
- * of an incoming connection: 16 (hex) for TLS, ff for INIT, 00 for quorum packets, 5f for SASL.
- * Both sides present a certificate from the ensemble's CA, which should name their host.
+ * QuorumTls provides TLS on incoming and outgoing connections between servers (quorum-protocol.md
+ * 17; ZooKeeper's `QuorumX509Util` and `UnifiedServerSocket`). The first byte identifies the
+ * protocol of an incoming connection: 16 (hex) for TLS, ff for the initial election message, 00 for
+ * quorum packets, and 5f for SASL. Each side presents a certificate from the ensemble's CA. The
+ * certificate should name the host that presents it.
  */
 
 import { X509Certificate } from 'node:crypto';

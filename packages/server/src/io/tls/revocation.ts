@@ -1,10 +1,12 @@
 /**
- * Revocation checks for `ssl.crl` and `ssl.ocsp`, with Java's policy: every certificate below the
- * trust anchor needs proof that it is not revoked, from its OCSP responder if that is enabled, or
- * else from its revocation lists. Without proof the peer is refused.
+ * Implements the revocation checks for `ssl.crl` and `ssl.ocsp`, with Java's policy. Every
+ * certificate below the trust anchor needs proof that it is not revoked. The proof comes from the
+ * certificate's OCSP responder if OCSP is enabled, or else from its revocation lists. Without
+ * proof, the peer is refused.
  *
- * OpenSSL can only check lists that it has before the handshake, and their locations are in the
- * peer's certificates. So the check runs after the handshake, before any request is read.
+ * OpenSSL can check only lists that were loaded before the handshake, but the lists' URLs are in
+ * the peer's certificates. The check therefore runs after the handshake, before any request is
+ * read.
  */
 
 import type { X509Certificate } from 'node:crypto';

@@ -1,8 +1,8 @@
 /**
- * Node's TLS server with Java's trust rule: every certificate of the truststore is a trust anchor,
- * not only the self-signed ones. Sessions are not resumed, because a resumed session would not be
- * validated against the current truststore. Renegotiation is refused, because it could replace the
- * certificate after its validation.
+ * Configures Node's TLS server with Java's trust rule: every certificate in the truststore is a
+ * trust anchor, even if it is not self-signed. TLS sessions are not resumed, because a resumed
+ * session would not be validated against the current truststore. Renegotiation is refused, because
+ * a peer could use it to replace a certificate that was already validated.
  */
 
 import { constants } from 'node:crypto';

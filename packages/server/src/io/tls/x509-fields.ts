@@ -1,6 +1,6 @@
 /**
- * The fields of certificates, revocation lists and OCSP responses that Node's `X509Certificate`
- * does not expose (RFC 5280). All functions throw on malformed input.
+ * Parses the fields of certificates, revocation lists and OCSP responses that Node's
+ * `X509Certificate` does not expose (RFC 5280). All functions throw on malformed input.
  */
 
 import { Der, malformed, Tag } from './der.ts';
