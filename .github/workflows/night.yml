@@ -20,3 +20,9 @@ jobs:
           node-version: 20
       - run: npm ci
       - run: npm run night
+      - uses: actions/upload-artifact@v4
+        if: always()
+        with:
+          name: kubernetes-run
+          path: .cache/kubernetes-run.md
+          include-hidden-files: true

@@ -18,7 +18,7 @@ const read = (file: string): string => readFileSync(`${ROOT}${file}`, 'utf8');
 const PAGES = [
   'README.md',
   ...readdirSync(`${ROOT}docs`)
-    .filter((name) => name.endsWith('.md') && !name.endsWith('-run.md'))
+    .filter((name) => name.endsWith('.md'))
     .map((name) => `docs/${name}`),
 ];
 /** Tests that read their commands from the listed pages. */

@@ -1,4 +1,4 @@
-/** The introduction of docs/kubernetes-tutorial-run.md: what ran, where, when, and the outcome. */
+/** The introduction of the lab's transcript: what ran, where, when, and the outcome. */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -23,7 +23,7 @@ export async function documentHead(bed: Bed, passed: number, failed: number): Pr
   const date = new Date().toISOString().replace('T', ' ').slice(0, 16);
   return `# The tutorial, run on Kubernetes
 
-What each step of the [tutorial](kubernetes-tutorial.md) showed when it ran last.
+What each step of the [tutorial](../docs/kubernetes-tutorial.md) showed in this run.
 \`ZABRA_REWRITE=1 npm run test:kubernetes\` runs it again, prints all commands and outputs, and
 writes this page.
 

@@ -6,8 +6,7 @@
 #   test/system/kubernetes/run.sh --exec COMMAND...   runs a command, such as bash, in the lab
 #
 # Needs root on Debian 12 with control groups of version 1, micromamba, and `npm ci`. The cluster
-# has its own network and mount namespaces. With ZABRA_REWRITE=1 a run of all parts becomes
-# docs/kubernetes-tutorial-run.md.
+# has its own network and mount namespaces. The transcript is written to .cache/kubernetes-run.md.
 set -uo pipefail
 cd "$(dirname "$0")/../../.." || exit 1
 # shellcheck source=test/system/image/lab.sh
@@ -28,7 +27,7 @@ if [ "${1:-}" = --exec ]; then command=("${@:2}"); fi
 PATH=$programs:$PATH unshare --net --mount bash test/system/kubernetes/isolated.sh "$LAB" \
   "${command[@]}"
 status=$?
-if [ "${ZABRA_REWRITE:-}" = 1 ] && [ $# -eq 0 ]; then
-  cp "$LAB/transcript.md" docs/kubernetes-tutorial-run.md
+if [ -f "$LAB/transcript.md" ]; then
+  install -D -m 644 "$LAB/transcript.md" .cache/kubernetes-run.md
 fi
 exit $status
