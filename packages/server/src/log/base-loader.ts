@@ -1,8 +1,9 @@
 /**
- * BaseLoader: loads the base of recovery, the newest snapshot that loads completely with valid
- * checksums. Each attempt starts from a fresh state, so nothing from a damaged file remains. A
- * Zabra snapshot is exact and must match its digest. An Apache snapshot may be fuzzy, so a mismatch
- * is only logged.
+ * BaseLoader: loads the snapshot from which recovery starts (the base). This is the newest snapshot
+ * that loads completely with valid checksums. Each attempt starts from a fresh state, so nothing
+ * from a damaged file remains. A snapshot written by Zabra is exact, so the loaded tree must match
+ * the stored digest. A snapshot written by Apache may be fuzzy, so a digest mismatch is only
+ * logged.
  */
 
 import { DIGEST_VERSION, int64Equal, int64Hex, ZXID_MAX } from '@zabra/protocol';

@@ -1,11 +1,11 @@
 /**
- * The single check that a history is continuous, used by recovery, DIFF from log files, the scrub
- * and the offline tools (ADR 31).
+ * Checks that a transaction history has no gap. Recovery, DIFF from log files, the background file
+ * check (`scrub`) and the offline tools all use this one check (ADR 31).
  *
- * Within an epoch, zxids reveal every gap. Between epochs they do not: 5:1 may follow 4:7, or 4:8
- * to 4:20 may be missing. A log file that begins an epoch therefore carries a link, the zxid of the
- * preceding transaction (`log-format`). Files written by Apache or by releases before 0.3.0 have no
- * link.
+ * Within an epoch, zxids reveal every gap. Between epochs they do not: if 5:1 comes after 4:7, the
+ * history may be complete, or 4:8 to 4:20 may be missing. A log file that begins an epoch therefore
+ * carries a link, which is the zxid of the preceding transaction (`log-format`). Files written by
+ * Apache or by releases before 0.3.0 have no link.
  */
 
 import { counterOf, ZXID_NONE, zxidToHex } from '@zabra/protocol';

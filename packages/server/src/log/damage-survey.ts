@@ -1,7 +1,8 @@
 /**
- * DamageSurvey: computes an upper bound on what a server with a damaged history may have
- * acknowledged (ADR 31). The server votes with this bound, so it never helps to elect a leader that
- * has less. The watermark is only a lower bound, so the end of the newest log file is examined.
+ * DamageSurvey: computes the highest zxid that a server with a damaged history may have
+ * acknowledged (ADR 31). The server votes with this upper bound, so it never helps to elect a
+ * leader with a shorter history. The stored record of the last synced zxid (`watermark`) is only a
+ * lower bound, so this class examines the end of the newest log file.
  */
 
 import { COUNTER_MAX, counterOf, makeZxid, ZXID_NONE } from '@zabra/protocol';

@@ -1,7 +1,7 @@
 /**
- * The interface for decompressing snapshots. It is synchronous and does bounded work per call, so
- * that recovery stays incremental and deterministic. Node offers only asynchronous streams and
- * functions that inflate a whole file at once.
+ * Defines the interface for decompressing snapshots. The interface is synchronous and does bounded
+ * work per call, so that recovery stays incremental and deterministic. Node's own API is
+ * unsuitable, because it either streams asynchronously or inflates a whole file at once.
  */
 
 export type Compression = 'none' | 'gz' | 'snappy';

@@ -1,11 +1,12 @@
 /**
  * DiskPort: submits this module's disk requests and dispatches their completions. It numbers the
  * requests and remembers the callback of each. After the first failure it sends no request and
- * ignores all completions, because later results cannot be trusted. A failed read or draft write is
- * reported only to its caller.
+ * ignores all completions, because later results cannot be trusted. There are two exceptions, which
+ * are reported only to the caller: a failed read, and a failed write to a file that nothing relies
+ * on yet.
  *
  * Requests for one directory are executed in call order. A caller that needs ordering across the
- * two directories must wait for the first completion.
+ * log and snapshot directories must wait for the first completion.
  */
 
 import type { DiskDirectory, DiskReader, DiskRequest, ReadFile } from './disk.ts';

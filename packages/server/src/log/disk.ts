@@ -1,17 +1,18 @@
 /**
- * The disk interface of the state machine: requests that are submitted through a lane, their
- * completions, and bounded synchronous reads for recovery. `io/disk/file-disk` and
- * `sim/world/sim-disk` implement it and pass the same contract suite
- * (`test/local/contracts/disk-contract`).
+ * Defines the interface through which the state machine accesses the disk. It consists of
+ * asynchronous requests, their completions, and bounded synchronous reads for recovery. Requests
+ * are submitted through a lane. `io/disk/file-disk` and `sim/world/sim-disk` implement the
+ * interface and pass the same contract suite (`test/local/contracts/disk-contract`).
  *
  * Requests on one channel are executed and completed strictly in submission order; the two channels
- * ('log' and 'snap') are independent. A request completes only when everything that it guarantees
- * is on stable storage, including directory entries. A failed request is never retried: the
- * completion carries the error and the process exits (ADR 6). The exception is a request with
- * `mayFail`: nothing relies on its file yet, so the caller removes the file and continues.
+ * ('log' and 'snap') are independent. A request completes only when all of its effects are on
+ * stable storage, including directory entries. A failed request is never retried: the completion
+ * carries the error and the process exits (ADR 6). The exception is a request with `mayFail`:
+ * nothing relies on its file yet, so the caller removes the file and continues.
  *
- * A serving server also reads through requests. Reads are independent of the channels: they neither
- * block writes nor wait for them, and a failed read implies nothing about writes.
+ * While the server is serving clients, it also reads through asynchronous requests. Reads are
+ * independent of the channels: they neither block writes nor wait for them, and a failed read
+ * implies nothing about writes.
  */
 
 import type { Decompressors } from './decompressor.ts';

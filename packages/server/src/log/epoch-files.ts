@@ -1,13 +1,16 @@
 /**
  * Reads acceptedEpoch and currentEpoch, and determines their values at startup (quorum-protocol.md
- * 4.3, storage-and-config.md 12.2). Each file contains only a decimal number. A file that is lost,
- * or that the history proves to be stale, is recreated if that breaks no promise:
+ * 4.3, storage-and-config.md 12.2). Each file contains only a decimal number. If a file is lost, or
+ * the history shows that it is stale, the file is recreated, provided that the new value cannot
+ * break a promise that the server has made:
  *
- *   accepted  a promise not to follow a leader of a lower epoch. Too high a value wastes an epoch;
- *             too low a value lets two leaders share one. Use the watermark's bound, or leap ahead.
- *   current   the epoch of this history. Too high a value ranks it above a longer history, and a
- *             value that is two epochs too low also misorders them. If at most one epoch is in
- *             doubt, the lower is safe: any history of that epoch contains all of ours.
+ *   accepted  A promise not to follow a leader of a lower epoch. A value that is too high only
+ *             wastes an epoch. A value that is too low lets two leaders share an epoch. The new
+ *             value is the upper bound stored in `watermark`, or else EPOCH_LEAP epochs ahead.
+ *   current   The epoch of this server's history. A value that is too high ranks this history above
+ *             a longer history in an election. A value that is two epochs too low also ranks them
+ *             wrongly. If the value is known to within one epoch, the lower value is safe, because
+ *             any history of the higher epoch contains all of this server's history.
  */
 
 import { assert, EPOCH_MAX, epochOf, utf8Decode } from '@zabra/protocol';

@@ -1,6 +1,7 @@
 /**
- * Checks of one log file or snapshot whose bytes arrive in chunks, for the scrub. They hold at most
- * one log entry, and accept what recovery accepts.
+ * Verifies one log file or snapshot whose bytes arrive in chunks. The background file check
+ * (`scrub`) uses these classes. They hold at most one log entry in memory, and accept the same
+ * files as recovery.
  */
 
 import { EMPTY_BYTES, ZXID_NONE, zxidToHex } from '@zabra/protocol';

@@ -1,7 +1,8 @@
 /**
- * File names in `version-2` and how they are parsed (storage-and-config.md 2 and 5.4). Apache
+ * Builds and parses the names of the files in `version-2` (storage-and-config.md 2 and 5.4). Apache
  * accepts any name with the right prefix, so recovery and purge include `snapshot.4b.tmp` and
- * `log.4C.fixed`. Zabra's side files therefore use neither prefix.
+ * `log.4C.fixed`. The names of Zabra's own additional files therefore start with neither `snapshot`
+ * nor `log`.
  */
 
 import { ZXID_MAX, ZXID_NONE, zxidFromHex, zxidToHex } from '@zabra/protocol';

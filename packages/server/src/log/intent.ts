@@ -1,7 +1,8 @@
 /**
- * Intent: makes a truncation or the installation of a received snapshot atomic. `zabra.intent`
- * records the operation before any file changes. From then on the operation is always completed, by
- * the running server or after a crash by the next one (`roll-forward`).
+ * Intent: a record of a planned truncation or of the planned installation of a received snapshot.
+ * The record makes the operation atomic. It is written to `zabra.intent` before any other file
+ * changes. From then on the operation is always completed, either by the running server or, after a
+ * crash, at the next startup (`roll-forward`).
  *
  *   zabra.intent = a side record (`side-record`) with
  *     int  kind            1 truncate, 2 install
@@ -15,8 +16,9 @@
  *                          kept; ZXID_NONE if they are removed (version 2)
  *     int  repairNumber    install: if above 0, they are set aside under this number (version 3)
  *
- * The two lists are the intent's signature (ADR 8). A log file or snapshot that they do not list
- * was written later by another server, which invalidates the intent.
+ * The two lists of files identify the directory state that the intent applies to (ADR 8). A log
+ * file or snapshot that is in neither list was written later by another server, and makes the
+ * intent invalid.
  */
 
 import { type JuteReader, type JuteWriter, ZXID_NONE } from '@zabra/protocol';

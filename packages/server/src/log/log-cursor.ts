@@ -1,14 +1,16 @@
 /**
  * LogCursor: reads the transactions after a given zxid from the local log files, oldest first,
  * while the server keeps running. It serves learners that need more history than memory holds. It
- * reads asynchronously, one window at a time and only on demand, so it holds at most one window or
+ * reads asynchronously, one chunk at a time and only on demand, so it holds at most one chunk or
  * entry and never blocks the server.
  *
- * It first searches for the zxid, to confirm that the following entries are exactly what the
- * learner lacks. An entry is accepted if it is intact and follows the previous one; anything else
- * stops the cursor. A Zabra log file is complete once the next one exists, and the newest is valid
- * up to the synced position. An end of file or damage is therefore trusted only in bytes that were
- * read after that was known.
+ * The cursor first searches for the given zxid, to confirm that the entries after it are exactly
+ * those that the learner lacks. An entry is accepted if it is intact and follows the previous
+ * entry; anything else stops the cursor.
+ *
+ * A log file written by Zabra is complete once the next file exists, and the newest file is
+ * complete up to the synced position. The cursor reports an end of file or damage only if it
+ * already knew, before the read, that this part of the file was complete.
  */
 
 import { counterOf, epochOf, TXN_HEADER_BYTES, ZXID_NONE, zxidToHex } from '@zabra/protocol';

@@ -1,5 +1,5 @@
 /**
- * Bytes of a log file (storage-and-config.md 3). All integers are big-endian.
+ * Defines the byte layout of a log file (storage-and-config.md 3). All integers are big-endian.
  *
  *   file    = header entry* zero*
  *   header  = 5A 4B 4C 47 ("ZKLG"), int version 2, long dbid         Apache checks only the magic
@@ -7,7 +7,8 @@
  *   entry   = long checksum, int length, payload of that length, 42 ('B')
  *
  * The checksum is the Adler-32 of the payload, zero-extended. A length of 0 ends the file. The
- * payload is TxnHeader, body and digest: what PROPOSAL carries, byte for byte.
+ * payload consists of TxnHeader, body and digest, and is identical to the data of a PROPOSAL
+ * packet.
  */
 
 import {

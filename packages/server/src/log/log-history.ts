@@ -1,11 +1,13 @@
 /**
- * LogHistory: provides transactions from the log files that are no longer in memory. It decides
- * whether the files may be used, and tracks readers so that their files are not removed.
+ * LogHistory: reads transactions that are no longer in memory from the log files. It decides
+ * whether the files may be used, and tracks readers so that a file is not removed while it is being
+ * read.
  *
- * Files may be used starting with the first one that Zabra wrote and after which there is no gap
- * (`watermark`), and only if that is cheaper than a snapshot. As in Apache (quorum-protocol.md 7,
- * upstream `ZKDatabase.calculateTxnLogSizeLimit`), the files after the starting file, including
- * padding, must not exceed a fraction of the newest snapshot's size.
+ * Reading may start in a file only when all of these are true: Zabra wrote the file, the log has no
+ * gap from that file on (see `watermark`), and sending the log is cheaper than sending a snapshot.
+ * As in Apache (quorum-protocol.md 7, upstream `ZKDatabase.calculateTxnLogSizeLimit`), the files
+ * after the starting file, including padding, must not exceed a fraction of the newest snapshot's
+ * size.
  */
 
 import { ZXID_MAX, ZXID_NONE } from '@zabra/protocol';

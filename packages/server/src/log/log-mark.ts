@@ -1,10 +1,12 @@
 /**
- * Marks: small files in the snapshot directory that survive the loss of the log and its watermark.
- * Without them, an old snapshot would look like the complete history.
+ * Reads and writes marker files (marks). These small files are in the snapshot directory, so they
+ * survive the loss of the log directory. Without them, an old snapshot would look like the complete
+ * history after such a loss.
  *
- *   zabra.newest-log     in an ensemble: a side record with the zxid of the newest log file
- *   zabra.log-elsewhere  with two directories: the watermark's sequence when that file began
- *   zabra.diverged       text: why the other members have found this history wrong
+ *   zabra.newest-log     In an ensemble: the zxid of the newest log file (format: `side-record`).
+ *   zabra.log-elsewhere  With a separate log directory: the sequence number that `zabra.watermark`
+ *                        had when the newest log file was started.
+ *   zabra.diverged       Text that explains why the other members found this history to be wrong.
  */
 
 import { utf8Decode, utf8Encode, ZXID_NONE } from '@zabra/protocol';

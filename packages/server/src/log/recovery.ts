@@ -1,20 +1,21 @@
 /**
  * Recovery: incrementally rebuilds the in-memory state from the data directories. The steps are:
  *
- *   1 Execute any intent that is on stable storage (`roll-forward`).
- *   2 Load the newest intact snapshot as the base, or use an empty state if that is plausible.
+ *   1 Complete any truncation or snapshot installation that was interrupted (`roll-forward`).
+ *   2 Load the newest intact snapshot, or start from an empty state if that is plausible.
  *   3 Replay the log from there (`replay`).
- *   4 Check that the history reaches what was acknowledged and what any snapshot proves existed.
- *   5 Repair the disk: truncate a torn tail, remove leftovers, sync what was read, and update the
- *     watermark and the epoch files.
+ *   4 Check that the history includes every transaction that was acknowledged, and every
+ *     transaction that a snapshot proves to have existed.
+ *   5 Repair the disk: truncate a partly written end of the log, remove leftover files, sync the
+ *     files that were read, and update `zabra.watermark` and the epoch files.
  *
  * A history that is rejected as damaged is a fatal failure, unless the server can wait for a
- * repair. In that case, recovery ends with an empty state and an upper bound of the history
- * (`damage-survey`), and changes no file.
+ * repair. In that case, recovery ends with an empty state and the highest zxid that the history may
+ * have reached (`damage-survey`), and changes no file.
  *
- * The server must not advertise its history until step 5 is on stable storage, because a vote is a
- * promise that it has that history. Based on storage-and-config.md 8 and quorum-protocol.md 4.3.
- * Where Apache guesses, Zabra refuses to start.
+ * The server must not advertise its history until the changes of step 5 are on stable storage,
+ * because a vote is a promise that the server has that history. Based on storage-and-config.md 8
+ * and quorum-protocol.md 4.3. In cases where Apache guesses at the history, Zabra refuses to start.
  */
 
 import { ZXID_MAX, ZXID_NONE, zxidToHex } from '@zabra/protocol';

@@ -1,6 +1,7 @@
 /**
- * Advice for operators whose server rejects its history. An ensemble member can get a new copy from
- * the leader; a standalone server has only its own disk and its backups.
+ * Provides the advice that is shown to the operator when a server rejects the history on its disk.
+ * An ensemble member can get a new copy from the leader; a standalone server has only its own disk
+ * and its backups.
  */
 
 import { DIVERGED_MARK, WATERMARK_FILE } from './file-names.ts';

@@ -1,15 +1,17 @@
 /**
- * Replay: feeds the log, from a base zxid on, into a sink, and decides how to handle damage
- * (storage-and-config.md 8.1 and 8.4, ADR 8). The delivered history has no gap (`continuity`).
- * Where Apache would continue past a gap or a doubtful end, replay fails, because guessing loses
- * writes.
+ * Replay: passes the logged transactions after a given zxid to a consumer (the sink), and decides
+ * how to handle damage (storage-and-config.md 8.1 and 8.4, ADR 8). The delivered history has no gap
+ * (`continuity`). Where Apache would continue past a gap or a doubtful end of file, replay fails,
+ * because guessing loses writes.
  *
- * How the end of the newest file is handled depends on the watermark:
- *   valid    if nothing acknowledged is missing, the end is truncated, unless an intact entry
- *            follows the damage and no torn write explains it
- *   invalid  what Apache treats as the end of the file is truncated; other damage is rejected
- * In older files, a torn end is normal only if Apache wrote them. Zabra syncs each file before it
- * starts the next.
+ * The handling of damage at the end of the newest file depends on whether the stored record of the
+ * last synced zxid (`watermark`) is valid:
+ *   valid    If no acknowledged transaction is missing, the damaged end is truncated. The exception
+ *            is damage that is followed by an intact entry and that no torn write explains.
+ *   invalid  Damage that Apache treats as the end of the file is truncated. Other damage is
+ *            rejected.
+ * An older file may normally have a torn end only if Apache wrote it, because Zabra syncs each file
+ * before starting the next.
  */
 
 import { counterOf, int64Hex, ZXID_NONE, zxidToHex } from '@zabra/protocol';

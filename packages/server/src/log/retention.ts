@@ -1,8 +1,8 @@
 /**
  * Retention: selects the files that autopurge removes, by Apache's rules (storage-and-config.md
- * 10.2). It keeps the newest snapshots that pass the quick test, and the log files needed to replay
- * from the oldest of them. A name with the right prefix but no zxid counts as the oldest and is
- * removed. Other names are ignored.
+ * 10.2). It keeps the newest snapshots that pass Apache's quick validity check (`passesQuickTest`),
+ * and the log files needed to replay from the oldest of these snapshots. A file whose name has the
+ * right prefix but no zxid counts as the oldest and is removed. Files with other names are ignored.
  */
 
 import { ZXID_MAX } from '@zabra/protocol';

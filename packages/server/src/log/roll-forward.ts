@@ -1,12 +1,13 @@
 /**
- * RollForward: executes an intent step by step, making each step durable before the next. Every
- * step is idempotent, so all steps are simply repeated after a crash.
+ * RollForward: executes a truncation or a snapshot installation that has been recorded in
+ * `zabra.intent` (`intent`). Each step is made durable before the next begins. Every step is
+ * idempotent, so all steps are simply repeated after a crash.
  *
  *   truncate   remove the snapshots above the zxid and the later log files, then truncate
  *   install    remove all log files, rename the received snapshot, remove all other snapshots;
  *              if the old history is to be kept, its files are renamed instead of removed
  *
- * Finally, the watermark is rewritten for the new log and the intent is removed.
+ * Finally, `zabra.watermark` is rewritten for the new log, and `zabra.intent` is removed.
  */
 
 import { ZXID_MAX, ZXID_NONE } from '@zabra/protocol';

@@ -1,8 +1,9 @@
 /**
- * Selects the files that a scrub repair sets aside. The remaining history must have no gap, because
- * after a rollback Apache would replay across the gap and send followers a DIFF across it. A
- * damaged log file is therefore set aside with all older log files and the snapshots that need
- * them.
+ * Selects the files to set aside (rename) after the background file check (`scrub`) has found
+ * damage. The remaining history must have no gap. If the server were rolled back to Apache
+ * ZooKeeper, Apache would ignore the gap both when it replays the log and when it sends a DIFF to
+ * followers. A damaged log file is therefore set aside with all older log files and the snapshots
+ * that need those log files.
  */
 
 import { ZXID_NONE } from '@zabra/protocol';

@@ -1,7 +1,8 @@
 /**
- * ScrubPass: reads the history's files once, one chunk at a time, and lists what is damaged. First
- * come the files that recovery would need, which must also form a continuous history. Older files
- * follow, newest first, up to a budget; the next pass continues where this one stopped.
+ * ScrubPass: reads the log files and snapshots once, one chunk at a time, and lists the damaged
+ * files. It first reads the files that recovery would need, and also checks that they form a
+ * continuous history. It then reads older files, newest first, until it reaches the limit for one
+ * pass. The next pass continues with the older files where this pass stopped.
  */
 
 import { ZXID_MAX, ZXID_NONE, zxidToHex } from '@zabra/protocol';

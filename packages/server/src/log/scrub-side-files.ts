@@ -1,4 +1,7 @@
-/** Checks the small files that the scrub can restore from memory: marks, watermark and epochs. */
+/**
+ * Checks the small files that the background file check (`scrub`) can restore from memory: the
+ * marker files (`log-mark`), `zabra.watermark` and the epoch files.
+ */
 
 import { encodeEpoch, readEpochs, type SettledEpochs } from './epoch-files.ts';
 import { ACCEPTED_EPOCH_FILE, CURRENT_EPOCH_FILE, WATERMARK_FILE } from './file-names.ts';

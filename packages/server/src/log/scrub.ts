@@ -1,11 +1,13 @@
 /**
- * Scrub: finds damage in the files of a serving server before a restart needs them, and repairs it
- * from memory (ADR 31). It schedules the passes and limits their rate.
+ * Scrub: checks the files of a running server in the background, so that damage is found before a
+ * restart needs the files, and repairs the damage from the in-memory state (ADR 31). This class
+ * schedules the passes over the files and limits their rate.
  *
- * A repair first saves memory in a snapshot, because any other write that fails is fatal. It then
- * restores side files, starts a new log file, and writes another snapshot if the first does not
- * cover all earlier log files. Only then are the damaged files set aside, so a crash leaves the
- * evidence of the damage in place.
+ * A repair starts by saving the in-memory state in a snapshot. This comes first because a failure
+ * of any other write is fatal. The repair then restores the small metadata files and starts a new
+ * log file. If the first snapshot does not cover all earlier log files, a second snapshot is
+ * written. The damaged files are set aside last, so a crash during the repair leaves the evidence
+ * of the damage in place.
  */
 
 import { ZXID_MAX, ZXID_NONE } from '@zabra/protocol';

@@ -1,6 +1,7 @@
 /**
- * The record framing of Zabra's side files (ADR 8). It detects torn writes, and can be read by the
- * previous and the next format version.
+ * Defines the record format of side files, the small metadata files that Zabra adds to the data
+ * directories (ADR 8). The format detects torn writes. A record can also be read by code written
+ * for the previous or the next format version.
  *
  *   record = int magic, int version, int oldest version whose reader may use it,
  *            int length, payload of that length, int CRC-32 of all before it

@@ -1,13 +1,14 @@
 /**
- * SlabWriter: encodes each transaction once, in log format, into append-only slabs that three
- * consumers share. The disk writes a contiguous range, learners get views of the payloads, and DIFF
- * keeps (slab, start, end). Written bytes are never changed or reused, so the garbage collector
- * frees slabs and no reference counting is needed.
+ * SlabWriter: encodes each transaction once, in log format, into append-only buffers called slabs.
+ * Three consumers share the slabs: the log writes a contiguous range to disk, learners are sent
+ * views of the payloads, and the in-memory log for DIFF keeps (slab, start, end) references.
+ * Written bytes are never changed or reused, so the garbage collector frees slabs and no reference
+ * counting is needed.
  *
  * A payload is encoded in place: `begin` returns the writer and `end` completes the entry. If a
- * payload outgrows its estimate, the slab's current content is copied into a larger slab.
+ * payload exceeds its estimated size, the slab's current content is copied into a larger slab.
  *
- * Invariant: an entry never spans slabs; `position` is where the next one starts.
+ * Invariant: an entry never spans slabs; `position` is where the next entry starts.
  */
 
 import { adler32, JuteWriter } from '@zabra/protocol';

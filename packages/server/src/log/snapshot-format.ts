@@ -1,10 +1,10 @@
 /**
- * Bytes of a snapshot (storage-and-config.md 5). All integers are big-endian.
+ * Defines the byte layout of a snapshot (storage-and-config.md 5). All integers are big-endian.
  *
  *   file    = header body seal [digest seal [zxid seal]]
  *   header  = 5A 4B 53 4E ("ZKSN"), int version 2, long dbid         only the magic is checked
- *   dbid    = -1, or without a digest the zxid, encoded like a link of `log-format`
- *   body    = sessions, ACL table, znodes, "/": opaque here, ends by itself
+ *   dbid    = -1, or the zxid if the file has no digest (encoded like a link in `log-format`)
+ *   body    = sessions, ACL table, znodes, "/": opaque here, self-delimiting
  *   seal    = long checksum, ustring "/"
  *   digest  = long zxid, int version, long tree digest
  *   zxid    = long last processed zxid

@@ -1,7 +1,7 @@
 /**
- * SnapshotReader: incrementally loads one snapshot file into a sink, and verifies every seal before
- * it tells the sink that the state is valid. After any error, the snapshot is discarded and the
- * next older one is tried.
+ * SnapshotReader: incrementally loads one snapshot file into a consumer (the sink). It verifies
+ * every checksum in the file before it tells the sink that the state is valid. After any error, the
+ * snapshot is discarded and the next older one is tried.
  */
 
 import { adler32, EMPTY_BYTES, JuteReader, ZXID_NONE } from '@zabra/protocol';

@@ -1,7 +1,7 @@
 /**
  * SnapshotSource: returns the uncompressed bytes of one snapshot file in order, without
- * interpreting them. This file also has the quick test, which checks only a few bytes of a
- * snapshot.
+ * interpreting them. This file also contains `passesQuickTest`, a validity check that reads only a
+ * few bytes of a snapshot.
  */
 
 import { assert } from '@zabra/protocol';

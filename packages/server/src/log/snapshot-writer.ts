@@ -1,10 +1,10 @@
 /**
- * SnapshotWriter: incrementally writes a state stream to a temporary snapshot file, with the
- * header, body, seals and sections of `snapshot-format`. It fills one of two buffers while the
- * other is written, so a slow disk throttles the stream instead of increasing memory use. It syncs
- * every few megabytes, so that one large final sync does not delay log syncs.
+ * SnapshotWriter: incrementally writes the serialized state to a temporary snapshot file, in the
+ * layout that `snapshot-format` defines. It fills one of two buffers while the other is written, so
+ * a slow disk throttles the stream instead of increasing memory use. It syncs every few megabytes,
+ * so that one large final sync does not delay log syncs.
  *
- * It finishes when everything is written. The owner renames the file.
+ * The writer finishes when everything is written. The caller then renames the file.
  */
 
 import { adler32, JuteWriter, ZXID_NONE } from '@zabra/protocol';

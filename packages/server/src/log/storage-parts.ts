@@ -1,4 +1,7 @@
-/** The objects that the parts of storage share: the disk port, the log's metadata, and the log. */
+/**
+ * Groups the objects that all components of `Storage` share: the `DiskPort`, the log's metadata,
+ * and the transaction log.
+ */
 
 import type { DiskPort } from './disk-port.ts';
 import type { SnapshotTrigger } from './snapshot-trigger.ts';

@@ -1,7 +1,7 @@
 /**
- * The types that `Storage` shares with its users: options, the sink for recovery, the source for
- * snapshots, and results. To this module, a tree is an opaque snapshot body and transactions are
- * byte ranges.
+ * Defines the types that `Storage` shares with its users: options, the consumer of recovered state,
+ * the source of snapshot data, and results. To this module, a tree is an opaque snapshot body and
+ * transactions are byte ranges.
  */
 
 import type { JuteWriter } from '@zabra/protocol';

@@ -1,7 +1,8 @@
 /**
- * StorageWork: the background work of storage. Snapshots, installations of received snapshots and
- * truncations run one at a time; a purge may run concurrently with a snapshot. It decides when a
- * snapshot is due and when the log must wait, and ends all work when a role ends.
+ * StorageWork: runs the background work of `Storage`. Snapshots, installations of received
+ * snapshots and truncations run one at a time; a purge may run concurrently with a snapshot. This
+ * class also decides when a snapshot is due and when the log must wait, and it stops all work when
+ * the server's role as leader or learner ends.
  */
 
 import { ZXID_NONE, zxidToHex } from '@zabra/protocol';

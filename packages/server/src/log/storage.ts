@@ -2,16 +2,19 @@
  * Storage: the state machine for all durable state of one server, and the peer's only interface to
  * the disk.
  *
- * Usage: call `recover`, then `step` until it returns `done` (in the next turn after `more`, after
- * the next completion after `wait`). If `wantsSnapshot` is then set, call `startSnapshot`: an empty
- * directory has no snapshot, and nothing may be acknowledged until it has one. Call `append` for
- * each transaction, `stepWork` in each turn, and `flush` at the end of each turn. Pass every
- * completion to `onDisk`, and check `failure` after it and after `step`. When a role ends, call
- * `settle`; once its token completes, call `recover` again if the in-memory state must be rebuilt.
+ * Usage: call `recover`, then `step` until it returns `done`. If `step` returns `more`, call it
+ * again in the next event loop turn. If it returns `wait`, call it again after the next disk
+ * completion. If `wantsSnapshot` is set after recovery, call `startSnapshot`: an empty directory
+ * has no snapshot, and nothing may be acknowledged until a snapshot exists.
  *
- * The caller starts snapshots, because only it knows that the state has no uncommitted changes. The
- * files are handled by `recovery`, `txn-log`, `snapshot-job`, `truncation`, `retention` and
- * `watermark`.
+ * Call `append` for each transaction, `stepWork` in each turn, and `flush` at the end of each turn.
+ * Pass every completion to `onDisk`, and check `failure` after each call of `onDisk` or `step`.
+ * When a role ends, call `settle`. Once that operation has completed, call `recover` again if the
+ * in-memory state must be rebuilt.
+ *
+ * The caller starts snapshots, because only the caller knows that the state has no uncommitted
+ * changes. The files are handled by `recovery`, `txn-log`, `snapshot-job`, `truncation`,
+ * `retention` and `watermark`.
  */
 
 import { assert, type Prng, ZXID_NONE } from '@zabra/protocol';

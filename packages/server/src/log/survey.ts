@@ -1,7 +1,7 @@
 /**
- * Survey: lists and sorts the contents of the two directories at startup, and checks whether the
- * watermark describes the existing log (ADR 8). It reads only names and a few bytes, and changes
- * nothing.
+ * Survey: lists and sorts the contents of the log and snapshot directories at startup, and checks
+ * whether the metadata in `zabra.watermark` describes the existing log (ADR 8). It reads only names
+ * and a few bytes, and changes nothing.
  */
 
 import { ZXID_NONE } from '@zabra/protocol';

@@ -1,7 +1,7 @@
 /**
  * TailScan: examines the bytes after the last intact entry of a log file. It determines whether any
- * are nonzero, whether an intact entry follows, and whether a torn write explains them (ADR 8). The
- * scan is incremental, because the preallocated remainder may be 64 MiB.
+ * of these bytes are nonzero, whether an intact entry follows, and whether a torn write explains
+ * the damage (ADR 8). The scan is incremental, because the preallocated remainder may be 64 MiB.
  */
 
 import { adler32, EPOCH_MAX, epochOf, TXN_HEADER_BYTES, ZXID_NONE } from '@zabra/protocol';

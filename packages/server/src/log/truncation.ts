@@ -1,9 +1,9 @@
 /**
  * Truncation: executes a leader's TRUNC. It first verifies, without writing, that the history up to
- * the zxid can be recovered from the files that will remain: an older snapshot with valid seals,
- * and a log without gaps from there. Only then is the intent written and executed, so nothing
- * changes unless success is certain. Snapshots that contain truncated transactions are removed too
- * (scenario S2).
+ * the zxid can be recovered from the files that will remain. This requires an older snapshot with
+ * valid checksums, and a log without gaps after that snapshot. Only then is the truncation recorded
+ * on disk (`intent`) and executed, so nothing changes unless success is certain. Snapshots that
+ * contain truncated transactions are removed too (scenario S2).
  */
 
 import { counterOf, ZXID_MAX, ZXID_NONE } from '@zabra/protocol';

@@ -1,11 +1,12 @@
 /**
  * TxnLog: appends transactions to log files with group commit. One sync is in flight at a time.
- * Entries that arrive meanwhile accumulate in the slab and form the next write, as one contiguous
- * range. There is no delay or batch size to tune.
+ * Entries that arrive meanwhile accumulate in a buffer (`slab`) and form the next write, as one
+ * contiguous range. There is no delay or batch size to tune.
  *
  * No file is open after recovery or a roll. The next entry creates `log.<its zxid>`, with the
  * header and first entries in one request; existing files are never appended to (Apache's rules,
- * storage-and-config.md 4.2). The watermark names each file before it is created.
+ * storage-and-config.md 4.2). Each new file is recorded in `zabra.watermark` before the file is
+ * created.
  *
  * Invariant: syncedZxid <= lastLoggedZxid; entries are handed to the disk in the order of `append`.
  */

@@ -1,7 +1,9 @@
 /**
- * Watermark: a lower bound, stored next to the log, on what was acknowledged as synced. It
- * distinguishes a torn tail from corruption (ADR 8). Damage above it affects nothing known to be
- * acknowledged and is truncated; damage at or below it is rejected.
+ * Watermark: a small file next to the log that records a zxid up to which the log is known to have
+ * been synced and acknowledged. This zxid is a lower bound. Recovery uses it to distinguish a
+ * partly written end of the log from corruption (ADR 8). Damage after this zxid affects no
+ * transaction that is known to be acknowledged, so the log is truncated there. Damage at or before
+ * this zxid causes the log to be rejected.
  *
  *   zabra.watermark = slot at 0, slot at 4096, each a side record (`side-record`) with
  *     long   sequence        of two valid slots, the one with the higher sequence is used
@@ -21,15 +23,16 @@
  *     zxid   checkpoint      a committed transaction, -1: none (version 4)
  *     long   digest          this server's tree digest after that transaction (version 4)
  *
- * The fields from segment to acceptedEpoch are the signature of the log that it describes (ADR 8).
- * Apache appends only to new files and raises acceptedEpoch before it truncates, so after Apache
- * has run, the signature no longer matches and the watermark is invalid. wholeSince covers the one
- * gap that zxids do not reveal: a snapshot that extends past the log, followed by a new epoch (ADR
- * 20).
+ * The fields from segment to acceptedEpoch form a signature that identifies the log that the
+ * watermark describes (ADR 8). Apache appends only to new files and raises acceptedEpoch before it
+ * truncates. After Apache has run, therefore, the signature no longer matches and the watermark is
+ * invalid. wholeSince covers the one gap that zxids do not reveal: a snapshot that extends past the
+ * log, followed by a new epoch (ADR 20).
  *
- * The watermark is written after log writes on the same channel, usually without a sync: after each
- * completed sync if the log is idle, and every few syncs otherwise. The slot that is known to be on
- * stable storage is never overwritten, so a torn write loses only the latest update.
+ * The watermark is written after log writes on the same channel, usually without a sync of its own.
+ * If the log is idle, the watermark is written after each completed log sync. Otherwise it is
+ * written every few log syncs. The slot that is known to be on stable storage is never overwritten,
+ * so a torn write loses only the latest update.
  */
 
 import { EMPTY_BYTES, type JuteReader, ZXID_MAX, ZXID_NONE } from '@zabra/protocol';

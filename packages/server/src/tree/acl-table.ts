@@ -1,9 +1,9 @@
 /**
  * AclTable: stores each distinct ACL once, under a small id that znode records refer to. Two lists
- * are equal if they have the same entries in the same order (storage-and-config.md T22). Lists are
- * reference-counted by records, including copies retained for readers, and an id is freed when its
- * count reaches zero. Ids are local to one server, so the snapshot loader assigns new ones. Based
- * on ZooKeeper's `ReferenceCountedACLCache`.
+ * are equal if they have the same entries in the same order (storage-and-config.md T22). Each list
+ * has a count of the records that refer to it, including the old versions of records that are
+ * retained for snapshot readers. An id is freed when its count reaches zero. Ids are local to one
+ * server, so the snapshot loader assigns new ones. Based on ZooKeeper's `ReferenceCountedACLCache`.
  *
  * Invariant: an entry of `#ids` is the key of exactly one live slot; slot 0 is never used.
  */

@@ -1,7 +1,7 @@
 /**
- * ChildLists: an LRU cache of encoded child lists. The tree invalidates a list when a child is
- * added or removed, so a cached list is always current. The bytes are never modified, so any number
- * of replies can refer to them.
+ * ChildLists: caches encoded child lists, and evicts the least recently used. The tree invalidates
+ * a list when a child is added or removed, so a cached list is always current. The bytes are never
+ * modified, so any number of replies can refer to them.
  */
 
 import { copyBytes } from '@zabra/protocol';

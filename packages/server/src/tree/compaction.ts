@@ -1,7 +1,8 @@
 /**
- * Compaction: one pass that moves znodes out of sparse slabs, so that the memory of deleted znodes
- * can be used for znodes of any size (ADR 33). A moved znode gets a new ref and is otherwise
- * unchanged. The pass pauses while a reader of a past state is open.
+ * Compaction: makes one pass that moves znodes out of mostly empty memory chunks (`slabs`), so that
+ * the memory of deleted znodes can be used for znodes of any size (ADR 33). A moved znode gets a
+ * new address (ref) and is otherwise unchanged. The pass pauses while a reader of a past state is
+ * open.
  */
 
 import { PATH_INDEX_PARTS, type PathIndex } from './path-index.ts';

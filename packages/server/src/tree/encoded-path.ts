@@ -1,6 +1,6 @@
 /**
- * EncodedPath: encodes one path at a time as UTF-8 into a reusable buffer. The index and tables are
- * keyed by bytes, so operations that have a string convert it here.
+ * EncodedPath: encodes one path at a time as UTF-8 into a reusable buffer. The path index and the
+ * other tables use bytes as keys, so operations that receive a path as a string convert it here.
  */
 
 import { utf8Write } from '@zabra/protocol';

@@ -1,10 +1,11 @@
 /**
- * Extents: byte strings that are too long for a slab block. Each has a buffer of exactly its size
- * and an id that fits in a record. A record and its copies for readers may share an extent, so
- * extents are reference-counted. The buffers are not shared memory, because V8 ignores shared
- * memory when it decides to collect garbage, and long strings are allocated and freed often.
+ * Extents: stores byte strings that are too long for a block of the `slabs` allocator. Each such
+ * string, called an extent, has a buffer of exactly its size and an id that fits in a znode record.
+ * A record and the copies of it that are retained for readers may share an extent, so extents are
+ * reference-counted. The buffers are not shared memory, because V8 ignores shared memory when it
+ * decides to collect garbage, and long strings are allocated and freed often.
  *
- * Invariant: number 0 is never used; `#counts` is positive exactly for the numbers in use.
+ * Invariant: id 0 is never used; `#counts` is positive exactly for the ids in use.
  */
 
 import { copyInto, EMPTY_BYTES } from '@zabra/protocol';

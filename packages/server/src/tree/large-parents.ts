@@ -1,7 +1,8 @@
 /**
- * LargeParents: the znodes whose child list is long or whose sequence counter is high, so that the
- * server can warn of a limit without walking the tree. Znode records have no room for the size of
- * a child list, so it is measured once, when the list may have become long, and then kept current.
+ * LargeParents: tracks the znodes whose child list is long or whose sequence counter is high, so
+ * that the server can warn that a limit is near without walking the tree. Znode records have no
+ * field for the size of a child list. The size is therefore measured once, when the list may have
+ * become long, and is updated incrementally after that.
  */
 
 /**

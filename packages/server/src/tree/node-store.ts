@@ -1,12 +1,14 @@
 /**
- * NodeStore: stores all znodes by path. It combines the records, the path index and the retention
- * for readers. Reading a znode allocates no object, and a path is looked up directly in the
- * request's bytes. A `ref` identifies a znode until it is deleted or moved. Transaction semantics
- * belong to `DataTree`, the only caller of the methods under "Changes".
+ * NodeStore: stores all znodes by path. It combines the znode records, the path index, and the old
+ * versions that are kept for snapshot readers (`retention`). Reading a znode allocates no object,
+ * and a path is looked up directly in the request's bytes. A `ref` identifies a znode until it is
+ * deleted or moved. Transaction semantics belong to `DataTree`, the only caller of the methods
+ * under "Changes".
  *
  * Paths are stored as UTF-8. The root's path is the empty string, and "/" is an alias for it.
  *
- * Invariant: every znode but the root is in the index once, and among its parent's children once.
+ * Invariant: every znode but the root is listed exactly once in the index and exactly once among
+ * its parent's children.
  */
 
 import {

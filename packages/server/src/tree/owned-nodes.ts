@@ -1,7 +1,8 @@
 /**
- * OwnedNodes: indexes of ephemeral znodes by owner, of containers, and of TTL znodes. They are
- * derived from the stored ephemeralOwner, so snapshots do not include them (storage-and-config.md
- * 6.1). They are used to close sessions and to sweep containers and TTL znodes.
+ * OwnedNodes: maintains three indexes: ephemeral znodes by owner, container znodes, and TTL znodes.
+ * The indexes are derived from the stored ephemeralOwner, so snapshots do not include them
+ * (storage-and-config.md 6.1). They are used to close sessions and to delete expired container and
+ * TTL znodes.
  */
 
 import { LongMap } from './long-map.ts';

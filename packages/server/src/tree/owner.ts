@@ -1,6 +1,7 @@
 /**
- * The kinds of a znode, packed by ZooKeeper into its ephemeralOwner: a session id, or one of two
- * encodings that no session id can equal. From storage-and-config.md 6.2.
+ * Encodes and decodes the kind of a znode, which ZooKeeper packs into the ephemeralOwner field
+ * (storage-and-config.md 6.2). The field holds 0, a session id, or one of two special encodings
+ * that no session id can equal.
  *
  *   00000000 00000000   persistent
  *   80000000 00000000   container

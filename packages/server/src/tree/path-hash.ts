@@ -2,9 +2,10 @@
  * PathHash: the hash function of the path index. Its seed is secret, so clients cannot choose
  * colliding paths that would make lookups linear.
  *
- * Each step consumes two bytes rather than four. With four, a flip of the highest of the 32 bits
- * would survive any multiplication, whatever the seed, and the next step could cancel it. This
- * costs 5 ns for a 30-byte path, out of at least 250 ns for a lookup among a million znodes.
+ * Each step consumes two bytes rather than four. With four bytes, flipping the highest input bit
+ * would change the product in the same way for every seed. The next four bytes could then cancel
+ * that change and produce a collision. Using two bytes costs 5 ns for a 30-byte path, out of at
+ * least 250 ns for a lookup among a million znodes.
  */
 
 import type { Prng } from '@zabra/protocol';

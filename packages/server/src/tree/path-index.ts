@@ -1,14 +1,15 @@
 /**
- * PathIndex: maps the bytes of a path to the ref of its record. It uses open addressing with linear
- * probing, in 1024 segments chosen by the highest bits of the hash. Each segment grows
- * independently, so no insertion moves more than a thousandth of the entries. A slot is a pair of
- * words, hash and ref; ref 0 means empty. Deletion shifts the following entries back, so there are
- * no tombstones. Records are accessed only through `PathHolder`, and the caller supplies hashes.
+ * PathIndex: maps the bytes of a path to the address (ref) of the record for that path. It uses
+ * open addressing with linear probing, in 1024 segments chosen by the highest bits of the hash.
+ * Each segment grows independently, so no insertion moves more than a thousandth of the entries. A
+ * slot is a pair of words, hash and ref; ref 0 means empty. Deletion shifts the following entries
+ * back, so there are no tombstones. Records are accessed only through `PathHolder`, and the caller
+ * supplies hashes.
  *
  * A segment's capacity need not be a power of two: an entry's home slot is its hash scaled to the
  * capacity. Growing by a quarter keeps the load factor between 0.6 and 0.75.
  *
- * Invariant: between an entry's home and its slot no slot is empty.
+ * Invariant: no slot between an entry's home slot and its actual slot is empty.
  */
 
 export interface PathHolder {

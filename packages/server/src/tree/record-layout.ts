@@ -1,5 +1,6 @@
 /**
- * The layout of a znode record within its block.
+ * Defines the layout of a znode record within its memory block. A ref is the address of a block
+ * (`slabs`).
  *
  *   offset bytes
  *    0     68    Stat in wire order, big-endian, but with the stored cversion and ephemeralOwner

@@ -1,7 +1,8 @@
 /**
  * RefSet: a set of positive uint32 values in one typed array, with open addressing, linear probing
- * and backward-shift deletion. There are many sets of znodes by owner and some are large, so this
- * keeps them away from the garbage collector. Iteration follows slot order and is deterministic.
+ * and backward-shift deletion. The tree keeps many sets of znodes, one per owner, and some are
+ * large. With typed arrays, the garbage collector does not have to scan their members. Iteration
+ * follows slot order and is deterministic.
  *
  * Invariant: at least a quarter of the slots are empty (0), and no slot between a member's home
  * slot and its actual slot is empty.

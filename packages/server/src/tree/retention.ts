@@ -1,17 +1,19 @@
 /**
- * Retention: copy-on-write that preserves past states for readers while the tree changes (ADR 5).
- * Time is counted in epochs; opening a reader starts a new one. A record stores the epoch of its
- * last change. Before the first change in an epoch that an open reader must not see, the record is
- * copied and the copy is linked from it (`older`). A deleted record stays in its sibling list as a
- * "ghost". This supports any number of readers, and costs one comparison per change when there are
- * none.
+ * Retention: uses copy-on-write to preserve past states of the tree for readers, such as a snapshot
+ * in progress, while the tree changes (ADR 5). Time is counted in epochs, which are unrelated to
+ * Zab epochs. Opening a reader starts a new epoch, and each record stores the epoch of its last
+ * change. If an open reader must not see a change, the record is copied before its first change in
+ * that epoch, and the record links to the copy (`older`). A deleted record stays in its sibling
+ * list as a "ghost". This scheme supports any number of readers, and costs one comparison per
+ * change when no reader is open.
  *
- * Copies and ghosts are retired and freed in epoch order, a few per change, as soon as no open
- * reader is older. The memory retained for the oldest reader is limited; above the limit, that
- * reader fails.
+ * Copies and ghosts are called retired records. A retired record is freed once no open reader is
+ * older than the epoch in which it was retired. Records are freed in epoch order, a few per change.
+ * The memory retained for the oldest reader is limited, and that reader fails if the limit is
+ * exceeded.
  *
- * A reader of epoch S sees the newest version in a record's chain whose epoch is at most S. If
- * there is none, the record and its descendants did not exist for that reader.
+ * A reader of epoch S sees the newest version of a record that has an epoch of at most S. If there
+ * is no such version, the record and its descendants did not exist for that reader.
  *
  * Invariants: a retired record stores its retirement epoch in place of the content checksum, and
  * appears once in the queue, which is sorted by that epoch; a ghost is unlinked only after all its

@@ -1,6 +1,6 @@
 /**
- * SessionTable: the open global sessions, each with its timeout in ms. This is the part of the
- * session state that every server holds and that snapshots contain (storage-and-config.md 5.1).
+ * SessionTable: stores the open global sessions, each with its timeout in ms. This is the part of
+ * the session state that every server holds and that snapshots contain (storage-and-config.md 5.1).
  * Connections, expiry and ownership are handled elsewhere.
  */
 

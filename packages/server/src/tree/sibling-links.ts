@@ -1,6 +1,6 @@
 /**
- * The children of a znode as a doubly linked list of records, in insertion order. The first child's
- * `prev` is the last child, so appending and removing take constant time.
+ * Maintains the children of a znode as a doubly linked list of records, in insertion order. The
+ * first child's `prev` is the last child, so appending and removing take constant time.
  */
 
 import { FIRST_CHILD, NEXT, PARENT, PREV } from './record-layout.ts';

@@ -1,17 +1,18 @@
 /**
  * Slabs: an allocator for many small records outside the JavaScript heap, so that the garbage
  * collector never scans znodes. Block sizes are multiples of a 16-byte unit: every size up to 16
- * units, then four sizes per doubling. A slab has up to 256 KiB and holds blocks of one size. Empty
- * slabs are released, so that their memory can be reused for anything else (ADR 33).
+ * units, then four sizes per doubling. A slab is a buffer of up to 256 KiB that holds blocks of one
+ * size. Empty slabs are released, so that their memory can be reused for anything else (ADR 33).
  *
  * A ref identifies a block: `slab * 2^14 + offset / 16`, 0 for none, so 32 bits address 64 GiB. The
  * contents of blocks are opaque to this file.
  *
  * The first slabs of each size are small, because most trees are small. Each slab keeps one view
- * for its lifetime: resizable buffers and per-record views cost ten times as much.
+ * for its lifetime, because resizable buffers and per-record views cost ten times as much.
  *
- * Invariants: a free block's first word is the ref of the next free block of its slab, 0 at the
- * end. A slab with a free block is its size's `current`, is among its `partial`, or `isDraining`.
+ * Invariants: the first word of a free block is the ref of the next free block in the same slab, or
+ * 0 for the last. A slab that has a free block is in one of three states: it is the `current` slab
+ * for its block size, it is in the `partial` list for that size, or it has `isDraining` set.
  */
 
 import { assert, EMPTY_BYTES } from '@zabra/protocol';

@@ -1,7 +1,7 @@
 /**
- * ItemSizes: determines the size of a record in a snapshot body from its length fields, before any
- * of its content is trusted. The result is a byte count, `INCOMPLETE` if more input is needed, or
- * `INVALID` with the reason in `error`.
+ * ItemSizes: determines the size of a record in a snapshot body from its length fields, before the
+ * rest of the record is parsed. The result is a byte count, `INCOMPLETE` if more input is needed,
+ * or `INVALID` with the reason in `error`.
  */
 
 import { STAT_PERSISTED_BYTES } from '@zabra/protocol';

@@ -1,7 +1,7 @@
 /**
- * Converts between a record's Stat and its two external forms: the one that clients see and the one
- * that snapshots store. They differ in cversion, in ephemeralOwner and in which fields they have
- * (storage-and-config.md 6.1). All other bytes are copied.
+ * Converts between the Stat in a znode record and its two external forms: the form that clients see
+ * and the form that snapshots store. The forms differ in cversion, in ephemeralOwner and in which
+ * fields they have (storage-and-config.md 6.1). All other bytes are copied.
  */
 
 import { type JuteWriter, STAT_BYTES, STAT_PERSISTED_BYTES } from '@zabra/protocol';

@@ -1,8 +1,9 @@
 /**
- * TreeReader: serializes the znodes as of the time it was opened, parents before children, in
- * snapshot format (storage-and-config.md 5.1, item 4), one slice at a time while the tree changes.
- * Its only state is a cursor that follows the records' links; `retention.ts` preserves the past
- * versions. The caller writes the terminator after the last znode.
+ * TreeReader: incrementally serializes the znodes in snapshot format, parents before children
+ * (storage-and-config.md 5.1, item 4). The tree may change meanwhile, but the output shows the tree
+ * at the time when the reader was opened. The reader's only state is a cursor that follows the
+ * records' links; `retention.ts` preserves the past versions. The caller writes the terminator
+ * after the last znode.
  */
 
 import { type JuteWriter, STAT_PERSISTED_BYTES } from '@zabra/protocol';

@@ -1,8 +1,8 @@
 /**
- * Watch modes, one bit each, so that all of a connection's watches on a path fit in one number.
- * ZooKeeper has a data table and a child table, and the mode determines which holds the watch
- * (client-protocol.md 11.1): exists and getData watches are the same, and a persistent watch is in
- * both tables.
+ * Defines the watch modes. Each mode is one bit, so all of a connection's watches on a path fit in
+ * one number. ZooKeeper has a table of data watches and a table of child watches, and the mode
+ * determines which table holds a watch (client-protocol.md 11.1). Watches set by exists and by
+ * getData are the same, and a persistent watch is in both tables.
  */
 
 import { WatcherType } from '@zabra/protocol';

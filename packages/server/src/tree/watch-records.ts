@@ -1,7 +1,7 @@
 /**
- * WatchRecords: the packed storage of the watch table. Each watched path is stored once, in a block
- * that also holds its first watcher. Further watchers have their own blocks in a linked list. A
- * watcher is stored as a small number, its slot, in the same word as its modes.
+ * WatchRecords: stores the entries of the watch table in a compact form. Each watched path is
+ * stored once, in a block that also holds its first watcher. Further watchers have their own blocks
+ * in a linked list. A watcher is stored as a small number, its slot, in the same word as its modes.
  *
  *   path block          offset bytes
  *                        0      4   slot << 4 | modes of the first watcher, 0 for none
@@ -14,8 +14,9 @@
  *                        8      4   ref of the one before, 0 for the first
  *                       12      4   ref of the path block
  *
- * An edge identifies a (path, watcher) pair. For the first watcher, it is twice the ref of the path
- * block. For the others, it is twice the ref of the watcher's block plus one.
+ * A ref is the address of a block (`slabs`). An edge is a number that identifies a (path, watcher)
+ * pair. For the first watcher of a path, the edge is 2 * the ref of the path block. For a further
+ * watcher, the edge is 2 * the ref of that watcher's block + 1.
  */
 
 import { bytesEqual, copyInto, utf8Decode } from '@zabra/protocol';

@@ -5,10 +5,12 @@
  * connection. Triggering only selects the watchers to notify; the event's encoding and the
  * permission check are handled elsewhere.
  *
- * There can be as many watches as znodes times clients, so they are packed (ADR 4). A path's only
- * watch takes about 39 bytes plus the path, and each further watch about 25.
+ * There can be as many watches as znodes times clients, so they are stored in a compact form (ADR
+ * 4). The first watch on a path takes about 39 bytes plus the path, and each further watch takes
+ * about 25 bytes.
  *
- * Invariant: an edge is either in both its path's list and its watcher's edges, or in neither.
+ * Invariant: each (path, watcher) pair, called an edge, is recorded both for the path and for the
+ * watcher, or for neither.
  */
 
 import { EventType } from '@zabra/protocol';

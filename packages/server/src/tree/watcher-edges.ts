@@ -1,14 +1,16 @@
 /**
- * WatcherEdges: a hash table of one watcher's edges, keyed by path, in one typed array. It uses
- * open addressing with linear probing and backward-shift deletion, and grows by a quarter. Paths
- * are stored elsewhere, so a watch costs one word here plus the table's free slots.
+ * WatcherEdges: stores the watches of one watcher in a hash table that is keyed by path and held in
+ * one typed array. Each entry is an edge, a number that identifies a (path, watcher) pair. The
+ * table uses open addressing with linear probing and backward-shift deletion, and grows by a
+ * quarter. Paths are stored elsewhere, so a watch costs one word here plus the table's free slots.
  *
- * Each table has its own salt, and so its own order. When a watcher is removed, its paths are freed
- * in table order and reallocated in that order. A table that is filled in its own order forms one
- * long cluster until it grows, which takes quadratic time (as it once did in Rust's hash maps).
+ * Each table has its own hash salt, so that tables order the same paths differently. The reason is
+ * as follows. When a watcher is removed, its paths are freed in table order and reallocated in that
+ * order. If a table is filled in its own slot order, the entries form one long cluster until the
+ * table grows, and insertion takes quadratic time. Rust's hash maps once had this problem.
  *
- * Invariant: no slot between an edge's home slot, which its path determines, and its actual slot is
- * empty (0); at least a quarter of the slots are empty.
+ * Invariants: no slot between an edge's home slot and its actual slot is empty (0). The path
+ * determines the home slot. At least a quarter of the slots are empty.
  */
 
 import type { WatchRecords } from './watch-records.ts';

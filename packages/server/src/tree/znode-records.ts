@@ -3,9 +3,10 @@
  * touching seven objects (design decision 4). It creates, changes, copies and frees individual
  * records, and does not depend on the index or on the meaning of the links.
  *
- * Data is stored inline after the path if it fits, which depends only on its length. Longer data
- * gets its own block, or an extent above BLOCK_DATA_BYTES_MAX. A change therefore never moves a
- * record; only `compaction` does, between transactions.
+ * A znode's data is stored inline after the path if the data fits, which depends only on the data's
+ * length. Longer data gets its own block. Data longer than BLOCK_DATA_BYTES_MAX gets a separate
+ * buffer (`extents`). A change therefore never moves a record. Only `compaction` moves records, and
+ * it runs between transactions.
  */
 
 import {

@@ -1,8 +1,9 @@
 /**
- * The most recently committed transactions in memory, from which a DIFF is served
- * (quorum-protocol.md 7). They are a contiguous suffix of the delivered transactions, including
- * during log replay at startup. A gap clears the log, so it never serves a history with a gap
- * (scenario S14). It is bounded by count and by bytes.
+ * Keeps the most recently committed transactions in memory, so that they can be sent to a learner
+ * in a DIFF (quorum-protocol.md 7). They are always a contiguous suffix of the delivered
+ * transactions, even during log replay at startup. A gap in the transactions clears this log, so a
+ * learner is never sent a history with a gap (scenario S14). The log is limited by count and by
+ * bytes.
  */
 
 import { assert, counterOf, epochOf } from '@zabra/protocol';

@@ -1,25 +1,29 @@
 /**
- * The declaration by which Zabra members recognize each other: trailing bytes in FOLLOWERINFO,
- * OBSERVERINFO, LEADERINFO and each election notification. Apache members ignore trailing bytes. A
- * member without a declaration is treated as an Apache server, with all its known bugs.
+ * Encodes and decodes the declaration: a few bytes by which a member announces that it runs Zabra
+ * and which version of Zabra's protocol extensions it supports. These bytes are appended to
+ * FOLLOWERINFO, OBSERVERINFO, LEADERINFO and each election notification. Apache members ignore
+ * trailing bytes. A member that sends no declaration is treated as an Apache server, with all of
+ * Apache's known bugs.
  *
  *   declaration = int magic "ZABR", int version
  *
  * A member supports everything up to its declared version and is never sent anything newer, so two
  * members use the lower of their versions (ADR 19). Unknown bytes after the declaration belong to
- * later versions and are skipped.
+ * later versions and are skipped. Each version adds the following:
  *
- *   1  the declaration itself; TRUNC is supported; the leader's description of a state is exact
- *   2  the packets for leadership transfer (`own-packets`), pause lengths in PINGs (`heartbeat`),
- *      the declaration in notifications
- *   3  after the declaration in notifications: `string proposed`, the text of an uncommitted
- *      configuration, usually empty (`peer/member/pending-config`); kept sessions are reported,
- *      so that a leadership transfer keeps the clients of observers behind followers
- *   4  after that: `zxid since, long id` of the sender's history (`other-histories`), and the id
- *      after the declaration in LEADERINFO; DIFF and TRUNC carry the `joint` of two histories
- *   5  after that in notifications: `zxid gap` (`peer/member/candidacy`); DIGEST and DIVERGED;
- *      SNAP carries the leader's `testimony`
- *   6  HEADROOM and REFUSALS
+ *   1  The declaration itself. TRUNC is supported, and the leader describes a state exactly.
+ *   2  The packets for leadership transfer (`own-packets`), pause lengths in PINGs (`heartbeat`),
+ *      and the declaration in notifications.
+ *   3  In notifications, `string proposed` follows the declaration: the text of an uncommitted
+ *      configuration, usually empty (`peer/member/pending-config`). Learners report the
+ *      sessions that stayed connected during a leadership transfer, so that observers that are
+ *      served by followers keep their clients too.
+ *   4  In notifications, `zxid since, long id` follow. They describe the sender's history
+ *      (`other-histories`). In LEADERINFO, that id follows the declaration. DIFF and TRUNC identify
+ *      the last transaction that the leader and the learner share (`match-point`).
+ *   5  In notifications, `zxid gap` follows (`peer/member/candidacy`). DIGEST and DIVERGED are
+ *      added. SNAP carries the digests of the leader's tree (`testimony`).
+ *   6  The packets HEADROOM and REFUSALS.
  */
 
 import type { JuteReader, JuteWriter } from '@zabra/protocol';

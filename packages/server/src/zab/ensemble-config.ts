@@ -1,7 +1,8 @@
 /**
- * The configured members of an ensemble: voters, observers and their addresses. A member may have
- * several addresses. Host names are resolved on each dial, never here. `ensemble-text.ts`
- * implements the text format. Based on quorum-protocol.md 15.1 and storage-and-config.md 12.3.
+ * Describes the configured members of an ensemble: voters, observers and their addresses. A member
+ * may have several addresses. Host names are resolved on every connection attempt, not in this
+ * file. `ensemble-text.ts` implements the text format. Based on quorum-protocol.md 15.1 and
+ * storage-and-config.md 12.3.
  */
 
 import type { HostPort } from '@zabra/protocol';

@@ -1,10 +1,11 @@
 /**
- * The text format of configurations: `server.N`, `group.N`, `weight.N` and `version` lines in any
- * order, joined by newlines, with no trailing newline. It is used in /zookeeper/config,
- * notifications and NEWLEADER, and without a version in zoo.cfg. Based on storage-and-config.md
- * 12.3 to 12.5 and quorum-protocol.md 14 and 15.1.
+ * Parses and formats the text of an ensemble configuration. The text consists of `server.N`,
+ * `group.N`, `weight.N` and `version` lines in any order, joined by newlines, with no trailing
+ * newline. It is used in /zookeeper/config, in election notifications and in NEWLEADER. zoo.cfg
+ * uses the same format without the version. Based on storage-and-config.md 12.3 to 12.5 and
+ * quorum-protocol.md 14 and 15.1.
  *
- *   server.<sid> = addr *( '|' addr ) [ ';' [ client ] [ ';' [ client ] ] ]       the second by TLS
+ *   server.<sid> = addr *( '|' addr ) [ ';' [ client ] [ ';' [ client ] ] ]   second client: TLS
  *   addr         = host ':' quorumPort ':' electionPort [ ':' role ]
  *   client       = [ host ':' ] port
  *   group.<gid>  = sid *( ':' sid )      weight.<sid> = number      version = hex zxid

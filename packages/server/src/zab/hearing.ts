@@ -1,8 +1,9 @@
 /**
  * Hearing: measures how long a learner was unable to hear from its clients or to report their
- * activity. A learner reports activity in its replies to PINGs, which are late when its process is
- * paused. Its sessions are extended by that time. The clock used here stops during this server's
- * own pauses (`MemberPace.lostMs`), so they are not attributed to the learner.
+ * activity. A learner reports client activity in its replies to PINGs, and these replies are late
+ * when the learner's process is paused. The sessions of that learner are extended by the measured
+ * time. The clock used here stops while this server is paused (`MemberPace.lostMs`), so local
+ * pauses are not attributed to the learner.
  */
 
 /**

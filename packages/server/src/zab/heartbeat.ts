@@ -1,15 +1,18 @@
 /**
  * Heartbeat: tracks the last activity on a connection between two Zabra members, and decides when
- * silence means that the peer has failed. Both ends must opt in to fast failure detection: the
- * leader by data in its PINGs, the learner by data after its touch table. Apache members do
- * neither, and keep Apache's timeouts.
+ * silence means that the peer has failed. Both ends must opt in to fast failure detection. The
+ * leader opts in by adding data to its PINGs. The learner opts in by adding data to its reply,
+ * after the touch table (the list of active sessions). Apache members do neither, and keep Apache's
+ * timeouts.
  *
  *   data of a PING = int floorMs          (Apache's: null)
  *   data of its answer = touch table, int floorMs
  *
- * `floorMs` is the sender's `MemberPace.floorMs`; the sender's pauses may last half that long.
- * Local pauses do not count as silence, because packets that arrived meanwhile have not been read
- * yet. Before a long turn, either end sends an extra PING with a floor of syncLimit (ADR 34).
+ * `floorMs` is the shortest timeout that the receiver may apply to the sender
+ * (`MemberPace.floorMs`). The sender's pauses may last half that long. Local pauses do not count as
+ * silence, because packets that arrived meanwhile have not been read yet. If either end is about to
+ * block its event loop for a long time, it first sends an extra PING with `floorMs` set to
+ * syncLimit (ADR 34).
  */
 
 import type { MemberPace } from './member-pace.ts';

@@ -1,7 +1,7 @@
 /**
- * History ids distinguish histories whose zxids look the same: every new ensemble starts at epoch
- * 1, and a recovered ensemble continues a history that others may also have continued. 0 means
- * unknown.
+ * A history id distinguishes transaction histories that have the same zxids. Zxids can coincide for
+ * two reasons: every new ensemble starts at epoch 1, and a recovered ensemble continues a history
+ * that other servers may also have continued. An id of 0 means that the id is unknown.
  */
 
 const SIDS = 256;

@@ -1,6 +1,7 @@
 /**
- * The data of the handshake packets: FOLLOWERINFO, OBSERVERINFO and LEADERINFO, each followed by
- * the declaration, and ACKEPOCH (quorum-protocol.md 5.2).
+ * Encodes and decodes the data of the handshake packets FOLLOWERINFO, OBSERVERINFO, LEADERINFO and
+ * ACKEPOCH (quorum-protocol.md 5.2). The first three end with the bytes that identify a Zabra
+ * member (`declaration`).
  */
 
 import {

@@ -1,8 +1,9 @@
 /**
- * MatchPoint: the match point, that is, the transaction after which a learner continues with its
- * leader's history. Between Zabra members, DIFF and TRUNC include it. A zxid alone does not prove
- * that two histories are the same: an ensemble that lost its volumes restarts at epoch 1, and its
- * history would be mixed with that of a surviving member.
+ * MatchPoint: identifies the last transaction that a learner shares with its leader. The learner
+ * continues with the leader's history after this transaction. Between Zabra members, DIFF and TRUNC
+ * carry the transaction's header, because a zxid alone does not prove that two histories are the
+ * same. An ensemble that lost its volumes restarts at epoch 1, and its new history could otherwise
+ * be mixed with the old history of a surviving member.
  *
  *   joint = header of the transaction: long session, int cxid, zxid, long time, int type
  */

@@ -1,10 +1,11 @@
 /**
- * MemberPace: measures the pauses that peers must expect from this process: late turns and slow log
- * syncs. Fast failure detection uses it, so that no member is declared dead for a silence that
- * pauses on either side explain. It belongs to the process and outlives roles.
+ * MemberPace: measures the pauses that peers must expect from this process, which are caused by
+ * event loop delays and slow log syncs. Fast failure detection uses the measurements, so that a
+ * member is not declared dead when pauses on either side explain its silence. There is one object
+ * per process, and it outlives roles.
  *
- * Each 100 ms interval contributes one sample, its longest pause, so that a pause is not hidden
- * among thousands of fast turns. The window covers the last two to three minutes.
+ * The longest pause of each 100 ms interval is recorded as one sample, so that a pause is not
+ * hidden among thousands of fast event loop turns. The samples cover the last two to three minutes.
  */
 
 /** The longest interval between turns that does not count as lag, in ms. */

@@ -1,8 +1,9 @@
 /**
- * OtherHistories: tracks, from votes, which history each other member has and since when clients
- * have written to it. New servers and servers that lost their volumes can form a majority. They
- * must not start a new history while another member has data, and they abandon their own history
- * for that member's if no client has written to theirs (ADR 25).
+ * OtherHistories: uses election votes to track which transaction history each other member has, and
+ * the zxid of the first client write in that history. This matters because new servers and servers
+ * that lost their volumes can form a majority. Such servers must not start a new history while
+ * another member has data. If they have already started a history and no client has written to it,
+ * they abandon it and adopt that member's history (ADR 25).
  */
 
 import { epochOf, ServerState, SID_NONE, ZXID_NONE } from '@zabra/protocol';

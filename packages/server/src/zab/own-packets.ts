@@ -1,6 +1,6 @@
 /**
- * Packets that only Zabra members exchange. They are never sent to Apache members, which would log
- * the unknown type and continue.
+ * Defines the packets that only Zabra members exchange. They are never sent to Apache members,
+ * which would log the unknown type and continue.
  *
  *   PREPARE             leader to follower: prepare to lead next         no data
  *   READY               the follower's reply                             no data
@@ -8,16 +8,17 @@
  *                                                                        data = long sid
  *   SESSION_MOVED       leader to learner: moved to another server       data = long session
  *   REQUEST_LEADERSHIP  follower to leader: requests a transfer          no data
- *   KEPT_SESSION        learner to leader: it kept this client across a leadership transfer; the
+ *   KEPT_SESSION        learner to leader: the client stayed connected during a transfer; the
  *                       reply is REVALIDATE, false if another server owns the session now
  *                                                                        data = long session
- *   HEADROOM            follower to leader: the kinds of writes that it cannot afford, and how much
- *                       growth it can take (ADR 33)                      data = int, long bytes
+ *   HEADROOM            follower to leader: the kinds of writes that it lacks resources for, and
+ *                       how many more bytes it can store (ADR 33)        data = int, long bytes
  *   REFUSALS            leader to learner: the kinds of writes refused   data = int
  *   DIGEST              leader to learner: the digest of its tree at that zxid, before NEWLEADER
- *                       and during a dispute; the learner replies with its own
+ *                       and when trees differ; the learner replies with its own digest
  *                                                                        data = `testimony`
- *   DIVERGED            leader to learner: the learner lost the dispute  no data
+ *   DIVERGED            leader to learner: the learner's tree was found to be wrong
+ *                                                                        no data
  *
  * All but the last two are sent only after UPTODATE. Like a leader, a follower sends HAND_OVER,
  * SESSION_MOVED and REFUSALS to its observers and accepts KEPT_SESSION from them.

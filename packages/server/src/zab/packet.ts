@@ -1,6 +1,7 @@
 /**
- * Quorum packets and forwarded requests as they are passed to the roles. Each is valid only during
- * the call, because its buffer belongs to the connection.
+ * Defines the form in which quorum packets and forwarded requests are passed to the leader and
+ * learner roles. A packet or request is valid only during the call that receives it, because its
+ * buffer belongs to the connection.
  */
 
 import type { Id, JuteReader } from '@zabra/protocol';

@@ -1,6 +1,6 @@
 /**
- * An in-flight transaction: `buffer[start, end)` holds its header, body and digest, and is never
- * modified.
+ * A proposal is an in-flight transaction. `buffer[start, end)` holds the transaction's header, body
+ * and digest, and is never modified.
  */
 export interface Proposal {
   readonly zxid: number;

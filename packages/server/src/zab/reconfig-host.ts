@@ -1,16 +1,17 @@
 /**
- * ReconfigHost: the roles' interface to ensemble configurations (quorum-protocol.md 15.4 and 15.5).
- * Transactions are opaque to this module, so the host identifies those that propose a
- * configuration, stores the last seen and last committed configurations, and reports when a change
- * ends the role. `ZabHost.verifiers` and `ensemble` are updated immediately.
+ * ReconfigHost: the interface through which the leader and learner roles access ensemble
+ * configurations (quorum-protocol.md 15.4 and 15.5). Transactions are opaque to this module, so the
+ * host identifies the transactions that propose a configuration. The host also stores the last seen
+ * and last committed configurations, and reports when a change ends the current role.
+ * `ZabHost.verifiers` and `ensemble` are updated immediately.
  *
- * Persist before sending: after `onProposed`, `onNewLeader` and `onEpoch`, no completion
- * (`onStored`, `onSynced`) reaches the role until the last seen configuration is on stable storage.
- * A member therefore never acknowledges a reconfiguration that it could forget. The election rule
- * for the last proposed configuration depends on this.
+ * State is persisted before packets are sent. After `onProposed`, `onNewLeader` and `onEpoch`, no
+ * completion (`onStored`, `onSynced`) reaches the role until the last seen configuration is on
+ * stable storage. A member therefore never acknowledges a reconfiguration that it could forget. The
+ * election rule for the last proposed configuration depends on this.
  *
- * A returned string is the reason why the role must end: the member has a different role or a
- * different leader in the new configuration.
+ * If a method returns a string, the role must end, and the string gives the reason: the member has
+ * a different role or a different leader in the new configuration.
  */
 
 import type { EnsembleConfig } from './ensemble-config.ts';

@@ -1,6 +1,7 @@
 /**
- * Testimony: the evidence about their trees that members exchange in DIGEST packets and with SNAP
- * (ADR 32).
+ * Testimony: a member's report of its tree digest and of how that tree has compared with other
+ * members' digests. Members send this report in DIGEST and SNAP packets, and it is used to decide
+ * whose tree has diverged (ADR 32).
  *
  *   testimony = long digest, int standing, point copied, point agreed, int opinion
  *   point     = zxid, long digest

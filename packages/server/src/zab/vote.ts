@@ -1,6 +1,7 @@
 /**
- * Votes in fast leader election and their order (quorum-protocol.md 3.2): epoch, then zxid, then
- * sid. A notification on the wire is a vote with additional fields.
+ * Defines the votes of fast leader election and their order (quorum-protocol.md 3.2). Votes are
+ * compared by epoch, then zxid, then sid. A notification on the wire is a vote with additional
+ * fields.
  */
 
 import { ServerState } from '@zabra/protocol';

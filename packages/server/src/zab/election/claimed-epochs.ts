@@ -1,7 +1,8 @@
 /**
- * ClaimedEpochs: for each server, the epoch in its latest vote for itself. Once a quorum follows a
- * leader, no member of the ensemble can have a history from a later epoch. A server that claims
- * one, or its disk, is from another ensemble (quorum-protocol.md 3.1).
+ * ClaimedEpochs: records the epoch that each server claimed when it last voted for itself. Once a
+ * quorum follows a leader, no member of the ensemble can have a history from an epoch later than
+ * that leader's. If a server claims such an epoch, either the server or its disk comes from another
+ * ensemble (quorum-protocol.md 3.1).
  */
 
 import { ServerState } from '@zabra/protocol';

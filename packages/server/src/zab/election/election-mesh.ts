@@ -1,14 +1,14 @@
 /**
  * ElectionMesh: maintains one connection for notifications between each pair of members
  * (quorum-protocol.md 2; upstream `QuorumCnxManager`). Links are abstract byte streams. The mesh
- * handles dialing, the INIT that opens a connection, framing and the single-message queues.
- * `fast-leader-election.ts` interprets the votes.
+ * handles connection attempts, the INIT message that opens a connection, framing, and a queue of
+ * one message per member. `fast-leader-election.ts` interprets the votes.
  *
- * In each pair, the member with the larger sid dials. If the smaller one needs a connection, it
- * dials, sends INIT and disconnects. The larger one then dials back to the address in INIT or the
- * configuration, or else to the source address. Both ends close that first connection deliberately
- * (T4). Servers outside the configuration get replies, and their votes are passed on with their
- * sid, which never counts towards a quorum.
+ * In each pair, the member with the larger sid opens the connection. If the member with the smaller
+ * sid needs a connection, it connects, sends INIT and disconnects. The other member then connects
+ * back, using the address in INIT or in the configuration, or else the source address. Both ends
+ * close that first connection deliberately (T4). The mesh also replies to servers outside the
+ * configuration and passes their votes on, but their sids never count towards a quorum.
  */
 
 import {

@@ -1,8 +1,8 @@
 /**
- * ElectionPeer: the mesh's state for one other member: the connection, the latest message for it,
- * and the earliest time to dial again. The queue holds one message. A newer message replaces one
- * that the network has not accepted yet, and the last message is resent on a new connection
- * (quorum-protocol.md 2.3).
+ * ElectionPeer: holds the election mesh's state for one other member: the connection, the latest
+ * message to send, and the earliest time of the next connection attempt. The send queue holds one
+ * message. A newer message replaces a message that the network has not accepted yet, and the last
+ * message is resent on a new connection (quorum-protocol.md 2.3).
  *
  * Invariant: an outgoing dial sets at most one of `link` and `dialing`; `link` is the adopted
  * connection, and every other connection with that sid is closed.

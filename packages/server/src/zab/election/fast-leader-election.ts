@@ -1,18 +1,21 @@
 /**
- * Fast leader election (quorum-protocol.md 3; upstream `FastLeaderElection`). It receives and sends
- * notifications and makes one decision per round. It handles votes, rounds and quorum rules, but
- * not sockets: the election mesh delivers its messages and reconnects broken links.
+ * Implements fast leader election (quorum-protocol.md 3; upstream `FastLeaderElection`). It
+ * receives and sends notifications and makes one decision per round. It handles votes, rounds and
+ * quorum rules, but not sockets: the election mesh delivers its messages and reconnects broken
+ * links.
  *
- * A round ends in one of two ways. First, LOOKING voters agree on a proposal and no better one
- * arrives within FINALIZE_WAIT_MS. The wait is skipped if all voters agree, or if all connected
- * voters agree, all are Zabra members, and the others were heard from earlier. Second, a quorum of
- * members replies that it already follows a leader, and that leader confirms it. This is how a late
- * joiner finds an established ensemble.
+ * A round ends in one of two ways. In the first, LOOKING voters agree on a proposal and no better
+ * proposal arrives within FINALIZE_WAIT_MS. This wait is skipped if all voters agree. It is also
+ * skipped when all of these are true: the connected voters all agree, all are Zabra members, and
+ * the disconnected voters were heard from earlier.
  *
- * Between `stop` and `start` it sends nothing: a member that is making its disk consistent is
- * neither looking nor following, and a stale vote from its old role would mislead the others. Votes
- * that arrive meanwhile are buffered briefly, because a member that lost the same leader slightly
- * earlier would not resend its vote until its next poll.
+ * In the second, a quorum of members replies that they already follow a leader, and that leader
+ * confirms that it is leading. This is how a server that starts late finds an established ensemble.
+ *
+ * The election sends nothing between `stop` and `start`. During that time the member is making its
+ * disk consistent and is neither looking nor following, so a stale vote from its old role would
+ * mislead the other members. Votes that arrive meanwhile are buffered briefly. Their senders may
+ * have lost the same leader slightly earlier, and would not resend the votes until their next poll.
  */
 
 import { ServerState, SID_NONE, ZXID_MIN, ZXID_NONE, zxidToHex } from '@zabra/protocol';

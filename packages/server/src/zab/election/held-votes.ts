@@ -1,10 +1,10 @@
 /**
- * HeldVotes: withholds the votes of LOOKING members from a voter without history, where such a
- * voter must not decide elections (ADR 11). Its disk may have replaced one that held committed
- * transactions. Its vote could then elect a member that lacks them while the member that has them
- * is down. It therefore adopts no vote until it has heard from every voter in one round, because
- * the best of all voters has every committed transaction. If a leader already exists, it follows
- * that leader.
+ * HeldVotes: delays the votes that a voter with no history receives from LOOKING members, in cases
+ * where such a voter must not decide an election (ADR 11). The voter's empty disk may have replaced
+ * a disk that held committed transactions. The voter could then help to elect a member that lacks
+ * those transactions while the member that has them is down. The voter therefore adopts no vote
+ * until it has heard from every voter in one round, because the best candidate among all voters has
+ * every committed transaction. If a leader already exists, the voter follows that leader.
  */
 
 import { type Notification, ServerState, SID_NONE } from '@zabra/protocol';

@@ -1,9 +1,9 @@
 /**
  * ToldAskers: suppresses repeated replies to non-voters. A notification from a non-voter is a query
- * and gets a reply. Two servers that were removed, were not yet added, or have different
- * configurations may each regard the other as a non-voter, and would reply to each other forever.
- * The same query therefore gets the same reply only once per query interval. Apache servers always
- * reply.
+ * and gets a reply. Two servers may each regard the other as a non-voter, because they were
+ * removed, have not been added yet, or have different configurations. They would then reply to each
+ * other forever. The same query therefore gets the same reply only once per query interval. Apache
+ * servers always reply.
  */
 
 import { sameLookingVote, type Vote } from '../vote.ts';

@@ -1,8 +1,9 @@
 /**
  * VotesAhead: buffers votes from LOOKING voters while this server is not LOOKING. When two members
- * lose the same leader, one notices first. Its vote arrives while the other is still in its role or
- * making its disk consistent, and is not resent until the sender's next poll. Only the latest vote
- * per sid is kept, and only briefly, because its sender may since have found a leader.
+ * lose the same leader, one of them notices first and sends a vote. The second member may still be
+ * in its old role or making its disk consistent when that vote arrives, and the vote is not resent
+ * until the sender's next poll. Only the latest vote per sid is kept, and only briefly, because its
+ * sender may since have found a leader.
  */
 
 import { ServerState } from '@zabra/protocol';

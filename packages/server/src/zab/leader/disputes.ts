@@ -1,11 +1,12 @@
 /**
  * Disputes: decides which member has diverged when a follower's tree differs from the leader's (ADR
- * 32). The follower acknowledges nothing while it waits, so a leader never serves unless a quorum
- * agrees with it.
+ * 32). The follower acknowledges nothing while it waits for the decision, so a leader serves only
+ * if a quorum agrees with the leader's tree. The rules are:
  *
  *   1 If a quorum computed the same digest independently, that digest is correct.
- *   2 If every voter has replied and there is no such quorum, the side with the higher `standing`
- *     wins. If neither tree has ever matched another member's digests, the leader's is used.
+ *   2 If every voter has replied and there is no such quorum, the side whose tree has compared
+ *     better with other members' digests wins (`standing`). If neither tree has ever matched
+ *     another member's digests, the leader's tree is used.
  *   3 Otherwise no tree is overwritten, and the dispute stays open.
  */
 

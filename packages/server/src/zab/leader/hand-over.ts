@@ -1,20 +1,24 @@
 /**
- * HandOver: a planned leadership transfer between Zabra members, without an election and without
- * losing requests. It is not part of Zab: the next leader goes through discovery and
- * synchronization as usual, in a new epoch. The transfer avoids the election, discarding in-flight
- * requests, and disconnecting clients.
+ * HandOver: performs a planned leadership transfer between Zabra members, without an election and
+ * without losing requests. It is not part of Zab: the next leader goes through discovery and
+ * synchronization as usual, in a new epoch. Unlike an ordinary change of leader, the transfer holds
+ * no election, discards no in-flight requests, and disconnects no clients.
  *
  *   idle -> preparing -> draining -> over
  *
  * Preparing: the successor opens its quorum port and sends READY. Learners that are synchronizing
- * finish first, because they may have kept clients from the previous leader. Draining: nothing new
- * is proposed, outstanding proposals are committed, and the successor acknowledges all of them.
- * HAND_OVER is then sent on each link after the last COMMIT. A forwarded request that a learner has
- * not seen committed by then was never proposed, so the learner forwards it again. The leader can
- * cancel until the last moment, because it queues the requests that arrive meanwhile.
+ * finish first, because they may still have clients that stayed connected during the previous
+ * transfer.
+ *
+ * Draining: nothing new is proposed, outstanding proposals are committed, and the successor
+ * acknowledges all of them. HAND_OVER is then sent on each link after the last COMMIT. If a learner
+ * has forwarded a request and has not seen it committed by then, the request was never proposed, so
+ * the learner forwards it again. The leader can cancel the transfer until the last moment, because
+ * it queues the requests that arrive meanwhile.
  *
  * A leader whose epoch runs out of zxids transfers leadership to itself. Apache followers cannot be
- * notified, so with them the leader drains and closes the connections after the last COMMIT.
+ * notified of a transfer. If there are any, the leader commits the outstanding proposals and closes
+ * the connections after the last COMMIT.
  */
 
 import { copyBytes } from '@zabra/protocol';

@@ -1,11 +1,14 @@
 /**
- * Synchronization and broadcast on the leader's side (Zab phases 2 and 3; quorum-protocol.md 6.3, 7
- * and 9; Zab.tla actions `LeaderSyncFollower`, `LeaderBroadcastTxn`, `LeaderProcessACK`): what each
- * learner is sent, and when a proposal is committed. The object lives from the epoch mark e:0 to
- * the end of the leader's term. `leader.ts` tracks connections, liveness and timeouts.
+ * Implements synchronization and broadcast on the leader's side (Zab phases 2 and 3;
+ * quorum-protocol.md 6.3, 7 and 9; Zab.tla actions `LeaderSyncFollower`, `LeaderBroadcastTxn`,
+ * `LeaderProcessACK`). It decides which packets each learner is sent and when a proposal is
+ * committed. The object lives from the start of the new epoch e, at zxid e:0, to the end of the
+ * leader's term. `leader.ts` tracks connections, liveness and timeouts.
  *
- * The sync decision, the history and the registration for forwarding happen in one turn (S15), as
- * do ordering and queueing a proposal (B1), so no transaction can be missed in between.
+ * Three steps happen in a single event loop turn: choosing how to synchronize a learner, sending it
+ * the history, and registering it for later proposals (S15). Ordering a proposal and queueing it
+ * also happen in a single turn (B1). A learner therefore cannot miss a transaction between these
+ * steps.
  */
 
 import { counterOf, epochOf, JuteWriter, makeZxid, PacketType, utf8Encode } from '@zabra/protocol';

@@ -1,13 +1,15 @@
 /**
- * Discovery on the leader's side (Zab phase 1; quorum-protocol.md 4.4 and 6.1; Zab.tla actions
- * `LeaderProcessCEPOCH` and `LeaderProcessACKEPOCH`): chooses the new epoch, and tracks who has
- * promised not to follow an older one. It handles sids and epochs, not connections.
+ * Implements discovery on the leader's side (Zab phase 1; quorum-protocol.md 4.4 and 6.1; Zab.tla
+ * actions `LeaderProcessCEPOCH` and `LeaderProcessACKEPOCH`). It chooses the new epoch, and tracks
+ * which members have promised not to follow a leader of an older epoch. It handles sids and epochs,
+ * not connections.
  *
  *   promises -> storing-accepted -> epoch-acks -> syncing-log -> storing-current -> done
  *
- * Persist before sending: the epoch is announced only after the local acceptedEpoch is stored, and
- * the leader counts itself only for what is on its disk. The whole log is synced before
- * currentEpoch is stored, because a tail that was read from the page cache may still be lost (T18).
+ * State is persisted before packets are sent. The leader announces the epoch only after it has
+ * stored its acceptedEpoch, and counts itself towards a quorum only once its own state is on disk.
+ * The whole log is synced before currentEpoch is stored, because the end of the log may have been
+ * read from the page cache and could still be lost (T18).
  */
 
 import { EPOCH_MAX } from '@zabra/protocol';

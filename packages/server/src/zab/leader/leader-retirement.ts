@@ -1,7 +1,8 @@
 /**
  * Ends a leader's term after a reconfiguration (quorum-protocol.md 15.5). The leader stops
- * committing and proposing, and waits for its learners to disconnect. Closing their connections
- * could cut off the packet that names the next leader. One tick is enough.
+ * committing and proposing, and waits for its learners to disconnect. If the leader closed the
+ * connections itself, the packet that names the next leader could be lost. Waiting for one tick is
+ * enough.
  */
 
 export class LeaderRetirement {

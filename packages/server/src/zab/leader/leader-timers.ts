@@ -1,8 +1,9 @@
 /**
- * LeaderTimers: the time-driven work of a leader (quorum-protocol.md 9, 18 and 19). It disconnects
- * late learners and sends PINGs. It ends the term if a quorum does not form or stops responding,
- * after a reconfiguration or a leadership transfer, if a member cannot follow the epoch, or if
- * zxids run out. There is one object per term, polled once per turn.
+ * LeaderTimers: performs the time-driven work of a leader (quorum-protocol.md 9, 18 and 19). It
+ * sends PINGs and disconnects learners that time out. It ends the leader's term in these cases: a
+ * quorum does not form or stops responding, a reconfiguration or a leadership transfer has
+ * completed, a member cannot accept the epoch, or zxids run out. There is one object per term, and
+ * it is polled once per event loop turn.
  */
 
 import { HandOver, type HandOverOwner } from './hand-over.ts';

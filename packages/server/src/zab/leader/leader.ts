@@ -1,13 +1,13 @@
 /**
- * The leader of one epoch (upstream `Leader` and `LearnerHandler`; quorum-protocol.md 6, 9 and 19).
- * There is one object per term, so no state carries over. This file handles connections, phases and
- * the expected order of packets. `leader-discovery.ts` chooses the epoch, `leader-broadcast.ts`
- * sends and commits proposals, and `leader-timers.ts` handles timeouts.
+ * Implements the leader of one epoch (upstream `Leader` and `LearnerHandler`; quorum-protocol.md 6,
+ * 9 and 19). There is one object per term, so no state carries over. This file handles connections,
+ * phases and the expected order of packets. `leader-discovery.ts` chooses the epoch,
+ * `leader-broadcast.ts` sends and commits proposals, and `leader-timers.ts` handles timeouts.
  *
- * Persist before sending: LEADERINFO is sent only after acceptedEpoch is stored. The leader's own
- * ACK of NEWLEADER counts only after the log and currentEpoch are stored, and its own ACK of a
- * proposal only after the log is synced. All of this happens in the completion handlers `onStored`
- * and `onSynced`.
+ * State is persisted before packets are sent. LEADERINFO is sent only after acceptedEpoch is
+ * stored. The leader's own ACK of NEWLEADER counts only after the log and currentEpoch are stored.
+ * Its own ACK of a proposal counts only after the log is synced. All of this happens in the
+ * completion handlers `onStored` and `onSynced`.
  */
 
 import {

@@ -1,7 +1,7 @@
 /**
- * LearnerBody: the bulk data that a learner is sent first, under back pressure: either a snapshot
- * or history that starts in the log files. Later packets are queued until it has been sent
- * (`learner-handler`).
+ * LearnerBody: streams the bulk data that synchronizes a learner, with back pressure. The data is
+ * either a snapshot or a sequence of transactions that starts in the log files. Later packets are
+ * queued until all of this data has been sent (`learner-handler`).
  */
 
 import { JuteWriter, PacketType, zxidToHex } from '@zabra/protocol';

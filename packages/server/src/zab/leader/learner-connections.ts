@@ -1,7 +1,7 @@
 /**
  * LearnerConnections: manages the learner connections of a leader, or of a follower that serves
- * observers: opening, closing, timeouts, and snapshots and long histories in flight. The owner
- * interprets the packets.
+ * observers. It opens and closes the connections, applies timeouts, and tracks the snapshots and
+ * long DIFFs that are being sent. The object that owns it interprets the packets.
  */
 
 import { LearnerHandler } from './learner-handler.ts';

@@ -1,13 +1,14 @@
 /**
- * The leader's state for one learner: its step between FOLLOWERINFO and broadcast, its progress
- * markers, and the order of its outgoing packets (quorum-protocol.md 6.2, upstream
- * `LearnerHandler`). The leader advances the state; the handler decides which packets are sent at
- * once and which are queued.
+ * Holds the leader's state for one learner: the current protocol step (from FOLLOWERINFO to
+ * broadcast), the learner's progress, and the order of the packets sent to the learner
+ * (quorum-protocol.md 6.2, upstream `LearnerHandler`). The leader advances the state; the handler
+ * decides which packets are sent at once and which are queued.
  *
- * Order on the wire: op packet, history, outstanding proposals, NEWLEADER, then UPTODATE. Later
- * packets are queued while the body of a SNAP or a long DIFF is streamed. Proposals and commits
- * that would follow NEWLEADER are held until UPTODATE, which follows soon, because released Apache
- * learners lose a COMMIT that arrives in that window (scenario S7).
+ * Packets are sent in this order: DIFF, TRUNC or SNAP, then the history, outstanding proposals,
+ * NEWLEADER, then UPTODATE. Later packets are queued while the body of a SNAP or a long DIFF is
+ * streamed. Proposals and commits that would follow NEWLEADER are held until UPTODATE, which is
+ * sent soon afterwards. The reason is that learners running a released Apache version lose a COMMIT
+ * that arrives between NEWLEADER and UPTODATE (scenario S7).
  */
 
 import { assert, JuteWriter, PacketType, ZXID_NONE } from '@zabra/protocol';

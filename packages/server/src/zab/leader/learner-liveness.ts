@@ -1,7 +1,7 @@
 /**
- * The leader's liveness checks (quorum-protocol.md 9, "slow-learner checks", and 19): which
- * learners have timed out, and whether the rest form a quorum. They depend only on the handlers'
- * state.
+ * Determines which learners have timed out, and whether the remaining learners form a quorum with
+ * the leader (quorum-protocol.md 9, "slow-learner checks", and 19). These checks depend only on the
+ * state of each `LearnerHandler`.
  */
 
 import { type EnsembleConfig, memberOf } from '../ensemble-config.ts';

@@ -1,7 +1,8 @@
 /**
- * Handles the packets other than ACKs that learners send to an established leader or observer
- * master: client requests and syncs, session moves (REVALIDATE), and the touch table in the reply
- * to a PING (quorum-protocol.md 9, 11 and 13). It decodes and encodes the packets' data.
+ * Handles the packets, other than ACKs, that learners send to an established leader or observer
+ * master (quorum-protocol.md 9, 11 and 13). These are client requests, syncs, session moves
+ * (REVALIDATE), and replies to PINGs, which list the active sessions (the touch table). This file
+ * decodes and encodes the data of these packets.
  */
 
 import {

@@ -1,7 +1,7 @@
 /**
- * Synchronizes a learner by sending the op packet, followed by the missing transactions or a
- * snapshot (quorum-protocol.md 6.2 and 7). A leader does this for all learners, and a follower for
- * its observers. This file also informs observers of later commits.
+ * Synchronizes a learner by sending a DIFF, TRUNC or SNAP packet, followed by the missing
+ * transactions or a snapshot (quorum-protocol.md 6.2 and 7). A leader does this for all learners,
+ * and a follower does it for its observers. This file also informs observers of later commits.
  */
 
 import { JuteWriter, PacketType, zxidToHex } from '@zabra/protocol';

@@ -1,16 +1,17 @@
 /**
- * ObserverMaster: lets a follower serve observers in place of its leader (quorum-protocol.md 13;
+ * ObserverMaster: lets a follower serve observers in place of the leader (quorum-protocol.md 13;
  * upstream `ObserverMaster`). It lives as long as the follower's role in one epoch. An observer
  * gets the same packets as from a leader: the handshake, synchronization from the local history,
  * and INFORM for every later commit. There is no wait for a quorum, because a quorum has already
  * accepted the epoch.
  *
- * There is one case that waits. An observer may come from a faster member, with transactions of the
- * current epoch that this follower has not received. Observers hold only committed transactions, so
- * these will arrive, and the observer is synchronized then. Truncating them, as Apache does, would
- * take its clients back in time.
+ * An observer has to wait in one case. It may have been connected to a faster member before, and so
+ * have transactions of the current epoch that this follower has not received yet. Observers hold
+ * only committed transactions, so the follower will receive them too, and it synchronizes the
+ * observer at that point. Apache truncates these transactions instead, which takes the observer's
+ * clients back in time.
  *
- *   hello -> ack-epoch -> [synced-wait, while it is ahead of us] -> sync -> broadcast
+ *   hello -> ack-epoch -> [synced-wait, while the observer is ahead] -> sync -> broadcast
  */
 
 import {

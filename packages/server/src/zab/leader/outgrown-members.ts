@@ -1,7 +1,7 @@
 /**
  * Tracks members that cannot follow an established leader because they promised a later epoch to a
- * candidate that never became leader. This would never resolve itself, so if such a member has not
- * joined within initLimit, the leader moves to an epoch that all members can accept.
+ * candidate that never became leader. Such a member could never join the current epoch. If it has
+ * not joined within initLimit, the leader therefore moves to an epoch that all members can accept.
  */
 
 export class OutgrownMembers {

@@ -1,8 +1,8 @@
 /**
- * PingSchedule: decides when a leader sends PINGs and when it checks that a quorum still follows it
- * (quorum-protocol.md 9 and 18). Apache learners get a PING every half tick, and Zabra members as
- * often as fast failure detection requires. Every second half-tick PING falls on a tick boundary,
- * where the quorum is checked.
+ * PingSchedule: decides when a leader sends PINGs and when the leader checks that it still has a
+ * quorum (quorum-protocol.md 9 and 18). Apache learners get a PING every half tick. Zabra members
+ * get a PING as often as fast failure detection requires. Every second half-tick PING falls on a
+ * tick boundary, where the quorum is checked.
  */
 
 import { JuteWriter } from '@zabra/protocol';

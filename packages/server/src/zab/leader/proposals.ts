@@ -1,8 +1,8 @@
 /**
- * The proposals that are waiting for a quorum, and the commit rule (quorum-protocol.md 9: B1 to B4,
- * B9). Commits happen in zxid order. After each commit the next proposal is checked again,
- * regardless of the order of the acknowledgements. A sync waits here for the last proposal that was
- * outstanding when it arrived.
+ * Tracks the proposals that are waiting for a quorum, and decides when to commit them
+ * (quorum-protocol.md 9: B1 to B4, B9). Commits happen in zxid order. After each commit the next
+ * proposal is checked again, regardless of the order in which the acknowledgements arrived. A sync
+ * request waits here until the proposals that were outstanding on its arrival have been committed.
  */
 
 import { assert, RingQueue } from '@zabra/protocol';

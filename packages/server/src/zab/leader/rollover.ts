@@ -1,9 +1,10 @@
 /**
- * Rollover: starts a new epoch before the current one runs out of zxids. The counter has 32 bits
- * and would overflow into the epoch (scenario S21), so the term must end first. An Apache leader
- * steps down at the limit, which causes an election. A Zabra leader transfers leadership to itself
- * well before that, with no election and no disconnected clients. If it has Apache followers, or if
- * the transfer fails repeatedly, it drains and steps down while enough zxids remain for the
+ * Rollover: starts a new epoch before the current one runs out of zxids. The counter part of a zxid
+ * has 32 bits and would overflow into the epoch (scenario S21), so the term must end first. An
+ * Apache leader steps down at the limit, which causes an election. A Zabra leader transfers
+ * leadership to itself well before the limit, with no election and no disconnected clients. If
+ * there are Apache followers, or if the transfer fails repeatedly, the leader instead commits its
+ * outstanding proposals and steps down. It starts to do so while enough zxids remain for the
  * requests in flight.
  */
 

@@ -1,18 +1,21 @@
 /**
  * Chooses how a leader synchronizes a learner: DIFF, TRUNC or SNAP (quorum-protocol.md 7). The
  * choice is a pure function of the learner's last zxid, the leader's last processed zxid and the
- * committed log. These are consistent because they are read in one turn (scenario S15).
+ * committed log. These inputs are consistent because they are read in one event loop turn (scenario
+ * S15).
  *
- * It deviates from the table in the specification only in favor of SNAP, which is always correct,
- * or of options reserved for Zabra learners, which verify them. TRUNC never crosses an epoch. If a
- * learner's tail extends past the leader's last transaction in the same epoch, the tail is
- * truncated. If the tail is in an epoch other than the leader's last, the learner gets SNAP,
- * because nothing proves that it has the leader's last transaction. A learner that reconnects with
- * outstanding proposals of the current term keeps them, because the leader may already have counted
- * its ACKs for them.
+ * The choice deviates from the table in the specification in only two ways. It may choose SNAP,
+ * which is always correct, or an option that is offered only to Zabra learners, which verify the
+ * result.
  *
- * If a learner is older than the committed log, the result only says that the log files may be
- * searched. The caller checks whether they go back far enough.
+ * TRUNC never crosses an epoch. If a learner's log extends past the leader's last transaction
+ * within the same epoch, the extra transactions are truncated. If they belong to a different epoch
+ * than the leader's last transaction, the learner gets SNAP, because nothing proves that the
+ * learner has that transaction. A learner that reconnects with outstanding proposals of the current
+ * term keeps them, because the leader may already have counted the learner's ACKs.
+ *
+ * If a learner's last zxid is older than the committed log in memory, the result only says that the
+ * log files may be searched. The caller checks whether the files go back far enough.
  */
 
 import { counterOf, epochOf } from '@zabra/protocol';

@@ -1,7 +1,7 @@
 /**
- * WaitingPackets: the encoded packets that are queued for a learner. The queue can become large
- * while the learner stores a large snapshot under write load, so it is kept in fixed-size blocks
- * and sent under back pressure.
+ * WaitingPackets: holds the encoded packets that are queued for a learner. The queue can become
+ * large while the learner stores a large snapshot under write load. The packets are therefore kept
+ * in fixed-size blocks and sent under back pressure.
  */
 
 import {

@@ -1,8 +1,8 @@
 /**
  * LeaderDial: connects a learner to its leader's quorum port (quorum-protocol.md 2.4 and 6;
  * upstream `Learner.connectToLeader`). The leader may bind the port only after its election, so a
- * refused connection is retried for half a second, like Apache's five attempts 100 ms apart. All
- * addresses are dialed at once, and the first connection is kept.
+ * refused connection is retried for half a second. This matches Apache, which makes five attempts
+ * 100 ms apart. All addresses of the leader are tried at once, and the first connection is kept.
  */
 
 import type { HostPort } from '@zabra/protocol';

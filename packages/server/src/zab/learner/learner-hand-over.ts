@@ -1,7 +1,7 @@
 /**
- * LearnerHandOver: handles the packets that only Zabra leaders send (`own-packets`). The learner
- * prepares to lead, follows the next leader, and learns of moved sessions and of writes that are
- * refused for lack of memory or disk space.
+ * LearnerHandOver: handles the packets that only Zabra leaders send (`own-packets`). These packets
+ * ask the learner to prepare to lead, name the next leader, report that a session has moved, or
+ * report which writes are refused for lack of memory or disk space.
  */
 
 import {

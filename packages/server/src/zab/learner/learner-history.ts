@@ -1,15 +1,15 @@
 /**
  * LearnerHistory: tracks a learner's copy of the leader's history and enforces its order: proposals
  * are contiguous, each commit matches the oldest uncommitted proposal, and ACKs are ordered
- * (quorum-protocol.md 8.1 and 9, rules B5 to B7). A transaction is held (received during
- * synchronization), logged or committed. This class sends nothing.
+ * (quorum-protocol.md 8.1 and 9, rules B5 to B7). Each transaction is in one of three states: held
+ * in memory (received during synchronization), logged, or committed. This class sends nothing.
  *
  * Until NEWLEADER is acknowledged, only transactions that the leader marked as committed are
  * logged. After that, every proposal is logged on arrival and must be acknowledged once it is on
  * stable storage. An observer only ever logs committed transactions.
  *
- * Invariant: `lastLogged <= lastSeen`, neighbours satisfy `follows`; `#pending` holds what was seen
- * and not committed, ascending.
+ * Invariants: `lastLogged <= lastSeen`. Consecutive zxids satisfy `follows`. `#pending` holds the
+ * transactions that were received but not committed, in ascending order.
  */
 
 import { copyBytes, epochOf, RingQueue } from '@zabra/protocol';

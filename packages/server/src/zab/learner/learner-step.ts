@@ -1,6 +1,7 @@
 /**
- * The steps of a learner from connecting to serving clients, and the Zab phases that they belong to
- * (quorum-protocol.md 6 and 8.1). Each step is named after what the learner is waiting for.
+ * Defines the steps that a learner goes through from connecting to serving clients, and the Zab
+ * phases that they belong to (quorum-protocol.md 6 and 8.1). Each step is named after the event
+ * that the learner is waiting for.
  */
 
 export type LearnerPhase = 'connecting' | 'discovery' | 'synchronization' | 'broadcast' | 'over';

@@ -1,9 +1,9 @@
 /**
  * LearnerTraffic: handles the packets between a learner and its leader once both know the learner's
- * position in the history: transactions, PINGs, and the requests, syncs and revalidations of
- * clients (quorum-protocol.md 9, 11 and 12). It decodes and encodes their data.
- * `learner-history.ts` checks the order of transactions, and `learner.ts` checks which packets are
- * valid in each step.
+ * position in the history. These packets carry transactions, PINGs, and the requests, syncs and
+ * revalidations of clients (quorum-protocol.md 9, 11 and 12). This file decodes and encodes the
+ * packets' data. `learner-history.ts` checks the order of transactions, and `learner.ts` checks
+ * which packets are valid in each step.
  */
 
 import { JuteReader, JuteWriter, OpCode, packetName, PacketType, ZXID_NONE } from '@zabra/protocol';

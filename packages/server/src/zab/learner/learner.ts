@@ -1,14 +1,15 @@
 /**
- * A follower or observer of one leader (upstream `Learner`, `Follower`, `Observer`;
- * quorum-protocol.md 6, 8 and 9; Zab.tla actions `Follower*`). There is one object per role. It
- * connects, promises the epoch, synchronizes with the leader and then follows it. This file defines
- * which packets are valid in each step and what must be on disk first. `learner-traffic.ts` handles
- * the later traffic.
+ * Implements a follower or observer of one leader (upstream `Learner`, `Follower`, `Observer`;
+ * quorum-protocol.md 6, 8 and 9; Zab.tla actions `Follower*`). There is one object per role. The
+ * learner connects, accepts the new epoch, synchronizes, and then follows the leader. This file
+ * defines which packets are valid in each step and which state must be on disk before each reply.
+ * `learner-traffic.ts` handles the later traffic.
  *
- * Persist before sending: ACKEPOCH is sent after acceptedEpoch is stored, ACK(e:0) after the whole
- * history and then currentEpoch are stored, and the ACK of a proposal after the log is synced. The
- * completion handlers send these packets. The connection is paused while the learner waits for its
- * disk, so no packet is processed before the write completes (scenario S7).
+ * State is persisted before packets are sent. ACKEPOCH is sent after acceptedEpoch is stored. The
+ * ACK of NEWLEADER (zxid e:0) is sent after the whole history and then currentEpoch are stored. The
+ * ACK of a proposal is sent after the log is synced. The completion handlers send these packets.
+ * The connection is paused while the learner waits for its disk, so no packet is processed before
+ * the write completes (scenario S7).
  */
 
 import {
