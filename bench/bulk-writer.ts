@@ -4,7 +4,7 @@
  */
 
 import { connect, type Socket } from 'node:net';
-import { JuteWriter, OpCode, OPEN_ACL_UNSAFE, writeAclVector } from '@zabra/protocol';
+import { JuteWriter, OPEN_ACL_UNSAFE, OpCode, writeAclVector } from '@zabra/protocol';
 import { FrameSplitter, openSession } from './raw-session.ts';
 
 const OPS_PER_MULTI = 1000;

@@ -3,10 +3,12 @@
  * separate entry point, `@zabra/client/session`.
  */
 
-export { type Acl, type ClientInfo, Perms } from '@zabra/protocol';
 export {
+  type Acl,
+  type ClientInfo,
   CREATOR_ALL_ACL,
   OPEN_ACL_UNSAFE,
+  Perms,
   READ_ACL_UNSAFE,
 } from '@zabra/protocol';
 export * from './client/client.ts';
@@ -51,7 +53,7 @@ export {
   type Znodes,
 } from './recipes/lock.ts';
 export type { Membership } from './recipes/membership.ts';
-export { type AclOptions, ensurePath, type EnsurePathOptions } from './recipes/paths.ts';
+export { type AclOptions, type EnsurePathOptions, ensurePath } from './recipes/paths.ts';
 export * from './recipes/queue.ts';
 export * from './recipes/retry.ts';
 export * from './recipes/semaphore.ts';

@@ -8,8 +8,8 @@
 import { MemoryDisk } from '#server/log/memory-disk.test-kit.js';
 import type { PeerConfig } from '#server/peer/api/peer-config.js';
 import type { LogEvent } from '#server/peer/api/ready.js';
-import { configOf, HASHES, START_MS, WALL_START_MS } from '#server/peer/fixture-config.test-kit.js';
 import type { ClientConnection } from '#server/peer/clients/client-connection.js';
+import { configOf, HASHES, START_MS, WALL_START_MS } from '#server/peer/fixture-config.test-kit.js';
 import { Peer } from '#server/peer/peer.js';
 import { parseEnsembleText } from '#server/zab/ensemble-text.js';
 import { FuzzClient } from './fuzz-client.ts';

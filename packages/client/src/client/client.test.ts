@@ -13,11 +13,11 @@ import { ConnectionLossError, isZooKeeperError, SessionExpiredError } from './er
 import type { WatchEvent } from './public-records.ts';
 import {
   type Asked,
-  ScriptedServer,
-  stateOf,
   answering,
   rejection,
+  ScriptedServer,
   stat,
+  stateOf,
 } from './scripted-server.test-kit.ts';
 import { WatchStream } from './watch-stream.ts';
 

@@ -13,15 +13,14 @@ import {
   ErrorCode,
   int64ToBigInt,
   OpCode,
-  type Stat as WireStat,
   utf8Encode,
   WatcherType,
+  type Stat as WireStat,
 } from '@zabra/protocol';
 import * as requests from '../session/index.ts';
 import { fieldsOf, isFunction, orNull, rule, SECRET, TEXT } from '../session/value-rules.ts';
 import * as args from './arguments.ts';
 import { WATCH } from './call-rules.ts';
-import { errorOf } from './request-errors.ts';
 import type * as options from './client-options.ts';
 import type { ClientSession } from './client-session.ts';
 import type { Returnable } from './disposable.ts';
@@ -31,6 +30,7 @@ import * as multi from './multi.ts';
 import * as multiRead from './multi-read.ts';
 import type * as operations from './operations.ts';
 import { publicStat, type Stat, zxidToBigInt } from './public-records.ts';
+import { errorOf } from './request-errors.ts';
 import { WatchStream } from './watch-stream.ts';
 
 export interface DataResult {

@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import { OpCode } from '@zabra/protocol';
 import { connect } from './connect.ts';
 import { ConnectionLossError, isZooKeeperError } from './errors.ts';
-import { ScriptedServer, answering, rejection } from './scripted-server.test-kit.ts';
+import { answering, rejection, ScriptedServer } from './scripted-server.test-kit.ts';
 
 test('connect resolves with a session whose numbers are bigints, and close ends it', async () => {
   await using server = await ScriptedServer.listen(answering);

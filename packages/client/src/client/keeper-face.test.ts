@@ -6,9 +6,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
-  encodeKeeperFeatures,
   ErrorCode,
   EventType,
+  encodeKeeperFeatures,
   type JuteWriter,
   makeStat,
   OpCode,

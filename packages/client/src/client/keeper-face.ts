@@ -14,7 +14,6 @@ import {
 import * as requests from '../session/keeper-requests.ts';
 import { GetDataRequest } from '../session/requests.ts';
 import * as args from './arguments.ts';
-import { errorOf } from './request-errors.ts';
 import type {
   CallOptions,
   CreateOptions,
@@ -27,6 +26,7 @@ import { ephemeralFlags, NODES_MAX_DEFAULT } from './multi.ts';
 import { listType, withData } from './multi-read.ts';
 import type { Child } from './operations.ts';
 import { publicStat, type Stat } from './public-records.ts';
+import { errorOf } from './request-errors.ts';
 
 export class KeeperFace {
   readonly #session: ClientSession;

@@ -8,15 +8,15 @@ import {
   ErrorCode,
   ListType,
   type ListWithDataResponse,
+  OpCode,
   type MultiOp as WireOp,
   type MultiResult as WireResult,
-  OpCode,
 } from '@zabra/protocol';
 import type { MultiReadRequest } from '../session/multi-request.ts';
 import { checkPath } from './arguments.ts';
 import { READ_OP } from './call-rules.ts';
-import { codeName, describe, makeError } from './errors.ts';
 import type { ChildKind } from './client-options.ts';
+import { codeName, describe, makeError } from './errors.ts';
 import { mapOps } from './op-list.ts';
 import type { Child, ReadFailure, ReadOp, ReadResult, ReadResults } from './operations.ts';
 import { publicStat, type Stat, zxidToBigInt } from './public-records.ts';

@@ -8,9 +8,9 @@ import { test } from 'node:test';
 import {
   ErrorCode,
   makeStat,
-  type MultiResult as WireResult,
   OpCode,
   readMultiRequest,
+  type MultiResult as WireResult,
   writeMultiResponse,
 } from '@zabra/protocol';
 import { connect } from './connect.ts';

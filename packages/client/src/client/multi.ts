@@ -6,9 +6,9 @@
 import {
   type Acl,
   CreateMode as Flags,
+  OpCode,
   type MultiOp as WireOp,
   type MultiResult as WireResult,
-  OpCode,
 } from '@zabra/protocol';
 import { checkAcl, checkNewPath, checkPath, createFlags, dataBytes } from './arguments.ts';
 import { MULTI_OP } from './call-rules.ts';

@@ -6,7 +6,7 @@
 
 import { RingQueue } from '@zabra/protocol';
 import { isFunction, orNull, rule } from '../session/value-rules.ts';
-import type { WatchEvent as WireWatchEvent, Watcher } from '../session/watcher.ts';
+import type { Watcher, WatchEvent as WireWatchEvent } from '../session/watcher.ts';
 import type { Returnable } from './disposable.ts';
 import { misuse } from './errors.ts';
 import { publicEvent, type WatchEvent } from './public-records.ts';

@@ -11,7 +11,7 @@ import type { Data } from '../client/client-options.ts';
 import { isZooKeeperError, refusal } from '../client/errors.ts';
 import type { MultiOp } from '../client/operations.ts';
 import { whole } from '../session/value-rules.ts';
-import { Backlog, isItem, type Item } from './backlog.ts';
+import { Backlog, type Item, isItem } from './backlog.ts';
 import { Contention } from './contention.ts';
 import { acquireHold, type Hold, HoldLostError, holdOf, whileHeld } from './hold.ts';
 import { newId } from './names.ts';

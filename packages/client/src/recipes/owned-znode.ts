@@ -4,8 +4,8 @@
  */
 
 import type { ZooKeeperClient } from '../client/client.ts';
-import type { MultiOp } from '../client/operations.ts';
 import { isZooKeeperError, makeError } from '../client/errors.ts';
+import type { MultiOp } from '../client/operations.ts';
 import { isOver } from '../session/index.ts';
 import { nameOf } from './paths.ts';
 import { inTurn, perClient } from './per-client.ts';

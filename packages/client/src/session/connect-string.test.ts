@@ -2,9 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Prng } from '@zabra/protocol';
+import { CreateMode, Prng } from '@zabra/protocol';
 import fc from 'fast-check';
-import { CreateMode } from '@zabra/protocol';
 import { Chroot } from './chroot.ts';
 import { type ConnectTarget, parseConnectString } from './connect-string.ts';
 import { ServerList } from './server-list.ts';

@@ -7,8 +7,8 @@
 
 import { ErrorCode, type JuteReader, type JuteWriter, type OpCode } from '@zabra/protocol';
 import type { Chroot } from './chroot.ts';
-import type { WatchKind } from './watch-registry.ts';
 import { orNull, rule, TEXT } from './value-rules.ts';
+import type { WatchKind } from './watch-registry.ts';
 import type { Watcher } from './watcher.ts';
 
 /** `queued` waits for a session; `sent` was handed to a connection; `done` has its result. */

@@ -7,13 +7,13 @@
 import assert from 'node:assert/strict';
 import {
   ErrorCode,
-  errorName,
   EventType,
+  errorName,
   FrameReader,
   JuteReader,
   JuteWriter,
-  opName,
   OpCode,
+  opName,
   Prng,
   readConnectRequest,
   utf8Encode,

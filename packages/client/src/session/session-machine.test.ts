@@ -8,8 +8,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ErrorCode, makeStat, OpCode, writeMultiResponse, writeStat } from '@zabra/protocol';
 import { MultiRequest } from './multi-request.ts';
-import { CreateRequest, DeleteRequest, ExistsRequest, SyncRequest } from './requests.ts';
-import { GetDataRequest } from './requests.ts';
+import {
+  CreateRequest,
+  DeleteRequest,
+  ExistsRequest,
+  GetDataRequest,
+  SyncRequest,
+} from './requests.ts';
 import { PASSWORD, ScriptedPeer } from './scripted-peer.test-kit.ts';
 import type { SessionOptions } from './session-options.ts';
 import { connectTimeoutMs, pingAfterMs, readTimeoutMs } from './session-timing.ts';

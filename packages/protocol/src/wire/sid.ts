@@ -3,7 +3,7 @@
  * values represent a missing ID. See quorum-protocol.md 1.2 and 2.2.
  */
 
-import { zxidFrom, ZXID_MIN } from '../base/zxid.ts';
+import { ZXID_MIN, zxidFrom } from '../base/zxid.ts';
 import type { JuteReader } from './jute-reader.ts';
 import type { JuteWriter } from './jute-writer.ts';
 

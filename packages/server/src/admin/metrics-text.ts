@@ -7,10 +7,10 @@
 
 import { collectDefaultMetrics, Gauge, type Metric, Registry } from 'prom-client';
 import type { Peer } from '../peer/peer.ts';
-import type { MetricRow } from '../peer/view/metrics.ts';
 import type { SummaryView } from '../peer/view/metric-spec.ts';
+import type { MetricRow } from '../peer/view/metrics.ts';
 import { javaFamilies } from './java-process.ts';
-import { familiesOf, type Family, type MetricNames, nameIn, rowId } from './metric-families.ts';
+import { type Family, familiesOf, type MetricNames, nameIn, rowId } from './metric-families.ts';
 
 /** What the health port asks of a server, answered from memory at once. */
 export type HealthSource = Pick<Peer, 'status' | 'metrics'>;

@@ -8,8 +8,8 @@ import { ACCEPTED_KEYS, ACCEPTED_PREFIXES, ALL_KEYS, isTriggered } from './accep
 import { ConfigError } from './config-error.ts';
 import {
   type ConfigKey,
-  type KeyName,
   KEYS,
+  type KeyName,
   type KeyValue,
   OWN_PREFIX,
   spelling,

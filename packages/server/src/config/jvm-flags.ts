@@ -5,7 +5,7 @@
  */
 
 import { ConfigError } from './config-error.ts';
-import { logFlags, type LogVariables } from './log-flags.ts';
+import { type LogVariables, logFlags } from './log-flags.ts';
 
 /** The environment variables with server flags, in the order in which they apply. */
 export interface FlagVariables extends LogVariables {

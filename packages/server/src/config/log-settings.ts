@@ -13,7 +13,7 @@ import type { ConfigValues } from './config-values.ts';
 import { BUILT_IN } from './java-properties.ts';
 import type { LogSurroundings } from './log-element.ts';
 import { hasEntry } from './log-flags.ts';
-import { DEFAULT_LOG_PLAN, levelNamed, type LogPlan } from './log-plan.ts';
+import { DEFAULT_LOG_PLAN, type LogPlan, levelNamed } from './log-plan.ts';
 import { log4jPlan } from './log4j-file.ts';
 import { logbackPlan, pathOfUrl } from './logback-file.ts';
 import { isZone } from './time-zone.ts';

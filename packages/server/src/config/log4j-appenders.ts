@@ -16,8 +16,8 @@ import {
   type Layout,
   Level,
   NEUTRAL_FILTER,
-  thresholdFilter,
   type TimeRolling,
+  thresholdFilter,
   type WindowRolling,
 } from './log-plan.ts';
 

@@ -15,9 +15,9 @@ import {
   type AppenderPlan,
   DEFAULT_LOG_PLAN,
   Level,
-  levelNamed,
   type LoggerPlan,
   type LogPlan,
+  levelNamed,
   ROOT_LOGGER,
 } from './log-plan.ts';
 import { log4jAppender } from './log4j-appenders.ts';

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { ConfigError } from './config-error.ts';
 import {
+  anyText,
   byteSize,
   hours,
   lenientBool,
@@ -13,7 +14,6 @@ import {
   type Rule,
   strictBool,
   strictInt,
-  anyText,
   warnedInt,
   warnedRatio,
 } from './parse-rules.ts';

@@ -7,7 +7,7 @@
 import { cipherName } from './cipher-suites.ts';
 import { ConfigError } from './config-error.ts';
 import type { ConfigValues } from './config-values.ts';
-import { type KeyValue, KEYS } from './server-keys.ts';
+import { KEYS, type KeyValue } from './server-keys.ts';
 
 export type TlsVersion = 'TLSv1.2' | 'TLSv1.3';
 

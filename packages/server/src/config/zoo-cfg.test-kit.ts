@@ -6,8 +6,8 @@ import os from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach } from 'node:test';
 import { ConfigError } from './config-error.ts';
-import type { ServerSettings } from './settings.ts';
 import type { FlagVariables } from './jvm-flags.ts';
+import type { ServerSettings } from './settings.ts';
 import { loadSettings } from './zoo-cfg.ts';
 
 /** The data directory of the present test, where zoo.cfg is as well. */

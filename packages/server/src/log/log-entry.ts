@@ -8,8 +8,8 @@ import {
   END_MARKER,
   ENTRY_HEAD_BYTES,
   isTxnType,
-  TXN_TYPE_OFFSET,
   TXN_TIME_OFFSET,
+  TXN_TYPE_OFFSET,
   TXN_ZXID_OFFSET,
 } from './log-format.ts';
 

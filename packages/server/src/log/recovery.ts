@@ -20,7 +20,6 @@
 
 import { ZXID_MAX, ZXID_NONE, zxidToHex } from '@zabra/protocol';
 import { BaseLoader } from './base-loader.ts';
-import type { ScrubFinding } from './scrub-pass.ts';
 import { DamageSurvey, type HistoryDamage } from './damage-survey.ts';
 import {
   correctedEpochs,
@@ -36,6 +35,7 @@ import { type Loss, withRemedy } from './remedies.ts';
 import { type RepairPlan, Repairs } from './repairs.ts';
 import { Replay, type ReplayBounds } from './replay.ts';
 import { RollForward } from './roll-forward.ts';
+import type { ScrubFinding } from './scrub-pass.ts';
 import type { StorageParts } from './storage-parts.ts';
 import type { LogLevel, RecoverySink, RecoveryStep, StorageFailure } from './storage-types.ts';
 import {

@@ -7,7 +7,7 @@
 
 import { ZXID_MAX, ZXID_NONE } from '@zabra/protocol';
 import type { DiskPort } from './disk-port.ts';
-import { encodeEpoch, type Epochs, type SettledEpochs } from './epoch-files.ts';
+import { type Epochs, encodeEpoch, type SettledEpochs } from './epoch-files.ts';
 import {
   ACCEPTED_EPOCH_FILE,
   CURRENT_EPOCH_FILE,

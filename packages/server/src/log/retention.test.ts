@@ -9,8 +9,8 @@ import { makeZxid, Prng } from '@zabra/protocol';
 import { Host } from './ledger.test-kit.ts';
 import { MemoryDisk } from './memory-disk.test-kit.ts';
 import { planPurge } from './retention.ts';
-import { surveyDirectories } from './survey.ts';
 import { SnapshotTrigger } from './snapshot-trigger.ts';
+import { surveyDirectories } from './survey.ts';
 
 const WHOLE = Buffer.from([0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 0x2f]);
 const GZIP = Buffer.from([0x1f, 0x8b, 8, 0, 0, 0, 0, 0]);

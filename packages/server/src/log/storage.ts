@@ -28,8 +28,8 @@ import { markDiverged } from './log-mark.ts';
 import { type Recovered, Recovery } from './recovery.ts';
 import type { ScrubStats } from './scrub.ts';
 import { asideName, nextRepairNumber, trimAside } from './set-aside.ts';
-import type { StorageParts } from './storage-parts.ts';
 import { SnapshotTrigger } from './snapshot-trigger.ts';
+import type { StorageParts } from './storage-parts.ts';
 import {
   type BodyStream,
   EXIT_WRITE,

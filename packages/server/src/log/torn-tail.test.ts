@@ -6,13 +6,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { makeZxid, Prng } from '@zabra/protocol';
+import { DiskPort } from './disk-port.ts';
 import { Host, Ledger, makeTxn } from './ledger.test-kit.ts';
 import { writeLogHeader } from './log-format.ts';
 import { MemoryDisk } from './memory-disk.test-kit.ts';
 import { SlabWriter } from './slab.ts';
-import { isTornWrite, TailScan } from './tail-scan.ts';
-import { DiskPort } from './disk-port.ts';
 import { SnapshotWriter } from './snapshot-writer.ts';
+import { isTornWrite, TailScan } from './tail-scan.ts';
 import { Watermark } from './watermark.ts';
 
 const NAME = 'log.1';

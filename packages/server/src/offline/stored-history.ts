@@ -14,7 +14,7 @@ import { listSegments } from '../log/survey.ts';
 import type { ReplicatedState } from '../ops/replicated-state.ts';
 import type { DataTree } from '../tree/data-tree.ts';
 import { type Cut, CutReader, cutBeforeLog, findCut, firstBehind, type Moment } from './cut.ts';
-import { anyOptions, OfflineStore, DryRunDisk } from './offline-store.ts';
+import { anyOptions, DryRunDisk, OfflineStore } from './offline-store.ts';
 
 /** A backup in memory. */
 export interface StoredState {

@@ -5,8 +5,16 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { AddWatchMode, type JuteWriter, OpCode, Perms, readAclVector } from '@zabra/protocol';
-import { DigestResponse, utf8Encode, writeStringVector } from '@zabra/protocol';
+import {
+  AddWatchMode,
+  DigestResponse,
+  type JuteWriter,
+  OpCode,
+  Perms,
+  readAclVector,
+  utf8Encode,
+  writeStringVector,
+} from '@zabra/protocol';
 import { DigestMd5 } from './digest-md5.ts';
 import { keeperFixture, listBody, removeBody } from './keeper-fixture.test-kit.ts';
 import { parseQuota } from './quota-text.ts';
@@ -21,8 +29,8 @@ import {
   pathBody,
   pathVersionBody,
   reader,
-  setDataBody,
   StateFixture,
+  setDataBody,
   TestWatcher,
   type Who,
   worldAcl,

@@ -7,8 +7,8 @@
 import { JUTE_BYTES_MAX_DEFAULT, JuteReader } from '@zabra/protocol';
 import { AclMemo } from './acl-memo.ts';
 import type { ApplyResult } from './apply-result.ts';
-import type { PendingChanges } from './pending-changes.ts';
 import type { Database } from './database.ts';
+import type { PendingChanges } from './pending-changes.ts';
 
 export class ApplyContext {
   readonly database: Database;

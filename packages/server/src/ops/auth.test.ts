@@ -7,12 +7,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
   type Acl,
+  ErrorCode,
   type ErrorName,
   errorName,
   type Id,
   OpCode,
   Perms,
-  ErrorCode,
 } from '@zabra/protocol';
 import { AclFixUp } from './acl-fix-up.ts';
 import { AuthProviders } from './auth.ts';
@@ -24,8 +24,8 @@ import {
   createBody,
   HASHES,
   pathWatchBody,
-  setAclBody,
   StateFixture,
+  setAclBody,
   type Who,
   worldAcl,
 } from './state-fixture.test-kit.ts';

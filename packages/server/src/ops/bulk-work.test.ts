@@ -7,7 +7,7 @@ import { CACHED_CHILDREN_MIN } from '../tree/child-lists.ts';
 import { WatchMode } from '../tree/watch-mode.ts';
 import { LONG_TURN_WORK } from './bulk-work.ts';
 import { keeperFixture } from './keeper-fixture.test-kit.ts';
-import { ALICE, TestWatcher, StateFixture } from './state-fixture.test-kit.ts';
+import { ALICE, StateFixture, TestWatcher } from './state-fixture.test-kit.ts';
 
 const CHILDREN = 600;
 /** The work that the turn has left before it is a long one. */

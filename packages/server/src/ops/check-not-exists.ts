@@ -8,14 +8,14 @@
  */
 
 import { ErrorCode, OpCode, Perms } from '@zabra/protocol';
+import { applyNothing, prepareNothing } from './keeper-writes.ts';
 import type { ReadOperation, WriteOperation } from './operation.ts';
 import type { Permission } from './operation-facts.ts';
-import { checkFullRule } from './path-rules.ts';
 import { skipPathAndInt } from './path-and-int.ts';
+import { checkFullRule } from './path-rules.ts';
 import { isExpected, type PrepareContext } from './prepare-context.ts';
 import type { ReadContext } from './read-context.ts';
 import { replyNothing } from './reply.ts';
-import { applyNothing, prepareNothing } from './keeper-writes.ts';
 
 const PERMISSION: Permission = { perms: Perms.READ, on: 'znode' };
 

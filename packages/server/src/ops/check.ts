@@ -11,8 +11,8 @@ import { ErrorCode, OpCode, Perms } from '@zabra/protocol';
 import type { ApplyContext } from './apply-context.ts';
 import type { WriteOperation } from './operation.ts';
 import type { Permission } from './operation-facts.ts';
-import { checkFullRule } from './path-rules.ts';
 import { skipPathAndInt } from './path-and-int.ts';
+import { checkFullRule } from './path-rules.ts';
 import { isExpected, nextVersion, type PrepareContext } from './prepare-context.ts';
 import { replyNothing } from './reply.ts';
 

@@ -18,10 +18,10 @@ import {
 import { skipAcl } from './acl-memo.ts';
 import type { ApplyResult } from './apply-result.ts';
 import { create } from './create.ts';
+import type { Database } from './database.ts';
 import { applyNothing, prepareNothing, prepareParts } from './keeper-writes.ts';
 import type { WriteOperation } from './operation.ts';
 import type { PrepareContext } from './prepare-context.ts';
-import type { Database } from './database.ts';
 
 const ANY_VERSION = -1;
 

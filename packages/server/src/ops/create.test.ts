@@ -31,9 +31,9 @@ import {
   pathVersionBody,
   pathWatchBody,
   reader,
+  StateFixture,
   setAclBody,
   setDataBody,
-  StateFixture,
   type Who,
   worldAcl,
 } from './state-fixture.test-kit.ts';

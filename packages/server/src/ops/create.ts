@@ -19,9 +19,9 @@ import {
   type JuteReader,
   OPEN_ACL_UNSAFE,
   OpCode,
-  parentPath,
   PARENT_CVERSION_NONE,
   Perms,
+  parentPath,
   sequentialName,
 } from '@zabra/protocol';
 import { SEQUENCE_MAX } from '../tree/large-parents.ts';
@@ -29,8 +29,15 @@ import { skipAcl } from './acl-memo.ts';
 import type { ApplyContext } from './apply-context.ts';
 import type { WriteOperation } from './operation.ts';
 import type { Permission } from './operation-facts.ts';
-import { CONTAINER_OWNER_HI, CONTAINER_OWNER_LO, isTtl, NodeKind, nodeKind } from './owner.ts';
-import { ttlOwnerHi, ttlOwnerLo } from './owner.ts';
+import {
+  CONTAINER_OWNER_HI,
+  CONTAINER_OWNER_LO,
+  isTtl,
+  NodeKind,
+  nodeKind,
+  ttlOwnerHi,
+  ttlOwnerLo,
+} from './owner.ts';
 import { checkFullRule, checkHasParent, isFatalToApache } from './path-rules.ts';
 import type { PendingNode } from './pending-node.ts';
 import type { PrepareContext } from './prepare-context.ts';

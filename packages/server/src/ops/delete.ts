@@ -8,13 +8,13 @@
  *   txn      path
  */
 
-import { ErrorCode, type JuteReader, OpCode, parentPath, Perms } from '@zabra/protocol';
+import { ErrorCode, type JuteReader, OpCode, Perms, parentPath } from '@zabra/protocol';
 import type { ApplyContext } from './apply-context.ts';
 import type { WriteOperation } from './operation.ts';
 import type { Permission } from './operation-facts.ts';
 import { NodeKind, nodeKind } from './owner.ts';
-import { checkDeletable } from './path-rules.ts';
 import { skipPathAndInt } from './path-and-int.ts';
+import { checkDeletable } from './path-rules.ts';
 import { isExpected, type PrepareContext } from './prepare-context.ts';
 import { replyNothing } from './reply.ts';
 

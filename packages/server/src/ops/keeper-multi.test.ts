@@ -16,8 +16,8 @@ import {
   formOf,
   multiBody,
   type Prepared,
-  reader,
   type Reply,
+  reader,
   StateFixture,
   worldAcl,
 } from './state-fixture.test-kit.ts';

@@ -5,33 +5,33 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import {
   type Acl,
   type ErrorName,
   type Id,
+  JuteWriter,
   type MultiOp,
   OpCode,
   Perms,
   writeTxnHeader,
-  JuteWriter,
 } from '@zabra/protocol';
+import fc from 'fast-check';
 import { keeperFixture, removeBody, txnText } from './keeper-fixture.test-kit.ts';
 import {
   ALICE,
-  type Body,
   BOB,
-  createBody,
+  type Body,
   type CreateOptions,
+  createBody,
   EXPIRED,
   MOVED,
   multiBody,
+  type Prepared,
   pathVersionBody,
   pathWatchBody,
-  type Prepared,
   reader,
-  setDataBody,
   StateFixture,
+  setDataBody,
   TestWatcher,
   worldAcl,
 } from './state-fixture.test-kit.ts';

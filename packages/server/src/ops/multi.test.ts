@@ -30,9 +30,9 @@ import {
   pathVersionBody,
   type Reply,
   reader,
+  StateFixture,
   setAclBody,
   setDataBody,
-  StateFixture,
   worldAcl,
 } from './state-fixture.test-kit.ts';
 

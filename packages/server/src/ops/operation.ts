@@ -10,11 +10,11 @@
 import type { JuteReader, JuteWriter } from '@zabra/protocol';
 import type { ApplyContext } from './apply-context.ts';
 import type { ApplyResult } from './apply-result.ts';
+import type { Database } from './database.ts';
 import type { OperationFacts } from './operation-facts.ts';
 import type { PrepareContext } from './prepare-context.ts';
 import type { ReadContext } from './read-context.ts';
 import type { OpRequest } from './request.ts';
-import type { Database } from './database.ts';
 
 /**
  * Who may send the operation. `client`: any client, as a top-level request. `keeper`: the same if

@@ -12,8 +12,8 @@ import {
   type ErrorName,
   errorName,
   JuteReader,
-  type OpName,
   OpCode,
+  type OpName,
   opName,
   Perms,
   readMultiResponse,
@@ -32,9 +32,9 @@ import {
   pathVersionBody,
   pathWatchBody,
   reader,
+  type StateFixture,
   setAclBody,
   setDataBody,
-  type StateFixture,
   worldAcl,
 } from './state-fixture.test-kit.ts';
 import type { StateOptions } from './state-options.ts';

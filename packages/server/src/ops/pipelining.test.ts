@@ -7,7 +7,6 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import {
   type Acl,
   bytesToHex,
@@ -17,18 +16,19 @@ import {
   OpCode,
   writeMultiRequest,
 } from '@zabra/protocol';
+import fc from 'fast-check';
 import {
   ALICE,
   BOB,
   type Body,
   createBody,
   NO_BODY,
+  type Prepared,
   pathBody,
   pathVersionBody,
-  type Prepared,
+  StateFixture,
   setAclBody,
   setDataBody,
-  StateFixture,
   type Who,
   worldAcl,
 } from './state-fixture.test-kit.ts';

@@ -17,12 +17,12 @@ import {
 } from '@zabra/protocol';
 import { AclFixUp } from './acl-fix-up.ts';
 import { AclMemo } from './acl-memo.ts';
+import type { Database } from './database.ts';
 import type { GeneralCode } from './general-refusals.ts';
 import { PendingChanges } from './pending-changes.ts';
 import type { PendingNode } from './pending-node.ts';
 import { isPermitted } from './permission.ts';
 import type { OpRequest } from './request.ts';
-import type { Database } from './database.ts';
 import { SubTransactions } from './sub-transactions.ts';
 
 export class PrepareContext {

@@ -19,12 +19,12 @@ import {
   createBody,
   multiBody,
   NO_BODY,
+  type Prepared,
   pathVersionBody,
   pathWatchBody,
-  type Prepared,
   reader,
-  setDataBody,
   StateFixture,
+  setDataBody,
   worldAcl,
 } from './state-fixture.test-kit.ts';
 

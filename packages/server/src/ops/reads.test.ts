@@ -21,8 +21,8 @@ import {
 } from '@zabra/protocol';
 import {
   ALICE,
-  type Body,
   BOB,
+  type Body,
   createBody,
   multiBody,
   NO_BODY,

@@ -18,12 +18,12 @@ import {
   utf8Encode,
 } from '@zabra/protocol';
 import type { ApplyResult } from './apply-result.ts';
+import type { Database } from './database.ts';
 import type { GeneralCode } from './general-refusals.ts';
 import type { WriteOperation } from './operation.ts';
 import type { Permission } from './operation-facts.ts';
 import type { PrepareContext } from './prepare-context.ts';
 import { applySetData } from './set-data.ts';
-import type { Database } from './database.ts';
 
 const PERMISSION: Permission = { perms: Perms.WRITE, on: CONFIG_PATH };
 

@@ -22,8 +22,8 @@ import {
   pathVersionBody,
   pathWatchBody,
   reader,
-  setDataBody,
   StateFixture,
+  setDataBody,
   worldAcl,
 } from './state-fixture.test-kit.ts';
 

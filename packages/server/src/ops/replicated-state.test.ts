@@ -22,17 +22,17 @@ import {
 } from '@zabra/protocol';
 import {
   ALICE,
-  type Body,
   BOB,
+  type Body,
   createBody,
   multiBody,
   NO_BODY,
   pathBody,
   pathVersionBody,
   reader,
+  StateFixture,
   setAclBody,
   setDataBody,
-  StateFixture,
   worldAcl,
 } from './state-fixture.test-kit.ts';
 

@@ -5,7 +5,6 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import {
   type JuteWriter,
   type MultiOp,
@@ -13,6 +12,7 @@ import {
   writeListWithDataRequest,
   writeMultiRequest,
 } from '@zabra/protocol';
+import fc from 'fast-check';
 import {
   ALICE,
   type Body,
@@ -20,9 +20,9 @@ import {
   pathBody,
   pathVersionBody,
   pathWatchBody,
+  StateFixture,
   setAclBody,
   setDataBody,
-  StateFixture,
   TestWatcher,
   worldAcl,
 } from './state-fixture.test-kit.ts';

@@ -22,11 +22,11 @@ import {
   createBody,
   EXPIRED,
   NO_BODY,
-  pathVersionBody,
   type Prepared,
+  pathVersionBody,
   reader,
-  setDataBody,
   StateFixture,
+  setDataBody,
 } from './state-fixture.test-kit.ts';
 
 function headerOf({ entry }: Prepared): TxnHeader {

@@ -9,7 +9,6 @@
  */
 
 import { assert, isKeeperOp, type JuteReader, OpCode } from '@zabra/protocol';
-import { PEER_OPERATIONS } from './peer-operations.ts';
 import type { KeeperNodes } from './keeper-nodes.ts';
 import { KEEPER_READ_OPERATIONS, KEEPER_WRITE_OPERATIONS } from './keeper-operations.ts';
 import { looksAtOneZnode, withKeeperNodes } from './keeper-reads.ts';
@@ -18,6 +17,7 @@ import type { MultiForm } from './multi-form.ts';
 import { multiReadOperation } from './multi-read.ts';
 import type { ReadOperation, WriteLookup, WriteOperation } from './operation.ts';
 import type { OperationFacts } from './operation-facts.ts';
+import { PEER_OPERATIONS } from './peer-operations.ts';
 import { READ_OPERATIONS } from './read-operations.ts';
 import { WATCH_OPERATIONS } from './watch-operations.ts';
 import { WRITE_OPERATIONS } from './write-operations.ts';

@@ -21,9 +21,9 @@ import {
   NO_BODY,
   pathVersionBody,
   pathWatchBody,
+  type StateFixture,
   setAclBody,
   setDataBody,
-  type StateFixture,
   TestWatcher,
   worldAcl,
 } from './state-fixture.test-kit.ts';

@@ -18,9 +18,9 @@ import {
   pathBody,
   pathVersionBody,
   pathWatchBody,
+  StateFixture,
   setAclBody,
   setDataBody,
-  StateFixture,
   TestWatcher,
   worldAcl,
 } from './state-fixture.test-kit.ts';

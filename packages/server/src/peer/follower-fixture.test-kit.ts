@@ -11,9 +11,9 @@ import {
   packetName,
 } from '@zabra/protocol';
 import type { PeerConfig } from './api/peer-config.ts';
+import { finish, follow, History, written } from './ensemble-script.test-kit.ts';
 import type { FixtureClient } from './fixture-client.test-kit.ts';
 import type { FixtureLink } from './fixture-link.test-kit.ts';
-import { finish, follow, History, written } from './ensemble-script.test-kit.ts';
 import { MemberFixture } from './member-fixture.test-kit.ts';
 
 /** A follower that serves, and its leader, which orders what is forwarded when it is told to. */

@@ -1,8 +1,8 @@
 /** Tests the startup time and the API of the test servers. */
 
 import assert from 'node:assert/strict';
-import { fileURLToPath } from 'node:url';
 import { it } from 'node:test';
+import { fileURLToPath } from 'node:url';
 import { connect } from '@zabra/client';
 import { startServers } from './index.ts';
 

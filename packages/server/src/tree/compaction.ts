@@ -5,8 +5,8 @@
  * open.
  */
 
-import { PATH_INDEX_PARTS, type PathIndex } from './path-index.ts';
 import type { PathHash } from './path-hash.ts';
+import { PATH_INDEX_PARTS, type PathIndex } from './path-index.ts';
 import { CHILD_COUNT } from './record-layout.ts';
 import type { Retention } from './retention.ts';
 import { replaceLinks } from './sibling-links.ts';

@@ -19,8 +19,8 @@ import {
   ZOOKEEPER_PATH,
 } from '@zabra/protocol';
 import { ACL_ID_OPEN, AclTable } from './acl-table.ts';
-import type { Compaction } from './compaction.ts';
 import { ChildLists } from './child-lists.ts';
+import type { Compaction } from './compaction.ts';
 import { CRC_UNKNOWN, TreeDigest } from './digest.ts';
 import { EncodedPath } from './encoded-path.ts';
 import { NodeStore } from './node-store.ts';

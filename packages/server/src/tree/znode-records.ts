@@ -23,21 +23,21 @@ import { Extents } from './extents.ts';
 import type { PathHash } from './path-hash.ts';
 import type { PathHolder } from './path-index.ts';
 import {
-  DATA_LENGTH,
-  PARENT,
   ACL_ID,
-  PATH_BYTES,
-  UNITS_AND_FLAGS,
-  DATA,
-  CONTENT_CRC,
-  HEADER_BYTES,
-  UNITS_MASK,
-  FLAG_NULL_DATA,
-  FLAG_DIGESTED,
-  PATH_INLINE_BYTES_MAX,
-  LONG_PATH,
-  EXTENT_ID_BYTES,
   BLOCK_DATA_BYTES_MAX,
+  CONTENT_CRC,
+  DATA,
+  DATA_LENGTH,
+  EXTENT_ID_BYTES,
+  FLAG_DIGESTED,
+  FLAG_NULL_DATA,
+  HEADER_BYTES,
+  LONG_PATH,
+  PARENT,
+  PATH_BYTES,
+  PATH_INLINE_BYTES_MAX,
+  UNITS_AND_FLAGS,
+  UNITS_MASK,
 } from './record-layout.ts';
 import { offsetOf, Slabs, slabOf, UNIT_BYTES, unitsFor } from './slabs.ts';
 import { copyWords, WORD_COPY_BYTES_MAX } from './word-copy.ts';

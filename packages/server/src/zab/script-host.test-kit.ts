@@ -11,17 +11,19 @@ import {
   type Id,
   JuteWriter,
   makeZxid,
-  packetName,
   PacketType,
+  packetName,
   QuorumPacketReader,
   utf8Encode,
   zxidToHex,
 } from '@zabra/protocol';
-import { ClaimedEpochs } from './election/claimed-epochs.ts';
 import { CommittedLog } from './committed-log.ts';
+import { ClaimedEpochs } from './election/claimed-epochs.ts';
 import type { EnsembleConfig } from './ensemble-config.ts';
 import { parseEnsembleText } from './ensemble-text.ts';
 import { MemberPace } from './member-pace.ts';
+import type { ForwardedRequest, Packet } from './packet.ts';
+import type { Proposal } from './proposal.ts';
 import { makeVerifier, type QuorumVerifier } from './quorum-verifier.ts';
 import { ScriptReconfig } from './script-reconfig.test-kit.ts';
 import { ScriptStorage } from './script-storage.test-kit.ts';
@@ -34,8 +36,6 @@ import type {
   PacketLink,
   SnapshotStream,
 } from './zab-host.ts';
-import type { Proposal } from './proposal.ts';
-import type { ForwardedRequest, Packet } from './packet.ts';
 
 export const THREE_TEXT = [
   'server.1=a:1:2:participant',

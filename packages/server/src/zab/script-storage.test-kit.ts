@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict';
 import { zxidToHex } from '@zabra/protocol';
 import { follows } from './committed-log.ts';
-import type { TransactionLog, ZabStorage } from './zab-host.ts';
 import type { Proposal } from './proposal.ts';
+import type { TransactionLog, ZabStorage } from './zab-host.ts';
 
 export class ScriptStorage implements ZabStorage, TransactionLog {
   acceptedEpoch = 0;

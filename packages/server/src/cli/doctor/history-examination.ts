@@ -18,7 +18,7 @@ import {
   wrongDirectories,
 } from '../../log/survey.ts';
 import { readWatermark } from '../../log/watermark.ts';
-import { OfflineStore, DryRunDisk, type StoreOptions } from '../../offline/offline-store.ts';
+import { DryRunDisk, OfflineStore, type StoreOptions } from '../../offline/offline-store.ts';
 import { ReadProgress } from '../../offline/read-progress.ts';
 import type { ReplicatedState } from '../../ops/replicated-state.ts';
 import { FileExamination } from './file-examination.ts';

@@ -17,7 +17,7 @@ import { SalvageReader } from '../../log/salvage-reader.ts';
 import { SegmentReader } from '../../log/segment-reader.ts';
 import { type NamedFile, surveyDirectories } from '../../log/survey.ts';
 import { readWatermark } from '../../log/watermark.ts';
-import { OfflineStore, DryRunDisk, type StoreOptions } from '../../offline/offline-store.ts';
+import { DryRunDisk, OfflineStore, type StoreOptions } from '../../offline/offline-store.ts';
 import type { ReadProgress } from '../../offline/read-progress.ts';
 
 /** Beyond this many, only a sample of the transactions is compared between directories. */

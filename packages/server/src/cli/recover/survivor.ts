@@ -9,7 +9,7 @@ import { ConfigError, EXIT_UNEXPECTED } from '../../config/config-error.ts';
 import type { ServerSettings } from '../../config/settings.ts';
 import { type DataLock, lockData } from '../../host/data-lock.ts';
 import { readWatermark } from '../../log/watermark.ts';
-import { OfflineStore, offlineOptions, DryRunDisk } from '../../offline/offline-store.ts';
+import { DryRunDisk, OfflineStore, offlineOptions } from '../../offline/offline-store.ts';
 import { askServer, findRunningServer } from '../doctor/running-server.ts';
 
 const MERGE = 'To combine what is intact here and on the other members, use zabra recover --merge';

@@ -11,10 +11,10 @@ import { CREATOR_ALL_ACL, ensurePath, isZooKeeperError, OPEN_ACL_UNSAFE } from '
 import { counted } from '../../host/amount-text.ts';
 import { type Progress } from '../terminal/progress.ts';
 import { MOVING_NAME, MovingError, SYSTEM_NAME, withoutSystemZnode } from './comparison.ts';
+import { DryRun } from './dry-run.ts';
 import { hasCode } from './failure.ts';
 import { LiveTree } from './live-tree.ts';
 import { refuseErasing } from './move-guards.ts';
-import { DryRun } from './dry-run.ts';
 import { isSameEnsemble } from './same-ensemble.ts';
 import { type Copied, type ReadZnode, TreeCopy } from './tree-copy.ts';
 import { TreeWriter } from './tree-writer.ts';

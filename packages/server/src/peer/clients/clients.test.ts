@@ -7,8 +7,8 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { JuteReader, type MultiOp, OpCode, opName, readStringVector } from '@zabra/protocol';
 import { multiBody, pathWatchBody } from '../../ops/state-fixture.test-kit.ts';
-import type { FixtureClient } from '../fixture-client.test-kit.ts';
 import { SUCCESSES } from '../every-request.test-kit.ts';
+import type { FixtureClient } from '../fixture-client.test-kit.ts';
 import { LeaderSequencer } from '../leader/leader-sequencer.ts';
 import { ServerFixture } from '../server-fixture.test-kit.ts';
 

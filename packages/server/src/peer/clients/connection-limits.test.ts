@@ -2,8 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { ConnectionLimits } from './connection-limits.ts';
 import { ServerFixture } from '../server-fixture.test-kit.ts';
+import { ConnectionLimits } from './connection-limits.ts';
 
 describe('ConnectionLimits', () => {
   it('says which limit is reached, and makes room when a connection is gone', () => {

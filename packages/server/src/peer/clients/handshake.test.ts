@@ -15,8 +15,8 @@ import {
   ZXID_MAX,
 } from '@zabra/protocol';
 import { pathVersionBody, pathWatchBody } from '../../ops/state-fixture.test-kit.ts';
-import { WALL_START_MS } from '../fixture-config.test-kit.ts';
 import type { Greeting } from '../fixture-client.test-kit.ts';
+import { WALL_START_MS } from '../fixture-config.test-kit.ts';
 import { ServerFixture } from '../server-fixture.test-kit.ts';
 
 const ZEROS = '00'.repeat(16);

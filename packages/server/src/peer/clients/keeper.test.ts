@@ -26,9 +26,9 @@ import {
   worldAcl,
 } from '../../ops/state-fixture.test-kit.ts';
 import { encodeLeaderInfo } from '../../zab/learner-info.ts';
+import { finish, follow, forward, History, lead, written } from '../ensemble-script.test-kit.ts';
 import type { FixtureClient, Reply } from '../fixture-client.test-kit.ts';
 import type { FixtureLink } from '../fixture-link.test-kit.ts';
-import { finish, follow, forward, History, lead, written } from '../ensemble-script.test-kit.ts';
 import { MemberFixture } from '../member-fixture.test-kit.ts';
 import { ServerFixture } from '../server-fixture.test-kit.ts';
 

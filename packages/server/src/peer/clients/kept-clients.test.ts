@@ -10,15 +10,15 @@ import {
   CreateMode,
   OpCode,
   opName,
-  packetName,
   PacketType,
+  packetName,
 } from '@zabra/protocol';
 import { declare, Since } from '../../zab/declaration.ts';
 import { parseEnsembleText } from '../../zab/ensemble-text.ts';
 import { OwnPacket } from '../../zab/own-packets.ts';
-import { type FixtureClient, eventsOf } from '../fixture-client.test-kit.ts';
-import type { FixtureLink } from '../fixture-link.test-kit.ts';
 import { finish, follow, History, written } from '../ensemble-script.test-kit.ts';
+import { eventsOf, type FixtureClient } from '../fixture-client.test-kit.ts';
+import type { FixtureLink } from '../fixture-link.test-kit.ts';
 import { FollowerFixture } from '../follower-fixture.test-kit.ts';
 import { THREE_TEXT } from '../member-fixture.test-kit.ts';
 

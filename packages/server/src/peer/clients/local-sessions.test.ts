@@ -11,16 +11,16 @@ import {
   ErrorCode,
   errorName,
   JuteReader,
-  makeZxid,
   type MultiOp,
+  makeZxid,
   OPEN_ACL_UNSAFE,
   OpCode,
   PacketType,
   writeMultiRequest,
 } from '@zabra/protocol';
+import { createBody, finish, follow, forward, lead } from '../ensemble-script.test-kit.ts';
 import type { FixtureClient } from '../fixture-client.test-kit.ts';
 import type { FixtureLink } from '../fixture-link.test-kit.ts';
-import { createBody, finish, follow, forward, lead } from '../ensemble-script.test-kit.ts';
 import { FollowerFixture } from '../follower-fixture.test-kit.ts';
 import { MemberFixture } from '../member-fixture.test-kit.ts';
 

@@ -15,8 +15,8 @@ import {
   ZXID_MAX,
 } from '@zabra/protocol';
 import type { PeerConfig } from '../api/peer-config.ts';
-import type { FixtureClient } from '../fixture-client.test-kit.ts';
 import { finish, follow, type History, memberWith } from '../ensemble-script.test-kit.ts';
+import type { FixtureClient } from '../fixture-client.test-kit.ts';
 import { MemberFixture } from '../member-fixture.test-kit.ts';
 
 const READ_ONLY = { readOnlyAfterMs: 2000, fourLetterWords: new Set(['*']) };

@@ -25,8 +25,8 @@ import {
   pathWatchBody,
   setDataBody,
 } from '../../ops/state-fixture.test-kit.ts';
-import type { FixtureClient, Reply } from '../fixture-client.test-kit.ts';
 import { authBody, REFUSALS, SUCCESSES } from '../every-request.test-kit.ts';
+import type { FixtureClient, Reply } from '../fixture-client.test-kit.ts';
 import { ServerFixture } from '../server-fixture.test-kit.ts';
 
 function ask(

@@ -5,7 +5,7 @@
  * connections immediately; Zabra closes them when the wait times out.
  */
 
-import { copyBytes, type ConnectRequest } from '@zabra/protocol';
+import { type ConnectRequest, copyBytes } from '@zabra/protocol';
 import type { ClientConnection } from './client-connection.ts';
 
 interface Waiting {

@@ -14,7 +14,7 @@ import {
   readWatcherEvent,
   writeAclVector,
 } from '@zabra/protocol';
-import { type FixtureClient, eventsOf } from '../fixture-client.test-kit.ts';
+import { eventsOf, type FixtureClient } from '../fixture-client.test-kit.ts';
 import { ServerFixture } from '../server-fixture.test-kit.ts';
 
 const COUNT = 1000;

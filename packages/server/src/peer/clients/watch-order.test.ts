@@ -24,7 +24,7 @@ import {
   pathWatchBody,
   setDataBody,
 } from '../../ops/state-fixture.test-kit.ts';
-import { type FixtureClient, eventsOf, type Reply } from '../fixture-client.test-kit.ts';
+import { eventsOf, type FixtureClient, type Reply } from '../fixture-client.test-kit.ts';
 import { ServerFixture } from '../server-fixture.test-kit.ts';
 
 const ONE = Uint8Array.of(1);

@@ -6,11 +6,11 @@ import { type Acl, CreateMode, OpCode, writeAclVector, writeCreateRequest } from
 import {
   create,
   erase,
+  HeadroomFixture,
   MIB,
   multi,
   type Op,
   REFUSED,
-  HeadroomFixture,
   set,
 } from './headroom-fixture.test-kit.ts';
 

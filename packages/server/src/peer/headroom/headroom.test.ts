@@ -6,22 +6,22 @@ import { CreateMode, OpCode, writeAclVector, writeStringVector } from '@zabra/pr
 import { Demand, RESERVE_EPHEMERALS_MAX } from '../../ops/demand.ts';
 import { FAILURES_MAX } from './failing-writes.ts';
 import { RESERVE_WATCHES_MAX } from './headroom.ts';
-import { capacityOf, MemoryHeadroom } from './memory-headroom.ts';
-import { Level } from './resource-headroom.ts';
 import {
   children,
   create,
   erase,
   exists,
   GIB,
+  HeadroomFixture,
   MIB,
   multi,
   type Op,
   REFUSED,
-  HeadroomFixture,
   set,
   versioned,
 } from './headroom-fixture.test-kit.ts';
+import { capacityOf, MemoryHeadroom } from './memory-headroom.ts';
+import { Level } from './resource-headroom.ts';
 
 /** Each write, and the most free disk space in MiB at which it is refused; 0: never. */
 const WRITES: readonly (readonly [name: string, op: Op, refusedAtMib: number])[] = [

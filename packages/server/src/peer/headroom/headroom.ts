@@ -20,7 +20,7 @@ import type { PeerConfig } from '../api/peer-config.ts';
 import { DiskHeadroom } from './disk-headroom.ts';
 import { FailingWrites } from './failing-writes.ts';
 import { MemoryHeadroom } from './memory-headroom.ts';
-import { Level, mibText, type HeadroomLog } from './resource-headroom.ts';
+import { type HeadroomLog, Level, mibText } from './resource-headroom.ts';
 import { costOf } from './txn-cost.ts';
 
 const MEASURE_MS = 100;

@@ -6,11 +6,11 @@ import { OpCode, writeStringVector } from '@zabra/protocol';
 import {
   create,
   exists,
+  HeadroomFixture,
   MIB,
   multi,
   type Op,
   REFUSED,
-  HeadroomFixture,
 } from './headroom-fixture.test-kit.ts';
 
 const readMany = (count: number): Op => {

@@ -6,7 +6,7 @@
  */
 
 import { Demand } from '../../ops/demand.ts';
-import { Level, mibText, ResourceHeadroom, type HeadroomLog } from './resource-headroom.ts';
+import { type HeadroomLog, Level, mibText, ResourceHeadroom } from './resource-headroom.ts';
 
 const MIB = 1 << 20;
 const BUFFER_BYTES_MIN = 4 * MIB;

@@ -5,8 +5,7 @@
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { errorName, JuteReader, makeZxid, OpCode, packetName, PacketType } from '@zabra/protocol';
-import type { FixtureLink } from '../fixture-link.test-kit.ts';
+import { errorName, JuteReader, makeZxid, OpCode, PacketType, packetName } from '@zabra/protocol';
 import {
   assertVotesAsDisk,
   createBody,
@@ -16,6 +15,7 @@ import {
   lead,
   written,
 } from '../ensemble-script.test-kit.ts';
+import type { FixtureLink } from '../fixture-link.test-kit.ts';
 import { MemberFixture } from '../member-fixture.test-kit.ts';
 
 const HI = 0x01000000;

@@ -22,7 +22,7 @@ import type {
 import { QuorumHeadroom } from '../headroom/quorum-headroom.ts';
 import type { Campaign } from '../member/campaign.ts';
 import type { MemberContext } from '../member/member-context.ts';
-import { validateReconfig, type ReconfigContext } from '../member/reconfig-validator.ts';
+import { type ReconfigContext, validateReconfig } from '../member/reconfig-validator.ts';
 import { RoleHost } from '../member/role-host.ts';
 import { LeaderSequencer } from './leader-sequencer.ts';
 

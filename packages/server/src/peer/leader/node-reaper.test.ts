@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { CreateMode, OPEN_ACL_UNSAFE, OpCode, writeAclVector } from '@zabra/protocol';
 import { REAPER_DEFAULTS, type ReaperConfig } from '../api/reaper-config.ts';
-import { type FixtureClient, eventsOf } from '../fixture-client.test-kit.ts';
+import { eventsOf, type FixtureClient } from '../fixture-client.test-kit.ts';
 import { ServerFixture } from '../server-fixture.test-kit.ts';
 
 const MINUTE_MS = 60_000;

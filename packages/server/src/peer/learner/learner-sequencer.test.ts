@@ -9,11 +9,11 @@ import { ErrorCode, JuteReader, JuteWriter, OpCode } from '@zabra/protocol';
 import type { OpRequest } from '../../ops/request.ts';
 import type { Learner } from '../../zab/learner/learner.ts';
 import type { ClientConnection } from '../clients/client-connection.ts';
-import { createBody, written } from '../ensemble-script.test-kit.ts';
-import { LearnerSequencer } from './learner-sequencer.ts';
 import { ClientSession, PendingRequest } from '../clients/client-connection.ts';
 import type { OrderClient } from '../clients/write-sequencer.ts';
+import { createBody, written } from '../ensemble-script.test-kit.ts';
 import { ServerFixture } from '../server-fixture.test-kit.ts';
+import { LearnerSequencer } from './learner-sequencer.ts';
 
 type Code = (typeof ErrorCode)['OK' | 'SESSIONEXPIRED' | 'SESSIONMOVED'];
 

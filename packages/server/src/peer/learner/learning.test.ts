@@ -5,9 +5,9 @@
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { int64Hex, makeZxid, OpCode, packetName, PacketType } from '@zabra/protocol';
-import { eventsOf } from '../fixture-client.test-kit.ts';
+import { int64Hex, makeZxid, OpCode, PacketType, packetName } from '@zabra/protocol';
 import { finish, follow } from '../ensemble-script.test-kit.ts';
+import { eventsOf } from '../fixture-client.test-kit.ts';
 import { FollowerFixture } from '../follower-fixture.test-kit.ts';
 
 describe('a client of a follower', () => {

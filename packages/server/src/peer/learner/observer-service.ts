@@ -9,12 +9,12 @@ import type { CommittedLog } from '../../zab/committed-log.ts';
 import type { EnsembleConfig } from '../../zab/ensemble-config.ts';
 import type { LearnerHandler } from '../../zab/leader/learner-handler.ts';
 import { ObserverMaster, type ObserverMasterHost } from '../../zab/leader/observer-master.ts';
-import type { HistoryStream, LearnerOwner, SnapshotStream, SyncKind } from '../../zab/zab-host.ts';
-import type { LearnerSequencer } from './learner-sequencer.ts';
 import type { Learner } from '../../zab/learner/learner.ts';
 import type { ForwardedRequest } from '../../zab/packet.ts';
+import type { HistoryStream, LearnerOwner, SnapshotStream, SyncKind } from '../../zab/zab-host.ts';
 import type { QuorumLink } from '../member/peer-links.ts';
 import type { RoleHost } from '../member/role-host.ts';
+import type { LearnerSequencer } from './learner-sequencer.ts';
 import { ObserverSessions } from './observer-sessions.ts';
 
 /** The follower that serves them. */

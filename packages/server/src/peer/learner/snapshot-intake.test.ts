@@ -5,8 +5,8 @@ import { describe, it } from 'node:test';
 import fc from 'fast-check';
 import { ReplicatedState } from '../../ops/replicated-state.ts';
 import { stateOptions } from '../api/options.ts';
-import { configOf, HASHES } from '../fixture-config.test-kit.ts';
 import { History } from '../ensemble-script.test-kit.ts';
+import { configOf, HASHES } from '../fixture-config.test-kit.ts';
 import { SnapshotIntake } from './snapshot-intake.ts';
 
 const SIGNATURE_BYTES = 14;

@@ -21,9 +21,9 @@ import {
   ON,
   ONE,
   stored,
-  textOf,
   THREE,
   TWO,
+  textOf,
 } from '../ensemble-change.test-kit.ts';
 import { follow } from '../ensemble-script.test-kit.ts';
 import { MemberFixture, THREE_TEXT } from '../member-fixture.test-kit.ts';

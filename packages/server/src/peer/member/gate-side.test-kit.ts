@@ -13,9 +13,9 @@ import type { Packet } from '../../zab/packet.ts';
 import type { ElectionLink } from '../../zab/zab-host.ts';
 import type { QuorumAuthConfig } from '../api/quorum-auth-config.ts';
 import { type LinkKind, type LogLevel, type Output, Ready } from '../api/ready.ts';
-import { configOf } from '../fixture-config.test-kit.ts';
 import { ServerStats } from '../context/server-stats.ts';
 import { Strangers } from '../context/strangers.ts';
+import { configOf } from '../fixture-config.test-kit.ts';
 import {
   type GateMesh,
   LinkAuthenticator,

@@ -10,7 +10,7 @@
  */
 
 import { type HostPort, isEveryHost, isSameHost, isSamePlace } from '@zabra/protocol';
-import { electionAddresses, type EnsembleConfig } from '../../zab/ensemble-config.ts';
+import { type EnsembleConfig, electionAddresses } from '../../zab/ensemble-config.ts';
 
 export class KnownPlaces {
   /** Election addresses by sid. */

@@ -5,8 +5,8 @@ import { describe, it } from 'node:test';
 import { JuteWriter, PacketType, packetName, writeQuorumPacket } from '@zabra/protocol';
 import type { Packet } from '../../zab/packet.ts';
 import { Ready } from '../api/ready.ts';
-import { configOf } from '../fixture-config.test-kit.ts';
 import { Strangers } from '../context/strangers.ts';
+import { configOf } from '../fixture-config.test-kit.ts';
 import { type LinksOwner, type MeshLink, PeerLinks, type QuorumLink } from './peer-links.ts';
 
 class Owner implements LinksOwner {

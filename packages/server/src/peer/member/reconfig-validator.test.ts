@@ -7,7 +7,7 @@ import type { ReconfigRequest, ReconfigVerdict } from '../../ops/state-options.t
 import type { EnsembleConfig } from '../../zab/ensemble-config.ts';
 import { parseEnsembleText } from '../../zab/ensemble-text.ts';
 import { Membership } from './membership.ts';
-import { validateReconfig, type ReconfigContext } from './reconfig-validator.ts';
+import { type ReconfigContext, validateReconfig } from './reconfig-validator.ts';
 
 const ZXID = 0x100000009;
 const MEMBERS = [1, 2, 3].map((sid) => `server.${sid}=h${sid}:2888:3888:participant;0.0.0.0:2181`);

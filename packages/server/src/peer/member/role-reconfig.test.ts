@@ -14,8 +14,6 @@ import {
   utf8Decode,
 } from '@zabra/protocol';
 import type { PeerConfig } from '../api/peer-config.ts';
-import type { FixtureClient } from '../fixture-client.test-kit.ts';
-import type { FixtureLink } from '../fixture-link.test-kit.ts';
 import {
   change,
   followerOf,
@@ -30,6 +28,8 @@ import {
   z,
 } from '../ensemble-change.test-kit.ts';
 import { forwardCreate, hello, joinLate, lead } from '../ensemble-script.test-kit.ts';
+import type { FixtureClient } from '../fixture-client.test-kit.ts';
+import type { FixtureLink } from '../fixture-link.test-kit.ts';
 import { ledBy2, MemberFixture } from '../member-fixture.test-kit.ts';
 
 const { PROPOSAL, COMMITANDACTIVATE, ACK } = PacketType;

@@ -10,9 +10,9 @@ import {
   configOf,
   followerOf,
   ONE,
-  textOf,
   THREE,
   TWO,
+  textOf,
   z,
 } from '../ensemble-change.test-kit.ts';
 import { KnownPlaces } from './known-places.ts';

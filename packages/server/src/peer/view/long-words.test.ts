@@ -6,15 +6,15 @@
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { AddWatchMode, OpCode, OPEN_ACL_UNSAFE } from '@zabra/protocol';
+import { AddWatchMode, OPEN_ACL_UNSAFE, OpCode } from '@zabra/protocol';
 import { DataTree } from '../../tree/data-tree.ts';
 import { SessionTable } from '../../tree/session-table.ts';
 import { WatchMode } from '../../tree/watch-mode.ts';
 import { WatchTable } from '../../tree/watch-table.ts';
 import { AnswerStats } from '../clients/answer-stats.ts';
-import type { LongWordView } from './long-words.ts';
-import { ServerFixture } from '../server-fixture.test-kit.ts';
 import { SessionTracker } from '../clients/session-tracker.ts';
+import { ServerFixture } from '../server-fixture.test-kit.ts';
+import type { LongWordView } from './long-words.ts';
 import { answerOf, connectionOf, golden, listsOf, viewOf } from './word-view.test-kit.ts';
 
 const SESSION = 0x01000019;

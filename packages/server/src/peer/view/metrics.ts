@@ -4,6 +4,8 @@
  * those that begin with `zabra_`. Values are read from `PeerView` on demand.
  */
 
+import { HEADROOM_METRICS } from './headroom-metrics.ts';
+import { LIMIT_METRICS } from './limit-metrics.ts';
 import {
   counter,
   detailed,
@@ -13,14 +15,12 @@ import {
   type MetricView,
   type NumberSet,
   only,
-  summary,
   type SummarySet,
   type SummaryView,
+  summary,
   viewCounter,
 } from './metric-spec.ts';
-import { LIMIT_METRICS } from './limit-metrics.ts';
 import { PIPELINE_METRICS } from './pipeline-metrics.ts';
-import { HEADROOM_METRICS } from './headroom-metrics.ts';
 
 export interface MetricRow {
   readonly name: string;

@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { OpCode, PacketType } from '@zabra/protocol';
-import { txnBytes } from './txn.test-kit.ts';
 import { OwnPacket } from '../../zab/own-packets.ts';
+import { txnBytes } from './txn.test-kit.ts';
 import { EPOCH_1, ONE, TWO, WireBench } from './wire.test-kit.ts';
 
 const { FOLLOWERINFO, LEADERINFO, ACKEPOCH, ACK, UPTODATE, PROPOSAL, COMMIT, PING } = PacketType;

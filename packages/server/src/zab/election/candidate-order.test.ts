@@ -3,9 +3,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SID_NONE } from '@zabra/protocol';
-import { CandidateOrder } from './candidate-order.ts';
 import { makeVerifier } from '../quorum-verifier.ts';
 import { configOf } from '../script-host.test-kit.ts';
+import { CandidateOrder } from './candidate-order.ts';
 
 const OLD = makeVerifier(configOf('server.1=a:1:2\nserver.2=b:1:2\nserver.3=c:1:2'));
 const of = (leader: number, zxid = 5, peerEpoch = 1) => ({ leader, zxid, peerEpoch });

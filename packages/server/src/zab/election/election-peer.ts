@@ -9,8 +9,8 @@
  */
 
 import {
-  FrameReader,
   type FrameFault,
+  FrameReader,
   type HostPort,
   isSamePlace,
   NOTIFICATION_BYTES_MAX,

@@ -3,9 +3,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { type Notification, ServerState, SID_NONE } from '@zabra/protocol';
-import { type HeardVote, HeldVotes } from './held-votes.ts';
 import { makeVerifier } from '../quorum-verifier.ts';
 import { configOf, THREE_TEXT } from '../script-host.test-kit.ts';
+import { type HeardVote, HeldVotes } from './held-votes.ts';
 
 const verifiers = [makeVerifier(configOf(THREE_TEXT))];
 

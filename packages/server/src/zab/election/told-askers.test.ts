@@ -5,9 +5,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { ServerState, SID_NONE, ZXID_MIN } from '@zabra/protocol';
-import { ElectionFixture, looking, settled, show, started } from './election-fixture.test-kit.ts';
 import { makeVerifier } from '../quorum-verifier.ts';
 import { configOf, THREE_TEXT } from '../script-host.test-kit.ts';
+import { ElectionFixture, looking, settled, show, started } from './election-fixture.test-kit.ts';
 import { ToldAskers } from './told-askers.ts';
 
 const { FOLLOWING } = ServerState;

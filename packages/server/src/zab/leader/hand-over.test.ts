@@ -3,10 +3,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { JuteWriter, makeZxid, PacketType, ZXID_NONE, zxidToHex } from '@zabra/protocol';
-import { LeaderFixture } from './leader-fixture.test-kit.ts';
 import { LearnerFixture } from '../learner/learner-fixture.test-kit.ts';
 import { OwnPacket } from '../own-packets.ts';
 import { bytesOf, type ScriptLink } from '../script-host.test-kit.ts';
+import { LeaderFixture } from './leader-fixture.test-kit.ts';
 
 const z = makeZxid;
 /** So long after UPTODATE a learner has said what it has to say. */

@@ -23,11 +23,11 @@
 
 import { copyBytes } from '@zabra/protocol';
 import { Since } from '../declaration.ts';
-import type { LearnerHandler } from './learner-handler.ts';
 import { OwnPacket } from '../own-packets.ts';
 import type { Packet } from '../packet.ts';
 import { isVoterOfAny } from '../quorum-verifier.ts';
 import type { LeaderHost, PacketLink } from '../zab-host.ts';
+import type { LearnerHandler } from './learner-handler.ts';
 
 /** How long the next leader may take to be ready, ms. */
 const PREPARE_MS = 1000;

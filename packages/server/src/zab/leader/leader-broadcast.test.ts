@@ -5,9 +5,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { JuteWriter, makeZxid, OpCode, PacketType, zxidToHex } from '@zabra/protocol';
-import { LeaderFixture } from './leader-fixture.test-kit.ts';
 import { makeVerifier } from '../quorum-verifier.ts';
 import { configOf, ScriptLink } from '../script-host.test-kit.ts';
+import { LeaderFixture } from './leader-fixture.test-kit.ts';
 
 const z = makeZxid;
 

@@ -14,13 +14,13 @@
 import { counterOf, epochOf, JuteWriter, makeZxid, PacketType, utf8Encode } from '@zabra/protocol';
 import { Since } from '../declaration.ts';
 import { OwnPacket } from '../own-packets.ts';
+import type { Proposal } from '../proposal.ts';
 import { encodeTestimony, hasDigest } from '../testimony.ts';
+import type { LeaderHost } from '../zab-host.ts';
 import { designateLeader } from './designated-leader.ts';
 import { LearnerHandler } from './learner-handler.ts';
 import { inform, LearnerSync, type LearnerSyncOwner } from './learner-sync.ts';
 import { Proposals } from './proposals.ts';
-import type { LeaderHost } from '../zab-host.ts';
-import type { Proposal } from '../proposal.ts';
 
 export interface BroadcastOwner extends LearnerSyncOwner {
   /** True once the term is over: nothing is sent or committed any more. */

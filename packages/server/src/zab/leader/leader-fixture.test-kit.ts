@@ -9,9 +9,9 @@ import {
   writeAckEpochData,
   writeLearnerInfo,
 } from '@zabra/protocol';
-import { Leader } from './leader.ts';
 import { encodeLearnerInfo } from '../learner-info.ts';
-import { ScriptLeaderHost, ScriptLink, packetOf } from '../script-host.test-kit.ts';
+import { packetOf, ScriptLeaderHost, ScriptLink } from '../script-host.test-kit.ts';
+import { Leader } from './leader.ts';
 
 export class LeaderFixture {
   readonly host = new ScriptLeaderHost();

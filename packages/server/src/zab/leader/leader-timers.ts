@@ -6,15 +6,15 @@
  * it is polled once per event loop turn.
  */
 
+import type { LeaderHost } from '../zab-host.ts';
 import { HandOver, type HandOverOwner } from './hand-over.ts';
 import type { LeaderDiscovery } from './leader-discovery.ts';
-import { PingSchedule } from './ping-schedule.ts';
 import { LeaderRetirement } from './leader-retirement.ts';
 import type { LearnerHandler } from './learner-handler.ts';
 import { hasLiveQuorum, lateness } from './learner-liveness.ts';
 import { OutgrownMembers } from './outgrown-members.ts';
+import { PingSchedule } from './ping-schedule.ts';
 import { Rollover } from './rollover.ts';
-import type { LeaderHost } from '../zab-host.ts';
 
 export interface LeaderTimersOwner extends HandOverOwner {
   readonly isOver: boolean;

@@ -15,26 +15,26 @@ import {
   epochOf,
   JuteReader,
   makeZxid,
-  packetName,
   PacketType,
+  packetName,
   readAckEpochData,
   ZXID_NONE,
 } from '@zabra/protocol';
-import { EPOCH_UNKNOWN } from '../election/claimed-epochs.ts';
-import { type BroadcastOwner, LeaderBroadcast } from './leader-broadcast.ts';
-import { LeaderTimers, type LeaderTimersOwner } from './leader-timers.ts';
-import { Disputes } from './disputes.ts';
-import { LeaderDiscovery } from './leader-discovery.ts';
-import { LearnerConnections } from './learner-connections.ts';
-import type { LearnerHandler } from './learner-handler.ts';
-import { LearnerHello } from './learner-hello.ts';
 import { ZABRA_VERSION } from '../declaration.ts';
+import { EPOCH_UNKNOWN } from '../election/claimed-epochs.ts';
 import { encodeLeaderInfo } from '../learner-info.ts';
-import { LearnerRequests } from './learner-requests.ts';
 import { OwnPacket } from '../own-packets.ts';
 import { type Packet, readData } from '../packet.ts';
 import { hasQuorumOfAll } from '../quorum-verifier.ts';
 import type { LeaderHost, PacketLink } from '../zab-host.ts';
+import { Disputes } from './disputes.ts';
+import { type BroadcastOwner, LeaderBroadcast } from './leader-broadcast.ts';
+import { LeaderDiscovery } from './leader-discovery.ts';
+import { LeaderTimers, type LeaderTimersOwner } from './leader-timers.ts';
+import { LearnerConnections } from './learner-connections.ts';
+import type { LearnerHandler } from './learner-handler.ts';
+import { LearnerHello } from './learner-hello.ts';
+import { LearnerRequests } from './learner-requests.ts';
 
 export type LeaderPhase = 'discovery' | 'synchronization' | 'broadcast' | 'over';
 

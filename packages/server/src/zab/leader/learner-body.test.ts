@@ -6,9 +6,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { makeZxid, PacketType } from '@zabra/protocol';
-import { LeaderFixture } from './leader-fixture.test-kit.ts';
 import { ScriptHistory } from '../script-history.test-kit.ts';
 import type { ScriptLink } from '../script-host.test-kit.ts';
+import { LeaderFixture } from './leader-fixture.test-kit.ts';
 
 const z = makeZxid;
 const UNSENT_BYTES_MAX = 1 << 20;

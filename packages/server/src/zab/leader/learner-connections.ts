@@ -4,8 +4,8 @@
  * long DIFFs that are being sent. The object that owns it interprets the packets.
  */
 
-import { LearnerHandler } from './learner-handler.ts';
 import type { PacketLink, ZabHost } from '../zab-host.ts';
+import { LearnerHandler } from './learner-handler.ts';
 
 /** How long a new connection waits for a silent one with its sid. PINGs are sent twice per tick. */
 const CONTEST_TICKS = 2;

@@ -15,10 +15,8 @@ import { assert, JuteWriter, PacketType, ZXID_NONE } from '@zabra/protocol';
 import { Since } from '../declaration.ts';
 import { Hearing } from '../hearing.ts';
 import { Heartbeat } from '../heartbeat.ts';
-import { type LearnerBody, SnapshotBody } from './learner-body.ts';
 import { OwnPacket } from '../own-packets.ts';
 import { encodeTestimony, hasDigest, type Testimony, type TreeWitness } from '../testimony.ts';
-import { WaitingPackets } from './waiting-packets.ts';
 import type {
   HistoryStream,
   LearnerOwner,
@@ -26,6 +24,8 @@ import type {
   SnapshotStream,
   ZabLimits,
 } from '../zab-host.ts';
+import { type LearnerBody, SnapshotBody } from './learner-body.ts';
+import { WaitingPackets } from './waiting-packets.ts';
 
 /** The factor by which the queue limit is raised while a learner synchronizes. */
 const JOINING_PATIENCE = 16;

@@ -4,12 +4,12 @@
  * learner's identity, kind and accepted epoch, or the reason to reject it.
  */
 
-import { epochOf, LEARNER_PROTOCOL_VERSION, packetName, PacketType } from '@zabra/protocol';
+import { epochOf, LEARNER_PROTOCOL_VERSION, PacketType, packetName } from '@zabra/protocol';
 import { memberOf } from '../ensemble-config.ts';
-import type { LearnerHandler } from './learner-handler.ts';
 import { decodeLearnerInfo } from '../learner-info.ts';
 import type { Packet } from '../packet.ts';
 import type { LeaderHost } from '../zab-host.ts';
+import type { LearnerHandler } from './learner-handler.ts';
 
 /** Validates a learner's accepted epoch against the owner's epoch. */
 export interface EpochValidator {

@@ -10,17 +10,17 @@ import {
   JuteReader,
   JuteWriter,
   OpCode,
-  packetName,
   PacketType,
+  packetName,
   ZXID_NONE,
 } from '@zabra/protocol';
 import { Since } from '../declaration.ts';
-import type { HandOver } from './hand-over.ts';
 import { FLOOR_BYTES } from '../heartbeat.ts';
-import type { LearnerHandler } from './learner-handler.ts';
 import { OwnPacket } from '../own-packets.ts';
 import type { ForwardedRequest, Packet } from '../packet.ts';
 import type { LeaderHost } from '../zab-host.ts';
+import type { HandOver } from './hand-over.ts';
+import type { LearnerHandler } from './learner-handler.ts';
 
 const SESSION_BYTES = 8;
 /** The session, cxid and opcode that precede the client's request body. */

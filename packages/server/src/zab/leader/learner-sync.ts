@@ -8,11 +8,11 @@ import { JuteWriter, PacketType, zxidToHex } from '@zabra/protocol';
 import type { CommittedLog } from '../committed-log.ts';
 import { Since } from '../declaration.ts';
 import { matchPointIn } from '../match-point.ts';
+import type { Proposal } from '../proposal.ts';
+import type { LeaderHost, SyncKind } from '../zab-host.ts';
 import { HistoryBody } from './learner-body.ts';
 import type { LearnerHandler } from './learner-handler.ts';
 import { planSync, SNAP_PLAN, type SyncPlan } from './synchronization.ts';
-import type { LeaderHost, SyncKind } from '../zab-host.ts';
-import type { Proposal } from '../proposal.ts';
 
 /** The limit on concurrent snapshot transfers. Voters are exempt, as in Apache. */
 const SNAPSHOTS_MAX = 10;

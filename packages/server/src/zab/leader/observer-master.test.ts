@@ -8,10 +8,10 @@ import { describe, it } from 'node:test';
 import { JuteWriter, makeZxid, OpCode, PacketType, writeAckEpochData } from '@zabra/protocol';
 import { Since, ZABRA_VERSION } from '../declaration.ts';
 import { encodeLearnerInfo } from '../learner-info.ts';
-import { ObserverMaster, type ObserverMasterHost } from './observer-master.ts';
 import { OwnPacket } from '../own-packets.ts';
 import { ScriptHistory } from '../script-history.test-kit.ts';
-import { ScriptLeaderHost, ScriptLink, txn, packetOf } from '../script-host.test-kit.ts';
+import { packetOf, ScriptLeaderHost, ScriptLink, txn } from '../script-host.test-kit.ts';
+import { ObserverMaster, type ObserverMasterHost } from './observer-master.ts';
 
 const EPOCH = 2;
 const START = makeZxid(EPOCH, 0);

@@ -19,25 +19,25 @@ import {
   epochOf,
   JuteReader,
   makeZxid,
-  packetName,
   PacketType,
+  packetName,
   readAckEpochData,
   utf8Encode,
   zxidToHex,
 } from '@zabra/protocol';
 import { CommittedLog } from '../committed-log.ts';
 import { Since, ZABRA_VERSION } from '../declaration.ts';
-import { PingSchedule } from './ping-schedule.ts';
+import { encodeLeaderInfo } from '../learner-info.ts';
+import { type Packet, readData } from '../packet.ts';
+import type { Proposal } from '../proposal.ts';
+import type { LeaderHost, PacketLink, ZabHost } from '../zab-host.ts';
 import { type ConnectionsHost, LearnerConnections } from './learner-connections.ts';
 import type { LearnerHandler } from './learner-handler.ts';
 import { LearnerHello } from './learner-hello.ts';
-import { encodeLeaderInfo } from '../learner-info.ts';
 import { lateness } from './learner-liveness.ts';
 import { LearnerRequests, type RequestsOwner } from './learner-requests.ts';
 import { inform, LearnerSync } from './learner-sync.ts';
-import { type Packet, readData } from '../packet.ts';
-import type { LeaderHost, PacketLink, ZabHost } from '../zab-host.ts';
-import type { Proposal } from '../proposal.ts';
+import { PingSchedule } from './ping-schedule.ts';
 
 /**
  * The interface to the enclosing follower. Observers' requests, syncs and revalidations are

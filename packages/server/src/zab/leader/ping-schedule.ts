@@ -8,8 +8,8 @@
 import { JuteWriter } from '@zabra/protocol';
 import { Since } from '../declaration.ts';
 import { FLOOR_BYTES } from '../heartbeat.ts';
-import type { LearnerHandler } from './learner-handler.ts';
 import type { ZabHost } from '../zab-host.ts';
+import type { LearnerHandler } from './learner-handler.ts';
 
 type PulseHost = Pick<ZabHost, 'limits' | 'pace' | 'nowMs'>;
 

@@ -2,11 +2,11 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
 import { makeZxid } from '@zabra/protocol';
-import { Proposals } from './proposals.ts';
+import fc from 'fast-check';
 import { makeVerifier } from '../quorum-verifier.ts';
 import { configOf, THREE_TEXT, txn } from '../script-host.test-kit.ts';
+import { Proposals } from './proposals.ts';
 
 const start = makeZxid(7, 0);
 const verifiers = [makeVerifier(configOf(THREE_TEXT))];

@@ -6,8 +6,8 @@
  */
 
 import { assert, RingQueue } from '@zabra/protocol';
-import { hasQuorumOfAll, type QuorumVerifier } from '../quorum-verifier.ts';
 import type { Proposal } from '../proposal.ts';
+import { hasQuorumOfAll, type QuorumVerifier } from '../quorum-verifier.ts';
 
 interface PendingSync {
   readonly afterZxid: number;

@@ -9,8 +9,8 @@
  */
 
 import { counterOf } from '@zabra/protocol';
-import type { HandOver } from './hand-over.ts';
 import type { LeaderHost } from '../zab-host.ts';
+import type { HandOver } from './hand-over.ts';
 
 /** Rollover starts with this many zxids left, which lasts seconds on the busiest ensemble. */
 const RESERVE_MAX = 2 ** 20;

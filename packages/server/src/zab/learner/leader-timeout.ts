@@ -5,8 +5,8 @@
  */
 
 import { Heartbeat } from '../heartbeat.ts';
-import { isSynchronised, type LearnerStep } from './learner-step.ts';
 import type { LearnerHost } from '../zab-host.ts';
+import { isSynchronised, type LearnerStep } from './learner-step.ts';
 
 export class LeaderTimeout {
   readonly #host: LearnerHost;

@@ -1,9 +1,9 @@
 /** A fixture for a learner with a scripted leader, with the setup steps that most tests share. */
 
 import { makeZxid, PacketType, utf8Encode } from '@zabra/protocol';
-import { Learner } from './learner.ts';
 import { encodeLeaderInfo } from '../learner-info.ts';
-import { ScriptLearnerHost, type ScriptLink, packetOf } from '../script-host.test-kit.ts';
+import { packetOf, ScriptLearnerHost, type ScriptLink } from '../script-host.test-kit.ts';
+import { Learner } from './learner.ts';
 
 export class LearnerFixture {
   readonly host = new ScriptLearnerHost();

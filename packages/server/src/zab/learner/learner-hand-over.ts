@@ -13,10 +13,10 @@ import {
   zxidToHex,
 } from '@zabra/protocol';
 import { Since } from '../declaration.ts';
-import type { LearnerHistory, Outcome } from './learner-history.ts';
 import { OwnPacket } from '../own-packets.ts';
 import type { Packet } from '../packet.ts';
 import type { LearnerHost, PacketLink } from '../zab-host.ts';
+import type { LearnerHistory, Outcome } from './learner-history.ts';
 
 const INT_BYTES = 4;
 const LONG_BYTES = 8;

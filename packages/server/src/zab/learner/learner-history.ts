@@ -14,8 +14,8 @@
 
 import { copyBytes, epochOf, RingQueue } from '@zabra/protocol';
 import { follows } from '../committed-log.ts';
-import type { LearnerHost } from '../zab-host.ts';
 import type { Proposal } from '../proposal.ts';
+import type { LearnerHost } from '../zab-host.ts';
 
 /**
  * The limit for uncommitted proposals, as a multiple of the queue limit. It covers what an Apache

@@ -6,8 +6,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { JuteWriter, makeZxid, OpCode, PacketType } from '@zabra/protocol';
-import { LearnerFixture } from './learner-fixture.test-kit.ts';
 import { txn } from '../script-host.test-kit.ts';
+import { LearnerFixture } from './learner-fixture.test-kit.ts';
 
 const z = makeZxid;
 const { PROPOSAL, COMMIT, INFORM, NEWLEADER, UPTODATE, DIFF, SNAP } = PacketType;

@@ -6,13 +6,13 @@
  * which packets are valid in each step.
  */
 
-import { JuteReader, JuteWriter, OpCode, packetName, PacketType, ZXID_NONE } from '@zabra/protocol';
+import { JuteReader, JuteWriter, OpCode, PacketType, packetName, ZXID_NONE } from '@zabra/protocol';
 import { FLOOR_BYTES, type Heartbeat } from '../heartbeat.ts';
-import { LearnerHandOver } from './learner-hand-over.ts';
-import { LearnerHistory, type Outcome } from './learner-history.ts';
 import { isOwnPacket } from '../own-packets.ts';
 import type { ForwardedRequest, Packet } from '../packet.ts';
 import type { LearnerHost, PacketLink } from '../zab-host.ts';
+import { LearnerHandOver } from './learner-hand-over.ts';
+import { LearnerHistory, type Outcome } from './learner-history.ts';
 
 /** Data of a REVALIDATE answer: session and a boolean. */
 const REVALIDATED_BYTES = 9;

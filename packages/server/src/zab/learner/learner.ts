@@ -19,23 +19,23 @@ import {
   epochOf,
   type HostPort,
   makeZxid,
-  packetName,
   PacketType,
+  packetName,
   utf8Decode,
   zxidToHex,
 } from '@zabra/protocol';
-import { isOneHistory, matchPointIn } from '../match-point.ts';
-import { LeaderDial } from './leader-dial.ts';
-import { LeaderTimeout } from './leader-timeout.ts';
-import { decodeLeaderInfo, encodeEpoch, encodeLearnerInfo } from '../learner-info.ts';
-import { type LearnerPhase, type LearnerStep, objectionToEpoch, phaseOf } from './learner-step.ts';
-import { LearnerTraffic } from './learner-traffic.ts';
 import { recoveryTimeMs } from '../history-id.ts';
+import { decodeLeaderInfo, encodeEpoch, encodeLearnerInfo } from '../learner-info.ts';
+import { isOneHistory, matchPointIn } from '../match-point.ts';
 import { OwnPacket } from '../own-packets.ts';
 import type { ForwardedRequest, Packet } from '../packet.ts';
+import type { Proposal } from '../proposal.ts';
 import { decodeTestimony, encodeTestimony, Opinion } from '../testimony.ts';
 import type { LearnerHost, PacketLink } from '../zab-host.ts';
-import type { Proposal } from '../proposal.ts';
+import { LeaderDial } from './leader-dial.ts';
+import { LeaderTimeout } from './leader-timeout.ts';
+import { type LearnerPhase, type LearnerStep, objectionToEpoch, phaseOf } from './learner-step.ts';
+import { LearnerTraffic } from './learner-traffic.ts';
 
 export class Learner {
   readonly leaderSid: number;

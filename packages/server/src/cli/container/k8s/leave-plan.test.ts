@@ -5,7 +5,7 @@ import { describe, it } from 'node:test';
 import { type MemberState, type MemberStates } from '../../../remote/ensemble-view.ts';
 import type { EnsembleConfig } from '../../../zab/ensemble-config.ts';
 import { parseEnsembleText } from '../../../zab/ensemble-text.ts';
-import { haveCaughtUp, highestZxid, checkLeaving, leavingMembers } from './leave-plan.ts';
+import { checkLeaving, haveCaughtUp, highestZxid, leavingMembers } from './leave-plan.ts';
 
 function configOf(voters: readonly number[], observers: readonly number[] = []): EnsembleConfig {
   const line = (role: string) => (sid: number) => `server.${sid}=h${sid}:1:2:${role};3`;

@@ -12,10 +12,10 @@ import { type MemberStates } from '../../../remote/ensemble-view.ts';
 import { hostOf } from '../../../remote/members.ts';
 import type { EnsembleConfig } from '../../../zab/ensemble-config.ts';
 import {
+  checkLeaving,
   describeMembers,
   haveCaughtUp,
   highestZxid,
-  checkLeaving,
   leavingMembers,
   type SetSize,
   without,
