@@ -15,6 +15,7 @@ UNIT_SUITES=(
   packages/server/src/cli/container/k8s
   packages/server/src/cli/shell
   packages/server/src/cli/terminal
+  packages/server/src/cli/toolkits
   packages/server/src/cli/top
   packages/server/src/config
   packages/server/src/io

@@ -220,11 +220,9 @@ function addRepairs(program: Command): void {
   withExamples(recover, ['zabra recover zoo.cfg', 'zabra recover --merge /mnt/zk2/data zoo.cfg']);
   passThrough(program, 'tool', "Inspect logs and snapshots with ZooKeeper's toolkits")
     .usage('txn-log | snapshot | snapshot-summary | snapshot-comparer [arguments]')
-    .helpOption(false)
     .action(async (args: string[]) => (await import('./toolkits/tools-main.ts')).runTool(args));
   passThrough(program, 'cleanup', 'Delete old snapshots and logs, like zkCleanup.sh')
     .usage('[--config zoo.cfg] [dataLogDir [snapDir]] -n count')
-    .helpOption(false)
     .action(async (args: string[]) => (await import('./cleanup-main.ts')).runCleanup(args));
 }
 

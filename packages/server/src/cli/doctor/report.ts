@@ -56,7 +56,8 @@ export function reportText(report: Report): string {
   );
   const counts = SEVERITIES.map((severity) => counted(findings.count(severity), severity));
   const verdict = `${VERDICTS[findings.verdict]}: ${counts.join(', ')}`;
-  return `${columns(factLines(report))}\n${[...sorted.flatMap(findingLines), verdict].join('\n')}\n`;
+  const lines = [columns(factLines(report)), ...sorted.flatMap(findingLines), verdict];
+  return `${lines.join('\n')}\n`;
 }
 
 function findingLines({ code, severity, sentence, advice }: Finding): string[] {

@@ -13,6 +13,12 @@ export function parseToolkitOptions<Values>(args: readonly string[], flags: read
     .configureOutput({ outputError: () => {} })
     .exitOverride();
   for (const flag of flags) command.option(flag);
-  command.parse(args, { from: 'user' });
+  // Apache's parser also accepts `-z=1` and `-zxid 1`.
+  const words = args.flatMap((word) => {
+    const isLong = command.options.some(({ long }) => long === `-${word.replace(/=.*/s, '')}`);
+    if (isLong) return `-${word}`;
+    return /^-\w=/.test(word) ? [word.slice(0, 2), word.slice(3)] : word;
+  });
+  command.parse(words, { from: 'user' });
   return { values: command.opts() as Partial<Values>, positionals: command.args };
 }

@@ -39,6 +39,10 @@ export async function runTxnLogToolkit(args: readonly string[]): Promise<void> {
     process.exitCode = values.help === true ? 0 : EXIT_UNEXPECTED;
     return;
   }
+  if (values.zxid !== undefined && !/^(?:\d+|0x[\da-f]+)$/i.test(values.zxid)) {
+    fail(`Cannot use the zxid "${values.zxid}": expected a number such as 37 or 0x25`);
+    return;
+  }
   let file: TxnFile;
   try {
     file = new TxnFile(name);

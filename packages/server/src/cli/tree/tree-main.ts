@@ -5,7 +5,7 @@
 
 // oxlint-disable import/max-dependencies -- it connects every subcommand to its implementation
 import process from 'node:process';
-import { Command } from 'commander';
+import { Command, Option } from 'commander';
 import { counted } from '../../host/amount-text.ts';
 import type { SessionFlags } from '../../remote/session.ts';
 import { withExamples } from '../terminal/examples.ts';
@@ -74,17 +74,21 @@ function handleOutputErrors(command: string): void {
   });
 }
 
+/** A usage error must not look like a result. */
+function exitWithTrouble({ exitCode }: { readonly exitCode: number }): never {
+  process.exit(exitCode === 0 ? 0 : EXIT_TROUBLE);
+}
+
 function addReading(program: Command): void {
   withSession(program.command('ls <location>'))
     .description('List the children of a znode')
     .option('-l, --long', 'Also show kind, size, child count, version and modification time')
     .option('-R, --recursive', 'List all descendants')
     .option('--after <name>', 'Start after the child with this name', '')
-    .option(
-      '--limit <count>',
-      'Maximum number of znodes to list',
-      parseCount,
-      Number.POSITIVE_INFINITY,
+    .addOption(
+      new Option('--limit <count>', 'Maximum number of znodes to list')
+        .argParser(parseCount)
+        .default(Number.POSITIVE_INFINITY, 'all'),
     )
     .action((place: string, flags: Flags<ListFlags>) => {
       return look(place, flags, (subtree) => list(subtree, flags, say));
@@ -130,7 +134,7 @@ function addSearching(program: Command): void {
     .action((place: string, flags: Flags<FindFlags>) => {
       return look(place, flags, (subtree) => find(subtree, flags, say));
     });
-  withSession(program.command('grep <pattern> <location>'))
+  withSession(program.command('grep <pattern> <location>').exitOverride(exitWithTrouble))
     .description('Search the data of znodes, including compressed data')
     .option('-i, --ignore-case', 'Ignore case')
     .option('-l, --files', 'Print only the paths of matching znodes')
@@ -146,7 +150,7 @@ function addSearching(program: Command): void {
     .action((place: string, flags: Flags<{ readonly limit: number }>) => {
       return look(place, flags, (subtree) => top(subtree, flags.limit, new Progress('Read'), say));
     });
-  withSession(program.command('diff <from> <to>'))
+  withSession(program.command('diff <from> <to>').exitOverride(exitWithTrouble))
     .description('Compare two subtrees; exit with 1 if they differ')
     .addOption(repeated('--to-auth <scheme:id>', 'Use this instead of --auth for <to>'))
     .action((from: string, to: string, flags: TwoFlags) => {
