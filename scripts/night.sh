@@ -4,6 +4,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 unset NODE_TEST_CONTEXT
+export ZABRA_NO_RETRY=1
 . scripts/parts.sh
 
 # Each has a function night_NAME.

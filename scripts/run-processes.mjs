@@ -5,13 +5,14 @@
  *
  * A slow machine can make such a test fail without a bug in the product, so a failed file is
  * retried once at the end, by itself. Files that pass only on the retry are listed with their first
- * failures. If more than three files fail, none is retried. The last line is `N passed, N failed`.
+ * failures. If more than three files fail, or with ZABRA_NO_RETRY=1, none is retried. The last line
+ * is `N passed, N failed`.
  */
 
 import process from 'node:process';
 import { endRun, runTestFiles, testFilesIn } from './test-files.mjs';
 
-const SECOND_TRIES_MAX = 3;
+const SECOND_TRIES_MAX = process.env.ZABRA_NO_RETRY === '1' ? 0 : 3;
 
 const [, , atOnce, minutes, ...folders] = process.argv;
 if (folders.length === 0) {

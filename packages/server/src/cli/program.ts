@@ -122,7 +122,7 @@ function addServers(program: Command): void {
     .description('Run a local ensemble and show its state. Ctrl-C stops it and keeps its data.')
     .option(
       '--base-port <port>',
-      'Client port of the first server; ranges at this port +100, +200 and +1000 are also used',
+      'First client port; the servers also use ports starting 100, 200 and 1000 above it',
       '2181',
     )
     .option('--data <directory>', 'Directory for data and logs', './data')
@@ -184,7 +184,7 @@ function addRepairs(program: Command): void {
     .usage('[--json] [--stopped] [-Dname=value ...] <zoo.cfg>')
     .argument('<arguments...>')
     .option('--json', 'Print JSON')
-    .option('--stopped', 'Report a blocker if a server is still running on the data')
+    .option('--stopped', 'Fail if a server is still using the data directories')
     .allowUnknownOption()
     .action(async (args: string[], options: DoctorCommandOptions) => {
       await (await import('./doctor/doctor-main.ts')).runDoctor(args, options);
@@ -207,7 +207,7 @@ function addRepairs(program: Command): void {
     .option('--backup <directory>', 'Copy the current files here before changing them')
     .option(
       '--kept <directory>',
-      'Only extract the data that this server set aside when its history was replaced',
+      'Do not recover; copy the data that a leader has superseded into this directory',
     )
     .option(
       '--yes <confirmation>',
