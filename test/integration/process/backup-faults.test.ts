@@ -193,7 +193,7 @@ it('B6: a schedule records large znodes, frees old files, and fails visibly', ()
       const saving = ['snapshot', 'save', servers];
       await expect(
         1,
-        /which a schedule did not create/,
+        /is not part of a scheduled backup/,
         ...saving,
         join(home, 'data'),
         '--schedule',

@@ -89,7 +89,7 @@ it('mirrors no stored copy of a half-moved subtree, unless that is accepted', ()
       await expect(1, refusal, 'tree', 'import', text, `${servers}/y`, '--mirror');
       await expect(1, refusal, 'tree', 'cp', `${config}:/x/a`, `${servers}/y/a`, '--mirror');
       const restore = ['snapshot', 'restore', `${config}:/x`, `${servers}/x`, '--yes'];
-      await expect(1, /a move had deleted a part of "\/x"/, ...restore);
+      await expect(1, /unfinished move had deleted a part of "\/x"/, ...restore);
       await expect(0, / 0 deleted/, ...restore, '--accept-inexact');
     },
   ));
@@ -106,7 +106,7 @@ it('goes on recording when its working directory is deleted', () =>
         /^\/?after$/m.test((await zabra('tree', 'ls', `${to}:/`)).text),
       );
       await stop(recorder);
-      await expect(1, /a schedule records there/, 'snapshot', 'save', to, to);
+      await expect(1, /holds a scheduled backup/, 'snapshot', 'save', to, to);
     },
   ));
 

@@ -13,7 +13,7 @@ import type { Family, Sample } from './metric-families.ts';
 
 const TASKS = '/proc/self/task';
 const NO_THREADS = 'Always 0: threads cannot deadlock';
-const NO_CLASSES = 'Always 0: there are no classes';
+const NO_CLASSES = 'Always 0: Zabra loads no Java classes';
 
 /** `budgetBytes`: the memory budget, 0 for none. */
 export async function javaFamilies(budgetBytes: number, own: Registry): Promise<Family[]> {
@@ -30,14 +30,18 @@ export async function javaFamilies(budgetBytes: number, own: Registry): Promise<
   });
   pools.push({ labels: { pool: 'buffers' }, value: external });
   return [
-    gauge('jvm_memory_bytes_used', 'Bytes in use', byArea(heap, rest)),
-    gauge('jvm_memory_bytes_committed', 'Bytes committed', byArea(heapTotal + external, rest)),
+    gauge('jvm_memory_bytes_used', 'Memory in use, in bytes', byArea(heap, rest)),
+    gauge(
+      'jvm_memory_bytes_committed',
+      'Memory committed, in bytes',
+      byArea(heapTotal + external, rest),
+    ),
     gauge(
       'jvm_memory_bytes_max',
-      'The configured budget, or the memory of the machine; -1 is unknown',
+      'Memory budget in bytes, or the memory of the machine if no budget is set; -1 if unknown',
       byArea(budgetBytes > 0 ? budgetBytes : os.totalmem(), -1),
     ),
-    gauge('jvm_memory_pool_bytes_used', 'Bytes in use, by V8 heap space', pools),
+    gauge('jvm_memory_pool_bytes_used', 'Memory in use in each V8 heap space, in bytes', pools),
     gauge('jvm_threads_current', 'Threads of the process', [{ labels: {}, value: threads }]),
     gauge('jvm_threads_state', 'Threads of the process', [
       { labels: { state: 'RUNNABLE' }, value: threads },
@@ -46,7 +50,7 @@ export async function javaFamilies(budgetBytes: number, own: Registry): Promise<
     gauge('jvm_classes_loaded', NO_CLASSES, [{ labels: {}, value: 0 }]),
     {
       name: 'jvm_gc_collection_seconds',
-      help: 'Garbage collection time, s',
+      help: 'Time spent in garbage collection, in seconds',
       kind: 'summary',
       samples: await collections(own),
     },

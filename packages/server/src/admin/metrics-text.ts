@@ -32,7 +32,7 @@ export class MetricsText {
     collectDefaultMetrics({ register: this.#process });
     new Gauge({
       name: 'zabra_memory_budget_bytes',
-      help: 'Configured memory budget, 0 is none',
+      help: 'Configured memory budget in bytes, or 0 if none is set',
       registers: [this.#process],
     }).set(memoryBytes);
   }

@@ -136,7 +136,7 @@ export function digestFault(state: ReplicatedState): string | null {
   const first = `0x${zxidToHex(mismatchingSinceZxid)}`;
   const cause =
     gap === null ? '' : `; transactions after 0x${zxidToHex(gap.afterZxid)} are missing`;
-  return `after the transaction ${first} the tree differs from that of its leader${cause}`;
+  return `after the transaction ${first} the data differs from the leader's data${cause}`;
 }
 
 /**

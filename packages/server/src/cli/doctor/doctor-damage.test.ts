@@ -75,7 +75,7 @@ describe('the doctor and damage', () => {
     await kit.writeMember(lasting, [txn(0), wrong]);
     await kit.writeMember(ended, [txn(0), wrong, txn(2)]);
     await expectFindings(lasting, ['HISTORY-DIVERGED', 'LOG-DIGEST']);
-    await assert.rejects(loadHistory(lasting.file, null), /differs from that of its leader/);
+    await assert.rejects(loadHistory(lasting.file, null), /differs from the leader's data/);
     await expectFindings(ended, ['LOG-DIGEST-ENDED']);
     assert.equal((await loadHistory(ended.file, null)).store.replayedCount, 3);
   });

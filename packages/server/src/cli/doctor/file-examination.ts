@@ -68,7 +68,7 @@ export class FileExamination {
     });
     if (unlinked === undefined) return;
     const zxid = zxidToHex(unlinked.zxid);
-    this.#findings.add('HISTORY-UNCHECKED', `No link or digest shows what precedes 0x${zxid}`);
+    this.#findings.add('HISTORY-UNCHECKED', `Cannot check for a gap in the log before 0x${zxid}`);
   }
 
   #examine(directory: DiskDirectory, name: string, faultOf: () => string | null): void {

@@ -215,7 +215,7 @@ function examineAgreement(
     return;
   }
   const between = `Between 0x${zxidToHex(gap.afterZxid)} and 0x${zxidToHex(gap.beforeZxid)}`;
-  findings.add('HISTORY-GAP', `${between}. ${repairIf('its leader has them')}`);
+  findings.add('HISTORY-GAP', `${between}. ${repairIf('its leader has the missing transactions')}`);
 }
 
 function recoveredFacts({ store, changes }: Outcome) {

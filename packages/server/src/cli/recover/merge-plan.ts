@@ -90,7 +90,7 @@ function whyUnrelated(one: MergeSource, other: MergeSource): string | null {
   const areNamed = one.historyId !== 0 && other.historyId !== 0;
   if (areNamed && one.historyId !== other.historyId) return 'their ids differ';
   if (predatesRecovery(one, other) || predatesRecovery(other, one)) {
-    return 'one was recovered from a loss, and the other has no later transaction';
+    return 'one was recovered after a loss of data, and the other has no later transaction';
   }
   for (const [zxid, timeMs] of one.times) {
     if ((other.times.get(zxid) ?? timeMs) !== timeMs) return `they differ at ${hex(zxid)}`;
@@ -142,7 +142,7 @@ function whyEndUnknown({ sources, ensemble }: MergeInput, head: MergeSource): st
     else reasons.push(`the last zxid of member ${sid} is unknown`);
   }
   if (verifier.isQuorum((sid) => covered.includes(sid))) return null;
-  return `${doubt}, because no quorum is known to end there: ${reasons.join(', ')}`;
+  return `${doubt}, because no quorum of logs is known to end at that zxid: ${reasons.join(', ')}`;
 }
 
 export function mergePlanText(plan: MergePlan, backup: string): string {

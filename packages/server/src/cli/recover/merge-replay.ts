@@ -94,7 +94,7 @@ export class MergeReplay {
       const { hi, lo } = this.state.digest();
       const isOff = (hi === 0 && lo === 0) || (checkpoint.hi === 0 && checkpoint.lo === 0);
       if (isOff || int64Equal(hi | 0, lo | 0, checkpoint.hi | 0, checkpoint.lo | 0)) continue;
-      this.#contradiction = `At ${hex(this.zxid)}, the data is not what "${place}" had`;
+      this.#contradiction = `At ${hex(this.zxid)}, the data differs from the digest in "${place}"`;
     }
   }
 }

@@ -233,7 +233,7 @@ describe('a merge', () => {
       await run([one], true);
       await assert.rejects(run([one, copy], true), /hold different histories/);
       fs.rmSync(path.join(copy.log, 'zabra.watermark'));
-      await assert.rejects(run([one, copy], true), /one was recovered from a loss/);
+      await assert.rejects(run([one, copy], true), /one was recovered after a loss/);
     }
   });
 

@@ -62,7 +62,7 @@ export async function merge(order: MergeOrder): Promise<void> {
   }
   await install(plan, order);
   removeMergeMark(directories.snap);
-  const others = ', then the other members. They take their data from it';
+  const others = ', then the other members. They will copy their data from this server';
   say(`Done. Start this server${plan.epoch === null ? '' : others}.\n`);
 }
 

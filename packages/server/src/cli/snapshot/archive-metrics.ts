@@ -18,7 +18,7 @@ function archiveMetrics(ranges: readonly Range[]): string {
       seconds(range?.untilMs),
     ],
     ['last_transaction_timestamp_seconds', 'Time of the last transaction', seconds(range?.lastMs)],
-    ['gaps', 'Number of gaps between the retained ranges', Math.max(0, ranges.length - 1)],
+    ['gaps', 'Number of gaps in the archived history', Math.max(0, ranges.length - 1)],
     ['timeline', 'Increases when the ensemble is restored or replaced', range?.timeline ?? 0],
   ] as const;
   const lines = gauges.map(([suffix, help, value]) => {

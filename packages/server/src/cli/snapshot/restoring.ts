@@ -89,9 +89,9 @@ async function restoreOver(
     if (dryRun) say('Nothing has changed. Add --yes to apply the changes');
   } catch (error) {
     if (!(error instanceof MovingError)) throw error;
-    const reason = `a move had deleted a part of "${error.path}" at that moment`;
+    const reason = `at that time, an unfinished move had deleted a part of "${error.path}"`;
     const remedy =
-      'Choose another time, or add --accept-inexact if the target has none of that part';
+      'Choose another time, or add --accept-inexact if the target has none of the deleted znodes';
     throw new Error(`Cannot restore: ${reason}. ${remedy}`, { cause: error });
   } finally {
     await target.tree.close();

@@ -63,7 +63,7 @@ function fileFor(to: string, zxid: number): string {
     throw new Error(`Cannot write "${to}": only .gz compression is supported`);
   if (isDirectory !== true) return to;
   if (archiveAt(to) !== null) {
-    throw new Error(`Cannot save into "${to}": a schedule records there. Name another directory`);
+    throw new Error(`Cannot save into "${to}": it holds a scheduled backup. Use another directory`);
   }
   makePrivateDirectory(to);
   return path.join(to, snapshotName(zxid));

@@ -53,7 +53,7 @@ export async function record(
     const writer = new ArchiveWriter(archive);
     undo.push(() => writer.close());
     if (writer.tailFile !== null) {
-      say(`Moved the end of the log that the manifest does not list to "${writer.tailFile}"`);
+      say(`The end of the log was not in the manifest and was moved to "${writer.tailFile}"`);
     }
     markArchived(directory);
     if (flags.metrics !== undefined) {

@@ -402,7 +402,7 @@ it('B10: a znode named zookeeper is compared, and never copied over the real one
     true,
   );
   const from = { tree: new PlainTree({ '/zookeeper/x': {} }), root: '/' };
-  await assert.rejects(copy(from, at('/'), {}, progress, silent), /would replace the servers' own/);
+  await assert.rejects(copy(from, at('/'), {}, progress, silent), /would replace the system znode/);
 });
 
 it('B12: an entry without data keeps the data, and a large counter is refused', async () => {

@@ -89,7 +89,7 @@ export class LiveTree implements TreeSource {
     const { acl } = await this.client.getACL(path);
     // Servers hide digests from clients that may read a znode but not set its ACL.
     if (acl.some(({ scheme, id }) => scheme === 'digest' && id?.endsWith(':x') === true)) {
-      const wanted = 'which requires the permission "a"; see --auth';
+      const wanted = 'which only clients with the permission "a" may read; see --auth';
       throw new Error(
         `Cannot read the ACL of "${path}": the server hides its passwords, ${wanted}`,
       );

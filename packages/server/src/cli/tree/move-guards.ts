@@ -92,7 +92,7 @@ export function refuseErasing(
   const isTemporary = (isBlank && from.data === null && isCreated) || isBeingFilled;
   const losesAcl = isTemporary && isOtherAcl(from.acl, to.acl) && aclKey(to.acl) !== OPEN_KEY;
   if (!losesAcl && !(isBlank && (to.data?.length ?? 0) > 0)) return;
-  const reason = losesAcl ? 'a temporary ACL would replace its own' : 'its data would be erased';
+  const reason = losesAcl ? 'a temporary ACL would replace its ACL' : 'its data would be erased';
   const remedy = 'The source may be an unfinished copy. To overwrite, run "zabra tree cp" first';
   throw new Error(`Cannot move to "${path}": ${reason}. ${remedy}`);
 }

@@ -183,7 +183,7 @@ async function refuseOtherTarget(from: Target, marker: string, to: Target): Prom
   if (isSame) return;
   const [path = to.root] = isOurs ? text.slice(MARKER_TEXT.length).split('\n') : [];
   const target = path === to.root ? 'other servers, or to a znode that is gone' : `"${path}"`;
-  const reason = `an interrupted move took a part of it to ${target}`;
+  const reason = `an interrupted move has already moved some of its znodes to ${target}`;
   const remedy = `Finish that move first, or delete "${marker}" to move only the rest`;
   throw new Error(`Cannot move "${from.root}": ${reason}. ${remedy}`);
 }
@@ -194,7 +194,7 @@ async function refuseUnmarkable({ tree, root }: Target, marker: string): Promise
   const error = await tree.client.multi([create, create]).catch((reason: unknown) => reason);
   if (hasCode(error, 'NODEEXISTS')) return;
   if (!hasCode(error, 'NOAUTH')) throw error;
-  throw new Error(`Cannot mirror "${root}": its ACL forbids "${marker}". Omit --mirror`);
+  throw new Error(`Cannot mirror "${root}": its ACL forbids creating "${marker}". Omit --mirror`);
 }
 
 /** Returns false if the ACL forbids the marker and the move is safe without it. */

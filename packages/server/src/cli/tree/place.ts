@@ -49,14 +49,14 @@ export function checkOutputName(name: string, isSnapshot: boolean): void {
   if (!fs.statSync(name, { throwIfNoEntry: false })?.isFile()) return;
   const isSnapshotName = /(?:^|[./])snapshot(?:\.[0-9a-f]+)?(?:\.gz)?$/.test(name);
   if (isConfiguration(name) || (isSnapshotName && !isSnapshot)) {
-    refuse('it exists, and its name indicates another kind of file');
+    refuse('the file exists, and its name suggests a configuration file or a snapshot');
   }
 }
 
 export function refuseArchived(name: string): void {
   for (let at = resolve(name); at !== dirname(at); at = dirname(at)) {
     if (basename(at) !== 'archive' || !fs.existsSync(`${at}/../${MARK_FILE}`)) continue;
-    throw new Error(`Cannot write "${name}": it is in the archive of a schedule`);
+    throw new Error(`Cannot write "${name}": it is inside the archive of a scheduled backup`);
   }
 }
 

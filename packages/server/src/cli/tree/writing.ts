@@ -157,7 +157,7 @@ export async function copyOnce(
   const { kept, failures } = copied;
   if (kept.length > 0) {
     const more = kept.length === 1 ? '' : ` and ${counted(kept.length - 1, 'more znode')}`;
-    say(`Not deleted, because of ephemerals below: "${kept[0]}"${more}\n`);
+    say(`Not deleted because of ephemeral descendants: "${kept[0]}"${more}\n`);
   }
   if (failures.length > 0) {
     const more = failures.length === 1 ? '' : ` (and ${failures.length - 1} more such failures)`;
@@ -173,7 +173,7 @@ async function checkSource(from: Subtree, to: Target): Promise<void> {
   if (root === null || root.kind === 'ephemeral')
     return refuse('it does not exist, or is ephemeral');
   if (to.root === '/' && root.children.includes(SYSTEM_NAME)) {
-    refuse(`its child "${SYSTEM_NAME}" would replace the servers' own. Copy to another path`);
+    refuse(`its child "${SYSTEM_NAME}" would replace the system znode. Copy to another path`);
   }
 }
 
@@ -240,7 +240,7 @@ export async function refuseNested(from: Target, to: Target, { dryRun }: CopyFla
   const isSame = await isSameEnsemble(from.tree.client, to.tree.client, to.root, dryRun !== true);
   if (isSame === false) return;
   const doubt =
-    isSame === null ? ', unless the ensembles only look alike; a dry run cannot tell' : '';
+    isSame === null ? ', if both are on the same ensemble. A dry run cannot check that' : '';
   throw new Error(`Cannot copy "${from.root}" to "${to.root}": one is within the other${doubt}`);
 }
 

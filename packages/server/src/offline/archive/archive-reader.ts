@@ -77,7 +77,7 @@ function chooseRange(
   const range = found.at(-1);
   if (range !== undefined && found.every((one) => one.timeline === range.timeline)) return range;
   const why =
-    range === undefined ? 'it was not recorded' : 'several timelines have it; add --timeline';
+    range === undefined ? 'it was not recorded' : 'it occurs in several timelines; add --timeline';
   const list = ranges.length === 0 ? ['nothing yet'] : ranges.map(rangeText);
   throw new Error(
     [`Cannot reach that point in "${archive}": ${why}. It has`, ...list].join('\n  '),
@@ -150,7 +150,7 @@ class RangeReplay {
       reader.close();
     }
     if (damage === null && state.lastProcessedZxid === segment.lastZxid) return false;
-    const reason = damage ?? `"${file}" does not hold the transactions that are listed`;
+    const reason = damage ?? `"${file}" does not hold the transactions that the manifest lists`;
     const remedy = `It can be read up to --at ${hex(state.lastProcessedZxid)}`;
     throw new Error(`Cannot use "${this.#archive}": ${reason}. ${remedy}`);
   }

@@ -32,7 +32,7 @@ export async function loadBackup(place: string, wanted: Wanted): Promise<StoredS
     return await loadDirectory(earlier, wanted);
   }
   if (timeline !== null) {
-    throw new Error(`Cannot use --timeline with "${place}": only a schedule has timelines`);
+    throw new Error(`Cannot use --timeline with "${place}": it is not a scheduled backup`);
   }
   return isHistory(place) ? await loadDirectory(place, wanted) : loadSnapshot(place, wanted);
 }

@@ -97,7 +97,7 @@ async function loadWithLog(
     const doubt = whyUncertain(moment, zxid, cut, next);
     if (doubt !== null) throw new Error(`Cannot reach that point in "${place}": ${doubt}`);
   } else if (newest !== undefined && newest.zxid > zxid && counterOf(newest.zxid) > 0) {
-    const reason = `"${newest.name}" is damaged, and the log ends before it, at ${hex(zxid)}`;
+    const reason = `"${newest.name}" is damaged, and the log ends earlier, at ${hex(zxid)}`;
     throw new Error(`Cannot use "${place}": ${reason}. To restore that, add --at ${hex(zxid)}`);
   } else if (withReader(directories, readWatermark) === null) {
     notes.push(`Not checked: nothing in "${place}" shows whether the end of its log is missing`);
@@ -108,7 +108,7 @@ async function loadWithLog(
 /** A moment is certain only if it is a transaction's own, or the next one is known to be later. */
 function whyUncertain(moment: Moment, zxid: number, cut: Cut | null, next: Cut | null) {
   if ('zxid' in moment ? moment.zxid === zxid : moment.timeMs === cut?.timeMs) return null;
-  if (cut === null) return `its log does not cover it. The snapshot before it holds ${hex(zxid)}`;
+  if (cut === null) return `no log covers that point. The previous snapshot is at ${hex(zxid)}`;
   if (next !== null) return null;
   return `its log ends at ${timeText(cut.timeMs)} with ${hex(zxid)}. Omit --at to restore that`;
 }

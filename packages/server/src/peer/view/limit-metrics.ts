@@ -8,27 +8,27 @@ import { counterSet, gauge, gaugeSet, type MetricSpec } from './metric-spec.ts';
 export const LIMIT_METRICS: readonly MetricSpec[] = [
   gaugeSet(
     'quota_count_limit_per_namespace',
-    'Znodes that the quotas allow, by top-level znode',
+    'Quota limit on the number of znodes, for each top-level znode',
     (v) => v.limits.quotas.countLimit,
   ),
   gaugeSet(
     'quota_bytes_limit_per_namespace',
-    'Bytes that the quotas allow, by top-level znode',
+    'Quota limit on the data size, for each top-level znode, in bytes',
     (v) => v.limits.quotas.bytesLimit,
   ),
   gaugeSet(
     'quota_count_usage_per_namespace',
-    'Znodes under quotas, by top-level znode',
+    'Number of znodes that count towards quotas, for each top-level znode',
     (v) => v.limits.quotas.countUsage,
   ),
   gaugeSet(
     'quota_bytes_usage_per_namespace',
-    'Bytes under quotas, by top-level znode',
+    'Size of the data that counts towards quotas, for each top-level znode, in bytes',
     (v) => v.limits.quotas.bytesUsage,
   ),
   counterSet(
     'quota_exceeded_error_per_namespace',
-    'Writes refused by a hard quota, by top-level znode',
+    'Writes refused by a hard quota, for each top-level znode',
     (v) => v.limits.quotaRefusals,
   ),
   gauge(
@@ -43,7 +43,7 @@ export const LIMIT_METRICS: readonly MetricSpec[] = [
   ),
   gauge(
     'zabra_child_list_used_ratio',
-    'Longest child list, as a fraction of jute.maxbuffer',
+    'Size of the largest list of children, as a fraction of jute.maxbuffer',
     (v) => v.limits.lists[0]?.ratio ?? 0,
   ),
 ];

@@ -39,25 +39,33 @@ export interface MetricRow {
 const orNone = (value: SummaryView, read: number): number => (value.count === 0 ? -1 : read);
 
 const OWN_METRICS: readonly MetricSpec[] = [
-  gauge('avg_latency', 'Average request latency, ms', (v) => v.stats.latencyMs.average),
-  gauge('max_latency', 'Longest request latency, ms', (v) => v.stats.latencyMs.max),
-  gauge('min_latency', 'Shortest request latency, ms', (v) => v.stats.latencyMs.min),
+  gauge('avg_latency', 'Average request latency, in ms', (v) => v.stats.latencyMs.average),
+  gauge('max_latency', 'Longest request latency, in ms', (v) => v.stats.latencyMs.max),
+  gauge('min_latency', 'Shortest request latency, in ms', (v) => v.stats.latencyMs.min),
   gauge('packets_received', 'Packets received from clients', (v) => v.stats.packetsReceived),
   gauge('packets_sent', 'Packets sent to clients', (v) => v.stats.packetsSent),
   gauge('num_alive_connections', 'Open client connections', (v) => v.connectionCount),
   gauge('outstanding_requests', 'Requests in progress', (v) => v.stats.outstandingRequests),
-  gauge('uptime', 'Time since this role began to serve, ms', (v) => v.uptimeMs),
-  gauge('znode_count', 'Znodes, the root counted twice', (v) => v.znodeCount),
-  gauge('watch_count', 'Watches', (v) => v.watchCount),
-  gauge('ephemerals_count', 'Ephemeral znodes', (v) => v.ephemeralCount),
-  gauge('approximate_data_size', 'Bytes of paths and data', (v) => v.approximateDataBytes),
+  gauge(
+    'uptime',
+    'Time since the server began to serve in its current role, in ms',
+    (v) => v.uptimeMs,
+  ),
+  gauge('znode_count', 'Number of znodes; the root is counted twice', (v) => v.znodeCount),
+  gauge('watch_count', 'Number of registered watches', (v) => v.watchCount),
+  gauge('ephemerals_count', 'Number of ephemeral znodes', (v) => v.ephemeralCount),
+  gauge(
+    'approximate_data_size',
+    'Approximate size of all znode paths and data, in bytes',
+    (v) => v.approximateDataBytes,
+  ),
   gauge('open_file_descriptor_count', 'Open files and sockets', (v) => v.stats.openFileCount),
   gauge('max_file_descriptor_count', 'Limit on open files', (v) => v.stats.openFileCountMax),
-  gauge('global_sessions', 'Global sessions', (v) => v.globalSessionCount),
+  gauge('global_sessions', 'Number of global sessions', (v) => v.globalSessionCount),
   gauge('local_sessions', 'Local sessions on this server', (v) => v.localSessionCount),
   only(
     'ensemble',
-    gauge('quorum_size', 'Voters', (v) => v.quorumSize),
+    gauge('quorum_size', 'Number of voting members', (v) => v.quorumSize),
   ),
   only(
     'leader',
@@ -65,15 +73,27 @@ const OWN_METRICS: readonly MetricSpec[] = [
   ),
   only(
     'leader',
-    gauge('synced_followers', 'Followers in sync', (v) => v.syncedFollowerCount),
+    gauge(
+      'synced_followers',
+      'Followers that are in sync with the leader',
+      (v) => v.syncedFollowerCount,
+    ),
   ),
   only(
     'observers',
-    gauge('synced_observers', 'Observers in sync', (v) => v.syncedObserverCount),
+    gauge(
+      'synced_observers',
+      'Observers that are in sync with this server',
+      (v) => v.syncedObserverCount,
+    ),
   ),
   only(
     'leader',
-    gauge('synced_non_voting_followers', 'Followers without a vote', (v) => v.syncedNonVotingCount),
+    gauge(
+      'synced_non_voting_followers',
+      'Non-voting followers that are in sync with the leader',
+      (v) => v.syncedNonVotingCount,
+    ),
   ),
   only(
     'leader',
@@ -81,47 +101,79 @@ const OWN_METRICS: readonly MetricSpec[] = [
   ),
   only(
     'leader',
-    gauge('leader_uptime', 'Time as leader, ms', (v) => v.leaderUptimeMs),
+    gauge(
+      'leader_uptime',
+      'Time since this server became the leader, in ms',
+      (v) => v.leaderUptimeMs,
+    ),
   ),
   only(
     'leader',
-    gauge('last_proposal_size', 'Bytes', (v) => v.stats.proposalBytes.last),
+    gauge(
+      'last_proposal_size',
+      'Size of the last proposal, in bytes',
+      (v) => v.stats.proposalBytes.last,
+    ),
   ),
   only(
     'leader',
-    gauge('max_proposal_size', 'Bytes', (v) =>
+    gauge('max_proposal_size', 'Size of the largest proposal, in bytes', (v) =>
       orNone(v.stats.proposalBytes, v.stats.proposalBytes.max),
     ),
   ),
   only(
     'leader',
-    gauge('min_proposal_size', 'Bytes', (v) =>
+    gauge('min_proposal_size', 'Size of the smallest proposal, in bytes', (v) =>
       orNone(v.stats.proposalBytes, v.stats.proposalBytes.min),
     ),
   ),
-  counter('ensemble_auth_success', 'Ensemble name matches', (s) => s.ensembleAuthSuccessCount),
-  counter('ensemble_auth_fail', 'Ensemble name mismatches', (s) => s.ensembleAuthFailCount),
-  counter('ensemble_auth_skip', 'Ensemble name checks skipped', (s) => s.ensembleAuthSkipCount),
+  counter(
+    'ensemble_auth_success',
+    'Ensemble authentications in which the client gave the correct ensemble name',
+    (s) => s.ensembleAuthSuccessCount,
+  ),
+  counter(
+    'ensemble_auth_fail',
+    'Ensemble authentications in which the client gave a wrong ensemble name',
+    (s) => s.ensembleAuthFailCount,
+  ),
+  counter(
+    'ensemble_auth_skip',
+    'Ensemble authentications in which the ensemble name was not checked',
+    (s) => s.ensembleAuthSkipCount,
+  ),
   gauge('auth_failed_count', 'Failed authentications', (v) => v.stats.authFailedCount),
   counter('commit_count', 'Transactions applied', (s) => s.commitCount),
   counter('proposal_count', 'Transactions proposed', (s) => s.proposalCount),
   counter('diff_count', 'Learners synchronised by DIFF', (s) => s.diffCount),
   counter('snap_count', 'Learners synchronised by SNAP', (s) => s.snapCount),
-  counter('looking_count', 'Entries into LOOKING', (s) => s.lookingCount),
+  counter(
+    'looking_count',
+    'Number of times that this server entered the LOOKING state',
+    (s) => s.lookingCount,
+  ),
   counter(
     'learner_proposal_received_count',
-    'Proposals received',
+    'Proposals that this server received as a learner',
     (s) => s.learnerProposalReceivedCount,
   ),
-  counter('learner_commit_received_count', 'Commits received', (s) => s.learnerCommitReceivedCount),
+  counter(
+    'learner_commit_received_count',
+    'Commits that this server received as a learner',
+    (s) => s.learnerCommitReceivedCount,
+  ),
   counter('connection_request_count', 'Sessions requested', (s) => s.connectionRequestCount),
   counter('connection_rejected', 'Connections refused', (s) => s.connectionRejectedCount),
   counter('connection_drop_count', 'Connections dropped', (s) => s.connectionDropCount),
-  counter('connection_revalidate_count', 'Sessions renewed', (s) => s.connectionRevalidateCount),
+  counter(
+    'connection_revalidate_count',
+    'Client requests to resume an existing session',
+    (s) => s.connectionRevalidateCount,
+  ),
   counter('revalidate_count', 'Sessions revalidated for learners', (s) => s.revalidateCount),
   counter(
     'sessionless_connections_expired',
-    'Connections closed without a session',
+    'Connections closed because they did not establish a session in time',
     (s) => s.sessionlessConnectionsExpired,
   ),
   counter('stale_sessions_expired', 'Sessions expired', (s) => s.staleSessionsExpired),
@@ -132,18 +184,30 @@ const OWN_METRICS: readonly MetricSpec[] = [
     'Transactions with a digest mismatch',
     (v) => v.digestMismatchCount,
   ),
-  summary('election_time', 'Election duration, ms', (s) => s.electionTimeMs),
-  summary('fsynctime', 'Syncs of the transaction log, ms', (s) => s.fsyncTimeMs),
-  summary('snapshottime', 'Time to write a snapshot, ms', (s) => s.snapshotTimeMs),
-  summary('dbinittime', 'Time to load the data at startup, ms', (s) => s.dbInitTimeMs),
-  detailed('readlatency', 'Read latency of local clients, ms', (s) => s.readLatencyMs),
-  detailed('updatelatency', 'Write latency of local clients, ms', (s) => s.updateLatencyMs),
-  counter('zabra_log_diffs', 'Synchronizations begun from log files', (s) => s.logDiffCount),
-  counter('zabra_malformed_requests', 'Undecodable frames', (s) => s.malformedRequestCount),
+  summary('election_time', 'Duration of a leader election, in ms', (s) => s.electionTimeMs),
+  summary('fsynctime', 'Time to sync the transaction log to disk, in ms', (s) => s.fsyncTimeMs),
+  summary('snapshottime', 'Time to write a snapshot, in ms', (s) => s.snapshotTimeMs),
+  summary('dbinittime', 'Time to load the data at startup, in ms', (s) => s.dbInitTimeMs),
+  detailed('readlatency', 'Read latency for clients of this server, in ms', (s) => s.readLatencyMs),
+  detailed(
+    'updatelatency',
+    'Write latency for clients of this server, in ms',
+    (s) => s.updateLatencyMs,
+  ),
+  counter(
+    'zabra_log_diffs',
+    'DIFF synchronizations of learners that began by reading log files',
+    (s) => s.logDiffCount,
+  ),
+  counter(
+    'zabra_malformed_requests',
+    'Client requests that could not be decoded',
+    (s) => s.malformedRequestCount,
+  ),
   counter('zabra_unknown_opcodes', 'Requests of unknown type', (s) => s.unknownOpcodeCount),
   counter(
     'zabra_slow_readers',
-    'Clients closed because they did not read',
+    'Client connections closed because the client did not read its replies',
     (s) => s.slowReaderCount,
   ),
   counter('zabra_tls_connections', 'Client connections over TLS', (s) => s.tlsConnectionCount),
@@ -156,26 +220,50 @@ const OWN_METRICS: readonly MetricSpec[] = [
   counter('stale_requests_dropped', 'Stale requests dropped', (s) => s.staleRequestsDropped),
   counter('throttled_ops', 'Requests refused after throttling', (s) => s.throttledOps),
   counter('request_throttle_wait_count', 'Requests throttled', (s) => s.throttleWaitCount),
-  detailed('request_throttle_queue_time_ms', 'Time throttled, ms', (s) => s.throttleQueueTimeMs),
+  detailed(
+    'request_throttle_queue_time_ms',
+    'Time that a request was delayed by throttling, in ms',
+    (s) => s.throttleQueueTimeMs,
+  ),
   counter('large_requests_rejected', 'Large requests refused', (s) => s.largeRequestsRejected),
-  gauge('connection_drop_probability', 'Chance of refusing a session', (v) => v.dropProbability),
-  summary('connection_token_deficit', 'Throttle token deficit', (s) => s.connectionTokenDeficit),
+  gauge(
+    'connection_drop_probability',
+    'Probability that the connection throttle refuses a session request',
+    (v) => v.dropProbability,
+  ),
+  summary(
+    'connection_token_deficit',
+    'Tokens that the connection throttle lacked, sampled at each connection',
+    (s) => s.connectionTokenDeficit,
+  ),
   counter('ttl_node_deleted_count', 'Expired TTL znodes deleted', (s) => s.ttlNodesDeletedCount),
-  counter('zabra_containers_deleted', 'Unused containers deleted', (s) => s.containersDeletedCount),
-  gauge('zabra_watch_bytes', 'Memory used by watches', (v) => v.watchBytes),
-  gauge('zabra_tree_bytes', 'Memory used by the tree', (v) => v.treeBytes),
+  counter(
+    'zabra_containers_deleted',
+    'Unused container znodes deleted',
+    (s) => s.containersDeletedCount,
+  ),
+  gauge('zabra_watch_bytes', 'Memory used by watches, in bytes', (v) => v.watchBytes),
+  gauge('zabra_tree_bytes', 'Memory used by the data tree, in bytes', (v) => v.treeBytes),
   gauge('zabra_last_zxid', 'Last zxid applied', (v) => v.lastZxid),
   gauge('zabra_epoch', 'Current epoch', (v) => v.epoch),
-  gauge('zabra_unsynced_log_bytes', 'Log bytes not yet on disk', (v) => v.unsyncedLogBytes),
-  gauge('zabra_disk_free_bytes', 'Free disk space', (v) => v.diskFreeBytes),
+  gauge(
+    'zabra_unsynced_log_bytes',
+    'Bytes of the transaction log that are not yet synced to disk',
+    (v) => v.unsyncedLogBytes,
+  ),
+  gauge('zabra_disk_free_bytes', 'Free disk space, in bytes', (v) => v.diskFreeBytes),
   gauge(
     'zabra_certificate_expiry_timestamp_seconds',
-    'Unix time at which the first loaded TLS certificate expires, 0 without TLS',
+    'Earliest expiry of the loaded TLS certificates, as Unix time; 0 without TLS',
     ({ stats: { expiries } }) => (expiries.size === 0 ? 0 : Math.min(...expiries.values()) / 1000),
   ),
   only(
     'ensemble',
-    gauge('zabra_zxids_left', 'Transactions until a new epoch must begin', (v) => v.zxidsLeft),
+    gauge(
+      'zabra_zxids_left',
+      'Number of zxids that remain in the current epoch',
+      (v) => v.zxidsLeft,
+    ),
   ),
   only(
     'ensemble',
@@ -183,35 +271,53 @@ const OWN_METRICS: readonly MetricSpec[] = [
   ),
   only(
     'ensemble',
-    summary('zabra_client_pause_ms', 'Client pause per leader change, ms', (s) => s.clientPauseMs),
+    summary(
+      'zabra_client_pause_ms',
+      'Time that clients waited during a leadership transfer, in ms',
+      (s) => s.clientPauseMs,
+    ),
   ),
   only(
     'ensemble',
-    gauge('zabra_silent_members', 'Member connections that timed out', (v) => v.silenceCount),
+    gauge(
+      'zabra_silent_members',
+      'Connections to other members that were closed by fast failure detection',
+      (v) => v.silenceCount,
+    ),
   ),
   only(
     'leader',
-    gauge('zabra_unjoined_followers', 'Non-voting followers, id <= 100', (v) => v.unjoinedCount),
+    gauge(
+      'zabra_unjoined_followers',
+      'Servers with an ID of at most 100 that follow the leader without a vote',
+      (v) => v.unjoinedCount,
+    ),
   ),
   only(
     'ensemble',
     gauge(
       'zabra_detection_floor_ms',
-      'Silence from this server that other members must tolerate',
+      'Time for which other members must tolerate silence from this server, in ms',
       (v) => v.detectionFloorMs,
     ),
   ),
 ];
 
 const INTEGRITY_METRICS: readonly MetricSpec[] = [
-  gauge('zabra_damaged', '1 while damage on disk is not repaired', (v) =>
-    Number(v.integrity.isDamaged),
+  gauge(
+    'zabra_damaged',
+    '1 while this server has damaged files that are not repaired yet, otherwise 0',
+    (v) => Number(v.integrity.isDamaged),
   ),
-  gauge('zabra_diverged', '1 while the data may differ from that of other members', (v) =>
-    Number(v.integrity.divergence !== null),
+  gauge(
+    'zabra_diverged',
+    '1 while this server may have different data than the other members, otherwise 0',
+    (v) => Number(v.integrity.divergence !== null),
   ),
-  gauge('zabra_snapshot_failing', '1 while a snapshot that is due cannot be written', (v) =>
-    Number(v.integrity.isSnapshotFailing),
+  gauge(
+    'zabra_snapshot_failing',
+    '1 while the server cannot write a snapshot that is due, otherwise 0',
+    (v) => Number(v.integrity.isSnapshotFailing),
   ),
   viewCounter(
     'zabra_repairs',
@@ -220,22 +326,22 @@ const INTEGRITY_METRICS: readonly MetricSpec[] = [
   ),
   gauge(
     'zabra_set_aside_bytes',
-    'Size of the files that repairs have set aside',
+    'Size of the files that were moved aside during repairs, in bytes',
     (v) => v.integrity.setAsideBytes,
   ),
   viewCounter(
     'zabra_scrub_passes',
-    'Complete passes of the scrub that found no damage',
+    'Completed passes of the background file check (scrub) that found no damage',
     (v) => v.integrity.scrub.passCount,
   ),
   viewCounter(
     'zabra_scrub_faults',
-    'Damaged or missing files that the scrub has found',
+    'Damaged or missing files found by the background file check (scrub)',
     (v) => v.integrity.scrub.faultCount,
   ),
   gauge(
     'zabra_scrub_state',
-    '1: on, 0: off, -1: the last pass could not read all files',
+    'State of the background file check (1: on, 0: off, -1: last pass could not read all files)',
     ({ integrity }) => (integrity.scrub.error === null ? Number(integrity.isScrubOn) : -1),
   ),
 ];

@@ -23,7 +23,7 @@ import {
 } from './metric-spec.ts';
 
 const NOTHING = atOnce(0);
-const NO_QUEUE = 'Packets sent, by learner; they are not queued';
+const NO_QUEUE = 'Always 0: packets are not queued. Counts the packets sent to each learner';
 
 function packetsAtOnce({ packetsToLearners }: MetricView): SummarySet {
   return new Map([...packetsToLearners].map(([sid, count]) => [sid, atOnce(count)]));
@@ -44,48 +44,72 @@ const asLearner = (spec: MetricSpec): MetricSpec => ({
 
 const MEASURED: readonly MetricSpec[] = [
   // Ordering.
-  counter('prep_processor_request_queued', 'Writes ordered here', (s) => s.proposalCount),
-  detailed('prep_processor_queue_time_ms', 'Receipt to ordering, ms', (s) => s.orderWaitMs),
-  summary('prep_process_time', 'Time to order a write; always 0', (s) => atOnce(s.proposalCount)),
+  counter(
+    'prep_processor_request_queued',
+    'Writes that this server turned into transactions',
+    (s) => s.proposalCount,
+  ),
+  detailed(
+    'prep_processor_queue_time_ms',
+    'Time from receiving a write to assigning its zxid, in ms',
+    (s) => s.orderWaitMs,
+  ),
+  summary('prep_process_time', 'Time to turn a write into a transaction; always 0', (s) =>
+    atOnce(s.proposalCount),
+  ),
   counter('outstanding_changes_queued', 'Transactions prepared', (s) => s.proposalCount),
   counter('outstanding_changes_removed', 'Transactions applied', (s) => s.commitCount),
   // The log.
   counter('sync_processor_request_queued', 'Transactions logged', (s) => s.logBatchSize.sum),
   summary('sync_processor_batch_size', 'Transactions per log write', (s) => s.logBatchSize),
-  summary('sync_processor_queue_size', 'Transactions queued per write', (s) => s.logBatchSize),
-  summary('sync_process_time', 'Writes and syncs of the log, ms', (s) => s.fsyncTimeMs),
+  summary(
+    'sync_processor_queue_size',
+    'Transactions queued for each write to the log',
+    (s) => s.logBatchSize,
+  ),
+  summary(
+    'sync_process_time',
+    'Time to write and sync the transaction log, in ms',
+    (s) => s.fsyncTimeMs,
+  ),
   detailed(
     'sync_processor_queue_time_ms',
-    'Longest wait for the previous log write, ms',
+    'Longest time that a transaction in a batch waited for the previous log write, in ms',
     (s) => s.logQueueMs,
   ),
   detailed(
     'sync_processor_queue_flush_time_ms',
-    'Writes and syncs of the log, ms',
+    'Time to write and sync the transaction log, in ms',
     (s) => s.fsyncTimeMs,
   ),
-  detailed('sync_processor_queue_and_flush_time_ms', 'Log wait and sync, ms', (s) => s.logTotalMs),
+  detailed(
+    'sync_processor_queue_and_flush_time_ms',
+    'Time that a batch of transactions waited for the log, plus the time to sync it, in ms',
+    (s) => s.logTotalMs,
+  ),
   // Commit and answer.
   counter('request_commit_queued', 'Transactions committed', (s) => s.commitCount),
-  summary('commit_process_time', 'Time to commit; always 0', (s) => atOnce(s.commitCount)),
+  summary('commit_process_time', 'Time to process a commit; always 0', (s) =>
+    atOnce(s.commitCount),
+  ),
   detailed(
     'write_commitproc_time_ms',
-    'Writes of local clients, from receipt to commit, ms',
+    'Time from receiving a write from a client of this server to committing it, in ms',
     (s) => s.updateLatencyMs,
   ),
   detailed(
     'local_write_committed_time_ms',
-    'Writes of local clients, from receipt to commit, ms',
+    'Time from receiving a write from a client of this server to committing it, in ms',
     (s) => s.updateLatencyMs,
   ),
   detailed(
     'server_write_committed_time_ms',
-    'All writes, from ordering to local commit, ms',
+    'Time from the creation of any transaction until this server commits it, in ms',
     (s) => s.propagationMs,
   ),
   detailed(
     'read_commitproc_time_ms',
-    'Reads of local clients, from receipt to answer, ms',
+    'Time from receiving a read from a client of this server to answering it, in ms',
     (s) => s.readLatencyMs,
   ),
   detailed('read_final_proc_time_ms', 'Time to answer a read; always 0', (s) =>
@@ -100,53 +124,113 @@ const MEASURED: readonly MetricSpec[] = [
     (s) => s.queueLength,
   ),
   // Between the members.
-  detailed('propagation_latency', 'Ordering to local commit, ms', (s) => s.propagationMs),
+  detailed(
+    'propagation_latency',
+    'Time from the creation of a transaction until this server commits it, in ms',
+    (s) => s.propagationMs,
+  ),
   inRole(
     'leader',
-    detailed('quorum_ack_latency', 'Ordering to a quorum of ACKs, ms', (s) => s.propagationMs),
+    detailed(
+      'quorum_ack_latency',
+      'Time from the creation of a transaction until a quorum acknowledges it, in ms',
+      (s) => s.propagationMs,
+    ),
   ),
   asLearner(
-    detailed('commit_propagation_latency', 'Ordering to COMMIT, ms', (s) => s.propagationMs),
+    detailed(
+      'commit_propagation_latency',
+      'Time from the creation of a transaction until this learner commits it, in ms',
+      (s) => s.propagationMs,
+    ),
   ),
-  asLearner(detailed('proposal_latency', 'Ordering to PROPOSAL, ms', (s) => s.proposalMs)),
-  asLearner(detailed('proposal_ack_creation_latency', 'Ordering to local ACK, ms', (s) => s.ackMs)),
+  asLearner(
+    detailed(
+      'proposal_latency',
+      'Time from the creation of a transaction until this learner receives the PROPOSAL, in ms',
+      (s) => s.proposalMs,
+    ),
+  ),
+  asLearner(
+    detailed(
+      'proposal_ack_creation_latency',
+      'Time from the creation of a transaction until this learner acknowledges it, in ms',
+      (s) => s.ackMs,
+    ),
+  ),
   inRole(
     'follower',
-    summary('follower_sync_time', 'Time to sync with the leader, ms', (s) => s.syncTimeMs),
+    summary(
+      'follower_sync_time',
+      'Time that this follower took to sync with the leader, in ms',
+      (s) => s.syncTimeMs,
+    ),
   ),
   inRole(
     'observer',
-    summary('observer_sync_time', 'Time to sync with the leader, ms', (s) => s.syncTimeMs),
+    summary(
+      'observer_sync_time',
+      'Time that this observer took to sync with the leader, in ms',
+      (s) => s.syncTimeMs,
+    ),
   ),
-  summary('inflight_diff_count', 'Learners syncing, at each DIFF', (s) => s.inflightDiffs),
-  summary('inflight_snap_count', 'Learners syncing, at each SNAP', (s) => s.inflightSnaps),
-  summary('leader_unavailable_time', 'Election duration, ms', (s) => s.electionTimeMs),
-  summary('unavailable_time', 'Election duration, ms', (s) => s.electionTimeMs),
-  detailedSet('ack_latency', 'From PROPOSAL to ACK, by learner, ms', (v) => v.stats.learnerAckMs),
+  summary(
+    'inflight_diff_count',
+    'Number of learners that are syncing, sampled when a DIFF sync starts',
+    (s) => s.inflightDiffs,
+  ),
+  summary(
+    'inflight_snap_count',
+    'Number of learners that are syncing, sampled when a SNAP sync starts',
+    (s) => s.inflightSnaps,
+  ),
+  summary(
+    'leader_unavailable_time',
+    'Duration of a leader election, in ms',
+    (s) => s.electionTimeMs,
+  ),
+  summary('unavailable_time', 'Duration of a leader election, in ms', (s) => s.electionTimeMs),
+  detailedSet(
+    'ack_latency',
+    'Time from PROPOSAL to ACK for each learner, in ms',
+    (v) => v.stats.learnerAckMs,
+  ),
   summarySet('learner_handler_qp_size', NO_QUEUE, packetsAtOnce),
   detailedSet('learner_handler_qp_time_ms', NO_QUEUE, packetsAtOnce),
   // Clients.
   summarySet(
     'read_per_namespace',
-    'Bytes read by local clients, by top-level znode',
+    'Bytes read by clients of this server, for each top-level znode',
     (v) => v.stats.readBytes.summaries,
   ),
   summarySet(
     'write_per_namespace',
-    'Bytes written, by top-level znode',
+    'Bytes written, for each top-level znode',
     (v) => v.stats.writtenBytes.summaries,
   ),
-  gauge('last_client_response_size', 'Bytes', (v) => v.stats.lastResponseBytes),
-  gauge('max_client_response_size', 'Bytes', (v) => v.stats.maxResponseBytes),
-  gauge('min_client_response_size', 'Bytes', (v) => v.stats.minResponseBytes),
+  gauge(
+    'last_client_response_size',
+    'Size of the last response to a client, in bytes',
+    (v) => v.stats.lastResponseBytes,
+  ),
+  gauge(
+    'max_client_response_size',
+    'Size of the largest response to a client, in bytes',
+    (v) => v.stats.maxResponseBytes,
+  ),
+  gauge(
+    'min_client_response_size',
+    'Size of the smallest response to a client, in bytes',
+    (v) => v.stats.minResponseBytes,
+  ),
   gauge(
     'non_mtls_local_conn_count',
-    'Sessions from this machine without a client certificate',
+    'Session requests without a client certificate that came from this machine',
     (v) => v.stats.plainLocalCount,
   ),
   gauge(
     'non_mtls_remote_conn_count',
-    'Sessions from other machines without a client certificate',
+    'Session requests without a client certificate that came from other machines',
     (v) => v.stats.plainRemoteCount,
   ),
   gauge(
@@ -155,45 +239,73 @@ const MEASURED: readonly MetricSpec[] = [
     (v) => v.stats.handshakes.outstanding,
   ),
   counter('unsuccessful_handshake', 'TLS handshakes that failed', (s) => s.handshakes.failed),
-  counter('tls_handshake_exceeded', 'TLS handshakes refused', (s) => s.handshakes.refused),
-  counter('watch_bytes', 'Bytes of events to clients', (s) => s.watchBytes),
+  counter(
+    'tls_handshake_exceeded',
+    'TLS handshakes refused because too many were in progress',
+    (s) => s.handshakes.refused,
+  ),
+  counter('watch_bytes', 'Bytes of watch events sent to clients', (s) => s.watchBytes),
   counter(
     'cnxn_closed_without_zk_server_running',
     'Connections closed because the server was not serving',
     (s) => s.closedNotServingCount,
   ),
-  summary('node_created_watch_count', 'Watches fired per event', (s) =>
+  summary('node_created_watch_count', 'Watches triggered by NodeCreated events', (s) =>
     firedBy(s, EventType.NODE_CREATED),
   ),
-  summary('node_deleted_watch_count', 'Watches fired per event', (s) =>
+  summary('node_deleted_watch_count', 'Watches triggered by NodeDeleted events', (s) =>
     firedBy(s, EventType.NODE_DELETED),
   ),
-  summary('node_changed_watch_count', 'Watches fired per event', (s) =>
+  summary('node_changed_watch_count', 'Watches triggered by NodeDataChanged events', (s) =>
     firedBy(s, EventType.NODE_DATA_CHANGED),
   ),
-  summary('node_children_watch_count', 'Watches fired per event', (s) =>
+  summary('node_children_watch_count', 'Watches triggered by NodeChildrenChanged events', (s) =>
     firedBy(s, EventType.NODE_CHILDREN_CHANGED),
   ),
   ...OPERATIONS.map(([name, ...opcodes]) =>
-    counter(`op_count_${name}`, 'Client requests', (s) => s.operations.of(opcodes)),
+    counter(`op_count_${name}`, `Client requests of type ${name}`, (s) => s.operations.of(opcodes)),
   ),
-  counter('op_count_total', 'Client requests', (s) => s.operations.total),
+  counter('op_count_total', 'Client requests of all types', (s) => s.operations.total),
   counter('ttl_node_created_count', 'TTL znodes created', (s) => s.ttlNodesCreatedCount),
   // The AdminServer.
-  counter('snapshot_error_count', 'Snapshots that failed', (s) => s.snapshotErrorCount),
-  counter('snapshot_rate_limited_count', 'Snapshots rate-limited', (s) => s.snapshotLimitedCount),
+  counter(
+    'snapshot_error_count',
+    'AdminServer snapshot commands that failed',
+    (s) => s.snapshotErrorCount,
+  ),
+  counter(
+    'snapshot_rate_limited_count',
+    'AdminServer snapshot commands refused by the rate limit',
+    (s) => s.snapshotLimitedCount,
+  ),
   counter(
     'restore_error_count',
     'Snapshots that could not be restored',
     (s) => s.restoreErrorCount,
   ),
-  counter('restore_rate_limited_count', 'Restores rate-limited', (s) => s.restoreLimitedCount),
-  summary('restore_time', 'Time to restore a snapshot, ms', (s) => s.restoreMs),
+  counter(
+    'restore_rate_limited_count',
+    'AdminServer restore commands refused by the rate limit',
+    (s) => s.restoreLimitedCount,
+  ),
+  summary('restore_time', 'Time to restore a snapshot, in ms', (s) => s.restoreMs),
   // The process.
-  summary('startup_snap_load_time', 'Time to load the snapshot, ms', (s) => s.snapshotLoadMs),
-  summary('startup_txns_load_time', 'Time to replay the log, ms', (s) => s.txnsLoadMs),
-  summary('startup_txns_loaded', 'Transactions loaded', (s) => s.txnsLoaded),
-  detailed('jvm_pause_time_ms', 'Pauses of the event loop, ms', (s) => s.pauseMs),
+  summary(
+    'startup_snap_load_time',
+    'Time to load the snapshot at startup, in ms',
+    (s) => s.snapshotLoadMs,
+  ),
+  summary(
+    'startup_txns_load_time',
+    'Time to replay the log at startup, in ms',
+    (s) => s.txnsLoadMs,
+  ),
+  summary(
+    'startup_txns_loaded',
+    'Transactions replayed from the log at startup',
+    (s) => s.txnsLoaded,
+  ),
+  detailed('jvm_pause_time_ms', 'Duration of event loop pauses, in ms', (s) => s.pauseMs),
 ];
 
 /** Counters, summaries and summaries with percentiles that stay 0, by the reason. */
@@ -204,7 +316,7 @@ const ABSENT: readonly (readonly [
   detailed: string,
 ])[] = [
   [
-    'there is no such queue or thread',
+    'Zabra does not have the queue or thread that this ZooKeeper metric measures',
     'requests_not_forwarded_to_commit_processor skip_learner_request_to_next_processor_count',
     'commit_commit_proc_req_queued concurrent_request_processing_in_commit_processor ' +
       'learner_request_processor_queue_size netty_queued_buffer_capacity ' +
@@ -223,17 +335,17 @@ const ABSENT: readonly (readonly [
     'dead_watchers_cleaner_latency',
   ],
   [
-    'answers are written from the tree, without a cache',
+    'Zabra has no response cache',
     'response_packet_cache_hits response_packet_cache_misses ' +
       'response_packet_get_children_cache_hits response_packet_get_children_cache_misses',
     '',
     '',
   ],
   ['connections to the AdminServer are not counted', 'insecure_admin_count', '', ''],
-  ['the process exits on such an error', 'unrecoverable_error_count', '', ''],
+  ['the process exits on an unrecoverable error', 'unrecoverable_error_count', '', ''],
   ['no replies are built for closed connections', 'stale_replies', '', ''],
   [
-    'a leader counts its followers regardless of what they report',
+    'a leader never steps down because of the votes that its followers report',
     'quit_leading_due_to_disloyal_voter',
     '',
     '',

@@ -72,7 +72,7 @@ export async function takeCopy(
     if (state.lastProcessedZxid >= zxid || counterOf(zxid) === 0) {
       return { state, timeMs: null, epoch, notes: [], damage: [] };
     }
-    throw new Error(`Cannot back up: the recorder's files end before ${hex(zxid)}`);
+    throw new Error(`Cannot back up: the files of the backup observer end before ${hex(zxid)}`);
   } finally {
     fs.rmSync(work, { recursive: true, force: true });
   }

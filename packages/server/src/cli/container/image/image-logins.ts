@@ -93,7 +93,7 @@ function section(name: string, options: readonly string[]): string {
 
 function option(name: string, value: string): string {
   if (/["\\$\s]/.test(name) || /["\\\r\n]|\$\{/.test(value)) {
-    throw refusal(`Cannot write the login "${name}": it or its password has \\, " or $\{`);
+    throw refusal(`Cannot write the login "${name}": the name or password contains \\, " or $\{`);
   }
   return `${name}="${value}"`;
 }
