@@ -47,7 +47,11 @@ export function snapshotCommand(): Command {
       'Save a backup. <from> is host:port, a zoo.cfg or another backup. <to> is a file, ' +
         'a directory (ending in /), or - for standard output.',
     )
-    .option('--schedule <duration>', 'Back up transactions continuously, and take a snapshot at this interval', positive)
+    .option(
+      '--schedule <duration>',
+      'Back up transactions continuously, and take a snapshot at this interval',
+      positive,
+    )
     .option('--keep <count>', 'Number of scheduled snapshots to keep; 0 keeps all', parseCount, 24)
     .option('--metrics <host:port>', 'With --schedule, serve /metrics at this address', address)
     .option('--config <path>', "The members' zoo.cfg, for quorum TLS or SASL", '')
@@ -68,7 +72,7 @@ export function snapshotCommand(): Command {
     );
   program
     .command('show <backup>')
-    .description('List a backup\'s snapshots and the points in time that you can restore to')
+    .description("List a backup's snapshots and the points in time that you can restore to")
     .option(
       '--max-age <duration>',
       'Exit with 1 if the newest data of a scheduled backup is older than this',

@@ -152,7 +152,9 @@ function addSearching(program: Command): void {
     });
   withSession(program.command('diff <from> <to>').exitOverride(exitWithTrouble))
     .description('Compare two subtrees; exit with 1 if they differ')
-    .addOption(repeated('--to-auth <scheme:id>', 'Use this instead of --auth for the second location'))
+    .addOption(
+      repeated('--to-auth <scheme:id>', 'Use this instead of --auth for the second location'),
+    )
     .action((from: string, to: string, flags: TwoFlags) => {
       const compare = async (one: Subtree, other: Subtree): Promise<void> => {
         const isDifferent = await diff(one, other, new Progress('Compared'), say);
@@ -197,7 +199,9 @@ function addWriting(program: Command): void {
 
 function withCopying(command: Command): Command {
   return withCounters(withSession(command))
-    .addOption(repeated('--to-auth <scheme:id>', 'Use this instead of --auth for the second location'))
+    .addOption(
+      repeated('--to-auth <scheme:id>', 'Use this instead of --auth for the second location'),
+    )
     .option('--mirror', 'Delete znodes that exist only at the target')
     .option('--dry-run', 'Print the changes without making them');
 }
