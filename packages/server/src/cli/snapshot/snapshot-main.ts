@@ -41,35 +41,7 @@ export function snapshotCommand(): Command {
     .showHelpAfterError()
     // A closed pipe must not interrupt a restore. A backup to `-` reports the error itself.
     .hook('preSubcommand', () => void process.stdout.on('error', () => {}));
-  withMoment(withSession(program.command('save <from> <to>')))
-    .summary('Save a backup, once or on a schedule')
-    .description(
-      'Save a backup. <from> is host:port, a zoo.cfg or another backup. <to> is a file, ' +
-        'a directory (ending in /), or - for standard output.',
-    )
-    .option(
-      '--schedule <duration>',
-      'Back up transactions continuously, and take a snapshot at this interval',
-      positive,
-    )
-    .option('--keep <count>', 'Number of scheduled snapshots to keep; 0 keeps all', parseCount, 24)
-    .option('--metrics <host:port>', 'With --schedule, serve /metrics at this address', address)
-    .option('--config <path>', "The members' zoo.cfg, for quorum TLS or SASL", '')
-    .option(
-      '--id <id>',
-      'Server ID with which the backup joins as an observer (default: random)',
-      parseCount,
-    )
-    .option('--timeout <duration>', 'Exit after this long without progress', positive, 600)
-    .action((from: string, to: string, flags: Typed<SaveFlags>, command: Command) =>
-      run(() => {
-        const idle = ['keep', 'metrics'].find((key) => command.getOptionValueSource(key) === 'cli');
-        if (idle !== undefined && flags.schedule === undefined) {
-          sayAside(`Ignoring --${idle}: it applies only with --schedule`);
-        }
-        return save(from, to, withParsed(flags), to === '-' ? sayAside : say);
-      }),
-    );
+  addSave(program);
   program
     .command('show <backup>')
     .description("List a backup's snapshots and the points in time that you can restore to")
@@ -102,6 +74,38 @@ export function snapshotCommand(): Command {
       run(() => restore(from, to, withParsed(flags), say)),
     );
   return withExamples(program, EXAMPLES);
+}
+
+function addSave(program: Command): void {
+  withMoment(withSession(program.command('save <from> <to>')))
+    .summary('Save a backup, once or on a schedule')
+    .description(
+      'Save a backup. <from> is host:port, a zoo.cfg or another backup. <to> is a file, ' +
+        'a directory (ending in /), or - for standard output.',
+    )
+    .option(
+      '--schedule <duration>',
+      'Back up transactions continuously, and take a snapshot at this interval',
+      positive,
+    )
+    .option('--keep <count>', 'Number of scheduled snapshots to keep; 0 keeps all', parseCount, 24)
+    .option('--metrics <host:port>', 'With --schedule, serve /metrics at this address', address)
+    .option('--config <path>', "The members' zoo.cfg, for quorum TLS or SASL", '')
+    .option(
+      '--id <id>',
+      'Server ID with which the backup joins as an observer (default: random)',
+      parseCount,
+    )
+    .option('--timeout <duration>', 'Exit after this long without progress', positive, 600)
+    .action((from: string, to: string, flags: Typed<SaveFlags>, command: Command) =>
+      run(() => {
+        const idle = ['keep', 'metrics'].find((key) => command.getOptionValueSource(key) === 'cli');
+        if (idle !== undefined && flags.schedule === undefined) {
+          sayAside(`Ignoring --${idle}: it applies only with --schedule`);
+        }
+        return save(from, to, withParsed(flags), to === '-' ? sayAside : say);
+      }),
+    );
 }
 
 function withMoment(command: Command): Command {

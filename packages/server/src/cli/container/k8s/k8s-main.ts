@@ -32,31 +32,7 @@ export function k8sCommand(): Command {
     )
     .option('--members-file <file>', 'Read --members from this file', '')
     .action(async (flags: StartFlags) => (await import('./start-main.ts')).runStart(flags));
-  const leaving = program.command('leave').description('Remove members before scaling down');
-  withFirstOrdinal(withChange(leaving))
-    .requiredOption('--replicas <count>', 'Number of pods that will remain', count)
-    .option(
-      '--set <name>',
-      'StatefulSet name to print in the kubectl command (default: from host names)',
-    )
-    .option('--first-id <id>', 'Server ID of ordinal 0', count, 1)
-    .action(async (flags: LeaveFlags) => (await import('./change-main.ts')).runLeave(flags));
-  withChange(withPod(program.command('join').description('Add this pod to the ensemble')))
-    .option('--line <server line>', 'Add this server.N=… line instead of this pod')
-    .action(async (flags: JoinFlags) => (await import('./change-main.ts')).runJoin(flags));
-  const scaling = program
-    .command('scale')
-    .description('Add or remove voters to match the number of pods');
-  withPorts(withFirstOrdinal(withSession(scaling)))
-    .requiredOption('--replicas <count>', 'New number of pods', count)
-    .requiredOption('--set <name>', 'Name of the StatefulSet')
-    .requiredOption('--domain <name>', 'Domain of the pods: SERVICE.NAMESPACE.svc.cluster.local')
-    .option('--shrink-only', 'Only remove voters; use it before the StatefulSet changes')
-    .option('--former-replicas <count>', 'Size of the set before the change', count, 0)
-    .option('--members-file <file>', 'Read --former-replicas from this file, if it exists', '')
-    .option('--secure-port <port>', 'TLS client port, used with --client-port 0', count, 2281)
-    .option('--timeout <duration>', 'Time limit, such as 120 (seconds) or 30m', parseSeconds, 120)
-    .action(async (flags: ScaleFlags) => (await import('./change-main.ts')).runScale(flags));
+  addMembershipCommands(program);
   withChange(program.command('backup').description('Save a backup of a running ensemble'))
     .requiredOption('--to <directory>', 'Directory for the backups')
     .option('--keep <count>', 'Number of backups to keep; 0 keeps all', count, 0)
@@ -82,6 +58,34 @@ export function k8sCommand(): Command {
     .description('Run zabra status, and check that each named pod is a member')
     .action(async (servers: string) => (await import('./pod-status.ts')).runPodStatus(servers));
   return withExamples(program, EXAMPLES);
+}
+
+function addMembershipCommands(program: Command): void {
+  const leaving = program.command('leave').description('Remove members before scaling down');
+  withFirstOrdinal(withChange(leaving))
+    .requiredOption('--replicas <count>', 'Number of pods that will remain', count)
+    .option(
+      '--set <name>',
+      'StatefulSet name to print in the kubectl command (default: from host names)',
+    )
+    .option('--first-id <id>', 'Server ID of ordinal 0', count, 1)
+    .action(async (flags: LeaveFlags) => (await import('./change-main.ts')).runLeave(flags));
+  withChange(withPod(program.command('join').description('Add this pod to the ensemble')))
+    .option('--line <server line>', 'Add this server.N=… line instead of this pod')
+    .action(async (flags: JoinFlags) => (await import('./change-main.ts')).runJoin(flags));
+  const scaling = program
+    .command('scale')
+    .description('Add or remove voters to match the number of pods');
+  withPorts(withFirstOrdinal(withSession(scaling)))
+    .requiredOption('--replicas <count>', 'New number of pods', count)
+    .requiredOption('--set <name>', 'Name of the StatefulSet')
+    .requiredOption('--domain <name>', 'Domain of the pods: SERVICE.NAMESPACE.svc.cluster.local')
+    .option('--shrink-only', 'Only remove voters; use it before the StatefulSet changes')
+    .option('--former-replicas <count>', 'Size of the set before the change', count, 0)
+    .option('--members-file <file>', 'Read --former-replicas from this file, if it exists', '')
+    .option('--secure-port <port>', 'TLS client port, used with --client-port 0', count, 2281)
+    .option('--timeout <duration>', 'Time limit, such as 120 (seconds) or 30m', parseSeconds, 120)
+    .action(async (flags: ScaleFlags) => (await import('./change-main.ts')).runScale(flags));
 }
 
 /** Server IDs derive from pod ordinals, regardless of the first ordinal. */
