@@ -1,7 +1,7 @@
 /**
- * Builds Prometheus metric families. A family has one name and a sample for each set of labels.
- * Each of the server's metrics is one family, and the rows of a metric set share one family. Names
- * follow ZooKeeper 3.9 or 3.10 (operations.md 3.5).
+ * Builds Prometheus metric families. A family has one name and a sample for each set of labels. A
+ * single metric becomes one family. A metric set also becomes one family, with a sample for each
+ * key. Names follow ZooKeeper 3.9 or 3.10 (operations.md 3.5).
  */
 
 import type { SummaryView } from '../peer/view/metric-spec.ts';

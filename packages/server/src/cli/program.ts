@@ -122,7 +122,7 @@ function addServers(program: Command): void {
     .description('Run a local ensemble and show its state. Ctrl-C stops it and keeps its data.')
     .option(
       '--base-port <port>',
-      'First client port; the servers also use ports starting 100, 200 and 1000 above it',
+      'First client port (P); other port ranges start at P+100, P+200 and P+1000',
       '2181',
     )
     .option('--data <directory>', 'Directory for data and logs', './data')
@@ -198,7 +198,10 @@ function addRepairs(program: Command): void {
     .usage('[options] [-Dname=value ...] <zoo.cfg>')
     .argument('[arguments...]')
     .addOption(
-      repeated('--merge [location]', "Merge another member's data; may be repeated").preset(''),
+      repeated(
+        '--merge [location]',
+        "Merge a member's data, or with no location repair only this server's; repeatable",
+      ).preset(''),
     )
     .option('--accept-loss', 'With --merge, continue even if transactions may be lost')
     .option('--keep <ids>', 'IDs of the members that remain (default: only this server)')
@@ -207,7 +210,7 @@ function addRepairs(program: Command): void {
     .option('--backup <directory>', 'Copy the current files here before changing them')
     .option(
       '--kept <directory>',
-      'Do not recover; copy the data that a leader has superseded into this directory',
+      'Instead of recovering, copy here the old data that was kept when a leader replaced it',
     )
     .option(
       '--yes <confirmation>',

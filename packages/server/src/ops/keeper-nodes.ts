@@ -2,8 +2,8 @@
  * KeeperNodes: provides the virtual znodes below /keeper through which ClickHouse Keeper advertises
  * its features. They are not in the tree or the log. Each server that has Keeper's extensions
  * enabled serves its own copy. Reads return the virtual znodes instead of any real znodes at those
- * paths; writes are not affected. The advertised features depend on the current leader, because not
- * every kind of leader supports Keeper's writes.
+ * paths; writes are not affected. The advertised features depend on the current leader, because
+ * some leaders, such as Apache servers, do not support Keeper's writes.
  */
 
 import {

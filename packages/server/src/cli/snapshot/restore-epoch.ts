@@ -1,8 +1,8 @@
 /**
  * Chooses the epoch in which a restored ensemble begins (ADR 36). The epoch must be higher than
  * every epoch that clients have seen, including the epochs of earlier restores. It must also be the
- * same on all members of one restore. Otherwise, a member that joins later with a higher epoch
- * could replace the data that the other members have written since the restore.
+ * same on all members that are restored together. Otherwise, a member that joins later with a
+ * higher epoch could replace the data that the other members have written since the restore.
  */
 
 import fs from 'node:fs';

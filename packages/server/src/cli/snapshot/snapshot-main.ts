@@ -116,7 +116,7 @@ function withMoment(command: Command): Command {
     )
     .option(
       '--timeline <number>',
-      'Timeline of a scheduled backup, as listed by "snapshot show"',
+      'History to use if the backup has several; "snapshot show" lists them',
       parseCount,
     )
     .option('--accept-inexact', 'Allow a fuzzy snapshot, which is not consistent');

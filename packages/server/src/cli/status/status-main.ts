@@ -36,7 +36,7 @@ export function statusCommand(): Command {
     .showHelpAfterError()
     .argument(
       '[servers]',
-      'Members, as host:port,host:port. If you pass a zoo.cfg, only its server is shown',
+      'Members, as host:port,host:port. If you pass a zoo.cfg, only the local server is shown',
       '127.0.0.1:2181',
     )
     .option('--json', 'Print JSON')

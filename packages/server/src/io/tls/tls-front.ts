@@ -203,7 +203,8 @@ export class TlsFront {
     this.#counts.outstanding++;
     socket.once('close', () => {
       // Probes that only test the port are routine, so log them at debug level.
-      if (this.#forget(ends)) this.#log('debug', `Closed before the TLS handshake: ${ends}`);
+      if (this.#forget(ends))
+        this.#log('debug', `Connection closed before the TLS handshake: ${ends}`);
     });
     return true;
   }

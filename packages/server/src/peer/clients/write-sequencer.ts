@@ -1,7 +1,7 @@
 /**
- * WriteSequencer: the interface from the client port to the current role. A standalone server and a
- * leader order writes themselves; a learner forwards them. The role reports results through
- * `OrderClient`, in the order in which transactions are applied.
+ * WriteSequencer: the interface through which client writes reach the code of a leader, learner or
+ * standalone server. A standalone server and a leader order writes themselves; a learner forwards
+ * them. Results are reported through `OrderClient`, in the order in which transactions are applied.
  */
 
 import type { ApplyResult } from '../../ops/apply-result.ts';

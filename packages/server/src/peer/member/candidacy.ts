@@ -1,7 +1,7 @@
 /**
  * Candidacy: decides whether a member's data is intact enough for the member to lead (ADR 31 and
- * 32). A member that may not lead still votes, but only for candidates that have every transaction
- * that the member may have acknowledged.
+ * 32). A member that is not allowed to lead still votes. It votes only for candidates that hold
+ * every transaction it might have acknowledged.
  */
 
 import { COUNTER_MAX, makeZxid, zxidToHex } from '@zabra/protocol';

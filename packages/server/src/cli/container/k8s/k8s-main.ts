@@ -71,7 +71,7 @@ function addMembershipCommands(program: Command): void {
     .option('--first-id <id>', 'Server ID of ordinal 0', count, 1)
     .action(async (flags: LeaveFlags) => (await import('./change-main.ts')).runLeave(flags));
   withChange(withPod(program.command('join').description('Add this pod to the ensemble')))
-    .option('--line <server line>', 'Add this server.N=… line instead of this pod')
+    .option('--line <server line>', 'Add the server with the given server.N=… line, not this pod')
     .action(async (flags: JoinFlags) => (await import('./change-main.ts')).runJoin(flags));
   const scaling = program
     .command('scale')
@@ -119,7 +119,11 @@ function withPorts(command: Command): Command {
     .option('--client-port <port>', 'Plain client port; 0 disables it', count, 2181)
     .option('--quorum-port <port>', 'Port that followers and observers connect to', count, 2888)
     .option('--election-port <port>', 'Port for leader elections', count, 3888)
-    .option('--admin-password-file <file>', 'File with the password of super', PASSWORD_FILE);
+    .option(
+      '--admin-password-file <file>',
+      'File with the password of the user "super"',
+      PASSWORD_FILE,
+    );
 }
 
 /** Adds the options for connecting to a running ensemble and changing it. */
@@ -131,7 +135,11 @@ function withChange(command: Command): Command {
   if (!command.options.some(({ long }) => long === '--client-port')) {
     command
       .option('--client-port <port>', 'Client port to use if a server.N line has none', count, 2181)
-      .option('--admin-password-file <file>', 'File with the password of super', PASSWORD_FILE);
+      .option(
+        '--admin-password-file <file>',
+        'File with the password of the user "super"',
+        PASSWORD_FILE,
+      );
   }
   return command;
 }
