@@ -155,7 +155,7 @@ it('B1, B5: each restore ends the sessions, gets a higher epoch, and begins a ti
     for (const timeline of [2, 3]) {
       const { signal } = await acquireLock(client, '/lock');
       const moment = new Date().toISOString();
-      await expect(0, /whole/, 'snapshot', 'verify', to, '--at', moment);
+      await expect(0, /is intact up to/, 'snapshot', 'verify', to, '--at', moment);
       await Promise.all(sids.map((sid) => ensemble.server(sid).end('SIGKILL')));
       const epochs = new Set<number>();
       for (const sid of sids) {
