@@ -201,7 +201,7 @@ describe('a member that claims to be ahead', { concurrency: 1 }, () => {
       // As long as the true one is in step, nobody else of its id gets as far as this.
       await server(1).end('SIGTERM');
       await converse(quorum, [followerInfo(1, 1), ackEpoch(0x1000, 7)]);
-      await waitForLine(server(LEADER), /Closing learner 1 .*its history of epoch 4096 is not/);
+      await waitForLine(server(LEADER), /Closing learner 1 .*its history of epoch 4096 is from/);
       server(1).start();
       await server(1).waitUntilServing();
     });

@@ -66,7 +66,7 @@ describe('zabra k8s', { concurrency: 1 }, () => {
         assert.deepEqual(await membersOf(ensemble.connectString(1)), ['1', '2', '3', '4', '5']);
         const left = await k8s(ensemble, 'leave', ...servers, '--replicas', '3');
         assert.equal(left.code, 0, left.text);
-        assert.match(left.text, /^Removing server 5 at 127\.0\.0\.1 \(\w+\): 4 of the 4 voters/m);
+        assert.match(left.text, /^Removing server 5 at 127\.0\.0\.1 \(\w+\): 4 of the 4 remain/m);
         assert.match(left.text, /^Removed server 4; version 0x[0-9a-f]+ is committed$/m);
         assert.match(left.text, /^kubectl scale statefulset\/zk --replicas=3$/m);
         assert.deepEqual(await membersOf(ensemble.connectString(1)), ['1', '2', '3']);

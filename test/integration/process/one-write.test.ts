@@ -90,6 +90,7 @@ const METERS: ReadonlySet<string> = new Set([
   'peer/clients/fair-shares',
   'peer/clients/reading',
   'peer/headroom/headroom',
+  'peer/headroom/txn-cost',
 ]);
 /** Where it is only counted. */
 const isCount = ({ to }: Entry): boolean => to.startsWith('peer/view/') || METERS.has(fileOf(to));

@@ -27,7 +27,8 @@ export class QuotaUsage implements QuotaIndex {
   readonly #holder: QuotaHolder;
   /** Paths that have a limits znode; never the root. */
   readonly #paths = new Set<string>();
-  readonly #sizes = new SubtreeSizes();
+  /** Null until a quota has been set, so that other servers pay nothing for it. */
+  #sizes: SubtreeSizes | null = null;
   readonly #scratch = new JuteWriter(64);
 
   constructor(holder: QuotaHolder) {
@@ -36,7 +37,7 @@ export class QuotaUsage implements QuotaIndex {
 
   /** Whether no usage is tracked, in which case all methods are no-ops. */
   get isIdle(): boolean {
-    return this.#paths.size === 0 && this.#sizes.isEmpty;
+    return this.#paths.size === 0 && (this.#sizes?.isEmpty ?? true);
   }
 
   /** An enforced quota must also count the writes that are in flight when it is set. */
@@ -56,20 +57,20 @@ export class QuotaUsage implements QuotaIndex {
   }
 
   onCreated(path: string, dataBytes: number): void {
-    this.#sizes.onChanged(path, dataBytes, 1);
+    this.#sizes?.onChanged(path, dataBytes, 1);
     if (path.startsWith(QUOTA_PREFIX)) this.#onQuotaNodeCreated(path);
     if (!this.isIdle) this.#add(path, dataBytes, 1);
   }
 
   onDeleted(path: string, dataBytes: number): void {
     if (this.isIdle) return;
-    this.#sizes.onChanged(path, -dataBytes, -1);
+    this.#sizes?.onChanged(path, -dataBytes, -1);
     if (isLimitsPath(path) && this.#paths.delete(quotedPath(path))) this.generation++;
     this.#add(path, -dataBytes, -1);
   }
 
   onDataChanged(path: string, bytesMore: number): void {
-    this.#sizes.onChanged(path, bytesMore, 0);
+    this.#sizes?.onChanged(path, bytesMore, 0);
     if (!this.isIdle) this.#add(path, bytesMore, 0);
   }
 
@@ -77,7 +78,7 @@ export class QuotaUsage implements QuotaIndex {
   recountAll(): void {
     this.generation++;
     this.#paths.clear();
-    this.#sizes.clear();
+    this.#sizes = null;
     const { nodes } = this.#holder.tree;
     const limits: string[] = [];
     const quotaRoot = nodes.find(QUOTA_PATH);
@@ -127,6 +128,7 @@ export class QuotaUsage implements QuotaIndex {
     const { nodes } = this.#holder.tree;
     if (nodes.find(statsPath(quoted)) === 0) return;
     const { tree, bulk } = this.#holder;
+    this.#sizes ??= new SubtreeSizes();
     const { count, bytes } = this.#sizes.of(tree, quoted, (visits) => bulk.beforeVisits(visits));
     this.#write(statsPath(quoted), usageText(count, bytes));
   }
@@ -145,7 +147,7 @@ export class QuotaUsage implements QuotaIndex {
   #write(path: string, text: string): void {
     const encoded = new Uint8Array(text.length * 3);
     const length = utf8Write(encoded, 0, text);
-    if (!this.#sizes.isEmpty) {
+    if (this.#sizes?.isEmpty === false) {
       const { nodes } = this.#holder.tree;
       this.#sizes.onChanged(path, length - Math.max(nodes.dataBytes(nodes.find(path)), 0), 0);
     }

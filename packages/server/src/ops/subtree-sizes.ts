@@ -48,8 +48,4 @@ export class SubtreeSizes {
       if (size.count < KEPT_COUNT_MIN) this.#kept.delete(at);
     }
   }
-
-  clear(): void {
-    this.#kept.clear();
-  }
 }
