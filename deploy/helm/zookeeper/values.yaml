@@ -29,6 +29,10 @@ image:
 # Number of pods. Changing it also changes the voters. 0 stops the ensemble but keeps its
 # membership.
 replicaCount: 3
+# How many pods form the ensemble at the install, at least a majority; the others then join. Until
+# the first upgrade, these pods start an empty ensemble if all of them lose their volumes.
+# Default: all pods.
+initialMembers: null
 # Hooks that add and remove voters. Their timeout should be shorter than Helm's.
 scaling:
   enabled: true

@@ -130,7 +130,7 @@
 {{- define "zookeeper.ignoredValues" -}}
 {{- $known := regexSplit "\\s+" `
   enabled global nameOverride fullnameOverride clusterDomain commonLabels commonAnnotations image
-  replicaCount scaling ordinals tickTime initLimit syncLimit maxClientCnxns
+  replicaCount initialMembers scaling ordinals tickTime initLimit syncLimit maxClientCnxns
   minSessionTimeout maxSessionTimeout snapCount preAllocSize heapSize jvmFlags
   fourlwCommandsWhitelist logLevel autopurge extraConfig auth containerPorts podManagementPolicy
   updateStrategy terminationGracePeriodSeconds resources podLabels podAnnotations nodeSelector

@@ -1,3 +1,8 @@
+{{- $members := int .Values.replicaCount }}
+{{- if and .Release.IsInstall .Values.initialMembers }}
+{{- /* With less than a majority, these pods could form a second ensemble beside the others. */}}
+{{- $members = max .Values.initialMembers (div $members 2 | add1) | min $members }}
+{{- end -}}
 apiVersion: v1
 kind: ConfigMap
 metadata: {{- include "zookeeper.metadata" (dict "root" .) | nindent 2 }}
@@ -6,4 +11,4 @@ data:
     {{- include "zookeeper.zooCfg" . | nindent 4 }}
   {{- /* How many pods one with an empty volume waits for; at 0 it does not start. It is not an
   argument, because a change would restart all pods. */}}
-  members: {{ int .Values.replicaCount | toString | quote }}
+  members: {{ toString $members | quote }}

@@ -15,7 +15,7 @@
 {{- $after = append $after "post-upgrade" }}
 {{- end }}
 {{- $claim := printf "data-%s-%s" $name (include "zookeeper.firstOrdinal" .) }}
-{{- if lookup "v1" "PersistentVolumeClaim" .Release.Namespace $claim }}
+{{- if or (lt (int (.Values.initialMembers | default $size)) $size) (lookup "v1" "PersistentVolumeClaim" .Release.Namespace $claim) }}
 {{- $after = append $after "post-install" }}
 {{- end }}
 {{- $args := concat (include "zookeeper.portArguments" . | fromYamlArray) (list
