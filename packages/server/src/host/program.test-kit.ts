@@ -8,9 +8,10 @@ import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { after } from 'node:test';
 import { fileURLToPath } from 'node:url';
+import { EXECUTABLE } from './executable.ts';
 
 const HERE = path.dirname(fileURLToPath(import.meta.url));
-export const ZABRA = path.join(HERE, '../bin/zabra.js');
+export const ZABRA = EXECUTABLE;
 export const SCRIPTS = path.resolve(HERE, '../../../../bin');
 
 export interface Ended {

@@ -38,7 +38,7 @@ export class MemoryDisk implements DiskReader {
   /** Names of files that it does not give back. */
   readonly unreadable = new Set<string>();
 
-  /** Is told of every request that `complete` carries out. */
+  /** Receives every request that `complete` carries out. */
   tap: { onStored(request: DiskRequest): void } | null = null;
   /** While true, `complete` leaves the requests of that directory waiting. */
   isLogStuck = false;

@@ -38,8 +38,7 @@ export class AclFixUp {
    */
   run(acl: readonly Acl[] | null, identities: readonly Id[]): number {
     if (acl === null || acl.length === 0) return ErrorCode.INVALIDACL;
-    const [first] = acl;
-    if (acl.length === 1 && first?.scheme === WORLD_SCHEME && first.id === ANYONE) {
+    if (isWorldOnly(acl)) {
       this.acl = acl;
       return ErrorCode.OK;
     }
@@ -78,6 +77,11 @@ export class AclFixUp {
     }
     return found ? ErrorCode.OK : ErrorCode.INVALIDACL;
   }
+}
+
+/** Whether the list has only one entry, for `world:anyone`. */
+export function isWorldOnly(acl: readonly Acl[]): boolean {
+  return acl.length === 1 && isAnyone(acl[0] as Acl);
 }
 
 function isAnyone(entry: Acl): boolean {

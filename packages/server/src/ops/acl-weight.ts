@@ -5,8 +5,8 @@
  */
 
 import { type Id, type JuteReader, readAclVector } from '@zabra/protocol';
-import { AclFixUp, ENTRY_BYTES_MIN } from './acl-fix-up.ts';
-import { ANYONE, AUTH_SCHEME, WORLD_SCHEME } from './auth.ts';
+import { AclFixUp, ENTRY_BYTES_MIN, isWorldOnly } from './acl-fix-up.ts';
+import { AUTH_SCHEME } from './auth.ts';
 import { ACL_ENTRY_BYTES, ACL_TEXT_COPIES, type Database } from './database.ts';
 
 /** Longer lists count as new without a lookup, which would have to expand them. */
@@ -37,8 +37,7 @@ export class AclWeight {
   add(r: JuteReader): void {
     const start = r.position;
     const acl = readAclVector(r) ?? [];
-    const [first] = acl;
-    if (acl.length === 1 && first?.scheme === WORLD_SCHEME && first.id === ANYONE) return;
+    if (isWorldOnly(acl)) return;
     const authCount = acl.filter(({ scheme }) => scheme === AUTH_SCHEME).length;
     const entryCount = acl.length + authCount * (this.#identities.length - 1);
     const expansionBytes = authCount * this.#authBytes;
