@@ -76,7 +76,7 @@ const TIMERS: ReadonlySet<string> = new Set([
 ]);
 
 const fileOf = (place: string): string => place.split(' ')[0] ?? '';
-/** These count the work of a request, and answer whether its connection may go on. */
+/** These count or validate a request, and only return a verdict. */
 const METERS: ReadonlySet<string> = new Set([
   'peer/context/activity',
   'peer/context/namespace-bytes',
@@ -85,6 +85,7 @@ const METERS: ReadonlySet<string> = new Set([
   'peer/context/server-stats',
   'peer/context/summary',
   'peer/clients/write-window',
+  'ops/acl-fix-up',
   'ops/bulk-work',
   'peer/clients/admission',
   'peer/clients/fair-shares',

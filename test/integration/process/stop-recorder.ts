@@ -7,7 +7,7 @@
  * The output file is ZABRA_STOPS with the process ID appended.
  */
 
-import { writeFileSync } from 'node:fs';
+import { renameSync, writeFileSync } from 'node:fs';
 import { register } from 'node:module';
 import process from 'node:process';
 
@@ -38,7 +38,10 @@ register('./stop-hooks.js', import.meta.url);
 
 process.on('SIGUSR2', () => {
   if (entries !== null) {
-    writeFileSync(`${process.env['ZABRA_STOPS']}.${process.pid}`, entries.join('\n'));
+    // The test reads the file as soon as it exists.
+    const file = `${process.env['ZABRA_STOPS']}.${process.pid}`;
+    writeFileSync(`${file}.tmp`, entries.join('\n'));
+    renameSync(`${file}.tmp`, file);
   }
   entries = entries === null ? [] : null;
 });
