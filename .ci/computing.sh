@@ -15,7 +15,7 @@ part "simulation with disk damage from seed $seed" bash scripts/simulation.sh "$
 part 'recipes' node scripts/run-tests.mjs test/slow/recipes test/dist/slow/recipes 2 20
 part "recipes from seed $seed" node test/dist/slow/recipes/main.js "$seed" 5
 part "fuzz from seed $seed" node \
-  test/dist/local/fuzz/main.js --seed "$seed" --count 60000 --sockets 0
+  test/dist/local/fuzz/main.js --seed "$seed" --count 30000 --sockets 0
 part 'simulated ensembles' \
   node scripts/run-tests.mjs packages/server/src/sim packages/server/dist/sim 2 20
 part 'table of disk damage' node scripts/run-tests.mjs test/slow/damage test/dist/slow/damage 2 20

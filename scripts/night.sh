@@ -16,7 +16,8 @@ ensembles simulated ensembles with a fault at every point instead of at most eig
 mutations every mutation, including those that few seeds detect
 fuzz ten million fuzzed inputs
 recipes 1,000 seeds of the recipes, their contract at every request, a queue of 10,000 items
-interop the interoperation tests with every row of the tables that CI halves (peers)
+interop all interoperation tests, including the files and rows that CI leaves out (peers)
+third-party the published test suites of kazoo and the Go client (peers)
 mixed-recipes the recipes together with Curator and kazoo, a minute each (peers)
 large-trees copies of 100,000 and 1,000,000 znodes (peers, 8 GiB of memory)
 backups 500 seeds of the archive against its model, and imports of 1 GB
@@ -72,6 +73,12 @@ night_recipes() {
 night_interop() {
   install_peers
   part 'interoperation' node scripts/run-processes.mjs 2 "$FILE_MINUTES" test/integration/interop
+}
+
+night_third-party() {
+  install_peers
+  part 'third-party suites' node scripts/run-processes.mjs 2 "$FILE_MINUTES" \
+    test/integration/third-party
 }
 
 night_mixed-recipes() {

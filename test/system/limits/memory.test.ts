@@ -145,23 +145,29 @@ trial('L3: small znodes are refused in time, and large ones can use their memory
   assert.ok((await t.fillUp(large, 500_000)) > 0.7);
 });
 
-trial('L3: large znodes are refused in time, and small ones can use their memory', async (t) => {
-  const large = new Filling('/large', 10_000);
-  assert.ok((await t.fillUp(large, 10_000)) > 0.8);
-  await t.restartEach();
-  await t.deleteAndWrite(large);
-  assert.ok((await t.fillUp(new Filling('/small', 1000), 1000)) > 0.6);
-});
+nightTrial(
+  'L3: large znodes are refused in time, and small ones can use their memory',
+  async (t) => {
+    const large = new Filling('/large', 10_000);
+    assert.ok((await t.fillUp(large, 10_000)) > 0.8);
+    await t.restartEach();
+    await t.deleteAndWrite(large);
+    assert.ok((await t.fillUp(new Filling('/small', 1000), 1000)) > 0.6);
+  },
+);
 
-trial('a log that has filled the memory with several sizes is replayed within it', async (t) => {
-  for (const dataBytes of [1000, 2000, 3000]) {
-    const filling = new Filling(`/size${dataBytes}`, dataBytes);
-    await t.fillUp(filling, dataBytes);
-    await t.deleteAndWrite(filling, 10);
-  }
-  await t.fillUp(new Filling('/last', 1400), 1400);
-  await t.restartAll();
-});
+nightTrial(
+  'a log that has filled the memory with several sizes is replayed within it',
+  async (t) => {
+    for (const dataBytes of [1000, 2000, 3000]) {
+      const filling = new Filling(`/size${dataBytes}`, dataBytes);
+      await t.fillUp(filling, dataBytes);
+      await t.deleteAndWrite(filling, 10);
+    }
+    await t.fillUp(new Filling('/last', 1400), 1400);
+    await t.restartAll();
+  },
+);
 
 trial('watches are refused in time, and leave other clients theirs', async (t) => {
   const hoarders = await Promise.all(t.servers.map(connectTo));
