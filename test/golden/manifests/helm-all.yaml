@@ -1,4 +1,4 @@
-# helm template my deploy/helm/zookeeper --kube-version 1.30.0 --set replicaCount=5 --set metrics.serviceMonitor.enabled=true --set networkPolicy.enabled=true --set auth.existingSecret=zk-admin --set persistence.storageClass=fast --set extraConfig=extendedTypesEnabled=true --set ordinals.start=1 --set auth.client.enabled=true --set auth.quorum.enabled=true --set backup.enabled=true --set dataLogDir=/log --set externalAccess.enabled=true --set metrics.prometheusRule.enabled=true # sources ca83fc30fc9cba94
+# helm template my deploy/helm/zookeeper --kube-version 1.30.0 --set replicaCount=5 --set metrics.serviceMonitor.enabled=true --set networkPolicy.enabled=true --set auth.existingSecret=zk-admin --set persistence.storageClass=fast --set extraConfig=extendedTypesEnabled=true --set ordinals.start=1 --set auth.client.enabled=true --set auth.quorum.enabled=true --set backup.enabled=true --set dataLogDir=/log --set externalAccess.enabled=true --set metrics.prometheusRule.enabled=true # sources a3bc87bc0b051df4
 ---
 # Source: zookeeper/templates/network-policy.yaml
 apiVersion: networking.k8s.io/v1
@@ -146,6 +146,7 @@ data:
     quorum.auth.serverRequireSasl=true
     extendedTypesEnabled=true
   members: "5"
+  replicas: "5"
 ---
 # Source: zookeeper/templates/backup.yaml
 apiVersion: v1
@@ -938,7 +939,7 @@ spec:
         - --secure-port=2281
         - --timeout=4m
         - --shrink-only
-        - --members-file=/etc/zookeeper/config/members
+        - --members-file=/etc/zookeeper/config/replicas
         env:
         - name: ALLOW_ANONYMOUS_LOGIN
           value: "no"

@@ -1,4 +1,4 @@
-# helm template my deploy/helm/zookeeper --kube-version 1.30.0 # sources ca83fc30fc9cba94
+# helm template my deploy/helm/zookeeper --kube-version 1.30.0 # sources a3bc87bc0b051df4
 ---
 # Source: zookeeper/templates/disruption-budget.yaml
 apiVersion: policy/v1
@@ -73,6 +73,7 @@ data:
     zabra.healthPort=8080
     zabra.logLevel=info
   members: "3"
+  replicas: "3"
 ---
 # Source: zookeeper/templates/services.yaml
 apiVersion: v1
@@ -344,7 +345,7 @@ spec:
         - --secure-port=2281
         - --timeout=4m
         - --shrink-only
-        - --members-file=/etc/zookeeper/config/members
+        - --members-file=/etc/zookeeper/config/replicas
         env:
         - name: ZABRA_FIRST_ORDINAL
           value: "0"

@@ -1,4 +1,4 @@
-# helm template my deploy/helm/zookeeper --kube-version 1.30.0 --set tls.client.enabled=true --set tls.quorum.enabled=true --set tls.certManager.create=true --set tls.certManager.issuerName=zk-issuer # sources ca83fc30fc9cba94
+# helm template my deploy/helm/zookeeper --kube-version 1.30.0 --set tls.client.enabled=true --set tls.quorum.enabled=true --set tls.certManager.create=true --set tls.certManager.issuerName=zk-issuer # sources a3bc87bc0b051df4
 ---
 # Source: zookeeper/templates/disruption-budget.yaml
 apiVersion: policy/v1
@@ -89,6 +89,7 @@ data:
     ssl.quorum.hostnameVerification=true
     ssl.quorum.clientHostnameVerification=false
   members: "3"
+  replicas: "3"
 ---
 # Source: zookeeper/templates/services.yaml
 apiVersion: v1
@@ -401,7 +402,7 @@ spec:
         - --secure-port=2281
         - --timeout=4m
         - --shrink-only
-        - --members-file=/etc/zookeeper/config/members
+        - --members-file=/etc/zookeeper/config/replicas
         env:
         - name: CLIENT_JVMFLAGS
           value: -Dzookeeper.client.secure=true -Dzookeeper.ssl.keyStore.location=/etc/zookeeper/tls/tls-combined.pem

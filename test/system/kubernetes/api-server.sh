@@ -126,6 +126,8 @@ CLAIM
 members() { kubectl get configmap s-zookeeper --output 'jsonpath={.data.members}'; }
 helm install s $CHART --set initialMembers=1 --no-hooks >/dev/null
 said 'an empty pod waits for a majority, whatever initialMembers says' 2 members
+said 'the scaling hook is told the number of pods, not that majority' 3 \
+  kubectl get configmap s-zookeeper --output 'jsonpath={.data.replicas}'
 claim data-s-zookeeper-2
 for _ in 1 2; do helm upgrade s $CHART --set replicaCount=0 >/dev/null; done
 said 'an empty pod of a stopped ensemble has no members' 0 members

@@ -12,3 +12,5 @@ data:
   {{- /* How many pods one with an empty volume waits for; at 0 it does not start. It is not an
   argument, because a change would restart all pods. */}}
   members: {{ toString $members | quote }}
+  {{- /* The scaling hook reads the size before a change from here. */}}
+  replicas: {{ int .Values.replicaCount | toString | quote }}

@@ -25,7 +25,7 @@
   (print "--secure-port=" .Values.containerPorts.tls)
   (print "--timeout=" ((.Values.scaling).timeout | default "4m"))) }}
 {{- /* The live ConfigMap has the size before the change, in rollbacks too. Earlier charts lack it. */}}
-{{- $shrink := list "--shrink-only" "--members-file=/etc/zookeeper/config/members" }}
+{{- $shrink := list "--shrink-only" "--members-file=/etc/zookeeper/config/replicas" }}
 {{- if and $live (not (hasKey ($live.metadata.annotations | default dict) "zabra/replicas")) }}
 {{- $shrink = append $shrink (printf "--former-replicas=%d" (int $live.spec.replicas)) }}
 {{- end }}

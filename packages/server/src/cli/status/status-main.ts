@@ -10,7 +10,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { isSameHost } from '@zabra/protocol';
 import { Command } from 'commander';
 import { askMember } from '../../remote/member-state.ts';
-import { findMembers } from '../../remote/members.ts';
+import { findMembers, type MemberPlace } from '../../remote/members.ts';
 import { type SessionFlags, wordTlsOf } from '../../remote/session.ts';
 import { writeUnescaped } from '../terminal/escaping.ts';
 import { withExamples } from '../terminal/examples.ts';
@@ -24,6 +24,7 @@ interface StatusFlags extends SessionFlags {
   readonly adminPort: string;
 }
 
+export const ADMIN_PORT_DEFAULT = '8080';
 const AGAIN_MS = 2000;
 const EXIT_FAULTS = 1;
 /** Moves to the upper left corner and clears what is below. */
@@ -41,7 +42,11 @@ export function statusCommand(): Command {
     )
     .option('--json', 'Print JSON')
     .option('--watch', 'Refresh continuously')
-    .option('--admin-port <port>', 'AdminServer port, used if mntr is not enabled', '8080')
+    .option(
+      '--admin-port <port>',
+      'AdminServer port, used if mntr is not enabled',
+      ADMIN_PORT_DEFAULT,
+    )
     .action(async (place: string, flags: StatusFlags) => {
       const isPath = place.includes('/') && !/^[^/]+:\d+\//.test(place);
       const isFile = isPath || place.endsWith('.cfg') || fs.existsSync(place);
@@ -52,22 +57,28 @@ export function statusCommand(): Command {
 }
 
 async function showMembers(servers: string, flags: StatusFlags): Promise<void> {
-  const { json = false, watch = false, adminPort } = flags;
-  const tls = wordTlsOf(flags);
   for (;;) {
-    const members = await findMembers(servers, flags);
-    const states = await Promise.all(
-      members.map((member) => {
-        const isAlone = members.filter(({ host }) => isSameHost(host, member.host)).length === 1;
-        return askMember(member, { tls, adminPort: isAlone ? Number(adminPort) : null });
-      }),
-    );
-    const judgement = judge(states);
-    const text = json ? statusJson(states, judgement) : statusTable(states, judgement);
-    if (watch && process.stdout.isTTY) writeUnescaped(process.stdout, CLEAR);
-    process.stdout.write(text);
-    process.exitCode = judgement.faults.length > 0 ? EXIT_FAULTS : 0;
-    if (!watch) return;
+    await reportMembers(await findMembers(servers, flags), flags);
+    if (flags.watch !== true) return;
     await pause(AGAIN_MS);
   }
+}
+
+/** Queries the members, prints their state and sets the exit code. */
+export async function reportMembers(
+  members: readonly MemberPlace[],
+  flags: StatusFlags,
+): Promise<void> {
+  const tls = wordTlsOf(flags);
+  const states = await Promise.all(
+    members.map((member) => {
+      const isAlone = members.filter(({ host }) => isSameHost(host, member.host)).length === 1;
+      return askMember(member, { tls, adminPort: isAlone ? Number(flags.adminPort) : null });
+    }),
+  );
+  const judgement = judge(states);
+  const text = flags.json ? statusJson(states, judgement) : statusTable(states, judgement);
+  if (flags.watch && process.stdout.isTTY) writeUnescaped(process.stdout, CLEAR);
+  process.stdout.write(text);
+  process.exitCode = judgement.faults.length > 0 ? EXIT_FAULTS : 0;
 }

@@ -1,4 +1,4 @@
-/** Reads the file in which the Helm chart stores its `replicaCount` for pods and hooks. */
+/** Reads a file in which the Helm chart stores a number of pods. */
 
 import fs from 'node:fs';
 import { attempt } from '../../../config/attempt.ts';

@@ -4,19 +4,30 @@
  */
 
 import process from 'node:process';
-import { findMembers } from '../../../remote/members.ts';
-import { statusCommand } from '../../status/status-main.ts';
+import { findMembers, type MemberPlace } from '../../../remote/members.ts';
+import { ADMIN_PORT_DEFAULT, reportMembers } from '../../status/status-main.ts';
 import { useLogins } from './pod-logins.ts';
 
 const podOf = (address: string): string => address.trim().replace(/[.:].*/s, '');
 
 export async function runPodStatus(servers: string): Promise<void> {
   useLogins(process.env);
-  await statusCommand().parseAsync([servers], { from: 'user' });
-  const members = (await findMembers(servers, { auth: [] })).map(({ host }) => podOf(host));
-  for (const pod of servers.split(',').map(podOf)) {
-    if (members.includes(pod)) continue;
-    process.stdout.write(`The pod ${pod} is not a member. Upgrade with scaling.always=true\n`);
+  const flags = { auth: [], adminPort: ADMIN_PORT_DEFAULT };
+  const members = await findMembers(servers, flags);
+  await reportMembers(members, flags);
+  for (const fault of membershipFaults(servers, members)) {
+    process.stdout.write(`${fault}\n`);
     process.exitCode = 1;
   }
+}
+
+export function membershipFaults(servers: string, members: readonly MemberPlace[]): string[] {
+  const pods = servers.split(',').map(podOf);
+  // Without a configuration, `members` only repeats `servers`. A single pod may be standalone.
+  if (pods.length > 1 && members.some(({ sid }) => sid === null)) {
+    return ['Cannot check that the pods are members: no pod returned the list of members'];
+  }
+  return pods
+    .filter((pod) => !members.some(({ host }) => podOf(host) === pod))
+    .map((pod) => `The pod ${pod} is not a member. Upgrade with scaling.always=true`);
 }
