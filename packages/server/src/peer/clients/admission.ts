@@ -24,6 +24,20 @@ const READ_BYTES_MAX = 64 * 1024;
  */
 const ORDERED_BYTES_MAX = (QUEUE_BYTES_MAX_DEFAULT / 4) * 3;
 const FEW_WRITES_BYTES = 4096;
+/** Reads that may visit many znodes. */
+const SCANS: ReadonlySet<number> = new Set([
+  OpCode.getChildren,
+  OpCode.getChildren2,
+  OpCode.getAllChildrenNumber,
+  OpCode.getEphemerals,
+  OpCode.multiRead,
+  OpCode.filteredList,
+  OpCode.filteredListWithStatsAndData,
+]);
+/** Queued reads cannot be spread over turns once a later write is in flight, so few may queue. */
+const QUEUED_SCANS_MAX = 32;
+
+const isScan = ({ kind, opcode }: PendingRequest): boolean => kind !== 'order' && SCANS.has(opcode);
 
 export class Admission {
   readonly #server: ServerContext;
@@ -101,6 +115,7 @@ export class Admission {
     if (connection.queue.length >= PIPELINE_LENGTH) connection.pipelinedMs = pending.receivedMs;
     this.#server.stats.queueLength.add(connection.queue.length);
     connection.queuedBytes += pending.bytes;
+    if (isScan(pending)) connection.queuedScanCount++;
     this.#queuedBytes += frameBytes;
     if (frameBytes > this.#smallBytesMax) this.#largeBytes += frameBytes;
     if (frameBytes > LARGE_FRAME_BYTES) this.#input.queuedBytes += frameBytes;
@@ -120,6 +135,7 @@ export class Admission {
     if (pending === undefined) return;
     if (connection.queue.length === 0) this.#busyCount--;
     connection.queuedBytes -= pending.bytes;
+    if (isScan(pending)) connection.queuedScanCount--;
     this.#onLeft(pending);
     if (pending.isResting) this.#restingCount--;
   }
@@ -150,6 +166,7 @@ export class Admission {
     if (connection.queue.length > 0) this.#busyCount--;
     connection.queue.clear();
     connection.queuedBytes = 0;
+    connection.queuedScanCount = 0;
   }
 
   /** The role has ended; its pending requests are dropped without a reply. */
@@ -231,10 +248,10 @@ export class Admission {
    * checked separately, as in ZooKeeper, and no single connection may fill the memory. A connection
    * that uses less than half of an equal share is not blocked by those that exhaust the limit.
    */
-  mustWait({ queue, queuedBytes }: ClientConnection): boolean {
+  mustWait({ queue, queuedBytes, queuedScanCount }: ClientConnection): boolean {
     const { globalOutstandingLimit: most } = this.#server.config;
     if (queue.length === 0) return false;
-    if (this.#held.length > most) return true;
+    if (this.#held.length > most || queuedScanCount >= QUEUED_SCANS_MAX) return true;
     if (queue.length >= PIPELINE_LENGTH && this.#inProcess > this.#window.size) return true;
     if (this.#inProcess > most && 2 * queue.length * this.#busyCount >= most) return true;
     const isScarce = this.#queuedBytes > this.#server.room.memory.bufferBytesMax;

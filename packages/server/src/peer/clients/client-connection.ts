@@ -125,6 +125,8 @@ export class ClientConnection implements Output, Watcher, FrameSink, Shareholder
   readonly answers = new AnswerStats();
   /** Memory of the requests in `queue`. */
   queuedBytes = 0;
+  /** The number of reads in `queue` that may visit many znodes. */
+  queuedScanCount = 0;
   /** When its queue last grew to `PIPELINE_LENGTH` or more. */
   pipelinedMs = Number.NEGATIVE_INFINITY;
   /** True while the outstanding limit keeps it from being read. */

@@ -17,6 +17,8 @@
 export const SHARE_WORK = 256 * 1024;
 /** Work in one turn beyond which every connection waits, so that many shares cannot add up. */
 export const TURN_WORK_MAX = 64 * SHARE_WORK;
+/** Work in one turn beyond which a connection whose reads cannot wait is closed; about a second. */
+const TURN_WORK_FATAL = 2048 * SHARE_WORK;
 /** Work of a request apart from its bytes. */
 export const REQUEST_WORK = 128;
 /** Work of visiting one znode or ACL entry. */
@@ -52,6 +54,11 @@ export class FairShares<Holder extends Shareholder> {
   mustWait(holder: Holder): boolean {
     if (holder.excessWork > 0 || holder.awaitsShare) return true;
     return this.#turnWork > TURN_WORK_MAX && !this.#isServing;
+  }
+
+  /** Whether it is over its share in a turn that is already far too long. */
+  isIntolerable(holder: Holder): boolean {
+    return holder.excessWork > 0 && this.#turnWork > TURN_WORK_FATAL;
   }
 
   enqueue(holder: Holder): void {

@@ -3,7 +3,27 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { OpCode, writeAclVector } from '@zabra/protocol';
+import type { FixtureClient } from '../fixture-client.test-kit.ts';
 import { ServerFixture } from '../server-fixture.test-kit.ts';
+
+/** Counting the children of `/q` takes more than a share. */
+function serverWithQueue(): ServerFixture {
+  const bed = new ServerFixture();
+  const client = bed.client();
+  client.create(1, '/q');
+  for (let n = 1; n <= 3000; n++) {
+    client.create(1, `/q/${n}`);
+    client.deliver();
+    if (n % 100 === 0) bed.run();
+  }
+  return bed;
+}
+
+function countChildren(client: FixtureClient, times: number): void {
+  for (let n = 0; n < times; n++) {
+    client.request(2, OpCode.getAllChildrenNumber, (w) => w.string('/q'));
+  }
+}
 
 describe('reads that take long', () => {
   it('run one in a turn, so that others have theirs', () => {
@@ -25,5 +45,59 @@ describe('reads that take long', () => {
     assert.ok(client.xids().length <= 2);
     bed.run();
     assert.equal(client.xids().at(-1), 19);
+  });
+
+  it('are spread over turns when they are pipelined between two writes', () => {
+    const bed = serverWithQueue();
+    const client = bed.client();
+    bed.disk.isLogStuck = true;
+    client.create(1, '/q/before');
+    countChildren(client, 200);
+    client.create(3, '/q/after');
+    bed.run();
+    bed.disk.isLogStuck = false;
+    const counts: number[] = [];
+    for (let turn = 0; turn < 1000; turn++) {
+      bed.turn();
+      const replies = client.replies().filter(({ xid }) => xid === 2);
+      assert.ok(replies.length <= 2, `${replies.length} in one turn`);
+      counts.push(...replies.map(({ body }) => Buffer.from(body).readInt32BE()));
+    }
+    assert.deepEqual(counts, new Array(200).fill(3001));
+    assert.notEqual(bed.server.state.database.tree.nodes.find('/q/after'), 0);
+  });
+
+  it('close a connection whose reads cannot wait and would stall the server', (context) => {
+    const bed = serverWithQueue();
+    const [client, light] = [bed.client(), bed.client()];
+    bed.disk.isLogStuck = true;
+    for (const each of [client, light]) each.create(1, '/a');
+    countChildren(client, 20);
+    light.getData(2, '/a');
+    for (const each of [client, light]) each.create(3, '/b');
+    bed.run();
+    // As if the first ten reads had visited a million znodes each.
+    let slowCount = 10;
+    const { state } = bed.server;
+    context.mock.getter(state, 'readCost', () =>
+      !client.connection.destroy && slowCount-- > 0 ? 1e6 : 0,
+    );
+    bed.disk.isLogStuck = false;
+    bed.run();
+    assert.equal(client.closed, 'cut');
+    assert.deepEqual([light.closed, light.xids()], ['', [1, 2, 3]]);
+  });
+
+  it('are dropped when their client hangs up, but its writes are not', (context) => {
+    const bed = serverWithQueue();
+    const client = bed.client();
+    countChildren(client, 200);
+    client.create(3, '/last');
+    while (client.deliver());
+    const read = context.mock.method(bed.server.state, 'read');
+    client.hangUp();
+    bed.run();
+    assert.ok(read.mock.callCount() <= 1, `${read.mock.callCount()} reads`);
+    assert.notEqual(bed.server.state.database.tree.nodes.find('/last'), 0);
   });
 });

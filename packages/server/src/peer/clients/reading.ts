@@ -105,7 +105,22 @@ export class Reading {
   }
 
   isOverShare(connection: ClientConnection): boolean {
-    return this.#shares.mustWait(connection) && connection !== this.#leaving;
+    return this.#shares.mustWait(connection) && !this.isLeaving(connection);
+  }
+
+  /** Whether the connection has closed, so that nobody would receive the result of a read. */
+  isLeaving(connection: ClientConnection): boolean {
+    return connection === this.#leaving;
+  }
+
+  /** Before a read that cannot wait: closes the connection if it takes too much memory or time. */
+  boundUrgentReads(connection: ClientConnection): void {
+    this.boundOutput(connection, this.#server.room.memory.bufferBytesMax);
+    if (connection.destroy || !this.#shares.isIntolerable(connection)) return;
+    const why = 'the reads between its pipelined writes take too long';
+    const remedy = 'The client should wait for their results before it writes again';
+    this.#server.log('warn', 'NIOServerCnxn', `Closing ${connection.address}: ${why}. ${remedy}`);
+    connection.closeNow();
   }
 
   /** True, and its reader is paused, when its next request has to wait for its next share. */
@@ -161,7 +176,7 @@ export class Reading {
     if (connection.state === 'open') this.isChoked(connection);
   }
 
-  /** Processes the remaining input of a closed connection, in particular a closeSession. */
+  /** Submits the remaining writes of a closed connection, in particular a closeSession. */
   hearLast(connection: ClientConnection, answer: (connection: ClientConnection) => void): void {
     const isDeferred = connection.awaitsShare && connection.state === 'open';
     if (!(this.#untold.delete(connection) || isDeferred) || this.isHeld) return;

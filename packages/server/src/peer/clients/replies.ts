@@ -43,6 +43,7 @@ export class Replies {
     request: CurrentRequest | PendingRequest,
     receivedMs: number,
   ): void {
+    if (this.#reading.isLeaving(connection)) return;
     const { state, stats } = this.#server;
     const { opcode } = request;
     let bytes = 0;
@@ -92,11 +93,14 @@ export class Replies {
     while (!connection.destroy) {
       const next = connection.queue.peek();
       if (next === undefined || next.isAwaiting) return;
-      if (this.#reading.isChoked(connection) || this.#defers(next)) {
-        if (!hasAwaiting(connection)) return;
-        // A write of this client is in flight, and earlier reads must not see it. They run now at
-        // the cost of memory, and the connection is closed if they need too much.
-        this.#reading.boundOutput(connection, this.#server.room.memory.bufferBytesMax);
+      const isChoked = this.#reading.isChoked(connection);
+      if (isChoked || (next.kind === 'read' && this.#reading.isOverShare(connection))) {
+        if (!hasAwaiting(connection)) {
+          if (!isChoked) this.#reading.defers(connection);
+          return;
+        }
+        // A write of this client is in flight, and earlier reads must not see it, so they run now.
+        this.#reading.boundUrgentReads(connection);
         if (connection.destroy) return;
       }
       this.#admission.dequeue(connection);
@@ -114,13 +118,6 @@ export class Replies {
       this.#writeCanned(next);
       if (connection.closeAfterFlush) return;
     }
-  }
-
-  /** A read waits for the next share of its connection, unless a write follows it. */
-  #defers({ kind, connection }: PendingRequest): boolean {
-    const reading = this.#reading;
-    if (kind !== 'read' || !reading.isOverShare(connection)) return false;
-    return !hasAwaiting(connection) && reading.defers(connection);
   }
 
   /** Sends a precomputed reply in request order. */

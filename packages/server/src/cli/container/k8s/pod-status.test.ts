@@ -1,3 +1,5 @@
+/** Tests the membership check of `zabra k8s status`. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { membershipFaults } from './pod-status.ts';
