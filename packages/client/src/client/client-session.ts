@@ -5,7 +5,7 @@
  * operations.
  */
 
-import { type Acl, ErrorCode, formatHostPort, OPEN_ACL_UNSAFE } from '@zabra/protocol';
+import { type Acl, ErrorCode, formatHostPort } from '@zabra/protocol';
 import { isSameAuth } from '../session/auth-book.ts';
 import type { Request } from '../session/request.ts';
 import type { SessionMachine } from '../session/session-machine.ts';
@@ -22,7 +22,7 @@ import type { StateListener, Watch } from './client-options.ts';
 import { makeError, type ZooKeeperError } from './errors.ts';
 import { publicEvent, type WatchEvent } from './public-records.ts';
 import { errorOf } from './request-errors.ts';
-import { type Waiter, waitFor } from './waits.ts';
+import { type Waiter, waitFor, waitIn } from './waits.ts';
 import type { WatchStream } from './watch-stream.ts';
 
 /** Drives the session machine, and passes its output to the driver's creator. */
@@ -57,7 +57,7 @@ export class ClientSession {
 
   constructor(
     drive: (onHappening: (happening: Happening) => void) => Driver,
-    settings: ClientSettings = { renews: false, defaultAcl: OPEN_ACL_UNSAFE },
+    settings: ClientSettings,
   ) {
     this.settings = settings;
     this.#driver = drive((happening) => this.#onHappening(happening));
@@ -105,14 +105,14 @@ export class ClientSession {
     const { state } = this.machine;
     if (isConnected(state)) return Promise.resolve();
     if (isOver(state)) return Promise.reject(this.#overError('connect'));
-    return wait(this.#connecting, signal);
+    return waitIn(this.#connecting, signal);
   }
 
   /** Like `connected`, but rejects as soon as every server has been tried without success. */
   async reached(): Promise<void> {
     const { state } = this.machine;
     if (state !== 'CONNECTING') return this.connected(undefined);
-    await wait(this.#reaching, undefined);
+    await waitIn(this.#reaching, undefined);
   }
 
   /** Resolves when a server has accepted the identity. */
@@ -135,7 +135,7 @@ export class ClientSession {
   /** Resolves when the session is closed, also on the server if one was reachable. */
   close(): Promise<void> {
     if (isOver(this.machine.state)) return Promise.resolve();
-    const closed = wait(this.#closing, undefined);
+    const closed = waitIn(this.#closing, undefined);
     this.#driver.ask((machine) => machine.close());
     return closed;
   }
@@ -225,14 +225,6 @@ export class ClientSession {
         return makeError(`${attempt}: the client is closed`, { code: 'CLOSING', op });
     }
   }
-}
-
-function wait(waiters: Set<Waiter>, signal: AbortSignal | undefined): Promise<void> {
-  return waitFor(
-    signal,
-    (waiter) => waiters.add(waiter),
-    (waiter) => waiters.delete(waiter),
-  );
 }
 
 class CallbackWatcher implements Watcher {

@@ -11,7 +11,7 @@ import {
   PASSWORD_BYTES,
 } from '@zabra/protocol';
 import { isConnected, SaslLogin, type SessionOptions } from '../session/index.ts';
-import { checkAcl, checkOptions, checkText, connectTarget } from './arguments.ts';
+import { check, checkAcl, checkOptions, checkText, connectTarget } from './arguments.ts';
 import { ZooKeeperClient } from './client.ts';
 import type { ConnectOptions, SaslIdentity, SessionToResume } from './client-options.ts';
 import { ClientSession } from './client-session.ts';
@@ -111,14 +111,8 @@ function sessionOptions(text: string, options: ConnectOptions): SessionOptions {
   const { servers, chroot } = connectTarget('connect', text);
   const { sessionTimeoutMs = SESSION_TIMEOUT_DEFAULT_MS, session } = options;
   const hasSaslMechanism = options.saslMechanism !== undefined;
-  if (hasSaslMechanism && options.sasl !== undefined) {
-    throw refusal(
-      'BADARGUMENTS',
-      'connect',
-      text,
-      'sasl and saslMechanism are both set, expected one',
-    );
-  }
+  const hasBoth = hasSaslMechanism && options.sasl !== undefined;
+  check('connect', text, hasBoth ? 'sasl and saslMechanism are both set, expected one' : '');
   return {
     servers,
     chroot,
@@ -134,8 +128,7 @@ function sessionOptions(text: string, options: ConnectOptions): SessionOptions {
 }
 
 function saslLogin(text: string, { username, password }: SaslIdentity): SaslLogin {
-  if (username === '')
-    throw refusal('BADARGUMENTS', 'connect', text, 'the SASL user name is empty');
+  check('connect', text, username === '' ? 'the SASL user name is empty' : '');
   return new SaslLogin(username, password, {
     md5: (bytes) => createHash('md5').update(bytes).digest(),
     randomBytes,

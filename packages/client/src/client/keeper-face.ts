@@ -45,7 +45,7 @@ export class KeeperFace {
     const request = new GetDataRequest(KEEPER_FEATURE_FLAGS_PATH, null, true);
     await this.#session.attempt(request, signal);
     if (request.code === ErrorCode.NONODE) return new Set();
-    if (request.code !== ErrorCode.OK) throw this.#error(request);
+    if (request.code !== ErrorCode.OK) throw errorOf(request, this.#session.machine.lastFailure);
     return new Set(decodeKeeperFeatures(request.reply?.data ?? new Uint8Array(0)));
   }
 
@@ -116,9 +116,5 @@ export class KeeperFace {
     const type = listType(kind);
     const request = new requests.ListWithDataRequest(path, type, watcher);
     return withData(await this.#session.run(request, signal));
-  }
-
-  #error(request: GetDataRequest): Error {
-    return errorOf(request, this.#session.machine.lastFailure);
   }
 }

@@ -39,6 +39,15 @@ export function waitFor(
   });
 }
 
+/** Waits as a member of `waiters`, and leaves the set when the wait ends. */
+export function waitIn(waiters: Set<Waiter>, signal: AbortSignal | undefined): Promise<void> {
+  return waitFor(
+    signal,
+    (waiter) => waiters.add(waiter),
+    (waiter) => waiters.delete(waiter),
+  );
+}
+
 /** Calls `callback` when the signal is aborted. Returns a function that unregisters it. */
 function onAborted(signal: AbortSignal, callback: () => void): () => void {
   const { callbacks, listener } = listening.get(signal) ?? listenTo(signal);

@@ -64,11 +64,8 @@ export class WatchStream
     this.#onClose = null;
     for (const listener of this.#endListeners) listener();
     this.#endListeners.clear();
-    let resolve = this.#waiting.shift();
-    while (resolve !== undefined) {
-      resolve(DONE);
-      resolve = this.#waiting.shift();
-    }
+    for (const resolve of this.#waiting) resolve(DONE);
+    this.#waiting.clear();
   }
 
   /**

@@ -4,7 +4,7 @@
  */
 
 import type { ZooKeeperClient } from '../client/client.ts';
-import { type Waiter, waitFor } from '../client/waits.ts';
+import { type Waiter, waitIn } from '../client/waits.ts';
 
 /** Returns a function that gives each client a map of its own. */
 export function perClient<Value>(): (zk: ZooKeeperClient) => Map<string, Value> {
@@ -27,13 +27,8 @@ export async function inTurn<T>(
 ): Promise<T> {
   const turns = turnsOf(zk);
   const waiting = turns.get(key) ?? new Set();
-  if (turns.has(key)) {
-    await waitFor(
-      signal,
-      (waiter) => waiting.add(waiter),
-      (waiter) => waiting.delete(waiter),
-    );
-  } else turns.set(key, waiting);
+  if (turns.has(key)) await waitIn(waiting, signal);
+  else turns.set(key, waiting);
   try {
     return await work();
   } finally {

@@ -28,12 +28,8 @@ abstract class ManyOpsRequest extends Request<readonly MultiResult[]> {
   }
 
   writeBody(w: JuteWriter, chroot: Chroot): void {
-    if (chroot.prefix === '') writeMultiRequest(w, this.ops);
-    else
-      writeMultiRequest(
-        w,
-        this.ops.map((op) => withServerPath(op, chroot)),
-      );
+    const ops = chroot.prefix === '' ? this.ops : this.ops.map((op) => withServerPath(op, chroot));
+    writeMultiRequest(w, ops);
   }
 
   override readBody(r: JuteReader, chroot: Chroot): readonly MultiResult[] | null {
@@ -102,10 +98,5 @@ function serverPathOf({ type, request }: MultiOp, path: string, chroot: Chroot):
 }
 
 function withClientPath(result: MultiResult, chroot: Chroot): MultiResult {
-  if (result.type === OpCode.create) return { ...result, path: chroot.toClient(result.path) };
-  if (result.type === OpCode.create2) return { ...result, path: chroot.toClient(result.path) };
-  if (result.type === OpCode.createIfNotExists) {
-    return { ...result, path: chroot.toClient(result.path) };
-  }
-  return result;
+  return 'path' in result ? { ...result, path: chroot.toClient(result.path) } : result;
 }

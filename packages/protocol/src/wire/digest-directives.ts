@@ -24,11 +24,11 @@ export interface Directives {
 /** Returns null if the bytes are not a valid directive list. */
 export function parseDirectives(bytes: Uint8Array): Directives | null {
   if (bytes.length > DIRECTIVES_BYTES_MAX) return null;
-  const plain = parse(latin1(bytes));
-  const charset = plain?.get('charset');
-  if (plain === null || charset === undefined) {
-    return plain === null ? null : { values: plain, isUtf8: false };
-  }
+  const latin1 = String.fromCharCode(...bytes);
+  const plain = parse(latin1);
+  if (plain === null) return null;
+  const charset = plain.get('charset');
+  if (charset === undefined) return { values: plain, isUtf8: false };
   if (charset !== 'utf-8') return null;
   const values = parse(utf8Decode(bytes, 0, bytes.length));
   return values === null ? null : { values, isUtf8: true };
@@ -84,10 +84,4 @@ function skipBlanks(text: string, from: number): number {
   let at = from;
   while (at < text.length && BLANKS.includes(text.charAt(at))) at++;
   return at;
-}
-
-function latin1(bytes: Uint8Array): string {
-  let text = '';
-  for (const byte of bytes) text += String.fromCharCode(byte);
-  return text;
 }

@@ -69,12 +69,8 @@ export class DigestResponse {
 
 /** User, realm and password are each hashed as ISO 8859-1 if that charset can represent them. */
 function ownCharset(text: string): Uint8Array {
-  return encoded(text, !isLatin1(text));
-}
-
-function isLatin1(text: string): boolean {
-  for (let index = 0; index < text.length; index++) if (text.charCodeAt(index) > 0xff) return false;
-  return true;
+  const exceedsLatin1 = /[\u0100-\uffff]/.test(text);
+  return encoded(text, exceedsLatin1);
 }
 
 function encoded(text: string, isUtf8: boolean): Uint8Array {
