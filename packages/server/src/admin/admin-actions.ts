@@ -226,14 +226,6 @@ async function readInto(load: StateLoad, directory: string): Promise<number> {
   return zxid;
 }
 
-/** Sends the file of an answer, and closes it whatever happens. */
-export async function sendFile(
-  file: fs.promises.FileHandle,
-  response: http.ServerResponse,
-): Promise<void> {
-  await pipeline(file.createReadStream(), response);
-}
-
 /** Node reads a header as Latin-1, which Java's clients send; curl sends UTF-8. */
 function headerText(latin1: string): string {
   const bytes = Buffer.from(latin1, 'latin1');

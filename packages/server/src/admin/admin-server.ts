@@ -14,8 +14,9 @@ import type { SocketGate } from '../io/net/socket-gate.ts';
 import type { AdminAdapter } from '../peer/admin-adapter.ts';
 import { ADMIN_COMMANDS, type AdminWorld } from '../peer/view/admin-commands.ts';
 import { type Json, jsonText } from '../peer/view/json-text.ts';
-import { ACTION_NAMES, type ActionOptions, AdminActions, sendFile } from './admin-actions.ts';
+import { ACTION_NAMES, type ActionOptions, AdminActions } from './admin-actions.ts';
 import { boundedServer } from './bounded-server.ts';
+import { pipeline } from 'node:stream/promises';
 
 export interface AdminOptions extends ActionOptions {
   /** Accepts TLS, or both TLS and plaintext; null for plain HTTP. */
@@ -103,15 +104,17 @@ export class AdminServer {
     } else if (!asked.pathname.startsWith(`${url}/`)) {
       await respond(response, 404, { error: `Not found; commands are under ${url}` });
     } else {
-      await this.#command(decodeURIComponent(asked.pathname.slice(url.length + 1)), {
-        request,
-        response,
-        parameters: firstValues(asked),
-      });
+      const name = decodeURIComponent(asked.pathname.slice(url.length + 1));
+      await this.#command(name, firstValues(asked), request, response);
     }
   }
 
-  async #command(name: string, { request, response, parameters }: Exchange): Promise<void> {
+  async #command(
+    name: string,
+    parameters: ReadonlyMap<string, string>,
+    request: http.IncomingMessage,
+    response: http.ServerResponse,
+  ): Promise<void> {
     const action = await this.#actions.answer(name, request, parameters);
     if (action !== null) {
       const { status, json, headers = {}, file } = action;
@@ -120,7 +123,8 @@ export class AdminServer {
       else {
         response.setHeader('Content-Type', 'application/octet-stream');
         response.setHeader('Content-Length', headers['snapshot_size'] ?? '');
-        await sendFile(file, response);
+        // The pipeline closes the file even if the transfer fails.
+        await pipeline(file.createReadStream(), response);
       }
     } else if (request.method === 'POST') {
       await respond(response, 405, { command: name, error: 'This command requires GET' });
@@ -129,12 +133,6 @@ export class AdminServer {
       await respond(response, 200, answer ?? { command: name, error: `Unknown command: ${name}` });
     }
   }
-}
-
-interface Exchange {
-  readonly request: http.IncomingMessage;
-  readonly response: http.ServerResponse;
-  readonly parameters: ReadonlyMap<string, string>;
 }
 
 /** Null unless the URL is valid, including its percent escapes. */

@@ -10,6 +10,7 @@ import process from 'node:process';
 import { getHeapSpaceStatistics } from 'node:v8';
 import type { Registry } from 'prom-client';
 import type { Family, Sample } from './metric-families.ts';
+import { orElse } from '../config/attempt.ts';
 
 const TASKS = '/proc/self/task';
 const NO_THREADS = 'Always 0: threads cannot deadlock';
@@ -24,7 +25,7 @@ export async function javaFamilies(budgetBytes: number, own: Registry): Promise<
     { labels: { area: 'heap' }, value: inHeap },
     { labels: { area: 'nonheap' }, value: outside },
   ];
-  const threads = threadCount();
+  const threads = orElse(1, () => fs.readdirSync(TASKS).length);
   const pools = getHeapSpaceStatistics().map(({ space_name: pool, space_used_size: value }) => {
     return { labels: { pool }, value };
   });
@@ -59,14 +60,6 @@ export async function javaFamilies(budgetBytes: number, own: Registry): Promise<
 
 function gauge(name: string, help: string, samples: readonly Sample[]): Family {
   return { name, help, kind: 'gauge', samples };
-}
-
-function threadCount(): number {
-  try {
-    return fs.readdirSync(TASKS).length;
-  } catch {
-    return 1;
-  }
 }
 
 /** prom-client watches them already, as a histogram. */

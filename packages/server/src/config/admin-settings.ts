@@ -5,16 +5,13 @@
  */
 
 import { isIP } from 'node:net';
-import { canonicalHost } from '@zabra/protocol';
+import { canonicalHost, type HostPort } from '@zabra/protocol';
 import { tried } from './attempt.ts';
 import { ConfigError } from './config-error.ts';
 import type { ConfigValues } from './config-values.ts';
 import { clientTrust, type TlsIdentity, type TlsTrust, tlsIdentity } from './tls-settings.ts';
 
-export interface HttpPlace {
-  readonly host: string;
-  readonly port: number;
-}
+export type HttpPlace = HostPort;
 
 export interface AdminSettings extends HttpPlace {
   /** URL prefix of the commands. */

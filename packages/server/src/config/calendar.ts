@@ -3,17 +3,14 @@
  * UTC 2026` (operations.md 1.4, 4.5).
  */
 
-const DAYS = ['Sun', 'Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat'];
-const MONTHS = 'Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec'.split(' ');
-
 /** A zone's abbreviation (CET, JST) is known only to locales of countries in that zone. */
 const LOCALES = ['en-US', 'en-GB', 'en-AU', 'en-IN', 'en-NZ', 'en-ZA', 'ja-JP'];
 
 export function dateText(ms: number): string {
   const date = new Date(ms);
-  const day = `${DAYS[date.getDay()]} ${MONTHS[date.getMonth()]} ${two(date.getDate())}`;
-  const time = `${two(date.getHours())}:${two(date.getMinutes())}:${two(date.getSeconds())}`;
-  return `${day} ${time} ${zoneLetters(date)} ${date.getFullYear()}`;
+  const [weekday, month, day] = date.toDateString().split(' ');
+  const [time] = date.toTimeString().split(' ');
+  return `${weekday} ${month} ${day} ${time} ${zoneLetters(date)} ${date.getFullYear()}`;
 }
 
 /** Such as `CET`; of this machine's zone unless another one is given. */
@@ -30,8 +27,4 @@ function zoneName(locale: string, date: Date, timeZone: string | undefined): str
   const format = new Intl.DateTimeFormat(locale, { timeZone, timeZoneName: 'short' });
   const parts = format.formatToParts(date);
   return parts.find(({ type }) => type === 'timeZoneName')?.value ?? 'UTC';
-}
-
-function two(value: number): string {
-  return String(value).padStart(2, '0');
 }

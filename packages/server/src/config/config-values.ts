@@ -95,6 +95,11 @@ export class ConfigValues {
     this.warnings.push(message);
   }
 
+  /** Skips a warning that was already given. Several settings may read the same file. */
+  warnOnce(message: string): void {
+    if (!this.warnings.includes(message)) this.warn(message);
+  }
+
   /** Validates the ignored keys that are set, and warns or throws where their table says so. */
   checkAccepted(): void {
     for (const row of ACCEPTED_KEYS) {

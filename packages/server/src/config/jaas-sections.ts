@@ -11,7 +11,6 @@ import type { ConfigValues } from './config-values.ts';
 import { type LoginModule, parseJaas } from './jaas-file.ts';
 import { BUILT_IN } from './java-properties.ts';
 import { checkPlainText } from './properties-file.ts';
-import { warnOnce } from './warn-once.ts';
 
 const DIGEST_MODULE = 'org.apache.zookeeper.server.auth.DigestLoginModule';
 /** Like the module above, they only hold options, so ZooKeeper takes them in its place. */
@@ -86,7 +85,7 @@ export function firstKerberosModule(
   const login = modules.find(({ className }) => className === KERBEROS_MODULE);
   if (login === undefined) return null;
   for (const { className } of modules.filter((module) => module !== login)) {
-    warnOnce(values, `Ignoring "${className}" in ${where}: only the first Kerberos login is used`);
+    values.warnOnce(`Ignoring "${className}" in ${where}: only the first Kerberos login is used`);
   }
   return login;
 }
@@ -116,8 +115,7 @@ export function readJaas(
     checkPlainText(bytes);
     const text = bytes.toString('utf8');
     if (/[“”„]/.test(text)) {
-      warnOnce(
-        values,
+      values.warnOnce(
         `Curly quotes in "${file}" become part of the passwords; use straight quotes`,
       );
     }

@@ -8,7 +8,6 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { orElse } from './attempt.ts';
 import type { ConfigValues } from './config-values.ts';
-import { warnOnce } from './warn-once.ts';
 
 const SYSTEM_FILE = '/etc/krb5.conf';
 /** Bounds files that include each other. */
@@ -32,8 +31,7 @@ export function krb5Settings(values: ConfigValues): Krb5Settings {
     return { files, isDefault: false, overrides: realmSection(realm, kdcs), defaultRealm: realm };
   }
   if (realm !== '' || kdcs !== '') {
-    warnOnce(
-      values,
+    values.warnOnce(
       'Ignoring java.security.krb5.realm and java.security.krb5.kdc: set both or neither',
     );
   }
@@ -44,15 +42,13 @@ export function krb5Settings(values: ConfigValues): Krb5Settings {
 function configurationFiles(values: ConfigValues): readonly string[] {
   const system = (process.env['KRB5_CONFIG'] || SYSTEM_FILE).split(':');
   const file = values.get('java.security.krb5.conf');
-  if (file === '') return system.map((name) => path.resolve(name));
-  if (textOf(file) === null) {
-    warnOnce(
-      values,
+  if (file !== '') {
+    if (textOf(file) !== null) return [path.resolve(file)];
+    values.warnOnce(
       `Cannot read "${file}" of java.security.krb5.conf: using "${system.join(':')}"`,
     );
-    return system.map((name) => path.resolve(name));
   }
-  return [path.resolve(file)];
+  return system.map((name) => path.resolve(name));
 }
 
 /** Java separates the hosts by colons. A number among them is the port of the host before it. */

@@ -6,6 +6,7 @@
 
 import { Level, levelNamed } from './log-plan.ts';
 import { type Lookup, substitute } from './log-variables.ts';
+import { flagOf } from './parse-rules.ts';
 
 export interface RawElement {
   /** In lower case. */
@@ -186,8 +187,4 @@ export class LogElement {
       return text;
     }
   }
-}
-
-export function flagOf(text: string): boolean | undefined {
-  return /^(?:true|false)$/i.test(text) ? text.toLowerCase() === 'true' : undefined;
 }

@@ -5,7 +5,6 @@
 
 import {
   type ElementScope,
-  flagOf,
   LogElement,
   type LogSurroundings,
   type RawElement,
@@ -23,6 +22,7 @@ import {
 import { log4jAppender } from './log4j-appenders.ts';
 import { auditLoggerOf } from './logger-names.ts';
 import { readProperties, readPropertiesText } from './properties-file.ts';
+import { flagOf } from './parse-rules.ts';
 
 const APPENDER_PREFIX = 'log4j.appender.';
 /** `filter.1.LevelMin` is the deepest key of an appender. */

@@ -9,13 +9,14 @@ import os from 'node:os';
 import path from 'node:path';
 import { orElse } from './attempt.ts';
 import { dateFormatter } from './date-format.ts';
-import { type ElementScope, flagOf, LogElement, type LogSurroundings } from './log-element.ts';
+import { type ElementScope, LogElement, type LogSurroundings } from './log-element.ts';
 import { DEFAULT_LOG_PLAN, type LoggerPlan, type LogPlan, ROOT_LOGGER } from './log-plan.ts';
 import { substitute } from './log-variables.ts';
 import { LogbackAppenders } from './logback-appenders.ts';
 import { auditLoggerOf } from './logger-names.ts';
 import { parseProperties, readPropertiesText } from './properties-file.ts';
 import { readXmlFile } from './xml-file.ts';
+import { flagOf } from './parse-rules.ts';
 
 const INCLUDES_MAX = 100;
 const LOGGER_CHILDREN: ReadonlySet<string> = new Set(['level', 'appender-ref']);

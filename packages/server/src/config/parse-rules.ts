@@ -79,10 +79,7 @@ export function strictInt(fallback: number, exitCode?: number): Rule<number> {
 }
 
 export function strictBool(fallback: boolean): Rule<boolean> {
-  return strict('B', fallback, 'true or false', (text) => {
-    const lower = text.toLowerCase();
-    return lower === 'true' || lower === 'false' ? lower === 'true' : undefined;
-  });
+  return strict('B', fallback, 'true or false', flagOf);
 }
 
 /** A fallback of null is for a default that depends on other keys. */
@@ -192,6 +189,10 @@ export function byteSize(fallback: number, min = 0): Rule<number> {
     const bytes = Number(digits) * 1024 ** power;
     return bytes >= min ? bytes : undefined;
   });
+}
+
+export function flagOf(text: string): boolean | undefined {
+  return /^(?:true|false)$/i.test(text) ? text.toLowerCase() === 'true' : undefined;
 }
 
 function decodeRatio(text: string): number | undefined {

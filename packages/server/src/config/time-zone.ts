@@ -3,6 +3,8 @@
  * offsets such as `GMT+8` or `+05:30`. An empty name means this machine's time zone.
  */
 
+import { orElse } from './attempt.ts';
+
 export const MINUTE_MS = 60_000;
 export const HOUR_MS = 60 * MINUTE_MS;
 export const DAY_MS = 24 * HOUR_MS;
@@ -21,12 +23,7 @@ export function zoneOffset(zone: string): ZoneOffset {
 }
 
 export function isZone(zone: string): boolean {
-  try {
-    zoneOffset(zone);
-    return true;
-  } catch {
-    return false;
-  }
+  return orElse(null, () => zoneOffset(zone)) !== null;
 }
 
 export function isFixedZone(zone: string): boolean {

@@ -198,9 +198,7 @@ function warnOfJavaSettings(values: ConfigValues, prefix: TlsPrefix): void {
       : {}),
   };
   for (const [name, consequence] of Object.entries(ignored)) {
-    const warning = `Ignoring -D${name}: ${consequence}`;
-    const isNew = !values.warnings.includes(warning);
-    if (isNew && values.property(name) !== undefined) values.warn(warning);
+    if (values.property(name) !== undefined) values.warnOnce(`Ignoring -D${name}: ${consequence}`);
   }
 }
 

@@ -4,6 +4,7 @@ import fs from 'node:fs';
 import { createRequire } from 'node:module';
 import type * as Sax from 'sax';
 import type { RawElement } from './log-element.ts';
+import { orElse } from './attempt.ts';
 
 const DEPTH_MAX = 100;
 
@@ -46,11 +47,6 @@ function decode(bytes: Buffer): string {
   if (bytes[0] === 0xfe && bytes[1] === 0xff) return new TextDecoder('utf-16be').decode(bytes);
   const latin1 = bytes.toString('latin1');
   const [, encoding = 'utf-8'] = /^<\?xml[^>]*encoding\s*=\s*["']([\w-]+)/.exec(latin1) ?? [];
-  try {
-    return new TextDecoder(/^utf-16/i.test(encoding) ? 'utf-8' : encoding, { fatal: true }).decode(
-      bytes,
-    );
-  } catch {
-    return latin1;
-  }
+  const label = /^utf-16/i.test(encoding) ? 'utf-8' : encoding;
+  return orElse(latin1, () => new TextDecoder(label, { fatal: true }).decode(bytes));
 }

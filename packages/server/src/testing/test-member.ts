@@ -6,7 +6,6 @@
 import { randomInt } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { openDataDirectories } from '../config/data-directories.ts';
-import type { ServerSettings } from '../config/settings.ts';
 import { loadSettings } from '../config/zoo-cfg.ts';
 import type { Clock } from '../io/clock.ts';
 import { FileDisk } from '../io/disk/file-disk.ts';
@@ -30,13 +29,11 @@ export class TestMember {
   readonly #loop: Loop;
   readonly #disk: FileDisk;
   readonly #links = new Set<Socket>();
-  readonly #isOver: Promise<void>;
   #isCut = false;
 
   /** Starts the server from a zoo.cfg file. */
   constructor(configFile: string, { clock, log }: MemberWorld) {
-    const settings: ServerSettings = loadSettings([configFile], {}, VERSION);
-    const { peer: config, edge } = settings;
+    const { peer: config, edge } = loadSettings([configFile], {}, VERSION);
     openDataDirectories(edge.directories, true);
     this.#disk = new FileDisk({
       paths: edge.directories,
@@ -48,10 +45,6 @@ export class TestMember {
     this.#peer = new Peer(parts, clock.nowMs(), clock.wallMs());
     const preface = this.#preface;
     const prefaces = { election: preface, quorum: preface, observerMaster: preface };
-    let onExit = (): void => {};
-    this.#isOver = new Promise((resolve) => {
-      onExit = resolve;
-    });
     this.#loop = new Loop({
       machine: this.#peer,
       disk: this.#disk,
@@ -60,7 +53,7 @@ export class TestMember {
       clock,
       network: { ...edge, gate: new SocketGate(-1, log), prefaces },
       onEvents: log,
-      onExit,
+      onExit: () => {},
     });
     this.#loop.start();
   }
@@ -87,13 +80,6 @@ export class TestMember {
   cut(isCut: boolean): void {
     this.#isCut = isCut;
     if (isCut) for (const socket of this.#links) socket.destroy();
-  }
-
-  /** Resolves when its files can be used again. */
-  async stop(): Promise<void> {
-    this.#loop.stop();
-    await this.#isOver;
-    await this.#disk.close();
   }
 
   /** Stops the server as if its process had been killed. */
