@@ -1,6 +1,7 @@
 /**
- * Entry point of the client: `connect` and its related types. The pure session state machine has a
- * separate entry point, `@zabra/client/session`.
+ * This is the entry point of the client package. It exports `connect`, the client, its errors and
+ * the recipes. The session state machine, which performs no I/O, has the separate entry point
+ * `@zabra/client/session`.
  */
 
 export {

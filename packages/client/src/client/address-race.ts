@@ -1,8 +1,8 @@
 /**
- * AddressRace selects which of a host's addresses a connection uses. Attempts start one after
- * another with a short delay, and earlier attempts keep running: the first to connect wins, however
- * slow it is (RFC 8305, "Happy Eyeballs"). Node's `autoSelectFamily` cancels each attempt after 250
- * ms, so if all addresses are slow, it can reach only the last one.
+ * AddressRace connects to a host that has several addresses (RFC 8305, "Happy Eyeballs"). It tries
+ * the addresses one after another with a short delay, keeps earlier attempts running, and uses the
+ * first socket that connects. Node's `autoSelectFamily` is not used because it cancels each attempt
+ * but the last after 250 ms, which fails on slow networks.
  */
 
 import type { LookupAddress } from 'node:dns';

@@ -1,7 +1,7 @@
 /**
- * Validates paths, options, ACLs and data before anything is sent. The server would reject some
- * invalid arguments with a less helpful error, and misinterpret the rest. The rules for each
- * function are in `call-rules.ts`. See client-protocol.md 7.2, 8.1 and 18.
+ * Validates paths, options, ACLs and data before the client sends a request. Without these checks,
+ * the server would either reject an invalid argument with a less helpful error or misinterpret it.
+ * The rules for each client method are in `call-rules.ts`. See client-protocol.md 7.2, 8.1 and 18.
  */
 
 import { type Acl, CreateMode as Flags, OpCode, utf8Encode, validatePath } from '@zabra/protocol';

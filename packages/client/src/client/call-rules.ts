@@ -1,7 +1,7 @@
 /**
- * Defines the validation rules for the arguments and options of each client function, other than
- * the path. A call is rejected only if it would otherwise do something that the caller did not ask
- * for.
+ * Defines how the arguments and options of each client method are validated. Paths are validated in
+ * `arguments.ts` instead. The rules are lenient: they reject a call only if running it would do
+ * something that the caller did not intend.
  */
 
 import type { Acl } from '@zabra/protocol';

@@ -41,7 +41,7 @@ test('updateServerList moves the session to another server, calls included', asy
 const LISTS: readonly [string, RegExp][] = [
   ['', /^Cannot set the server list to "": it names no server$/],
   ['a b', /^Cannot set the server list to "a b": "a b" is not host:port$/],
-  ['h:1/other', /its chroot is "\/other", that of the client is "\/app"$/],
+  ['h:1/other', /its chroot is "\/other", but the client's is "\/app"$/],
 ];
 
 test('updateServerList refuses what is no list of servers', async () => {

@@ -1,8 +1,8 @@
 /**
- * ClientSession adapts the session state machine to promises and streams. It uses the state
- * machine's output to settle calls, deliver watch events and report state changes. When the session
- * ends, ClientSession ends every stream and every pending wait. It does not depend on specific
- * operations.
+ * ClientSession gives the session state machine an interface of promises and streams. It resolves
+ * or rejects calls, delivers watch events and reports state changes. When the session ends,
+ * ClientSession ends all watch streams and settles all pending promises. It contains no code for
+ * specific operations.
  */
 
 import { type Acl, ErrorCode, formatHostPort } from '@zabra/protocol';

@@ -1,8 +1,8 @@
 /**
- * ZooKeeperClient is the client's public API. Each operation returns a promise that resolves with
- * its result or rejects with a `ZooKeeperError`. Watches are streams or callbacks, and the session
- * survives lost connections automatically. The session logic is in `session/`, and the socket
- * handling is in the driver. See client-protocol.md 2, 8 to 11, 13 and 18.
+ * ZooKeeperClient is the client's public API. Each operation returns a promise, and fails with a
+ * `ZooKeeperError`. The client delivers watch events to streams or callbacks, and reconnects
+ * automatically. The session logic is in `session/`, and the socket handling is in
+ * `session-driver.ts`. See client-protocol.md 2, 8 to 11, 13 and 18.
  */
 
 import {
@@ -165,7 +165,7 @@ export class ZooKeeperClient implements Returnable {
     const target = args.connectTarget(op, servers);
     const { prefix } = this.#session.machine.watches.chroot;
     if (target.chroot !== '' && target.chroot !== prefix) {
-      const reason = `its chroot is "${target.chroot}", that of the client is "${prefix || '/'}"`;
+      const reason = `its chroot is "${target.chroot}", but the client's is "${prefix || '/'}"`;
       throw refusal('BADARGUMENTS', op, servers, reason);
     }
     this.#session.replaceServers(target.servers);

@@ -1,6 +1,7 @@
 /**
- * `connect` and `open` create a client from a connect string and options. They validate both before
- * the first connection attempt.
+ * Implements `connect` and `open`, which create a client from a connect string and options.
+ * `connect` waits for a session, whereas `open` returns at once. Both functions validate their
+ * arguments before the first connection attempt.
  */
 
 import { createHash, randomBytes } from 'node:crypto';

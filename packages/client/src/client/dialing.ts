@@ -1,7 +1,7 @@
 /**
- * Opens a plain or TLS connection to a server. A host name may resolve to several addresses, of one
- * server or of many, and any of them may be tried first. The server's certificate is checked
- * against the host in the connect string. Reverse DNS lookups are never used.
+ * Opens a plain or TLS connection to a server. If a host name resolves to several addresses, they
+ * are tried in random order, because they may belong to different servers. The server's certificate
+ * is checked against the host in the connect string. Reverse DNS lookups are never used.
  */
 
 import { ADDRCONFIG, type LookupAddress, lookup } from 'node:dns';

@@ -1,9 +1,10 @@
 /**
- * Defines the client's errors. `code` comes from a fixed list. `outcome` states whether the
- * operation may have been applied, which determines whether a retry is safe. Two subclasses cover
- * errors that need different recovery. Each error is marked with a registered symbol, so that two
- * installed copies of this package recognize each other's errors. Messages state the operation, the
- * path and the cause.
+ * Defines the client's errors, whose messages state the operation, the path and the cause.
+ *
+ * - `code` is the name of a ZooKeeper error code.
+ * - `outcome` states whether the operation may have been applied, and so whether a retry is safe.
+ * - A lost connection and an expired session each have their own subclass.
+ * - A global symbol marks each error, so that other installed copies of this package recognize it.
  */
 
 import {

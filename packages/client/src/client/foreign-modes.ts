@@ -1,8 +1,8 @@
 /**
- * Rejects create options that were written for other client libraries. Those libraries select the
- * kind of a znode with a field such as `mode: 'EPHEMERAL'` or `flags: 1`. Ignoring the field would
- * create a persistent znode, so the call is rejected unless it also sets this client's equivalent
- * options. A value that does not name a create mode is treated as application data.
+ * Rejects create options that were written for other client libraries, such as `mode: 'EPHEMERAL'`
+ * or `flags: 1`. Ignoring such a field would silently create a persistent znode. The field is
+ * allowed if the call also sets this client's equivalent option, such as `ephemeral: true`, or if
+ * its value is not a create mode.
  */
 
 import { convert, converting, isObject, type Rule } from '../session/value-rules.ts';

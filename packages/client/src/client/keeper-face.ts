@@ -1,8 +1,9 @@
 /**
- * KeeperFace implements `client.keeper`, the operations that ClickHouse Keeper adds to ZooKeeper.
- * Only Keeper and servers with `zabra.keeperExtensions` support them. Other servers reply with
- * UNIMPLEMENTED and close the connection, so use `features` to check first. Keeper's operations
- * inside a multi or multiRead are in `multi.ts` and `multi-read.ts`.
+ * KeeperFace implements `client.keeper`, the operations that ClickHouse Keeper adds to the
+ * ZooKeeper protocol. They work only with Keeper and with Zabra servers that set
+ * `zabra.keeperExtensions`. Other servers reply with UNIMPLEMENTED and close the connection, so a
+ * program should call `features()` first. `multi.ts` and `multi-read.ts` handle these operations
+ * inside a multi or a multiRead.
  */
 
 import {

@@ -1,7 +1,7 @@
 /**
- * Converts multiRead operations from plain objects to wire records, and converts the results back
- * in the same order. Reads are independent, so a failed read is also a result. See
- * client-protocol.md 9.
+ * Converts the operations of a multiRead from the public API's objects to protocol records, and
+ * converts the results back. If one read fails, its error is returned as its result, and the other
+ * reads are unaffected. See client-protocol.md 9.
  */
 
 import {

@@ -1,6 +1,7 @@
 /**
- * Converts multi operations from plain objects to wire records, and converts the results back in
- * the same order, each typed by its operation. See client-protocol.md 9.
+ * Converts the operations of a multi from the public API's objects to protocol records, and
+ * converts the results back. The type of each result depends on the operation at the same index.
+ * See client-protocol.md 9.
  */
 
 import {

@@ -1,6 +1,6 @@
 /**
- * Validates and converts a list of operations one by one. A validation error includes the position
- * of the invalid operation, just like the error for an operation that a server rejects.
+ * Validates and converts the operations of a multi or a multiRead. If an operation is invalid, the
+ * error includes its position in the list, as it does when a server rejects an operation.
  */
 
 import { convert, fieldsOf, listOf, OPERATION, type Rule } from '../session/value-rules.ts';

@@ -1,6 +1,7 @@
 /**
- * Defines the records of the public API, which use names instead of numeric codes and bigint for
- * 64-bit values. The wire records are not exposed. See client-protocol.md 3 and 11.2.
+ * Defines the `Stat` and `WatchEvent` types of the public API, and builds them from protocol
+ * records. The public types use names instead of numeric codes, and bigint for zxids and session
+ * IDs. See client-protocol.md 3 and 11.2.
  */
 
 import { EventType, int64ToBigInt, type Stat as WireStat, zxidHi, zxidLo } from '@zabra/protocol';

@@ -1,4 +1,7 @@
-/** Converts failed requests to errors that are phrased in terms of the public API. */
+/**
+ * Converts a failed request to a `ZooKeeperError`. The error names the method that the program
+ * called, such as `create`, rather than the protocol operation, such as `createTTL`.
+ */
 
 import { ErrorCode, OpCode, opName } from '@zabra/protocol';
 import { MultiRequest } from '../session/multi-request.ts';

@@ -1,7 +1,7 @@
 /**
- * SaslRunner runs the application's SASL mechanism, one step each time the session state machine
- * asks for one. It keeps one SASL exchange per connection, and never disposes of an exchange while
- * a step is running.
+ * SaslRunner calls the SASL mechanism that the application supplied, whenever the session state
+ * machine needs the next token. Each connection has its own SASL exchange. SaslRunner waits for any
+ * running call to finish before it disposes of an exchange.
  */
 
 import type { SaslStep, SaslStepResult } from '../session/session-ready.ts';

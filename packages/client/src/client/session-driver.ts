@@ -1,7 +1,7 @@
 /**
- * SessionDriver connects a session state machine to one socket, one timer and one `setImmediate`
- * callback. All requests from one turn of the event loop are sent in one write. The driver does not
- * interpret the bytes.
+ * SessionDriver performs the I/O for the session state machine: it owns the socket and the timer.
+ * It sends all requests from one turn of the event loop in a single write. It does not interpret
+ * the bytes that it sends or receives.
  */
 
 import { randomInt } from 'node:crypto';

@@ -1,7 +1,7 @@
 /**
- * Provides pending promises that an abort signal can settle early. A program may pass one signal to
- * any number of concurrent calls. Node warns about a leak when a signal has more than ten
- * listeners, so the client adds only one listener per signal.
+ * Creates promises that are rejected when an AbortSignal fires. A program may pass the same signal
+ * to many concurrent calls, but Node warns about a leak when a signal has more than ten listeners.
+ * All waits on a signal therefore share one listener.
  */
 
 export interface Waiter {

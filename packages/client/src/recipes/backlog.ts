@@ -1,7 +1,7 @@
 /**
- * Backlog caches the sorted names of a queue's items between calls, so that a long queue is not
- * listed again for each item. The cache needs no watch. The parent's Stat shows how many children
- * were created since the last call, and the new names can be derived from their sequence numbers.
+ * Backlog caches the sorted item names of a queue, so that a consumer does not list a long queue
+ * again for every item. The cache is updated without a watch. The Stat of the queue's znode shows
+ * how many items were added, and their names follow from the sequence numbers.
  */
 
 import type { DataResult, ZooKeeperClient } from '../client/client.ts';

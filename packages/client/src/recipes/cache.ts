@@ -1,8 +1,8 @@
 /**
- * ZnodeCache holds a copy of a znode and its descendants, and keeps the copy current by reading
- * changed znodes again. A watch event only marks a path to be read, so an event and a reply can
- * never be applied in the wrong order. Every recipe that yields values is built on this cache. See
- * ADR 37.
+ * ZnodeCache keeps an up-to-date copy of a znode and, optionally, of its children or all its
+ * descendants. A watch event never changes the copy directly; it only causes the znode to be read
+ * again. Events and replies therefore cannot be applied in the wrong order. Recipes such as
+ * `watchTree`, `watchValue` and `members` are built on this cache (ADR 37).
  */
 
 import type { DataResult, ZooKeeperClient } from '../client/client.ts';

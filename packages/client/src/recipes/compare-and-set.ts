@@ -1,6 +1,7 @@
 /**
- * Reads a znode and writes it back only if its version has not changed. Backs off before retrying
- * when other clients are updating the same znode.
+ * Updates a znode atomically: reads the data, computes the new data, and writes it only if the
+ * version is unchanged. A missing znode is created. If another client writes first, the update is
+ * retried after a pause.
  */
 
 import type { ZooKeeperClient } from '../client/client.ts';

@@ -1,7 +1,7 @@
 /**
- * Contention adds a random pause after a client loses a race to write a znode. Without these
- * pauses, n clients that write the same znode need n * n / 2 transactions, because the server logs
- * a rejected write like any other write.
+ * Contention pauses for a random time after a write fails because another client changed the znode
+ * first. Without these pauses, n clients that each update the same znode would cause about n * n /
+ * 2 transactions, because the server also logs failed writes.
  */
 
 import type { ZooKeeperClient } from '../client/client.ts';

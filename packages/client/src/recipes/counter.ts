@@ -98,7 +98,7 @@ function numberIn(path: string, form: FormName, data: Uint8Array | null): number
   const { read, fits, range } = FORMS[form];
   const value = read(Buffer.from(data));
   if (fits(value)) return value;
-  const why = `its ${data.length} bytes are not ${range} as "${form}". Check the option form`;
+  const why = `its ${data.length} bytes are not ${range} in "${form}" format. Check options.form`;
   throw refusal('BADARGUMENTS', 'count', path, why);
 }
 

@@ -1,9 +1,11 @@
 /**
- * Implements a double barrier with the same znodes as Curator and kazoo. Each worker has an
- * ephemeral znode, and the workers begin when a child named `ready` is created. A round lasts until
- * `ready` is deleted. A client that finds no workers left deletes `ready` and increments the
- * parent's version in one transaction. As a result, a slow worker can neither miss the end of its
- * own round nor end the next round.
+ * Implements a double barrier, which makes a group of workers start together and finish together.
+ * It uses the same znodes as Curator and kazoo: one ephemeral znode per worker, and a znode `ready`
+ * that exists while a round of work is running.
+ *
+ * When no workers remain, a client deletes `ready` and increments the version of the barrier's
+ * znode in one transaction. This version lets a slow worker see that its round has ended, and
+ * prevents that worker from ending the next round.
  */
 
 import type { ZooKeeperClient } from '../client/client.ts';

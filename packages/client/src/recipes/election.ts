@@ -1,6 +1,6 @@
 /**
- * Implements leader election as a lock whose holder has a name. Other clients can read and watch
- * the holder's name.
+ * Implements leader election with a lock: the client that holds the lock is the leader. Each
+ * candidate stores its ID in its znode, so that other clients can read and watch who leads.
  */
 
 import type { ZooKeeperClient } from '../client/client.ts';

@@ -1,6 +1,6 @@
 /**
- * Membership maintains an ephemeral znode (an `OwnedZnode`), and creates the znode again whenever
- * the client starts a new session.
+ * Membership keeps a client registered in a group through an ephemeral znode. If the session
+ * expires and the client starts a new session, the znode is created again.
  */
 
 import type { ZooKeeperClient } from '../client/client.ts';

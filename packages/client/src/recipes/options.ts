@@ -1,7 +1,7 @@
 /**
- * Checks the arguments of recipes before anything is sent. For example, the `znodes` option selects
- * a naming convention. If that option were silently ignored, two clients could use different names
- * under one path and would no longer exclude each other.
+ * Validates the options of recipes before any request is sent, because ignoring a mistake can be
+ * unsafe. For example, the `znodes` option selects how lock znodes are named. If a misspelled value
+ * were ignored, two clients could use different names and both hold the same lock.
  */
 
 import type { Acl } from '@zabra/protocol';

@@ -1,6 +1,7 @@
 /**
- * OwnedZnode is an ephemeral znode that is created exactly once, reports its loss, and is reliably
- * deleted, but only by its owner. Recipes use it for all of their ephemerals. See ADR 37.
+ * OwnedZnode manages an ephemeral znode for a recipe. It creates the znode exactly once, even if a
+ * reply is lost, and notifies the recipe if the znode disappears. On release it retries the delete
+ * until the znode is gone, and avoids deleting another client's znode at the same path. See ADR 37.
  */
 
 import type { ZooKeeperClient } from '../client/client.ts';

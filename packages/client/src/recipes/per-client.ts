@@ -1,6 +1,6 @@
 /**
- * Stores the state that all recipes on one client share. Also provides `inTurn`, which runs calls
- * with the same client and key one at a time.
+ * Stores state that is shared by all recipes that use the same client. Also provides `inTurn`, an
+ * in-process mutex: calls with the same client and key run one at a time.
  */
 
 import type { ZooKeeperClient } from '../client/client.ts';

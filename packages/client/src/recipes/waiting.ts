@@ -1,4 +1,7 @@
-/** Wait helpers for recipes. None of them leaks a timer or a listener. */
+/**
+ * Provides functions with which recipes wait for a delay, a promise or a wake-up call. Each
+ * function removes its timers and listeners when the wait ends.
+ */
 
 import type { ZooKeeperClient } from '../client/client.ts';
 import { type Waiter, waitFor } from '../client/waits.ts';

@@ -1,6 +1,6 @@
 /**
- * Watches performs reads that set a watch, and later removes each of those watches that has not
- * fired.
+ * The Watches class performs reads that set a watch, and records these watches. When a recipe
+ * finishes, the class removes the watches that have not fired.
  */
 
 import type { ChildrenResult, DataResult, ZooKeeperClient } from '../client/client.ts';

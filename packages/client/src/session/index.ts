@@ -1,6 +1,6 @@
 /**
- * Entry point of the pure session machine, for drivers other than this package's client, such as a
- * simulator, a load generator or a client on another transport.
+ * This is the entry point of the session state machine, which performs no I/O. It is for programs
+ * that do their own I/O, such as a simulator, a load generator or a client on another transport.
  */
 
 export * from './chroot.ts';

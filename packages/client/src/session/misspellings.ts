@@ -1,7 +1,7 @@
 /**
- * Distinguishes a misspelled option from a field of the application. Programs pass their own
- * objects as options, so the test is narrow: `ephemral` is a misspelling, `containerId` and `batch`
- * are not.
+ * Decides whether an unknown field in an options object is a misspelled option. A program may pass
+ * an object that also contains its own fields, so only close matches count. For example, `ephemral`
+ * is a misspelling, but `containerId` and `batch` are not.
  */
 
 /** Names that other ZooKeeper clients and Node use, in the form that `fold` gives them. */

@@ -1,7 +1,7 @@
 /**
- * RequestQueue holds the requests that are waiting for a session or for a reply, and matches
- * replies to requests by xid. Replies arrive in the order of the requests, so a reply may answer
- * only the oldest request in `sent`. See client-protocol.md 18.
+ * RequestQueue assigns xids, and holds the requests that are waiting to be sent or waiting for a
+ * reply. A server replies in the order of the requests, so each reply must belong to the oldest
+ * unanswered request. See client-protocol.md 18.
  */
 
 import { RingQueue } from '@zabra/protocol';

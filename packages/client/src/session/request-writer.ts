@@ -1,7 +1,7 @@
 /**
- * RequestWriter validates each value as a request is encoded, which is the last check before
- * sending. The jute encoder coerces any value to a number, so a version of NaN would be sent as 0.
- * This writer rejects a request that contains such a value.
+ * RequestWriter encodes a request, and rejects it if a value has the wrong type. This is the last
+ * check before the request is sent. The plain jute encoder does not check types, and would send a
+ * version of NaN as 0, for example.
  */
 
 import { JuteWriter } from '@zabra/protocol';

@@ -1,8 +1,8 @@
 /**
- * Request represents one operation from submission to result. It writes its own body and reads the
- * body of its reply. The session machine handles xids, ordering and connections, and fills in the
- * fields below. The subclasses are in `requests.ts` and `multi-request.ts`. A request is used only
- * once (ZooKeeper's `ClientCnxn.Packet`).
+ * Request is the base class of all client requests (ZooKeeper's `ClientCnxn.Packet`). A subclass
+ * encodes the request body and decodes the reply body. The session state machine assigns the xid,
+ * sends the request and stores the result in the request's fields. Each Request object is used only
+ * once.
  */
 
 import { ErrorCode, type JuteReader, type JuteWriter, type OpCode } from '@zabra/protocol';

@@ -1,7 +1,7 @@
 /**
- * Defines one request class per operation. Watch requests and multi requests are in separate files.
- * Each class writes its request record (client-protocol.md 3) and reads the reply. The caller and
- * ultimately the server validate the fields.
+ * Defines a request class for each basic ZooKeeper operation. Each class encodes its request
+ * (client-protocol.md 3) and decodes the reply, but does not validate its fields. The requests for
+ * watches and for multi are in separate files.
  */
 
 import {

@@ -1,7 +1,7 @@
 /**
- * SaslRequest carries one token of the client's SASL exchange. The machine sends it first on a new
- * connection and handles the reply internally. See client-protocol.md 13.6 (ZooKeeper's
- * `ZooKeeperSaslClient`).
+ * SaslRequest carries one token of the client's SASL exchange. The session state machine sends
+ * these requests before any others on a new connection, and does not pass the replies to the
+ * application. See client-protocol.md 13.6 (ZooKeeper's `ZooKeeperSaslClient`).
  */
 
 import {

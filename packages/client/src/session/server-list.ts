@@ -1,14 +1,17 @@
 /**
- * ServerList decides which server to connect to next, and how long to wait first. The list is
- * shuffled once and then used round-robin, with no pause within a pass. A failed pass is followed
- * by a backoff that doubles up to one second. The pause is drawn at random from the upper half of
- * the backoff, so that clients of a failed ensemble do not all reconnect at once. After an
- * established connection is lost, the first pause is short. The Java client instead waits up to a
- * second before every attempt (client-protocol.md 18), which is longer than an election takes in
- * Zabra.
+ * ServerList decides which server to connect to next, and how long to wait before connecting.
  *
- * When the list is replaced, only as many clients move as are needed to balance the load (Shraer et
- * al., "Dynamic Reconfiguration of Primary/Backup Clusters", section 4; ZooKeeper's
+ * - The list is shuffled once, and the servers are then tried in turn without a pause.
+ * - If all servers fail, the client pauses. The maximum pause doubles each time, up to one second.
+ * - Each pause is 50% to 100% of that maximum, at random, so that clients do not reconnect
+ *   together.
+ * - After an established connection is lost, the client waits at most 20 ms.
+ *
+ * The Java client waits up to a second before every attempt (client-protocol.md 18), which is
+ * longer than an election takes in Zabra.
+ *
+ * When the list is replaced, only as many clients change servers as are needed to balance the load
+ * (Shraer et al., "Dynamic Reconfiguration of Primary/Backup Clusters", section 4; ZooKeeper's
  * `StaticHostProvider`).
  */
 

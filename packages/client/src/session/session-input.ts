@@ -1,7 +1,7 @@
 /**
- * SessionInput decodes the bytes from a server: first the connect response, then replies, events
- * and authentication replies. It classifies frames and detects malformed ones; the machine decides
- * how to react. See client-protocol.md 2 and 18.
+ * SessionInput decodes the bytes from a server: first the connect response, then replies, watch
+ * events and authentication replies. It reports each message, or a malformed frame, to the session
+ * state machine. See client-protocol.md 2 and 18.
  */
 
 import {

@@ -1,8 +1,8 @@
 /**
- * SessionLease computes the earliest time at which the session can expire, by the local clock. A
- * server measures the timeout from its last contact with the client. That contact cannot have been
- * earlier than the time at which the client sent its most recently answered request. Replies arrive
- * in the order of the requests.
+ * SessionLease computes the earliest time, on the client's clock, at which the session can expire.
+ * A server restarts the session timeout whenever it receives a request. So once a request is
+ * answered, the session lasts for at least one timeout from the time at which that request was
+ * sent.
  */
 
 export class SessionLease {

@@ -1,14 +1,16 @@
 /**
- * SessionMachine is the client side of a ZooKeeper session, as a pure state machine. It finds a
- * server, creates or resumes the session, keeps it alive, matches replies to requests and events to
- * watchers, and restores identities and watches after a reconnection. Inputs are method calls, and
- * outputs are the fields of `ready`. Time comes from `onClock`, randomness from a Prng, and bytes
- * from `onBytes`. It has no sockets, timers or promises, so the simulator drives the same class as
- * `client/`.
+ * SessionMachine is the client side of a ZooKeeper session. It picks a server, creates or resumes
+ * the session, sends pings, and dispatches replies and watch events. After a reconnection it
+ * restores authentication and watches. It uses no sockets, timers or promises, so the real client
+ * and the simulator can run the same code.
  *
- * In each turn, the owner calls `onClock`, reports events, issues commands, and then drains
- * `ready`. `deadlineMs` is the latest time for the next turn. See client-protocol.md 2 and 18
- * (ZooKeeper's `ClientCnxn`).
+ * The code that drives the machine repeats these steps, and must start the next round no later than
+ * `deadlineMs`:
+ * 1. Pass the current time to `onClock`.
+ * 2. Report network events, such as `onBytes`, and submit requests.
+ * 3. Process the outputs that the machine has collected in `ready`.
+ *
+ * See client-protocol.md 2 and 18 (ZooKeeper's `ClientCnxn`).
  */
 
 import { type ConnectResponse, ErrorCode, type JuteReader, type Prng } from '@zabra/protocol';

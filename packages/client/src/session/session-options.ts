@@ -1,6 +1,6 @@
 /**
- * Defines the options of a session state machine, and the credentials with which another state
- * machine can take over a session.
+ * Defines and validates the options of the session state machine. They include the session ID and
+ * password that are needed to resume an existing session.
  */
 
 import { assert } from '@zabra/protocol';

@@ -1,8 +1,12 @@
 /**
- * Defines the outputs of the session state machine, which the driver processes and clears after
- * each turn. The driver must process them in this order: `hangUp`, `dial`, `bytes` (sent on the
- * open connection), and then `happenings`. The entries of `happenings` are in arrival order, so a
- * watch event precedes any reply that reflects the same change.
+ * Defines the outputs of the session state machine. The code that drives the machine must process
+ * them in this order, and then clear them:
+ * 1. `hangUp`: close a connection.
+ * 2. `dial`: open a connection.
+ * 3. `bytes`: send data on the open connection.
+ * 4. `happenings`: deliver replies, watch events and state changes to the application.
+ *
+ * `happenings` is in arrival order, so a watch event precedes any reply that shows the same change.
  */
 
 import type { JuteWriter } from '@zabra/protocol';

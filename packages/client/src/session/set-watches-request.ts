@@ -1,6 +1,7 @@
 /**
- * SetWatchesRequest restores the client's watches on a new connection. The machine sends it
- * automatically and handles the reply internally. See client-protocol.md 11.5.
+ * SetWatchesRequest restores the client's watches on a new connection. The session state machine
+ * sends it automatically, and does not pass the reply to the application. See client-protocol.md
+ * 11.5.
  */
 
 import { type JuteWriter, OpCode, writeSetWatches, writeSetWatches2 } from '@zabra/protocol';

@@ -1,11 +1,11 @@
 /**
- * SteppedLogin tracks a SASL login on one connection, where the SASL mechanism runs outside the
- * session state machine. It decides what to do after each step and each reply, and does not
- * interpret tokens.
+ * SteppedLogin tracks a SASL login that uses a mechanism supplied by the application. After each
+ * result from the mechanism and each reply from the server, it decides whether the login continues,
+ * has succeeded or has failed. It does not interpret tokens.
  *
- * A server answers OK with a null token in three cases: it has no SASL support, it tolerates a
- * failed login, or it accepts the last token (client-protocol.md 13.6). The client can tell these
- * cases apart only by the point in the exchange at which the reply arrives.
+ * A reply of OK with a null token is ambiguous (client-protocol.md 13.6). The server may not
+ * support SASL, may be tolerating a failed login, or may have accepted the last token. SteppedLogin
+ * treats this reply as success only at the end of the exchange.
  */
 
 import { ErrorCode } from '@zabra/protocol';

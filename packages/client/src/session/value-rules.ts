@@ -1,8 +1,8 @@
 /**
- * Defines validation rules for values from untyped callers. A rule takes a value and its name, and
- * returns a description of any problem. Rules for lists and objects are composed from other rules.
- * A rule may also convert loosely typed input: `convert` runs first, and the rule validates the
- * converted value.
+ * Defines rules that validate arguments at run time, because JavaScript callers can pass any value.
+ * A rule is a function that takes a value and its name, and returns an error message, or "" if the
+ * value is valid. Rules for lists and objects are built from other rules. A rule may have a
+ * `convert` function that runs before validation, for example to turn "3" into 3.
  */
 
 import { toArray, toBytes, toFlag, toInt, toLimit, toNumber, toText } from './conversions.ts';

@@ -1,8 +1,8 @@
 /**
- * WatchRegistry records the client's watches in five tables, keyed by the path on the server. The
- * server keeps only one watch per connection and path, so the registry records which watchers share
- * each watch. It finds the watchers that an event affects, and lists all watches so that a new
- * connection can restore them. See client-protocol.md 18 (ZooKeeper's `ZKWatchManager`).
+ * WatchRegistry records the client's watches, with one table for each kind: data, exists, child,
+ * persistent and recursive. Several watchers in the client can share one watch on the server. The
+ * registry finds the watchers to notify of an event, and lists all watches so that they can be
+ * restored after a reconnection. See client-protocol.md 18 (ZooKeeper's `ZKWatchManager`).
  */
 
 import { EventType, ROOT_PATH, SET_WATCHES_CHARACTERS_MAX, WatcherType } from '@zabra/protocol';

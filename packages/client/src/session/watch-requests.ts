@@ -1,4 +1,6 @@
-/** The requests that add, check and remove watches. See client-protocol.md 3, 11.6 and 18. */
+/**
+ * Defines the requests that add, check and remove watches. See client-protocol.md 3, 11.6 and 18.
+ */
 
 import { AddWatchMode, ErrorCode, type JuteReader, type JuteWriter, OpCode } from '@zabra/protocol';
 import { Request, WATCH_KIND_NONE } from './request.ts';

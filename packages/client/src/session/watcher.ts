@@ -1,7 +1,7 @@
 /**
- * Defines watch events and watchers. The session state machine never calls a watcher: it only
- * compares watchers and reports which ones an event affects. The code that drives the state machine
- * calls the watchers, so that no user code runs inside the state machine.
+ * Defines watch events and watchers. The session state machine only reports which watchers an event
+ * affects, and the code that drives the machine calls them. As a result, no application code runs
+ * inside the state machine.
  */
 
 export interface WatchEvent {

@@ -1,7 +1,7 @@
 /**
- * WritableSearch schedules probes for a writable server while the session is connected to a
+ * WritableSearch looks for a server that accepts writes while the client is connected to a
  * read-only server. It selects the other servers in turn, at growing intervals. The caller sends
- * the probes and acts on the results. See client-protocol.md 18.
+ * `isro` to the selected server and acts on the answer. See client-protocol.md 18.
  */
 
 import type { ServerAddress } from './connect-string.ts';

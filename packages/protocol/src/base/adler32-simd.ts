@@ -1,7 +1,8 @@
 /**
- * Loads the Adler-32 implementation in `adler32.wat` as a WebAssembly module, on runtimes that
- * support SIMD. It is three times as fast as plain JavaScript for a one-kilobyte transaction. This
- * layer has no runtime type definitions, so the file declares the few that it needs.
+ * Loads a WebAssembly implementation of Adler-32 (`adler32.wat`), if the runtime supports SIMD. It
+ * is three times as fast as plain JavaScript for a one-kilobyte transaction. The file declares its
+ * own WebAssembly types, because this package is compiled without the type definitions of Node or
+ * browsers.
  */
 
 const MODULE_BASE64 =

@@ -1,7 +1,7 @@
 /**
- * Computes Adler-32 (RFC 1950), the checksum of transaction logs and snapshots. Both running sums
- * must fit in an int32 between modulo reductions. `BLOCK_BYTES` is therefore the largest number of
- * bytes for which the second sum cannot reach 2^31.
+ * Computes Adler-32 (RFC 1950), the checksum of transaction logs and snapshots. The input is
+ * processed in blocks of `BLOCK_BYTES`, the largest size for which the algorithm's two sums cannot
+ * overflow an int32.
  */
 
 import { findSimdAdler32, SIMD_BYTES_MAX } from './adler32-simd.ts';

@@ -1,7 +1,7 @@
 /**
- * Assertions that stay enabled in production. A broken invariant is a bug in Zabra, and the process
- * must exit before it writes corrupt state. Errors that the protocol defines are integer codes and
- * never use assertions. This file has no dependencies.
+ * Provides assertions that stay enabled in production. A failed assertion is a bug in Zabra, and
+ * the process must exit before it writes corrupt data. Do not use assertions for errors that the
+ * protocol defines; those are integer error codes. This file has no dependencies.
  */
 
 export class AssertionError extends Error {

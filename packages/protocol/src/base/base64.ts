@@ -1,6 +1,6 @@
 /**
- * Base64 with the standard alphabet and padding, as used in `digest` identities and nonces. It is
- * implemented here because the lower layers cannot use `Buffer`.
+ * Encodes bytes as standard Base64 with padding, for `digest` identities and SASL nonces. Node's
+ * `Buffer` is not used, because this package must not depend on Node.
  */
 
 const ALPHABET = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/';

@@ -1,6 +1,6 @@
 /**
- * Copies, compares and hex-encodes byte ranges. Every range is (buffer, start, end) with absolute
- * offsets, so that the hot path creates no views.
+ * Copies, compares and hex-encodes byte ranges. A range is passed as (buffer, start, end) instead
+ * of as a subarray, which avoids an allocation in frequently run code.
  */
 
 /** Below this many bytes, a loop is faster than `subarray` and `set`. */

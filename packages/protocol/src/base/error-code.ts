@@ -1,7 +1,8 @@
 /**
- * Lists ZooKeeper's result codes, each with its number, name, outcome and message. Inside the
- * server, a rejected request yields one of these integers, never an exception. Zabra adds no codes,
- * because Java clients fail on numbers that they do not know. See client-protocol.md 5.
+ * Lists ZooKeeper's error codes. Each entry has a number, a name, a message, and an outcome that
+ * states whether the operation may have been applied. The server represents a failed request by one
+ * of these numbers, never by an exception. Zabra adds no codes, because Java clients fail on
+ * unknown numbers. See client-protocol.md 5.
  */
 
 export const ErrorCode = {

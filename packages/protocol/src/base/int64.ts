@@ -1,8 +1,7 @@
 /**
  * Represents signed 64-bit values, such as session IDs, ephemeral owners and digests, as two int32
- * halves (hi, lo). These values are compared, printed and passed on, but never added, so two small
- * integers are cheaper than a BigInt. BigInt is used only for the client's public API and for
- * tests.
+ * halves (hi, lo). Two small integers are cheaper than a BigInt, and these values need no
+ * arithmetic. The file also converts such a pair to and from text, numbers and BigInt.
  */
 
 export interface Int64 {

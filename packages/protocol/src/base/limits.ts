@@ -1,7 +1,7 @@
 /**
- * Fixed limits, and the defaults of configurable ones. Each constant states its unit and the reason
- * for its value. A limit that two modules share must be defined here, so that both ends of a
- * connection agree on it.
+ * Defines fixed limits and the defaults of configurable limits. Each constant states its unit and
+ * the reason for its value. A limit that two modules share must be defined here, so that both ends
+ * of a connection agree on it.
  */
 
 /**

@@ -1,7 +1,7 @@
 /**
  * Validates znode paths, splits them into parent and base name, and formats the suffix of
- * sequential znodes. This file has all validation rules, and each operation decides which of them
- * to apply. See client-protocol.md 7.2 and 7.6 (ZooKeeper's `PathUtils` and the `%010d` suffix).
+ * sequential znodes. All path checks are defined here, but not every operation applies all of them.
+ * See client-protocol.md 7.2 and 7.6 (ZooKeeper's `PathUtils` and the `%010d` suffix).
  */
 
 export const ROOT_PATH = '/';

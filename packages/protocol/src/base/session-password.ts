@@ -1,8 +1,8 @@
 /**
- * Derives a session's password from the session ID. The password is not stored: every server of an
- * ensemble, including Java servers, computes the same password. As in ZooKeeper, it consists of 16
- * bytes from `java.util.Random` seeded with the ID (client-protocol.md 2.2). Only 48 bits of the ID
- * matter and no secret is involved, so the password guards against mistakes, not against attacks.
+ * Computes a session's password from the session ID. As in ZooKeeper, the password is 16 bytes from
+ * `java.util.Random`, seeded with the ID (client-protocol.md 2.2). Every server, including
+ * Apache's, computes the same password, so it is never stored. The computation uses no secret and
+ * only 48 bits of the ID, so the password guards against mistakes but not against attacks.
  */
 
 import { PASSWORD_BYTES } from './limits.ts';

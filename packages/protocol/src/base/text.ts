@@ -1,11 +1,11 @@
 /**
- * Encodes and decodes UTF-8 in byte ranges. Decoding emits one U+FFFD for each maximal ill-formed
- * subsequence, as Java and WHATWG do. It also emits a single U+FFFD for an encoded surrogate, as
- * only Java does. Encoding replaces a lone surrogate with U+FFFD, and emits standard UTF-8 where
- * Java would emit surrogate pairs (client-protocol.md 1).
+ * Encodes and decodes UTF-8 in byte ranges (client-protocol.md 1). It uses Node's native functions
+ * if they are available, and portable code otherwise.
  *
- * Node's native functions are used if available, and portable code is used otherwise. The native
- * functions are declared with a minimal local type, because this layer may not depend on Node.
+ * - Decoding replaces each invalid byte sequence with U+FFFD, as Java and the WHATWG standard do.
+ * - Decoding replaces an encoded surrogate with one U+FFFD, as Java does; WHATWG emits three.
+ * - Encoding replaces a lone surrogate with U+FFFD.
+ * - Encoding writes a surrogate pair as standard UTF-8, whereas Java writes each half separately.
  */
 
 interface NativeText {

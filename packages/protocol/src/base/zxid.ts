@@ -1,11 +1,12 @@
 /**
- * Represents a zxid as one double, `epoch * 2^32 + counter`, so that zxids can be compared with `<`
- * and incremented with `+ 1`. The representation is exact while the epoch is below 2^21.
+ * Represents a zxid as one JavaScript number, `epoch * 2^32 + counter`, so that zxids can be
+ * compared with `<` and incremented with `+ 1`. The representation is exact while the epoch is
+ * below 2^21.
  *
- * Two wire values do not fit and have named constants: all bits set (-1, meaning "no zxid") and the
- * smallest signed long (the placeholder of voters without a vote). Any other value outside
- * 0..2^53-1 is clamped. A caller that must reject such values has to check the two 32-bit halves
- * itself. See quorum-protocol.md 1.2 and ZooKeeper's `ZxidUtils`.
+ * Two negative values of the protocol have constants. `ZXID_NONE` is -1 and means "no zxid".
+ * `ZXID_MIN` represents the smallest signed long, which a server sends in an election when it has
+ * no vote. Any other value outside 0..2^53-1 is clamped, so a caller that must reject such values
+ * has to check the two 32-bit halves first. See quorum-protocol.md 1.2 and ZooKeeper's `ZxidUtils`.
  */
 
 /** Largest epoch that a zxid can carry exactly. */

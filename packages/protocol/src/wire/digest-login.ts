@@ -1,10 +1,10 @@
 /**
- * The client side of SASL DIGEST-MD5 (RFC 2831). DigestLogin holds the credentials and creates one
- * exchange per connection. The server must also prove that it knows the password.
+ * Implements the client side of SASL DIGEST-MD5 (RFC 2831), in which both sides prove that they
+ * know the password. DigestLogin holds the credentials and creates one exchange per connection:
  *
- *   login   nothing
+ *   client  (empty token)
  *   server  realm="...",nonce="...",charset=utf-8,algorithm=md5-sess
- *   login   charset=utf-8,username="...",realm="...",nonce="...",nc=00000001,cnonce="...",
+ *   client  charset=utf-8,username="...",realm="...",nonce="...",nc=00000001,cnonce="...",
  *           digest-uri="...",response=...,qop=auth
  *   server  rspauth=...
  *

@@ -1,4 +1,7 @@
-/** Field codecs that several records share, in addition to the primitives in `record.ts`. */
+/**
+ * Defines the encoders and decoders for ACL lists and Stat, which are fields of several records.
+ * The primitive field types are in `record.ts`.
+ */
 
 import { STAT_BYTES } from '../base/limits.ts';
 import { type Acl, readAclVector, writeAclVector } from './acl.ts';

@@ -1,15 +1,16 @@
 /**
- * FrameReader splits the chunks of a connection into length-prefixed frames (int32 length,
- * payload). A frame within one chunk is delivered without copying. A split frame is collected in a
- * buffer that grows as bytes arrive. The reader never overwrites a buffer that it has passed to the
- * sink. While paused it buffers all input, so the caller should pause the socket too.
+ * FrameReader splits the bytes from a connection into frames (an int32 length, then the payload),
+ * and passes each frame to a callback object, the sink.
+ *
+ * - A frame that arrives in one chunk is not copied. A split frame is collected in a buffer.
+ * - The reader never overwrites a buffer that it has passed to the sink.
+ * - A paused reader buffers all input, so the caller should pause the socket too.
+ * - An invalid length is reported to the sink, because it may be a four-letter word such as `ruok`.
+ *
+ * No four-letter word is a valid length (client-protocol.md 1).
  *
  * Invariant: between calls, the buffered bytes start at a frame's length field. Unless the reader
- * is paused, they are less than one complete frame. The chunk that completes the frame is therefore
- * copied only up to that frame's end.
- *
- * An oversized or negative length is passed to the sink, because before the first frame it may be a
- * four-letter word. No four-letter word is a legal length (client-protocol.md 1).
+ * is paused, the buffer holds less than one complete frame.
  */
 
 import { StreamReader } from './stream-reader.ts';

@@ -1,11 +1,12 @@
 /**
- * HeldBytes buffers stream input that a reader cannot deliver yet, because a frame is incomplete or
- * the sink is paused. It is append-only: a full buffer is replaced rather than overwritten, so a
- * sink may keep a frame indefinitely. Capacity grows with the bytes received, never with a length
- * that the peer declared, and does not exceed the end of the current frame if that is known.
+ * HeldBytes buffers network input that cannot be processed yet, because a message is incomplete or
+ * the consumer has paused. Buffered bytes are never overwritten, so a consumer may keep a reference
+ * to a message. The buffer grows only as bytes arrive, so a peer cannot force a large allocation by
+ * declaring a large length. If the length of the message is known, the buffer does not grow beyond
+ * it.
  *
- * Invariant: the held bytes are buffer[start, end); when start == end, nothing is held and `buffer`
- * is a shared empty array.
+ * Invariant: the buffered bytes are buffer[start, end). When start == end, `buffer` is a shared
+ * empty array.
  */
 
 import { copyInto, EMPTY_BYTES } from '../base/bytes.ts';

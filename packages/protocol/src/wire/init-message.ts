@@ -1,9 +1,11 @@
 /**
- * Encodes and decodes INIT, the first message from the peer that opens an election connection. The
- * message has no frame, and consists of `long version, long sid, int length, bytes address`. In
- * version 1 the address is one `host:port`; in version 2 it is a list joined by `|`. Receivers drop
- * wildcard hosts from the list. If the first long is 0 or more, it is the server ID of a peer older
- * than 3.5, and nothing follows. See quorum-protocol.md 2.2.
+ * Encodes and decodes INIT, the first message that a server sends after it connects to another
+ * server's election port. The message has no length prefix, and consists of `long version, long
+ * sid, int length, bytes address`. See quorum-protocol.md 2.2.
+ *
+ * - In version 1 the address is one `host:port`. In version 2 it is a list joined by `|`.
+ * - The receiver drops wildcard addresses, such as 0.0.0.0, from the list.
+ * - A server older than 3.5 sends only its ID. It is recognized by a first long of 0 or more.
  */
 
 import { formatHostPort, type HostPort, isEveryHost, parseHostPort } from '../base/host.ts';

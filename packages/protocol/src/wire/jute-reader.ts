@@ -1,12 +1,12 @@
 /**
- * JuteReader is a cursor over (buffer, position, end) that decodes jute, ZooKeeper's big-endian
- * encoding. It never throws and creates no views of fields: the caller reads all fields of a record
- * and then checks `failed` once. A read beyond the end, or a length that is below -1 or above
- * `bytesMax`, sets `failed` and moves the cursor to the end, so that all further reads give 0,
- * null, false or an empty range. Trailing bytes after a record are not an error (client-protocol.md
- * 1).
+ * JuteReader decodes jute, ZooKeeper's big-endian binary encoding, from a range of a buffer. It
+ * never throws: the caller reads all fields of a record and then checks `failed` once.
  *
- * Invariant: position <= end <= buffer.length, both absolute offsets into `buffer`.
+ * - `failed` is set by a read beyond the end, or by a length below -1 or above `bytesMax`.
+ * - After a failure, every read returns 0, null, false or an empty range.
+ * - Extra bytes after a record are not an error (client-protocol.md 1).
+ *
+ * Invariant: position <= end <= buffer.length. `position` and `end` are offsets into `buffer`.
  */
 
 import { copyBytes, EMPTY_BYTES } from '../base/bytes.ts';

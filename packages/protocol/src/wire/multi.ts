@@ -1,10 +1,9 @@
 /**
- * Encodes and decodes multi (14) and multiRead (22). Both are lists of operations in which a
- * MultiHeader precedes each operation, and a header with `done` set ends the list. The reader
- * rejects anything that makes the whole request undecodable in Apache ZooKeeper: a disallowed
- * operation, reads mixed with writes, or a missing terminator. Flags and ACLs are validated later,
- * by each operation. See client-protocol.md 9. The lists of operations in this file end with those
- * that ClickHouse Keeper added.
+ * Encodes and decodes multi (14) and multiRead (22), including the operations that ClickHouse
+ * Keeper added. Each operation follows a MultiHeader, and a header with `done` set ends the list.
+ * Like Apache ZooKeeper, the reader rejects the whole request if it has an unsupported operation,
+ * mixes reads with writes, or lacks the final header. Flags and ACLs are validated later, when each
+ * operation runs. See client-protocol.md 9.
  */
 
 import type { JuteReader } from './jute-reader.ts';

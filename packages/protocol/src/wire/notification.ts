@@ -1,13 +1,15 @@
 /**
- * Encodes and decodes election notifications. A notification carries a vote, and fills one frame on
- * an election connection. A malformed notification is decoded as null; the caller must ignore it
- * and keep the connection open. See quorum-protocol.md 3.1.
+ * Encodes and decodes election notifications, the messages that carry votes. A malformed
+ * notification is decoded as null; the caller must ignore it and keep the connection open. See
+ * quorum-protocol.md 3.1.
  *
  *   notification = int state, long leader, long zxid, long electionEpoch, long peerEpoch,
  *                  int version, int length, bytes config
  *
- * Older forms stop after electionEpoch (28 bytes), after version (40 bytes, where the version is
- * meaningless), or have a version below 2 and no config.
+ * The reader also accepts three older forms:
+ * - A message of 28 bytes ends after electionEpoch.
+ * - A message of 40 bytes ends after version, and that field is ignored.
+ * - A message with a version below 2 has no config.
  */
 
 import { utf8Decode } from '../base/text.ts';

@@ -1,15 +1,17 @@
 /**
- * QuorumPacketReader splits the chunks of a learner connection into quorum packets. The stream has
- * no framing, so one wrong length desynchronizes it permanently, and any error stops the reader. A
- * packet within one chunk is delivered without copying; a split packet is collected first. Buffers
- * passed to the sink are never overwritten. A SNAP packet is followed by a raw body of unknown
- * length: the sink enters raw mode from `onPacket` and determines where the body ends. See
- * quorum-protocol.md 5.
+ * QuorumPacketReader splits the bytes between a leader and a learner into quorum packets, and
+ * passes each packet to a callback object, the sink. See quorum-protocol.md 5.
  *
- * Invariant: between calls, unless the reader is paused, the buffered bytes are less than one
- * complete packet. Their count is below `#bytesNeeded`, which never exceeds the packet's length. No
- * part of a packet is scanned twice, so a packet that arrives byte by byte costs no more to scan
- * than a packet in one chunk.
+ * - Any error stops the reader, because the stream has no markers at which parsing could resume.
+ * - A packet that arrives in one chunk is not copied. A split packet is collected in a buffer.
+ * - The reader never overwrites a buffer that it has passed to the sink.
+ * - No byte is scanned twice, even if a packet arrives in many chunks.
+ *
+ * A SNAP packet is followed by snapshot data of unknown length. The sink calls `enterRaw` to
+ * receive these bytes unparsed, and determines where they end.
+ *
+ * Invariant: between calls, unless the reader is paused, fewer than `#bytesNeeded` bytes are
+ * buffered. `#bytesNeeded` never exceeds the length of the current packet.
  */
 
 import { assert } from '../base/assert.ts';
@@ -117,7 +119,7 @@ export class QuorumPacketReader extends StreamReader {
 
   #deliverRaw(buffer: Uint8Array, start: number, end: number): number {
     const consumed = this.#sink.onRaw(buffer, start, end);
-    assert(consumed >= 0 && consumed <= end - start, `Raw sink took ${consumed} bytes`);
+    assert(consumed >= 0 && consumed <= end - start, `Invalid onRaw result: ${consumed} bytes`);
     if (consumed < end - start) this.#raw = false;
     return consumed;
   }

@@ -1,8 +1,8 @@
 /**
- * Defines the bodies of client requests, which follow a RequestHeader. Requests with the same
- * fields share one record, which has an alias for each request. A null path, buffer or ACL list
- * stays null, and the operation decides whether that is an error. See client-protocol.md 3. The
- * bodies of multi are in `multi.ts`.
+ * Defines the bodies of client requests, which follow a RequestHeader. Requests that have the same
+ * fields share one definition, which is exported under the name of each request. A null path,
+ * buffer or ACL list is decoded as null, and the code of each operation decides whether that is an
+ * error. See client-protocol.md 3. The body of a multi is in `multi.ts`.
  */
 
 import { aclsOrNull } from './fields.ts';

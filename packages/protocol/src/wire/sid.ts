@@ -1,6 +1,7 @@
 /**
- * Server IDs. They are longs on the wire, in practice 1 to 255, and plain numbers here. Two named
- * values represent a missing ID. See quorum-protocol.md 1.2 and 2.2.
+ * Encodes and decodes server IDs (sids). An ID is a long in the protocol and a plain number in this
+ * code; in practice it is between 1 and 255. The constants `SID_NONE` and `SID_ANONYMOUS` represent
+ * a missing ID. See quorum-protocol.md 1.2 and 2.2.
  */
 
 import { ZXID_MIN, zxidFrom } from '../base/zxid.ts';

@@ -1,9 +1,9 @@
 /**
- * Determines the `x509` identity of a caller of the AdminServer. The AdminServer's port verifies
- * certificates with the quorum's truststore, but ACLs and `X509AuthenticationProvider.superUser`
- * name the subjects of client certificates. The caller's certificate must therefore also be valid
- * for the client truststore, as in Apache ZooKeeper. Otherwise the quorum's CA could issue a
- * certificate in any client's name.
+ * Determines the `x509` identity of a caller of the AdminServer. The AdminServer's TLS port
+ * verifies certificates against the quorum truststore. As in Apache ZooKeeper, this file also
+ * verifies the certificate against the client truststore. Otherwise the quorum's CA could issue a
+ * certificate in the name of any client that appears in an ACL or in
+ * `X509AuthenticationProvider.superUser`.
  */
 
 import type net from 'node:net';
@@ -42,7 +42,7 @@ export class AdminIdentity {
     const certificate = isValidated ? peerCertificate(socket) : undefined;
     if (!isValidated || certificate === undefined || !this.#isHttps) {
       throw new Error(
-        'it presented no certificate; that needs HTTPS and admin.needClientAuth=true',
+        'the caller presented no certificate; x509 requires HTTPS and admin.needClientAuth=true',
       );
     }
     if (this.#stores !== null && this.#trust !== null)

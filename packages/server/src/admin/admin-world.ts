@@ -1,6 +1,7 @@
 /**
- * Supplies the AdminServer with process and file information that the state machine does not have,
- * and sets up TLS for the AdminServer.
+ * Supplies the AdminServer's commands with information from outside the server's core logic: system
+ * properties, the text of zoo.cfg and the times of snapshot files. Also sets up TLS for the
+ * AdminServer.
  */
 
 import fs from 'node:fs';

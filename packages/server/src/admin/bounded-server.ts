@@ -1,6 +1,6 @@
 /**
- * An HTTP server for probes, scrapers and operators. These callers cannot be locked out by
- * connections that send nothing or do not read their response.
+ * Creates an HTTP server with timeouts and a connection limit, for the AdminServer and the health
+ * and metrics ports. The limits keep idle or stalled connections from locking out other callers.
  */
 
 import http from 'node:http';

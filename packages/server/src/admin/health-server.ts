@@ -1,8 +1,8 @@
 /**
- * HealthServer: serves `/live /started /ready /quorum /metrics` over plain HTTP on a separate port.
- * Every response comes from memory, so a slow disk cannot make a probe time out. Probes are not
- * logged. `/live` ignores the quorum, because restarting one server does not bring back the others;
- * `/ready` and `/quorum` depend on the leader.
+ * HealthServer serves `/live`, `/started`, `/ready`, `/quorum` and `/metrics` over plain HTTP on a
+ * separate port. It answers from memory, so a slow disk cannot make a probe time out, and it does
+ * not log probes. `/ready` and `/quorum` depend on contact with the leader. `/live` does not,
+ * because restarting this server would not bring back a lost quorum.
  */
 
 import type http from 'node:http';

@@ -1,7 +1,7 @@
 /**
- * Computes, for this Node.js process, the JVM metrics that ZooKeeper dashboards use. The reported
- * heap is V8's heap plus the buffers that hold the tree, and Java's memory pools are V8's heap
- * spaces.
+ * Computes Node.js equivalents of the JVM metrics that ZooKeeper dashboards use. The JVM heap is
+ * reported as V8's heap plus the buffers that hold znode data. The JVM's memory pools are reported
+ * as V8's heap spaces.
  */
 
 import fs from 'node:fs';
@@ -43,8 +43,8 @@ export async function javaFamilies(budgetBytes: number, own: Registry): Promise<
       byArea(budgetBytes > 0 ? budgetBytes : os.totalmem(), -1),
     ),
     gauge('jvm_memory_pool_bytes_used', 'Memory in use in each V8 heap space, in bytes', pools),
-    gauge('jvm_threads_current', 'Threads of the process', [{ labels: {}, value: threads }]),
-    gauge('jvm_threads_state', 'Threads of the process', [
+    gauge('jvm_threads_current', 'Number of threads', [{ labels: {}, value: threads }]),
+    gauge('jvm_threads_state', 'Number of threads', [
       { labels: { state: 'RUNNABLE' }, value: threads },
     ]),
     gauge('jvm_threads_deadlocked', NO_THREADS, [{ labels: {}, value: 0 }]),

@@ -1,7 +1,7 @@
 /**
- * Builds Prometheus metric families. A family has one name and a sample for each set of labels. A
- * single metric becomes one family. A metric set also becomes one family, with a sample for each
- * key. Names follow ZooKeeper 3.9 or 3.10 (operations.md 3.5).
+ * Groups the server's metrics into Prometheus metric families. Metrics that have the same name form
+ * one family, and are distinguished by the label `key`. The names follow ZooKeeper 3.9 or 3.10,
+ * depending on `zabra.metricNames` (operations.md 3.5).
  */
 
 import type { SummaryView } from '../peer/view/metric-spec.ts';

@@ -1,8 +1,8 @@
 /**
  * Renders `/metrics` in Prometheus' text format. The output contains the server's metrics under
- * ZooKeeper's names, the JVM metrics that dashboards use, and prom-client's Node metrics. The set
- * of metrics depends on the role, so the server's registry is rebuilt for each scrape from the
- * server's own counters.
+ * ZooKeeper's names, the JVM metrics that dashboards use, and prom-client's Node metrics. The list
+ * of server metrics is rebuilt for each scrape, because leaders, followers and observers have
+ * different metrics.
  */
 
 import { collectDefaultMetrics, Gauge, type Metric, Registry } from 'prom-client';

@@ -1,14 +1,19 @@
 /**
- * Lists the ZooKeeper keys that this server validates as ZooKeeper does but otherwise ignores, so
- * that an existing zoo.cfg still starts. A value that requests a missing feature causes a warning
- * (`warn`). If ignoring a value would remove protection that the operator relies on, the server
- * refuses to start (`refuse`).
+ * Lists the ZooKeeper configuration keys that this server validates but does not use, so that an
+ * existing zoo.cfg still works. Each row of the table has these columns:
  *
  *   key | property | rule | effect and value | reason
  *
- * The property column names the equivalent system property. `=` means the key with the prefix
- * `zookeeper.`, and `-` means that there is no property. `.` means that the key itself is the
- * property, and cannot be set in zoo.cfg. In the value column, `*` matches any value.
+ * The property column describes the equivalent system property:
+ * - `=`: the property is the key with the prefix `zookeeper.`.
+ * - `-`: there is no property.
+ * - `.`: the name is only a system property, and cannot be set in zoo.cfg.
+ *
+ * The rule is a letter from `parse-rules.ts`. The effect applies when the key has the given value,
+ * where `*` matches any value:
+ * - `none`: the key is ignored silently.
+ * - `warn`: the server logs a warning, because the value requests a missing feature.
+ * - `refuse`: the server does not start, because ignoring the value would weaken security.
  */
 
 import {

@@ -29,7 +29,7 @@ export function parseArchivePattern(text: string, defaultZone: string): ArchiveP
   let periods: Periods | null = null;
   const stem = text.slice(0, text.length - compression.length);
   for (const [token, options = '', digits] of stem.matchAll(TOKEN)) {
-    if (token === '%') throw new Error('only %d and %i are allowed in it');
+    if (token === '%') throw new Error('only %d and %i are allowed in <fileNamePattern>');
     if (digits !== undefined) parts.push(Number(digits));
     else if (!token.startsWith('%')) parts.push(token === '\\%' ? '%' : token);
     else {

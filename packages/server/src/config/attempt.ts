@@ -1,4 +1,7 @@
-/** Helpers for operations that may fail, such as reading a missing file. */
+/**
+ * Provides wrappers for actions that may throw, such as reading a missing file. They turn the
+ * exception into a ConfigError or a fallback value.
+ */
 
 import { ConfigError, EXIT_UNEXPECTED } from './config-error.ts';
 

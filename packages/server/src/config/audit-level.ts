@@ -39,7 +39,7 @@ export function hiddenAuditWarning({ loggers, threshold, forcedLevel }: LogPlan)
     return `${PREFIX} ${cause}, so no change is logged. Give it an appender`;
   }
   if (outputs.length === 0 || outputs.some((one) => one.threshold <= Level.INFO)) return null;
-  return warning(`the threshold of the appenders of "${logger}"`, 'Set one of them to INFO');
+  return warning(`the threshold of the appenders of "${logger}"`, 'Lower one threshold to INFO');
 }
 
 function outputsOf(appender: AppenderPlan | null): Output[] {

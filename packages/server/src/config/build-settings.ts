@@ -1,6 +1,6 @@
 /**
  * Builds a server's immutable settings from validated values: converts units, interprets keywords,
- * and fills in defaults that depend on other keys. Validation is in `zoo-cfg`.
+ * and fills in defaults that depend on other keys. `zoo-cfg.ts` validates the values first.
  */
 
 import fs from 'node:fs';

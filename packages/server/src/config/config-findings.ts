@@ -1,8 +1,8 @@
 /**
- * Finds likely mistakes in a configuration: unknown keys, duplicate keys, and values with shell
- * syntax that is taken literally. As in Apache's server, these mistakes do not prevent startup. The
- * server logs them at each start, and `zabra doctor` reports them in the same words. Values are
- * shown only if they are paths.
+ * Finds likely mistakes in a configuration: unknown keys, duplicate keys, and shell syntax such as
+ * `~` or `$HOME`, which is not expanded. As in Apache's server, these mistakes do not prevent
+ * startup. The server logs them at each start, and `zabra doctor` reports them too. The messages
+ * never include a configured value unless it is a path.
  */
 
 import path from 'node:path';

@@ -1,7 +1,8 @@
 /**
  * ConfigValues holds the values from zoo.cfg and the system properties, by key. As in ZooKeeper,
- * any key in zoo.cfg that is not a core key becomes a system property and overrides `-D`. Most
- * tunables are set that way, so an unknown key is never an error (storage-and-config.md 13).
+ * only a fixed set of keys is read directly from zoo.cfg. Any other key in the file sets a system
+ * property, and overrides a `-D` flag for that property. An unknown key is therefore never an error
+ * (storage-and-config.md 13).
  */
 
 import { ACCEPTED_KEYS, ACCEPTED_PREFIXES, ALL_KEYS, isTriggered } from './accepted-keys.ts';

@@ -1,9 +1,9 @@
 /**
- * Configuration holds the unvalidated input from the arguments of `zabra server` and the
- * environment. The input has two parts. The first is zoo.cfg or the short form `port dataDir
- * [tickTime [maxClientCnxns]]`. The second is the system properties, which scripts written for
- * Apache's server pass as JVM flags. The server, `zabra doctor`, the scripts in `bin/` and the
- * commands for Kubernetes pods all read zoo.cfg through this module.
+ * Reads a server's configuration from the arguments of `zabra server` and the environment, without
+ * validating it. The arguments name a zoo.cfg or have the short form `port dataDir [tickTime
+ * [maxClientCnxns]]`. System properties come from JVM flags, which scripts written for Apache's
+ * server pass. The server, `zabra doctor`, the scripts in `bin/` and the commands for Kubernetes
+ * pods all read zoo.cfg through this module.
  */
 
 import path from 'node:path';

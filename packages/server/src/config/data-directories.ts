@@ -1,7 +1,8 @@
 /**
- * Prepares the data directories at startup, and creates any that are missing. Startup fails if a
- * directory or its files are unusable, or if one directory contains files that belong in the other
- * (storage-and-config.md 2, exit code 3). This module does not lock the directories.
+ * Checks the data directories at startup, and creates any that are missing. Startup fails with exit
+ * code 3 if a directory or its files are unusable. It also fails if snapshots are in the
+ * transaction log directory, or the reverse (storage-and-config.md 2). This module does not lock
+ * the directories.
  */
 
 import fs from 'node:fs';

@@ -1,6 +1,7 @@
 /**
- * Lists the hash algorithms of the `digest` scheme under their case-insensitive Java names
- * (`DigestAuthenticationProvider.digestAlg`). Java also has MD2, which current OpenSSL lacks.
+ * Maps the Java names of hash algorithms to Node's names, for the setting
+ * `DigestAuthenticationProvider.digestAlg`. The Java names are case-insensitive. MD2 is not
+ * supported, because current OpenSSL lacks it.
  */
 
 import { type Rule, strict } from './parse-rules.ts';

@@ -77,6 +77,6 @@ export function readProposed(configFile: string): EnsembleConfig | null {
 /** A member must be able to persist a configuration before it acknowledges it. */
 export function checkWritable(configFile: string): void {
   const directory = path.dirname(configFile);
-  const what = `Cannot write configurations to "${directory}", as reconfigEnabled=true requires`;
+  const what = `Cannot write configurations to "${directory}" (needed for reconfigEnabled=true)`;
   attempt(what, () => fs.accessSync(directory, fs.constants.W_OK), EXIT_INVALID_CONFIG);
 }

@@ -1,7 +1,8 @@
 /**
- * Reads the dynamic part of a configuration. It determines the members, whether they form an
- * ensemble, which member this server is, and this server's client address (storage-and-config.md
- * 12.1, 12.3, 12.6 and the mode rule in 13). `zab/ensemble-text` parses the server lines.
+ * Reads the server list from zoo.cfg or the dynamic configuration file. It decides whether the
+ * server runs standalone or in an ensemble, and determines the addresses on which it serves clients
+ * (storage-and-config.md 12.1, 12.3, 12.6 and 13). `zab/ensemble-text` parses the individual
+ * `server.N` lines.
  */
 
 import net from 'node:net';
@@ -56,7 +57,7 @@ export function readEnsembleSection(values: ConfigValues): EnsembleSection {
   if (voterCount <= 2)
     values.warn('No server failure will be tolerated. You need at least 3 servers.');
   else if (voterCount % 2 === 0)
-    values.warn('An even number of voters tolerates no more failures than one voter fewer');
+    values.warn('An even number of voters adds no fault tolerance; use an odd number');
   return { members, isDistributed: true };
 }
 

@@ -76,7 +76,10 @@ describe('parseJaas', () => {
     ["Server { a.B required user_bob='secret'; };", /line 1: expected the value of an option/],
     ['Server { a.B required\nuser_bob="secret; };', /line 2: expected the value of an option/],
     ['Server { a.B maybe user_bob="secret"; };', /line 1: expected one of required, requisite/],
-    ['Server { a.B required a="${secret}"; };', /line 1: expected a system property that is set/],
+    [
+      'Server { a.B required a="${secret}"; };',
+      /line 1: expected the name of a defined system property/,
+    ],
     ['Server { a.B required; } Client', /line 1: expected ";"/],
     ['A { };\nA { };', /line 2: expected another name/],
     ['=', /line 1: expected the name of a section/],

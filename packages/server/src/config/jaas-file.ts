@@ -75,7 +75,7 @@ function expanded(
 ): string {
   return value.replaceAll(/\$\{([^}]*)\}/g, (_, name: string) => {
     if (name === '/') return '/';
-    return property(name) ?? tokens.fail('a system property that is set');
+    return property(name) ?? tokens.fail('the name of a defined system property');
   });
 }
 

@@ -1,7 +1,7 @@
 /**
- * Extracts the settings that servers and the shell need from a JAAS file: the options of DIGEST-MD5
- * logins, and the Kerberos module of a section. Where only DIGEST-MD5 is supported, a Kerberos
- * module is rejected rather than ignored. Messages never show a password.
+ * Extracts DIGEST-MD5 and Kerberos login settings from the sections of a JAAS file, for the server
+ * and the shell. If a section must use DIGEST-MD5 but contains a Kerberos module, the section is
+ * rejected. Messages never show a password.
  */
 
 import fs from 'node:fs';

@@ -81,7 +81,7 @@ describe('the default realm', () => {
 
   it('warns of a java.security.krb5.conf that cannot be read', () => {
     const absent = withFlags(given(SERVER), '-Djava.security.krb5.conf=/absent');
-    assert.match(notes(absent), /warn Cannot read "\/absent" of java\.security\.krb5\.conf/);
+    assert.match(notes(absent), /warn Cannot read "\/absent" \(java\.security\.krb5\.conf\)/);
   });
 });
 

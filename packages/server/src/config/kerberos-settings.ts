@@ -75,7 +75,7 @@ export function memberPrincipals(
     listed.push(dialing.principal);
     values.warn(
       `The principal "${dialing.principal}" has no host: anybody with its key can join the ` +
-        "ensemble, and Apache's servers refuse it. Use one of the form service/host",
+        "ensemble, and Apache's servers refuse it. Use a principal of the form service/host",
     );
   }
   return { servicePrincipal, principals: { services: own, listed } };

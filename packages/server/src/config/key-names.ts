@@ -1,6 +1,7 @@
 /**
- * Suggests a correction for an unknown configuration key. The suggestion is a server line, a system
- * property, or a known key that differs only in case, dots and dashes or in one or two letters.
+ * Suggests a correction for an unknown configuration key or system property. It looks for a known
+ * name that differs only in case, in punctuation or in one or two letters. It also recognizes a
+ * misspelled `server.N` key.
  */
 
 import { ALL_KEYS } from './accepted-keys.ts';

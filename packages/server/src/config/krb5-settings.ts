@@ -44,9 +44,7 @@ function configurationFiles(values: ConfigValues): readonly string[] {
   const file = values.get('java.security.krb5.conf');
   if (file !== '') {
     if (textOf(file) !== null) return [path.resolve(file)];
-    values.warnOnce(
-      `Cannot read "${file}" of java.security.krb5.conf: using "${system.join(':')}"`,
-    );
+    values.warnOnce(`Cannot read "${file}" (java.security.krb5.conf); using "${system.join(':')}"`);
   }
   return system.map((name) => path.resolve(name));
 }

@@ -113,7 +113,7 @@ export class LogElement {
   /** A number that limits what is kept. */
   count(name: string): number | null | undefined {
     const parse = (text: string) => (/^\d{1,10}$/.test(text) ? Number(text) : undefined);
-    return this.#parsed(name, parse, 'a whole number', 'no archive is deleted because of it');
+    return this.#parsed(name, parse, 'a whole number', 'this limit does not apply');
   }
 
   bytes(name: string, bytesMin: number): number | null | undefined {

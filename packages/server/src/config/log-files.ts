@@ -1,7 +1,8 @@
 /**
- * LogFiles tracks the files of one logging configuration, so that appenders do not destroy each
- * other's output. Two appenders that name the same file share that file. Two different files are
- * never rolled to the same archive names.
+ * LogFiles tracks the files that the appenders of a logging configuration write, so that appenders
+ * do not overwrite each other's output. Two appenders that name the same file share it. If two
+ * different files would be rolled over to the same archive names, the second file is not rolled
+ * over.
  */
 
 import fs from 'node:fs';
@@ -22,7 +23,7 @@ export class LogFiles {
       return other.path === plan.path && sharesArchives(other, plan);
     });
     if (earlier !== undefined) {
-      appender.warn('another appender writes the same file, and its settings for the file apply');
+      appender.warn('another appender writes the same file; using the earlier file settings');
       return earlier;
     }
     const collides = this.#plans.some((other) => sharesArchives(other, plan));

@@ -1,7 +1,7 @@
 /**
- * Reads the logging properties that Apache's server gets from its scripts and class path.
- * `bin/zkEnv.sh` passes these properties in separate environment variables, because a path in
- * SERVER_JVMFLAGS cannot contain white space.
+ * Builds the system properties for logging from the `ZABRA_LOG*` environment variables, which
+ * `bin/zkEnv.sh` sets. Apache's server gets the same settings from its scripts and its class path.
+ * Separate variables are used because a path in SERVER_JVMFLAGS cannot contain white space.
  */
 
 import fs from 'node:fs';

@@ -1,10 +1,11 @@
 /**
- * Parses pattern layouts, such as `%d{ISO8601} [myid:%X{myid}] - %-5p %m%n`:
+ * Parses the log line patterns of logback and log4j, such as `%d{ISO8601} [myid:%X{myid}] - %-5p
+ * %m%n`:
  *
  *   conversion = '%' [ ['-'] width ] [ '.' ['-'] width ] word [ '(' pattern ')' ] [ '{' ... '}' ]
  *
- * In log4j a word is one letter, and parentheses and backslashes are plain text. Parsing never
- * fails: an unsupported construct is reported, and prints nothing in the log line.
+ * In log4j, `word` is usually one letter, and parentheses and backslashes are plain text. Parsing
+ * never fails: an unsupported construct causes a warning instead.
  */
 
 import { type DateFormat, dateFormatter, type Library } from './date-format.ts';

@@ -1,6 +1,7 @@
 /**
- * Computes the periods of a log that rolls over by time. The date format in the archive names
- * determines the period: it is the smallest unit of time that changes the name.
+ * Computes when a log file that rolls over by time starts a new period. The length of the period
+ * follows from the date pattern in the archive names. For example, `yyyy-MM-dd` gives one file per
+ * day.
  */
 
 import { type DateFormat, dateFormatter } from './date-format.ts';

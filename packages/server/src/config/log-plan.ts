@@ -1,6 +1,6 @@
 /**
- * LogPlan describes the loggers, appenders and files of a `logback.xml` or a `log4j.properties` as
- * plain data. Both formats use the same model. Building a plan never touches a log file.
+ * LogPlan is the parsed form of a `logback.xml` or a `log4j.properties`: its loggers, appenders and
+ * files, as plain data. Building a LogPlan never opens or changes a log file.
  */
 
 import type { ArchivePattern } from './archive-pattern.ts';

@@ -101,7 +101,9 @@ function timeRolling(policy: LogElement, archives: ArchivePattern, classOf: Clas
     policy.warn('the <fileNamePattern> has no %i, so the file is rolled only by time');
     size = null;
   } else if (hasIndex(archives) && sized?.child('maxfilesize') === undefined) {
-    policy.warn('there is no size limit for %i, so the file is rolled only by time');
+    policy.warn(
+      'the pattern has %i but no <maxFileSize> is set, so the file is rolled only by time',
+    );
   }
   const periodsMax = policy.count('maxhistory') ?? 0;
   let totalBytesMax = policy.bytes('totalsizecap', 0) ?? 0;

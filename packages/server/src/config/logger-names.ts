@@ -1,7 +1,6 @@
 /**
- * Maps the sources of log events to logger names. A log event has a short source such as `Leader`,
- * whereas configuration files use the full name of Apache ZooKeeper's class or of an enclosing
- * package.
+ * Maps the short source name of a log event, such as `Leader`, to the full class name in Apache
+ * ZooKeeper. Logging configurations select loggers by these class names or by their packages.
  */
 
 import { Level, type LoggerPlan, ROOT_LOGGER } from './log-plan.ts';

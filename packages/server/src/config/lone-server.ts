@@ -1,8 +1,7 @@
 /**
- * Checks that a server is not about to run standalone by mistake. An ensemble member that starts
- * without its server list accepts writes on its own, so its history diverges from the ensemble's.
- * The server therefore refuses to start if the list appears to contain a mistake, although Apache's
- * server would start.
+ * Prevents a server from starting standalone because of a mistake in its server list, such as a
+ * misspelled or repeated `server.N` key. Such a server would accept writes on its own, and its data
+ * would diverge from the ensemble's. Apache's server does not make this check.
  */
 
 import { ConfigError } from './config-error.ts';
@@ -24,7 +23,7 @@ export function refuseLostMembers(lines: readonly ConfigLine[]): void {
 
 function refuse(reason: string): never {
   throw new ConfigError(
-    `Cannot tell whether this server is standalone or has lost its ensemble: ${reason}. Correct ` +
+    `Cannot tell whether this server is standalone or an ensemble member: ${reason}. Correct ` +
       'the line, or remove it',
   );
 }

@@ -1,8 +1,8 @@
 /**
- * Creates a directory and its missing parents with the system's default group and mode. The mode
- * follows the umask, and the group is inherited from the parent where the system does so (a
- * Kubernetes volume with `fsGroup`). The directories are created one at a time, because Node's
- * recursive mkdir loops forever where creation always fails with ENOENT, as in `/proc`.
+ * Creates a directory and its missing parents, leaving the mode and group to the operating system.
+ * The umask therefore applies, and a Kubernetes volume with `fsGroup` passes on its group. The
+ * directories are created one at a time, because Node's recursive mkdir loops forever if mkdir
+ * keeps failing with ENOENT, as it does in `/proc`.
  */
 
 import fs from 'node:fs';

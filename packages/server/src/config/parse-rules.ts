@@ -1,13 +1,18 @@
 /**
- * Defines the rules for parsing configuration values and handling invalid ones. ZooKeeper parses
- * some keys strictly, and falls back to the default for most. Existing files rely on both
- * behaviours, so each key in the registry names its rule (storage-and-config.md 14). Falling back
- * causes a warning, unless the value is empty.
+ * Defines how configuration values are parsed, and what happens if a value is invalid. ZooKeeper
+ * fails to start for some invalid keys but uses the default for most, and existing files rely on
+ * both behaviours (storage-and-config.md 14). Each key therefore has one of the rules below. An
+ * invalid value that does not stop the server causes a warning; an empty value usually does not.
  *
- *   N  decimal number, else startup fails            B  true or false, else startup fails
- *   i  decimal, 0x hexadecimal, 0 octal, else default    b  "true" in any case, all else is false
- *   w  as i, else a warning and the default          y  one literal word, all else is the default
- *   -  any text                                      !  one of a few words or forms, else fails
+ *   rule  valid values                              if the value is invalid
+ *   N     a decimal number                          startup fails
+ *   B     true or false                             startup fails
+ *   !     specific words or formats                 startup fails
+ *   i     a decimal, hexadecimal or octal number    the default is used
+ *   w     a number within a range                   the default is used
+ *   b     true or false, in any case                false is used
+ *   y     yes or no                                 the default is used
+ *   -     any text
  */
 
 import { ConfigError, EXIT_INVALID_CONFIG, EXIT_UNEXPECTED } from './config-error.ts';
@@ -51,7 +56,7 @@ export function strict<T>(
     if (value !== undefined) return value;
     const [substitute, effect] = ONCE_IGNORED.get(name) ?? [];
     if (substitute !== undefined) {
-      warn(`Cannot use "${name}=${text}": expected ${wanted}, ${effect}`);
+      warn(`Cannot use "${name}=${text}": expected ${wanted}; ${effect}`);
       return decode(substitute) ?? fallback;
     }
     throw new ConfigError(`Cannot read "${name}=${text}": expected ${wanted}`, exitCode);
@@ -64,7 +69,7 @@ function warned<T>(code: RuleCode, fallback: T, wanted: string, decode: Decode<T
   const read = (text: string, name: string, warn: (message: string) => void) => {
     const value = decode(text);
     if (value !== undefined) return value;
-    warn(`Cannot use "${name}=${text}": expected ${wanted}, ${fallback ?? 'the default'} is used`);
+    warn(`Cannot use "${name}=${text}": expected ${wanted}; ${fallback ?? 'the default'} is used`);
     return fallback;
   };
   return { code, fallback, read };

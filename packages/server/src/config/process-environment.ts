@@ -1,8 +1,7 @@
 /**
- * Reports the process environment under the property names that ZooKeeper logs at startup and shows
- * in `envi`, because monitoring tools look for those names. A property that has an equivalent in
- * this process gets that value. A Java-specific property gets ZooKeeper's placeholder for a missing
- * value.
+ * Describes this process with the property names that ZooKeeper logs at startup and shows in
+ * `envi`, because monitoring tools look for those names. Properties that apply only to Java, such
+ * as `java.version`, have the value `<NA>`.
  */
 
 import os from 'node:os';

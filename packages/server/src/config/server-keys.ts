@@ -1,8 +1,8 @@
 /**
- * Lists the configuration keys that this server uses. ZooKeeper's keys have the defaults and
- * parsing rules of storage-and-config.md 14. Zabra's own keys have the prefix `zabra.` and are
- * never part of the dynamic configuration. `docs/configuration.md` gives the meanings and units of
- * the keys. `server.N`, `group.N` and `weight.N` are parsed in `zab/ensemble-text`.
+ * Lists the configuration keys that this server uses, with their defaults and parsing rules
+ * (storage-and-config.md 14). Keys that only Zabra has start with `zabra.`, and are never part of
+ * the dynamic configuration. `docs/configuration.md` gives the meaning and unit of each key.
+ * `server.N`, `group.N` and `weight.N` are parsed in `zab/ensemble-text`.
  */
 
 import { JUTE_MAXBUFFER_DEFAULT } from '@zabra/protocol';

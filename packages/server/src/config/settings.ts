@@ -1,6 +1,7 @@
 /**
  * ServerSettings holds the validated configuration in two immutable parts. `peer` configures the
- * server's state machine, and `edge` configures the I/O layer that runs the state machine.
+ * replication and request processing logic. `edge` configures the I/O around that logic:
+ * directories, sockets, TLS, HTTP ports and logging.
  */
 
 import type { PeerConfig } from '../peer/api/peer-config.ts';

@@ -193,7 +193,7 @@ function warnOfJavaSettings(values: ConfigValues, prefix: TlsPrefix): void {
           'http.proxyHost': direct,
           'https.proxyHost': direct,
           'javax.net.ssl.trustStore':
-            'name the CA of an https: CRL or OCSP URL in NODE_EXTRA_CA_CERTS',
+            'use NODE_EXTRA_CA_CERTS to trust the HTTPS servers that provide CRLs or OCSP',
         }
       : {}),
   };
@@ -283,7 +283,7 @@ export function tlsProtocol(
     return { minVersion, maxVersion, ciphers };
   }
   if (minVersion === 'TLSv1.2') return { minVersion, maxVersion: 'TLSv1.2', ciphers };
-  values.warn(`Ignoring ${prefix}ciphersuites: it has no suite for TLS 1.3, the only version`);
+  values.warn(`Ignoring ${prefix}ciphersuites: only TLS 1.3 is on, and no suite supports it`);
   return { minVersion, maxVersion, ciphers };
 }
 

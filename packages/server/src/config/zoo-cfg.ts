@@ -1,6 +1,7 @@
 /**
- * Validates a configuration and produces the settings, with ZooKeeper's checks in ZooKeeper's order
- * (storage-and-config.md 13). A failure is one ConfigError with one sentence.
+ * Validates a configuration and produces the server's settings. It makes ZooKeeper's checks in the
+ * same order as ZooKeeper (storage-and-config.md 13). The first check that fails throws a
+ * ConfigError.
  */
 
 import type { LogEvent } from '../peer/api/ready.ts';
@@ -52,7 +53,7 @@ export function settingsOf(
   const purgeCount = values.get('autopurge.snapRetainCount');
   if (purgeCount < SNAP_RETAIN_MIN) {
     values.warn(
-      `autopurge.snapRetainCount is ${purgeCount}, ${SNAP_RETAIN_MIN} snapshots are kept`,
+      `autopurge.snapRetainCount is ${purgeCount}; using the minimum of ${SNAP_RETAIN_MIN}`,
     );
   }
   const identity = checkTogether(values);
@@ -94,7 +95,7 @@ function checkTogether(values: ConfigValues): Identity {
   if (ensemble === null && members !== null && myid !== null && own === null) {
     throw new ConfigError(
       `Cannot run standalone as server ${myid}: the only server line is for server ` +
-        `${members.members[0]?.sid}. Correct "${myidPath(dataDir)}" or the line, or remove it`,
+        `${members.members[0]?.sid}. Correct "${myidPath(dataDir)}", or fix or remove that line`,
     );
   }
   const isSecureOnly = values.get('zabra.secureOnly');
@@ -137,8 +138,8 @@ function checkMember(values: ConfigValues, myid: number | null, isListed: boolea
   if (myid === null) throw new ConfigError(missingMyid(dataDir));
   if (!isListed) {
     throw new ConfigError(
-      `My id ${myid} is not in the server list: correct myid in the dataDir, or the list. A ` +
-        'member that a reconfiguration has removed, or has not added yet, needs its own line there',
+      `My id ${myid} is not in the server list: correct the myid file or the list. A server ` +
+        'needs its own line there even before a reconfiguration adds it, or after one removes it',
       EXIT_UNEXPECTED,
     );
   }

@@ -1,6 +1,6 @@
 /**
- * TestMember runs a server inside a test process. It has the same state machine, loop and disk as a
- * real server, but its clock can be advanced and its links to other members can be cut.
+ * TestMember runs a server inside a test process. It uses the same code as a real server, but a
+ * test can advance its clock and cut its connections to other members.
  */
 
 import { randomInt } from 'node:crypto';
