@@ -1,8 +1,9 @@
 /**
- * KeeperFace implements `client.keeper`, the operations that ClickHouse Keeper adds to ZooKeeper.
- * Only Keeper and servers with `zabra.keeperExtensions` support them. Other servers reply with
- * UNIMPLEMENTED and close the connection, so use `features` to check first. Keeper's operations
- * inside a multi or multiRead are in `multi.ts` and `multi-read.ts`.
+ * KeeperFace implements `client.keeper`, the operations that ClickHouse Keeper adds to the
+ * ZooKeeper protocol. They work only with Keeper and with Zabra servers that set
+ * `zabra.keeperExtensions`. Other servers reply with UNIMPLEMENTED and close the connection, so a
+ * program should call `features()` first. `multi.ts` and `multi-read.ts` handle these operations
+ * inside a multi or a multiRead.
  */
 
 import {
@@ -45,7 +46,7 @@ export class KeeperFace {
     const request = new GetDataRequest(KEEPER_FEATURE_FLAGS_PATH, null, true);
     await this.#session.attempt(request, signal);
     if (request.code === ErrorCode.NONODE) return new Set();
-    if (request.code !== ErrorCode.OK) throw this.#error(request);
+    if (request.code !== ErrorCode.OK) throw errorOf(request, this.#session.machine.lastFailure);
     return new Set(decodeKeeperFeatures(request.reply?.data ?? new Uint8Array(0)));
   }
 
@@ -116,9 +117,5 @@ export class KeeperFace {
     const type = listType(kind);
     const request = new requests.ListWithDataRequest(path, type, watcher);
     return withData(await this.#session.run(request, signal));
-  }
-
-  #error(request: GetDataRequest): Error {
-    return errorOf(request, this.#session.machine.lastFailure);
   }
 }

@@ -1,7 +1,7 @@
 /**
- * Provides pending promises that an abort signal can settle early. A program may pass one signal to
- * any number of concurrent calls. Node warns about a leak when a signal has more than ten
- * listeners, so the client adds only one listener per signal.
+ * Creates promises that are rejected when an AbortSignal fires. A program may pass the same signal
+ * to many concurrent calls, but Node warns about a leak when a signal has more than ten listeners.
+ * All waits on a signal therefore share one listener.
  */
 
 export interface Waiter {
@@ -37,6 +37,15 @@ export function waitFor(
     const forgetSignal = signal === undefined ? () => {} : onAborted(signal, giveUp);
     begin(waiter);
   });
+}
+
+/** Waits as a member of `waiters`, and leaves the set when the wait ends. */
+export function waitIn(waiters: Set<Waiter>, signal: AbortSignal | undefined): Promise<void> {
+  return waitFor(
+    signal,
+    (waiter) => waiters.add(waiter),
+    (waiter) => waiters.delete(waiter),
+  );
 }
 
 /** Calls `callback` when the signal is aborted. Returns a function that unregisters it. */

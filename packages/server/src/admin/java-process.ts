@@ -1,7 +1,7 @@
 /**
- * Computes, for this Node.js process, the JVM metrics that ZooKeeper dashboards use. The reported
- * heap is V8's heap plus the buffers that hold the tree, and Java's memory pools are V8's heap
- * spaces.
+ * Computes Node.js equivalents of the JVM metrics that ZooKeeper dashboards use. The JVM heap is
+ * reported as V8's heap plus the buffers that hold znode data. The JVM's memory pools are reported
+ * as V8's heap spaces.
  */
 
 import fs from 'node:fs';
@@ -10,6 +10,7 @@ import process from 'node:process';
 import { getHeapSpaceStatistics } from 'node:v8';
 import type { Registry } from 'prom-client';
 import type { Family, Sample } from './metric-families.ts';
+import { orElse } from '../config/attempt.ts';
 
 const TASKS = '/proc/self/task';
 const NO_THREADS = 'Always 0: threads cannot deadlock';
@@ -24,7 +25,7 @@ export async function javaFamilies(budgetBytes: number, own: Registry): Promise<
     { labels: { area: 'heap' }, value: inHeap },
     { labels: { area: 'nonheap' }, value: outside },
   ];
-  const threads = threadCount();
+  const threads = orElse(1, () => fs.readdirSync(TASKS).length);
   const pools = getHeapSpaceStatistics().map(({ space_name: pool, space_used_size: value }) => {
     return { labels: { pool }, value };
   });
@@ -42,8 +43,8 @@ export async function javaFamilies(budgetBytes: number, own: Registry): Promise<
       byArea(budgetBytes > 0 ? budgetBytes : os.totalmem(), -1),
     ),
     gauge('jvm_memory_pool_bytes_used', 'Memory in use in each V8 heap space, in bytes', pools),
-    gauge('jvm_threads_current', 'Threads of the process', [{ labels: {}, value: threads }]),
-    gauge('jvm_threads_state', 'Threads of the process', [
+    gauge('jvm_threads_current', 'Number of threads', [{ labels: {}, value: threads }]),
+    gauge('jvm_threads_state', 'Number of threads', [
       { labels: { state: 'RUNNABLE' }, value: threads },
     ]),
     gauge('jvm_threads_deadlocked', NO_THREADS, [{ labels: {}, value: 0 }]),
@@ -59,14 +60,6 @@ export async function javaFamilies(budgetBytes: number, own: Registry): Promise<
 
 function gauge(name: string, help: string, samples: readonly Sample[]): Family {
   return { name, help, kind: 'gauge', samples };
-}
-
-function threadCount(): number {
-  try {
-    return fs.readdirSync(TASKS).length;
-  } catch {
-    return 1;
-  }
 }
 
 /** prom-client watches them already, as a histogram. */

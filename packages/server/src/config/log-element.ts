@@ -6,6 +6,7 @@
 
 import { Level, levelNamed } from './log-plan.ts';
 import { type Lookup, substitute } from './log-variables.ts';
+import { flagOf } from './parse-rules.ts';
 
 export interface RawElement {
   /** In lower case. */
@@ -112,7 +113,7 @@ export class LogElement {
   /** A number that limits what is kept. */
   count(name: string): number | null | undefined {
     const parse = (text: string) => (/^\d{1,10}$/.test(text) ? Number(text) : undefined);
-    return this.#parsed(name, parse, 'a whole number', 'no archive is deleted because of it');
+    return this.#parsed(name, parse, 'a whole number', 'this limit does not apply');
   }
 
   bytes(name: string, bytesMin: number): number | null | undefined {
@@ -186,8 +187,4 @@ export class LogElement {
       return text;
     }
   }
-}
-
-export function flagOf(text: string): boolean | undefined {
-  return /^(?:true|false)$/i.test(text) ? text.toLowerCase() === 'true' : undefined;
 }
