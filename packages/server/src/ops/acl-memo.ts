@@ -1,9 +1,8 @@
 /**
- * AclMemo: decodes ACL vectors and caches the last decoded vector. Nearly all creates from a client
- * have the same ACL bytes. The memo therefore compares the bytes instead of decoding them and
- * returns the same list object, so callers can detect a repeated ACL by object identity. No
- * Jute-encoded vector is a prefix of another, so if the next bytes equal the cached bytes, they are
- * the whole vector. The lists are shared and must not be modified.
+ * Decodes ACLs and caches the most recent one, because nearly all creates from a client carry the
+ * same ACL. If the input starts with the cached bytes, the cached list is returned without
+ * decoding. This is safe because no encoded ACL is a prefix of another. The returned lists are
+ * shared and must not be modified.
  */
 
 import {

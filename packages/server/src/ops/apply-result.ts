@@ -1,8 +1,8 @@
 /**
- * ApplyResult: the outcome of one transaction, used to build its reply. One object is reused for
- * all transactions. A reply must be written before the next transaction is applied, because the
- * stat of a single operation is read from the tree at that time. The stats of a multi are captured
- * after each of its operations, as the protocol requires, and stored here.
+ * Holds the outcome of the last applied transaction, from which its reply is built. The reply must
+ * be written before the next transaction is applied, because this object is reused and the reply's
+ * Stat is read from the current tree. A multi is the exception: the Stat after each of its
+ * operations is stored here.
  */
 
 import { ErrorCode, JuteWriter, OpCode } from '@zabra/protocol';

@@ -1,8 +1,10 @@
 /**
- * Implements the registry of authentication schemes, and the `auth` operation (client-protocol.md
- * 13.5). ACLs have two more schemes, which have no provider. The only id of `world` is `anyone`,
- * and `auth` stands for the identities of the client that writes the ACL. `super` is only an
- * identity: it passes every check and cannot appear in an ACL.
+ * Holds the authentication providers by scheme, and implements the `auth` operation
+ * (client-protocol.md 13.5). Three schemes have no provider:
+ *
+ * - `world` appears only in ACLs, and its only ID is `anyone`.
+ * - `auth` appears only in ACLs, and stands for the identities of the client that sets the ACL.
+ * - `super` cannot appear in an ACL. A client with this identity passes every permission check.
  */
 
 import { ErrorCode, type Id } from '@zabra/protocol';

@@ -1,12 +1,13 @@
 /**
- * closeSession (-11): closes a session and deletes its ephemerals. The client requests it, or the
- * leader does when the session expires (client-protocol.md 8.7). The transaction lists the
- * committed ephemerals, minus pending deletes, plus pending creates. Applying the transaction also
- * deletes ephemerals that are not listed (storage-and-config.md 9). The list can therefore be
- * truncated, which happens if the record would be too long for an Apache server to read.
+ * closeSession (-11): closes a session and deletes its ephemeral znodes (client-protocol.md 8.7).
+ * The client requests it, or the leader does when the session expires.
  *
- *   request  anything
- *   txn      paths          nothing at all when `closeSessionTxn` is off
+ * The transaction lists the ephemerals that the session owns after all earlier writes. The list is
+ * truncated if the transaction would be too long for an Apache server to read. This is safe because
+ * applying the transaction also deletes unlisted ephemerals (storage-and-config.md 9).
+ *
+ *   request  ignored
+ *   txn      paths          empty when `closeSessionTxn` is off
  */
 
 import { ErrorCode, OpCode, readCloseSessionTxn } from '@zabra/protocol';

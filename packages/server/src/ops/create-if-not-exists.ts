@@ -1,8 +1,7 @@
 /**
- * createIfNotExists (502) from ClickHouse Keeper: a create that also succeeds if the znode exists,
- * whatever its data. It has the same requirements as create even if it creates nothing, and does
- * not support sequential znodes. Its transaction is a create or a no-op; the reply does not show
- * which.
+ * createIfNotExists (502) from ClickHouse Keeper: creates a znode, and also succeeds if the znode
+ * already exists. The request must be valid and permitted as a create even if nothing is created.
+ * Sequential znodes are not supported. The reply does not show whether the znode was created.
  *
  *   request  path, data, acl, flags
  *   reply    path

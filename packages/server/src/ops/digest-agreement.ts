@@ -1,7 +1,7 @@
 /**
- * DigestAgreement: records whether this server's tree matches the digests in transactions (ADR 32).
- * A mismatch does not show which tree is wrong, this server's or that of the leader that proposed
- * the transaction, so this class only collects evidence.
+ * Records whether this server's tree digest matches the digests that the leader puts in
+ * transactions (ADR 32). A mismatch does not show whether this server or the leader has the wrong
+ * data. This class therefore only records the results, and `zab/leader/disputes.ts` decides.
  */
 
 import { epochOf, ZXID_NONE } from '@zabra/protocol';

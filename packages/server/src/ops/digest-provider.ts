@@ -1,9 +1,11 @@
 /**
- * Scheme `digest`: the client sends "user:password" and gets the identity
- * `user:base64(hash(text))`. The default hash is SHA-1; a different hash yields different
- * identities, which no longer match stored ACLs. Authentication never fails: with a wrong password,
- * the identity simply matches no ACL (client-protocol.md 13.3 and trap 39). An identity that equals
- * the configured super digest also makes the connection super.
+ * Implements the authentication scheme `digest` (client-protocol.md 13.3). The client sends
+ * "user:password" and gets the identity `user:base64(hash("user:password"))`. A wrong password does
+ * not cause an error; it gives an identity that matches no ACL. A client whose identity equals the
+ * configured super digest becomes a superuser.
+ *
+ * The default hash is SHA-1. Changing the hash changes all identities, so stored ACLs no longer
+ * match.
  */
 
 import { base64, type Id, utf8Decode, utf8Write } from '@zabra/protocol';

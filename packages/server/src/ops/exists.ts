@@ -1,7 +1,7 @@
 /**
- * exists (3): returns a znode's Stat, or NONODE. The watch is set in both cases, but not if READ is
- * denied (client-protocol.md 10). It is the same watch that getData sets (client-protocol.md trap
- * 51).
+ * exists (3): returns a znode's Stat, or NONODE (client-protocol.md 10). A requested watch is set
+ * even if the znode does not exist, but not if the client lacks READ permission. The watch is of
+ * the same kind as a getData watch.
  *
  *   request  path, watch
  *   reply    Stat

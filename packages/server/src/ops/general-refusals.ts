@@ -1,9 +1,8 @@
 /**
- * Lists the errors that any request can get in addition to the errors of its operation. They are
- * caused by the request's encoding, its session, or the state of the connection or server. The
- * compiler ensures that the peer uses only these codes and those in `peer-operations.ts`.
- * docs/protocol.md is generated from this table, and tests check every reply against it. Based on
- * client-protocol.md 5.
+ * Lists the errors that do not belong to a particular operation, such as those for a malformed
+ * request, an expired session or an overloaded server (client-protocol.md 5). docs/protocol.md is
+ * generated from this table, and tests check every reply against it. The compiler ensures that the
+ * `peer` module returns only these codes and those in `peer-operations.ts`.
  */
 
 import type { ErrorCode, ErrorName } from '@zabra/protocol';
@@ -24,7 +23,7 @@ export interface GeneralRefusal {
 export const GENERAL_REFUSALS = {
   RUNTIMEINCONSISTENCY: {
     of: 'none',
-    when: 'never a whole request: each operation of a multi after the one that failed',
+    when: 'only inside a multi, for each operation after the one that failed',
   },
   MARSHALLINGERROR: {
     of: 'any',
@@ -36,12 +35,12 @@ export const GENERAL_REFUSALS = {
       'an opcode that clients may not use (the connection is then closed); ' +
       'a ClickHouse Keeper write that the leader does not support',
   },
-  SESSIONEXPIRED: { of: 'write', when: 'a write whose session is closed first' },
+  SESSIONEXPIRED: { of: 'write', when: 'a write whose session has already been closed' },
   SESSIONMOVED: { of: 'none', when: 'never: the connection is closed instead' },
   NOTREADONLY: { of: 'write or sync', when: 'a write or sync in read-only mode' },
   EPHEMERALONLOCALSESSION: {
     of: 'create',
-    when: 'a create of an ephemeral by a local session that may not become global',
+    when: 'an ephemeral create in a local session, when session upgrades are disabled',
   },
   SESSIONCLOSEDREQUIRESASLAUTH: {
     of: 'any',

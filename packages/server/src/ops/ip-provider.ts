@@ -1,8 +1,9 @@
 /**
- * Scheme `ip`: a connection's identity is its remote address. An ACL names an address or a prefix,
- * IPv4 `a.b.c.d[/bits]` or IPv6 `[/bits]`. An IPv4 address never matches an IPv6 address, and IPv6
- * addresses in the mixed notation with dots never match (client-protocol.md 13.3). Every connection
- * has this identity from the start, so authenticating changes nothing.
+ * Implements the authentication scheme `ip` (client-protocol.md 13.3). Every connection has its
+ * remote address as an identity, so an `auth` request for this scheme changes nothing. An ACL entry
+ * names an IPv4 or IPv6 address, optionally followed by `/bits` to match a subnet. IPv4 addresses
+ * never match IPv6 addresses, and IPv6 addresses that contain dots (`::ffff:1.2.3.4`) match
+ * nothing.
  */
 
 import type { Id } from '@zabra/protocol';

@@ -1,9 +1,9 @@
 /**
- * KeeperNodes: provides the virtual znodes below /keeper through which ClickHouse Keeper advertises
- * its features. They are not in the tree or the log. Each server that has Keeper's extensions
- * enabled serves its own copy. Reads return the virtual znodes instead of any real znodes at those
- * paths; writes are not affected. The advertised features depend on the current leader, because
- * some leaders, such as Apache servers, do not support Keeper's writes.
+ * Provides the virtual znodes below /keeper, from which ClickHouse clients learn which Keeper
+ * features a server supports. These znodes are not stored in the tree or the log, and exist only if
+ * Keeper's extensions are enabled. They hide real znodes with the same paths from reads, but not
+ * from writes. Keeper's write features are advertised only while the leader supports them, which an
+ * Apache leader does not.
  */
 
 import {

@@ -1,9 +1,9 @@
 /**
- * Serves reads of ClickHouse Keeper's virtual znodes (`keeper-nodes.ts`). Each read operation is
- * wrapped in a function that first checks whether the path is a virtual znode. Anyone may read
- * these znodes and nobody may write them. Their Stats contain only lengths. A watch on a virtual
- * znode is registered but never fires. A client that reads them is treated as a Keeper client,
- * because all Keeper clients start by reading the feature flags.
+ * Answers reads of ClickHouse Keeper's virtual znodes below /keeper (`keeper-nodes.ts`), by
+ * wrapping each read operation in a check of the path. Anyone may read these znodes. Their Stats
+ * contain only the data length and the number of children, and watches on them never fire. A client
+ * that reads one is treated as a Keeper client from then on, because all Keeper clients start by
+ * reading the feature flags there.
  */
 
 import {

@@ -1,8 +1,8 @@
 /**
- * Contains the code shared by ClickHouse Keeper's write operations. These writes are logged as
- * Apache transactions, so that servers without the extensions can read Zabra's logs and follow its
- * leaders. A write that changes nothing is logged as a check, which is a no-op when applied;
- * outside a multi, it is logged as a multi with one check.
+ * Contains the code shared by ClickHouse Keeper's write operations. These writes are logged with
+ * Apache ZooKeeper's transaction types, so that Apache servers can read the log and follow a Zabra
+ * leader. A write that changes nothing is logged as a `check` operation inside a multi, which has
+ * no effect when applied.
  */
 
 import { ErrorCode, OpCode } from '@zabra/protocol';

@@ -1,8 +1,9 @@
 /**
- * Checks whether a multi's body can be decoded and, if not, whether the failure is logged. Apache
- * ZooKeeper assigns a zxid to nearly every multi that it cannot decode, although it does not do so
- * for other writes. The exception is a multi whose first fault is a create without an ACL vector.
- * This was observed in 3.9.5; client-protocol.md 9 describes the operations.
+ * Checks whether a multi request can be decoded and, if not, whether the failure is logged as an
+ * error transaction (client-protocol.md 9). This reproduces the behaviour of Apache ZooKeeper
+ * 3.9.5, which logs a malformed multi but no other malformed write. The one exception is a multi
+ * whose first malformed operation is a create with a null ACL, which is rejected without a
+ * transaction.
  */
 
 import { isCreateMode, isTtlMode, type JuteReader, OpCode } from '@zabra/protocol';

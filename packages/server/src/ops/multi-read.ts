@@ -1,14 +1,14 @@
 /**
- * multiRead (22): runs several getData and getChildren operations in one request. Each fails
- * independently, and none sets a watch, regardless of its flag (client-protocol.md 9 and trap 53).
- * Any other operation, or a missing terminator, makes the whole request undecodable. If Keeper's
- * extensions are enabled, Keeper's other read operations are allowed too. For a Keeper client, the
- * operations do set watches, and a failed operation is reported with its own opcode, the error code
- * in its header and no body. Keeper and Apache clients each require their own reply format.
+ * multiRead (22): runs several getData and getChildren operations in one request
+ * (client-protocol.md 9). Each operation succeeds or fails on its own, and watch flags are ignored.
+ * The whole request fails if it contains any other operation or lacks the final header.
+ *
+ * If ClickHouse Keeper's extensions are enabled, exists, getChildren2 and the filtered lists are
+ * allowed too. For a Keeper client, watch flags are honoured and failures use Keeper's format.
  *
  *   request  { MultiHeader, request }..., MultiHeader(done)
  *   reply    { MultiHeader, body }..., MultiHeader(done)
- *   failure  MultiHeader(error, code), code        to a client of Keeper: MultiHeader(type, code)
+ *   failure  MultiHeader(error, code), code        for a Keeper client: MultiHeader(type, code)
  */
 
 import { ErrorCode, type JuteReader, type JuteWriter, OpCode } from '@zabra/protocol';

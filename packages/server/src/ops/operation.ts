@@ -1,10 +1,8 @@
 /**
- * Defines the interfaces that operations implement. A write operation has five parts: `skip`,
- * `prepare`, `apply`, `reply`, and a rule for who may request it. A read operation has two parts.
- * Each operation's file exports a constant that implements one of these interfaces, and `table.ts`
- * lists these constants. The functions take reusable contexts, so calls allocate nothing. Each
- * operation also declares its required permissions and error codes; tests verify these, and
- * docs/protocol.md is generated from them.
+ * Defines the interfaces that read and write operations implement. A write has functions that skip
+ * over its request (`skip`), validate it and encode its transaction (`prepare`), change the state
+ * (`apply`) and encode the reply (`reply`). A read has the single function `read`. These functions
+ * take reusable context objects to avoid allocations, and `table.ts` maps opcodes to operations.
  */
 
 import type { JuteReader, JuteWriter } from '@zabra/protocol';

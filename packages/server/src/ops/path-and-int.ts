@@ -1,6 +1,6 @@
 /**
- * Handles the most common request format: a path followed by one integer, usually a version. A
- * write's body is checked against this format before the write gets a zxid.
+ * Checks that a request body consists of a path and one integer, usually a version. Several writes
+ * have this format, and a malformed write is rejected before it gets a zxid.
  */
 
 import type { JuteReader } from '@zabra/protocol';

@@ -1,14 +1,16 @@
 /**
- * PendingChanges: an overlay of the changes that are prepared but not yet applied, so that each
- * write is validated against the state after all earlier writes (client-protocol.md 6, trap 33;
- * ZooKeeper's `outstandingChanges`). There is one record per path, updated in place, and a queue of
- * (record, zxid) determines when a record can be dropped. The root znode has a single key in the
- * map of records. The overlay also maintains a running tree digest, so that every transaction can
- * carry the digest that the tree will have after that transaction.
+ * Holds the changes of writes that are proposed but not yet applied, so that each new write is
+ * validated against the state after all earlier writes (client-protocol.md 6; ZooKeeper's
+ * `outstandingChanges`). A map has one record for each changed znode, and a queue in zxid order
+ * determines when each record can be dropped. The class also computes the digest that the tree will
+ * have after each transaction, because the transaction carries that digest.
  *
- * Invariants: a record is in the map if and only if its `held` flag is set. Such a record is also
- * in the queue, under the record's `zxid`. The running digest is valid only while the queue is not
- * empty; otherwise the committed tree's digest is the current one.
+ * Invariants:
+ *
+ * - A record is in the map exactly when its `held` flag is set. It is then also in the queue, with
+ * its `zxid`.
+ * - The computed digest is valid only while the queue is not empty. Otherwise the committed tree's
+ * digest applies.
  */
 
 import { parentPath } from '@zabra/protocol';

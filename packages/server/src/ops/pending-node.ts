@@ -1,9 +1,9 @@
 /**
- * PendingNode: represents one znode while a write is being prepared. The znode is either read from
- * the committed tree or held in the overlay of pending changes. The object does not hold the
- * znode's data. It holds the data's length and a checksum of the path and data, which suffice for
- * quotas and the node digest. The digest's CRC covers path, data and then 60 bytes of stat, so it
- * can be continued from that checksum when the stat changes (storage-and-config.md 7).
+ * Represents a znode as it will be once all proposed writes are applied, for validating further
+ * writes. Instead of the znode's data, it holds only the data's length (for quotas) and a CRC of
+ * the path and data (for the tree digest). A znode's digest is a CRC of its path, data and Stat in
+ * that order, so it can be recomputed from the stored CRC when the Stat changes
+ * (storage-and-config.md 7).
  */
 
 import { type Acl, crc32, JuteWriter } from '@zabra/protocol';

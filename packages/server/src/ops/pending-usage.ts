@@ -1,7 +1,7 @@
 /**
- * PendingUsage: tracks how much the prepared but unapplied transactions will add to each quota's
- * usage. It stores the changes by path, because a quota may be set or removed while the
- * transactions are in flight. When that happens, the sums per quota are recomputed.
+ * Tracks how much the proposed but unapplied transactions will add to the usage of each quota. The
+ * changes are stored by znode path, so that the totals can be recomputed if a quota is set or
+ * removed in the meantime.
  */
 
 /** A znode count and a data size. Both may be negative in a change. */

@@ -1,8 +1,9 @@
 /**
- * QuotaUsage: tracks which subtrees have a quota, and their usage in the committed tree
- * (client-protocol.md 14, storage-and-config.md 6.4). The usage is stored as the text of a znode.
- * Every write in the quota's subtree updates that text without changing the znode's Stat. The usage
- * is not logged, and is recomputed after a load. Only the deepest quota above a path applies.
+ * Tracks which subtrees have a quota and how much of it they use (client-protocol.md 14,
+ * storage-and-config.md 6.4). The usage is stored as text in the quota's `zookeeper_stats` znode,
+ * and is updated by every write in the subtree. These updates are not logged and do not change that
+ * znode's Stat, so the usage is recomputed after a snapshot is loaded. If quotas are nested, only
+ * the innermost one applies.
  */
 
 import { baseName, JuteWriter, parentPath, QUOTA_PATH, utf8Write } from '@zabra/protocol';

@@ -1,7 +1,7 @@
 /**
- * ReadContext: the context of a read. One object is reused for all requests. It holds the request
- * and the watcher, and provides the lookup that most reads start with. The lookup uses the path's
- * bytes, so no string is created unless a watch is set (client-protocol.md 10).
+ * Holds the current request and its connection while a read operation runs, and provides the znode
+ * lookup and permission check that most reads start with (client-protocol.md 10). To avoid
+ * allocations, one object is reused for all reads, and paths are looked up as raw bytes.
  */
 
 import {

@@ -1,8 +1,8 @@
 /**
- * removeRecursive (503) from ClickHouse Keeper: atomically deletes a znode and its descendants. Its
- * transaction is a multi of ordinary deletes, children before parents, and it requires the
- * permissions for those deletes. It returns NOTEMPTY if there are more znodes than the client's
- * limit or than fit in one transaction. A missing znode counts as success.
+ * removeRecursive (503) from ClickHouse Keeper: atomically deletes a znode and its descendants. It
+ * is logged as a multi of ordinary deletes, children first, and requires permission for each
+ * delete. It returns NOTEMPTY if the number of znodes exceeds the limit in the request, or if the
+ * deletes do not fit in one transaction. It succeeds if the znode does not exist.
  *
  *   request  path, int maximum number of znodes
  */

@@ -1,10 +1,13 @@
 /**
- * ReplicatedState: the peer's interface to the tree, sessions and watches of one server. A write
- * has two phases. `prepare` validates it against all writes in flight and encodes its transaction.
- * `apply` changes the state after the commit, and fires watches before it returns, so that events
- * precede the reply. This class does not depend on consensus or storage. Based on
- * client-protocol.md 6 and storage-and-config.md 3 to 9; the upstream counterparts are
- * PrepRequestProcessor, FinalRequestProcessor and ZKDatabase.
+ * Gives the rest of the server access to the data tree, sessions and watches, without depending on
+ * consensus or storage. A write has two phases:
+ *
+ * - `prepare` validates the write against the state after all earlier writes, and encodes its
+ * transaction (ZooKeeper's `PrepRequestProcessor`).
+ * - `apply` changes the state after the commit (ZooKeeper's `FinalRequestProcessor`). It triggers
+ * watches before it returns, so that their events precede the reply.
+ *
+ * Based on client-protocol.md 6 and storage-and-config.md 3 to 9.
  */
 
 import {

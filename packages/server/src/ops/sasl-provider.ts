@@ -1,8 +1,8 @@
 /**
- * Scheme `sasl`: the identities of this scheme are established by the connection's SASL exchange,
- * never by the `auth` operation (client-protocol.md 13.3). An ACL names such an identity as a
- * Kerberos principal or a bare name. There are two special cases: the identity `super` matches
- * every ACL of this scheme, and one configurable ACL id matches every identity.
+ * Implements the authentication scheme `sasl` (client-protocol.md 13.3). A client gets such an
+ * identity only from a SASL exchange, never from an `auth` request. An ACL entry names a Kerberos
+ * principal or a plain user name. The user `super` matches every `sasl` entry, and one ACL ID can
+ * be configured to match every SASL user.
  */
 
 import type { AuthProvider } from './auth-provider.ts';

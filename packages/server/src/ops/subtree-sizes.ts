@@ -1,7 +1,7 @@
 /**
- * SubtreeSizes: counts the znodes and bytes below a path, when a quota is set on that path. The
- * size of a large subtree is kept up to date afterwards, because one multi can set a quota on the
- * same subtree thousands of times.
+ * Counts the znodes and bytes in a subtree when a quota is set on it. The counts of large subtrees
+ * are cached and kept up to date, because a single multi could otherwise force thousands of
+ * recounts by setting the same quota repeatedly.
  */
 
 import { parentPath } from '@zabra/protocol';

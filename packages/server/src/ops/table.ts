@@ -1,11 +1,10 @@
 /**
- * Maps opcodes to operations. Clients cannot use an opcode that is not in this table, and a
- * transaction of such a type cannot be applied. `error` is not a request, and operations that the
- * peer handles itself are not listed.
+ * Maps opcodes to the operations that implement them. It has no entries for error transactions or
+ * for the requests that the `peer` module handles itself (`auth`, `sasl`, `ping` and `sync`).
  *
- * ClickHouse Keeper's writes are in every server's table, because any server may become the leader
- * of members that offer these writes to their clients. This server's setting for Keeper's
- * extensions only determines which operations its own clients may request.
+ * ClickHouse Keeper's write operations are always in the table, because a leader must handle them
+ * when another member forwards them. The setting for Keeper's extensions only determines whether
+ * this server's own clients may use them.
  */
 
 import { assert, isKeeperOp, type JuteReader, OpCode } from '@zabra/protocol';

@@ -1,7 +1,7 @@
 /**
- * TreeTrace: summarizes the local tree before the tree is released to free memory for a received
- * snapshot. The summary is enough to check afterwards whether the snapshot continues the history of
- * the released tree. It takes 8 bytes per znode.
+ * Records the creation zxid and time of every znode, in 8 bytes each, before a learner discards its
+ * tree to make room for the leader's snapshot. The learner uses this record to check whether the
+ * snapshot comes from the same history as the discarded tree.
  */
 
 import { zxidHi, zxidLo } from '@zabra/protocol';

@@ -1,15 +1,14 @@
 /**
- * WatchBacklog: queues the tree changes whose watch events have not been delivered yet. Notifying
- * all watchers of a popular path at once would block the server, so the change is queued and
- * delivered incrementally. In each event loop turn, a few watchers receive all their pending
- * events, in one write per watcher. Clients cannot observe the delay, because a watcher gets its
- * pending events (`catchUp`) before any reply and before its watches or identities change.
+ * Delivers watch events in small batches, because notifying all watchers of a popular znode at once
+ * would block the server. Tree changes are queued, and in each event loop turn a few connections
+ * receive all their pending events. Clients cannot observe a different order, because a connection
+ * gets its pending events (`catchUp`) before any reply and before its watches or identities change.
  *
- * Changes are numbered, and each watcher has the number of the last change delivered to it. The
- * watches that a change triggers and consumes are determined when the change is delivered.
+ * The queued changes are numbered, and each connection has its own position in the queue. The
+ * watches that a change triggers are looked up only on delivery.
  *
- * Invariant: while a watcher has undelivered changes, only deliveries modify its watches. The path
- * references in its first undelivered change therefore remain valid for that watcher.
+ * Invariant: while a connection has undelivered changes, only their delivery modifies its watches.
+ * The references to watched paths in its next change therefore remain valid.
  */
 
 import type { Acl } from '@zabra/protocol';

@@ -1,11 +1,10 @@
 /**
- * WatchEvents: turns changes of the tree into event frames for watchers. The watch table determines
- * which watchers a change triggers and which watches it consumes. This class maps watcher numbers
- * to connections and checks the READ permission at delivery. A watch is consumed even if its event
- * is suppressed (client-protocol.md 11.3 and 11.4).
+ * Sends watch events to client connections when the tree changes. An event is sent only if the
+ * client has READ permission on the znode, but a one-time watch is removed either way
+ * (client-protocol.md 11.3 and 11.4).
  *
- * A change with few watchers is delivered immediately. A change with many watchers, and all changes
- * after it, are queued in `WatchBacklog`.
+ * A change with few watchers is delivered immediately. A change with many watchers is queued in
+ * `WatchBacklog`, and so are later changes until that queue is empty.
  */
 
 import { type Acl, assert, EventType, type Id, parentPath } from '@zabra/protocol';

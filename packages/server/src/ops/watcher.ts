@@ -1,8 +1,7 @@
 /**
- * Watcher: the interface through which the replicated state accesses a client connection. The watch
- * table identifies watchers by number, and the state maps numbers to watchers. Watches belong to
- * the connection, not the session, and are removed when the connection closes (client-protocol.md
- * 11.1).
+ * Defines the interface through which operations send watch events to a client connection. Watches
+ * belong to the connection, not to the session, and are removed when the connection closes
+ * (client-protocol.md 11.1).
  */
 
 import type { Id, JuteWriter } from '@zabra/protocol';

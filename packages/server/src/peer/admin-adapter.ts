@@ -1,8 +1,9 @@
 /**
- * AdminAdapter: the AdminServer's interface to a server (operations.md 2). It answers commands and,
- * for callers with all permissions on the root, takes snapshots and closes client connections to
- * shed load. Calls arrive between event loop turns. Callbacks run within a turn and may only record
- * their arguments.
+ * Gives the AdminServer access to a running server (operations.md 2). It answers commands, takes
+ * and restores snapshots, closes client connections to shed load, and checks whether a caller has
+ * all permissions on the root znode. Its methods are called between event loop iterations. The
+ * callbacks passed to them run during an iteration, so they must do nothing but store their
+ * arguments.
  */
 
 import { type Id, Perms, utf8Encode } from '@zabra/protocol';

@@ -1,8 +1,8 @@
 /**
- * GracefulShutdown: stops a server in steps. First the leadership is transferred to an up-to-date
- * follower. Then the server stops reading from clients and answers their pending requests. Finally
- * the caller ends the roles and flushes the disk. Each step has a timeout, because an operator is
- * waiting.
+ * Stops a server in steps, so that clients lose as few requests as possible. A leader first
+ * transfers leadership to an up-to-date follower. The server then stops reading from clients and
+ * answers their pending requests, after which `Peer` leaves the ensemble and syncs the log. Each
+ * step has a timeout, so that shutdown cannot hang.
  */
 
 import type { Clients } from './clients/clients.ts';

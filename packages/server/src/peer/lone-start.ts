@@ -1,10 +1,13 @@
 /**
- * Checks a server that is configured as standalone but has the history of an ensemble. Either the
- * server has left the ensemble permanently, or its configuration has lost the server list. In the
- * second case, it would fork the history while the other members continue. If the data directory
- * records that the history belongs to an ensemble, the server refuses to start unless the operator
- * allows it. Older data directories and those of Apache ZooKeeper have no such record. They only
- * cause a warning, because the server may have been standalone for a long time.
+ * Decides whether a server may start standalone with data that was written by an ensemble. If the
+ * server list is missing from the configuration by mistake, the server's data would diverge from
+ * that of the other members. The rules are:
+ *
+ * - If the data directory records that it belongs to an ensemble, the server refuses to start
+ * unless `zabra.alone` is true.
+ * - Data directories of Apache ZooKeeper and of older releases have no such record. If their
+ * /zookeeper/config lists several servers, the server only warns, because it may have been
+ * standalone for a long time.
  */
 
 import { zxidToHex } from '@zabra/protocol';
@@ -31,8 +34,8 @@ export function checkLoneStart(
   const whose = `the history of servers ${members.slice(0, -1).join(', ')} and ${members.at(-1)}`;
   if (mayGoOn || voters === null) {
     const sentence =
-      `Running standalone with ${whose}: do not restart the others with their data. If this ` +
-      'is a mistake, stop this server and restore the server lines in zoo.cfg';
+      `Running standalone with ${whose}: do not restart the others with their old data. If ` +
+      'this is a mistake, stop this server and restore the server lines in zoo.cfg';
     return { isRefused: false, sentence };
   }
   const sentence =
@@ -45,8 +48,8 @@ export function checkLoneStart(
 export function standaloneGapText({ afterZxid, beforeZxid }: SuspectedGap): string {
   const [after, before] = [zxidToHex(afterZxid), zxidToHex(beforeZxid)];
   return (
-    `Transactions between 0x${after} and 0x${before} seem to be missing: no digest matches after ` +
-    'them. Restore the log file or a copy of the data, or set digest.enabled=false to continue ' +
-    'with the existing data'
+    `Transactions between 0x${after} and 0x${before} seem to be missing: the later digests do ` +
+    'not match. Restore the log file or a copy of the data, or set digest.enabled=false to ' +
+    'continue with the existing data'
   );
 }

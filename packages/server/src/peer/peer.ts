@@ -1,12 +1,11 @@
 /**
- * Peer: a whole server as one state machine. Its inputs are method calls and its outputs are the
- * queues in `ready`. It owns no socket, file, clock or thread, so `io/loop.ts` and `sim/` can drive
- * the same code.
+ * Implements a whole server as one state machine, by combining storage (`log`), the replicated
+ * state (`ops`), consensus (`zab`) and the client port. It loads the data at startup, runs
+ * standalone or as an ensemble member, and shuts down.
  *
- * An event loop turn consists of `onClock`, the inputs (`onDisk`, `onClientBytes`, ...), `flushLog`
- * and `endTurn`, after which the driver drains `ready`. This class connects the lower modules:
- * `log` for persistence, `ops` for the replicated state, `zab` for ordering, and the client port.
- * It handles recovery, the choice between standalone and ensemble mode, and shutdown.
+ * The class uses no sockets, files, clocks or threads, so the real event loop (`io/loop.ts`) and
+ * the simulator can run the same code. Its inputs are method calls, and its outputs are the queues
+ * in `ready`. `api/ready.ts` describes the order of the calls.
  */
 
 import { formatHostPort, type Id } from '@zabra/protocol';

@@ -1,7 +1,7 @@
 /**
- * SpaceSnapshots: schedules extra snapshots when autopurge is on and disk space is low. A purge
- * retains a fixed number of snapshots, so it can remove old files only after that many newer
- * snapshots have been written (ADR 33).
+ * Schedules extra snapshots to free disk space when space is low and autopurge is on (ADR 33). A
+ * purge keeps a fixed number of snapshots, so it can delete the old snapshots and logs only after
+ * that many newer snapshots have been written.
  */
 
 import { surveyDirectories } from '../log/survey.ts';

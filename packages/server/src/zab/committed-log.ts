@@ -1,9 +1,8 @@
 /**
- * Keeps the most recently committed transactions in memory, so that they can be sent to a learner
- * in a DIFF (quorum-protocol.md 7). They are always a contiguous suffix of the delivered
- * transactions, even during log replay at startup. A gap in the transactions clears this log, so a
- * learner is never sent a history with a gap (scenario S14). The log is limited by count and by
- * bytes.
+ * Keeps the most recently committed transactions in memory, so that a leader can send them to a
+ * learner in a DIFF (quorum-protocol.md 7). Their number and total size are limited. If a new
+ * transaction does not directly follow the previous one, the older ones are discarded, so that a
+ * learner is never sent a history with a gap.
  */
 
 import { assert, counterOf, epochOf } from '@zabra/protocol';

@@ -1,29 +1,27 @@
 /**
- * Encodes and decodes the declaration: a few bytes by which a member announces that it runs Zabra
- * and which version of Zabra's protocol extensions it supports. These bytes are appended to
- * FOLLOWERINFO, OBSERVERINFO, LEADERINFO and each election notification. Apache members ignore
- * trailing bytes. A member that sends no declaration is treated as an Apache server, with all of
- * Apache's known bugs.
+ * Encodes and decodes the version marker (called the declaration) by which Zabra servers recognize
+ * each other. It is appended to FOLLOWERINFO, OBSERVERINFO, LEADERINFO and election notifications,
+ * where Apache servers ignore it. A server that sends no marker is treated as an Apache server.
  *
  *   declaration = int magic "ZABR", int version
  *
- * A member supports everything up to its declared version and is never sent anything newer, so two
- * members use the lower of their versions (ADR 19). Unknown bytes after the declaration belong to
- * later versions and are skipped. Each version adds the following:
+ * Two servers use the lower of their versions, and skip trailing bytes that they do not know (ADR
+ * 19). Each version adds the following:
  *
- *   1  The declaration itself. TRUNC is supported, and the leader describes a state exactly.
- *   2  The packets for leadership transfer (`own-packets`), pause lengths in PINGs (`heartbeat`),
- *      and the declaration in notifications.
- *   3  In notifications, `string proposed` follows the declaration: the text of an uncommitted
- *      configuration, usually empty (`peer/member/pending-config`). Learners report the
- *      sessions that stayed connected during a leadership transfer, so that observers that are
- *      served by followers keep their clients too.
- *   4  In notifications, `zxid since, long id` follow. They describe the sender's history
- *      (`other-histories`). In LEADERINFO, that id follows the declaration. DIFF and TRUNC identify
- *      the last transaction that the leader and the learner share (`match-point`).
- *   5  In notifications, `zxid gap` follows (`peer/member/candidacy`). DIGEST and DIVERGED are
- *      added. SNAP carries the digests of the leader's tree (`testimony`).
- *   6  The packets HEADROOM and REFUSALS.
+ * 1. The marker itself. A leader may synchronize by TRUNC, and its snapshots match their zxid
+ * exactly.
+ * 2. The packets for leadership transfer (`own-packets.ts`), timeouts in PINGs (`heartbeat.ts`),
+ * and the marker in notifications.
+ * 3. Notifications end with `string proposed`, the text of an uncommitted configuration
+ * (`peer/member/pending-config.ts`). Learners report which sessions stayed connected during a
+ * leadership transfer, so that observers that are connected to a follower keep their clients too.
+ * 4. Notifications add `zxid since, long id`, which identify the sender's history
+ * (`other-histories.ts`), and LEADERINFO adds that ID. DIFF and TRUNC identify the last transaction
+ * that the leader and the learner share (`match-point.ts`).
+ * 5. Notifications add `zxid gap`, before which the sender may lack transactions
+ * (`peer/member/candidacy.ts`). The packets DIGEST and DIVERGED are added, and SNAP carries the
+ * leader's tree digest (`testimony.ts`).
+ * 6. The packets HEADROOM and REFUSALS, which report a lack of memory or disk space.
  */
 
 import type { JuteReader, JuteWriter } from '@zabra/protocol';

@@ -116,7 +116,7 @@ class EnsembleDraft {
     for (const sid of this.members.keys()) {
       const other = byLowByte.get(sid & 0xff);
       if (other !== undefined) {
-        const found = `its sessions would have the same ids as those of ${other}`;
+        const found = `its sessions would have the same ids as those of server ${other}`;
         return `Cannot add server ${sid}: ${found}`;
       }
       byLowByte.set(sid & 0xff, sid);
@@ -162,7 +162,7 @@ class EnsembleDraft {
 /** Parses the value of a server line. Returns the member or an error message. */
 export function parseMember(sid: number, value: string): Member | string {
   const parts = value.split(';');
-  if (parts.length > 3) return 'it has more than two client parts';
+  if (parts.length > 3) return 'it has more than two client addresses';
   const addresses: MemberAddress[] = [];
   let role: Member['role'] | null = null;
   for (const text of (parts[0] as string).split('|')) {

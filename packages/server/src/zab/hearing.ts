@@ -1,9 +1,8 @@
 /**
- * Hearing: measures how long a learner was unable to hear from its clients or to report their
- * activity. A learner reports client activity in its replies to PINGs, and these replies are late
- * when the learner's process is paused. The sessions of that learner are extended by the measured
- * time. The clock used here stops while this server is paused (`MemberPace.lostMs`), so local
- * pauses are not attributed to the learner.
+ * Measures how long a learner was paused, so that the leader can extend the sessions of that
+ * learner's clients by the same time. A learner reports client activity in its replies to PINGs, so
+ * the delay of these replies is used as the measure. Pauses of the leader itself are not counted
+ * (`MemberPace.lostMs`).
  */
 
 /**

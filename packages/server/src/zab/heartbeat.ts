@@ -1,18 +1,16 @@
 /**
- * Heartbeat: tracks the last activity on a connection between two Zabra members, and decides when
- * silence means that the peer has failed. Both ends must opt in to fast failure detection. The
- * leader opts in by adding data to its PINGs. The learner opts in by adding data to its reply,
- * after the touch table (the list of active sessions). Apache members do neither, and keep Apache's
- * timeouts.
+ * Detects a failed leader or learner sooner than syncLimit would, from silence on the connection
+ * between two Zabra servers. Both servers must opt in, by adding a field to the PING and to its
+ * reply. Apache servers never add the field and keep the usual timeouts.
  *
- *   data of a PING = int floorMs          (Apache's: null)
- *   data of its answer = touch table, int floorMs
+ *   data of a PING    = int floorMs          (null from Apache servers)
+ *   data of its reply = list of active sessions, int floorMs
  *
- * `floorMs` is the shortest timeout that the receiver may apply to the sender
- * (`MemberPace.floorMs`). The sender's pauses may last half that long. Local pauses do not count as
- * silence, because packets that arrived meanwhile have not been read yet. If either end is about to
- * block its event loop for a long time, it first sends an extra PING with `floorMs` set to
- * syncLimit (ADR 34).
+ * - `floorMs` is the shortest timeout that the receiver may apply to the sender. It is twice as
+ * long as the pauses that the sender expects to have (`MemberPace.floorMs`).
+ * - The receiver's own pauses do not count as silence, because packets may be waiting to be read.
+ * - Before a server blocks its event loop for a long time, it sends an extra PING with `floorMs`
+ * set to syncLimit (ADR 34).
  */
 
 import type { MemberPace } from './member-pace.ts';

@@ -1,7 +1,7 @@
 /**
- * A history id distinguishes transaction histories that have the same zxids. Zxids can coincide for
- * two reasons: every new ensemble starts at epoch 1, and a recovered ensemble continues a history
- * that other servers may also have continued. An id of 0 means that the id is unknown.
+ * Creates history IDs, which tell apart unrelated transaction logs that use the same zxids. This
+ * happens because every new ensemble starts at epoch 1, and because an ensemble restored by `zabra
+ * recover` may reuse zxids that other servers have also used. An ID of 0 means unknown.
  */
 
 const SIDS = 256;

@@ -1,7 +1,7 @@
 /**
  * Encodes and decodes the data of the handshake packets FOLLOWERINFO, OBSERVERINFO, LEADERINFO and
- * ACKEPOCH (quorum-protocol.md 5.2). The first three end with the bytes that identify a Zabra
- * member (`declaration`).
+ * ACKEPOCH (quorum-protocol.md 5.2). The first three also carry the version marker by which Zabra
+ * servers recognize each other (`declaration.ts`).
  */
 
 import {

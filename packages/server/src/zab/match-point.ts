@@ -1,11 +1,10 @@
 /**
- * MatchPoint: identifies the last transaction that a learner shares with its leader. The learner
- * continues with the leader's history after this transaction. Between Zabra members, DIFF and TRUNC
- * carry the transaction's header, because a zxid alone does not prove that two histories are the
- * same. An ensemble that lost its volumes restarts at epoch 1, and its new history could otherwise
- * be mixed with the old history of a surviving member.
+ * Identifies the last transaction that a learner shares with its leader, so that the learner can
+ * verify that both have the same history. Between Zabra servers, DIFF and TRUNC carry the header of
+ * this transaction. The zxid alone is not enough, because an ensemble that lost its disks restarts
+ * at epoch 1 and reuses zxids that a surviving member may still have.
  *
- *   joint = header of the transaction: long session, int cxid, zxid, long time, int type
+ *   header = long session, int cxid, zxid, long time, int type
  */
 
 import type { CommittedLog } from './committed-log.ts';

@@ -1,11 +1,8 @@
 /**
- * MemberPace: measures the pauses that peers must expect from this process, which are caused by
- * event loop delays and slow log syncs. Fast failure detection uses the measurements, so that a
- * member is not declared dead when pauses on either side explain its silence. There is one object
- * per process, and it outlives roles.
- *
- * The longest pause of each 100 ms interval is recorded as one sample, so that a pause is not
- * hidden among thousands of fast event loop turns. The samples cover the last two to three minutes.
+ * Measures how long this server pauses because of event loop delays and slow log syncs. Failure
+ * detection extends its timeouts by these measurements, so that a slow server is not declared dead.
+ * The longest pause in each 100 ms interval is one sample, so that rare pauses are not hidden by
+ * averaging. The samples cover the last two to three minutes.
  */
 
 /** The longest interval between turns that does not count as lag, in ms. */

@@ -1,9 +1,8 @@
 /**
- * OtherHistories: uses election votes to track which transaction history each other member has, and
- * the zxid of the first client write in that history. This matters because new servers and servers
- * that lost their volumes can form a majority. Such servers must not start a new history while
- * another member has data. If they have already started a history and no client has written to it,
- * they abandon it and adopt that member's history (ADR 25).
+ * Tracks which other members have data written by clients, based on the information in their
+ * election votes. New servers and servers that lost their disks can form a majority, but must not
+ * start an empty ensemble while another member has data. If they have already started one and no
+ * client has written to it, they abandon it and take that member's data (ADR 25).
  */
 
 import { epochOf, ServerState, SID_NONE, ZXID_NONE } from '@zabra/protocol';

@@ -78,8 +78,12 @@ describe('a leader', () => {
   });
 
   for (const [name, version, why] of [
-    ['of the first version', 1, '3 has protocol version 1, which cannot transfer leadership'],
-    ['that declares nothing', 0, '3 is an Apache member'],
+    [
+      'of the first version',
+      1,
+      'server 3 has protocol version 1, which cannot transfer leadership',
+    ],
+    ['that declares nothing', 0, 'server 3 is an Apache member'],
   ] as const) {
     it(`sends a learner ${name} nothing that it does not know`, () => {
       const { rig, three } = leaderWith(version);

@@ -1,17 +1,15 @@
 /**
- * ReconfigHost: the interface through which the leader and learner roles access ensemble
- * configurations (quorum-protocol.md 15.4 and 15.5). Transactions are opaque to this module, so the
- * host identifies the transactions that propose a configuration. The host also stores the last seen
- * and last committed configurations, and reports when a change ends the current role.
- * `ZabHost.verifiers` and `ensemble` are updated immediately.
+ * Defines the interface through which the leader and learner read and change the ensemble
+ * configuration (quorum-protocol.md 15.4 and 15.5). The implementation,
+ * `peer/member/role-reconfig.ts`, recognizes reconfig transactions and stores the proposed and
+ * committed configurations. The rules are:
  *
- * State is persisted before packets are sent. After `onProposed`, `onNewLeader` and `onEpoch`, no
- * completion (`onStored`, `onSynced`) reaches the role until the last seen configuration is on
- * stable storage. A member therefore never acknowledges a reconfiguration that it could forget. The
- * election rule for the last proposed configuration depends on this.
- *
- * If a method returns a string, the role must end, and the string gives the reason: the member has
- * a different role or a different leader in the new configuration.
+ * - `ZabHost.verifiers` and `ensemble` reflect a change immediately.
+ * - After `onProposed`, `onNewLeader` and `onEpoch`, calls to `onStored` and `onSynced` are delayed
+ * until the new configuration is on disk. A member therefore never acknowledges a reconfiguration
+ * that it could forget, which elections rely on.
+ * - If a method returns a string, the server must stop leading or following, because the new
+ * configuration changes its role or its leader. The string is the reason.
  */
 
 import type { EnsembleConfig } from './ensemble-config.ts';

@@ -1,7 +1,8 @@
 /**
- * Testimony: a member's report of its tree digest and of how that tree has compared with other
- * members' digests. Members send this report in DIGEST and SNAP packets, and it is used to decide
- * whose tree has diverged (ADR 32).
+ * Encodes and decodes a server's report of its tree digest, together with the results of its
+ * earlier digest comparisons. The report (called a testimony) is sent in DIGEST and SNAP packets.
+ * When two digests differ, the leader uses the reports to decide which server has the wrong data
+ * (ADR 32).
  *
  *   testimony = long digest, int standing, point copied, point agreed, int opinion
  *   point     = zxid, long digest

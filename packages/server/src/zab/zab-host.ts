@@ -1,25 +1,21 @@
 /**
- * Defines the interfaces between Zab and the rest of the server: links, durable storage, the state
- * to which commits are applied, and a clock. `peer/` implements all of them and calls the roles.
- * `zab/` defines the semantics of the interfaces, and treats transactions, logs and trees as opaque
- * byte ranges and streams. Snapshots and configurations also pass through these interfaces.
+ * Defines the interfaces through which the Zab leader and learner (the roles) use connections,
+ * storage, the replicated state and the clock. `peer/` implements them and is called the host. Zab
+ * treats transactions and snapshots as opaque bytes. The rules for calls are:
  *
- * Calling rules: the peer creates a role object when it enters the role (`new Leader` or `new
- * Learner`, then `start`) and discards it when it leaves the role. Every input is one call that
- * runs to completion: `onPacket`, `onDialed`, `onLinkClosed`, `onStored`, `onSynced` and so on.
- * `tick` is called at least every 20 ms, after the other inputs of the same event loop turn. A role
- * produces output only within these calls.
- *
- * Host methods do not call back into the role, with one exception: `commits`, `onEstablished`,
- * `onServing` and `onLearnerRequest` may call `LeaderBroadcast.propose` and `sync`,
- * `Learner.forward` and `Learner.revalidate`. A role ends exactly once, either by calling
- * `ZabHost.leave` after closing its links, or when the peer calls `stop`. The role then ignores all
- * inputs, so late completions are harmless (scenario S8).
- *
- * After a role ends, the peer follows quorum-protocol.md 8.3: it flushes and syncs pending writes,
- * makes memory match the disk, and calls `FastLeaderElection.start`. The election is stopped
- * (`stop`) until then. `FastLeaderElection.onEpochEstablished` is called after `onEstablished` and
- * `onServing`. Snapshots are published only between that call and the time when the role ends (S2).
+ * - The host creates a new `Leader` or `Learner` for each term and calls `start`.
+ * - Each input is one call, such as `onPacket` or `onSynced`. A role produces output only during
+ * these calls.
+ * - The host calls `tick` at least every 20 ms, after the other inputs of that event loop turn.
+ * - Host methods do not call back into the role. As an exception, `commits`, `onEstablished`,
+ * `onServing` and `onLearnerRequest` may call `LeaderBroadcast.propose`, `LeaderBroadcast.sync`,
+ * `Learner.forward` and `Learner.revalidate`.
+ * - A role ends exactly once: either it closes its connections and calls `ZabHost.leave`, or the
+ * host calls `stop`. It then ignores all inputs, so late disk completions are harmless.
+ * - After a role ends, the host stops the election, syncs pending writes and brings memory in line
+ * with the disk. Only then does it call `FastLeaderElection.start` (quorum-protocol.md 8.3).
+ * - The host calls `FastLeaderElection.onEpochEstablished` in response to `onEstablished` or
+ * `onServing`. It publishes snapshots only between that call and the end of the role.
  */
 
 import type { HostPort, Id, JuteWriter, Notification } from '@zabra/protocol';

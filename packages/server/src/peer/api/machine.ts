@@ -1,8 +1,8 @@
 /**
- * Defines the interface of the server as a state machine, which `io/loop` or the simulation drives.
- * `Peer` implements this interface, and tests use smaller implementations. Every method runs to
- * completion and has no output other than the queues in `ready`. In each event loop turn (see
- * `ready.ts`), the methods are called in this order: `onClock`, the input methods, `flushLog`,
+ * Defines the interface of the server as a state machine. The real event loop (`io/loop`) or the
+ * simulator calls its methods and collects the results from the queues in `ready`. `Peer`
+ * implements the interface, and tests use smaller implementations. In each event loop turn
+ * (iteration), the methods are called in this order: `onClock`, the input methods, `flushLog`,
  * `endTurn`.
  */
 

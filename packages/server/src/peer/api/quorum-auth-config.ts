@@ -1,6 +1,7 @@
 /**
- * Defines the settings for SASL between servers (quorum-protocol.md 16). All users are equivalent:
- * a peer that knows a password is accepted as a member of this ensemble, regardless of its sid.
+ * Defines the settings for SASL authentication between servers (quorum-protocol.md 16). User names
+ * are not tied to server IDs: a server that knows the password of any configured user is accepted
+ * as a member.
  */
 
 import type { SaslUsers } from '../../ops/sasl-users.ts';

@@ -1,12 +1,16 @@
 /**
- * Defines the queues (lanes) that are the only outputs of the server's state machine. The driver
- * (`io/loop` or `sim/ensemble`) drains them once per event loop turn, after `Peer.endTurn`. The
- * queues are reused, so the driver takes their contents and calls `clear`.
+ * Defines the output queues of the server's state machine, which does no I/O itself. The driver
+ * (the real event loop in `io/loop`, or the simulator) performs the queued actions once per event
+ * loop turn. It then calls `clear`, because the queues are reused.
  *
- * In each turn the driver calls `onClock`, the input methods, `flushLog` and `endTurn`. It then
- * submits `disk` (which it also does after `flushLog`), `configs` and `sasl`, opens `dials` and
- * `listens`, sends each of `outputs` in one write and prints `events`. Finally it checks
- * `wantsTurn` (call `endTurn` again soon) and `exit` (exit the process).
+ * In each turn, the driver does the following:
+ *
+ * 1. It calls `onClock`, the input methods, `flushLog` and `endTurn`.
+ * 2. It submits the requests in `disk`, `configs` and `sasl`. It also submits the requests in
+ * `disk` directly after `flushLog`.
+ * 3. It opens the connections in `dials`, and opens or closes the ports in `listens`.
+ * 4. It sends each of `outputs` in one write, and logs `events`.
+ * 5. It runs another turn soon if `wantsTurn` is set, and exits if `exit` is set.
  */
 
 import type { JuteWriter } from '@zabra/protocol';

@@ -1,11 +1,11 @@
 /**
- * Admission: limits the work that the server accepts at once. It decides which connections are
- * read, which requests are held until fewer are in progress, and which are rejected
- * (client-protocol.md 17; upstream `RequestThrottler` and related checks). Every request enters and
- * leaves through this class, so all request counters are maintained here.
+ * Limits how many client requests the server processes at once, so that clients cannot overload it
+ * (client-protocol.md 17; ZooKeeper's `RequestThrottler`). It stops reading from connections,
+ * delays requests or rejects them. It also maintains the request counters, because every queued
+ * request passes through it.
  *
- * One connection uses at most twice `jute.maxbuffer` of memory for input. This covers its queued
- * requests, up to `#queuedBytesMax`, plus one more complete or partial frame.
+ * The input of one connection uses at most twice `jute.maxbuffer` of memory: about half for queued
+ * requests, and the rest for the next request.
  */
 
 import { OpCode, RingQueue } from '@zabra/protocol';

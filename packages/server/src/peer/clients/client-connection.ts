@@ -1,9 +1,8 @@
 /**
- * ClientConnection: an accepted client connection, with its session and its unanswered requests in
- * reply order (client-protocol.md 6). It serves as an `Output` for the I/O driver, as a `Watcher`
- * for the replicated state, and as the receiver of the frames from its frame reader. The
- * connection's owner interprets the frames. Everything written to `bytes` is sent in one write at
- * the end of the event loop turn.
+ * Represents one client connection, with its session and its queue of unanswered requests
+ * (client-protocol.md 6). The connection splits its input into length-prefixed frames and passes
+ * them to `Clients` and `Requests`, which interpret them. It collects replies and watch events in a
+ * buffer, which is sent in one write at the end of each event loop iteration.
  */
 
 import type { FrameFault, FrameSink, Id } from '@zabra/protocol';

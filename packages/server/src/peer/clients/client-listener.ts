@@ -1,9 +1,8 @@
 /**
- * ClientListener: manages the client ports. The plaintext port moves at run time when a
- * reconfiguration changes this server's client address (ZooKeeper's
- * `ServerCnxnFactory.reconfigure`); existing connections stay open. If the new port cannot be
- * opened, the server keeps retrying, because it is still useful without that port and the operator
- * may free the port.
+ * Opens the client ports, and moves the plaintext port when a reconfiguration changes this server's
+ * client address (ZooKeeper's `ServerCnxnFactory.reconfigure`). Existing connections stay open
+ * during the move. If the new port cannot be opened, the server keeps running and retries, because
+ * it can still vote and the operator may free the port.
  */
 
 import { formatHostPort, isSamePlace } from '@zabra/protocol';

@@ -1,7 +1,7 @@
 /**
- * Clients: assembles the parts that serve the client port. A connection sends a four-letter word,
- * or a handshake followed by requests that are answered in arrival order (client-protocol.md 2, 6
- * and 12). This file does not depend on the quorum or the disk.
+ * Creates and connects the objects that serve the client port. A client sends either a four-letter
+ * word, or a handshake followed by requests, which are answered in arrival order
+ * (client-protocol.md 2, 6 and 12). This file does not depend on consensus or storage.
  */
 
 import type { ConnectRequest, FrameFault, Id } from '@zabra/protocol';

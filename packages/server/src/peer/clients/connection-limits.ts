@@ -1,6 +1,7 @@
 /**
- * ConnectionLimits: limits the connections of one listener, in total (`maxCnxns`) and per address
- * (`maxClientCnxns`). A refused connection counts until it is closed.
+ * Limits the number of connections to one client port, both in total (`maxCnxns`) and per client
+ * address (`maxClientCnxns`). A refused connection counts towards the limits until its socket is
+ * closed.
  */
 
 export interface TooMany {

@@ -1,7 +1,8 @@
 /**
- * ConnectionLog: logs client connections and four-letter words with the wording, thread and class
- * names of ZooKeeper 3.4, which the Kubernetes tutorial shows. It is off by default so that
- * frequent probes do not fill the log; four-letter words are then logged at DEBUG.
+ * Logs client connections and four-letter words in the format of ZooKeeper 3.4, so that the log
+ * matches the one in the Kubernetes ZooKeeper tutorial. This logging is off by default, because
+ * frequent health probes would fill the log. When it is off, four-letter words are logged at DEBUG
+ * level.
  */
 
 import type { ServerContext } from '../context/server-context.ts';

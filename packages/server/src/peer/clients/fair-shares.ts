@@ -1,16 +1,15 @@
 /**
- * FairShares: decides which connection is served next when some connections cause much more work
- * than others (ADR 34). The algorithm is start-time fair queuing. Work is measured in bytes;
- * visiting a znode or ACL entry counts as a fixed number of bytes. A share is the work that one
- * connection may cause in one event loop turn without waiting.
+ * Decides which client connection is served next, so that a client with expensive requests cannot
+ * starve the others (ADR 34). The algorithm is start-time fair queuing:
  *
- * A connection's work advances its `workMark`, and a virtual clock advances by up to one share per
- * turn. A connection whose mark is at most one share ahead of the clock is served as soon as its
- * bytes arrive. All other connections wait for the end of a turn. They are then served in ascending
- * order of their marks until the turn's budget is used up.
- *
- * Every turn serves at least one waiting connection. This file does not depend on requests or
- * sockets.
+ * - Work is measured in bytes. Visiting a znode or an ACL entry counts as a fixed number of bytes.
+ * - A share is the amount of work that a connection may cause in one event loop turn without
+ * waiting.
+ * - Each connection has a counter of its work (`workMark`). A virtual clock advances by at most one
+ * share per turn.
+ * - A connection whose counter is at most one share ahead of the clock is served immediately.
+ * - The other connections are served at the end of a turn, lowest counter first, until the budget
+ * of that turn is used up. At least one of them is served in every turn.
  */
 
 /** Work that one connection may cause in a turn without waiting; about a millisecond. */

@@ -1,7 +1,8 @@
 /**
- * Handshake: turns a ConnectRequest into a ConnectResponse (client-protocol.md 2). A new session is
- * created by a transaction; an existing session is validated by the server that tracks it. The
- * connection is not read until the result is known.
+ * Answers a client's ConnectRequest by creating a session or resuming an existing one
+ * (client-protocol.md 2). A new global session requires a transaction, and the leader must confirm
+ * a resumed global session. The server reads nothing more from the connection until it knows the
+ * result.
  */
 
 import type { ConnectRequest } from '@zabra/protocol';

@@ -1,11 +1,15 @@
 /**
- * KeptClients: keeps client connections open during a leadership transfer (ZooKeeper closes them;
- * quorum-protocol.md 19). Reading pauses, and requests that have not been ordered yet wait until
- * this server has taken up its next role. A connection is closed if its session has moved or may
- * have moved to another server, because the new leader would not know about the move.
+ * Keeps client connections open during a planned leadership transfer, whereas ZooKeeper closes them
+ * whenever the leader changes (quorum-protocol.md 19). The server stops reading from its clients.
+ * Requests that have no zxid yet are submitted again once the new leader is established. A
+ * connection is closed if its session may have moved to another server, because the new leader
+ * would not know about the move.
  *
- *   reading -> held (`begin`; the role may still continue) -> reading (`goOn`)
- *   held -> kept (`keep`; the role has ended) -> reading (`serve`), or closed
+ * The connections go through these states:
+ *
+ * - `begin` pauses them. If the transfer is cancelled, `goOn` resumes them.
+ * - `keep` leaves them open and paused when this server stops leading or following.
+ * - `serve` resumes them under the new leader. If the transfer fails, they are closed.
  */
 
 import type { ServerContext } from '../context/server-context.ts';

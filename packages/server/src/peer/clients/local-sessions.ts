@@ -1,14 +1,12 @@
 /**
- * LocalSessions: manages the sessions that are known only to this server (`localSessionsEnabled`).
- * They are created, closed and expired without a transaction, and cannot move to another server.
- * When a local session creates an ephemeral, `localSessionsUpgradingEnabled` decides whether the
- * session is first upgraded to a global session with the same ID or the create is refused. See
- * quorum-protocol.md 11.4 (ZooKeeper's `LocalSessionTracker`, `UpgradeableSessionTracker` and
- * `checkUpgradeSession`).
+ * Manages local sessions, which only this server knows (`localSessionsEnabled`; quorum-protocol.md
+ * 11.4; ZooKeeper's `LocalSessionTracker`). They need no transactions and cannot move to another
+ * server. If a local session creates an ephemeral znode, the session is first upgraded to a global
+ * session with the same ID. If `localSessionsUpgradingEnabled` is false, the create is refused
+ * instead.
  *
- * In ZooKeeper, local sessions end when their server's role ends. In Zabra they survive role
- * changes and elections: a client that reconnects to the same server keeps its session, though not
- * its watches.
+ * Unlike in ZooKeeper, local sessions survive elections. A client that reconnects to the same
+ * server keeps its session, but not its watches.
  *
  * Invariant: a session is never both local and in the replicated session table.
  */

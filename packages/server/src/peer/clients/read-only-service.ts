@@ -1,11 +1,11 @@
 /**
- * ReadOnlyService: after a grace period without a leader, a member serves read-only clients from
- * its current state (`readonlymode.enabled`, client-protocol.md 16; ZooKeeper's
- * `ReadOnlyZooKeeperServer`). The mode lasts until the election ends and changes neither the zxid,
- * the log nor the session table (scenario S16).
+ * Serves read-only clients while this server has no leader (`readonlymode.enabled`;
+ * client-protocol.md 16; ZooKeeper's `ReadOnlyZooKeeperServer`). Read-only mode starts after a
+ * grace period and ends with the election. It does not change the last zxid, the log or the session
+ * table.
  *
- * Reads may return data that is later rolled back. Like the member's vote in the election, its
- * state reflects everything in the log, committed or not.
+ * Reads may return data that is later rolled back, because during an election the tree contains
+ * every logged transaction, including uncommitted ones.
  */
 
 import type { ServerContext } from '../context/server-context.ts';

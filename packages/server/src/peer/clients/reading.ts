@@ -1,16 +1,14 @@
 /**
- * Reading: decides when client connections are paused and resumed. A connection is not read while
- * any of these is true:
+ * Decides when the server pauses and resumes reading from a client connection. It also closes a
+ * connection whose unsent output exceeds the limit. A connection is paused while any of these is
+ * true:
  *
- *   - its output is backed up; its requests are not answered then either (`isChoked`)
- *   - it has more pending watch events than fit in this event loop turn. Replies must follow those
- *     events. Without the pause, many watchers that ping at once would force all their events into
- *     one long turn
- *   - it has used up its share of the work in this turn (`fair-shares`)
- *   - a leadership transfer is in progress (`isHeld`)
- *   - too many requests are in progress (`admission`)
- *
- * A client whose unread output exceeds the memory limit is closed.
+ * - The client is not reading its output fast enough (`isChoked`). Its queued requests wait too.
+ * - The connection has more pending watch events than can be sent in this event loop turn. Replies
+ * must follow those events, and sending the events of many clients at once would block the server.
+ * - The connection has used up its share of the server's time in this turn (`fair-shares.ts`).
+ * - A leadership transfer is in progress (`isHeld`).
+ * - Too many requests are in progress (`admission.ts`).
  */
 
 import { OpCode } from '@zabra/protocol';

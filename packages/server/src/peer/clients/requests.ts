@@ -1,9 +1,8 @@
 /**
- * Requests: handles the frames of an open connection. One queue per connection keeps replies in
- * order (client-protocol.md 6). If the queue is empty, a read runs immediately from the socket's
- * buffer; otherwise the read is queued with a copy of its body. Writes are passed to the current
- * role's `WriteSequencer`, which orders or forwards them, and they complete when their transaction
- * is applied.
+ * Handles the requests that a client sends after the handshake. Each connection has a queue, which
+ * keeps its replies in request order (client-protocol.md 6). A read runs immediately if that queue
+ * is empty, and is queued otherwise. A write is proposed (on a leader) or forwarded (on a learner)
+ * through `WriteSequencer`, and is answered when its transaction is applied.
  */
 
 import {

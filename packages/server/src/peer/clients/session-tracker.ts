@@ -1,14 +1,15 @@
 /**
- * SessionTracker: tracks live sessions, their owners and their deadlines. The leader (or a
- * standalone server) has a tracker for global sessions, which lasts as long as the role. Each
- * server also has a tracker for its local sessions. Deadlines are grouped into buckets of one tick.
- * A touch (activity of the client) only updates the session's deadline. The session moves to a
- * later bucket when its current bucket comes due (quorum-protocol.md 11.1, client-protocol.md 12,
- * ZooKeeper's `SessionTrackerImpl` and `ExpiryQueue`).
+ * Tracks when each session expires and which server its client is connected to (quorum-protocol.md
+ * 11.1, client-protocol.md 12; ZooKeeper's `SessionTrackerImpl`). The leader or standalone server
+ * has one tracker for global sessions, and every server has one for its local sessions.
  *
- * Invariant: a session expires between `timeout` and `timeout + tick` after its last touch. Time
- * during which the servers could not receive from the session's client does not count. This can
- * extend the session by at most three more timeouts.
+ * Sessions are grouped by deadline into buckets of one tick. To keep requests cheap, client
+ * activity only updates the session's deadline. The session is moved to a later bucket when its
+ * current bucket expires.
+ *
+ * Invariant: a session expires between `timeout` and `timeout + tick` after the client's last
+ * activity. Time during which a server was paused and could not hear the client is added, up to
+ * three times the timeout.
  */
 
 import { ErrorCode } from '@zabra/protocol';

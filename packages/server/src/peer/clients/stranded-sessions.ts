@@ -1,14 +1,12 @@
 /**
- * StrandedSessions: handles clients that have seen a later zxid than a standalone server has,
- * because the server's data was lost. In an ensemble such a client is closed without a reply and
- * tries another server. With a standalone server there is no other server, so the client would
- * retry forever. The server therefore tells the client that its session has expired:
+ * Decides when a standalone server expires the session of a client that has seen a later zxid than
+ * the server has. This happens when the server's data was lost. In an ensemble, such a client is
+ * disconnected and tries another server, but here it would retry forever. The rules are:
  *
- *   - immediately, if the client's last zxid is in epoch 0, which no ensemble uses
- *   - otherwise after the client has retried for its whole session timeout, by which time any
- *     ensemble would have expired the session too
- *
- * The delay protects clients of an ensemble from a member that runs standalone by mistake.
+ * - If the client's last zxid is in epoch 0, which only standalone servers use, the session expires
+ * immediately.
+ * - Otherwise the session expires after the client has retried for its whole session timeout. This
+ * delay protects the clients of an ensemble when one member is started standalone by mistake.
  */
 
 import { epochOf } from '@zabra/protocol';

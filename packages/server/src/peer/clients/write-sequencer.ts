@@ -1,7 +1,8 @@
 /**
- * WriteSequencer: the interface through which client writes reach the code of a leader, learner or
- * standalone server. A standalone server and a leader order writes themselves; a learner forwards
- * them. Results are reported through `OrderClient`, in the order in which transactions are applied.
+ * Defines the interfaces between the code that serves clients and the code that orders writes.
+ * Writes are submitted to a `WriteSequencer`, which assigns their zxids (on a leader or standalone
+ * server) or forwards them to the leader (on a learner). The results are reported to an
+ * `OrderClient` in zxid order.
  */
 
 import type { ApplyResult } from '../../ops/apply-result.ts';

@@ -1,9 +1,9 @@
 /**
- * WriteWindow: limits how many writes may be in flight before connections that pipeline their
- * requests must wait (ADR 34). Writes are ordered, so a new write waits for all writes that are
- * already in flight. The limit applies only while a client that does not pipeline is also writing.
- * It is the number of writes that this server commits in a few round trips. As in TCP's BBR, that
- * is enough to keep the disks and the network busy without building a long queue.
+ * Limits the number of writes in flight, so that clients that pipeline many writes do not delay a
+ * client that sends one write at a time (ADR 34). The limit applies only while such a client is
+ * writing, and only pipelining connections have to wait. The limit is the number of writes that
+ * this server commits in a few round trips. As in TCP's BBR algorithm, that keeps the disks and the
+ * network busy without building a long queue.
  */
 
 /** A connection with this many unanswered requests counts as pipelining for this long. */

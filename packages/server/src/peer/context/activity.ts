@@ -1,7 +1,7 @@
 /**
- * Activity: samples the requests of this server's own clients, for `zabra top` (ADR 35). Time is
- * divided into windows, and only the last complete window is reported. For a request that is not
- * sampled, the only overhead is one subtraction.
+ * Samples the requests of this server's clients, so that `zabra top` can show the busiest clients
+ * and paths (ADR 35). Samples are collected in windows of two seconds, and only the last complete
+ * window is reported.
  */
 
 import { type Id, OpCode, REQUEST_HEADER_BYTES, utf8Decode } from '@zabra/protocol';

@@ -1,8 +1,8 @@
 /**
- * NamespaceBytes: counts request bytes by namespace, ZooKeeper's term for the first component of a
- * path. Consecutive requests often share a namespace, so the namespace is compared as raw bytes and
- * decoded only when it changes. As in ZooKeeper, only successful requests count, so every name
- * belongs to a znode that existed.
+ * Counts the bytes read or written under each top-level znode, for ZooKeeper's per-namespace
+ * metrics. Consecutive requests often have the same top-level znode, so its name is compared as raw
+ * bytes and decoded only when it changes. As in ZooKeeper, only successful requests count, so
+ * requests for missing paths cannot create new metrics.
  */
 
 import { copyBytes, OpCode, printable, TXN_HEADER_BYTES, utf8Decode } from '@zabra/protocol';

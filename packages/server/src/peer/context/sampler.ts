@@ -1,13 +1,12 @@
 /**
- * Sampler: selects events from a stream and gives each a weight. The sum of the weights is an
- * unbiased estimate of the stream's total. The number of samples grows only with the logarithm of
- * the stream's length.
+ * Picks random samples from a stream of events, and weights them so that the sum of the weights
+ * estimates the number of events without bias. The number of samples grows only logarithmically
+ * with the length of the stream.
  *
- * The events are laid end to end on a line, each with a length of `units`. The line is divided into
- * blocks. One random point in each block selects the event at that point, so large events are
- * selected more often and a periodic workload cannot escape sampling. The block size starts at one
- * unit, which selects every event with weight 1. It doubles each time another SAMPLES_PER_SIZE
- * events have been selected.
+ * Each event has a size (`units`). The stream is divided into blocks, and the event at one random
+ * position in each block is sampled. Large events are therefore sampled more often, and a periodic
+ * workload cannot escape sampling. The block size starts at one unit, so the first events are all
+ * sampled. It doubles after every SAMPLES_PER_SIZE samples.
  */
 
 import { Prng } from '@zabra/protocol';

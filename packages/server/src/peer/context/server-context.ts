@@ -1,7 +1,7 @@
 /**
- * ServerContext: the state shared by all parts of a server: configuration, clock, the outputs of
- * the current event loop turn, the replicated state, the disk and the counters. It can reload the
- * whole history from disk; its callers decide when.
+ * Holds the objects that all parts of a server share: the configuration, the clock, the output
+ * queues, the replicated state, the storage and the counters. It also starts snapshots and reloads
+ * the state from disk when asked to.
  */
 
 import {
@@ -292,7 +292,7 @@ export class ServerContext {
   #tellMismatches(): void {
     const { digestMismatchCount: count, digestMismatchZxid } = this.state;
     if (count === 0 || this.disk.damage !== null) return;
-    const first = `the first of ${count} is 0x${zxidToHex(digestMismatchZxid)}`;
+    const first = `${count} in total, starting at 0x${zxidToHex(digestMismatchZxid)}`;
     this.log('error', 'DataTree', `Digests are not matching after transactions: ${first}`);
   }
 }

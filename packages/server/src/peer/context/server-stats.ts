@@ -1,7 +1,7 @@
 /**
- * ServerStats: the server's counters, as plain numbers that the hot path updates. The four-letter
- * words, `/metrics` and the console read them; `srst` resets most. Names follow ZooKeeper's metrics
- * (operations.md 3.4).
+ * Holds the server's counters, which the four-letter words, `/metrics` and the console report. They
+ * are plain fields because every request updates some of them. Their names follow ZooKeeper's
+ * metrics (operations.md 3.4). `srst` resets only the packet counts, latencies and proposal sizes.
  */
 
 import { EventType, OpCode } from '@zabra/protocol';

@@ -1,7 +1,7 @@
 /**
- * StateRecovery: rebuilds the replicated state from the data that log recovery reads: a snapshot,
- * then the transactions after it (storage-and-config.md 8 and 9). It also refills the committed
- * log, from which DIFFs are served.
+ * Rebuilds the replicated state from disk by loading a snapshot and replaying the transactions
+ * after it (storage-and-config.md 8 and 9). It also refills the in-memory list of recent
+ * transactions (`CommittedLog`), which a leader uses to synchronize learners by DIFF.
  */
 
 import { opName } from '@zabra/protocol';

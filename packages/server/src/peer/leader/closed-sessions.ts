@@ -1,10 +1,9 @@
 /**
- * ClosedSessions: records the global sessions that were closed during this leader's term. With
- * local sessions enabled, a leader assumes that an unknown session is local to the forwarding
- * server. A delayed request of a closed session must not be treated that way, or the request would
- * take effect after the session's later requests (as it does with Java's `LeaderSessionTracker`).
- * The oldest entries are evicted, which is safe because no learner's requests are delayed that
- * long.
+ * Remembers the global sessions that were closed during this leader's term. When local sessions are
+ * enabled, the leader assumes that a request of an unknown session comes from a local session on a
+ * learner, and accepts it. Without this record, the leader would also accept a delayed request of a
+ * closed session, as ZooKeeper's `LeaderSessionTracker` does. Only the latest 100,000 sessions are
+ * kept, because no request is delayed for longer than that many closes.
  */
 
 /** Covers over a minute at a thousand closed sessions per second; about 10 MB at most. */

@@ -1,11 +1,10 @@
 /**
- * LeaderSequencer: orders writes on a leader or a standalone server. Each request is validated
- * against the state after all earlier ones, gets the next zxid, and is logged and proposed. Once
- * committed, it is applied and answered. Assigning the zxid, logging and queuing happen in one
- * event loop turn (B1 of quorum-protocol.md 9), so these steps cannot interleave with those of
- * another request. This class also tracks and expires sessions.
+ * Orders writes on a leader or a standalone server, and tracks and expires sessions. Each write is
+ * validated against the state after all earlier writes, gets the next zxid, and is logged and
+ * proposed. These steps run without interruption, so they cannot interleave with those of another
+ * write (quorum-protocol.md 9, rule B1). Once the write is committed, it is applied and answered.
  *
- * Invariant: `#origins` has one entry per uncommitted proposal of this term, in order.
+ * Invariant: `#origins` has one entry for each uncommitted proposal of this leader, in zxid order.
  */
 
 import {

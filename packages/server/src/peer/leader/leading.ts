@@ -1,7 +1,7 @@
 /**
- * Leading: connects the leader role to the rest of the server for one term. It gives the Zab leader
- * access to the disk, the state and the learners' connections, and passes forwarded requests to the
- * term's `LeaderSequencer`.
+ * Connects the Zab leader (`zab/leader`) to the rest of the server while this server leads. It
+ * gives the Zab leader access to the disk and the replicated state, and passes the requests that
+ * learners forward to `LeaderSequencer`, which turns them into proposals.
  */
 
 import { assert, ErrorCode, makeZxid } from '@zabra/protocol';

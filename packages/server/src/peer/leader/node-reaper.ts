@@ -1,11 +1,8 @@
 /**
- * NodeReaper: deletes containers that have lost their last child, and expired TTL znodes
- * (client-protocol.md 15; ZooKeeper's `ContainerManager`). `LeaderSequencer` owns the reaper, so it
- * runs only on a leader or a standalone server. Each deletion is an ordinary transaction of session
- * 0.
- *
- * Each sweep examines the znodes that existed when the sweep began, one batch per event loop turn,
- * and limits the number of deletions per minute.
+ * Periodically deletes expired TTL znodes and containers that have lost their last child
+ * (client-protocol.md 15; ZooKeeper's `ContainerManager`). It runs only on a leader or a standalone
+ * server, and each deletion is an ordinary transaction with session ID 0. To avoid blocking the
+ * server, it examines znodes in batches and limits the number of deletions per minute.
  */
 
 import { type Id, JuteWriter, OpCode } from '@zabra/protocol';

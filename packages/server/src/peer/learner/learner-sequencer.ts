@@ -1,9 +1,9 @@
 /**
- * LearnerSequencer: forwards the writes of a follower or observer to the leader. The writes come
- * back as transactions. The leader answers a learner's requests in the order they were sent (C6 of
- * quorum-protocol.md 10), so a queue is enough to match transactions to requests. Syncs have their
- * own queue for the same reason (quorum-protocol.md T20). Responses to session revalidations are
- * matched by session ID.
+ * Forwards the writes of a follower or observer to the leader, and matches the committed
+ * transactions to the waiting client requests. A queue is enough for this, because the leader
+ * handles a learner's requests in the order in which they were sent (quorum-protocol.md 10, rule
+ * C6). Sync requests are matched through a second queue. The leader's replies to session
+ * revalidations are matched by session ID.
  */
 
 import { JuteWriter, OpCode, RingQueue } from '@zabra/protocol';

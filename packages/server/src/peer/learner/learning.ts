@@ -310,7 +310,7 @@ export class Learning extends RoleHost implements LearnerHost {
     this.#beginHeadroomReports();
     // The leader sees only the observer master, and would not report a session that left us.
     if (this.#isBehindMaster && !this.order.claimsKept) {
-      this.closeKept('the observer master cannot take over their sessions');
+      this.closeKept('the observer master cannot keep sessions across a leader change');
     }
     // Start this first, so that observers are not sent back the results of our clients' requests.
     this.#serveObservers(this.order, epoch);

@@ -1,7 +1,7 @@
 /**
- * ObserverService: lets a follower act as an observer master. It owns the port that observers
- * connect to, and relays their requests and the answers over the follower's connection to the
- * leader. It starts when the follower is up to date and stops with the follower's role.
+ * Lets observers connect to this follower instead of the leader (`observerMasterPort`). It opens
+ * that port, forwards the observers' requests to the leader and relays the answers. It starts once
+ * the follower is in sync with the leader, and stops when the server stops following.
  */
 
 import { distinctHosts, OpCode } from '@zabra/protocol';

@@ -1,11 +1,10 @@
 /**
- * ObserverSessions: tracks which observer owns each session, on a follower that forwards requests
- * for observers. The leader sees the follower as the owner of all these sessions, so the leader
- * cannot detect a delayed request from an observer after the client has moved to another observer
- * or to the follower itself. The follower therefore ensures that no request from the old connection
- * is forwarded after the session has moved (quorum-protocol.md 11.3); Apache's observer masters do
- * not. Like a leader, the follower also notifies an observer when a session moves away, so that two
- * servers never keep a connection open for the same session during a leadership transfer.
+ * Tracks which observer each session is connected to, on a follower that serves observers
+ * (quorum-protocol.md 11.3). The leader sees all these sessions as the follower's, so it cannot
+ * tell when a client moves between the follower and its observers. The follower therefore blocks
+ * delayed requests from the client's previous observer, which Apache ZooKeeper does not do. It also
+ * tells that observer about the move, so that two servers never both keep the session's connection
+ * open during a leadership transfer.
  */
 
 import type { LearnerHandler } from '../../zab/leader/learner-handler.ts';

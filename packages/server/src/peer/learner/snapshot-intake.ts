@@ -1,7 +1,8 @@
 /**
- * SnapshotIntake: receives the body of a SNAP (quorum-protocol.md 5.4): the serialized state and
- * then the signature, in chunks of any size. The new state is built separately and replaces the
- * current one only when complete, so a connection that fails midway changes nothing.
+ * Receives the snapshot that a leader sends after a SNAP packet, in chunks of any size
+ * (quorum-protocol.md 5.4). The snapshot is loaded into a separate tree, which is installed only
+ * after the signature that ends the snapshot has arrived. An incomplete snapshot is therefore never
+ * installed.
  */
 
 import { ZXID_MAX } from '@zabra/protocol';

@@ -92,7 +92,7 @@ export class StateCheck implements LearnerStateCheck {
     if (intake.hasChangeBetween(gap.afterZxid, gap.beforeZxid)) return null;
     agreement.gap = null;
     agreement.clearedGapZxid = gap.beforeZxid;
-    return 'its snapshot has no transaction that is missing here, so the local data is kept';
+    return 'its snapshot contains none of the suspected missing writes, so the local data is kept';
   }
 
   /** What to do with the old files of a continued history: keep them if either side is in doubt. */

@@ -1,7 +1,7 @@
 /**
- * Campaign: runs a member's side of leader elections. It runs fast leader election over the mesh of
- * election connections, casts a vote that matches the member's state on disk and in memory, and
- * reports the winner. Read-only clients may be served in the meantime.
+ * Connects fast leader election to the rest of the server. It builds this server's vote from its
+ * stored epoch and last zxid, exchanges votes with the other members, and reports the elected
+ * leader. It also starts and stops read-only mode during the election.
  */
 
 import {

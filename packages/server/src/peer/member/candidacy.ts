@@ -1,7 +1,7 @@
 /**
- * Candidacy: decides whether a member's data is intact enough for the member to lead (ADR 31 and
- * 32). A member that is not allowed to lead still votes. It votes only for candidates that hold
- * every transaction it might have acknowledged.
+ * Decides whether this server may become the leader, which it must not do if its data is damaged or
+ * may be incomplete (ADR 31 and 32). A server that may not lead still votes, but only for
+ * candidates that have every transaction that this server might have acknowledged.
  */
 
 import { COUNTER_MAX, makeZxid, zxidToHex } from '@zabra/protocol';
@@ -78,6 +78,10 @@ export class Candidacy {
     if (damage === null && this.mayLead) return;
     const fault =
       damage?.reason ?? `Transactions before 0x${zxidToHex(this.gapZxid)} may be missing`;
-    server.log('error', 'QuorumPeer', `No leader to repair from. ${fault}. ${REMEDY}`);
+    server.log(
+      'error',
+      'QuorumPeer',
+      `No leader is available to repair this server. ${fault}. ${REMEDY}`,
+    );
   }
 }

@@ -1,12 +1,11 @@
 /**
- * KnownPlaces: records every election address that this process has known for each member. During
- * an election, anyone who connects to the election port can announce a configuration. A server of
- * another ensemble that connects to a reused address could thus pull this server into that
- * ensemble. Most ensembles number their servers from 1, so a sid alone does not identify a member
- * of this ensemble, but a sid together with its address does.
+ * Records the election addresses of each member, to recognize servers that belong to a different
+ * ensemble. Votes carry a configuration that the receiver may adopt, so a foreign server that
+ * connects by mistake could pull this server into its ensemble. A server ID alone does not reveal
+ * this, because most ensembles number their servers from 1.
  *
- * Addresses are kept when a configuration is replaced, because the replacement may be an older
- * configuration announced by a member that missed later changes.
+ * Addresses from earlier configurations are kept, because a member that missed a reconfiguration
+ * still uses and announces them.
  */
 
 import { type HostPort, isEveryHost, isSameHost, isSamePlace } from '@zabra/protocol';

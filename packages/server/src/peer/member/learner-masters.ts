@@ -1,9 +1,8 @@
 /**
- * LearnerMasters: chooses the server that an observer connects to. Without `observerMasterPort`,
- * the observer connects to the leader. With that setting, the observer tries the voters in a random
- * order, which spreads the load (quorum-protocol.md 13, upstream `QuorumPeer.findLearnerMaster`). A
- * master that does not answer is skipped next time, and a master that worked is tried once more.
- * Only followers listen on that port, so the leader is used only if it is the sole voter.
+ * Chooses the server that a learner connects to (quorum-protocol.md 13; ZooKeeper's
+ * `QuorumPeer.findLearnerMaster`). This is normally the leader. If `observerMasterPort` is set, an
+ * observer instead tries the followers in a random order, which spreads the load. After losing a
+ * working connection, the observer tries the same follower once more before it tries the next one.
  */
 
 import { distinctHosts, type HostPort, type Prng } from '@zabra/protocol';

@@ -1,10 +1,9 @@
 /**
- * LinkAuthenticator: authenticates every connection between servers before the connection is used.
- * Without SASL, connections pass straight through. With SASL, they wait here until both ends have
- * authenticated. Authentication follows the INIT message on the election port, and precedes all
- * other traffic on the quorum port (quorum-protocol.md 16). Every member authenticates to every
- * other, regardless of role (S24). Waiting connections block nothing and are limited in number and
- * time (T3).
+ * Authenticates connections between servers by SASL, if it is enabled, before any votes or quorum
+ * packets are exchanged (quorum-protocol.md 16). On the election port, authentication follows the
+ * initial message that identifies the connecting server (INIT). On the quorum port, authentication
+ * comes first. Unauthenticated connections are limited in number and time, and never block other
+ * connections.
  */
 
 import {

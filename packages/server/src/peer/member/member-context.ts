@@ -1,6 +1,7 @@
 /**
- * MemberContext: the parts of an ensemble member that its roles share, created once per process.
- * The configuration may change between event loop turns, so it must not be cached.
+ * Holds the objects that a server's election, leader and learner code share for the life of the
+ * process. Callers must not cache the configuration that they read from `membership`, because a
+ * reconfiguration can replace it.
  */
 
 import type { EnsembleConfig } from '../../zab/ensemble-config.ts';

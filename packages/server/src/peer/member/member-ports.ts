@@ -1,7 +1,7 @@
 /**
- * MemberPorts: applies a reconfiguration to the election port (which is always open), the client
- * port and the election mesh's connections. `quorum-listener.ts` reopens the quorum port for the
- * next role.
+ * Opens the election port and applies address changes after a reconfiguration. It moves the
+ * election and client ports, and updates the list of servers to which votes are sent. If the quorum
+ * port has changed, it closes that port, and `quorum-listener.ts` later opens the new one.
  */
 
 import { type HostPort, isSamePlace, placeKey } from '@zabra/protocol';

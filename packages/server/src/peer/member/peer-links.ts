@@ -1,8 +1,8 @@
 /**
- * Adapts the I/O driver's `Output` to the election and quorum connections that `zab/` uses. A
- * quorum link parses its input into packets and passes the body of a SNAP through as raw bytes. A
- * mesh link (an election connection) handles only bytes. This file interprets neither the packets
- * nor the bytes.
+ * Implements the election and quorum connections that `zab/` uses, on top of the event loop's
+ * output buffers. A quorum connection (`QuorumLink`) splits its input into packets, except for
+ * snapshot data, which it passes on as raw bytes. An election connection (`MeshLink`) passes on all
+ * input as raw bytes.
  */
 
 import {

@@ -1,16 +1,16 @@
 /**
- * PendingConfig: handles, during an election, a configuration that was still uncommitted when its
- * leader failed. A candidate that has this pending configuration in its log needs a quorum of that
- * configuration to lead, and may be a voter only in that configuration. Members that never received
- * the configuration would ignore the candidate, and the election would never finish.
+ * Lets an election finish when the previous leader failed before it committed a reconfiguration.
+ * The best candidate may be a voter only in the uncommitted configuration. Members that never
+ * received that configuration would ignore the candidate forever. The rules are:
  *
- * Members that have the pending configuration therefore advertise it, as long as enough members are
- * present to elect a leader under it. A member with an older history uses the advertised
- * configuration for this election, and drops it when no peer advertises it any more.
- *
- * A member that knows the configuration only from an advertisement never leads under it and does
- * not advertise it. If such a member's role fails before it serves clients, the member ignores the
- * configuration in the next election, because the configuration may add an unreachable member.
+ * - A member that has the uncommitted configuration in its log includes it in its votes, provided
+ * that enough members are reachable to form its quorum.
+ * - A member with an older log uses the received configuration for this election. It drops the
+ * configuration when the votes of other members no longer include it.
+ * - A member that knows the configuration only from votes never leads under it and never passes it
+ * on.
+ * - If such a member then fails to join the elected leader, it ignores the configuration in the
+ * next election, because the configuration may add an unreachable server.
  */
 
 import type { EnsembleConfig } from '../../zab/ensemble-config.ts';

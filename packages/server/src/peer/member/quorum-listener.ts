@@ -1,10 +1,8 @@
 /**
- * QuorumListener: manages a member's quorum port and the learners waiting on it. The port is open
- * whenever the member may become leader: during an election, when the member is the designated
- * successor of the leader, and while the member leads. A learner may know the election result just
- * before the leader does. Its connection is therefore accepted and held, because a refused learner
- * would back off. Apache members open the port only once they lead, and their learners retry for
- * half a second.
+ * Opens this server's quorum port and holds the connections of learners that arrive before it
+ * leads. The port is open during elections, while the server prepares to take over leadership, and
+ * while it leads. A learner may know the election result just before the leader does, and refusing
+ * its connection would delay the failover. Apache servers open the port only once they lead.
  */
 
 import { type HostPort, isSamePlace, placeKey } from '@zabra/protocol';

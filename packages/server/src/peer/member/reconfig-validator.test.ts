@@ -112,7 +112,10 @@ describe('validateReconfig', () => {
 
   it('says what is wrong, since clients hear a code alone', () => {
     const reasons: readonly (readonly [Partial<ReconfigRequest>, string])[] = [
-      [{ leaving: '3', fromVersion: 5 }, 'the configuration is 100000004, the request is for 5'],
+      [
+        { leaving: '3', fromVersion: 5 },
+        'the configuration version is 100000004, but the request expects 5',
+      ],
       [{ leaving: '1,2' }, 'it leaves 1 voter, expected 2 or more while standaloneEnabled is true'],
       [
         { joining: 'server.9=h9:1:2:observer' },
@@ -125,7 +128,7 @@ describe('validateReconfig', () => {
       [{ leaving: 'x' }, '"x" is not a server ID'],
       [
         { newMembers: `${ONE},server.8=h8:1:2;3` },
-        'no quorum of its voters 1, 8 is connected and in sync',
+        'too few of the new voters (1, 8) are connected and in sync',
       ],
     ];
     for (const [request, reason] of reasons) assert.equal(judge(request).text, reason);

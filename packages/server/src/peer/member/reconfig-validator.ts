@@ -1,9 +1,8 @@
 /**
- * Validates a reconfig request and returns the configuration that it proposes, or a refusal. The
- * checks and their order are ZooKeeper's (client-protocol.md 16, `PrepRequestProcessor`), except
- * for the permission check, which comes last and is not done here. Error codes for unparsable text
- * match those of Apache's parser; `test/integration/interop` compares them. The client receives
- * only the code, so each refusal also has a message for the log.
+ * Validates a reconfig request, and returns either the new configuration or an error code. The
+ * checks, their order and the error codes match ZooKeeper's (client-protocol.md 16;
+ * `PrepRequestProcessor`). The caller checks permissions afterwards. The client receives only the
+ * error code, so each error also has a message for the server's log.
  */
 
 import { ErrorCode, printable, zxidToHex } from '@zabra/protocol';
@@ -50,7 +49,7 @@ export function validateReconfig(
   const { fromVersion, newMembers } = request;
   if (fromVersion !== ANY_VERSION && fromVersion !== committed.version) {
     const [present, given] = [committed.version, fromVersion].map(zxidToHex);
-    const reason = `the configuration is ${present}, the request is for ${given}`;
+    const reason = `the configuration version is ${present}, but the request expects ${given}`;
     return refusal(ErrorCode.BADVERSION, reason);
   }
   const next =
@@ -69,7 +68,7 @@ export function validateReconfig(
   if (error !== null) return refusal(ErrorCode.BADARGUMENTS, error);
   if (!context.hasSyncedQuorum(verifier)) {
     const voters = verifier.voters.join(', ');
-    const reason = `no quorum of its voters ${voters} is connected and in sync`;
+    const reason = `too few of the new voters (${voters}) are connected and in sync`;
     return refusal(ErrorCode.NEWCONFIGNOQUORUM, reason);
   }
   return { code: ErrorCode.OK, text };
@@ -186,7 +185,7 @@ function forbiddenOf(members: readonly Member[], context: ReconfigContext): stri
     secure !== undefined &&
     !committed.members.some(({ secureClient }) => secureClient !== null)
   ) {
-    const reason = 'members before 3.10 cannot read; set secureClientPort in its zoo.cfg';
+    const reason = 'ZooKeeper before 3.10 cannot read; set secureClientPort in its zoo.cfg';
     return `server ${secure.sid} has a TLS client address, which ${reason}`;
   }
   if (context.multiAddressEnabled) return null;

@@ -1,12 +1,12 @@
 /**
- * Reconfiguration: handles a configuration being proposed, committed or withdrawn
- * (quorum-protocol.md 15, ZooKeeper's `processReconfig`). It updates the membership, the files next
- * to zoo.cfg and /zookeeper/config, and notifies the owner of the ports and connections.
+ * Updates this server when an ensemble configuration is proposed, committed or withdrawn
+ * (quorum-protocol.md 15; ZooKeeper's `processReconfig`). It changes the member list, the
+ * configuration files and /zookeeper/config, and tells `MemberPorts` to apply new addresses.
  *
- * A member must not forget what it acknowledged, so the leader or learner role is not told about
- * completed disk writes while a configuration is being stored (see `hold`). Failing to store a
- * proposed configuration is fatal. Failing to store a committed configuration is not, because it
- * can be learned again from any other member.
+ * While a configuration file is being written, the server acknowledges nothing (see `hold`), so
+ * that it cannot forget a configuration that it has acknowledged. The server exits if it cannot
+ * store a proposed configuration. If it cannot store a committed one, it only logs an error,
+ * because any other member can send that configuration again.
  */
 
 import { utf8Encode } from '@zabra/protocol';

@@ -1,7 +1,7 @@
 /**
- * RoleBackoff: computes the delay before a member starts another election. There is no delay if the
- * previous role (leader or learner) served clients. The delay grows while roles keep failing
- * quickly, so that a leader that refuses this member is not retried in a tight loop.
+ * Computes how long a server waits before the next election after it failed to lead or follow.
+ * There is normally no delay. The delay grows when several attempts in a row fail quickly, so that
+ * the server does not retry in a tight loop when the leader refuses it.
  */
 
 /** A role that ends sooner than this without serving counts as a failure. */

@@ -1,6 +1,7 @@
 /**
- * RoleHost: the base class that connects a leader or learner role to the rest of the server. A role
- * and its host are created and discarded together, so that no state survives into the next term.
+ * Provides the base class of `Leading` and `Learning`, which connect the Zab leader and learner to
+ * the rest of the server. A new instance is created each time the server starts to lead or follow,
+ * so that no state carries over from an earlier leader.
  */
 
 import { OpCode } from '@zabra/protocol';

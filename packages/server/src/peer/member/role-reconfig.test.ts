@@ -202,7 +202,7 @@ describe('a leader that is asked to change the ensemble', () => {
     const errs = client.replies().map(({ err }) => err);
     assert.deepEqual(errs, ['OK', 'RECONFIGINPROGRESS']);
     const refusals = bed.says().filter((line) => line.startsWith('Refusing a '));
-    assert.match(refusals[0] ?? '', /no quorum of its voters 1, 2, 3, 4, 5 is connected/);
+    assert.match(refusals[0] ?? '', /new voters \(1, 2, 3, 4, 5\) are connected/);
     assert.match(refusals[1] ?? '', /another reconfiguration is in progress/);
   });
 

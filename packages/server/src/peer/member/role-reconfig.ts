@@ -1,8 +1,7 @@
 /**
- * RoleReconfig: handles configurations for the lifetime of one role (quorum-protocol.md 15.4 and
- * 15.5). It extracts the configurations from transactions and packets. It also reports when the
- * role must end because the new configuration gives the server a different role or a different
- * leader.
+ * Handles reconfigurations while this server leads or follows (quorum-protocol.md 15.4 and 15.5).
+ * It extracts configurations from transactions and quorum packets. It also reports when the server
+ * must stop leading or following, because a new configuration changes its role or its leader.
  */
 
 import {
@@ -72,13 +71,14 @@ export class RoleReconfig implements ReconfigHost {
       return null;
     }
     const config = this.#configOf(zxid);
-    if (config === null) return `it activates 0x${zxidToHex(zxid)}, which is not a reconfig`;
+    if (config === null)
+      return `the leader activated 0x${zxidToHex(zxid)}, which is not a reconfig`;
     const { committed: from, isObserver } = this.#membership;
     if (!this.#reconfiguration.commit(config)) return null;
     const isSameRole = isObserver === this.#membership.isObserver;
     if (isSameRole && leaderSid === this.#leaderSid && this.#keepsLeader(from)) return null;
     this.#reconfiguration.appoint(leaderSid, zxid);
-    return `configuration 0x${zxidToHex(zxid)} is led by ${leaderSid}`;
+    return `configuration 0x${zxidToHex(zxid)} makes server ${leaderSid} the leader`;
   }
 
   onEpoch(epoch: number): void {
@@ -145,7 +145,7 @@ export class RoleReconfig implements ReconfigHost {
   }
 
   #hasNoPlaceIn({ version }: EnsembleConfig): string {
-    return `configuration 0x${zxidToHex(version)} ends this role`;
+    return `configuration 0x${zxidToHex(version)} changes this server's role or its leader`;
   }
 
   #parse(text: string): EnsembleConfig | null {

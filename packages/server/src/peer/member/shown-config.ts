@@ -1,7 +1,7 @@
 /**
- * Reads /zookeeper/config. This znode holds the configuration from the last applied
- * reconfiguration, or a configuration that this server learned another way. The znode's mzxid is
- * the configuration's version.
+ * Reads the ensemble configuration and its version from the znode /zookeeper/config. The version is
+ * the znode's mzxid. The znode is written by reconfig transactions, and also directly when the
+ * server learns a newer committed configuration.
  */
 
 import { CONFIG_PATH, JuteReader, JuteWriter } from '@zabra/protocol';

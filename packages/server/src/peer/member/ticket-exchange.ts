@@ -1,7 +1,7 @@
 /**
- * Implements both sides of the Kerberos SASL exchange between servers (quorum-protocol.md 16). The
- * packets are those of `AuthExchange`, but the I/O driver creates and validates the tokens. One
- * token is processed at a time, and further input waits.
+ * Implements both sides of Kerberos authentication between servers (quorum-protocol.md 16). It
+ * exchanges the same SASL packets as `auth-exchange.ts`, but asks the I/O layer to create and
+ * validate the Kerberos tokens. It reads no further packet until the I/O layer has answered.
  */
 
 import {

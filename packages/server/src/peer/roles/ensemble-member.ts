@@ -1,8 +1,9 @@
 /**
- * EnsembleMember: a member's main loop. It takes part in an election, leads or follows, and returns
- * to the election when the role ends (quorum-protocol.md 4.1 and 8.3, ZooKeeper's `QuorumPeer`).
- * Leaving a role has a strict order: stop packets, stop requests, sync the log, make memory match
- * the log, and only then vote.
+ * Runs the main loop of an ensemble member: it takes part in an election, leads or follows, and
+ * then starts the next election (quorum-protocol.md 4.1 and 8.3; ZooKeeper's `QuorumPeer`). Its
+ * vote must describe exactly what is on its disk. Before voting, it therefore stops handling quorum
+ * packets and client requests, syncs the log, and brings the in-memory state in line with the log,
+ * in that order.
  */
 
 import { epochOf, ServerState, SID_NONE } from '@zabra/protocol';

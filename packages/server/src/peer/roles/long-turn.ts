@@ -1,8 +1,8 @@
 /**
- * Warns the other members before this server starts an event loop turn that will take a long time
- * (ADR 34). The warning is an ordinary PING whose `floorMs` field (the minimum silence to tolerate,
- * see `zab/heartbeat`) is set to syncLimit, so every release with fast failure detection
- * understands it. Apache servers always tolerate a silence of syncLimit, so they get no warning.
+ * Warns the other members before this server blocks its event loop for a long time, so that they do
+ * not consider it dead (ADR 34). The warning is a PING that asks the receiver to tolerate silence
+ * for up to syncLimit (see `zab/heartbeat.ts`). Apache servers get no warning, because they always
+ * wait that long.
  */
 
 import type { ServerContext } from '../context/server-context.ts';

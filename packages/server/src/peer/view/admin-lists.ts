@@ -1,8 +1,8 @@
 /**
- * Generates the lists for the AdminServer commands `connections`, `dump`, `watches`,
- * `watches_by_path` and `watch_summary` (operations.md 2.4). The lists contain the same data as the
- * four-letter words in `long-words`, but as JSON. They are generated lazily, since each may have a
- * million lines.
+ * Generates the JSON lists that the AdminServer commands `connections`, `dump`, `watches`,
+ * `watches_by_path` and `watch_summary` return (operations.md 2.4). They contain the same data as
+ * the corresponding four-letter words. The lists are generated lazily, because each may have a
+ * million entries.
  */
 
 import { int64Decimal, truncated } from '@zabra/protocol';

@@ -1,8 +1,8 @@
 /**
- * LimitMonitor: tracks how close the data is to its limits, for the log and the metrics. When a
- * write reaches a limit, the server that prepares the write reports it. In addition, every member
- * periodically checks sequence counters and child lists, so these limits are also reported after a
- * restart and when the leader is an Apache server.
+ * Tracks how close the data is to its limits, such as quotas and sequence counters, for the log and
+ * the metrics. The leader logs a warning when a write reaches a limit. Every server also checks
+ * sequence counters and the sizes of child lists periodically, so that it reports them even after a
+ * restart or under an Apache leader.
  */
 
 import type { ServerContext } from '../context/server-context.ts';
@@ -26,7 +26,7 @@ const STATE_WARNINGS_MAX = 100;
 const SEQUENCE_ADVICE =
   'Sequential creates fail at the limit. Delete and create this znode again, or use another parent';
 const LIST_ADVICE =
-  'Java clients with this limit cannot list a longer one. Delete children, or raise ' +
+  'Java clients cannot read a list that exceeds this limit. Delete children, or raise ' +
   'jute.maxbuffer on clients and servers';
 
 export class LimitMonitor {

@@ -1,9 +1,9 @@
 /**
- * Implements the four-letter words that print a line per connection, session or watch: `stat`,
- * `cons`, `dump`, `wchs`, `wchc`, `wchp` (operations.md 1.4). Responses match ZooKeeper's byte for
- * byte. Each response is generated in pieces, and the server keeps running in between. An empty
- * piece marks work that produced no output. Items that change meanwhile appear in either their old
- * or their new state.
+ * Implements the four-letter words that go through all connections, sessions or watches: `stat`,
+ * `cons`, `dump`, `wchs`, `wchc` and `wchp` (operations.md 1.4). Responses match ZooKeeper's byte
+ * for byte. They are generated in small pieces so that the server keeps serving, and an empty piece
+ * lets the caller pause during work that prints nothing. An item that changes in the meantime
+ * appears in either its old or its new state.
  */
 
 import { int64Hex, printable, zxidToHex } from '@zabra/protocol';

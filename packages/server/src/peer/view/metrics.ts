@@ -233,7 +233,7 @@ const OWN_METRICS: readonly MetricSpec[] = [
   ),
   summary(
     'connection_token_deficit',
-    'Tokens that the connection throttle lacked, sampled at each connection',
+    'Tokens in use in the connection throttle, sampled at each accepted session request',
     (s) => s.connectionTokenDeficit,
   ),
   counter('ttl_node_deleted_count', 'Expired TTL znodes deleted', (s) => s.ttlNodesDeletedCount),
@@ -289,7 +289,7 @@ const OWN_METRICS: readonly MetricSpec[] = [
     'leader',
     gauge(
       'zabra_unjoined_followers',
-      'Servers with an ID of at most 100 that follow the leader without a vote',
+      'Servers with an ID of at most 100 that follow the leader but are not voters yet',
       (v) => v.unjoinedCount,
     ),
   ),
@@ -297,7 +297,7 @@ const OWN_METRICS: readonly MetricSpec[] = [
     'ensemble',
     gauge(
       'zabra_detection_floor_ms',
-      'Time for which other members must tolerate silence from this server, in ms',
+      'Shortest failure detection timeout that other members may apply to this server, in ms',
       (v) => v.detectionFloorMs,
     ),
   ),

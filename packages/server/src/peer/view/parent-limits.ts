@@ -1,7 +1,8 @@
 /**
- * Defines the two limits that a znode approaches as it gets children: the end of its sequence
- * counter, and the maximum size of a reply that clients accept. The server's log and metrics,
- * `zabra status` and `zabra doctor` share these thresholds and texts.
+ * Finds the znodes that are closest to two limits: the maximum value of the counter for sequential
+ * children, and the largest list of children that clients accept (`jute.maxbuffer`). The server's
+ * log and metrics, `zabra status` and `zabra doctor` all use the thresholds and messages defined
+ * here.
  */
 
 import { printable, REPLY_HEADER_BYTES, STAT_BYTES } from '@zabra/protocol';

@@ -1,7 +1,7 @@
 /**
- * Sums the limits and usage of all quotas by namespace (the first component of the path). As in
- * Apache ZooKeeper's metrics, a quota's hard limit is used instead of its soft limit if it has one,
- * and a missing limit adds -1 to the sum.
+ * Sums the limits and usage of the quotas under each top-level znode, for the metrics. As in Apache
+ * ZooKeeper, a quota's hard limit takes precedence over its soft limit, and a quota without a limit
+ * adds -1 to the sum. At most 10,000 quotas are counted.
  */
 
 import { printable } from '@zabra/protocol';

@@ -1,8 +1,8 @@
 /**
- * ReportGuard: catches exceptions that are thrown while a report is produced (a four-letter word,
- * an AdminServer command, metrics or status). The exception is logged, and only that request fails.
- * Reports only read the replicated state, so the server can continue. A failed assertion is
- * different: it shows that the state is broken, and it stops the server wherever it is detected.
+ * Catches and logs exceptions in monitoring requests (four-letter words, AdminServer commands,
+ * metrics and status), so that only the request fails. The server can safely continue, because
+ * these requests do not change the replicated state. A failed assertion still stops the server,
+ * because it shows that the state is corrupt.
  */
 
 import { AssertionError } from '@zabra/protocol';

@@ -1,8 +1,7 @@
 /**
- * ClaimedEpochs: records the epoch that each server claimed when it last voted for itself. Once a
- * quorum follows a leader, no member of the ensemble can have a history from an epoch later than
- * that leader's. If a server claims such an epoch, either the server or its disk comes from another
- * ensemble (quorum-protocol.md 3.1).
+ * Records the epoch that each server reported when it last voted for itself. The leader uses it to
+ * detect a server or disk that comes from another ensemble (quorum-protocol.md 3.1). No real member
+ * can have data from a later epoch than that of a leader with a quorum.
  */
 
 import { ServerState } from '@zabra/protocol';

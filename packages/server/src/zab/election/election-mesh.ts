@@ -1,14 +1,15 @@
 /**
- * ElectionMesh: maintains one connection for notifications between each pair of members
- * (quorum-protocol.md 2; upstream `QuorumCnxManager`). Links are abstract byte streams. The mesh
- * handles connection attempts, the INIT message that opens a connection, framing, and a queue of
- * one message per member. `fast-leader-election.ts` interprets the votes.
+ * Maintains one election connection between each pair of members, and sends and receives votes over
+ * it (quorum-protocol.md 2; ZooKeeper's `QuorumCnxManager`). `fast-leader-election.ts` interprets
+ * the votes. The rules are:
  *
- * In each pair, the member with the larger sid opens the connection. If the member with the smaller
- * sid needs a connection, it connects, sends INIT and disconnects. The other member then connects
- * back, using the address in INIT or in the configuration, or else the source address. Both ends
- * close that first connection deliberately (T4). The mesh also replies to servers outside the
- * configuration and passes their votes on, but their sids never count towards a quorum.
+ * - A connection starts with a message (INIT) that gives the sender's server ID and address.
+ * - Only a connection opened by the server with the larger ID is kept.
+ * - The server with the smaller ID requests a connection by connecting, sending INIT and
+ * disconnecting. The other server then connects back. It tries the address in INIT, the configured
+ * address and the source address of the request.
+ * - Servers outside the configuration may connect and get replies, but their votes never count
+ * towards a quorum.
  */
 
 import {

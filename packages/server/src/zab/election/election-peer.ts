@@ -1,11 +1,10 @@
 /**
- * ElectionPeer: holds the election mesh's state for one other member: the connection, the latest
- * message to send, and the earliest time of the next connection attempt. The send queue holds one
- * message. A newer message replaces a message that the network has not accepted yet, and the last
- * message is resent on a new connection (quorum-protocol.md 2.3).
+ * Holds the state of the election connection to one other server: the connection itself, the latest
+ * vote to send, and the time of the next connection attempt. Only the latest vote matters, so it
+ * replaces any unsent vote and is sent again on each new connection (quorum-protocol.md 2.3).
  *
- * Invariant: an outgoing dial sets at most one of `link` and `dialing`; `link` is the adopted
- * connection, and every other connection with that sid is closed.
+ * Invariant: at most one of `link` (the established connection) and `dialing` (a connection
+ * attempt) is set.
  */
 
 import {

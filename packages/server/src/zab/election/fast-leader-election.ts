@@ -1,21 +1,16 @@
 /**
- * Implements fast leader election (quorum-protocol.md 3; upstream `FastLeaderElection`). It
- * receives and sends notifications and makes one decision per round. It handles votes, rounds and
- * quorum rules, but not sockets: the election mesh delivers its messages and reconnects broken
- * links.
+ * Implements the voting rules of fast leader election (quorum-protocol.md 3; ZooKeeper's
+ * `FastLeaderElection`). `election-mesh.ts` carries the votes. An election ends in one of two ways:
  *
- * A round ends in one of two ways. In the first, LOOKING voters agree on a proposal and no better
- * proposal arrives within FINALIZE_WAIT_MS. This wait is skipped if all voters agree. It is also
- * skipped when all of these are true: the connected voters all agree, all are Zabra members, and
- * the disconnected voters were heard from earlier.
+ * - A quorum of LOOKING voters agrees on a candidate, and no better vote arrives within
+ * FINALIZE_WAIT_MS. This wait is skipped if all voters agree. It is also skipped if all connected
+ * voters run Zabra and agree, and every disconnected voter has sent a vote at some earlier time.
+ * - A quorum replies that it already follows a leader, and that leader confirms that it is leading.
+ * This is how a server joins a running ensemble.
  *
- * In the second, a quorum of members replies that they already follow a leader, and that leader
- * confirms that it is leading. This is how a server that starts late finds an established ensemble.
- *
- * The election sends nothing between `stop` and `start`. During that time the member is making its
- * disk consistent and is neither looking nor following, so a stale vote from its old role would
- * mislead the other members. Votes that arrive meanwhile are buffered briefly. Their senders may
- * have lost the same leader slightly earlier, and would not resend the votes until their next poll.
+ * Between `stop` and `start`, the server is syncing its log and sends no votes, because an outdated
+ * vote would mislead the other members. Votes that arrive in that time are kept briefly, so that
+ * the election need not wait for their senders to repeat them.
  */
 
 import { ServerState, SID_NONE, ZXID_MIN, ZXID_NONE, zxidToHex } from '@zabra/protocol';

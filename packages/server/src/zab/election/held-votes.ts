@@ -1,10 +1,9 @@
 /**
- * HeldVotes: delays the votes that a voter with no history receives from LOOKING members, in cases
- * where such a voter must not decide an election (ADR 11). The voter's empty disk may have replaced
- * a disk that held committed transactions. The voter could then help to elect a member that lacks
- * those transactions while the member that has them is down. The voter therefore adopts no vote
- * until it has heard from every voter in one round, because the best candidate among all voters has
- * every committed transaction. If a leader already exists, the voter follows that leader.
+ * Keeps a voter with an empty disk from deciding an election before it has heard from all other
+ * voters (ADR 11). Its previous disk may have held committed transactions, so its vote could elect
+ * a leader that lacks them while the only server that has them is down. This class therefore holds
+ * back incoming votes until every voter has voted in the same round. Votes that name an existing
+ * leader are not held back.
  */
 
 import { type Notification, ServerState, SID_NONE } from '@zabra/protocol';

@@ -1,9 +1,7 @@
 /**
- * ToldAskers: suppresses repeated replies to non-voters. A notification from a non-voter is a query
- * and gets a reply. Two servers may each regard the other as a non-voter, because they were
- * removed, have not been added yet, or have different configurations. They would then reply to each
- * other forever. The same query therefore gets the same reply only once per query interval. Apache
- * servers always reply.
+ * Limits how often this server repeats the same reply to an election notification from a non-voter.
+ * Every such notification normally gets a reply. Two servers with different configurations may each
+ * regard the other as a non-voter, and would then reply to each other in an endless loop.
  */
 
 import { sameLookingVote, type Vote } from '../vote.ts';

@@ -1,8 +1,7 @@
 /**
- * VotesAhead: buffers votes from LOOKING voters while this server is not LOOKING. When two members
- * lose the same leader, one of them notices first and sends a vote. The second member may still be
- * in its old role or making its disk consistent when that vote arrives, and the vote is not resent
- * until the sender's next poll. Only the latest vote per sid is kept, and only briefly, because its
+ * Buffers the votes that arrive just before this server starts an election. When the leader fails,
+ * another member may notice first and vote early, and waiting for it to repeat that vote would
+ * delay the election. Only the latest vote of each server is kept, and only briefly, because the
  * sender may since have found a leader.
  */
 

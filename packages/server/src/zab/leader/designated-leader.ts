@@ -1,9 +1,8 @@
 /**
- * Chooses the leader after a reconfiguration (quorum-protocol.md 15.5). The current leader stays if
- * it is still a voter with the same quorum addresses. Otherwise the most up-to-date voter of the
- * new configuration is chosen, so that as few as possible of the later proposals are lost. The
- * choice is sent to all learners, and no election is held unless the chosen voter fails. The choice
- * is a pure function of the acknowledgements.
+ * Chooses the leader after a reconfiguration, without an election (quorum-protocol.md 15.5). The
+ * current leader stays if it is still a voter with the same quorum addresses. Otherwise the voter
+ * of the new configuration that has acknowledged the most proposals is chosen, so that as few
+ * proposals as possible are lost.
  */
 
 import { placeKey } from '@zabra/protocol';

@@ -1,13 +1,14 @@
 /**
- * Disputes: decides which member has diverged when a follower's tree differs from the leader's (ADR
- * 32). The follower acknowledges nothing while it waits for the decision, so a leader serves only
- * if a quorum agrees with the leader's tree. The rules are:
+ * Decides whether the leader or a follower has the wrong data when their tree digests differ (ADR
+ * 32). The follower acknowledges nothing until the decision, so a leader can serve only if a quorum
+ * agrees with its data. The rules are:
  *
- *   1 If a quorum computed the same digest independently, that digest is correct.
- *   2 If every voter has replied and there is no such quorum, the side whose tree has compared
- *     better with other members' digests wins (`standing`). If neither tree has ever matched
- *     another member's digests, the leader's tree is used.
- *   3 Otherwise no tree is overwritten, and the dispute stays open.
+ * 1. If a quorum computed the same digest independently, that digest is correct.
+ * 2. If all voters have replied without such a quorum, earlier digest comparisons decide
+ * (`standing`). A tree that matched another server's digests ranks above one that was never
+ * compared, which ranks above one that mismatched. If neither tree has matched and they rank
+ * equally, the leader's tree is used.
+ * 3. Otherwise neither tree is overwritten, and the follower keeps waiting.
  */
 
 import { zxidToHex } from '@zabra/protocol';

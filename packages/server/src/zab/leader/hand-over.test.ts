@@ -187,7 +187,7 @@ describe('a leader that hands over', () => {
     const java = rig.javaHello(4);
     rig.ackEpoch(java, 0, 0);
     rig.ack(java, z(1, 0));
-    assert.equal(rig.leader.handOver(-1), '4 is an Apache member');
+    assert.equal(rig.leader.handOver(-1), 'server 4 is an Apache member');
     const between = ensemble();
     between.rig.host.verifiers = [...between.rig.host.verifiers, ...between.rig.host.verifiers];
     assert.equal(between.rig.leader.handOver(-1), 'a reconfiguration is in progress');
@@ -210,7 +210,7 @@ describe('a leader that hands over', () => {
     assert.deepEqual(rig.host.takeDeeds(), ['draining']);
     commit(rig, [two], zxid);
     rig.after(1);
-    assert.deepEqual(rig.host.takeDeeds().slice(-1), ['leave: drained']);
+    assert.deepEqual(rig.host.takeDeeds().slice(-1), ['leave: all proposals are committed']);
     assert.deepEqual(told(java), [`COMMIT ${zxidToHex(zxid)}`], 'nothing that it does not know');
     assert.notEqual(java.finishedFor, null);
   });
@@ -302,9 +302,9 @@ describe('an epoch that runs out of zxids', () => {
     const { rig, step } = brief(64, 3);
     for (let count = 1; count < 63; count++) step();
     assert.deepEqual(ends(rig), []);
-    assert.match(rig.host.warnings.join(), /16 zxids .* no new epoch, 3 is an Apache member/);
+    assert.match(rig.host.warnings.join(), /16 zxids .* a new epoch: server 3 is an Apache member/);
     step();
-    assert.deepEqual(ends(rig), ['draining', 'leave: drained']);
+    assert.deepEqual(ends(rig), ['draining', 'leave: all proposals are committed']);
   });
 
   it('ends at the last one at any rate (S21)', () => {

@@ -1,24 +1,20 @@
 /**
- * HandOver: performs a planned leadership transfer between Zabra members, without an election and
- * without losing requests. It is not part of Zab: the next leader goes through discovery and
- * synchronization as usual, in a new epoch. Unlike an ordinary change of leader, the transfer holds
- * no election, discards no in-flight requests, and disconnects no clients.
+ * Transfers leadership to another Zabra server without an election, without losing requests and
+ * without disconnecting clients. The new leader still starts a new epoch and synchronizes its
+ * learners as usual. The transfer has three steps:
  *
- *   idle -> preparing -> draining -> over
+ * 1. Preparing: the successor opens its quorum port and sends READY. The leader also waits briefly
+ * for learners that are still synchronizing, because they may be holding client connections from a
+ * previous transfer.
+ * 2. Draining: the leader queues new requests instead of proposing them. It waits until all
+ * proposals are committed and the successor has acknowledged them. It can still cancel the transfer
+ * and propose the queued requests.
+ * 3. The leader sends HAND_OVER to every learner after the last COMMIT. A forwarded request that is
+ * not committed by then was never proposed, so the learner sends it to the new leader.
  *
- * Preparing: the successor opens its quorum port and sends READY. Learners that are synchronizing
- * finish first, because they may still have clients that stayed connected during the previous
- * transfer.
- *
- * Draining: nothing new is proposed, outstanding proposals are committed, and the successor
- * acknowledges all of them. HAND_OVER is then sent on each link after the last COMMIT. If a learner
- * has forwarded a request and has not seen it committed by then, the request was never proposed, so
- * the learner forwards it again. The leader can cancel the transfer until the last moment, because
- * it queues the requests that arrive meanwhile.
- *
- * A leader whose epoch runs out of zxids transfers leadership to itself. Apache followers cannot be
- * notified of a transfer. If there are any, the leader commits the outstanding proposals and closes
- * the connections after the last COMMIT.
+ * A leader that is running out of zxids transfers leadership to itself. Apache followers do not
+ * support transfers. If there are any, the leader only commits its outstanding proposals and closes
+ * the connections.
  */
 
 import { copyBytes } from '@zabra/protocol';
@@ -158,8 +154,8 @@ export class HandOver {
     for (const handler of this.#owner.handlers.values()) {
       const { sid, zabraVersion } = handler;
       if (handler.has(Since.HAND_OVER) || !handler.isForwarded) continue;
-      if (zabraVersion === 0) return `${sid} is an Apache member`;
-      return `${sid} has protocol version ${zabraVersion}, which cannot transfer leadership`;
+      if (zabraVersion === 0) return `server ${sid} is an Apache member`;
+      return `server ${sid} has protocol version ${zabraVersion}, which cannot transfer leadership`;
     }
     return null;
   }
@@ -231,7 +227,9 @@ export class HandOver {
     }
     handlers.clear();
     if (isAnnounced) this.#host.onHandOver(successorSid, lastProposed);
-    this.#owner.leave(isAnnounced ? `transferred leadership to ${successorSid}` : 'drained');
+    this.#owner.leave(
+      isAnnounced ? `transferred leadership to ${successorSid}` : 'all proposals are committed',
+    );
   }
 
   #cancel(why: string): void {

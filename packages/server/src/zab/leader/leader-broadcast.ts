@@ -1,14 +1,12 @@
 /**
- * Implements synchronization and broadcast on the leader's side (Zab phases 2 and 3;
- * quorum-protocol.md 6.3, 7 and 9; Zab.tla actions `LeaderSyncFollower`, `LeaderBroadcastTxn`,
- * `LeaderProcessACK`). It decides which packets each learner is sent and when a proposal is
- * committed. The object lives from the start of the new epoch e, at zxid e:0, to the end of the
- * leader's term. `leader.ts` tracks connections, liveness and timeouts.
+ * Implements the leader's side of synchronization and broadcast, which are phases 2 and 3 of Zab
+ * (quorum-protocol.md 6.3, 7 and 9). It decides which packets each learner is sent and when a
+ * proposal is committed. It corresponds to `LeaderSyncFollower`, `LeaderBroadcastTxn` and
+ * `LeaderProcessACK` in Zab.tla.
  *
- * Three steps happen in a single event loop turn: choosing how to synchronize a learner, sending it
- * the history, and registering it for later proposals (S15). Ordering a proposal and queueing it
- * also happen in a single turn (B1). A learner therefore cannot miss a transaction between these
- * steps.
+ * The leader queues a learner's missing transactions and subscribes the learner to new proposals in
+ * one uninterrupted step. It also assigns a zxid and queues the proposal in one step. A learner
+ * therefore cannot miss a transaction.
  */
 
 import { counterOf, epochOf, JuteWriter, makeZxid, PacketType, utf8Encode } from '@zabra/protocol';

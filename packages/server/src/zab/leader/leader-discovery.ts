@@ -1,15 +1,13 @@
 /**
- * Implements discovery on the leader's side (Zab phase 1; quorum-protocol.md 4.4 and 6.1; Zab.tla
- * actions `LeaderProcessCEPOCH` and `LeaderProcessACKEPOCH`). It chooses the new epoch, and tracks
- * which members have promised not to follow a leader of an older epoch. It handles sids and epochs,
- * not connections.
+ * Implements the leader's side of discovery, which is phase 1 of Zab (quorum-protocol.md 4.4 and
+ * 6.1; `LeaderProcessCEPOCH` and `LeaderProcessACKEPOCH` in Zab.tla). It chooses the new epoch and
+ * waits until a quorum has accepted it. The stages are:
  *
  *   promises -> storing-accepted -> epoch-acks -> syncing-log -> storing-current -> done
  *
- * State is persisted before packets are sent. The leader announces the epoch only after it has
- * stored its acceptedEpoch, and counts itself towards a quorum only once its own state is on disk.
- * The whole log is synced before currentEpoch is stored, because the end of the log may have been
- * read from the page cache and could still be lost (T18).
+ * The leader announces the epoch, and counts itself towards the quorum, only after it has stored
+ * its acceptedEpoch. It syncs the whole log before it stores currentEpoch, because the end of the
+ * log may exist only in the page cache.
  */
 
 import { EPOCH_MAX } from '@zabra/protocol';
@@ -78,10 +76,12 @@ export class LeaderDiscovery {
 
   /** Describes what the stage is waiting for, for the timeout message. */
   get missing(): string {
-    if (this.#stage === 'promises') return 'too few FOLLOWERINFO';
+    if (this.#stage === 'promises') return 'too few followers sent FOLLOWERINFO';
     if (this.#isHistoryLost) return MOST_VOLUMES_LOST;
-    if (this.#stage === 'epoch-acks') return 'too few ACKEPOCH';
-    return this.#stage === 'done' ? 'too few ACK of NEWLEADER' : 'our disk is too slow';
+    if (this.#stage === 'epoch-acks') return 'too few followers sent ACKEPOCH';
+    return this.#stage === 'done'
+      ? 'too few followers acknowledged NEWLEADER'
+      : 'our disk is too slow';
   }
 
   /** Whether LEADERINFO may be sent, which requires our own acceptedEpoch to be on disk. */
@@ -93,7 +93,7 @@ export class LeaderDiscovery {
   objectionTo(acceptedEpoch: number): string | null {
     if (acceptedEpoch >= EPOCH_MAX) return `its accepted epoch is ${EPOCH_MAX} or more`;
     if (acceptedEpoch - this.#acceptedEpoch <= EPOCH_JUMP_MAX) return null;
-    return `its accepted epoch ${acceptedEpoch} is far beyond our ${this.#acceptedEpoch}`;
+    return `its accepted epoch ${acceptedEpoch} is far beyond our epoch ${this.#acceptedEpoch}`;
   }
 
   /**

@@ -1,8 +1,7 @@
 /**
- * Ends a leader's term after a reconfiguration (quorum-protocol.md 15.5). The leader stops
- * committing and proposing, and waits for its learners to disconnect. If the leader closed the
- * connections itself, the packet that names the next leader could be lost. Waiting for one tick is
- * enough.
+ * Delays the shutdown of a leader that a reconfiguration has replaced (quorum-protocol.md 15.5).
+ * The leader waits up to one tick for its learners to disconnect. If it closed the connections
+ * immediately, the packet that names the next leader could be lost.
  */
 
 export class LeaderRetirement {

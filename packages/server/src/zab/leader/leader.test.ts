@@ -106,7 +106,7 @@ test('a leader without an epoch left does not begin', () => {
   const rig = new LeaderFixture();
   rig.host.storage.acceptedEpoch = EPOCH_MAX;
   assert.equal(rig.leader.phase, 'over');
-  assert.match(rig.host.takeDeeds().join(), /leave: no epoch is left/);
+  assert.match(rig.host.takeDeeds().join(), /leave: the epoch has reached its maximum/);
 });
 
 test('a learner that is ahead is refused while the quorum is open, and led afterwards', () => {
@@ -184,8 +184,8 @@ test('requests, sessions and touches of learners reach the server whole', () => 
 test('malformed packets cost the learner its connection', () => {
   const short = new Uint8Array(11);
   const rows: [number, Uint8Array | null, RegExp][] = [
-    [PacketType.PING, null, /touch table/],
-    [PacketType.PING, short, /touch table/],
+    [PacketType.PING, null, /session list/],
+    [PacketType.PING, short, /session list/],
     [PacketType.REQUEST, short, /REQUEST is too short/],
     [PacketType.REQUEST, null, /REQUEST is too short/],
     [PacketType.REVALIDATE, short, /REVALIDATE is too short/],
@@ -285,17 +285,17 @@ test('learners that are late are closed', () => {
 
 test('each step towards broadcast has initLimit, and then the reign ends', () => {
   const steps: [RegExp, (rig: LeaderFixture) => void][] = [
-    [/too few FOLLOWERINFO/, () => {}],
+    [/too few followers sent FOLLOWERINFO/, () => {}],
     [/our disk is too slow/, (rig) => void rig.hello(2)],
     [
-      /too few ACKEPOCH/,
+      /too few followers sent ACKEPOCH/,
       (rig) => {
         rig.hello(2);
         rig.stored();
       },
     ],
     [
-      /too few ACK of NEWLEADER/,
+      /too few followers acknowledged NEWLEADER/,
       (rig) => {
         const link = rig.hello(2);
         rig.stored();

@@ -99,7 +99,7 @@ export class Leader implements BroadcastOwner, LeaderTimersOwner {
   /** Starts discovery; call it once. A single voter has a quorum immediately. */
   start(): void {
     if (this.#host.storage.acceptedEpoch >= EPOCH_MAX) {
-      this.leave(`no epoch is left: ${EPOCH_MAX} is the last`);
+      this.leave(`the epoch has reached its maximum of ${EPOCH_MAX}`);
       return;
     }
     this.#discovery.checkPromises();

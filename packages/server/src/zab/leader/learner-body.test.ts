@@ -155,7 +155,7 @@ describe('a learner that lacks more than memory holds', () => {
     const rows: [(history: ScriptHistory) => void, string][] = [
       [(history) => history.fail('Cannot read on in "log.1": it is rotten'), 'it is rotten'],
       [(history) => history.close(), 'the log files are about to be changed'],
-      [(history) => history.read.push(z(1, 6)), 'where memory begins with 0x100000005'],
+      [(history) => history.read.push(z(1, 6)), 'but not the oldest zxid in memory, 0x100000005'],
     ];
     for (const [strike, wanted] of rows) {
       const { rig, link, history } = withLearnerBehind();

@@ -1,7 +1,7 @@
 /**
- * LearnerBody: streams the bulk data that synchronizes a learner, with back pressure. The data is
- * either a snapshot or a sequence of transactions that starts in the log files. Later packets are
- * queued until all of this data has been sent (`learner-handler`).
+ * Sends a snapshot, or a long series of transactions from the log files, to a learner that is
+ * synchronizing. The data is sent in pieces, no faster than the connection accepts it.
+ * `learner-handler.ts` queues all other packets for that learner until the data has been sent.
  */
 
 import { JuteWriter, PacketType, zxidToHex } from '@zabra/protocol';
@@ -107,7 +107,7 @@ export class HistoryBody implements LearnerBody {
       stream.close();
     } else {
       const found = `the log has zxid 0x${zxidToHex(stream.zxid)}`;
-      this.#fail(`${found} where memory begins with 0x${zxidToHex(meetingZxid)}`);
+      this.#fail(`${found} but not the oldest zxid in memory, 0x${zxidToHex(meetingZxid)}`);
       return false;
     }
     return true;

@@ -1,14 +1,11 @@
 /**
- * Holds the leader's state for one learner: the current protocol step (from FOLLOWERINFO to
- * broadcast), the learner's progress, and the order of the packets sent to the learner
- * (quorum-protocol.md 6.2, upstream `LearnerHandler`). The leader advances the state; the handler
- * decides which packets are sent at once and which are queued.
+ * Holds the leader's state for one learner, and sends packets to that learner in the right order
+ * (quorum-protocol.md 6.2; ZooKeeper's `LearnerHandler`). The order is: DIFF, TRUNC or SNAP; the
+ * missing data; outstanding proposals; NEWLEADER; UPTODATE.
  *
- * Packets are sent in this order: DIFF, TRUNC or SNAP, then the history, outstanding proposals,
- * NEWLEADER, then UPTODATE. Later packets are queued while the body of a SNAP or a long DIFF is
- * streamed. Proposals and commits that would follow NEWLEADER are held until UPTODATE, which is
- * sent soon afterwards. The reason is that learners running a released Apache version lose a COMMIT
- * that arrives between NEWLEADER and UPTODATE (scenario S7).
+ * While a snapshot or a long DIFF is being sent, later packets are queued. Proposals and commits
+ * are also queued between NEWLEADER and UPTODATE, because Apache learners lose a COMMIT that
+ * arrives in that interval (quorum-protocol.md 22, scenario S7).
  */
 
 import { assert, JuteWriter, PacketType, ZXID_NONE } from '@zabra/protocol';
@@ -224,7 +221,7 @@ export class LearnerHandler implements LearnerOwner {
 
   /** Sends UPTODATE, then the packets held for it; see `stream`. */
   sendUpToDate(nowMs: number): void {
-    assert(this.#body === null, 'UPTODATE follows the ACK of NEWLEADER, which ends the body');
+    assert(this.#body === null, 'Cannot send UPTODATE while a snapshot or DIFF is being sent');
     this.link.send(PacketType.UPTODATE, ZXID_NONE, null);
     this.state = 'broadcast';
     this.upToDateMs = nowMs;

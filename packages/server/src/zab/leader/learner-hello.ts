@@ -51,7 +51,8 @@ export class LearnerHello {
 
   #objectionTo(handler: LearnerHandler, protocol: number, configVersion: number): string | null {
     if (handler.sid === this.#host.sid) return 'it has the same sid as this server';
-    if (protocol < LEARNER_PROTOCOL_VERSION) return `its protocol ${protocol} is older than 3.4`;
+    if (protocol < LEARNER_PROTOCOL_VERSION)
+      return `its protocol version ${protocol} predates ZooKeeper 3.4`;
     const { version } = this.#host.reconfig.lastSeen;
     if (configVersion > version) return 'its configuration is newer than ours';
     return this.#epochs.objectionTo(handler.acceptedEpoch);

@@ -122,7 +122,7 @@ export class LearnerRequests {
     const restBytes = (end - start) % TOUCH_BYTES;
     const hasFloor = handler.has(Since.FAST_DETECTION) && restBytes === FLOOR_BYTES;
     if (start < 0 || (restBytes !== 0 && !hasFloor)) {
-      this.#owner.drop(handler, 'the touch table in its PING is malformed');
+      this.#owner.drop(handler, 'the session list in its PING is malformed');
       return;
     }
     const tableEnd = end - restBytes;

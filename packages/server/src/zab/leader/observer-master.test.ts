@@ -281,7 +281,7 @@ describe('an observer in step', () => {
     rig.packet(link, PacketType.ACK, START);
     assert.equal(link.closedFor, null);
     rig.packet(link, PacketType.ACK, START + 3);
-    assert.equal(link.closedFor, 'it acknowledges 0x200000003');
+    assert.equal(link.closedFor, 'it sent an unexpected ACK of 0x200000003');
   });
 
   it('hears who leads next, behind the last commit, if it can say whom it has kept', () => {

@@ -1,17 +1,12 @@
 /**
- * ObserverMaster: lets a follower serve observers in place of the leader (quorum-protocol.md 13;
- * upstream `ObserverMaster`). It lives as long as the follower's role in one epoch. An observer
- * gets the same packets as from a leader: the handshake, synchronization from the local history,
- * and INFORM for every later commit. There is no wait for a quorum, because a quorum has already
- * accepted the epoch.
+ * Lets a follower serve observers in place of the leader (quorum-protocol.md 13; ZooKeeper's
+ * `ObserverMaster`). An observer gets the same packets as from a leader: the handshake, the data
+ * that it lacks, and INFORM for every later commit.
  *
- * An observer has to wait in one case. It may have been connected to a faster member before, and so
- * have transactions of the current epoch that this follower has not received yet. Observers hold
- * only committed transactions, so the follower will receive them too, and it synchronizes the
- * observer at that point. Apache truncates these transactions instead, which takes the observer's
- * clients back in time.
- *
- *   hello -> ack-epoch -> [synced-wait, while the observer is ahead] -> sync -> broadcast
+ * An observer that was connected to a faster server may have committed transactions that this
+ * follower has not received yet. The follower then waits until it has caught up before it
+ * synchronizes the observer. Apache ZooKeeper truncates the observer's log instead, so the
+ * observer's clients see older data again.
  */
 
 import {
@@ -264,6 +259,7 @@ export class ObserverMaster {
 
   /** Apache observers acknowledge UPTODATE like NEWLEADER, and never acknowledge transactions. */
   #onAck(handler: LearnerHandler, zxid: number): void {
-    if (counterOf(zxid) !== 0) this.drop(handler, `it acknowledges 0x${zxidToHex(zxid)}`);
+    if (counterOf(zxid) !== 0)
+      this.drop(handler, `it sent an unexpected ACK of 0x${zxidToHex(zxid)}`);
   }
 }

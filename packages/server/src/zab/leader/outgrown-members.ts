@@ -1,7 +1,8 @@
 /**
- * Tracks members that cannot follow an established leader because they promised a later epoch to a
- * candidate that never became leader. Such a member could never join the current epoch. If it has
- * not joined within initLimit, the leader therefore moves to an epoch that all members can accept.
+ * Decides when the leader starts a new epoch because a member cannot accept the current one. This
+ * happens if the member has already accepted a later epoch from a candidate that never became
+ * leader. The leader starts the new epoch once such members have been trying to join for longer
+ * than initLimit.
  */
 
 export class OutgrownMembers {

@@ -1,8 +1,8 @@
 /**
- * PingSchedule: decides when a leader sends PINGs and when the leader checks that it still has a
- * quorum (quorum-protocol.md 9 and 18). Apache learners get a PING every half tick. Zabra members
- * get a PING as often as fast failure detection requires. Every second half-tick PING falls on a
- * tick boundary, where the quorum is checked.
+ * Decides when a leader sends PINGs and when it checks that it still has a quorum
+ * (quorum-protocol.md 9 and 18). The quorum is checked once per tick. Apache learners get a PING
+ * twice per tick, and Zabra learners may get more, so that failures are detected sooner
+ * (`heartbeat.ts`).
  */
 
 import { JuteWriter } from '@zabra/protocol';

@@ -1,11 +1,9 @@
 /**
- * Rollover: starts a new epoch before the current one runs out of zxids. The counter part of a zxid
- * has 32 bits and would overflow into the epoch (scenario S21), so the term must end first. An
- * Apache leader steps down at the limit, which causes an election. A Zabra leader transfers
- * leadership to itself well before the limit, with no election and no disconnected clients. If
- * there are Apache followers, or if the transfer fails repeatedly, the leader instead commits its
- * outstanding proposals and steps down. It starts to do so while enough zxids remain for the
- * requests in flight.
+ * Starts a new epoch before the 32-bit counter in the zxid overflows. Well before the limit, the
+ * leader transfers leadership to itself, which needs no election and disconnects no clients. If
+ * that is impossible, for example because there are Apache followers, the leader commits its
+ * outstanding proposals and steps down just before the limit. An Apache leader always steps down,
+ * which causes an election.
  */
 
 import { counterOf } from '@zabra/protocol';
@@ -40,14 +38,19 @@ export class Rollover {
     const now = this.#host.nowMs();
     if (left > this.#reserve || !this.#handOver.isIdle) return;
     if (left <= this.#reserve / LAST_ONE_IN) {
-      this.#host.log('warn', 'Rollover', `Stepping down: ${left} zxids of this epoch are left`);
+      this.#host.log(
+        'warn',
+        'Rollover',
+        `Stepping down: only ${left} zxids of this epoch are left`,
+      );
       this.#handOver.drainAway();
       return;
     }
     if (now < this.#retryAtMs) return;
     this.#retryAtMs = now + RETRY_MS;
     const objection = this.#handOver.begin(this.#host.sid);
-    const what = objection === null ? 'a new epoch begins' : `no new epoch, ${objection}`;
+    const what =
+      objection === null ? 'a new epoch begins' : `cannot start a new epoch: ${objection}`;
     this.#host.log('warn', 'Rollover', `${left} zxids of this epoch are left: ${what}`);
   }
 }

@@ -1,21 +1,16 @@
 /**
- * Chooses how a leader synchronizes a learner: DIFF, TRUNC or SNAP (quorum-protocol.md 7). The
- * choice is a pure function of the learner's last zxid, the leader's last processed zxid and the
- * committed log. These inputs are consistent because they are read in one event loop turn (scenario
- * S15).
+ * Chooses whether a leader synchronizes a learner by DIFF, TRUNC or SNAP, based on the learner's
+ * last zxid and the leader's recent transactions. It follows the table in quorum-protocol.md 7,
+ * with these additions:
  *
- * The choice deviates from the table in the specification in only two ways. It may choose SNAP,
- * which is always correct, or an option that is offered only to Zabra learners, which verify the
- * result.
- *
- * TRUNC never crosses an epoch. If a learner's log extends past the leader's last transaction
- * within the same epoch, the extra transactions are truncated. If they belong to a different epoch
- * than the leader's last transaction, the learner gets SNAP, because nothing proves that the
- * learner has that transaction. A learner that reconnects with outstanding proposals of the current
- * term keeps them, because the leader may already have counted the learner's ACKs.
- *
- * If a learner's last zxid is older than the committed log in memory, the result only says that the
- * log files may be searched. The caller checks whether the files go back far enough.
+ * - SNAP may replace any other choice, because it is always correct.
+ * - TRUNC is used only for Zabra learners, which verify the result.
+ * - TRUNC never crosses an epoch. A learner whose extra transactions are from another epoch gets
+ * SNAP, because nothing proves that it has the transaction to truncate to.
+ * - A Zabra learner that reconnects keeps its uncommitted proposals of the current epoch, because
+ * the leader may already have counted its ACKs.
+ * - If the learner needs transactions that are no longer in memory, the result is LOG. The caller
+ * then checks whether the log files contain them.
  */
 
 import { counterOf, epochOf } from '@zabra/protocol';

@@ -1,7 +1,8 @@
 /**
- * LeaderTimeout: detects that a learner's leader has failed (quorum-protocol.md 18 and 19). The
- * timeout is initLimit until the learner has acknowledged NEWLEADER, then syncLimit. Once the
- * learner serves, the shorter timeout of fast failure detection applies if the leader has opted in.
+ * Detects that a learner's leader has been silent for too long (quorum-protocol.md 18 and 19). The
+ * timeout is initLimit until the learner has acknowledged NEWLEADER, and syncLimit after that. Once
+ * the learner serves clients, the shorter `zabra.failureDetectionMs` applies if the leader supports
+ * it.
  */
 
 import { Heartbeat } from '../heartbeat.ts';

@@ -1,7 +1,8 @@
 /**
- * LearnerHandOver: handles the packets that only Zabra leaders send (`own-packets`). These packets
- * ask the learner to prepare to lead, name the next leader, report that a session has moved, or
- * report which writes are refused for lack of memory or disk space.
+ * Handles the learner's side of Zabra's protocol extensions for leadership transfer and resource
+ * limits (`own-packets.ts`). With these packets, the leader asks the learner to prepare to lead,
+ * names the next leader, reports that a session has moved, or reports which writes it refuses for
+ * lack of memory or disk space.
  */
 
 import {

@@ -1,15 +1,13 @@
 /**
- * LearnerHistory: tracks a learner's copy of the leader's history and enforces its order: proposals
- * are contiguous, each commit matches the oldest uncommitted proposal, and ACKs are ordered
- * (quorum-protocol.md 8.1 and 9, rules B5 to B7). Each transaction is in one of three states: held
- * in memory (received during synchronization), logged, or committed. This class sends nothing.
+ * Logs and applies the transactions that a learner receives, and checks their order
+ * (quorum-protocol.md 8.1 and 9). Proposals must have consecutive zxids, and each COMMIT must match
+ * the oldest uncommitted proposal.
  *
- * Until NEWLEADER is acknowledged, only transactions that the leader marked as committed are
- * logged. After that, every proposal is logged on arrival and must be acknowledged once it is on
- * stable storage. An observer only ever logs committed transactions.
+ * During synchronization, a proposal stays in memory and is logged only when it is committed. After
+ * the learner has acknowledged NEWLEADER, every proposal is logged on arrival and acknowledged once
+ * it is on disk. An observer only ever logs committed transactions.
  *
- * Invariants: `lastLogged <= lastSeen`. Consecutive zxids satisfy `follows`. `#pending` holds the
- * transactions that were received but not committed, in ascending order.
+ * Invariant: `#pending` holds the received but uncommitted transactions, in zxid order.
  */
 
 import { copyBytes, epochOf, RingQueue } from '@zabra/protocol';

@@ -59,5 +59,5 @@ export function objectionToEpoch(
     return `its epoch ${epoch} is below ${acceptedEpoch}, which this server has accepted`;
   }
   if (askedEpoch < 0 || askedEpoch === epoch) return null;
-  return `epoch ${epoch} has begun since we asked for a snapshot in ${askedEpoch}`;
+  return `the epoch changed from ${askedEpoch} to ${epoch} after we asked for a snapshot`;
 }

@@ -1,9 +1,8 @@
 /**
- * LearnerTraffic: handles the packets between a learner and its leader once both know the learner's
- * position in the history. These packets carry transactions, PINGs, and the requests, syncs and
- * revalidations of clients (quorum-protocol.md 9, 11 and 12). This file decodes and encodes the
- * packets' data. `learner-history.ts` checks the order of transactions, and `learner.ts` checks
- * which packets are valid in each step.
+ * Encodes and decodes the packets that a learner exchanges with its leader after the initial DIFF,
+ * TRUNC or SNAP (quorum-protocol.md 9, 11 and 12). They carry transactions, PINGs, forwarded client
+ * requests and session revalidations. `learner-history.ts` checks the order of the transactions,
+ * and `learner.ts` checks which packets are allowed at each step.
  */
 
 import { JuteReader, JuteWriter, OpCode, PacketType, packetName, ZXID_NONE } from '@zabra/protocol';

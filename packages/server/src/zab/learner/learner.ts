@@ -196,7 +196,7 @@ export class Learner {
     }
     // Only a leader that sends its history id steps down in favor of another history.
     if (this.#historyId !== 0 && this.#host.nameLostHistory()) {
-      this.#leave('the local history is a different one and contains client writes');
+      this.#leave("our history differs from the leader's and contains client writes");
       return;
     }
     const { stateCheck, witness } = this.#host;
@@ -399,7 +399,7 @@ export class Learner {
     if (differs && this.#step === 'history' && this.#asksToSettleDoubt()) return;
     link.send(OwnPacket.DIGEST, packet.zxid, encodeTestimony(witness, opinion));
     if (differs && this.#step === 'history') this.#step = 'disputing';
-    else if (differs) this.#leave('our data differs from its data');
+    else if (differs) this.#leave("our data differs from the leader's");
   }
 
   #asksToSettleDoubt(): boolean {
@@ -421,7 +421,7 @@ export class Learner {
     }
     const reached = this.#traffic?.history.lastCommitted ?? -1;
     if (reached < this.#opZxid && counterOf(this.#opZxid) !== 0) {
-      this.#askForSnapshot(`the history ends at ${zxidToHex(reached)}`);
+      this.#askForSnapshot(`the received history ends too early, at ${zxidToHex(reached)}`);
       return;
     }
     if (this.#asksToSettleDoubt()) return;
