@@ -8,7 +8,7 @@
  * match.
  */
 
-import { base64, type Id, utf8Decode, utf8Write } from '@zabra/protocol';
+import { base64, type Id, utf8Decode, utf8Encode } from '@zabra/protocol';
 import type { AuthProvider } from './auth-provider.ts';
 import type { Hashes } from './state-options.ts';
 
@@ -59,8 +59,6 @@ export class DigestProvider implements AuthProvider {
  * @example digestIdentity('bob:bob', 'sha1', hashes) // 'bob:X1SKGw3XQQSIPMZRf5lW7e07VPY='
  */
 export function digestIdentity(text: string, algorithm: string, hashes: Hashes): string {
-  const bytes = new Uint8Array(text.length * 3);
-  const length = utf8Write(bytes, 0, text);
   const user = text.split(':', 1)[0] ?? '';
-  return `${user}:${base64(hashes.hash(algorithm, bytes.slice(0, length)))}`;
+  return `${user}:${base64(hashes.hash(algorithm, utf8Encode(text)))}`;
 }

@@ -12,6 +12,7 @@
  */
 
 import { ErrorCode, type JuteReader, type JuteWriter, OpCode } from '@zabra/protocol';
+import { writeMultiHeader } from './multi-reply.ts';
 import type { ReadLookup, ReadOperation } from './operation.ts';
 import type { ReadContext } from './read-context.ts';
 
@@ -64,7 +65,7 @@ function read(
     if (op === undefined || !readOne(c, op, isKeeper, w)) return ErrorCode.MARSHALLINGERROR;
     if (c.isTooLong(w)) return ErrorCode.MARSHALLINGERROR;
   }
-  writeHeader(w, OpCode.error, true, -1);
+  writeMultiHeader(w, OpCode.error, true, -1);
   return ErrorCode.OK;
 }
 
@@ -73,12 +74,12 @@ function readOne(c: ReadContext, op: ReadOperation, isKeeper: boolean, w: JuteWr
   const start = w.position;
   // Keeper labels a filtered list's result with the opcode of the list that has the same reply.
   const type = op.opcode === OpCode.filteredList ? OpCode.getChildren2 : op.opcode;
-  writeHeader(w, type, false, ErrorCode.OK);
+  writeMultiHeader(w, type, false, ErrorCode.OK);
   const code = op.read(c, w);
   if (code === ErrorCode.OK) return true;
   if (code === ErrorCode.MARSHALLINGERROR) return false;
   w.reset(start);
-  writeHeader(w, isKeeper ? type : OpCode.error, false, code);
+  writeMultiHeader(w, isKeeper ? type : OpCode.error, false, code);
   if (!isKeeper) w.int(code);
   return true;
 }
@@ -97,10 +98,4 @@ function isDecodable(r: JuteReader, reads: ReadonlyMap<number, number>): boolean
     if (r.failed) return false;
   }
   return false;
-}
-
-function writeHeader(w: JuteWriter, type: number, done: boolean, err: number): void {
-  w.int(type);
-  w.bool(done);
-  w.int(err);
 }

@@ -115,7 +115,7 @@ function isCreate(type: number): boolean {
   return type === OpCode.createContainer || type === OpCode.createTTL;
 }
 
-function writeMultiHeader(w: JuteWriter, type: number, done: boolean, err: number): void {
+export function writeMultiHeader(w: JuteWriter, type: number, done: boolean, err: number): void {
   w.int(type);
   w.bool(done);
   w.int(err);

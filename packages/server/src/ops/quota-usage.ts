@@ -6,7 +6,7 @@
  * the innermost one applies.
  */
 
-import { baseName, JuteWriter, parentPath, QUOTA_PATH, utf8Write } from '@zabra/protocol';
+import { baseName, JuteWriter, parentPath, QUOTA_PATH, utf8Encode } from '@zabra/protocol';
 import type { DataTree } from '../tree/data-tree.ts';
 import type { BulkWork } from './bulk-work.ts';
 import type { QuotaIndex } from './pending-usage.ts';
@@ -146,13 +146,13 @@ export class QuotaUsage implements QuotaIndex {
   }
 
   #write(path: string, text: string): void {
-    const encoded = new Uint8Array(text.length * 3);
-    const length = utf8Write(encoded, 0, text);
+    const encoded = utf8Encode(text);
     if (this.#sizes?.isEmpty === false) {
       const { nodes } = this.#holder.tree;
-      this.#sizes.onChanged(path, length - Math.max(nodes.dataBytes(nodes.find(path)), 0), 0);
+      const bytesBefore = Math.max(nodes.dataBytes(nodes.find(path)), 0);
+      this.#sizes.onChanged(path, encoded.length - bytesBefore, 0);
     }
-    this.#holder.tree.setDataSilently(path, encoded.slice(0, length));
+    this.#holder.tree.setDataSilently(path, encoded);
   }
 }
 

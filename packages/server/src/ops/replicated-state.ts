@@ -149,11 +149,6 @@ export class ReplicatedState implements LoadOwner {
     this.#preparation.pending.clear();
   }
 
-  /** True while a prepared transaction that is not applied yet touches the znode at `path`. */
-  isChanging(path: string): boolean {
-    return this.#preparation.pending.holds(path);
-  }
-
   /** The tree as the prepared transactions will leave it. */
   get pending(): PendingChanges {
     return this.#preparation.pending;
@@ -223,11 +218,6 @@ export class ReplicatedState implements LoadOwner {
     identities: readonly Id[],
   ): AuthOutcome {
     return this.database.providers.authenticate(scheme, data, identities);
-  }
-
-  /** Returns an identity established outside `auth`, plus any identities that it implies. */
-  earned(identity: Id): readonly Id[] {
-    return this.database.providers.earned(identity);
   }
 
   /** Registers a watcher, so that its events are delivered. */

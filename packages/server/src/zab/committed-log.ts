@@ -98,7 +98,7 @@ export class CommittedLog {
   }
 }
 
-function sizeOf(proposal: Proposal): number {
+export function sizeOf(proposal: Proposal): number {
   return proposal.end - proposal.start;
 }
 

@@ -7,7 +7,6 @@
 import type { EnsembleConfig } from './ensemble-config.ts';
 
 export interface QuorumVerifier {
-  readonly version: number;
   /** Sids of the participants, ascending. */
   readonly voters: readonly number[];
   isVoter(sid: number): boolean;
@@ -18,12 +17,10 @@ export interface QuorumVerifier {
 }
 
 class MajorityVerifier implements QuorumVerifier {
-  readonly version: number;
   readonly voters: readonly number[];
   readonly #set: ReadonlySet<number>;
 
-  constructor(version: number, voters: readonly number[]) {
-    this.version = version;
+  constructor(voters: readonly number[]) {
     this.voters = voters;
     this.#set = new Set(voters);
   }
@@ -47,14 +44,12 @@ class MajorityVerifier implements QuorumVerifier {
  * Requires a majority of the groups with nonzero weight, and a weighted majority in each of them.
  */
 class HierarchicalVerifier implements QuorumVerifier {
-  readonly version: number;
   readonly voters: readonly number[];
   readonly #groups: readonly (readonly number[])[];
   readonly #weights: ReadonlyMap<number, number>;
   readonly #set: ReadonlySet<number>;
 
   constructor(config: EnsembleConfig) {
-    this.version = config.version;
     this.voters = votersOf(config);
     this.#set = new Set(this.voters);
     this.#weights = config.weights;
@@ -98,12 +93,12 @@ function votersOf(config: EnsembleConfig): readonly number[] {
 export function makeVerifier(config: EnsembleConfig): QuorumVerifier {
   return config.groups.size > 0
     ? new HierarchicalVerifier(config)
-    : new MajorityVerifier(config.version, votersOf(config));
+    : new MajorityVerifier(votersOf(config));
 }
 
 /** Returns a simple majority verifier, for voters whose configuration is not known. */
 export function majorityOf(voters: readonly number[]): QuorumVerifier {
-  return new MajorityVerifier(0, voters);
+  return new MajorityVerifier(voters);
 }
 
 /** A quorum in the committed configuration and in each other one that is in force. */

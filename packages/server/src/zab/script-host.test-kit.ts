@@ -178,7 +178,6 @@ abstract class ScriptHost {
     initLimitTicks: 10,
     syncLimitTicks: 5,
     zxidsPerEpoch: 1_000_000,
-    packetBytesMax: 1 << 20,
     queueBytesMax: 4096,
     queueRoomBytes: () => Number.POSITIVE_INFINITY,
   };

@@ -78,8 +78,6 @@ export interface ZabLimits {
   readonly initLimitTicks: number;
   /** Ticks of silence that end a connection after synchronisation. */
   readonly syncLimitTicks: number;
-  /** The largest data of a quorum packet, in bytes: jute.maxbuffer plus its extra size. */
-  readonly packetBytesMax: number;
   /**
    * A connection is closed when its learner has more queued or uncommitted bytes than this (T35).
    */
@@ -103,8 +101,6 @@ export interface ZabStorage {
   readonly committedZxid: number;
   /** Last zxid of the history, synced or not: the log's last, or the snapshot's when later. */
   readonly lastLoggedZxid: number;
-  /** Everything that this process appended up to this zxid is on stable storage. */
-  readonly syncedZxid: number;
   /** Bytes that are appended but not yet synced, and so still held in memory. */
   readonly unsyncedBytes: number;
   /** Each returns a token, never 0; `onStored(token)` of the role follows when it is durable. */

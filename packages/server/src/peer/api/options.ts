@@ -45,7 +45,6 @@ export function zabLimits(config: PeerConfig, queueRoomBytes: () => number): Zab
     tickTimeMs: config.tickTimeMs,
     initLimitTicks: config.initLimitTicks,
     syncLimitTicks: config.syncLimitTicks,
-    packetBytesMax: packetBytesMax(config),
     queueBytesMax: QUEUE_BYTES_MAX_DEFAULT,
     queueRoomBytes,
     zxidsPerEpoch: config.zxidsPerEpoch,

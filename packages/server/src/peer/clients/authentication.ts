@@ -142,7 +142,7 @@ export class Authentication {
   }
 
   #earn(connection: ClientConnection, identity: Id): void {
-    this.#add(connection, this.#server.state.earned(identity));
+    this.#add(connection, this.#server.state.database.providers.earned(identity));
   }
 
   #add(connection: ClientConnection, identities: readonly Id[]): void {

@@ -19,7 +19,7 @@ import { LocalSessions } from './local-sessions.ts';
 import { Reading } from './reading.ts';
 import { Requests } from './requests.ts';
 import { type WordAnswer, WordWriter } from './word-writer.ts';
-import type { OrderClient, WriteSequencer } from './write-sequencer.ts';
+import type { WriteSequencer } from './write-sequencer.ts';
 
 /** Answers a four-letter word, given the bytes after it; null for an unknown word. */
 export type AnswerWord = (word: string, tail: Uint8Array) => WordAnswer | null;
@@ -78,11 +78,6 @@ export class Clients implements ConnectionOwner {
   /** Null while this server serves nobody. */
   get order(): WriteSequencer | null {
     return this.requests.order;
-  }
-
-  /** Receives the role's results. */
-  get orderClient(): OrderClient {
-    return this.requests;
   }
 
   get connectionCount(): number {
@@ -155,7 +150,7 @@ export class Clients implements ConnectionOwner {
     connection.state = 'closing';
     if (connection.session !== null) this.sessions.release(connection.session, connection);
     this.state.removeWatcher(connection);
-    this.requests.onConnectionClosed(connection);
+    this.requests.admission.dropQueue(connection);
   }
 
   /** From ConnectionOwner: the first frame is a ConnectRequest. */

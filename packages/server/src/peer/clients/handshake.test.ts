@@ -372,7 +372,7 @@ describe('a session that could not be made', () => {
     view.setInt32(20, 99);
     view.setInt32(28, OpCode.error);
     view.setInt32(32, ErrorCode.SESSIONEXPIRED);
-    bed.clients.orderClient.onApplied(pending, state.apply(entry, 0, entry.length));
+    bed.clients.requests.onApplied(pending, state.apply(entry, 0, entry.length));
     bed.run();
     assert.equal(client.closed, 'cut');
     assert.equal(client.raw().length, 0);

@@ -86,8 +86,8 @@ class ReadOnlySequencer implements WriteSequencer {
    * Otherwise it is accepted, as in ZooKeeper, since it cannot change anything here.
    */
   revalidate(connection: ClientConnection, hi: number, lo: number, timeoutMs: number): void {
-    const { orderClient, locals } = this.#clients;
-    orderClient.onRevalidated(connection, hi, lo, timeoutMs, !locals.isEnabled);
+    const { requests, locals } = this.#clients;
+    requests.onRevalidated(connection, hi, lo, timeoutMs, !locals.isEnabled);
   }
 
   keep(): void {

@@ -171,10 +171,6 @@ export class Requests implements OrderClient {
     }
   }
 
-  onConnectionClosed(connection: ClientConnection): void {
-    this.admission.dropQueue(connection);
-  }
-
   /** The role has ended: drops its pending requests. Every connection closes. */
   forgetAll(): void {
     this.admission.forgetAll();

@@ -70,7 +70,7 @@ export class SessionTracker {
 
   /** Starts the clock of a session, new or taken over from another leader. */
   track(hi: number, lo: number, timeoutMs: number, nowMs: number): void {
-    if (this.#find(hi, lo) !== undefined) return;
+    if (this.#sessions.get(hi, lo) !== undefined) return;
     const session = new TrackedSession(hi, lo, timeoutMs);
     this.#sessions.put(hi, lo, session);
     session.lostMs = this.#pace.lostMs;
@@ -86,7 +86,7 @@ export class SessionTracker {
     nowMs: number,
     hearing: Hearing | null = null,
   ): boolean {
-    const session = this.#find(hi, lo);
+    const session = this.#sessions.get(hi, lo);
     if (session === undefined || session.closing) return false;
     // A late touch from an old connection must not change the timeout granted to a new one.
     const deadlineMs = nowMs + Math.min(timeoutMs, session.grantedMs);
@@ -105,7 +105,7 @@ export class SessionTracker {
     nowMs: number,
     hearing: Hearing | null = null,
   ): boolean {
-    const session = this.#find(hi, lo);
+    const session = this.#sessions.get(hi, lo);
     if (session === undefined || session.closing) return false;
     session.grantedMs = timeoutMs;
     this.#leaveBucket(session);
@@ -117,31 +117,31 @@ export class SessionTracker {
   }
 
   isAlive(hi: number, lo: number): boolean {
-    const session = this.#find(hi, lo);
+    const session = this.#sessions.get(hi, lo);
     return session !== undefined && !session.closing;
   }
 
   /** Null if no server has claimed the session in this term. */
   ownerOf(hi: number, lo: number): SessionOwner | null {
-    return this.#find(hi, lo)?.owner ?? null;
+    return this.#sessions.get(hi, lo)?.owner ?? null;
   }
 
   /** The last negotiated timeout; -1 for an unknown session. */
   timeoutMs(hi: number, lo: number): number {
-    const session = this.#find(hi, lo);
+    const session = this.#sessions.get(hi, lo);
     if (session === undefined) return -1;
     const { timeoutMs, grantedMs } = session;
     return grantedMs === Number.POSITIVE_INFINITY ? timeoutMs : grantedMs;
   }
 
   setOwner(hi: number, lo: number, owner: SessionOwner): void {
-    const session = this.#find(hi, lo);
+    const session = this.#sessions.get(hi, lo);
     if (session !== undefined) session.owner = owner;
   }
 
   /** OK, SESSIONEXPIRED, or SESSIONMOVED when another server has the session now. */
   check(hi: number, lo: number, owner: SessionOwner): SessionCode {
-    const session = this.#find(hi, lo);
+    const session = this.#sessions.get(hi, lo);
     if (session === undefined || session.closing) return ErrorCode.SESSIONEXPIRED;
     if (session.owner === null) session.owner = owner;
     return session.owner === owner ? ErrorCode.OK : ErrorCode.SESSIONMOVED;
@@ -149,12 +149,12 @@ export class SessionTracker {
 
   /** A closeSession is on its way. */
   close(hi: number, lo: number): void {
-    const session = this.#find(hi, lo);
+    const session = this.#sessions.get(hi, lo);
     if (session !== undefined) session.closing = true;
   }
 
   remove(hi: number, lo: number): void {
-    const session = this.#find(hi, lo);
+    const session = this.#sessions.get(hi, lo);
     if (session === undefined) return;
     this.#sessions.remove(hi, lo);
     this.#leaveBucket(session);
@@ -187,10 +187,6 @@ export class SessionTracker {
     for (const { hi, lo, deadlineMs } of this.#sessions.values()) {
       yield [hi, lo, this.#roundUp(deadlineMs)];
     }
-  }
-
-  #find(hi: number, lo: number): TrackedSession | undefined {
-    return this.#sessions.get(hi, lo);
   }
 
   /** The total time during which this server or the learner could not receive from clients. */

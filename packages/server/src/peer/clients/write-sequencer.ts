@@ -11,10 +11,8 @@ import type { ClientConnection, ClientSession, PendingRequest } from './client-c
 import type { SessionTracker } from './session-tracker.ts';
 
 /** A reconnected client that is waiting for its session to be validated. */
-export interface Revalidation {
+export interface Revalidation extends SessionId {
   readonly connection: ClientConnection;
-  readonly hi: number;
-  readonly lo: number;
   readonly timeoutMs: number;
 }
 

@@ -89,10 +89,6 @@ export class LeaderSequencer implements WriteSequencer, CommitSink {
     return this.#tracker;
   }
 
-  get sessionCount(): number {
-    return this.#tracker.count;
-  }
-
   /** Stops ordering because the term has ended, possibly during one of this class's own calls. */
   end(): void {
     this.#isOver = true;

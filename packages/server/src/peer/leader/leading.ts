@@ -48,11 +48,11 @@ export class Leading extends RoleHost implements LeaderHost {
   }
 
   get ensemble(): EnsembleConfig {
-    return this.parts.ensemble;
+    return this.parts.membership.committed;
   }
 
   get verifiers(): readonly QuorumVerifier[] {
-    return this.parts.verifiers;
+    return this.parts.membership.verifiers;
   }
 
   get ensembleText(): string {
@@ -103,7 +103,7 @@ export class Leading extends RoleHost implements LeaderHost {
     state.onLeader(true);
     const { broadcast } = this.leader;
     assert(broadcast !== null, 'An established leader must be able to propose');
-    this.order = new LeaderSequencer(this.server, clients.orderClient, broadcast);
+    this.order = new LeaderSequencer(this.server, clients.requests, broadcast);
     this.commits = this.order;
     state.database.reconfigValidator = (request, zxid) => {
       const verdict = validateReconfig(request, zxid, this.#context);

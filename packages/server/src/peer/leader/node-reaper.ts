@@ -141,7 +141,7 @@ export class NodeReaper {
 
   /** False if a write in flight affects the znode; the next sweep checks it again. */
   #delete(path: string): boolean {
-    if (this.#server.state.isChanging(path)) return false;
+    if (this.#server.state.pending.holds(path)) return false;
     const body = this.#body;
     body.reset();
     body.string(path);

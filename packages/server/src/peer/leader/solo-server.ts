@@ -25,7 +25,7 @@ export class SoloServer implements Proposer {
     this.#clients = clients;
     this.#proposals = new Proposals(server.disk.lastLoggedZxid);
     this.#verifiers = [majorityOf([server.config.sid])];
-    this.order = new LeaderSequencer(server, clients.orderClient, this);
+    this.order = new LeaderSequencer(server, clients.requests, this);
   }
 
   start(): void {

@@ -80,7 +80,7 @@ export class Learning extends RoleHost implements LearnerHost {
     { leader: leaderSid, peerEpoch }: Vote,
   ) {
     super(parts, campaign, onLeft, leaderSid);
-    this.isObserver = parts.isObserver;
+    this.isObserver = parts.membership.isObserver;
     const master = parts.masters.next(leaderSid, this.storage.acceptedEpoch > peerEpoch);
     this.masterSid = master.sid;
     const { initLimitTicks } = this.limits;
@@ -106,7 +106,7 @@ export class Learning extends RoleHost implements LearnerHost {
   }
 
   get configVersion(): number {
-    return this.parts.ensemble.version;
+    return this.parts.membership.committed.version;
   }
 
   /**
@@ -217,7 +217,7 @@ export class Learning extends RoleHost implements LearnerHost {
   /** Frees the current tree if both do not fit. If the snapshot fails, it is reloaded from disk. */
   #makeRoomFor(intake: SnapshotIntake): void {
     const { state, room } = this.server;
-    if (state.released !== null || intake.bytes < room.memory.headroomBytes) return;
+    if (state.released !== null || intake.load.bytes < room.memory.headroomBytes) return;
     this.log('info', 'Learner', 'Releasing the current tree to free memory for the snapshot');
     this.isMemoryUnbacked = true;
     state.release();
@@ -249,7 +249,7 @@ export class Learning extends RoleHost implements LearnerHost {
     const isExact = this.leaderVersion > 0;
     intake.install(isExact);
     state.agreement.dependentEpoch = this.learner.epoch;
-    state.agreement.copied = { ...intake.digest, zxid: intake.zxid };
+    state.agreement.copied = { ...intake.load.digest, zxid: intake.zxid };
     this.isMemoryUnbacked = true;
     committedLog.clear();
     if (!config.reconfigEnabled) this.parts.reconfiguration.show();
@@ -270,7 +270,7 @@ export class Learning extends RoleHost implements LearnerHost {
     }
     if (this.writtenSince === 0) return false;
     const isUndone = Math.min(disk.committedZxid, disk.lastLoggedZxid) > intake.zxid;
-    return this.#isHistoryStrange || isUndone || !intake.continues(lastProcessedZxid);
+    return this.#isHistoryStrange || isUndone || !intake.load.continues(lastProcessedZxid);
   }
 
   #tellKept(zxid: number): void {
@@ -302,7 +302,7 @@ export class Learning extends RoleHost implements LearnerHost {
     this.stateCheck.onServing();
     this.order = new LearnerSequencer(
       this.server,
-      clients.orderClient,
+      clients.requests,
       this.learner,
       this.leaderVersion,
     );
@@ -357,9 +357,9 @@ export class Learning extends RoleHost implements LearnerHost {
   }
 
   onSessionMoved(hi: number, lo: number): void {
-    const { orderClient, sessions } = this.parts.clients;
+    const { requests, sessions } = this.parts.clients;
     this.observers?.sessions.onMoved(hi, lo);
-    orderClient.onSessionMoved(hi, lo);
+    requests.onSessionMoved(hi, lo);
     // Further requests from its old connection would make the master disconnect us.
     if (this.#isBehindMaster) sessions.find(hi, lo)?.connection?.closeNow();
   }
@@ -403,7 +403,7 @@ export class Learning extends RoleHost implements LearnerHost {
   abandon(reason: string): void {
     this.observers?.stop(reason);
     this.observers = null;
-    this.#intake?.abandon();
+    this.#intake?.load.abandon();
     this.#intake = null;
   }
 }

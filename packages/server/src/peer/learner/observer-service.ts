@@ -66,11 +66,11 @@ export class ObserverService implements ObserverMasterHost {
   }
 
   get ensemble(): EnsembleConfig {
-    return this.#role.parts.ensemble;
+    return this.#role.parts.membership.committed;
   }
 
   get ensembleText(): string {
-    return this.#role.parts.ensembleText;
+    return this.#role.parts.membership.committedText;
   }
 
   get historyId(): number {

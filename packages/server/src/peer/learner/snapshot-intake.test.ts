@@ -83,7 +83,7 @@ describe('SnapshotIntake', () => {
     const intake = new SnapshotIntake(state.beginLoad(), HISTORY.zxid);
     pushAll(intake, BODY, [BODY.length]);
     assert.deepEqual(state.digest(), before);
-    intake.abandon();
+    intake.load.abandon();
     assert.deepEqual(state.digest(), before);
   });
 

@@ -13,13 +13,13 @@ const SIGNATURE = Uint8Array.of(0, 0, 0, 10, 66, 101, 110, 87, 97, 115, 72, 101,
 
 export class SnapshotIntake {
   readonly zxid: number;
-  readonly #load: StateLoad;
+  readonly load: StateLoad;
   #signatureBytes = 0;
   #error: string | null = null;
 
   constructor(load: StateLoad, zxid: number) {
     this.zxid = zxid;
-    this.#load = load;
+    this.load = load;
   }
 
   /** True when state and signature are complete. */
@@ -28,14 +28,14 @@ export class SnapshotIntake {
   }
 
   get error(): string | null {
-    return this.#error ?? this.#load.error;
+    return this.#error ?? this.load.error;
   }
 
   /** Returns the bytes that belong to the body; fewer than given once it has ended. */
   push(buffer: Uint8Array, start: number, end: number): number {
     let position = start;
-    if (!this.#load.ended) position += this.#load.push(buffer, start, end);
-    if (!this.#load.ended || this.error !== null) return end - start;
+    if (!this.load.ended) position += this.load.push(buffer, start, end);
+    if (!this.load.ended || this.error !== null) return end - start;
     while (position < end && !this.ended) {
       if (buffer[position] !== SIGNATURE[this.#signatureBytes]) {
         this.#error = 'the snapshot does not end with its signature';
@@ -47,33 +47,11 @@ export class SnapshotIntake {
     return position - start;
   }
 
-  /** See `StateLoad`. */
-  continues(zxid: number): boolean {
-    return this.#load.continues(zxid);
-  }
-
-  get bytes(): number {
-    return this.#load.bytes;
-  }
-
-  get digest(): StateLoad['digest'] {
-    return this.#load.digest;
-  }
-
-  hasChangeBetween(afterZxid: number, beforeZxid: number): boolean {
-    return this.#load.hasChangeBetween(afterZxid, beforeZxid);
-  }
-
-  /** Discards what was received. */
-  abandon(): void {
-    this.#load.abandon();
-  }
-
   /**
    * Installs the received state. An Apache leader keeps applying transactions while it sends, so
    * its snapshot may be ahead of its zxid by any transactions up to UPTODATE.
    */
   install(isExact: boolean): void {
-    this.#load.install(this.zxid, isExact ? this.zxid : ZXID_MAX);
+    this.load.install(this.zxid, isExact ? this.zxid : ZXID_MAX);
   }
 }

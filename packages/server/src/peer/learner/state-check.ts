@@ -82,14 +82,14 @@ export class StateCheck implements LearnerStateCheck {
 
   /** Why the received snapshot must not replace our state, or null. */
   objectionTo(intake: SnapshotIntake): string | null {
-    const [announced, loaded] = [this.#announced, intake.digest];
+    const [announced, loaded] = [this.#announced, intake.load.digest];
     if (announced !== null && hasDigest(announced) && hasDigest(loaded)) {
       if (!isSameDigest(announced, loaded)) return 'its snapshot does not match its own digest';
     }
     const { agreement } = this.#server.state;
     const { gap } = agreement;
     if (!this.#isProbing || gap === null) return null;
-    if (intake.hasChangeBetween(gap.afterZxid, gap.beforeZxid)) return null;
+    if (intake.load.hasChangeBetween(gap.afterZxid, gap.beforeZxid)) return null;
     agreement.gap = null;
     agreement.clearedGapZxid = gap.beforeZxid;
     return 'its snapshot contains none of the suspected missing writes, so the local data is kept';

@@ -83,7 +83,7 @@ export class Campaign implements ElectionHost, MeshHost {
   }
 
   get isObserver(): boolean {
-    return this.#parts.isObserver;
+    return this.#parts.membership.isObserver;
   }
 
   get electionAddresses(): readonly HostPort[] {
@@ -91,7 +91,7 @@ export class Campaign implements ElectionHost, MeshHost {
   }
 
   get verifiers(): readonly QuorumVerifier[] {
-    return this.#parts.verifiers;
+    return this.#parts.membership.verifiers;
   }
 
   get memberSids(): readonly number[] {
@@ -99,7 +99,7 @@ export class Campaign implements ElectionHost, MeshHost {
   }
 
   get ensembleText(): string {
-    return this.#parts.ensembleText;
+    return this.#parts.membership.committedText;
   }
 
   get pendingText(): string {

@@ -44,10 +44,10 @@ export class Candidacy {
 
   /** If a quorum has mismatches from the same transaction on, its proposer had diverged. */
   get #isGapShared(): boolean {
-    const { server, verifiers } = this.#parts;
+    const { server, membership } = this.#parts;
     const isShared = (sid: number): boolean =>
       sid === server.config.sid || this.#gaps.get(sid) === this.gapZxid;
-    return hasQuorumOfAll(verifiers, isShared);
+    return hasQuorumOfAll(membership.verifiers, isShared);
   }
 
   /**

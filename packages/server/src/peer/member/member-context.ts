@@ -5,7 +5,6 @@
  */
 
 import type { EnsembleConfig } from '../../zab/ensemble-config.ts';
-import type { QuorumVerifier } from '../../zab/quorum-verifier.ts';
 import type { Clients } from '../clients/clients.ts';
 import type { ServerContext } from '../context/server-context.ts';
 import { LearnerMasters } from './learner-masters.ts';
@@ -33,23 +32,5 @@ export class MemberContext {
     this.quorumListener = new QuorumListener(server, this.membership);
     const { observerMasterPort } = server.config;
     this.masters = new LearnerMasters(this.membership, observerMasterPort, server.prng);
-  }
-
-  /** The committed configuration. */
-  get ensemble(): EnsembleConfig {
-    return this.membership.committed;
-  }
-
-  /** Canonical text of `ensemble`. */
-  get ensembleText(): string {
-    return this.membership.committedText;
-  }
-
-  get verifiers(): readonly QuorumVerifier[] {
-    return this.membership.verifiers;
-  }
-
-  get isObserver(): boolean {
-    return this.membership.isObserver;
   }
 }

@@ -39,13 +39,15 @@ export class PendingConfig {
 
   /** The text for our notifications; empty if there is none, or if it cannot currently win. */
   get text(): string {
-    const { membership, reconfiguration, verifiers } = this.#parts;
+    const { membership, reconfiguration } = this.#parts;
     if (!reconfiguration.holdsProposed) return '';
-    return hasQuorumOfAll(verifiers, (sid) => this.#isThere(sid)) ? membership.lastSeenText : '';
+    const hasQuorum = hasQuorumOfAll(membership.verifiers, (sid) => this.#isThere(sid));
+    return hasQuorum ? membership.lastSeenText : '';
   }
 
   onHeard(sid: number): void {
-    if (isVoterOfAny(this.#parts.verifiers, sid)) this.#heardAtMs.set(sid, this.#nowMs());
+    if (isVoterOfAny(this.#parts.membership.verifiers, sid))
+      this.#heardAtMs.set(sid, this.#nowMs());
   }
 
   /**

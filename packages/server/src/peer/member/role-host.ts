@@ -119,6 +119,6 @@ export abstract class RoleHost implements CommitSink {
   onCommitted(proposal: Proposal): void {
     const result = this.server.apply(proposal);
     if (result.type !== OpCode.closeSession) return;
-    this.parts.clients.orderClient.onSessionClosed(result.sessionHi, result.sessionLo);
+    this.parts.clients.requests.onSessionClosed(result.sessionHi, result.sessionLo);
   }
 }

@@ -84,7 +84,7 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
   get role(): Role {
     if (this.#role instanceof Leading) return 'leader';
     if (this.#role === null) return 'looking';
-    return this.#parts.isObserver ? 'observer' : 'follower';
+    return this.#parts.membership.isObserver ? 'observer' : 'follower';
   }
 
   get leading(): Leading | null {
@@ -273,7 +273,7 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
   requestLead(): boolean {
     const role = this.#role;
     if (role instanceof Leading) return role.leader.established;
-    if (role === null || role.order === null || this.#parts.isObserver) return false;
+    if (role === null || role.order === null || this.#parts.membership.isObserver) return false;
     return role.learner.handOver?.requestLeadership() ?? false;
   }
 
@@ -311,7 +311,7 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
       return;
     }
     this.#parts.quorumListener.close();
-    const what = this.#parts.isObserver ? 'OBSERVING' : 'FOLLOWING';
+    const what = this.#parts.membership.isObserver ? 'OBSERVING' : 'FOLLOWING';
     this.#server.log('info', 'QuorumPeer', `${what} ${vote.leader}`);
     this.#tellElection(what);
     const role = new Learning(this.#parts, this.campaign, onLeft, vote);

@@ -53,7 +53,6 @@ export interface WordView extends LeadershipView {
   readonly observerMasterSid: number | null;
   readonly zxid: number;
   readonly znodeCount: number;
-  readonly watchCount: number;
   metrics(): MetricRow[];
   readonly connectionCount: number;
   readonly lists: LongWordView;

@@ -3,30 +3,30 @@
  * other limits on stored data.
  */
 
-import { counterSet, gauge, gaugeSet, type MetricSpec } from './metric-spec.ts';
+import { gauge, type MetricSpec, viewCounter } from './metric-spec.ts';
 
 export const LIMIT_METRICS: readonly MetricSpec[] = [
-  gaugeSet(
+  gauge(
     'quota_count_limit_per_namespace',
     'Quota limit on the number of znodes, for each top-level znode',
     (v) => v.limits.quotas.countLimit,
   ),
-  gaugeSet(
+  gauge(
     'quota_bytes_limit_per_namespace',
     'Quota limit on the data size, for each top-level znode, in bytes',
     (v) => v.limits.quotas.bytesLimit,
   ),
-  gaugeSet(
+  gauge(
     'quota_count_usage_per_namespace',
     'Number of znodes that count towards quotas, for each top-level znode',
     (v) => v.limits.quotas.countUsage,
   ),
-  gaugeSet(
+  gauge(
     'quota_bytes_usage_per_namespace',
     'Size of the data that counts towards quotas, for each top-level znode, in bytes',
     (v) => v.limits.quotas.bytesUsage,
   ),
-  counterSet(
+  viewCounter(
     'quota_exceeded_error_per_namespace',
     'Writes refused by a hard quota, for each top-level znode',
     (v) => v.limits.quotaRefusals,

@@ -35,7 +35,7 @@ export interface MetricView {
   readonly unjoinedCount: number;
   readonly pendingSyncCount: number;
   readonly leaderUptimeMs: number;
-  readonly lastZxid: number;
+  readonly zxid: number;
   readonly epoch: number;
   readonly unsyncedLogBytes: number;
   /** -1 if unknown. */
@@ -77,7 +77,12 @@ export interface MetricSpec {
 
 const ALWAYS = { when: 'always', isDetailed: false } as const;
 
-export function gauge(name: string, help: string, read: (view: MetricView) => number): MetricSpec {
+/** `read` returns one value, or one value for each key. */
+export function gauge(
+  name: string,
+  help: string,
+  read: (view: MetricView) => number | NumberSet,
+): MetricSpec {
   return { ...ALWAYS, name, help, kind: 'gauge', read };
 }
 
@@ -92,19 +97,6 @@ export function counter(
 /** A counter that is not one of `ServerStats`. */
 export function viewCounter(...parts: Parameters<typeof gauge>): MetricSpec {
   return { ...gauge(...parts), kind: 'counter' };
-}
-
-/** A gauge for each key. */
-export function gaugeSet(
-  name: string,
-  help: string,
-  read: (view: MetricView) => NumberSet,
-): MetricSpec {
-  return { ...ALWAYS, name, help, kind: 'gauge', read };
-}
-
-export function counterSet(...parts: Parameters<typeof gaugeSet>): MetricSpec {
-  return { ...gaugeSet(...parts), kind: 'counter' };
 }
 
 export function summary(

@@ -244,7 +244,7 @@ const OWN_METRICS: readonly MetricSpec[] = [
   ),
   gauge('zabra_watch_bytes', 'Memory used by watches, in bytes', (v) => v.watchBytes),
   gauge('zabra_tree_bytes', 'Memory used by the data tree, in bytes', (v) => v.treeBytes),
-  gauge('zabra_last_zxid', 'Last zxid applied', (v) => v.lastZxid),
+  gauge('zabra_last_zxid', 'Last zxid applied', (v) => v.zxid),
   gauge('zabra_epoch', 'Current epoch', (v) => v.epoch),
   gauge(
     'zabra_unsynced_log_bytes',

@@ -257,10 +257,6 @@ export class PeerView implements AdminView, MetricView {
     return this.role === 'leader' ? this.uptimeMs : 0;
   }
 
-  get lastZxid(): number {
-    return this.zxid;
-  }
-
   get epoch(): number {
     return this.#member?.leading?.leader.epoch ?? this.#server.disk.currentEpoch;
   }
@@ -278,7 +274,7 @@ export class PeerView implements AdminView, MetricView {
   }
 
   get zxidsLeft(): number {
-    return this.config.zxidsPerEpoch - counterOf(this.lastZxid);
+    return this.config.zxidsPerEpoch - counterOf(this.zxid);
   }
 
   get silenceCount(): number {

@@ -45,7 +45,6 @@ export function viewOf(changes: Partial<WordView>): WordView {
     peerState: null,
     zxid: 0,
     znodeCount: 0,
-    watchCount: 0,
     connectionCount: 0,
     lists: listsOf({}),
     guard: { word: (_word, produce) => produce() },

@@ -11,7 +11,7 @@
  */
 
 import { copyBytes, epochOf, RingQueue } from '@zabra/protocol';
-import { follows } from '../committed-log.ts';
+import { follows, sizeOf } from '../committed-log.ts';
 import type { Proposal } from '../proposal.ts';
 import type { LearnerHost } from '../zab-host.ts';
 
@@ -150,10 +150,6 @@ export class LearnerHistory {
 
 function copyOf({ zxid, buffer, start, end }: Proposal): Proposal {
   return { zxid, buffer: copyBytes(buffer, start, end), start: 0, end: end - start };
-}
-
-function sizeOf(proposal: Proposal): number {
-  return proposal.end - proposal.start;
 }
 
 /** A leader commits everything from older epochs, and proposes only in its own epoch. */
