@@ -86,7 +86,7 @@ test('what a learner says first decides whether it is let in', () => {
     ['an Apache follower', (rig) => rig.javaHello(3), null],
     ['a server outside the configuration', (rig) => rig.javaHello(77), null],
     ['our own sid', (rig) => rig.hello(1), /it has the same sid as this server/],
-    ['an old protocol', (rig) => rig.javaHello(3, 1), /older than 3\.4/],
+    ['an old protocol', (rig) => rig.javaHello(3, 1), /predates ZooKeeper 3\.4/],
     ['a newer configuration', (rig) => rig.javaHello(3, 0x10000, z(1, 1)), /newer than ours/],
     ['an epoch far beyond', (rig) => rig.hello(3, 65537), /accepted epoch 65537 is far beyond/],
     ['the last epoch', (rig) => rig.hello(3, EPOCH_MAX), /accepted epoch is 2097151 or more/],
@@ -344,7 +344,7 @@ test('an anonymous learner is led under a sid of its own', () => {
   );
   const old = rig.connect();
   rig.packet(old, PacketType.OBSERVERINFO, 0, null);
-  assert.match(String(old.closedFor), /older than 3\.4/);
+  assert.match(String(old.closedFor), /predates ZooKeeper 3\.4/);
 });
 
 test('a member that promised a later epoch is waited for, and then made room for', () => {

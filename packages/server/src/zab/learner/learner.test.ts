@@ -171,7 +171,7 @@ test('an epoch that begins meanwhile is not promised by who claims to have nothi
   rig.host.storage.takeAsked();
   // To that leader zxid 0 would say that none of its quorum is ahead of it.
   rig.hear(PacketType.LEADERINFO, z(3, 0), encodeLeaderInfo());
-  assert.match(left(rig), /epoch 3 has begun/);
+  assert.match(left(rig), /epoch changed from 2 to 3/);
   assert.deepEqual(rig.host.storage.takeAsked(), []);
   assert.deepEqual(rig.link.take(), []);
 });
