@@ -1,17 +1,18 @@
 /**
- * multiRead (22): runs several getData and getChildren operations in one request. Each fails
- * independently, and none sets a watch, regardless of its flag (client-protocol.md 9 and trap 53).
- * Any other operation, or a missing terminator, makes the whole request undecodable. If Keeper's
- * extensions are enabled, Keeper's other read operations are allowed too. For a Keeper client, the
- * operations do set watches, and a failed operation is reported with its own opcode, the error code
- * in its header and no body. Keeper and Apache clients each require their own reply format.
+ * multiRead (22): runs several getData and getChildren operations in one request
+ * (client-protocol.md 9). Each operation succeeds or fails on its own, and watch flags are ignored.
+ * The whole request fails if it contains any other operation or lacks the final header.
+ *
+ * If ClickHouse Keeper's extensions are enabled, exists, getChildren2 and the filtered lists are
+ * allowed too. For a Keeper client, watch flags are honoured and failures use Keeper's format.
  *
  *   request  { MultiHeader, request }..., MultiHeader(done)
  *   reply    { MultiHeader, body }..., MultiHeader(done)
- *   failure  MultiHeader(error, code), code        to a client of Keeper: MultiHeader(type, code)
+ *   failure  MultiHeader(error, code), code        for a Keeper client: MultiHeader(type, code)
  */
 
 import { ErrorCode, type JuteReader, type JuteWriter, OpCode } from '@zabra/protocol';
+import { writeMultiHeader } from './multi-reply.ts';
 import type { ReadLookup, ReadOperation } from './operation.ts';
 import type { ReadContext } from './read-context.ts';
 
@@ -64,7 +65,7 @@ function read(
     if (op === undefined || !readOne(c, op, isKeeper, w)) return ErrorCode.MARSHALLINGERROR;
     if (c.isTooLong(w)) return ErrorCode.MARSHALLINGERROR;
   }
-  writeHeader(w, OpCode.error, true, -1);
+  writeMultiHeader(w, OpCode.error, true, -1);
   return ErrorCode.OK;
 }
 
@@ -73,12 +74,12 @@ function readOne(c: ReadContext, op: ReadOperation, isKeeper: boolean, w: JuteWr
   const start = w.position;
   // Keeper labels a filtered list's result with the opcode of the list that has the same reply.
   const type = op.opcode === OpCode.filteredList ? OpCode.getChildren2 : op.opcode;
-  writeHeader(w, type, false, ErrorCode.OK);
+  writeMultiHeader(w, type, false, ErrorCode.OK);
   const code = op.read(c, w);
   if (code === ErrorCode.OK) return true;
   if (code === ErrorCode.MARSHALLINGERROR) return false;
   w.reset(start);
-  writeHeader(w, isKeeper ? type : OpCode.error, false, code);
+  writeMultiHeader(w, isKeeper ? type : OpCode.error, false, code);
   if (!isKeeper) w.int(code);
   return true;
 }
@@ -97,10 +98,4 @@ function isDecodable(r: JuteReader, reads: ReadonlyMap<number, number>): boolean
     if (r.failed) return false;
   }
   return false;
-}
-
-function writeHeader(w: JuteWriter, type: number, done: boolean, err: number): void {
-  w.int(type);
-  w.bool(done);
-  w.int(err);
 }

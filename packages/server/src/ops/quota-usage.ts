@@ -1,11 +1,12 @@
 /**
- * QuotaUsage: tracks which subtrees have a quota, and their usage in the committed tree
- * (client-protocol.md 14, storage-and-config.md 6.4). The usage is stored as the text of a znode.
- * Every write in the quota's subtree updates that text without changing the znode's Stat. The usage
- * is not logged, and is recomputed after a load. Only the deepest quota above a path applies.
+ * Tracks which subtrees have a quota and how much of it they use (client-protocol.md 14,
+ * storage-and-config.md 6.4). The usage is stored as text in the quota's `zookeeper_stats` znode,
+ * and is updated by every write in the subtree. These updates are not logged and do not change that
+ * znode's Stat, so the usage is recomputed after a snapshot is loaded. If quotas are nested, only
+ * the innermost one applies.
  */
 
-import { baseName, JuteWriter, parentPath, QUOTA_PATH, utf8Write } from '@zabra/protocol';
+import { baseName, JuteWriter, parentPath, QUOTA_PATH, utf8Encode } from '@zabra/protocol';
 import type { DataTree } from '../tree/data-tree.ts';
 import type { BulkWork } from './bulk-work.ts';
 import type { QuotaIndex } from './pending-usage.ts';
@@ -145,13 +146,13 @@ export class QuotaUsage implements QuotaIndex {
   }
 
   #write(path: string, text: string): void {
-    const encoded = new Uint8Array(text.length * 3);
-    const length = utf8Write(encoded, 0, text);
+    const encoded = utf8Encode(text);
     if (this.#sizes?.isEmpty === false) {
       const { nodes } = this.#holder.tree;
-      this.#sizes.onChanged(path, length - Math.max(nodes.dataBytes(nodes.find(path)), 0), 0);
+      const bytesBefore = Math.max(nodes.dataBytes(nodes.find(path)), 0);
+      this.#sizes.onChanged(path, encoded.length - bytesBefore, 0);
     }
-    this.#holder.tree.setDataSilently(path, encoded.slice(0, length));
+    this.#holder.tree.setDataSilently(path, encoded);
   }
 }
 

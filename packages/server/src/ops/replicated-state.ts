@@ -1,10 +1,13 @@
 /**
- * ReplicatedState: the peer's interface to the tree, sessions and watches of one server. A write
- * has two phases. `prepare` validates it against all writes in flight and encodes its transaction.
- * `apply` changes the state after the commit, and fires watches before it returns, so that events
- * precede the reply. This class does not depend on consensus or storage. Based on
- * client-protocol.md 6 and storage-and-config.md 3 to 9; the upstream counterparts are
- * PrepRequestProcessor, FinalRequestProcessor and ZKDatabase.
+ * Gives the rest of the server access to the data tree, sessions and watches, without depending on
+ * consensus or storage. A write has two phases:
+ *
+ * - `prepare` validates the write against the state after all earlier writes, and encodes its
+ * transaction (ZooKeeper's `PrepRequestProcessor`).
+ * - `apply` changes the state after the commit (ZooKeeper's `FinalRequestProcessor`). It triggers
+ * watches before it returns, so that their events precede the reply.
+ *
+ * Based on client-protocol.md 6 and storage-and-config.md 3 to 9.
  */
 
 import {
@@ -146,11 +149,6 @@ export class ReplicatedState implements LoadOwner {
     this.#preparation.pending.clear();
   }
 
-  /** True while a prepared transaction that is not applied yet touches the znode at `path`. */
-  isChanging(path: string): boolean {
-    return this.#preparation.pending.holds(path);
-  }
-
   /** The tree as the prepared transactions will leave it. */
   get pending(): PendingChanges {
     return this.#preparation.pending;
@@ -220,11 +218,6 @@ export class ReplicatedState implements LoadOwner {
     identities: readonly Id[],
   ): AuthOutcome {
     return this.database.providers.authenticate(scheme, data, identities);
-  }
-
-  /** Returns an identity established outside `auth`, plus any identities that it implies. */
-  earned(identity: Id): readonly Id[] {
-    return this.database.providers.earned(identity);
   }
 
   /** Registers a watcher, so that its events are delivered. */

@@ -1,7 +1,7 @@
 /**
- * Leading: connects the leader role to the rest of the server for one term. It gives the Zab leader
- * access to the disk, the state and the learners' connections, and passes forwarded requests to the
- * term's `LeaderSequencer`.
+ * Connects the Zab leader (`zab/leader`) to the rest of the server while this server leads. It
+ * gives the Zab leader access to the disk and the replicated state, and passes the requests that
+ * learners forward to `LeaderSequencer`, which turns them into proposals.
  */
 
 import { assert, ErrorCode, makeZxid } from '@zabra/protocol';
@@ -48,11 +48,11 @@ export class Leading extends RoleHost implements LeaderHost {
   }
 
   get ensemble(): EnsembleConfig {
-    return this.parts.ensemble;
+    return this.parts.membership.committed;
   }
 
   get verifiers(): readonly QuorumVerifier[] {
-    return this.parts.verifiers;
+    return this.parts.membership.verifiers;
   }
 
   get ensembleText(): string {
@@ -103,7 +103,7 @@ export class Leading extends RoleHost implements LeaderHost {
     state.onLeader(true);
     const { broadcast } = this.leader;
     assert(broadcast !== null, 'An established leader must be able to propose');
-    this.order = new LeaderSequencer(this.server, clients.orderClient, broadcast);
+    this.order = new LeaderSequencer(this.server, clients.requests, broadcast);
     this.commits = this.order;
     state.database.reconfigValidator = (request, zxid) => {
       const verdict = validateReconfig(request, zxid, this.#context);

@@ -1,7 +1,8 @@
 /**
- * SnapshotIntake: receives the body of a SNAP (quorum-protocol.md 5.4): the serialized state and
- * then the signature, in chunks of any size. The new state is built separately and replaces the
- * current one only when complete, so a connection that fails midway changes nothing.
+ * Receives the snapshot that a leader sends after a SNAP packet, in chunks of any size
+ * (quorum-protocol.md 5.4). The snapshot is loaded into a separate tree, which is installed only
+ * after the signature that ends the snapshot has arrived. An incomplete snapshot is therefore never
+ * installed.
  */
 
 import { ZXID_MAX } from '@zabra/protocol';
@@ -12,13 +13,13 @@ const SIGNATURE = Uint8Array.of(0, 0, 0, 10, 66, 101, 110, 87, 97, 115, 72, 101,
 
 export class SnapshotIntake {
   readonly zxid: number;
-  readonly #load: StateLoad;
+  readonly load: StateLoad;
   #signatureBytes = 0;
   #error: string | null = null;
 
   constructor(load: StateLoad, zxid: number) {
     this.zxid = zxid;
-    this.#load = load;
+    this.load = load;
   }
 
   /** True when state and signature are complete. */
@@ -27,14 +28,14 @@ export class SnapshotIntake {
   }
 
   get error(): string | null {
-    return this.#error ?? this.#load.error;
+    return this.#error ?? this.load.error;
   }
 
   /** Returns the bytes that belong to the body; fewer than given once it has ended. */
   push(buffer: Uint8Array, start: number, end: number): number {
     let position = start;
-    if (!this.#load.ended) position += this.#load.push(buffer, start, end);
-    if (!this.#load.ended || this.error !== null) return end - start;
+    if (!this.load.ended) position += this.load.push(buffer, start, end);
+    if (!this.load.ended || this.error !== null) return end - start;
     while (position < end && !this.ended) {
       if (buffer[position] !== SIGNATURE[this.#signatureBytes]) {
         this.#error = 'the snapshot does not end with its signature';
@@ -46,33 +47,11 @@ export class SnapshotIntake {
     return position - start;
   }
 
-  /** See `StateLoad`. */
-  continues(zxid: number): boolean {
-    return this.#load.continues(zxid);
-  }
-
-  get bytes(): number {
-    return this.#load.bytes;
-  }
-
-  get digest(): StateLoad['digest'] {
-    return this.#load.digest;
-  }
-
-  hasChangeBetween(afterZxid: number, beforeZxid: number): boolean {
-    return this.#load.hasChangeBetween(afterZxid, beforeZxid);
-  }
-
-  /** Discards what was received. */
-  abandon(): void {
-    this.#load.abandon();
-  }
-
   /**
    * Installs the received state. An Apache leader keeps applying transactions while it sends, so
    * its snapshot may be ahead of its zxid by any transactions up to UPTODATE.
    */
   install(isExact: boolean): void {
-    this.#load.install(this.zxid, isExact ? this.zxid : ZXID_MAX);
+    this.load.install(this.zxid, isExact ? this.zxid : ZXID_MAX);
   }
 }

@@ -1,7 +1,7 @@
 /**
- * Campaign: runs a member's side of leader elections. It runs fast leader election over the mesh of
- * election connections, casts a vote that matches the member's state on disk and in memory, and
- * reports the winner. Read-only clients may be served in the meantime.
+ * Connects fast leader election to the rest of the server. It builds this server's vote from its
+ * stored epoch and last zxid, exchanges votes with the other members, and reports the elected
+ * leader. It also starts and stops read-only mode during the election.
  */
 
 import {
@@ -83,7 +83,7 @@ export class Campaign implements ElectionHost, MeshHost {
   }
 
   get isObserver(): boolean {
-    return this.#parts.isObserver;
+    return this.#parts.membership.isObserver;
   }
 
   get electionAddresses(): readonly HostPort[] {
@@ -91,7 +91,7 @@ export class Campaign implements ElectionHost, MeshHost {
   }
 
   get verifiers(): readonly QuorumVerifier[] {
-    return this.#parts.verifiers;
+    return this.#parts.membership.verifiers;
   }
 
   get memberSids(): readonly number[] {
@@ -99,7 +99,7 @@ export class Campaign implements ElectionHost, MeshHost {
   }
 
   get ensembleText(): string {
-    return this.#parts.ensembleText;
+    return this.#parts.membership.committedText;
   }
 
   get pendingText(): string {

@@ -1,10 +1,10 @@
 /**
- * MemberContext: the parts of an ensemble member that its roles share, created once per process.
- * The configuration may change between event loop turns, so it must not be cached.
+ * Holds the objects that a server's election, leader and learner code share for the life of the
+ * process. Callers must not cache the configuration that they read from `membership`, because a
+ * reconfiguration can replace it.
  */
 
 import type { EnsembleConfig } from '../../zab/ensemble-config.ts';
-import type { QuorumVerifier } from '../../zab/quorum-verifier.ts';
 import type { Clients } from '../clients/clients.ts';
 import type { ServerContext } from '../context/server-context.ts';
 import { LearnerMasters } from './learner-masters.ts';
@@ -32,23 +32,5 @@ export class MemberContext {
     this.quorumListener = new QuorumListener(server, this.membership);
     const { observerMasterPort } = server.config;
     this.masters = new LearnerMasters(this.membership, observerMasterPort, server.prng);
-  }
-
-  /** The committed configuration. */
-  get ensemble(): EnsembleConfig {
-    return this.membership.committed;
-  }
-
-  /** Canonical text of `ensemble`. */
-  get ensembleText(): string {
-    return this.membership.committedText;
-  }
-
-  get verifiers(): readonly QuorumVerifier[] {
-    return this.membership.verifiers;
-  }
-
-  get isObserver(): boolean {
-    return this.membership.isObserver;
   }
 }

@@ -1,8 +1,9 @@
 /**
- * EnsembleMember: a member's main loop. It takes part in an election, leads or follows, and returns
- * to the election when the role ends (quorum-protocol.md 4.1 and 8.3, ZooKeeper's `QuorumPeer`).
- * Leaving a role has a strict order: stop packets, stop requests, sync the log, make memory match
- * the log, and only then vote.
+ * Runs the main loop of an ensemble member: it takes part in an election, leads or follows, and
+ * then starts the next election (quorum-protocol.md 4.1 and 8.3; ZooKeeper's `QuorumPeer`). Its
+ * vote must describe exactly what is on its disk. Before voting, it therefore stops handling quorum
+ * packets and client requests, syncs the log, and brings the in-memory state in line with the log,
+ * in that order.
  */
 
 import { epochOf, ServerState, SID_NONE } from '@zabra/protocol';
@@ -83,7 +84,7 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
   get role(): Role {
     if (this.#role instanceof Leading) return 'leader';
     if (this.#role === null) return 'looking';
-    return this.#parts.isObserver ? 'observer' : 'follower';
+    return this.#parts.membership.isObserver ? 'observer' : 'follower';
   }
 
   get leading(): Leading | null {
@@ -272,7 +273,7 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
   requestLead(): boolean {
     const role = this.#role;
     if (role instanceof Leading) return role.leader.established;
-    if (role === null || role.order === null || this.#parts.isObserver) return false;
+    if (role === null || role.order === null || this.#parts.membership.isObserver) return false;
     return role.learner.handOver?.requestLeadership() ?? false;
   }
 
@@ -310,7 +311,7 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
       return;
     }
     this.#parts.quorumListener.close();
-    const what = this.#parts.isObserver ? 'OBSERVING' : 'FOLLOWING';
+    const what = this.#parts.membership.isObserver ? 'OBSERVING' : 'FOLLOWING';
     this.#server.log('info', 'QuorumPeer', `${what} ${vote.leader}`);
     this.#tellElection(what);
     const role = new Learning(this.#parts, this.campaign, onLeft, vote);
