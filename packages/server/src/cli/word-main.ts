@@ -1,6 +1,6 @@
 /**
- * `zabra word`: sends a four-letter word without a session or netcat, optionally over TLS with the
- * key stores from the client flags. `zkServer.sh status` uses it.
+ * `zabra word`: sends a four-letter word to a server and prints the reply, so that netcat is not
+ * needed. With `--secure`, it uses TLS with the key stores that CLIENT_JVMFLAGS names.
  */
 
 import process from 'node:process';

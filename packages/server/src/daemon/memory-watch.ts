@@ -1,7 +1,8 @@
 /**
- * Samples the memory use of this process, and reports it to the state machine. Near the memory
- * limit, it samples more often and runs the garbage collector. V8 does not know how little memory
- * is left, and could otherwise keep unreachable buffers for too long.
+ * Measures the memory use of the server process periodically, so that the server can react before
+ * memory runs out. Near the memory limit, it measures more often and runs the garbage collector. V8
+ * does not know how little memory is left, and could otherwise keep unreachable buffers for too
+ * long.
  */
 
 import fs from 'node:fs';

@@ -1,8 +1,8 @@
 /**
- * ServerProcess: builds a server from the settings, by connecting the disk, the state machine, the
- * event loop and the health port. Signals stop the server gracefully. A fatal error produces one
- * clear line of output, and the exit code that ZooKeeper would use (storage-and-config.md 15,
- * operations.md 7.4).
+ * Builds a server from its settings, and starts and stops it. It connects the server's logic
+ * (`Peer`) to the disk, the event loop, Kerberos and the HTTP ports. Startup errors carry the exit
+ * code for the process (storage-and-config.md 15, operations.md 7.4). Signals are handled in
+ * `server-main.ts`.
  */
 
 // oxlint-disable import/max-dependencies -- this file wires the parts of a server together

@@ -1,6 +1,7 @@
 /**
- * DataLock: locks a server's data directories for one process, because two writers would corrupt
- * the log. Apache's servers do not use this lock, and are detected by other means (`doctor/`).
+ * Locks a server's data directories for one process, because two writers would corrupt the log.
+ * Apache's servers do not take this lock; `cli/doctor/running-server.ts` detects them by other
+ * means.
  */
 
 import { ConfigError, EXIT_DATA_DIRECTORY, EXIT_WRITE } from '../config/config-error.ts';

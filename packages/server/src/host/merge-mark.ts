@@ -1,11 +1,13 @@
 /**
- * Manages the marker file `zabra.merging`, which exists while `zabra recover --merge` writes a
- * result that has lost transactions. The merge stores its snapshot and the new history ID in two
- * steps. Between these steps, the shortened history could be mistaken for the complete history, and
- * members that still have the lost transactions would delete them. No server may therefore use the
- * directory while the marker exists.
+ * Manages the file `zabra.merging`, which prevents a server from starting after an interrupted
+ * `zabra recover --merge`. The file exists only during a merge that loses transactions.
  *
- *   line 1: the name of the merged snapshot; line 2: the confirmation; then one line for each loss
+ * Such a merge first writes a snapshot, and then a new history ID, which tells other members that
+ * the data does not continue their own history. If a server started between these steps, members
+ * that still have the lost transactions would delete them instead of keeping a copy.
+ *
+ * Line 1 of the file is the name of the snapshot, and line 2 is the confirmation code of the merge.
+ * Each further line describes one loss.
  */
 
 import fs from 'node:fs';

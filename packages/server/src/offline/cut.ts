@@ -1,8 +1,8 @@
 /**
- * Cut: a view of a server's files in which the history ends at a chosen transaction. That
- * transaction is selected by zxid, or as the last transaction at or before a given time. The view
- * hides later transactions from recovery. It also hides the watermark file, which records how far
- * the log was synced, because recovery would otherwise report those transactions as missing.
+ * Makes a server's files appear to end at a chosen zxid or time, so that the server's startup code
+ * loads the state of that point in time. The files are not changed; a reader hides the later
+ * transactions. The reader also hides the file that records how far the log was synced, because
+ * startup would otherwise report the hidden transactions as lost.
  */
 
 import { int64ToNumber, ZXID_MAX, ZXID_NONE, zxidFromHex } from '@zabra/protocol';

@@ -1,8 +1,8 @@
 /**
- * Deadline: enforces the overall time limit of a command. All waits share one abort signal. Polling
- * loops use this class to pause, with increasing backoff. The command periodically prints a
- * description of the condition that it is waiting for, and the timeout error includes the same
- * description.
+ * Enforces the overall time limit of a command, with one abort signal for all of its waits. Polling
+ * loops pause through this class, with increasing backoff. During a long wait, the class
+ * periodically prints the condition that the command is waiting for. The timeout error names the
+ * same condition.
  */
 
 import process from 'node:process';

@@ -1,6 +1,6 @@
 /**
- * Collects the state of one member. Every server answers the four-letter word `srvr`. The words
- * `mntr` and `hash` are used if they are enabled. Otherwise, the data comes from the AdminServer,
+ * Collects the state of one member for `zabra status`, with the four-letter words `srvr`, `mntr`
+ * and `hash`. If `mntr` or `hash` is not enabled, the same data is requested from the AdminServer,
  * which is on by default in Apache ZooKeeper 3.9.
  */
 

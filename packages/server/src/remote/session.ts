@@ -1,7 +1,7 @@
 /**
- * Connects commands to servers. All commands use this file to apply their connection options, to
- * open a session, and to set up TLS for four-letter words. As in the shell, the TLS keys, the SASL
- * login and `jute.maxbuffer` come from CLIENT_JVMFLAGS.
+ * Opens client sessions for commands such as `zabra tree` and `zabra status`, and sets up TLS for
+ * their four-letter words. It applies the options `--auth` and `--secure`. As in the shell, the TLS
+ * keys, the SASL login and `jute.maxbuffer` come from CLIENT_JVMFLAGS.
  */
 
 import fs from 'node:fs';

@@ -1,8 +1,9 @@
 /**
- * Grades measured latencies and describes them. The thresholds are derived from two limits of the
- * server. A server warns about a disk sync that takes a second (`fsync.warningthresholdms`), and
- * drops a member that is silent for `syncLimit` ticks. To leave a margin for load, the grade "bad"
- * starts at a tenth of a second for a disk sync, and at half a tick for a network round trip.
+ * Grades measured latencies as good, slow or bad, and describes them. The thresholds for "bad" are
+ * stricter than the limits of a server, to leave a margin for load:
+ * - A disk sync is bad from 100 ms. A server warns at one second (`fsync.warningthresholdms`).
+ * - A network round trip is bad from half a tick. A server drops a member that is silent for
+ * `syncLimit` ticks.
  */
 
 import type { Waits } from './measuring.ts';

@@ -1,10 +1,8 @@
 /**
- * Reads the configuration as the server would at startup. It returns the settings if the server
- * would start, and otherwise reports each distinct error. It also classifies each key and system
- * property as honoured, without effect, refused or unknown. The registries in `config/` make these
- * decisions; this file only writes the messages. A configured value is printed only where the
- * server's own message would show it. Files that the configuration refers to are read, but no file
- * is written.
+ * Checks the configuration for `zabra doctor`, by reading it as the server would at startup. It
+ * reports each distinct error, and classifies each key and system property, for example as
+ * honoured, refused or unknown. The tables of keys in `config/` determine the classification. A
+ * configured value is printed only if the server's own error message would also show it.
  */
 
 import { ACCEPTED_KEYS, ACCEPTED_PREFIXES, isTriggered } from '../../config/accepted-keys.ts';

@@ -1,7 +1,7 @@
 /**
- * The doctor checks whether Zabra can run with a given configuration and its data directories,
- * without changing them. The checks are grouped by topic into examinations. This file runs the
- * examinations in order, and skips any whose prerequisites are missing.
+ * Runs the checks of `zabra doctor`, which reports whether Zabra can run with a given configuration
+ * and its data directories. The checks change nothing. A check is skipped if its input is missing;
+ * for example, the data is not checked if dataDir is not set.
  */
 
 import path from 'node:path';

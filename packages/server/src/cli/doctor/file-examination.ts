@@ -1,7 +1,8 @@
 /**
- * Checks the files that startup does not read or does not require: old logs and snapshots, the
- * epoch files, and the watermark file, which records how far the log is known to be synced. Files
- * left over by an Apache server that was killed do not count as damage.
+ * Checks old logs, old snapshots, the epoch files and the watermark file for damage, for `zabra
+ * doctor`. (The watermark file records how far the log is known to be synced.) A server can start
+ * without noticing such damage, so these files need a check of their own. Incomplete files that a
+ * killed Apache server left behind do not count as damage.
  */
 
 import { epochOf, makeZxid, ZXID_MAX, ZXID_NONE, zxidToHex } from '@zabra/protocol';

@@ -1,7 +1,7 @@
 /**
- * JvmEnvironment: collects the JVM flags that a server would be started with. They come from the
- * command line, the environment, and the shell files beside zoo.cfg. Like Apache's script,
- * `bin/zkServer.sh` sources those files, but this code only reads them and executes nothing.
+ * Collects the JVM flags that a server would be started with, for `zabra doctor`. The flags come
+ * from the command line, the environment, and the files `zookeeper-env.sh` and `java.env` next to
+ * zoo.cfg. `bin/zkServer.sh` executes those two files, but this code only parses them.
  */
 
 import fs from 'node:fs';

@@ -1,7 +1,7 @@
 /**
- * Performs a TLS handshake in memory, with one member acting as both client and server. OpenSSL
- * thereby validates the member's certificate against the member's own truststore in both roles.
- * Other members will reach the same result if they have the same truststore.
+ * Tests whether a member's own truststore accepts the member's certificate, both as a client
+ * certificate and as a server certificate. The test is a TLS handshake in memory, with the member
+ * on both sides. Other members will reach the same result if they have the same truststore.
  */
 
 import { duplexPair } from 'node:stream';

@@ -1,6 +1,7 @@
 /**
- * `zabra ensemble` (`npm start`): runs an ensemble of three servers on this machine and keeps its
- * data between runs. Ctrl-C stops the servers, and a second Ctrl-C stops them immediately.
+ * `zabra ensemble` (`npm start`): runs an ensemble on this machine, with three servers by default,
+ * and keeps its data between runs. Ctrl-C stops the servers gracefully, and a second Ctrl-C kills
+ * them.
  */
 
 import { makeDirectory } from '../../config/make-directory.ts';

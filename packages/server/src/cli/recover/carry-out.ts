@@ -1,8 +1,13 @@
 /**
- * Applies the plan of `zabra recover` in an order that is safe to interrupt at any point. It first
- * makes a backup copy, then writes the epochs and the new history, then a file that records the
- * recovery, and finally the configuration. Until the last step, the old server list, which has no
- * quorum, stays in effect. A retry is always safe, because each attempt uses a higher epoch.
+ * Applies the plan of `zabra recover`, which restarts an ensemble from one surviving member. The
+ * steps run in this order:
+ * 1. Copy the current files as a backup.
+ * 2. Write the new epoch and a snapshot of the surviving data.
+ * 3. Write a JSON file that documents the recovery.
+ * 4. Write the new server list.
+ *
+ * An interruption is safe, because the old server list stays in effect until the last step, and
+ * that list has no quorum. A retry is safe, because each attempt uses a higher epoch.
  */
 
 import fs from 'node:fs';

@@ -1,7 +1,8 @@
 /**
- * Copies data directories. This code makes a durable backup before a recovery changes anything. It
- * also extracts superseded histories, which are snapshots and logs that newer data has replaced. A
- * copy shares disk blocks with the original if the file system supports that.
+ * Copies a server's data files for `zabra recover`. It makes a durable backup before a recovery
+ * changes anything. For `--kept`, it copies the old snapshots and logs that the server set aside
+ * when a leader replaced its data. A copy shares disk blocks with the original if the file system
+ * supports that.
  */
 
 import fs from 'node:fs';

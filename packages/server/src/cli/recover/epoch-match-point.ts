@@ -1,9 +1,9 @@
 /**
- * MatchPoint: determines which transaction directly precedes the first transaction of an epoch. The
- * answer is the same on every member, so the files of any member can serve as evidence. Within an
- * epoch, the zxids determine the order of transactions, but across epochs they are not enough. A
- * wrong answer would drop committed transactions, or add transactions that a later leader had
- * discarded.
+ * Finds the "match point" of an epoch for `zabra recover --merge`: the transaction that directly
+ * precedes the first transaction of that epoch. Zxids alone cannot identify it, because a new
+ * leader may have discarded the last transactions of the previous epoch. The match point is the
+ * same on every member, so the files of any member can serve as evidence. A wrong match point would
+ * drop committed transactions, or bring back discarded transactions.
  */
 
 import { counterOf, epochOf, makeZxid, ZXID_NONE } from '@zabra/protocol';

@@ -1,11 +1,11 @@
 /**
- * Plans a merge of several members' data directories. The plan states which member's history to
- * follow, whether that history is complete, and what will be written.
+ * Plans `zabra recover --merge`, which combines the data directories of several members. The plan
+ * states which member's history to follow, whether that history is complete, and which data will be
+ * written.
  *
- * The choice works like a leader election held offline. Each member's files give an upper bound on
- * how far its history reached. Every committed transaction was stored by a quorum. A history
- * therefore contains all committed transactions if it reaches the upper bound of every member of
- * some quorum.
+ * The most advanced history is chosen, as in a leader election. That history is complete if the
+ * files of a quorum show that no member of that quorum had a later transaction. This is enough
+ * because every committed transaction was stored by a quorum.
  */
 
 import { EPOCH_MAX, makeZxid } from '@zabra/protocol';

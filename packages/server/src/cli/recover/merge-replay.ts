@@ -1,7 +1,8 @@
 /**
- * MergeReplay: makes one attempt to rebuild the state. It loads a snapshot from any one member, and
- * replays intact log entries from all members. It records where the state does not match a stored
- * digest, and leaves the decisions to the caller.
+ * Makes one attempt to rebuild the data for `zabra recover --merge`. It loads one member's
+ * snapshot, and then replays intact log entries from all members. If the rebuilt data does not
+ * match a stored digest, this class only records the mismatch; the caller decides whether to try
+ * another snapshot.
  */
 
 import { int64Equal, ZXID_MAX, zxidToHex } from '@zabra/protocol';

@@ -1,7 +1,8 @@
 /**
- * MergeSource: reads one data directory as an input of `zabra recover --merge`. A trial recovery
- * gives lower and upper bounds on the end of the directory's history. A scan of the log files lists
- * the sequences of consecutive intact entries. Nothing on disk is changed.
+ * Reads one data directory as an input of `zabra recover --merge`, without changing it. A dry run
+ * of the server's startup determines the last zxid of the directory, or a range for that zxid if
+ * files are damaged. A scan of the log files then lists the sequences of consecutive intact
+ * transactions.
  */
 
 import fs from 'node:fs';

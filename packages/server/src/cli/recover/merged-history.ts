@@ -1,11 +1,11 @@
 /**
- * Builds one history from the intact parts of several data directories. It first determines which
- * zxids belong to the history, working backwards from the end, epoch by epoch (see
- * `epoch-match-point`). It then loads the newest intact snapshot of that history, and replays the
- * later transactions. Only zxids that belong to the history are applied, so transactions that a
- * leader discarded are never applied. If several sequences of zxids are possible, the digests
- * decide between them. The replay stops at the first transaction without an intact copy: it never
- * continues after a gap.
+ * Builds one transaction history from the intact parts of several data directories, for `zabra
+ * recover --merge`:
+ * 1. It determines which zxids belong to the history, working backwards epoch by epoch (see
+ * `epoch-match-point.ts`). This excludes transactions that a leader discarded. If several sequences
+ * of zxids are possible, the digests in the logs decide between them.
+ * 2. It loads the newest intact snapshot of that history.
+ * 3. It replays the later transactions, and stops at the first one that has no intact copy.
  */
 
 import { epochOf, makeZxid } from '@zabra/protocol';

@@ -1,6 +1,7 @@
 /**
- * Survivor: the last zxid, the epochs and the member list of a member that survived the loss of a
- * quorum. A dry run of the server's startup recovery determines these values.
+ * Examines the member on which `zabra recover` runs after the loss of a quorum. A dry run of the
+ * server's startup determines the member's last zxid and epochs. This file also checks that the
+ * server is stopped, and locks its data directories.
  */
 
 import fs from 'node:fs';

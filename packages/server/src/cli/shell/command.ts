@@ -1,7 +1,7 @@
 /**
- * Command: one shell command. Commands use the client and the printer, and do not depend on where
- * their input comes from. Commands that change the shell itself, such as `connect` and `history`,
- * are in `shell.ts`.
+ * Defines the interface of a shell command, and parses the numbers in command arguments. A command
+ * works the same way whether it was typed at the prompt or given on the command line. Commands that
+ * change the shell itself, such as `connect` and `history`, are in `shell.ts`.
  */
 
 import type { ConnectOptions, WatchEvent, ZooKeeperClient } from '@zabra/client';

@@ -1,6 +1,6 @@
 /**
- * Connects, runs a single command or the interactive shell, closes the session, and returns the
- * exit code (operations.md 4.1 and 4.2).
+ * Runs ZooKeeper's shell from start to exit. It connects, runs either a single command or the
+ * interactive prompt, closes the session, and returns the exit code (operations.md 4.1 and 4.2).
  */
 
 import process from 'node:process';

@@ -1,7 +1,7 @@
 /**
- * ShellLogin: holds the SASL login for the shell's sessions. The shell shares `java.env` with the
- * server, so a Kerberos login that is configured only in that file may be meant for the server's
- * account. If such a login fails and has never succeeded, the shell continues without SASL.
+ * Holds the SASL login for the shell's sessions. The shell and the server both read `java.env`, so
+ * a Kerberos login that is configured only in that file may be meant for the server. The shell
+ * therefore continues without SASL if such a login fails on first use.
  */
 
 import type { ConnectOptions, SaslMechanism } from '@zabra/client';

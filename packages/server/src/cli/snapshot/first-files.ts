@@ -1,7 +1,7 @@
 /**
- * Writes the initial files of a restored server. The data is one snapshot at the start of a new
- * epoch, so the snapshot's zxid is higher than every earlier zxid. As a result, a leftover log
- * cannot undo the restore, and no client has seen a higher zxid.
+ * Writes a restored backup into the empty data directories of a server. The data is written as one
+ * snapshot in a new epoch, so its zxid is higher than every earlier zxid. As a result, an old log
+ * file cannot undo the restore, and the server refuses no client for having seen a higher zxid.
  */
 
 import fs from 'node:fs';

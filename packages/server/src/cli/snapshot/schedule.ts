@@ -1,7 +1,8 @@
 /**
- * `zabra snapshot save --schedule`: runs a recorder, which is a child process that follows the
- * ensemble as an observer, and archives the data that the recorder receives. The command stops when
- * it receives a signal, or when recording has been impossible for the duration of `--timeout`.
+ * `zabra snapshot save --schedule`: backs up an ensemble continuously. It starts a child process
+ * that follows the ensemble as an observer, and copies that observer's transactions and snapshots
+ * into the backup. The command stops on a signal, or when it has been unable to back up for the
+ * duration of `--timeout`.
  */
 
 import fs from 'node:fs';

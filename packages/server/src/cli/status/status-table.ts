@@ -1,4 +1,7 @@
-/** Formats the table of members and the messages about their problems. All functions are pure. */
+/**
+ * Detects problems in the reported states of the members, and formats the output of `zabra status`
+ * as a table or as JSON. The functions do no I/O.
+ */
 
 import { counterOf, epochOf, zxidToHex } from '@zabra/protocol';
 import { counted, sizeText } from '../../host/amount-text.ts';

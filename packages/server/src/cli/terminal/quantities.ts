@@ -1,4 +1,4 @@
-/** Parses counts, durations and sizes on the command line. All commands share these parsers. */
+/** Parses the counts, durations and sizes in command-line options. */
 
 import { InvalidArgumentError } from 'commander';
 

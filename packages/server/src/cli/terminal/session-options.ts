@@ -1,4 +1,7 @@
-/** Defines the options of commands that connect to servers. `remote/session` uses the values. */
+/**
+ * Defines `--auth` and `--secure`, the options of commands that connect to servers.
+ * `remote/session.ts` applies their values.
+ */
 
 import { type Command, Option } from 'commander';
 

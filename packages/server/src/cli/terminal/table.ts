@@ -1,4 +1,4 @@
-/** Lays out rows of text as aligned columns. All commands print tables with it. */
+/** Lays out rows of text as aligned columns, for the tables that commands print. */
 
 /** One long path must not widen every row of a table. */
 const COLUMN_WIDTH_MAX = 256;

@@ -1,4 +1,7 @@
-/** Compares znodes, and selects which child znodes are included when two trees are compared. */
+/**
+ * Compares the data, ACLs and sequence counters of znodes for the `zabra tree` commands. It also
+ * hides znodes that must not be compared or copied, such as `/zookeeper` and ephemerals.
+ */
 
 import { type Acl, OPEN_ACL_UNSAFE, Perms } from '@zabra/client';
 import { pathAt, type Subtree, type Znode } from './znode.ts';

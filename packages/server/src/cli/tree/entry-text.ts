@@ -1,8 +1,7 @@
 /**
- * Writes one entry of an export file in a small subset of YAML, and provides a fast parser for
- * exactly that subset (docs/tools.md describes the format). A general YAML library is not used
- * here, because general writers choose styles that change whitespace, and general parsers take
- * minutes for a large export.
+ * Writes and parses the entries of a `zabra tree export` file, which use a small subset of YAML
+ * (docs/tools.md describes the format). This file uses no YAML library, because such libraries may
+ * change whitespace in the data, and take minutes to parse a large export.
  */
 
 import { isUtf8 } from 'node:buffer';

@@ -1,7 +1,7 @@
 /**
- * Writes and reads an export file as a stream. The file is written while a tree is traversed, and
- * is read in chunks into a `WrittenTree`. The whole file is read before anything is imported. A
- * file that begins with the header of an export must also have the closing line of an export.
+ * Writes and reads the YAML files of `zabra tree export` and `zabra tree import`, in chunks. An
+ * import reads the whole file before it changes any znode. If a file begins with the header comment
+ * of an export but lacks the final `# end` line, it is rejected as truncated.
  */
 
 import { counted } from '../../host/amount-text.ts';

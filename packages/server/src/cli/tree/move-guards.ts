@@ -1,6 +1,7 @@
 /**
- * Prevents a move from overwriting data at its target. A move deletes its source, so no other copy
- * of the overwritten data would remain.
+ * Prevents `zabra tree mv` from replacing good data at the target with empty or unfinished znodes
+ * from the source. For example, a client may recreate a source znode after the move has deleted it.
+ * The target then holds the only copy of the original data.
  */
 
 import { type Acl, Perms } from '@zabra/client';

@@ -1,11 +1,12 @@
 /**
- * `zabra tree mv`: copies a subtree, reads the copy back, and then deletes the source. Each source
- * znode is deleted only if it still has the version that was found equal to the copy.
+ * `zabra tree mv`: copies a subtree, verifies the copy, and then deletes the source. A source znode
+ * is deleted only if it has not changed since it was verified.
  *
- * A marker znode below the source shows that deletion has begun. From then on the source is
- * incomplete, so a repeated command with `--mirror` must not delete target znodes that are missing
- * from the source. The last transaction deletes the marker and creates a receipt znode beside the
- * source. The receipt stays until the command has reported success.
+ * Two temporary znodes make it safe to repeat an interrupted move:
+ * - The marker, `SOURCE/zabra-moving`, shows that deletion has begun and the source is incomplete.
+ * A repeated command with `--mirror` then deletes nothing at the target.
+ * - The receipt, `SOURCE.zabra-moved`, shows that deletion has finished. It replaces the marker in
+ * the last transaction, and is deleted after the command has reported success.
  */
 
 import { getText, isZooKeeperError } from '@zabra/client';

@@ -1,8 +1,8 @@
 /**
- * TreeCopy: makes a target subtree equal to a source subtree. It writes only the differences, so an
- * interrupted copy resumes when it is repeated. A parent's ACL is set after its children are
- * copied, because the ACL may forbid creating children. The parent's data is also held back until
- * then. Ephemerals are skipped, because they belong to sessions.
+ * Copies a subtree by writing only the differences between source and target, so repeating an
+ * interrupted copy resumes it. A parent's ACL may forbid creating children, so a parent with a
+ * restrictive ACL gets its ACL and its data only after its children are copied. Ephemerals are
+ * skipped, because they belong to sessions.
  */
 
 import { type Acl, OPEN_ACL_UNSAFE } from '@zabra/client';

@@ -1,7 +1,7 @@
 /**
- * TreeWriter: applies changes to running servers in order. It batches the changes into
- * transactions, and keeps several transactions in flight. If a change fails, a later call throws
- * the error; at the latest, `end` throws it.
+ * Sends the changes of a tree copy to running servers, in order. It groups the changes into multi
+ * requests, and keeps several requests in flight. The error of a failed change is therefore thrown
+ * by a later method call, at the latest by `end()`.
  */
 
 import type { Acl, CreateOp, DeleteOp, SetDataOp, ZooKeeperClient } from '@zabra/client';

@@ -1,7 +1,7 @@
 /**
- * Traverses one tree, or several in parallel, visiting parents before children and children in name
- * order. Reads are batched, even across parents, so that one round trip fetches several hundred
- * znodes.
+ * Traverses one tree, or several trees side by side, for the `zabra tree` commands. It visits
+ * parents before their children, and children in name order. Reads are batched, so that one round
+ * trip fetches several hundred znodes.
  */
 
 import { pathAt, type Subtree, type Znode } from './znode.ts';

@@ -1,7 +1,7 @@
 /**
- * WrittenTree: the tree that an export file describes. Data and ACLs are stored in a `Spool`, which
- * overflows to disk, so memory use depends only on the number of znodes. The file need not have
- * entries for the ancestors of a path.
+ * Holds the znodes that were read from a YAML export file. Their data and ACLs overflow into a
+ * temporary file (see `spool.ts`), so memory use depends only on the number of znodes. The export
+ * file may list a path without listing the path's ancestors.
  */
 
 import { OPEN_ACL_UNSAFE } from '@zabra/client';

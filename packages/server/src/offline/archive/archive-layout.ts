@@ -1,8 +1,9 @@
 /**
- * Defines the directory layout of a scheduled backup. The recorder (the observer process that
- * receives the data) keeps its working files at the top level, where release 0.2.0 kept the whole
- * backup. The subdirectory `archive` holds the backup itself. The subdirectory `earlier` holds any
- * backup that was recorded in the layout of release 0.2.0.
+ * Defines the directory layout of a scheduled backup:
+ * - `archive` holds the backup itself.
+ * - `version-2` holds the working files of the observer process that receives the data.
+ * - `earlier` holds the backup that release 0.2.0 made in this directory, if there was one. That
+ * release kept its backup in `version-2`.
  */
 
 import fs from 'node:fs';

@@ -1,9 +1,9 @@
 /**
- * ArchiveWriter: copies transactions and snapshots into a backup archive (ADR 36). It reads them
- * from the working directory of the recorder, the observer process that follows the ensemble. The
- * recorder may truncate or replace its files at any time. A range (a gapless part of the archived
- * history) is therefore extended only while the recorder's files still contain the last transaction
- * or snapshot of that range.
+ * Copies transactions and snapshots into the archive of a scheduled backup (ADR 36). They come from
+ * the files of an observer process that follows the ensemble, and that process may truncate or
+ * replace its files at any time. The writer therefore appends transactions only if those files
+ * still contain the last archived transaction or snapshot. Otherwise, the archive continues after a
+ * gap, with a new snapshot.
  */
 
 import fs from 'node:fs';

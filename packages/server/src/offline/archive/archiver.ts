@@ -1,9 +1,12 @@
 /**
- * Archiver: decides, step by step, which data to copy into the backup archive from the recorder,
- * the observer process that follows the ensemble (ADR 36). It copies only committed transactions.
- * It adds a snapshot when a snapshot is due, or when the archived history cannot be continued
- * without a gap. It also records the time up to which the archive is complete. The class does not
- * access processes or clocks directly, so the model test can drive it.
+ * Decides which data a scheduled backup copies into its archive (ADR 36). The data comes from an
+ * observer process that follows the ensemble. Each step:
+ * - copies the newly committed transactions;
+ * - adds a snapshot if one is due, or if transactions are missing;
+ * - records the time up to which the archive is complete.
+ *
+ * The class accesses processes and clocks only through an interface, so that tests can simulate
+ * them.
  */
 
 import { counterOf, epochOf } from '@zabra/protocol';

@@ -1,8 +1,7 @@
 /**
- * Deletes old data from a backup archive; no other code deletes from an archive. It keeps a minimum
- * number of snapshots, and also keeps the whole period that this number of snapshots is meant to
- * cover. The extra snapshots that are taken after gaps therefore never shorten the restorable
- * period.
+ * Deletes old snapshots and logs from the archive of a scheduled backup. It keeps at least `--keep`
+ * snapshots. It also keeps the whole period that so many scheduled snapshots would cover, so that
+ * extra, unscheduled snapshots never shorten the period that can be restored.
  */
 
 import fs from 'node:fs';

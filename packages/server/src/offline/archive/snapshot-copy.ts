@@ -1,6 +1,6 @@
 /**
- * Copies snapshots into a backup archive from the recorder (the observer process that follows the
- * ensemble), and checks whether the recorder still has an archived snapshot.
+ * Copies a snapshot into the archive of a scheduled backup, from the observer process that follows
+ * the ensemble. It also checks whether that process still has the snapshot that was archived last.
  */
 
 import fs from 'node:fs';

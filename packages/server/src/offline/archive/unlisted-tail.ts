@@ -1,7 +1,8 @@
 /**
- * Moves bytes that the manifest does not list from the end of an archive's last log segment into a
- * separate file. If a crash left these bytes, they are copied into the archive again. But if the
- * manifest was replaced by an older version, they may be the only copy, so they are not deleted.
+ * Handles a backup archive whose last log file is longer than the archive's manifest states. The
+ * extra bytes are moved to a separate file instead of being deleted. After a crash they are not
+ * needed, because the backup fetches them again. But if someone replaced the manifest with an older
+ * version, they may be the only copy of those transactions.
  */
 
 import fs from 'node:fs';

@@ -1,4 +1,7 @@
-/** Loads any kind of backup into memory: an archive, a directory of files, or one snapshot. */
+/**
+ * Loads any kind of backup into memory: the archive of a scheduled backup, a directory of snapshots
+ * and logs, or one snapshot file.
+ */
 
 import fs from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';

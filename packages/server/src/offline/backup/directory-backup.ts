@@ -1,8 +1,8 @@
 /**
- * Reads a backup from a directory that has no archive manifest. This can be a server's data
+ * Reads a backup from a directory of ordinary snapshot and log files. This can be a server's data
  * directory, a scheduled backup of an earlier release, or a directory of saved snapshots. The
- * server's crash recovery loads the directory. This file refuses or reports anything that recovery
- * would silently skip.
+ * server's startup code loads the files. That code silently skips some damaged or missing data, so
+ * this file adds checks that report such data.
  */
 
 import fs from 'node:fs';

@@ -1,6 +1,7 @@
 /**
- * Reads a directory of saved snapshots as a backup. It uses the newest snapshot, provided that it
- * can determine which snapshot is the newest.
+ * Reads a backup from a directory that holds snapshots but no logs. It loads the newest snapshot,
+ * or the snapshot with the requested zxid. It fails if it cannot determine which snapshot is the
+ * newest.
  */
 
 import fs from 'node:fs';

@@ -1,6 +1,7 @@
 /**
- * Starts a recorder, a child process that follows an ensemble as an observer. This file also uses a
- * recorder to take a single copy of the ensemble's state.
+ * Starts a recorder, which is a child process that follows an ensemble as an observer to receive
+ * its data for a backup. For a one-time backup, this file waits until the recorder has caught up,
+ * stops it, and loads its files.
  */
 
 import { randomInt } from 'node:crypto';

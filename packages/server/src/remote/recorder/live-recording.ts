@@ -1,7 +1,7 @@
 /**
- * LiveRecording: implements the `Recording` interface, from which a scheduled backup gets its data.
- * It combines a recorder (a child process that follows the ensemble as an observer) with a client
- * session to the ensemble.
+ * Supplies a scheduled backup with data from a running ensemble. A child process follows the
+ * ensemble as an observer and receives the data. A separate client session asks the ensemble for
+ * its latest zxid, which shows whether the observer has caught up.
  */
 
 import fs from 'node:fs';

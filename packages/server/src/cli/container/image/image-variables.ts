@@ -1,8 +1,8 @@
 /**
- * Lists the environment variables of three common ZooKeeper images: docker-library's, Bitnami's and
- * Confluent's. Each row of the table produces one line of zoo.cfg. If a row has several variables,
- * the first variable that is set is used. The docker-library variables come last, because that
- * image sets defaults for them.
+ * Maps the environment variables of three common ZooKeeper images (Docker's official image,
+ * Bitnami's and Confluent's) to lines of zoo.cfg. If several variables map to the same line, the
+ * first variable that is set is used. The variables of the official image come last, because that
+ * image always sets them to defaults.
  */
 
 import fs from 'node:fs';

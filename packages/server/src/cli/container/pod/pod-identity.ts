@@ -1,10 +1,9 @@
 /**
- * PodIdentity: derives a pod's server ID and the names of its peers from the pod's host name. For
- * example, `zk-0` is server 1. All pods share a DNS domain, which is read from the machine and
- * never hard-coded.
+ * Derives a pod's server ID and the host names of the other members from the pod's own host name.
+ * For example, `zk-0` is server 1. All pods share a DNS domain, which is read with `hostname -d`.
  *
- * The ordinal of the first pod is `.spec.ordinals.start`, which need not be 0. Kubernetes tells a
- * pod only its own ordinal, so an environment variable supplies the ordinal of the first pod.
+ * A StatefulSet need not number its pods from 0 (`.spec.ordinals.start`). Kubernetes tells a pod
+ * only its own number, so the variable ZABRA_FIRST_ORDINAL supplies the number of the first pod.
  */
 
 import { spawnSync } from 'node:child_process';

@@ -1,7 +1,7 @@
 /**
- * `zabra pod-files`: run by `start-zookeeper` and `zkGenConfig.sh` before a server starts. It reads
- * flags or variables, determines the pod's identity, and writes the files. Standard output is for
- * the calling script; messages go to standard error.
+ * `zabra pod-files`: writes a pod's zoo.cfg, java.env, log4j.properties and myid from flags or
+ * environment variables. `start-zookeeper` and `zkGenConfig.sh` run this command before a server
+ * starts. Standard output is for the calling script; messages go to standard error.
  */
 
 import fs from 'node:fs';
