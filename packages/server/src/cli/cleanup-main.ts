@@ -95,7 +95,7 @@ function newestWholeZxid(reader: FileReader): number {
     const check = new SnapshotFileCheck(reader, name, zxid >= ownSinceZxid - 1);
     const fault = checkFile(reader, 'snap', name, check);
     if (fault === null) return zxid;
-    process.stderr.write(`"${name}" is damaged: ${fault}. An older snapshot is kept for it\n`);
+    process.stderr.write(`"${name}" is damaged: ${fault}. Keeping an older snapshot instead\n`);
   }
   throw new Error('no snapshot is intact, so nothing was removed. Run "zabra doctor"');
 }

@@ -122,7 +122,7 @@ function addServers(program: Command): void {
     .description('Run a local ensemble and show its state. Ctrl-C stops it and keeps its data.')
     .option(
       '--base-port <port>',
-      'First client port (P); other port ranges start at P+100, P+200 and P+1000',
+      'First client port; quorum, election and health ports start 100, 200 and 1000 higher',
       '2181',
     )
     .option('--data <directory>', 'Directory for data and logs', './data')
@@ -200,7 +200,7 @@ function addRepairs(program: Command): void {
     .addOption(
       repeated(
         '--merge [location]',
-        "Merge a member's data, or with no location repair only this server's; repeatable",
+        "Merge in another member's data; may be repeated. Omit the location to use only local data",
       ).preset(''),
     )
     .option('--accept-loss', 'With --merge, continue even if transactions may be lost')
@@ -210,7 +210,7 @@ function addRepairs(program: Command): void {
     .option('--backup <directory>', 'Copy the current files here before changing them')
     .option(
       '--kept <directory>',
-      'Instead of recovering, copy here the old data that was kept when a leader replaced it',
+      "Do not recover; copy the data that was set aside when a leader replaced this server's data",
     )
     .option(
       '--yes <confirmation>',

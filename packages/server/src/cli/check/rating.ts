@@ -30,7 +30,7 @@ function gradeOf(wait: number, good: number, bad: number): Grade {
 }
 
 function waitsText({ count, median, p99, max }: Waits): string {
-  const rest = `99th percentile ${ms(p99)}, maximum ${ms(max)} (${count})`;
+  const rest = `99th percentile ${ms(p99)}, maximum ${ms(max)} (${count} samples)`;
   return `median ${ms(median)}, ${rest}`;
 }
 

@@ -161,7 +161,7 @@ function judge(
   }
   if (spelt === 'key' && isDynamicKey(name)) return HONOURED;
   if (ACCEPTED_PREFIXES.some((prefix) => name.startsWith(prefix))) {
-    return { verdict: 'no effect', reason: 'its family has no counterpart' };
+    return { verdict: 'no effect', reason: 'Zabra does not use keys with this prefix' };
   }
   return { verdict: 'unknown', reason: '' };
 }

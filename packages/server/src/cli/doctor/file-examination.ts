@@ -88,7 +88,7 @@ export class FileExamination {
     if (fault === null || this.#reader.sizeBytes(directory, name) < 0) return;
     const repair =
       this.#options.scrubIntervalMs > 0
-        ? 'Once a Zabra server is serving, its scrub moves such a file aside'
+        ? "A running Zabra server's background file check (scrub) moves such a file aside"
         : 'The scrub is off, so the server would not repair this';
     this.#findings.add('FILE-DAMAGED', `"${name}": ${fault}. ${repair}`);
   }
@@ -136,7 +136,7 @@ export class FileExamination {
     const { damage } =
       slot === null ? found : correctedEpochs(found, slot.acceptedEpochMax, slot.currentEpoch);
     if (damage === null) return;
-    const repair = 'The server would rewrite it, unless it refuses the history';
+    const repair = 'The server would rewrite the file, if it can start with this data';
     this.#findings.add('FILE-DAMAGED', `${damage}. ${repair}`);
   }
 }

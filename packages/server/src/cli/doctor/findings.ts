@@ -94,7 +94,7 @@ export const FINDING_KINDS = {
   ),
   'TLS-NAMES': warning(
     'the quorum certificate does not name the host in the server line of this member',
-    'issue one that does; with ssl.quorum.hostnameVerification=true the others reject this member',
+    'reissue it for that host; other members reject it if ssl.quorum.hostnameVerification=true',
   ),
   MYID: blocker('myid and the server list do not agree', 'correct myid or the list'),
   'NAME-UNKNOWN': warning(
@@ -131,7 +131,7 @@ export const FINDING_KINDS = {
     'wait until the process has exited',
   ),
   'SERVER-OLD': warning(
-    'the running server is older than those that mixed ensembles are tested with',
+    'the running server is older than 3.8, so it is not tested in an ensemble with Zabra',
     'upgrade to Apache 3.8 first, or replace all servers at once',
   ),
   'HISTORY-EMPTY': note(
@@ -155,7 +155,7 @@ export const FINDING_KINDS = {
     'restore the log file, or copy the data from another member or from a backup',
   ),
   'HISTORY-DIVERGED': blocker(
-    'the data differs from what its leader had, up to the end of the log',
+    "the data differs from the leader's data, and still differs at the end of the log",
     'compare the members with zabra status; copy the data from a correct one',
   ),
   'HISTORY-UNCHECKED': note(
@@ -188,7 +188,7 @@ export const FINDING_KINDS = {
   ),
   'LOG-DIGEST': warning(
     'replayed transactions do not match the digests that their leader recorded',
-    'compare with another member before this one can lead; copy the data from a correct one',
+    'compare with other members before this one becomes leader; copy the data from a correct one',
   ),
   'LOG-DIGEST-ENDED': note(
     'some digests differ, but later ones match again',
@@ -203,7 +203,7 @@ export const FINDING_KINDS = {
     'nothing: this is expected after a rollback to Apache',
   ),
   'CHANGE-UNFINISHED': note(
-    'a truncation or a snapshot from a leader was interrupted',
+    "a log truncation or the installation of a leader's snapshot was interrupted",
     'nothing: the next start finishes it',
   ),
   'TTL-OFF': blocker(

@@ -81,7 +81,7 @@ export function examineDirectories(
     isReadable = false;
   }
   if (owners.size > 1) {
-    findings.add('DATA-OWNERS', `They belong to the user ids ${[...owners].join(', ')}`);
+    findings.add('DATA-OWNERS', `The data files belong to the user ids ${[...owners].join(', ')}`);
   }
   return isReadable;
 }

@@ -48,7 +48,9 @@ export function planMerge(input: MergeInput) {
   const doubt = whyEndUnknown(input, head);
   if (doubt !== null) losses.push(doubt);
   for (const { place } of sources.filter(({ hasWatermark }) => !hasWatermark)) {
-    merged.notes.push(`"${place}" has no watermark, so a truncated log cannot be detected`);
+    merged.notes.push(
+      `"${place}" has no zabra.watermark file, so a truncated log cannot be detected`,
+    );
   }
   return {
     ...merged,
@@ -142,7 +144,7 @@ function whyEndUnknown({ sources, ensemble }: MergeInput, head: MergeSource): st
     else reasons.push(`the last zxid of member ${sid} is unknown`);
   }
   if (verifier.isQuorum((sid) => covered.includes(sid))) return null;
-  return `${doubt}, because no quorum of logs is known to end at that zxid: ${reasons.join(', ')}`;
+  return `${doubt}, as only the logs of a quorum could rule that out: ${reasons.join(', ')}`;
 }
 
 export function mergePlanText(plan: MergePlan, backup: string): string {

@@ -114,7 +114,8 @@ async function checkSeed(seed: number): Promise<void> {
   if (hole >= 0) assert.notEqual(refusal, null);
   else if (hasDigests) assert.equal(refusal, null);
   // Without digests, damage around a change of epoch can destroy all evidence of the order.
-  else if (refusal !== null) assert.match(refusal, /damage hides|nothing shows|no snapshot of/);
+  else if (refusal !== null)
+    assert.match(refusal, /too damaged to tell|nothing shows|no snapshot of/);
   assert.deepEqual(members.slice(1).map(contents), before.slice(1));
   if (refusal === null) {
     assert.deepEqual(await stored(own), {

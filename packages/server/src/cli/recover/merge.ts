@@ -83,7 +83,7 @@ async function examine({ settings, places, epoch }: MergeOrder): Promise<MergePl
     const mark = readMergeMark(directories.snap);
     if (mark !== null && isInstalled(own, mark)) {
       const { confirmation, losses } = mark;
-      const notes = ['the other directories: this finishes an interrupted merge'];
+      const notes = ['the other directories, because this run only finishes an interrupted merge'];
       const plan = planMerge({ sources, ensemble, options, epoch: null });
       return { ...plan, confirmation, losses: [...losses], notes };
     }

@@ -160,7 +160,7 @@ class PathReplay {
     const from = Math.max(replay.zxid + 1, makeZxid(leg.epoch, 1));
     const between = `between ${hex(replay.zxid)} and ${hex(from)}`;
     if (hasMatchPoint && leg.proof === 'broken') {
-      losses.push(`Transactions ${between} are missing, or damage hides whether there were any`);
+      losses.push(`Transactions ${between} are missing, or the files are too damaged to tell`);
       return 'stopped';
     }
     const { mismatchCount } = agreement;

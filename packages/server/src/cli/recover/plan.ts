@@ -113,7 +113,7 @@ export function planText(plan: RecoveryPlan, places: Places): string {
     ['record', places.record],
     [
       'abandoned',
-      lost.length === 0 ? 'no members, only their transactions after this history' : ids(lost),
+      lost.length === 0 ? 'no members; only transactions after the zxid above are lost' : ids(lost),
     ],
   ];
   const facts = lines.map(([name = '', text = '']) => `${name.padEnd(13)}  ${text}\n`);

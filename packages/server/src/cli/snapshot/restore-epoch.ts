@@ -60,7 +60,7 @@ export function claimEpoch(question: EpochQuestion, say: (line: string) => void)
     );
   }
   if (askedEpoch === null && epoch === last?.epoch) {
-    const earlier = `Continuing the restore of ${timeText(last.timeMs)} on another member`;
+    const earlier = `Using the epoch of another member's restore at ${timeText(last.timeMs)}`;
     say(`${earlier}. If the ensemble has run since, restore again with --epoch ${next}`);
   }
   const members = [...(last?.epoch === epoch ? last.members : []), member];

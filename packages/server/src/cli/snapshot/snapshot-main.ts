@@ -116,7 +116,7 @@ function withMoment(command: Command): Command {
     )
     .option(
       '--timeline <number>',
-      'History to use if the backup has several; "snapshot show" lists them',
+      'Timeline to use; each restore of the ensemble starts a new one (see "snapshot show")',
       parseCount,
     )
     .option('--accept-inexact', 'Allow a fuzzy snapshot, which is not consistent');

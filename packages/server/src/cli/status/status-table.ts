@@ -60,7 +60,8 @@ export function judge(states: readonly MemberState[]): Judgement {
     faults.push(`The data of ${who} differs from that of the others`);
   }
   const unchecked = states.flatMap((state) => uncheckedOf(state, digest.has(state)));
-  if (isUnseen) unchecked.push('the leader: it was not found. Name all members, with commas');
+  if (isUnseen)
+    unchecked.push('the leader: it was not found. List all members, separated by commas');
   const limits = checkLimits(states);
   const room = checkHeadroom(states);
   const warnings = [...room.warnings, ...limits.warnings];
@@ -147,7 +148,7 @@ function uncheckedOf(state: MemberState, isCompared: boolean): string[] {
   if (!isCompared && role !== 'standalone') {
     const why =
       digests.size === 0
-        ? 'hash is not allowed, digests are off, or it has recorded none yet'
+        ? 'the word "hash" is not allowed, digests are off, or no digest is recorded yet'
         : 'no other member has a digest at the same zxid';
     parts.push(`the data of ${address}: ${why}`);
   }

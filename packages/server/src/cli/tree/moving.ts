@@ -99,7 +99,7 @@ export async function move(
     if (from.root !== '/') await deleteRoot(from, to, version, isMarked ? marker : null, say);
   });
   if (flags.dryRun === true) return;
-  say(`Moved "${from.root}" to "${to.root}". Repeating the command would be a new move\n`);
+  say(`Moved "${from.root}" to "${to.root}". The move is complete; do not repeat the command\n`);
   await withAttempts([from], () => deleteReceipt(from, to));
 }
 

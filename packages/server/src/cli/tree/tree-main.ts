@@ -94,7 +94,7 @@ function addReading(program: Command): void {
       return look(place, flags, (subtree) => list(subtree, flags, say));
     });
   withSession(program.command('get <location>'))
-    .description('Print the data of a znode unchanged')
+    .description('Print the raw data of a znode')
     .option('--text', 'Decompress the data and indent JSON')
     .action((place: string, flags: Flags<{ readonly text?: boolean }>) => {
       return look(place, flags, (subtree) => get(subtree, flags.text === true));
@@ -145,7 +145,7 @@ function addSearching(program: Command): void {
       return look(place, flags, search, { exitCode: EXIT_TROUBLE });
     });
   withSession(program.command('top <location>'))
-    .description('List the largest znodes and those with the most children')
+    .description('List the largest znodes, and the parents whose children hold the most data')
     .option('--limit <count>', 'Number of znodes in each list', parseCount, 10)
     .action((place: string, flags: Flags<{ readonly limit: number }>) => {
       return look(place, flags, (subtree) => top(subtree, flags.limit, new Progress('Read'), say));

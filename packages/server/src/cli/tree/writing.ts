@@ -134,7 +134,9 @@ export async function copyOnce(
   const onOpen = (path: string): void => {
     const what = `protected znodes such as "${path}" are open until their children exist`;
     if (!isWarned)
-      say(`Warning: without a login, ${what}. Any --auth digest:NAME:WORD avoids it\n`);
+      say(
+        `Warning: without a login, ${what}. To avoid this, add any --auth digest:USER:PASSWORD\n`,
+      );
     isWarned = true;
   };
   const copying = new TreeCopy({

@@ -33,7 +33,7 @@ export function loadSnapshot(file: string, wanted: Wanted): StoredState {
   } else notes.push(`Not checked: "${file}" has no digest, so it may be a fuzzy snapshot`);
   if (!isExact) {
     const reason = 'it is a fuzzy (inconsistent) snapshot, such as Apache writes under load';
-    const remedy = 'Name its data directory, whose log completes it, or add --accept-inexact';
+    const remedy = 'Name its data directory so that the log is replayed, or add --accept-inexact';
     if (acceptInexact !== true) throw new Error(`Cannot use "${file}": ${reason}. ${remedy}`);
     notes.push(`Warning: ${reason}. Some of its last transactions are applied only in part`);
     state.lastProcessedZxid = Math.max(state.lastProcessedZxid, newestTrace(tree));

@@ -245,7 +245,7 @@ const REFUSALS: readonly [variables: Variables, message: RegExp][] = [
   [{ ZOO_REPLICAS: 'x' }, /^Cannot read "ZOO_REPLICAS=x": expected 1 to 255$/],
   [{ ZOO_REPLICAS: '3' }, /the host name is "box", expected one that ends in an ordinal/],
   [{ ALLOW_ANONYMOUS_LOGIN: 'no' }, /^Cannot start: ALLOW_ANONYMOUS_LOGIN is "no"/],
-  [{ ZOO_ENABLE_AUTH: 'yes' }, /ZOO_SERVER_USERS has 0 names, ZOO_SERVER_PASSWORDS 0/],
+  [{ ZOO_ENABLE_AUTH: 'yes' }, /ZOO_SERVER_USERS has 0 names, ZOO_SERVER_PASSWORDS has 0/],
   [
     { ZOO_ENABLE_AUTH: 'yes', ZOO_SERVER_USERS: 'u', ZOO_SERVER_PASSWORDS: 'a"b' },
     /^Cannot write the login "user_u"/,

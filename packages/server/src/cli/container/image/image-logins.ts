@@ -70,7 +70,7 @@ function usersOf(variables: ImageVariables, prefix: string): Users {
   if (users.length === 0 || users.length !== passwords.length) {
     throw refusal(
       `Cannot enable SASL: ${prefix}_USERS has ${users.length} names, ` +
-        `${prefix}_PASSWORDS ${passwords.length}, expected equal numbers above 0`,
+        `${prefix}_PASSWORDS has ${passwords.length}; expected equal counts of at least 1`,
     );
   }
   return users.map((user, index) => [user, passwords[index] ?? '']);
