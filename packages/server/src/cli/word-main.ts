@@ -10,6 +10,8 @@ import { wordTls } from '../remote/session.ts';
 import { endWith } from './terminal/exit.ts';
 
 const ASK_MS_MAX = 5000;
+/** The reply to this word is empty until the server has recorded a digest (operations.md 1). */
+const MAY_BE_EMPTY = 'hash';
 const EXIT_FAILED = 1;
 const EXIT_INVALID = 2;
 
@@ -21,6 +23,11 @@ export async function runWord(word: string, address: string, isSecure: boolean):
   }
   await endWith(EXIT_FAILED, async () => {
     const tls = wordTls(isSecure);
-    process.stdout.write(await askWord(at.host, at.port, word, ASK_MS_MAX, tls));
+    const reply = await askWord(at.host, at.port, word, ASK_MS_MAX, tls);
+    if (reply === '' && word !== MAY_BE_EMPTY) {
+      const hint = isSecure ? '' : ', and use --secure if this is a TLS port';
+      throw new Error(`${address} sent an empty reply to "${word}". Check the word${hint}`);
+    }
+    process.stdout.write(reply);
   });
 }
