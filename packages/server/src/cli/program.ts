@@ -38,12 +38,22 @@ export async function runProgram(): Promise<void> {
     protectTerminal(process.stdout);
     protectTerminal(process.stderr);
   }
-  // The stub of a lazy command knows none of its options.
   const [first, name = '', ...rest] = process.argv.slice(2);
+  if (first === 'help' && name === 'help') showHelpOfHelp();
+  // The stub of a lazy command knows none of its options.
   const isLazyHelp = first === 'help' && Object.hasOwn(LAZY, name);
   const args = isLazyHelp ? [name, ...rest, '--help'] : process.argv.slice(2);
   await createProgram().parseAsync(args, { from: 'user' });
   await exitIfWaitingForKdc();
+}
+
+/** Commander's built-in help command has no help of its own. */
+function showHelpOfHelp(): never {
+  const command = new Command('zabra help')
+    .description('Show the help of a command. Without a command, list all commands.')
+    .helpOption(false)
+    .argument('[command...]', 'The command, and optionally one of its subcommands');
+  return withExamples(command, ['zabra help', 'zabra help doctor', 'zabra help tree ls']).help();
 }
 
 /** The program and its public commands at every depth, each under its full name. */
