@@ -131,5 +131,12 @@ describe('podFlags and readOptions', () => {
   it('take the last of equal flags, and the usage before anything else', () => {
     assert.equal(settingsOf(['--servers=3', '--servers=5']).servers, 5);
     assert.equal(podFlags(['--servers=3', '-h']), null);
+    assert.equal(podFlags(['--help', '--unknown', '--servers']), null);
+  });
+
+  it('take a value after the first "=", or as the next argument', () => {
+    assert.equal(settingsOf(['--data_dir=/a=b']).dataDir, '/a=b');
+    assert.deepEqual(settingsOf(['--servers', '3']), settingsOf(['--servers=3']));
+    assert.throws(() => settingsOf(['--heap', '--servers=3']), /expected --heap=VALUE$/);
   });
 });

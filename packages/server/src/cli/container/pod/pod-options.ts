@@ -4,6 +4,7 @@
  * for those images keep working. Only `--log_format` is specific to Zabra.
  */
 
+import { Command } from 'commander';
 import { refusal } from '../../../config/config-error.ts';
 
 interface PodOption<T> {
@@ -133,23 +134,25 @@ export interface PodWords {
 const OPTIONS: readonly PodOption<unknown>[] = Object.values(POD_OPTIONS);
 
 /**
- * Parses the arguments of `start-zookeeper`, which all have the form `--name=value`. Unknown flags
- * are refused, so that a misspelling cannot start a server with defaults. Returns null if the usage
- * is requested.
+ * Parses the arguments of `start-zookeeper`: `--name=value` or `--name value`. Unknown flags are
+ * refused, so that a misspelling cannot start a server with defaults. Returns null if the usage is
+ * requested.
  */
 export function podFlags(args: readonly string[]): PodWords | null {
+  const command = new Command().helpOption(false);
+  // Values are declared optional so that a missing one is reported below, in our own words.
+  for (const { flag } of OPTIONS) command.option(`--${flag} [value]`);
+  const { operands, unknown } = command.parseOptions([...args]);
+  if (unknown.includes('-h') || unknown.includes('--help')) return null;
+  const [extra] = [...operands, ...unknown];
+  if (extra !== undefined) {
+    const what = extra.startsWith('-') ? 'Unknown option' : 'Unknown argument';
+    throw refusal(`${what} ${extra}: see start-zookeeper -h`);
+  }
   const texts = new Map<string, string>();
-  for (const argument of args) {
-    if (argument === '-h' || argument === '--help') return null;
-    const [, name, value] = /^--([^=]*)(?:=([^]*))?$/.exec(argument) ?? [];
-    if (!OPTIONS.some(({ flag }) => flag === name)) {
-      const what = argument.startsWith('-') ? 'Unknown option' : 'Unknown argument';
-      throw refusal(`${what} ${argument}: see start-zookeeper -h`);
-    }
-    if (value === undefined) {
-      throw refusal(`Cannot read "${argument}": expected ${argument}=VALUE`);
-    }
-    texts.set(name as string, value);
+  for (const [flag, value] of Object.entries(command.opts<Record<string, string | true>>())) {
+    if (value === true) throw refusal(`Cannot read "--${flag}": expected --${flag}=VALUE`);
+    texts.set(flag, value);
   }
   return { texts, nameOf: ({ flag }) => `--${flag}` };
 }
