@@ -17,6 +17,7 @@ afterEach(() => fs.rmSync(root, { recursive: true }));
 
 function cleanup(...args: readonly string[]): ReturnType<typeof spawnSync> {
   return spawnSync(path.join(SCRIPTS, 'zkCleanup.sh'), args, {
+    cwd: root,
     encoding: 'utf8',
     env: { ...process.env, ZOOCFGDIR: root, TZ: 'UTC' },
   });
@@ -82,6 +83,14 @@ describe('zkCleanup.sh', () => {
     fs.rmSync(path.join(root, 'zoo.cfg'));
     const { status } = cleanup(path.join(root, 'logs'), path.join(root, 'data'), '-n', '3');
     assert.equal(status, 0);
+    assert.equal(left().length, 6);
+  });
+
+  it('takes a directory whose name looks like an option', () => {
+    fill(['1', '2', '3', '4']);
+    fs.renameSync(path.join(root, 'logs'), path.join(root, '-new'));
+    assert.equal(cleanup('-new', 'data', '-n', '3').status, 0);
+    fs.renameSync(path.join(root, '-new'), path.join(root, 'logs'));
     assert.equal(left().length, 6);
   });
 

@@ -57,7 +57,10 @@ function withDirectories(args: readonly string[]): readonly string[] {
   return [values.get('dataLogDir') || dataDir, dataDir, ...words];
 }
 
-/** Returns null for invalid arguments. */
+/**
+ * Returns null for invalid arguments. Commander is not suitable here: Apache's arguments are
+ * positional, and commander would read a directory named `-new` as `-n ew`.
+ */
 function parse(args: readonly string[]) {
   const at = args.indexOf('-n');
   const count = Number(/^[0-9]{1,9}$/.exec(args[at + 1] ?? '')?.[0] ?? 0);
