@@ -12,12 +12,13 @@ import { dateText } from '../config/calendar.ts';
 import { ConfigError } from '../config/config-error.ts';
 import { readConfiguration } from '../config/configuration.ts';
 import { dataDirectories } from '../config/data-directories.ts';
-import { FileReader } from '../io/disk/file-reader.ts';
+import type { FileReader } from '../io/disk/file-reader.ts';
 import { checkFile, SnapshotFileCheck } from '../log/file-checks.ts';
 import { planPurge, RETAIN_COUNT_MIN } from '../log/retention.ts';
 import { passesQuickTest } from '../log/snapshot-source.ts';
 import { surveyDirectories } from '../log/survey.ts';
 import { readWatermark } from '../log/watermark.ts';
+import { withReader } from '../offline/with-reader.ts';
 
 const USAGE =
   'Usage:\n' +
@@ -74,17 +75,14 @@ function purge(snapDir: string, logDir: string, count: number): void {
   const directories = dataDirectories(snapDir, logDir);
   // A missing directory is an error, because its name was probably misspelled.
   for (const directory of [directories.snap, directories.log]) fs.readdirSync(directory);
-  const reader = new FileReader(directories);
-  try {
+  withReader(directories, (reader) => {
     const counted = planPurge(reader, count, ZXID_MAX);
     if (counted.snapshotNames.length + counted.segmentNames.length === 0) return;
     const { snapshotNames, segmentNames } = planPurge(reader, count, newestWholeZxid(reader));
     // Delete snapshots first, so that none is ever left without its log files.
     for (const name of snapshotNames) remove(path.join(directories.snap, name));
     for (const name of segmentNames) remove(path.join(directories.log, name));
-  } finally {
-    reader.close();
-  }
+  });
 }
 
 /**

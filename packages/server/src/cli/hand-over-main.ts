@@ -9,7 +9,7 @@ import { parseHostPort } from '@zabra/protocol';
 import { Deadline } from '../remote/deadline.ts';
 import { askWord, parseSrvr } from '../remote/four-letter-word.ts';
 import { wordTls } from '../remote/session.ts';
-import { endWith } from './terminal/exit.ts';
+import { endWith, EXIT_FAILED, EXIT_INVALID, say } from './terminal/exit.ts';
 
 export interface HandOverOptions {
   /** To the server that is named, instead of away from it. */
@@ -22,8 +22,6 @@ const ASK_MS_MAX = 5000;
 const MOVE_MS_MAX = 15_000;
 /** A transfer times out after one second, so the request is repeated at this interval. */
 const ASK_AGAIN_MS = 2000;
-const EXIT_FAILED = 1;
-const EXIT_INVALID = 2;
 
 export async function runHandOver(address: string, options: HandOverOptions): Promise<void> {
   const at = parseHostPort(address);
@@ -31,7 +29,6 @@ export async function runHandOver(address: string, options: HandOverOptions): Pr
     process.stderr.write('Usage: zabra hand-over [--to] [--secure] <host:port>\n');
     process.exit(EXIT_INVALID);
   }
-  const say = (line: string): void => void process.stdout.write(`${line}\n`);
   const deadline = new Deadline(MOVE_MS_MAX, say);
   await endWith(EXIT_FAILED, async () => {
     const tls = wordTls(options.secure === true);

@@ -14,11 +14,9 @@ import type { HandOverOptions } from './hand-over-main.ts';
 import type { RecoverCommandOptions } from './recover/recover-main.ts';
 import type { SimArguments } from './sim-main.ts';
 import { protectTerminal } from './terminal/escaping.ts';
-import { withExamples } from './terminal/examples.ts';
+import { newCommand, withExamples } from './terminal/examples.ts';
+import { exitAfterUsage } from './terminal/exit.ts';
 import { repeated, SECURE_OPTION } from './terminal/session-options.ts';
-
-/** No command uses this exit code for a result. */
-const EXIT_BAD_ARGUMENTS = 2;
 
 /** These draw on the terminal or log to it, and escape their output themselves. */
 const OWN_TERMINAL: readonly string[] = ['ensemble', 'server', 'shell'];
@@ -71,14 +69,11 @@ export async function allCommands(): Promise<ReadonlyMap<string, Command>> {
 }
 
 export function createProgram(): Command {
-  const program = new Command('zabra')
-    .description('A ZooKeeper-compatible distributed coordinator')
+  const program = newCommand('zabra', 'A ZooKeeper-compatible distributed coordinator')
     .configureHelp({ subcommandTerm: (command) => command.name() })
     .enablePositionalOptions()
-    .showHelpAfterError()
-    .helpOption('-h, --help', 'Show this help')
     .option('-V, --version', 'Print the version')
-    .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : EXIT_BAD_ARGUMENTS));
+    .exitOverride(exitAfterUsage);
   program.on('option:version', () => {
     printVersion();
     process.exit(0);

@@ -5,8 +5,7 @@
  */
 
 import { execFileSync } from 'node:child_process';
-import path from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { orElse } from '../config/attempt.ts';
 import { type RunCounts, type RunResult, simulate, simulateDamage } from '../sim/simulation.ts';
 import type { TraceListener } from '../sim/trace.ts';
 
@@ -25,8 +24,6 @@ const EXIT_VIOLATION = 1;
 const EXIT_INVALID = 2;
 /** A line of progress after this many seeds. */
 const PROGRESS_SEEDS = 100;
-
-const HERE = path.dirname(fileURLToPath(import.meta.url));
 
 export function runSim({ seed, count, trace, damage }: SimArguments): void {
   const first = parseNumber(seed);
@@ -119,10 +116,6 @@ function parseNumber(text: string): number | null {
 
 /** The commit of the checkout that is running. */
 function commit(): string {
-  try {
-    const options = { cwd: HERE, encoding: 'utf8', stdio: 'pipe' } as const;
-    return execFileSync('git', ['rev-parse', 'HEAD'], options).trim();
-  } catch {
-    return 'unknown';
-  }
+  const options = { cwd: import.meta.dirname, encoding: 'utf8', stdio: 'pipe' } as const;
+  return orElse('unknown', () => execFileSync('git', ['rev-parse', 'HEAD'], options).trim());
 }

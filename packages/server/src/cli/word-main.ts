@@ -7,13 +7,11 @@ import process from 'node:process';
 import { parseHostPort } from '@zabra/protocol';
 import { askWord } from '../remote/four-letter-word.ts';
 import { wordTls } from '../remote/session.ts';
-import { endWith } from './terminal/exit.ts';
+import { endWith, EXIT_FAILED, EXIT_INVALID } from './terminal/exit.ts';
 
 const ASK_MS_MAX = 5000;
 /** The reply to this word is empty until the server has recorded a digest (operations.md 1). */
 const MAY_BE_EMPTY = 'hash';
-const EXIT_FAILED = 1;
-const EXIT_INVALID = 2;
 
 export async function runWord(word: string, address: string, isSecure: boolean): Promise<void> {
   const at = parseHostPort(address);

@@ -5,7 +5,7 @@
  * startup would otherwise report the hidden transactions as lost.
  */
 
-import { int64ToNumber, ZXID_MAX, ZXID_NONE, zxidFromHex } from '@zabra/protocol';
+import { ZXID_MAX, ZXID_NONE, zxidFromHex } from '@zabra/protocol';
 import { parseTime } from '../host/time-text.ts';
 import type { DiskDirectory, DiskReader } from '../log/disk.ts';
 import {
@@ -16,6 +16,7 @@ import {
   zxidOfSegmentName,
   zxidOfSnapshotName,
 } from '../log/file-names.ts';
+import { txnTimeMs } from '../log/log-entry.ts';
 import { RECORD_BYTES_MAX, SegmentReader } from '../log/segment-reader.ts';
 import { listSegments } from '../log/survey.ts';
 
@@ -30,9 +31,6 @@ export interface Cut {
   readonly segment: string;
   readonly bytes: number;
 }
-
-/** The offset of the time in a transaction header, after session, cxid and zxid. */
-const TIME_OFFSET = 20;
 
 /** `0x1f`, or a time as `parseTime` takes it. */
 export function parseMoment(text: string, nowMs = Date.now()): Moment {
@@ -83,9 +81,7 @@ function* entriesOf(reader: DiskReader, name: string): Generator<Cut, void, void
   segment.open(name);
   while (segment.next() === 'entry') {
     const { buffer, start, zxid, position: bytes } = segment;
-    const view = new DataView(buffer.buffer, buffer.byteOffset + start + TIME_OFFSET);
-    const timeMs = int64ToNumber(view.getInt32(0), view.getInt32(4));
-    yield { zxid, timeMs, segment: name, bytes };
+    yield { zxid, timeMs: txnTimeMs(buffer, start), segment: name, bytes };
   }
 }
 

@@ -50,10 +50,6 @@ export class TxnFile {
     return { payload, found: head.readUInt32BE(4), wanted, isEnded: rest[length] === END_MARKER };
   }
 
-  close(): void {
-    fs.closeSync(this.#fd);
-  }
-
   #read(position: number, length: number): Buffer {
     const { size } = fs.fstatSync(this.#fd);
     const bytes = Buffer.alloc(Math.max(0, Math.min(length, size - position)));

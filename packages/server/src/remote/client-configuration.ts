@@ -90,7 +90,8 @@ function clientProperties(file: string, environment: Environment): Map<string, s
   const variables = ['CLIENT_JVMFLAGS', 'JVMFLAGS'];
   const properties = propertiesOf(variables.flatMap((name) => splitFlags(environment[name])));
   if (file !== '') {
-    const bytes = readFile(file, 'the client configuration');
+    const read = () => fs.readFileSync(file);
+    const bytes = attempt('Cannot read the client configuration', read, EXIT_INVALID_CONFIG);
     for (const [name, value] of parseProperties(decodeProperties(bytes))) {
       properties.set(name, value);
     }
@@ -171,8 +172,4 @@ function asRefusal<T>(action: () => T): T {
   const result = tried(action);
   if (result instanceof ConfigError) throw new ConfigError(result.message, EXIT_INVALID_CONFIG);
   return result;
-}
-
-function readFile(file: string, what: string): Buffer {
-  return attempt(`Cannot read ${what}`, () => fs.readFileSync(file), EXIT_INVALID_CONFIG);
 }

@@ -10,7 +10,7 @@ import type { ConnectionOptions } from 'node:tls';
 import { connect, type Identity, isZooKeeperError, type ZooKeeperClient } from '@zabra/client';
 import { attempt } from '../config/attempt.ts';
 import { KerberosClient } from '../io/kerberos/kerberos-client.ts';
-import { type ClientTls, clientLimits, clientSecurity, clientTls } from './client-configuration.ts';
+import { clientLimits, clientSecurity, clientTls } from './client-configuration.ts';
 
 export interface SessionFlags {
   readonly auth: readonly string[];
@@ -90,11 +90,7 @@ function identityOf(text: string): Identity {
 
 /** TLS options with the key stores from the client flags; null without TLS. */
 export function wordTls(isSecure: boolean): ConnectionOptions | null {
-  return isSecure ? connectionOptions(clientTls(process.env)) : null;
-}
-
-function connectionOptions(tls: ClientTls | null): ConnectionOptions | null {
-  if (tls === null) return null;
-  const { verifyHostname, ...options } = tls;
+  if (!isSecure) return null;
+  const { verifyHostname, ...options } = clientTls(process.env);
   return verifyHostname ? options : { ...options, checkServerIdentity: () => undefined };
 }

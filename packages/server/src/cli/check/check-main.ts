@@ -3,11 +3,11 @@
  */
 
 import process from 'node:process';
-import { Command, InvalidArgumentError } from 'commander';
+import type { Command } from 'commander';
 import { openSession, type SessionFlags } from '../../remote/session.ts';
-import { withExamples } from '../terminal/examples.ts';
+import { newCommand, withExamples } from '../terminal/examples.ts';
 import { endWith } from '../terminal/exit.ts';
-import { parseSeconds } from '../terminal/quantities.ts';
+import { parseSeconds, refuse } from '../terminal/quantities.ts';
 import { withSession } from '../terminal/session-options.ts';
 import { measureDisk, measureTrips, measureWrites, whileWatchingDelays } from './measuring.ts';
 import { type Finding, rateDelays, rateDisk, rateTrips } from './rating.ts';
@@ -20,11 +20,10 @@ interface PerfFlags extends SessionFlags {
 const EXIT_BAD = 1;
 
 export function checkCommand(): Command {
-  const program = new Command('zabra check')
-    .description('Check whether this machine is fast enough for a server')
-    .helpOption('-h, --help', 'Show this help')
-    .helpCommand('help [command]', 'Show the help of a command')
-    .showHelpAfterError();
+  const program = newCommand(
+    'zabra check',
+    'Check whether this machine is fast enough for a server',
+  ).helpCommand('help [command]', 'Show the help of a command');
   withSession(program.command('perf [servers...]'))
     .description('Measure disk, CPU and the latency to each host:port (writes test data)')
     .option(
@@ -64,6 +63,5 @@ async function checkPerf(servers: readonly string[], flags: PerfFlags): Promise<
 
 function seconds(text: string): number {
   const count = parseSeconds(text);
-  if (count >= 1 && count <= 999) return count;
-  throw new InvalidArgumentError(`It is "${text}", expected 1 to 999`);
+  return count >= 1 && count <= 999 ? count : refuse(text, '1 to 999');
 }

@@ -10,13 +10,13 @@
 
 import { EPOCH_MAX, makeZxid } from '@zabra/protocol';
 import { EPOCH_LEAP } from '../../log/epoch-files.ts';
+import { hex } from '../../offline/archive/manifest.ts';
 import type { StoreOptions } from '../../offline/offline-store.ts';
 import { endSessions } from '../../ops/end-sessions.ts';
 import { shownConfig } from '../../peer/member/shown-config.ts';
 import type { EnsembleConfig } from '../../zab/ensemble-config.ts';
 import { recoveryTimeMs } from '../../zab/history-id.ts';
 import { makeVerifier } from '../../zab/quorum-verifier.ts';
-import { hex } from './merge-replay.ts';
 import type { MergeSource } from './merge-source.ts';
 import { type MergedHistory, mergeHistory } from './merged-history.ts';
 

@@ -5,10 +5,11 @@
  * another snapshot.
  */
 
-import { int64Equal, ZXID_MAX, zxidToHex } from '@zabra/protocol';
+import { int64Equal, ZXID_MAX } from '@zabra/protocol';
 import { nodeHashes } from '../../io/hashes.ts';
 import { BaseLoader } from '../../log/base-loader.ts';
 import type { NamedFile } from '../../log/survey.ts';
+import { hex } from '../../offline/archive/manifest.ts';
 import { CountingRecovery, type StoreOptions } from '../../offline/offline-store.ts';
 import { ReplicatedState } from '../../ops/replicated-state.ts';
 import { CommittedLog } from '../../zab/committed-log.ts';
@@ -98,8 +99,4 @@ export class MergeReplay {
       this.#contradiction = `At ${hex(this.zxid)}, the data differs from the digest in "${place}"`;
     }
   }
-}
-
-export function hex(zxid: number): string {
-  return `0x${zxidToHex(zxid)}`;
 }

@@ -10,9 +10,10 @@
 
 import { epochOf, makeZxid } from '@zabra/protocol';
 import type { NamedFile } from '../../log/survey.ts';
+import { hex } from '../../offline/archive/manifest.ts';
 import type { StoreOptions } from '../../offline/offline-store.ts';
 import { findMatchPoint, type Proof } from './epoch-match-point.ts';
-import { hex, MergeReplay } from './merge-replay.ts';
+import { MergeReplay } from './merge-replay.ts';
 import type { MergeSource } from './merge-source.ts';
 
 /** Intact snapshots that are tried before a contradiction is reported. */

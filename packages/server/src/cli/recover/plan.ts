@@ -16,6 +16,7 @@
 import { EPOCH_MAX, epochOf, int64Hex, makeZxid, zxidToHex } from '@zabra/protocol';
 import { dynamicPath, dynamicText } from '../../config/dynamic-files.ts';
 import { EPOCH_LEAP } from '../../log/epoch-files.ts';
+import { hex } from '../../offline/archive/manifest.ts';
 import type { Member } from '../../zab/ensemble-config.ts';
 import {
   type ConfigEntry,
@@ -139,9 +140,5 @@ export function afterText({ survivor, ensemble }: RecoveryPlan, configFile: stri
 }
 
 function ids(list: readonly number[]): string {
-  return list.map(String).join(', ');
-}
-
-function hex(zxid: number): string {
-  return `0x${zxidToHex(zxid)}`;
+  return list.join(', ');
 }

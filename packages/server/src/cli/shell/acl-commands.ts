@@ -110,13 +110,13 @@ export function formatAcl(acls: readonly Acl[]): string {
   return acls
     .map(
       ({ scheme, id, perms }) =>
-        `'${quoted(scheme)},'${quoted(id ?? '')}\n: ${formatPerms(perms)}\n`,
+        `'${escapeJute(scheme)},'${escapeJute(id ?? '')}\n: ${formatPerms(perms)}\n`,
     )
     .join('');
 }
 
 /** Escapes delimiters by their character codes, as Java does when it prints a record. */
-function quoted(text: string): string {
+export function escapeJute(text: string): string {
   return text.replaceAll(/[\0\n\r,}%]/g, (character) => {
     return `%${character.charCodeAt(0).toString(16).padStart(2, '0').toUpperCase()}`;
   });

@@ -4,6 +4,7 @@
  */
 
 import process from 'node:process';
+import { setTimeout as delay } from 'node:timers/promises';
 import { open } from '@zabra/client';
 import { ConfigError } from '../../config/config-error.ts';
 import { clientLimits, clientSecurity } from '../../remote/client-configuration.ts';
@@ -71,7 +72,7 @@ async function run(
     await shell.run(options.command);
     return;
   }
-  await Promise.race([reached, delay(FIRST_PROMPT_WAIT_MS)]);
+  await Promise.race([reached, delay(FIRST_PROMPT_WAIT_MS, undefined, { ref: false })]);
   shell.printer.line('Welcome to ZooKeeper!');
   // Scripts that drive ZooKeeper's shell through a pipe wait for this line.
   shell.printer.line('JLine support is enabled');
@@ -103,11 +104,5 @@ function hasConnected(
       // A session that has ended will never connect.
       if (state === 'EXPIRED' || state === 'AUTH_FAILED' || state === 'CLOSED') finish(false);
     });
-  });
-}
-
-function delay(ms: number): Promise<void> {
-  return new Promise((resolve) => {
-    setTimeout(resolve, ms).unref();
   });
 }

@@ -5,12 +5,12 @@
 
 import process from 'node:process';
 import { type HostPort, parseHostPort } from '@zabra/protocol';
-import { Command, InvalidArgumentError } from 'commander';
+import type { Command } from 'commander';
 import type { Wanted } from '../../offline/backup/snapshot-backup.ts';
 import { parseMoment } from '../../offline/cut.ts';
-import { withExamples } from '../terminal/examples.ts';
-import { endWith } from '../terminal/exit.ts';
-import { parseCount, parseSeconds } from '../terminal/quantities.ts';
+import { newCommand, withExamples } from '../terminal/examples.ts';
+import { endWith, EXIT_FAILED, say } from '../terminal/exit.ts';
+import { parseCount, parseSeconds, refuse } from '../terminal/quantities.ts';
 import { withSession } from '../terminal/session-options.ts';
 import { withCounters } from '../tree/counter-options.ts';
 import { sayClearly } from '../tree/failure.ts';
@@ -19,11 +19,8 @@ import { type RestoreFlags, restore } from './restoring.ts';
 import { type SaveFlags, save } from './saving.ts';
 import { verify } from './verifying.ts';
 
-const EXIT_FAILED = 1;
-
 type Typed<Flags> = Omit<Flags, 'moment'> & { readonly at?: string };
 
-const say = (line: string): void => void process.stdout.write(`${line}\n`);
 /** For a command whose output is data. */
 const sayAside = (line: string): void => void process.stderr.write(`${line}\n`);
 
@@ -34,11 +31,8 @@ const EXAMPLES = [
 ];
 
 export function snapshotCommand(): Command {
-  const program = new Command('zabra snapshot')
-    .description('Save, inspect, verify and restore backups')
-    .helpOption('-h, --help', 'Show this help')
+  const program = newCommand('zabra snapshot', 'Save, inspect, verify and restore backups')
     .helpCommand('help [command]', 'Show the help of a command')
-    .showHelpAfterError()
     // A closed pipe must not interrupt a restore. A backup to `-` reports the error itself.
     .hook('preSubcommand', () => void process.stdout.on('error', () => {}));
   addSave(program);
@@ -132,12 +126,9 @@ function run(work: () => Promise<void>): Promise<void> {
 
 function positive(text: string): number {
   const seconds = parseSeconds(text);
-  if (seconds > 0) return seconds;
-  throw new InvalidArgumentError(`It is "${text}", expected at least 1s`);
+  return seconds > 0 ? seconds : refuse(text, 'at least 1s');
 }
 
 function address(text: string): HostPort {
-  const at = parseHostPort(text);
-  if (at !== null) return at;
-  throw new InvalidArgumentError(`It is "${text}", expected host:port`);
+  return parseHostPort(text) ?? refuse(text, 'host:port');
 }

@@ -15,9 +15,9 @@ import { readMyid } from '../../config/myid-file.ts';
 import { askWord } from '../../remote/four-letter-word.ts';
 import { wordTls } from '../../remote/session.ts';
 import type { ClientAddress, Member } from '../../zab/ensemble-config.ts';
+import { EXIT_FAILED } from '../terminal/exit.ts';
 
 const ASK_MS_MAX = 5000;
-const EXIT_FAILED = 1;
 
 type Say = (line: string) => void;
 

@@ -8,12 +8,12 @@ import fs from 'node:fs';
 import process from 'node:process';
 import { setTimeout as pause } from 'node:timers/promises';
 import { isSameHost } from '@zabra/protocol';
-import { Command } from 'commander';
+import type { Command } from 'commander';
 import { askMember } from '../../remote/member-state.ts';
 import { findMembers, type MemberPlace } from '../../remote/members.ts';
 import { type SessionFlags, wordTlsOf } from '../../remote/session.ts';
 import { writeUnescaped } from '../terminal/escaping.ts';
-import { withExamples } from '../terminal/examples.ts';
+import { newCommand, withExamples } from '../terminal/examples.ts';
 import { endWith } from '../terminal/exit.ts';
 import { withSession } from '../terminal/session-options.ts';
 import { judge, statusJson, statusTable } from './status-table.ts';
@@ -31,10 +31,10 @@ const EXIT_FAULTS = 1;
 const CLEAR = '\x1b[H\x1b[J';
 
 export function statusCommand(): Command {
-  const program = new Command('zabra status')
-    .description('Show the role, lag and health of every member; exit with 1 on a problem')
-    .helpOption('-h, --help', 'Show this help')
-    .showHelpAfterError()
+  const program = newCommand(
+    'zabra status',
+    'Show the role, lag and health of every member; exit with 1 on a problem',
+  )
     .argument(
       '[servers]',
       'Members, as host:port,host:port. If you pass a zoo.cfg, only the local server is shown',

@@ -1,6 +1,19 @@
-/** Ends a failed command with one message on standard error and an exit code. */
+/** Defines the exit codes that commands share, and prints their results and errors. */
 
 import process from 'node:process';
+
+export const EXIT_FAILED = 1;
+/** The arguments are invalid. */
+export const EXIT_INVALID = 2;
+
+export function say(line: string): void {
+  process.stdout.write(`${line}\n`);
+}
+
+/** For commander's `exitOverride`: its own code for invalid arguments, 1, is a result here. */
+export function exitAfterUsage({ exitCode }: { readonly exitCode: number }): never {
+  process.exit(exitCode === 0 ? 0 : EXIT_INVALID);
+}
 
 /** Runs a command. If it throws, prints the error and sets the exit code. */
 export async function endWith(exitCode: number, run: () => unknown): Promise<void> {

@@ -5,7 +5,7 @@ import { InvalidArgumentError } from 'commander';
 const UNIT_SECONDS: Readonly<Record<string, number>> = { '': 1, s: 1, m: 60, h: 3600, d: 86_400 };
 const DAY_SECONDS = 86_400;
 const DURATION_DAYS_MAX = 36_500;
-function refuse(text: string, expected: string): never {
+export function refuse(text: string, expected: string): never {
   throw new InvalidArgumentError(`It is "${text}", expected ${expected}`);
 }
 

@@ -10,6 +10,7 @@ import { createInterface } from 'node:readline/promises';
 import { EXIT_INVALID_CONFIG } from '../../config/config-error.ts';
 import { readSnapshotFile } from '../../offline/snapshot-file.ts';
 import type { DataTree } from '../../tree/data-tree.ts';
+import { say } from '../terminal/exit.ts';
 import { subtreeTotals } from './subtree-walk.ts';
 import { parseToolkitOptions } from './toolkit-options.ts';
 
@@ -148,7 +149,7 @@ function parse(args: readonly string[]) {
 }
 
 /** Znodes by their depth, each layer by path. */
-function load(file: string): readonly (readonly Node[])[] {
+function load(file: string): Layers {
   const seconds = (sinceMs: number): string => ((performance.now() - sinceMs) / 1000).toFixed(6);
   const openedMs = performance.now();
   const { tree } = readSnapshotFile(file);
@@ -171,7 +172,7 @@ function layersOf(tree: DataTree): Node[][] {
   return layers;
 }
 
-function describe(layers: readonly (readonly Node[])[]): void {
+function describe(layers: Layers): void {
   const [root] = layers[0] ?? [];
   say(`Node count: ${(root?.descendants ?? 0) + 1}`);
   say(`Total size: ${root?.bytes ?? 0}`);
@@ -222,8 +223,4 @@ function alone(side: 'left' | 'right', node: Node, limits: Limits): void {
     const counts = `Descendant size: ${bytes}. Descendant count: ${descendants}`;
     say(`Node ${node.path} found only in ${side} tree. ${counts}`);
   } else if (limits.showsFiltered) say(`Filtered ${side} node ${node.path} of size ${bytes}`);
-}
-
-function say(text: string): void {
-  process.stdout.write(`${text}\n`);
 }

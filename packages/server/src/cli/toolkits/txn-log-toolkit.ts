@@ -12,6 +12,7 @@ import { EXIT_INVALID_CONFIG, EXIT_UNEXPECTED } from '../../config/config-error.
 import { whyDiscontinuous } from '../../log/continuity.ts';
 import { zxidOfPayload } from '../../log/log-entry.ts';
 import { entryBytes, type TxnEntry, TxnFile } from '../../offline/txn-file.ts';
+import { say } from '../terminal/exit.ts';
 import { parseToolkitOptions } from './toolkit-options.ts';
 import { txnText } from './txn-text.ts';
 
@@ -188,10 +189,6 @@ function* entriesOf(file: TxnFile): Generator<TxnEntry> {
 
 function sayEnd(count: number): void {
   if (process.exitCode !== EXIT_UNEXPECTED) say(`EOF reached after ${count} txns.`);
-}
-
-function say(text: string): void {
-  process.stdout.write(`${text}\n`);
 }
 
 function fail(text: string, exitCode = EXIT_UNEXPECTED): void {

@@ -24,6 +24,7 @@ import {
   readTxnHeader,
   zxidToHex,
 } from '@zabra/protocol';
+import { escapeJute } from '../shell/acl-commands.ts';
 
 const DATE = new Intl.DateTimeFormat(undefined, { dateStyle: 'short', timeStyle: 'long' });
 
@@ -105,8 +106,5 @@ function aclText({ perms, scheme, id }: Acl): string {
 
 /** Formats a string within a record, with delimiters escaped by their character codes. */
 function quoted(text: string): string {
-  const escaped = text.replaceAll(/[\0\n\r,}%]/g, (character) => {
-    return `%${character.charCodeAt(0).toString(16).padStart(2, '0').toUpperCase()}`;
-  });
-  return `'${escaped}`;
+  return `'${escapeJute(text)}`;
 }

@@ -5,7 +5,7 @@
 
 import process from 'node:process';
 import { setTimeout as pause } from 'node:timers/promises';
-import { Command, InvalidArgumentError, Option } from 'commander';
+import { type Command, InvalidArgumentError, Option } from 'commander';
 import { WINDOW_MS } from '../../peer/context/activity.ts';
 import { type Order, ROWS_MAX } from '../../peer/view/activity-report.ts';
 import { mergeActivity } from '../../remote/ensemble-activity.ts';
@@ -13,8 +13,8 @@ import { askActivity } from '../../remote/member-activity.ts';
 import { findMembers } from '../../remote/members.ts';
 import { type SessionFlags, wordTlsOf } from '../../remote/session.ts';
 import { writeUnescaped } from '../terminal/escaping.ts';
-import { withExamples } from '../terminal/examples.ts';
-import { endWith } from '../terminal/exit.ts';
+import { newCommand, withExamples } from '../terminal/examples.ts';
+import { endWith, exitAfterUsage } from '../terminal/exit.ts';
 import { withSession } from '../terminal/session-options.ts';
 import { topTables } from './top-table.ts';
 
@@ -27,7 +27,6 @@ interface TopFlags extends SessionFlags {
 }
 
 const EXIT_NO_DATA = 1;
-const EXIT_BAD_ARGUMENTS = 2;
 const ROWS_DEFAULT = 10;
 /** Finding the members opens a session, so it is repeated only after this many refreshes. */
 const REFRESHES_PER_SEARCH = 30;
@@ -36,11 +35,11 @@ const ONLY_NAMED = 'Cannot find the members in the configuration: showing only t
 const CLEAR = '\x1b[H\x1b[J';
 
 export function topCommand(): Command {
-  const program = new Command('zabra top')
-    .description('Show the busiest hosts, clients and paths of all members')
-    .helpOption('-h, --help', 'Show this help')
-    .showHelpAfterError()
-    .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : EXIT_BAD_ARGUMENTS))
+  const program = newCommand(
+    'zabra top',
+    'Show the busiest hosts, clients and paths of all members',
+  )
+    .exitOverride(exitAfterUsage)
     .argument('[servers]', 'One or more members, as host:port,host:port', '127.0.0.1:2181')
     .option('--json', 'Print one line of JSON per refresh')
     .option('--watch', 'Refresh continuously (default for tables on a terminal)')

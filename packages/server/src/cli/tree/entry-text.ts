@@ -5,9 +5,8 @@
  */
 
 import { isUtf8 } from 'node:buffer';
-import { OPEN_ACL_UNSAFE } from '@zabra/client';
 import { aclWord } from './acl-text.ts';
-import { aclKey } from './comparison.ts';
+import { aclKey, OPEN_KEY } from './comparison.ts';
 import type { Znode } from './znode.ts';
 
 /** `undefined`: nothing follows the colon. */
@@ -20,7 +19,6 @@ export interface Entry {
   readonly offset: number;
 }
 
-const OPEN_KEY = aclKey(OPEN_ACL_UNSAFE);
 /** YAML allows 1024 characters before the colon of a key without `?`. */
 const KEY_LENGTH_MAX = 1000;
 const NOT_TEXT = /(?![\t\n\r])\p{Cc}|[\u2028\u2029\ufeff\ufffe\uffff]/u;

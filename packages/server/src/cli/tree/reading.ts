@@ -2,6 +2,7 @@
 
 import process from 'node:process';
 import { gunzipSync } from 'node:zlib';
+import { orElse } from '../../config/attempt.ts';
 import { counted, sizeText } from '../../host/amount-text.ts';
 import { type Progress } from '../terminal/progress.ts';
 import { columns } from '../terminal/table.ts';
@@ -34,22 +35,24 @@ export async function list(subtree: Subtree, flags: ListFlags, say: Say): Promis
   if (!long && !recursive) {
     // Only the names of the children are needed.
     const [znode] = await subtree.tree.read([subtree.root]);
-    const names = (await there(subtree, znode)).children.filter((name) => name > after).toSorted();
+    const names = there(subtree, znode)
+      .children.filter((name) => name > after)
+      .toSorted();
     for (const name of names.slice(0, limit)) say(`${name}\n`);
     return;
   }
   for await (const { path, found } of walk([subtree], children)) {
     const [znode = null] = found;
-    if (path === '') await there(subtree, znode);
+    if (path === '') there(subtree, znode);
     if (path === '' || znode === null) continue;
     if (count++ >= limit) return;
     say(long ? `${longLine(znode)}  ${path.slice(1)}\n` : `${path.slice(1)}\n`);
   }
 }
 
-function there({ root }: Subtree, znode: Znode | null | undefined): Promise<Znode> {
-  if (znode !== null && znode !== undefined) return Promise.resolve(znode);
-  return Promise.reject(new Error(`Cannot read "${root}": it does not exist`));
+function there({ root }: Subtree, znode: Znode | null | undefined): Znode {
+  if (znode !== null && znode !== undefined) return znode;
+  throw new Error(`Cannot read "${root}": it does not exist`);
 }
 
 /** Kind, bytes, children, version and time of the last change. */
@@ -67,7 +70,7 @@ function longLine({ kind, data, children, version, mtimeMs }: Znode): string {
 /** Writes the data to standard output. With `isText`, it is decompressed and JSON is indented. */
 export async function get(subtree: Subtree, isText: boolean): Promise<void> {
   const [znode] = await subtree.tree.read([subtree.root]);
-  const { data } = await there(subtree, znode);
+  const { data } = there(subtree, znode);
   const text = isText ? indentJson(readable(data).toString()).replace(/(?<!\n)$/, '\n') : null;
   process.stdout.write(text ?? data ?? '');
 }
@@ -88,7 +91,7 @@ export async function find(subtree: Subtree, flags: FindFlags, say: Say): Promis
   const sinceMs = newer === undefined ? -1 : Date.now() - newer * 1000;
   for await (const { path, found } of walk([subtree], everyChild)) {
     const [znode = null] = found;
-    if (path === '') await there(subtree, znode);
+    if (path === '') there(subtree, znode);
     if (znode === null) continue;
     const isFound =
       (pattern === null || pattern.test(path.slice(path.lastIndexOf('/') + 1))) &&
@@ -130,7 +133,7 @@ export async function grep(
   let isFound = false;
   for await (const { path, found } of walk([subtree], everyChild)) {
     const [znode = null] = found;
-    if (path === '') await there(subtree, znode);
+    if (path === '') there(subtree, znode);
     const lines = readable(znode?.data ?? null)
       .toString()
       .split('\n');
@@ -153,11 +156,7 @@ function plain(line: string): string {
 function readable(data: Uint8Array | null): Buffer {
   const bytes = Buffer.from(data ?? []);
   if (bytes[0] !== 0x1f || bytes[1] !== 0x8b) return bytes;
-  try {
-    return gunzipSync(bytes, { maxOutputLength: UNPACKED_BYTES_MAX });
-  } catch {
-    return bytes;
-  }
+  return orElse(bytes, () => gunzipSync(bytes, { maxOutputLength: UNPACKED_BYTES_MAX }));
 }
 
 interface Family {
@@ -186,7 +185,7 @@ export async function top(
   };
   for await (const { path, found } of walk([subtree], everyChild, progress.signal)) {
     const [znode = null] = found;
-    if (path === '') await there(subtree, znode);
+    if (path === '') there(subtree, znode);
     for (const family of above.left(path)) leave(family);
     if (znode === null) continue;
     const size = znode.data?.length ?? 0;
@@ -228,7 +227,10 @@ export async function diff(
     const [one, other] = [lasting(found[0]), lasting(found[1])];
     progress.onZnode(one?.data?.length ?? 0);
     const name = path || '/';
-    if (path === '') await Promise.all([there(from, one), there(to, other)]);
+    if (path === '') {
+      there(from, one);
+      there(to, other);
+    }
     if (one === null && other === null) continue;
     if (other === null) tell(`- ${name}`);
     else if (one === null) tell(`+ ${name}`);

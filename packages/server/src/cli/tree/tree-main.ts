@@ -5,11 +5,11 @@
 
 // oxlint-disable import/max-dependencies -- it connects every subcommand to its implementation
 import process from 'node:process';
-import { Command, Option } from 'commander';
+import { type Command, Option } from 'commander';
 import { counted } from '../../host/amount-text.ts';
 import type { SessionFlags } from '../../remote/session.ts';
-import { withExamples } from '../terminal/examples.ts';
-import { endWith } from '../terminal/exit.ts';
+import { newCommand, withExamples } from '../terminal/examples.ts';
+import { endWith, EXIT_FAILED, exitAfterUsage } from '../terminal/exit.ts';
 import { Progress } from '../terminal/progress.ts';
 import { parseBytes, parseCount, parseSeconds } from '../terminal/quantities.ts';
 import { repeated, withSession } from '../terminal/session-options.ts';
@@ -25,7 +25,6 @@ import { tellWatchers, watch } from './watching.ts';
 import { type CopyFlags, copy, guardAgainstMoves, put } from './writing.ts';
 import type { Subtree } from './znode.ts';
 
-const EXIT_FAILED = 1;
 /** The exit codes of `diff` and `grep` match the Unix programs. */
 const EXIT_OTHERWISE = 1;
 const EXIT_TROUBLE = 2;
@@ -47,11 +46,11 @@ const LOCATIONS = `Locations:
   FILE:/path              a path in a snapshot, data directory, backup or export file`;
 
 export function treeCommand(): Command {
-  const program = new Command('zabra tree')
-    .description('List, search, compare and copy znodes on servers, in backups and in exports')
-    .helpOption('-h, --help', 'Show this help')
+  const program = newCommand(
+    'zabra tree',
+    'List, search, compare and copy znodes on servers, in backups and in exports',
+  )
     .helpCommand('help [command]', 'Show the help of a command')
-    .showHelpAfterError()
     .hook('preSubcommand', (_, command) => handleOutputErrors(command.name()));
   addReading(program);
   addSearching(program);
@@ -72,11 +71,6 @@ function handleOutputErrors(command: string): void {
     process.stderr.write(`Cannot write the output: ${message}\n`);
     process.exit(EXIT_FAILED);
   });
-}
-
-/** A usage error must not look like a result. */
-function exitWithTrouble({ exitCode }: { readonly exitCode: number }): never {
-  process.exit(exitCode === 0 ? 0 : EXIT_TROUBLE);
 }
 
 function addReading(program: Command): void {
@@ -134,7 +128,7 @@ function addSearching(program: Command): void {
     .action((place: string, flags: Flags<FindFlags>) => {
       return look(place, flags, (subtree) => find(subtree, flags, say));
     });
-  withSession(program.command('grep <pattern> <location>').exitOverride(exitWithTrouble))
+  withSession(program.command('grep <pattern> <location>').exitOverride(exitAfterUsage))
     .description('Search the data of znodes, including compressed data')
     .option('-i, --ignore-case', 'Ignore case')
     .option('-l, --files', 'Print only the paths of matching znodes')
@@ -150,11 +144,9 @@ function addSearching(program: Command): void {
     .action((place: string, flags: Flags<{ readonly limit: number }>) => {
       return look(place, flags, (subtree) => top(subtree, flags.limit, new Progress('Read'), say));
     });
-  withSession(program.command('diff <from> <to>').exitOverride(exitWithTrouble))
+  withSession(program.command('diff <from> <to>').exitOverride(exitAfterUsage))
     .description('Compare two subtrees; exit with 1 if they differ')
-    .addOption(
-      repeated('--to-auth <scheme:id>', 'Use this instead of --auth for the second location'),
-    )
+    .addOption(toAuthOption())
     .action((from: string, to: string, flags: TwoFlags) => {
       const compare = async (one: Subtree, other: Subtree): Promise<void> => {
         const isDifferent = await diff(one, other, new Progress('Compared'), say);
@@ -197,11 +189,13 @@ function addWriting(program: Command): void {
     });
 }
 
+function toAuthOption(): Option {
+  return repeated('--to-auth <scheme:id>', 'Use this instead of --auth for the second location');
+}
+
 function withCopying(command: Command): Command {
   return withCounters(withSession(command))
-    .addOption(
-      repeated('--to-auth <scheme:id>', 'Use this instead of --auth for the second location'),
-    )
+    .addOption(toAuthOption())
     .option('--mirror', 'Delete znodes that exist only at the target')
     .option('--dry-run', 'Print the changes without making them');
 }

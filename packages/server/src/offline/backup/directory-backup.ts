@@ -10,7 +10,6 @@ import path from 'node:path';
 import { counterOf, epochOf, zxidFromHex } from '@zabra/protocol';
 import type { DataDirectories } from '../../config/data-directories.ts';
 import { timeText } from '../../host/time-text.ts';
-import { FileReader } from '../../io/disk/file-reader.ts';
 import { readEpochs } from '../../log/epoch-files.ts';
 import { CURRENT_EPOCH_FILE, LOG_MARK, WATERMARK_FILE } from '../../log/file-names.ts';
 import { type Survey, surveyDirectories } from '../../log/survey.ts';
@@ -19,6 +18,7 @@ import { hex } from '../archive/manifest.ts';
 import { type Cut, firstBehind, type Moment } from '../cut.ts';
 import type { StoredState } from '../stored-history.ts';
 import { historyAt, isConfiguration, loadHistory } from '../stored-history.ts';
+import { withReader } from '../with-reader.ts';
 import { loadSaved } from './saved-snapshots.ts';
 import type { Wanted } from './snapshot-backup.ts';
 
@@ -111,13 +111,4 @@ function whyUncertain(moment: Moment, zxid: number, cut: Cut | null, next: Cut |
   if (cut === null) return `no log covers that point. The previous snapshot is at ${hex(zxid)}`;
   if (next !== null) return null;
   return `its log ends at ${timeText(cut.timeMs)} with ${hex(zxid)}. Omit --at to restore that`;
-}
-
-function withReader<T>(directories: DataDirectories, read: (reader: FileReader) => T): T {
-  const reader = new FileReader(directories);
-  try {
-    return read(reader);
-  } finally {
-    reader.close();
-  }
 }

@@ -2,7 +2,6 @@
 
 import { counterOf, ZXID_MAX, ZXID_NONE } from '@zabra/protocol';
 import type { DataDirectories } from '../../config/data-directories.ts';
-import { FileReader } from '../../io/disk/file-reader.ts';
 import { FrozenReader } from '../../io/disk/frozen-reader.ts';
 import { whyDiscontinuous, whySkipsSnapshot } from '../../log/continuity.ts';
 import type { DiskReader } from '../../log/disk.ts';
@@ -15,6 +14,7 @@ import { SnapshotSource } from '../../log/snapshot-source.ts';
 import { type NamedFile, type Survey, surveyDirectories } from '../../log/survey.ts';
 import { hex } from '../archive/manifest.ts';
 import { ReadProgress } from '../read-progress.ts';
+import { withReader } from '../with-reader.ts';
 
 const GZIP_MAGIC = 0x1f8b;
 
@@ -40,8 +40,7 @@ export interface DirectorySurvey {
 }
 
 export function surveyBackup(directories: DataDirectories): DirectorySurvey {
-  const files = new FileReader(directories);
-  try {
+  return withReader(directories, (files) => {
     const reader = new ReadProgress().watch(new FrozenReader(files, isSegmentName));
     const listed = surveyDirectories(reader);
     const named = listed.segments.length === 0 ? namedByHand(reader, listed) : [];
@@ -50,9 +49,7 @@ export function surveyBackup(directories: DataDirectories): DirectorySurvey {
     for (const segment of listed.segments) scan.read(reader, segment);
     const damage = [...snapshots.flatMap(({ fault }) => fault ?? []), ...scan.damage];
     return { snapshots, runs: scan.runs, damage };
-  } finally {
-    files.close();
-  }
+  });
 }
 
 /** Saved snapshots may have any name, so such a file may be the newest until it has been read. */

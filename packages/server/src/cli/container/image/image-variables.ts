@@ -103,14 +103,10 @@ export class ImageVariables {
     return names.filter((name) => this.#variables[name] !== '').toSorted();
   }
 
-  #isSecret(name: string): boolean {
-    return name.includes('PASSWORD');
-  }
-
   #oneLine(name: string, value: string): string {
     if (!/[\r\n]/.test(value.trim())) return value.trim();
     // In a compose file, ZOO_SERVERS may span several lines.
-    if (!this.#isSecret(name)) return value.trim().split(/\s+/).join(' ');
+    if (!name.includes('PASSWORD')) return value.trim().split(/\s+/).join(' ');
     throw refusal(`Cannot use ${name}: it has several lines`);
   }
 }
