@@ -12,12 +12,13 @@ import { dateText } from '../config/calendar.ts';
 import { ConfigError } from '../config/config-error.ts';
 import { readConfiguration } from '../config/configuration.ts';
 import { dataDirectories } from '../config/data-directories.ts';
-import { FileReader } from '../io/disk/file-reader.ts';
+import type { FileReader } from '../io/disk/file-reader.ts';
 import { checkFile, SnapshotFileCheck } from '../log/file-checks.ts';
 import { planPurge, RETAIN_COUNT_MIN } from '../log/retention.ts';
 import { passesQuickTest } from '../log/snapshot-source.ts';
 import { surveyDirectories } from '../log/survey.ts';
 import { readWatermark } from '../log/watermark.ts';
+import { withReader } from '../offline/with-reader.ts';
 
 const USAGE =
   'Usage:\n' +
@@ -57,7 +58,10 @@ function withDirectories(args: readonly string[]): readonly string[] {
   return [values.get('dataLogDir') || dataDir, dataDir, ...words];
 }
 
-/** Returns null for invalid arguments. */
+/**
+ * Returns null for invalid arguments. Commander is not suitable here: Apache's arguments are
+ * positional, and commander would read a directory named `-new` as `-n ew`.
+ */
 function parse(args: readonly string[]) {
   const at = args.indexOf('-n');
   const count = Number(/^[0-9]{1,9}$/.exec(args[at + 1] ?? '')?.[0] ?? 0);
@@ -71,17 +75,14 @@ function purge(snapDir: string, logDir: string, count: number): void {
   const directories = dataDirectories(snapDir, logDir);
   // A missing directory is an error, because its name was probably misspelled.
   for (const directory of [directories.snap, directories.log]) fs.readdirSync(directory);
-  const reader = new FileReader(directories);
-  try {
+  withReader(directories, (reader) => {
     const counted = planPurge(reader, count, ZXID_MAX);
     if (counted.snapshotNames.length + counted.segmentNames.length === 0) return;
     const { snapshotNames, segmentNames } = planPurge(reader, count, newestWholeZxid(reader));
     // Delete snapshots first, so that none is ever left without its log files.
     for (const name of snapshotNames) remove(path.join(directories.snap, name));
     for (const name of segmentNames) remove(path.join(directories.log, name));
-  } finally {
-    reader.close();
-  }
+  });
 }
 
 /**
@@ -95,7 +96,7 @@ function newestWholeZxid(reader: FileReader): number {
     const check = new SnapshotFileCheck(reader, name, zxid >= ownSinceZxid - 1);
     const fault = checkFile(reader, 'snap', name, check);
     if (fault === null) return zxid;
-    process.stderr.write(`"${name}" is damaged: ${fault}. An older snapshot is kept for it\n`);
+    process.stderr.write(`"${name}" is damaged: ${fault}. Keeping an older snapshot instead\n`);
   }
   throw new Error('no snapshot is intact, so nothing was removed. Run "zabra doctor"');
 }

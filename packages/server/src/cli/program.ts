@@ -14,11 +14,9 @@ import type { HandOverOptions } from './hand-over-main.ts';
 import type { RecoverCommandOptions } from './recover/recover-main.ts';
 import type { SimArguments } from './sim-main.ts';
 import { protectTerminal } from './terminal/escaping.ts';
-import { withExamples } from './terminal/examples.ts';
+import { newCommand, withExamples } from './terminal/examples.ts';
+import { exitAfterUsage } from './terminal/exit.ts';
 import { repeated, SECURE_OPTION } from './terminal/session-options.ts';
-
-/** No command uses this exit code for a result. */
-const EXIT_BAD_ARGUMENTS = 2;
 
 /** These draw on the terminal or log to it, and escape their output themselves. */
 const OWN_TERMINAL: readonly string[] = ['ensemble', 'server', 'shell'];
@@ -38,12 +36,22 @@ export async function runProgram(): Promise<void> {
     protectTerminal(process.stdout);
     protectTerminal(process.stderr);
   }
-  // The stub of a lazy command knows none of its options.
   const [first, name = '', ...rest] = process.argv.slice(2);
+  if (first === 'help' && name === 'help') showHelpOfHelp();
+  // The stub of a lazy command knows none of its options.
   const isLazyHelp = first === 'help' && Object.hasOwn(LAZY, name);
   const args = isLazyHelp ? [name, ...rest, '--help'] : process.argv.slice(2);
   await createProgram().parseAsync(args, { from: 'user' });
   await exitIfWaitingForKdc();
+}
+
+/** Commander's built-in help command has no help of its own. */
+function showHelpOfHelp(): never {
+  const command = new Command('zabra help')
+    .description('Show the help of a command. Without a command, list all commands.')
+    .helpOption(false)
+    .argument('[command...]', 'The command, and optionally one of its subcommands');
+  return withExamples(command, ['zabra help', 'zabra help doctor', 'zabra help tree ls']).help();
 }
 
 /** The program and its public commands at every depth, each under its full name. */
@@ -61,14 +69,11 @@ export async function allCommands(): Promise<ReadonlyMap<string, Command>> {
 }
 
 export function createProgram(): Command {
-  const program = new Command('zabra')
-    .description('A ZooKeeper-compatible distributed coordinator')
+  const program = newCommand('zabra', 'A ZooKeeper-compatible distributed coordinator')
     .configureHelp({ subcommandTerm: (command) => command.name() })
     .enablePositionalOptions()
-    .showHelpAfterError()
-    .helpOption('-h, --help', 'Show this help')
     .option('-V, --version', 'Print the version')
-    .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : EXIT_BAD_ARGUMENTS));
+    .exitOverride(exitAfterUsage);
   program.on('option:version', () => {
     printVersion();
     process.exit(0);
@@ -122,7 +127,7 @@ function addServers(program: Command): void {
     .description('Run a local ensemble and show its state. Ctrl-C stops it and keeps its data.')
     .option(
       '--base-port <port>',
-      'First client port (P); other port ranges start at P+100, P+200 and P+1000',
+      'First client port; quorum, election and health ports start 100, 200 and 1000 higher',
       '2181',
     )
     .option('--data <directory>', 'Directory for data and logs', './data')
@@ -200,7 +205,7 @@ function addRepairs(program: Command): void {
     .addOption(
       repeated(
         '--merge [location]',
-        "Merge a member's data, or with no location repair only this server's; repeatable",
+        "Merge in another member's data; may be repeated. Omit the location to use only local data",
       ).preset(''),
     )
     .option('--accept-loss', 'With --merge, continue even if transactions may be lost')
@@ -210,7 +215,7 @@ function addRepairs(program: Command): void {
     .option('--backup <directory>', 'Copy the current files here before changing them')
     .option(
       '--kept <directory>',
-      'Instead of recovering, copy here the old data that was kept when a leader replaced it',
+      "Do not recover; copy the data that was set aside when a leader replaced this server's data",
     )
     .option(
       '--yes <confirmation>',

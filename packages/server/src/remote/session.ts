@@ -1,7 +1,7 @@
 /**
- * Connects commands to servers. All commands use this file to apply their connection options, to
- * open a session, and to set up TLS for four-letter words. As in the shell, the TLS keys, the SASL
- * login and `jute.maxbuffer` come from CLIENT_JVMFLAGS.
+ * Opens client sessions for commands such as `zabra tree` and `zabra status`, and sets up TLS for
+ * their four-letter words. It applies the options `--auth` and `--secure`. As in the shell, the TLS
+ * keys, the SASL login and `jute.maxbuffer` come from CLIENT_JVMFLAGS.
  */
 
 import fs from 'node:fs';
@@ -10,7 +10,7 @@ import type { ConnectionOptions } from 'node:tls';
 import { connect, type Identity, isZooKeeperError, type ZooKeeperClient } from '@zabra/client';
 import { attempt } from '../config/attempt.ts';
 import { KerberosClient } from '../io/kerberos/kerberos-client.ts';
-import { type ClientTls, clientLimits, clientSecurity, clientTls } from './client-configuration.ts';
+import { clientLimits, clientSecurity, clientTls } from './client-configuration.ts';
 
 export interface SessionFlags {
   readonly auth: readonly string[];
@@ -90,11 +90,7 @@ function identityOf(text: string): Identity {
 
 /** TLS options with the key stores from the client flags; null without TLS. */
 export function wordTls(isSecure: boolean): ConnectionOptions | null {
-  return isSecure ? connectionOptions(clientTls(process.env)) : null;
-}
-
-function connectionOptions(tls: ClientTls | null): ConnectionOptions | null {
-  if (tls === null) return null;
-  const { verifyHostname, ...options } = tls;
+  if (!isSecure) return null;
+  const { verifyHostname, ...options } = clientTls(process.env);
   return verifyHostname ? options : { ...options, checkServerIdentity: () => undefined };
 }

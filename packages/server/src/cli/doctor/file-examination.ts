@@ -1,7 +1,8 @@
 /**
- * Checks the files that startup does not read or does not require: old logs and snapshots, the
- * epoch files, and the watermark file, which records how far the log is known to be synced. Files
- * left over by an Apache server that was killed do not count as damage.
+ * Checks old logs, old snapshots, the epoch files and the watermark file for damage, for `zabra
+ * doctor`. (The watermark file records how far the log is known to be synced.) A server can start
+ * without noticing such damage, so these files need a check of their own. Incomplete files that a
+ * killed Apache server left behind do not count as damage.
  */
 
 import { epochOf, makeZxid, ZXID_MAX, ZXID_NONE, zxidToHex } from '@zabra/protocol';
@@ -87,7 +88,7 @@ export class FileExamination {
     if (fault === null || this.#reader.sizeBytes(directory, name) < 0) return;
     const repair =
       this.#options.scrubIntervalMs > 0
-        ? 'Once a Zabra server is serving, its scrub moves such a file aside'
+        ? "A running Zabra server's background file check (scrub) moves such a file aside"
         : 'The scrub is off, so the server would not repair this';
     this.#findings.add('FILE-DAMAGED', `"${name}": ${fault}. ${repair}`);
   }
@@ -135,7 +136,7 @@ export class FileExamination {
     const { damage } =
       slot === null ? found : correctedEpochs(found, slot.acceptedEpochMax, slot.currentEpoch);
     if (damage === null) return;
-    const repair = 'The server would rewrite it, unless it refuses the history';
+    const repair = 'The server would rewrite the file, if it can start with this data';
     this.#findings.add('FILE-DAMAGED', `${damage}. ${repair}`);
   }
 }

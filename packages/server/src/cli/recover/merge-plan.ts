@@ -1,22 +1,22 @@
 /**
- * Plans a merge of several members' data directories. The plan states which member's history to
- * follow, whether that history is complete, and what will be written.
+ * Plans `zabra recover --merge`, which combines the data directories of several members. The plan
+ * states which member's history to follow, whether that history is complete, and which data will be
+ * written.
  *
- * The choice works like a leader election held offline. Each member's files give an upper bound on
- * how far its history reached. Every committed transaction was stored by a quorum. A history
- * therefore contains all committed transactions if it reaches the upper bound of every member of
- * some quorum.
+ * The most advanced history is chosen, as in a leader election. That history is complete if the
+ * files of a quorum show that no member of that quorum had a later transaction. This is enough
+ * because every committed transaction was stored by a quorum.
  */
 
 import { EPOCH_MAX, makeZxid } from '@zabra/protocol';
 import { EPOCH_LEAP } from '../../log/epoch-files.ts';
+import { hex } from '../../offline/archive/manifest.ts';
 import type { StoreOptions } from '../../offline/offline-store.ts';
 import { endSessions } from '../../ops/end-sessions.ts';
 import { shownConfig } from '../../peer/member/shown-config.ts';
 import type { EnsembleConfig } from '../../zab/ensemble-config.ts';
 import { recoveryTimeMs } from '../../zab/history-id.ts';
 import { makeVerifier } from '../../zab/quorum-verifier.ts';
-import { hex } from './merge-replay.ts';
 import type { MergeSource } from './merge-source.ts';
 import { type MergedHistory, mergeHistory } from './merged-history.ts';
 
@@ -48,7 +48,9 @@ export function planMerge(input: MergeInput) {
   const doubt = whyEndUnknown(input, head);
   if (doubt !== null) losses.push(doubt);
   for (const { place } of sources.filter(({ hasWatermark }) => !hasWatermark)) {
-    merged.notes.push(`"${place}" has no watermark, so a truncated log cannot be detected`);
+    merged.notes.push(
+      `"${place}" has no zabra.watermark file, so a truncated log cannot be detected`,
+    );
   }
   return {
     ...merged,
@@ -142,7 +144,7 @@ function whyEndUnknown({ sources, ensemble }: MergeInput, head: MergeSource): st
     else reasons.push(`the last zxid of member ${sid} is unknown`);
   }
   if (verifier.isQuorum((sid) => covered.includes(sid))) return null;
-  return `${doubt}, because no quorum of logs is known to end at that zxid: ${reasons.join(', ')}`;
+  return `${doubt}, as only the logs of a quorum could rule that out: ${reasons.join(', ')}`;
 }
 
 export function mergePlanText(plan: MergePlan, backup: string): string {

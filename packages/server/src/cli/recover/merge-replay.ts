@@ -1,13 +1,15 @@
 /**
- * MergeReplay: makes one attempt to rebuild the state. It loads a snapshot from any one member, and
- * replays intact log entries from all members. It records where the state does not match a stored
- * digest, and leaves the decisions to the caller.
+ * Makes one attempt to rebuild the data for `zabra recover --merge`. It loads one member's
+ * snapshot, and then replays intact log entries from all members. If the rebuilt data does not
+ * match a stored digest, this class only records the mismatch; the caller decides whether to try
+ * another snapshot.
  */
 
-import { int64Equal, ZXID_MAX, zxidToHex } from '@zabra/protocol';
+import { int64Equal, ZXID_MAX } from '@zabra/protocol';
 import { nodeHashes } from '../../io/hashes.ts';
 import { BaseLoader } from '../../log/base-loader.ts';
 import type { NamedFile } from '../../log/survey.ts';
+import { hex } from '../../offline/archive/manifest.ts';
 import { CountingRecovery, type StoreOptions } from '../../offline/offline-store.ts';
 import { ReplicatedState } from '../../ops/replicated-state.ts';
 import { CommittedLog } from '../../zab/committed-log.ts';
@@ -97,8 +99,4 @@ export class MergeReplay {
       this.#contradiction = `At ${hex(this.zxid)}, the data differs from the digest in "${place}"`;
     }
   }
-}
-
-export function hex(zxid: number): string {
-  return `0x${zxidToHex(zxid)}`;
 }

@@ -1,14 +1,12 @@
 /**
- * Writes one entry of an export file in a small subset of YAML, and provides a fast parser for
- * exactly that subset (docs/tools.md describes the format). A general YAML library is not used
- * here, because general writers choose styles that change whitespace, and general parsers take
- * minutes for a large export.
+ * Writes and parses the entries of a `zabra tree export` file, which use a small subset of YAML
+ * (docs/tools.md describes the format). This file uses no YAML library, because such libraries may
+ * change whitespace in the data, and take minutes to parse a large export.
  */
 
 import { isUtf8 } from 'node:buffer';
-import { OPEN_ACL_UNSAFE } from '@zabra/client';
 import { aclWord } from './acl-text.ts';
-import { aclKey } from './comparison.ts';
+import { aclKey, OPEN_KEY } from './comparison.ts';
 import type { Znode } from './znode.ts';
 
 /** `undefined`: nothing follows the colon. */
@@ -21,7 +19,6 @@ export interface Entry {
   readonly offset: number;
 }
 
-const OPEN_KEY = aclKey(OPEN_ACL_UNSAFE);
 /** YAML allows 1024 characters before the colon of a key without `?`. */
 const KEY_LENGTH_MAX = 1000;
 const NOT_TEXT = /(?![\t\n\r])\p{Cc}|[\u2028\u2029\ufeff\ufffe\uffff]/u;

@@ -1,8 +1,9 @@
 /**
- * Defines the directory layout of a scheduled backup. The recorder (the observer process that
- * receives the data) keeps its working files at the top level, where release 0.2.0 kept the whole
- * backup. The subdirectory `archive` holds the backup itself. The subdirectory `earlier` holds any
- * backup that was recorded in the layout of release 0.2.0.
+ * Defines the directory layout of a scheduled backup:
+ * - `archive` holds the backup itself.
+ * - `version-2` holds the working files of the observer process that receives the data.
+ * - `earlier` holds the backup that release 0.2.0 made in this directory, if there was one. That
+ * release kept its backup in `version-2`.
  */
 
 import fs from 'node:fs';
@@ -46,7 +47,7 @@ export async function prepareDirectory(
   if (fs.existsSync(path.join(archive, MANIFEST_FILE))) return archive;
   if (fs.existsSync(path.join(directory, MARK_FILE))) {
     const reason =
-      'its archive or the manifest is missing. Restore the newest one, or name another directory';
+      'the archive or its manifest is missing. Put back the newest copy, or name another directory';
     throw new Error(`Cannot record into "${directory}": ${reason}`);
   }
   const servers =

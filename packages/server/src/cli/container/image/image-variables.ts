@@ -1,8 +1,8 @@
 /**
- * Lists the environment variables of three common ZooKeeper images: docker-library's, Bitnami's and
- * Confluent's. Each row of the table produces one line of zoo.cfg. If a row has several variables,
- * the first variable that is set is used. The docker-library variables come last, because that
- * image sets defaults for them.
+ * Maps the environment variables of three common ZooKeeper images (Docker's official image,
+ * Bitnami's and Confluent's) to lines of zoo.cfg. If several variables map to the same line, the
+ * first variable that is set is used. The variables of the official image come last, because that
+ * image always sets them to defaults.
  */
 
 import fs from 'node:fs';
@@ -103,14 +103,10 @@ export class ImageVariables {
     return names.filter((name) => this.#variables[name] !== '').toSorted();
   }
 
-  #isSecret(name: string): boolean {
-    return name.includes('PASSWORD');
-  }
-
   #oneLine(name: string, value: string): string {
     if (!/[\r\n]/.test(value.trim())) return value.trim();
     // In a compose file, ZOO_SERVERS may span several lines.
-    if (!this.#isSecret(name)) return value.trim().split(/\s+/).join(' ');
+    if (!name.includes('PASSWORD')) return value.trim().split(/\s+/).join(' ');
     throw refusal(`Cannot use ${name}: it has several lines`);
   }
 }
