@@ -107,10 +107,22 @@ check 'the next upgrade has the former users' helm upgrade u $CHART --reuse-valu
 said 'it gives no password to another user' "$before" password_of_bob
 says 'an upgrade that renames the StatefulSet is refused' 'by an empty one' 'upgrade u' \
   '--set nameOverride=other'
+for set in existingSecret=u-zookeeper-admin client.existingSecret=u-zookeeper-client-auth; do
+  says "$set is not deleted" 'would delete the Secret' 'upgrade u --reuse-values' "--set auth.$set"
+done
+kubectl annotate secret u-zookeeper-admin helm.sh/resource-policy=keep >/dev/null
+check 'a generated secret can become an existing one' \
+  helm upgrade u $CHART --reuse-values --set auth.existingSecret=u-zookeeper-admin
+check 'it still exists' kubectl get secret u-zookeeper-admin
+helm install a $CHART --set serviceAccount.create=true >/dev/null
+says 'a service account in use is not deleted' 'would delete the ServiceAccount' 'upgrade a' \
+  '--set serviceAccount.create=false,serviceAccount.name=a-zookeeper'
 says 'another first ordinal is refused' 'ordinals.start cannot change' 'upgrade u --reuse-values' \
   '--set ordinals.start=1'
 says 'data outside the volumes is refused' 'not on a volume' 'install t' \
   '--set extraConfig=dataLogDir=/var/lib/zookeeper-log'
+says 'a mounted zoo.cfg of Bitnami is refused' 'would have no effect' 'install t' \
+  '--set extraVolumeMounts[0].name=c,extraVolumeMounts[0].mountPath=/opt/bitnami/zookeeper/conf'
 check 'data on the volume is accepted' rendered --set extraConfig=dataLogDir=/var/lib/zookeeper/l
 jobs_of() { helm get hooks "$1" | grep -oE "$1-zookeeper-(scale|shrink)" | sort -u; }
 helm install first $CHART >/dev/null

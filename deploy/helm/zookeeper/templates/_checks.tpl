@@ -46,6 +46,11 @@
 {{- if and (not $values.persistence.enabled) (or $values.persistence.existingClaim ($values.persistence.dataLogDir).existingClaim) -}}
 {{- fail "An existingClaim is not mounted with persistence.enabled=false. Remove one of them" -}}
 {{- end -}}
+{{- range $values.extraVolumeMounts -}}
+{{- if regexMatch `^/opt/bitnami/zookeeper/conf(/zoo\.cfg|/java\.env)?$` (clean .mountPath) -}}
+{{- fail (printf "The configuration at %s would have no effect. Use extraConfig and jvmFlags" .mountPath) -}}
+{{- end -}}
+{{- end -}}
 {{- $mounts := list "/var/lib/zookeeper" ($values.dataLogDir | default "/var/lib/zookeeper") -}}
 {{- range $values.extraVolumeMounts }}{{ $mounts = append $mounts .mountPath }}{{ end -}}
 {{- range $line := regexFindAll `(?m)^\s*data(Log)?Dir[\s=:]+\S+` (toString $values.extraConfig) -1 -}}
@@ -121,6 +126,29 @@
 {{- $ordinal := trimPrefix $prefix .metadata.name -}}
 {{- if and (hasPrefix $prefix .metadata.name) (regexMatch "^[0-9]+$" $ordinal) (ge (atoi $ordinal) (int $.Values.replicaCount)) -}}
 {{- fail (printf "The claim %s belongs to no pod of replicaCount=%d, and its old data could start a second ensemble. Correct replicaCount, or delete the claim" .metadata.name (int $.Values.replicaCount)) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{- /* Helm deletes what the chart no longer renders, even if the values name it as existing. */ -}}
+{{- define "zookeeper.checkExisting" -}}
+{{- $objects := list (list "Secret" .Values.auth.existingSecret) -}}
+{{- range $login := include "zookeeper.logins" . | fromYaml -}}
+{{- if $login.isExisting }}{{ $objects = append $objects (list "Secret" $login.secret) }}{{ end -}}
+{{- end -}}
+{{- if not (.Values.serviceAccount).create -}}
+{{- $objects = append $objects (list "ServiceAccount" (.Values.serviceAccount).name) -}}
+{{- end -}}
+{{- $own := omit (include "zookeeper.selector" . | fromYaml) "app.kubernetes.io/component" -}}
+{{- range $objects -}}
+{{- if last . -}}
+{{- $found := (lookup "v1" (first .) $.Release.Namespace (last .)).metadata | default dict -}}
+{{- $labels := $found.labels | default dict -}}
+{{- $notes := $found.annotations | default dict -}}
+{{- $isOurs := and (eq (get $notes "meta.helm.sh/release-name") $.Release.Name) (eq (toJson (mustMerge (dict) $own $labels)) (toJson $labels)) -}}
+{{- if and $isOurs (ne (get $notes "helm.sh/resource-policy") "keep") -}}
+{{- fail (printf "This upgrade would delete the %s %s, which the pods need. To keep it, first run: kubectl annotate -n %s %s %s helm.sh/resource-policy=keep" (first .) (last .) $.Release.Namespace (lower (first .)) (last .)) -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}

@@ -2,6 +2,7 @@
 {{- include "zookeeper.checkName" . }}
 {{- include "zookeeper.checkUpgrade" . }}
 {{- include "zookeeper.checkLeftClaims" . }}
+{{- include "zookeeper.checkExisting" . }}
 {{- /* Then a pod must become ready without a quorum, or the next one is never created. */}}
 {{- $isOrdered := and (eq .Values.podManagementPolicy "OrderedReady") (gt (int .Values.replicaCount) 1) }}
 {{- $name := include "zookeeper.fullname" . }}

@@ -44,7 +44,6 @@ export function imageConfig(environment: Variables, hostName: HostName, memoryLi
     ...tlsLines(variables),
     ...loginLines,
     ...keyedLines(variables),
-    ...splitFlags(variables.text('ZOO_CFG_EXTRA')),
   ];
   return {
     confDir,
@@ -60,13 +59,14 @@ export function imageConfig(environment: Variables, hostName: HostName, memoryLi
   };
 }
 
-/** Bitnami's `ZOO_CFG_a_b=c` is the line `a.b=c`. */
-function keyedLines(variables: ImageVariables): readonly string[] {
+/** Bitnami's `ZOO_CFG_a_b=c` is the line `a.b=c`; `ZOO_CFG_EXTRA` holds whole lines. */
+export function keyedLines(variables: ImageVariables): readonly string[] {
   const prefix = 'ZOO_CFG_';
   const names = variables.namesOf(prefix).filter((name) => name !== 'ZOO_CFG_EXTRA');
-  return names.map(
+  const lines = names.map(
     (name) => `${name.slice(prefix.length).replaceAll('_', '.')}=${variables.text(name)}`,
   );
+  return [...lines, ...splitFlags(variables.text('ZOO_CFG_EXTRA'))];
 }
 
 /** Metrics are served on the health port, not on a separate one. */

@@ -4,8 +4,8 @@
  * after safety checks, and never call the Kubernetes API. Each command's code is loaded on demand.
  */
 
-import { Command, Option } from 'commander';
-import { withExamples } from '../../terminal/examples.ts';
+import { type Command, Option } from 'commander';
+import { newCommand, withExamples } from '../../terminal/examples.ts';
 import { parseCount as count, parseSeconds } from '../../terminal/quantities.ts';
 import { withSession } from '../../terminal/session-options.ts';
 import { FIRST_ORDINAL_VARIABLE } from '../pod/pod-identity.ts';
@@ -18,11 +18,10 @@ const PASSWORD_FILE = '/etc/zookeeper/admin/password';
 const EXAMPLES = ['zabra k8s start --members 3', 'zabra k8s leave --replicas 3 --dry-run'];
 
 export function k8sCommand(): Command {
-  const program = new Command('zabra k8s')
-    .description('Run a server in a pod of a StatefulSet, or change the members')
-    .helpOption('-h, --help', 'Show this help')
-    .helpCommand('help [command]', 'Show the help of a command')
-    .showHelpAfterError();
+  const program = newCommand(
+    'zabra k8s',
+    'Run a server in a pod of a StatefulSet, or change the members',
+  ).helpCommand('help [command]', 'Show the help of a command');
   withPod(program.command('start').description('Run the server of this pod'))
     .option('--config <path>', 'Shared zoo.cfg, or a directory of *.cfg files', CONFIG)
     .option(

@@ -131,6 +131,11 @@ describe('preparePod', () => {
     assert.deepEqual(fs.readdirSync(at('conf')), ['zoo.cfg'], 'nothing is left aside');
   });
 
+  it('writes the keys of ZOO_CFG_ variables', () => {
+    const file = prepare({}, { ZOO_CFG_enforce_auth_enabled: 'true' }).at(-1) ?? '';
+    assert.match(fs.readFileSync(file, 'latin1'), /^enforce\.auth\.enabled=true$/m);
+  });
+
   it('keeps the last list of a removed pod over any number of starts', () => {
     prepare({ name: 'zk-2' });
     fs.writeFileSync(at('conf/zoo.cfg.dynamic.100000007'), lineOf(1));

@@ -17,6 +17,7 @@ import { replaceFiles } from '../../../host/server-files.ts';
 import { refuseMovedLog } from './moved-log.ts';
 import { FORMER_KEY, type PodPlan, podIdentity, podZooCfg } from './pod-config.ts';
 import { withLoginLines } from './pod-logins.ts';
+import { withVariableLines } from './pod-variables.ts';
 import { adminLogin, superDigestFlags } from './super-user.ts';
 
 export interface PodStart {
@@ -36,10 +37,10 @@ const MEMORY_KEY = 'zabra.memory';
 
 /** Writes the pod's files and returns the arguments of `zabra server`. Throws a ConfigError. */
 export function preparePod(start: PodStart): string[] {
-  const { plan, config, home, adminPasswordFile, memoryLimitBytes } = start;
-  const base = withLoginLines(readBase(config), start.environment);
+  const { plan, config, home, adminPasswordFile, environment, memoryLimitBytes } = start;
+  const base = withVariableLines(withLoginLines(readBase(config), environment), environment);
   const login = adminLogin(adminPasswordFile);
-  checkHeapVariables(start.environment, memoryLimitBytes);
+  checkHeapVariables(environment, memoryLimitBytes);
   const budget = parseProperties(base).get(MEMORY_KEY);
   if (budget !== undefined) fitHeap(budget, true, memoryLimitBytes, MEMORY_KEY);
   const zooCfg = path.join(home, 'conf', 'zoo.cfg');
@@ -53,7 +54,7 @@ export function preparePod(start: PodStart): string[] {
   if (fs.existsSync(zooCfg)) refuseMovedLog(readConfigText(zooCfg), base);
   writeMyid(dataDir, podIdentity(plan).id);
   writeWhole(zooCfg, text);
-  return [...superDigestFlags(login, base, start.environment), zooCfg];
+  return [...superDigestFlags(login, base, environment), zooCfg];
 }
 
 /** The member list that the ensemble left on this volume; null when it has not changed yet. */

@@ -8,6 +8,7 @@ import { readMemberCount } from './member-count.ts';
 import { type PodFlags, planOf } from './pod-config.ts';
 import { useLogins } from './pod-logins.ts';
 import { type PodStart, preparePod } from './pod-start.ts';
+import { ignoredVariables } from './pod-variables.ts';
 
 export interface StartFlags
   extends PodFlags,
@@ -27,5 +28,7 @@ export async function runStart(flags: StartFlags): Promise<void> {
     process.stderr.write(`${error.message}\n`);
     process.exit(error.exitCode);
   }
+  const ignored = ignoredVariables(process.env).join(', ');
+  if (ignored !== '') process.stderr.write(`Ignoring ${ignored}: set these in zoo.cfg instead\n`);
   await runServer(args);
 }

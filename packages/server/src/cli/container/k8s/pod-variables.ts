@@ -1,0 +1,45 @@
+/**
+ * Handles the `ZOO_` variables that a pod may still have from another image or chart, other than
+ * those for SASL. Each one is applied, refused or reported, because it may protect the data.
+ */
+
+import { refusal } from '../../../config/config-error.ts';
+import { parseProperties } from '../../../config/properties-file.ts';
+import { keyedLines } from '../image/image-config.ts';
+import { ImageVariables, MAIN_LINES, MORE_LINES } from '../image/image-variables.ts';
+import type { Variables } from '../pod/pod-options.ts';
+
+/** The shared zoo.cfg, followed by the lines of the `ZOO_CFG_` variables. Throws a ConfigError. */
+export function withVariableLines(base: string, environment: Variables): string {
+  const variables = new ImageVariables(environment);
+  refuseTls(variables);
+  const lines = keyedLines(variables);
+  if (lines.length === 0) return base;
+  // `base` has one character for each byte of its file.
+  const text = `${base}\n${Buffer.from(lines.join('\n')).toString('latin1')}\n`;
+  const [before, after] = [parseProperties(base), parseProperties(text)];
+  for (const key of ['dataDir', 'dataLogDir']) {
+    if (before.get(key) === after.get(key)) continue;
+    throw refusal(
+      `Cannot start: a ZOO_CFG_ variable changes ${key}, which may move data off the volume. ` +
+        "Remove it, and set the directory in zoo.cfg or with the chart's values",
+    );
+  }
+  return text;
+}
+
+function refuseTls(variables: ImageVariables): void {
+  for (const name of ['ZOO_TLS_CLIENT_', 'ZOO_TLS_QUORUM_'].flatMap((p) => variables.namesOf(p))) {
+    if (name.endsWith('_ENABLE') && variables.isOff(name)) continue;
+    throw refusal(
+      `Cannot start: ${name} has no effect in "zabra k8s start". ` +
+        "Remove it, and configure TLS in zoo.cfg or with the chart's tls values",
+    );
+  }
+}
+
+/** The variables that are set and that only the image's entry point reads. */
+export function ignoredVariables(environment: Variables): readonly string[] {
+  const names = [...MAIN_LINES, ...MORE_LINES].flatMap(([, , ...rest]) => rest);
+  return names.filter((name) => (environment[name] ?? '') !== '');
+}
