@@ -30,7 +30,7 @@ describe('a member that has lost the last log file of an epoch', () => {
     assert.equal(drill.peer(3).status().readOnly, false);
     assert.match(drill.peer(3).status().damage ?? '', /but it was written after 0x3/);
     assert.equal(drill.metric(3, 'zabra_damaged'), 1);
-    assert.ok(drill.hasSaid(3, 'No leader to repair from'));
+    assert.ok(drill.hasSaid(3, 'No leader is available to repair'));
     drill.start(1);
     drill.settle();
     drill.expectEverything();
