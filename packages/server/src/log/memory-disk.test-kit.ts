@@ -1,7 +1,6 @@
 /**
- * MemoryDisk: the disk of all unit tests and of the fuzzer. Requests wait until the test completes
- * them. Each runs in steps, and a crash stops in the middle of one, then keeps, loses or tears
- * every sector and name that no sync has covered.
+ * MemoryDisk: the disk of the unit tests and of the fuzzer. Requests wait until the test completes
+ * them. Files, directories and the effects of a crash are those of the simulator's disk.
  */
 
 import assert from 'node:assert/strict';
@@ -9,28 +8,23 @@ import fs from 'node:fs';
 import path from 'node:path';
 import type { Prng } from '@zabra/protocol';
 import { decompressors } from '../io/disk/decompressors.ts';
-import type {
-  CreateFile,
-  DiskDirectory,
-  DiskReader,
-  DiskRequest,
-  ReplaceFile,
-  WriteFile,
-} from './disk.ts';
-import { MemoryFile } from './memory-file.test-kit.ts';
+import { DiskFile } from '../sim/world/disk-file.ts';
+import { DiskNames } from '../sim/world/disk-names.ts';
+import { missingFile, type Step, stepsOf, take } from '../sim/world/disk-steps.ts';
+import type { DiskDirectory, DiskReader, DiskRequest } from './disk.ts';
 
 interface Channel {
-  readonly preallocates: boolean;
-  files: Map<string, MemoryFile>;
-  durableFiles: Map<string, MemoryFile>;
-  /** Undone or done, one by one, by a crash. */
-  nameChanges: ((files: Map<string, MemoryFile>) => void)[];
+  readonly names: DiskNames;
   queue: DiskRequest[];
 }
 
 export class MemoryDisk implements DiskReader {
   readonly decompressors = decompressors;
-  readonly #channels: Record<DiskDirectory, Channel>;
+  readonly #channels: Record<DiskDirectory, Channel> = {
+    log: { names: new DiskNames(), queue: [] },
+    snap: { names: new DiskNames(), queue: [] },
+  };
+  readonly #preallocates: boolean;
   /** Kinds and names of all requests that were carried out, for assertions. */
   readonly done: string[] = [];
   /** Names of requests submitted so far. */
@@ -46,7 +40,7 @@ export class MemoryDisk implements DiskReader {
 
   /** Without `preallocates`, files have only the bytes that were written to them. */
   constructor({ preallocates = true } = {}) {
-    this.#channels = { log: newChannel(preallocates), snap: newChannel(preallocates) };
+    this.#preallocates = preallocates;
   }
 
   /** Everything in the directories becomes durable content; null: the directory stays empty. */
@@ -67,46 +61,44 @@ export class MemoryDisk implements DiskReader {
 
   /** A disk with the same files, for the next process. */
   copy(): MemoryDisk {
-    const other = new MemoryDisk(this.#channels.log);
+    const other = new MemoryDisk({ preallocates: this.#preallocates });
     for (const directory of ['log', 'snap'] as const) {
-      for (const [name, file] of this.#channels[directory].files)
-        other.put(directory, name, file.content);
+      for (const [name, file] of this.#channels[directory].names.files)
+        other.put(directory, name, file.content());
     }
     return other;
   }
 
   /** The memory of all files. */
   get heldBytes(): number {
-    const files = Object.values(this.#channels).flatMap((channel) => [...channel.files.values()]);
+    const files = Object.values(this.#channels).flatMap(({ names }) => [...names.files.values()]);
     return files.reduce((sum, { heldBytes }) => sum + heldBytes, 0);
   }
 
   put(directory: DiskDirectory, name: string, bytes: Uint8Array): void {
-    const file = new MemoryFile();
+    const file = new DiskFile();
     file.write(0, bytes);
     file.sync();
-    this.#channels[directory].files.set(name, file);
-    this.#channels[directory].durableFiles.set(name, file);
+    this.#channels[directory].names.put(name, file);
   }
 
   delete(directory: DiskDirectory, name: string): void {
-    this.#channels[directory].files.delete(name);
-    this.#channels[directory].durableFiles.delete(name);
+    this.#channels[directory].names.drop(name);
   }
 
   /** A copy, to be changed and put back. */
   bytes(directory: DiskDirectory, name: string): Uint8Array {
-    const file = this.#channels[directory].files.get(name);
+    const file = this.#channels[directory].names.files.get(name);
     assert.ok(file !== undefined, `no file "${name}"`);
-    return file.content.slice();
+    return file.content().slice();
   }
 
   list(directory: DiskDirectory): string[] {
-    return [...this.#channels[directory].files.keys()];
+    return [...this.#channels[directory].names.files.keys()];
   }
 
   sizeBytes(directory: DiskDirectory, name: string): number {
-    return this.#channels[directory].files.get(name)?.content.length ?? -1;
+    return this.#channels[directory].names.files.get(name)?.sizeBytes ?? -1;
   }
 
   read(
@@ -119,10 +111,9 @@ export class MemoryDisk implements DiskReader {
   ): number {
     assert.ok(length <= 1 << 20, 'no read exceeds 1 MiB');
     if (this.unreadable.has(name)) throw new Error('EIO: i/o error, read');
-    const content = this.#channels[directory].files.get(name)?.content ?? new Uint8Array(0);
-    const part = content.subarray(position, Math.min(position + length, content.length));
-    target.set(part, offset);
-    return part.length;
+    return (
+      this.#channels[directory].names.files.get(name)?.read(position, target, offset, length) ?? 0
+    );
   }
 
   submit(request: DiskRequest): void {
@@ -167,21 +158,28 @@ export class MemoryDisk implements DiskReader {
   }
 
   #carryOut(request: DiskRequest): void {
-    for (const step of stepsOf(request, this.#channels[request.directory])) step();
+    this.#apply(request, this.#stepsOf(request));
     if (request.kind !== 'read') return;
     const { directory, name, position, target } = request;
     request.bytesRead = this.read(directory, name, position, target, 0, target.length);
   }
 
+  #stepsOf(request: DiskRequest): Step[] {
+    if (request.kind === 'read') return [];
+    const missing = missingFile(this.#channels[request.directory].names, request);
+    assert.ok(missing === null, `no file "${missing}"`);
+    return stepsOf(request).filter(({ kind }) => this.#preallocates || kind !== 'grow');
+  }
+
+  #apply({ directory }: DiskRequest, steps: readonly Step[]): void {
+    for (const step of steps) take(this.#channels[directory].names, step);
+  }
+
   /** The power goes while the requests are under way. */
   cutPower(prng: Prng): void {
     this.killProcess(prng);
-    for (const channel of Object.values(this.#channels)) {
-      for (const change of channel.nameChanges) if (prng.chance(1, 2)) change(channel.durableFiles);
-      channel.files = new Map(channel.durableFiles);
-      for (const file of channel.files.values()) file.cutPower(prng);
-      channel.nameChanges = [];
-    }
+    const counts = { sectorsKept: 0, sectorsLost: 0, sectorsTorn: 0 };
+    for (const { names } of Object.values(this.#channels)) names.cutPower(prng, counts);
   }
 
   /**
@@ -191,130 +189,12 @@ export class MemoryDisk implements DiskReader {
   killProcess(prng: Prng): void {
     for (const channel of Object.values(this.#channels)) {
       const wholeCount = prng.below(channel.queue.length + 1);
-      channel.queue.slice(0, wholeCount).forEach((request) => {
-        for (const step of stepsOf(request, channel)) step();
-      });
-      const request = channel.queue[wholeCount];
-      const steps = request === undefined ? [] : stepsOf(request, channel);
-      for (const step of steps.slice(0, prng.below(steps.length + 1))) step();
+      for (const [index, request] of channel.queue.slice(0, wholeCount + 1).entries()) {
+        const steps = this.#stepsOf(request);
+        const stepCount = index < wholeCount ? steps.length : prng.below(steps.length + 1);
+        this.#apply(request, steps.slice(0, stepCount));
+      }
       channel.queue = [];
     }
-  }
-}
-
-function newChannel(preallocates: boolean): Channel {
-  return { preallocates, files: new Map(), durableFiles: new Map(), nameChanges: [], queue: [] };
-}
-
-function stepsOf(request: DiskRequest, channel: Channel): (() => void)[] {
-  const steps = new Steps(channel);
-  switch (request.kind) {
-    case 'create':
-      return steps.create(request);
-    case 'write':
-      return steps.write(request);
-    case 'replace':
-      return steps.replace(request);
-    case 'finish':
-      return [steps.sync(request.name), steps.rename(request.name, request.to), steps.syncNames()];
-    case 'truncate':
-      return [steps.resize(request.name, request.bytes), steps.sync(request.name)];
-    case 'remove':
-      return [...request.names.map((name) => steps.unlink(name)), steps.syncNames()];
-    case 'sync':
-      return [steps.sync(request.name)];
-    case 'read':
-      return [];
-  }
-}
-
-/** What requests are made of; each step is a function, to be called or not. */
-class Steps {
-  readonly #channel: Channel;
-
-  constructor(channel: Channel) {
-    this.#channel = channel;
-  }
-
-  create({ name, bytes, preallocateBytes }: CreateFile): (() => void)[] {
-    const grow = this.resize(
-      name,
-      Math.max(bytes.length, this.#channel.preallocates ? preallocateBytes : 0),
-    );
-    return [this.make(name), grow, this.put(name, 0, bytes), this.sync(name), this.syncNames()];
-  }
-
-  write({ name, position, pieces, sync, growToBytes }: WriteFile): (() => void)[] {
-    const steps = [
-      () => {
-        const file = this.#file(name);
-        if (this.#channel.preallocates) file.resize(Math.max(growToBytes, file.content.length));
-      },
-    ];
-    let at = position;
-    for (const piece of pieces) {
-      steps.push(this.put(name, at, piece));
-      at += piece.length;
-    }
-    return sync ? [...steps, this.sync(name)] : steps;
-  }
-
-  replace({ name, bytes }: ReplaceFile): (() => void)[] {
-    const temporary = `${name}.tmp`;
-    const put = this.put(temporary, 0, bytes);
-    const rename = this.rename(temporary, name);
-    return [this.make(temporary), put, this.sync(temporary), rename, this.syncNames()];
-  }
-
-  make(name: string): () => void {
-    return () => {
-      const made = this.#channel.files.get(name) ?? new MemoryFile();
-      made.resize(0);
-      this.#change((files) => files.set(name, made));
-    };
-  }
-
-  put(name: string, position: number, bytes: Uint8Array): () => void {
-    return () => this.#file(name).write(position, bytes);
-  }
-
-  resize(name: string, bytes: number): () => void {
-    return () => this.#file(name).resize(bytes);
-  }
-
-  sync(name: string): () => void {
-    return () => this.#file(name).sync();
-  }
-
-  rename(from: string, to: string): () => void {
-    return () => {
-      const moved = this.#file(from);
-      this.#change((files) => {
-        files.delete(from);
-        files.set(to, moved);
-      });
-    };
-  }
-
-  unlink(name: string): () => void {
-    return () => this.#change((files) => files.delete(name));
-  }
-
-  syncNames(): () => void {
-    return () => {
-      this.#channel.durableFiles = new Map(this.#channel.files);
-      this.#channel.nameChanges = [];
-    };
-  }
-
-  #file(name: string): MemoryFile {
-    const file = this.#channel.files.get(name);
-    assert.ok(file !== undefined, `no file "${name}"`);
-    return file;
-  }
-
-  #change(change: (files: Map<string, MemoryFile>) => void): void {
-    change(this.#channel.files);
-    this.#channel.nameChanges.push(change);
   }
 }

@@ -38,6 +38,11 @@ export class DiskFile {
     return this.#dirty.size === 0 && this.sizeBytes === this.#durableSizeBytes;
   }
 
+  /** The memory that the file occupies. */
+  get heldBytes(): number {
+    return this.#bytes.length + this.#durable.length;
+  }
+
   /** As a process sees it. */
   get visibleBytes(): number {
     return Math.min(this.sizeBytes, this.damage?.sizeBytesMax ?? this.sizeBytes);

@@ -1,11 +1,11 @@
 /**
  * Simulates a directory. It tracks both the current mapping from names to files and the mapping
  * that would survive a power failure. Until the directory is synced, each create, rename and
- * removal may be lost independently. A rename is atomic. File contents are not handled here.
+ * removal may be lost independently. A rename is atomic. File contents are in `disk-file`.
  */
 
 import type { Prng } from '@zabra/protocol';
-import { DiskFile } from './disk-file.ts';
+import { type CutCounts, DiskFile } from './disk-file.ts';
 
 interface Change {
   /** Name that goes away, or null. */
@@ -47,6 +47,12 @@ export class DiskNames {
     if (this.files.has(name)) this.#change({ from: name, to: null, file: null });
   }
 
+  /** Adds the file immediately and durably. */
+  put(name: string, file: DiskFile): void {
+    this.files.set(name, file);
+    this.#durable.set(name, file);
+  }
+
   /** Removes it immediately and durably. */
   drop(name: string): void {
     this.files.delete(name);
@@ -59,7 +65,10 @@ export class DiskNames {
     this.#durable = new Map(this.files);
   }
 
-  cutPower(prng: Prng): void {
+  /** Power failure: unsynced file contents and then unsynced name changes are kept or lost. */
+  cutPower(prng: Prng, counts: CutCounts): void {
+    const files = new Set([...this.files.values(), ...this.#durable.values()]);
+    for (const file of files) file.cutPower(prng, counts);
     for (const change of this.#unsynced) {
       if (prng.chance(1, 2)) carryOut(this.#durable, change);
     }

@@ -33,6 +33,7 @@ import type {
 import { mayFail } from '../../log/disk.ts';
 import type { DiskFile } from './disk-file.ts';
 import { DiskNames } from './disk-names.ts';
+import { isSync, missingFile, type Step, stepsOf, take } from './disk-steps.ts';
 import type { Planned, SimClock } from './sim-clock.ts';
 
 export interface DiskOptions {
@@ -52,21 +53,11 @@ export interface DiskOptions {
 export type OnDiskCompletion = (request: DiskRequest, error: string | null) => void;
 
 interface Channel {
-  readonly directory: DiskDirectory;
   names: DiskNames;
   /** Invariant: the first one is in progress whenever `completion` is not null. */
   queue: DiskChange[];
   completion: Planned | null;
 }
-
-/** One step of a request; the steps of a request are taken in order. */
-type Step =
-  | { readonly kind: 'make'; readonly name: string }
-  | { readonly kind: 'put'; readonly name: string; readonly at: number; readonly bytes: Uint8Array }
-  | { readonly kind: 'grow' | 'cut'; readonly name: string; readonly bytes: number }
-  | { readonly kind: 'sync-file' | 'unlink'; readonly name: string }
-  | { readonly kind: 'rename'; readonly name: string; readonly to: string }
-  | { readonly kind: 'sync-names' };
 
 const FAILED_SYNC = 'EIO: i/o error, fsync';
 const FAILED_READ = 'EIO: i/o error, read';
@@ -81,18 +72,8 @@ export class SimDisk {
   };
   readonly #clock: SimClock;
   readonly #prng: Prng;
-  readonly #log: Channel = {
-    directory: 'log',
-    names: new DiskNames(),
-    queue: [],
-    completion: null,
-  };
-  readonly #snap: Channel = {
-    directory: 'snap',
-    names: new DiskNames(),
-    queue: [],
-    completion: null,
-  };
+  readonly #log: Channel = { names: new DiskNames(), queue: [], completion: null };
+  readonly #snap: Channel = { names: new DiskNames(), queue: [], completion: null };
   readonly #reads = new Set<Planned>();
   #options: DiskOptions;
   #onCompletion: OnDiskCompletion = () => undefined;
@@ -154,7 +135,7 @@ export class SimDisk {
   /** The machine loses power; the process ends with it. */
   cutPower(): void {
     this.kill();
-    for (const { names } of [this.#log, this.#snap]) this.#cut(names);
+    for (const { names } of [this.#log, this.#snap]) names.cutPower(this.#prng, this.counts);
   }
 
   /** The volume is lost, and there is a new one in its place. Only while no process runs. */
@@ -271,7 +252,7 @@ export class SimDisk {
       this.counts.failedSyncCount++;
       const failed = this.#prng.pick(syncIndexes);
       for (const step of steps.slice(0, failed)) take(channel.names, step);
-      if (!mayFail(request)) this.#cut(channel.names);
+      if (!mayFail(request)) channel.names.cutPower(this.#prng, this.counts);
       return FAILED_SYNC;
     }
     for (const step of steps) take(channel.names, step);
@@ -287,109 +268,5 @@ export class SimDisk {
     if (step?.kind !== 'put' || step.bytes.length === 0) return;
     const bytes = step.bytes.subarray(0, this.#prng.below(step.bytes.length));
     take(channel.names, { ...step, bytes });
-  }
-
-  #cut(names: DiskNames): void {
-    const files = new Set([...names.files.values(), ...names.durableFiles.values()]);
-    for (const file of files) file.cutPower(this.#prng, this.counts);
-    names.cutPower(this.#prng);
-  }
-}
-
-/** The name of a file that the request needs and does not find, or null. */
-function missingFile(names: DiskNames, request: DiskChange): string | null {
-  const { kind } = request;
-  if (kind === 'create' || kind === 'replace' || kind === 'remove') return null;
-  return names.files.has(request.name) ? null : request.name;
-}
-
-function stepsOf(request: DiskChange): Step[] {
-  switch (request.kind) {
-    case 'create':
-      return [
-        { kind: 'make', name: request.name },
-        { kind: 'put', name: request.name, at: 0, bytes: request.bytes },
-        { kind: 'grow', name: request.name, bytes: request.preallocateBytes },
-        { kind: 'sync-file', name: request.name },
-        { kind: 'sync-names' },
-      ];
-    case 'write':
-      return writeSteps(request.name, request.position, request.pieces, request);
-    case 'replace': {
-      const name = `${request.name}.tmp`;
-      return [
-        { kind: 'make', name },
-        { kind: 'put', name, at: 0, bytes: request.bytes },
-        { kind: 'sync-file', name },
-        { kind: 'rename', name, to: request.name },
-        { kind: 'sync-names' },
-      ];
-    }
-    case 'finish':
-      return [
-        { kind: 'sync-file', name: request.name },
-        { kind: 'rename', name: request.name, to: request.to },
-        { kind: 'sync-names' },
-      ];
-    case 'truncate':
-      return [
-        { kind: 'cut', name: request.name, bytes: request.bytes },
-        { kind: 'sync-file', name: request.name },
-      ];
-    case 'remove': {
-      const unlinks: Step[] = request.names.map((name) => ({ kind: 'unlink', name }));
-      return [...unlinks, { kind: 'sync-names' }];
-    }
-    case 'sync':
-      return [{ kind: 'sync-file', name: request.name }, { kind: 'sync-names' }];
-  }
-}
-
-function writeSteps(
-  name: string,
-  position: number,
-  pieces: readonly Uint8Array[],
-  { growToBytes, sync }: { readonly growToBytes: number; readonly sync: boolean },
-): Step[] {
-  const steps: Step[] = [{ kind: 'grow', name, bytes: growToBytes }];
-  let at = position;
-  for (const bytes of pieces) {
-    steps.push({ kind: 'put', name, at, bytes });
-    at += bytes.length;
-  }
-  if (sync) steps.push({ kind: 'sync-file', name });
-  return steps;
-}
-
-function isSync({ kind }: Step): boolean {
-  return kind === 'sync-file' || kind === 'sync-names';
-}
-
-function take(names: DiskNames, step: Step): void {
-  switch (step.kind) {
-    case 'make':
-      names.create(step.name);
-      break;
-    case 'put':
-      names.files.get(step.name)?.write(step.at, step.bytes);
-      break;
-    case 'grow':
-      names.files.get(step.name)?.grow(step.bytes);
-      break;
-    case 'cut':
-      names.files.get(step.name)?.truncate(step.bytes);
-      break;
-    case 'sync-file':
-      names.files.get(step.name)?.sync();
-      break;
-    case 'unlink':
-      names.remove(step.name);
-      break;
-    case 'rename':
-      names.rename(step.name, step.to);
-      break;
-    case 'sync-names':
-      names.sync();
-      break;
   }
 }
