@@ -102,7 +102,7 @@ export class BaseLoader {
     if (stored === null || stored.zxid !== zxid || stored.version !== DIGEST_VERSION) return null;
     const { hi, lo } = this.#sink.digest;
     const isOff = hi === 0 && lo === 0;
-    if (isOff || isUnknown(stored) || int64Equal(hi | 0, lo | 0, stored.hi, stored.lo)) return null;
+    if (isOff || isUnknown(stored) || this.#hasDigest(stored)) return null;
     const found = `0x${int64Hex(hi | 0, lo | 0)}`;
     const wanted = `0x${int64Hex(stored.hi, stored.lo)}`;
     return `gives the digest ${found}, expected ${wanted}`;

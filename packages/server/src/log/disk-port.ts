@@ -118,28 +118,8 @@ export class DiskPort {
     this.#send({ kind: 'sync', token: this.#expect(onDone), directory, name });
   }
 
-  read(
-    directory: DiskDirectory,
-    name: string,
-    position: number,
-    target: Uint8Array,
-    onRead: OnRead,
-  ): void {
-    this.#read({ directory, name, position, target, isUncached: false }, onRead);
-  }
-
-  /** As `read`. Position and length must be multiples of 4096. */
-  readUncached(
-    directory: DiskDirectory,
-    name: string,
-    position: number,
-    target: Uint8Array,
-    onRead: OnRead,
-  ): void {
-    this.#read({ directory, name, position, target, isUncached: true }, onRead);
-  }
-
-  #read(what: Omit<ReadFile, 'kind' | 'token' | 'bytesRead'>, onRead: OnRead): void {
+  /** With `isUncached`, position and length must be multiples of 4096. */
+  read(what: Omit<ReadFile, 'kind' | 'token' | 'bytesRead'>, onRead: OnRead): void {
     const request: ReadFile = { kind: 'read', token: this.newToken(), ...what, bytesRead: 0 };
     this.#readings.set(request.token, { request, onRead });
     this.#send(request);

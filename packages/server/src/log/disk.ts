@@ -136,3 +136,15 @@ export interface DiskReader {
     length: number,
   ): number;
 }
+
+/** Reads the first `bytesMax` bytes of a file in the snapshot directory; null if it is missing. */
+export function readFileStart(
+  reader: DiskReader,
+  name: string,
+  bytesMax: number,
+): Uint8Array | null {
+  const sizeBytes = reader.sizeBytes('snap', name);
+  if (sizeBytes < 0) return null;
+  const bytes = new Uint8Array(Math.min(sizeBytes, bytesMax));
+  return bytes.subarray(0, reader.read('snap', name, 0, bytes, 0, bytes.length));
+}

@@ -14,7 +14,7 @@
  */
 
 import { assert, EPOCH_MAX, epochOf, utf8Decode } from '@zabra/protocol';
-import type { DiskReader } from './disk.ts';
+import { type DiskReader, readFileStart } from './disk.ts';
 import { ACCEPTED_EPOCH_FILE, CURRENT_EPOCH_FILE } from './file-names.ts';
 
 /** The longest file that is read. No epoch has more digits. */
@@ -126,12 +126,10 @@ export function encodeEpoch(epoch: number): Uint8Array {
 }
 
 function readEpoch(reader: DiskReader, name: string): number | null | string {
-  const sizeBytes = reader.sizeBytes('snap', name);
-  if (sizeBytes < 0) return null;
-  if (sizeBytes === 0) return `"${name}" is empty`;
-  const bytes = new Uint8Array(Math.min(sizeBytes, FILE_BYTES_MAX));
-  const got = reader.read('snap', name, 0, bytes, 0, bytes.length);
-  const line = utf8Decode(bytes, 0, Math.max(0, got)).split('\n')[0] as string;
+  if (reader.sizeBytes('snap', name) === 0) return `"${name}" is empty`;
+  const bytes = readFileStart(reader, name, FILE_BYTES_MAX);
+  if (bytes === null) return null;
+  const line = utf8Decode(bytes, 0, bytes.length).split('\n')[0] as string;
   const epoch = /^\d+$/.test(line) ? Number(line) : Number.NaN;
   if (epoch <= EPOCH_MAX) return epoch;
   return `"${name}" holds "${line.replaceAll('\0', '\\0')}", expected a number up to ${EPOCH_MAX}`;

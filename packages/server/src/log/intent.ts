@@ -22,7 +22,7 @@
  */
 
 import { type JuteReader, type JuteWriter, ZXID_NONE } from '@zabra/protocol';
-import type { DiskReader } from './disk.ts';
+import { type DiskReader, readFileStart } from './disk.ts';
 import {
   INTENT_FILE,
   isSegmentName,
@@ -70,7 +70,7 @@ export function encodeIntent(intent: Intent): Uint8Array {
 
 /** Returns null if there is no intent or it is unreadable; see `whyIntentUnread`. */
 export function readIntent(reader: DiskReader): Intent | null {
-  const bytes = readFile(reader);
+  const bytes = readFileStart(reader, INTENT_FILE, FILE_BYTES_MAX);
   return bytes === null ? null : decodeIntent(bytes);
 }
 
@@ -79,7 +79,7 @@ export function readIntent(reader: DiskReader): Intent | null {
  * written to a temporary file and renamed, so a crash cannot leave a partial one.
  */
 export function whyIntentUnread(reader: DiskReader): string | null {
-  const bytes = readFile(reader);
+  const bytes = readFileStart(reader, INTENT_FILE, FILE_BYTES_MAX);
   if (bytes === null) return null;
   const why = whyUnread(RECORD, bytes, 0) ?? (decodeIntent(bytes) === null ? DAMAGED : null);
   return why === null
@@ -91,17 +91,9 @@ export function whyIntentUnread(reader: DiskReader): string | null {
 
 /** False for an intent that only a later version can read. */
 export function isIntentDamaged(reader: DiskReader): boolean {
-  const bytes = readFile(reader);
+  const bytes = readFileStart(reader, INTENT_FILE, FILE_BYTES_MAX);
   if (bytes === null || decodeIntent(bytes) !== null) return false;
   return (whyUnread(RECORD, bytes, 0) ?? DAMAGED) === DAMAGED;
-}
-
-function readFile(reader: DiskReader): Uint8Array | null {
-  const sizeBytes = reader.sizeBytes('snap', INTENT_FILE);
-  if (sizeBytes < 0) return null;
-  const bytes = new Uint8Array(Math.min(sizeBytes, FILE_BYTES_MAX));
-  const got = reader.read('snap', INTENT_FILE, 0, bytes, 0, bytes.length);
-  return bytes.subarray(0, Math.max(0, got));
 }
 
 function decodeIntent(bytes: Uint8Array): Intent | null {

@@ -247,8 +247,10 @@ export class LogCursor {
     const target = this.#window.subarray(this.#windowEnd, to);
     const { name } = this.#segment;
     this.#isReading = true;
-    this.#port.read('log', name, this.#windowPosition + this.#windowEnd, target, (bytes, error) =>
-      this.#onRead(bytes, target.length, error),
+    const position = this.#windowPosition + this.#windowEnd;
+    this.#port.read(
+      { directory: 'log', name, position, target, isUncached: false },
+      (bytes, error) => this.#onRead(bytes, target.length, error),
     );
   }
 

@@ -10,7 +10,7 @@
  */
 
 import { utf8Decode, utf8Encode, ZXID_NONE } from '@zabra/protocol';
-import type { DiskReader } from './disk.ts';
+import { type DiskReader, readFileStart } from './disk.ts';
 import type { DiskPort } from './disk-port.ts';
 import { DIVERGED_MARK, LOG_MARK, NEWEST_LOG_MARK } from './file-names.ts';
 import { type RecordKind, readRecord, writeRecord } from './side-record.ts';
@@ -83,7 +83,7 @@ export function readLogMark(reader: DiskReader): number {
 
 /** Returns ZXID_NONE if the mark is missing or damaged. */
 export function readNewestLog(reader: DiskReader): number {
-  const bytes = readBytes(reader, NEWEST_LOG_MARK);
+  const bytes = readFileStart(reader, NEWEST_LOG_MARK, BYTES_MAX);
   return (bytes === null ? null : readRecord(RECORD, bytes, 0))?.zxid() ?? ZXID_NONE;
 }
 
@@ -93,12 +93,6 @@ export function readDiverged(reader: DiskReader): string | null {
 }
 
 function readText(reader: DiskReader, name: string): string | null {
-  const bytes = readBytes(reader, name);
+  const bytes = readFileStart(reader, name, BYTES_MAX);
   return bytes === null ? null : utf8Decode(bytes, 0, bytes.length);
-}
-
-function readBytes(reader: DiskReader, name: string): Uint8Array | null {
-  if (reader.sizeBytes('snap', name) < 0) return null;
-  const bytes = new Uint8Array(BYTES_MAX);
-  return bytes.subarray(0, reader.read('snap', name, 0, bytes, 0, BYTES_MAX));
 }

@@ -71,7 +71,6 @@ export class Replay {
   #index = -1;
   #isReading = false;
   #scan: TailScan | null = null;
-  #isFirst = true;
   /** Entries read from the current file, applied or not. */
   #entryCount = 0;
   /** Last entry seen, applied or not. */
@@ -158,7 +157,7 @@ export class Replay {
       return 1;
     }
     this.#take();
-    const { zxid } = this.#segments[this.#index] as NamedFile;
+    const { zxid } = this.#file;
     this.end = { segmentZxid: zxid, bytes: segment.position };
     return segment.position - segment.entryPosition;
   }
@@ -171,7 +170,7 @@ export class Replay {
     this.seenZxid = zxid;
     // Skip duplicate zxids, which occur in logs from 3.9, and entries that the base contains.
     if (zxid === last || zxid <= this.#bounds.baseZxid) return;
-    const isFree = this.#isFirst && this.#bounds.isFirstFree;
+    const isFree = this.appliedCount === 0 && this.#bounds.isFirstFree;
     const gap = isFree ? null : this.#gapBefore(zxid);
     if (gap !== null) {
       this.#refuse(gap);
@@ -182,7 +181,6 @@ export class Replay {
       this.#refuse(`the transaction 0x${zxidToHex(zxid)} is unreadable: ${this.#sink.txnError}`);
       return;
     }
-    this.#isFirst = false;
     this.lastZxid = zxid;
     this.appliedCount++;
     this.#verifyCheckpoint();
@@ -222,7 +220,7 @@ export class Replay {
       this.#cutAt(0, 'the file is empty');
     } else if (this.#isNewest || this.#isOwn) {
       const max = this.#bounds.recordBytesMax;
-      this.#scan = new TailScan(this.#reader, this.#name, position, max, this.lastZxid);
+      this.#scan = new TailScan(this.#reader, this.#file.name, position, max, this.lastZxid);
     } else if (damage?.kind === 'bad' || (damage !== null && this.#entryCount === 0)) {
       // A file that never had an entry would have been the last one.
       this.#refuse(damage.reason);
@@ -264,7 +262,7 @@ export class Replay {
 
   /** The damaged entry is covered by the snapshot, but no torn write explains it. */
   #wasSynced(syncedZxid: number): boolean {
-    const { zxid } = this.#segments[this.#index] as NamedFile;
+    const { zxid } = this.#file;
     return zxid <= syncedZxid && this.seenZxid < syncedZxid;
   }
 
@@ -275,7 +273,7 @@ export class Replay {
 
   #cutAt(position: number, reason: string | null): void {
     const isHollow = this.#entryCount === 0;
-    const { zxid } = this.#segments[this.#index] as NamedFile;
+    const { zxid } = this.#file;
     const { baseZxid, syncedZxid } = this.#bounds;
     if (isHollow && syncedZxid === null && zxid <= baseZxid) {
       // When Apache takes a snapshot, its content has already been synced.
@@ -285,15 +283,15 @@ export class Replay {
       return;
     }
     const bytes = isHollow ? 0 : position;
-    this.cut = { name: this.#name, bytes, reason };
+    this.cut = { name: this.#file.name, bytes, reason };
   }
 
   #refuse(reason: string): void {
-    this.refusal = `Cannot use "${this.#name}": ${reason}`;
+    this.refusal = `Cannot use "${this.#file.name}": ${reason}`;
   }
 
-  get #name(): string {
-    return (this.#segments[this.#index] as NamedFile).name;
+  get #file(): NamedFile {
+    return this.#segments[this.#index] as NamedFile;
   }
 
   get #isNewest(): boolean {
@@ -301,6 +299,6 @@ export class Replay {
   }
 
   get #isOwn(): boolean {
-    return (this.#segments[this.#index] as NamedFile).zxid >= this.#bounds.ownSinceZxid;
+    return this.#file.zxid >= this.#bounds.ownSinceZxid;
   }
 }

@@ -161,7 +161,8 @@ export class ScrubPass {
     const isPadding = check instanceof LogFileCheck && check.isInPadding;
     this.#isReading = true;
     const { directory, name } = target;
-    this.#parts.port.readUncached(directory, name, this.#position, this.#chunk, (count, error) => {
+    const where = { directory, name, position: this.#position };
+    this.#parts.port.read({ ...where, target: this.#chunk, isUncached: true }, (count, error) => {
       this.#isReading = false;
       this.costBytes += isPadding ? count / PADDING_DISCOUNT : count;
       if (error !== null) {

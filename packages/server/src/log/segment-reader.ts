@@ -4,7 +4,7 @@
  * Read buffers are never reused, so callers may keep payloads.
  */
 
-import { ZXID_NONE } from '@zabra/protocol';
+import { EMPTY_BYTES, ZXID_NONE } from '@zabra/protocol';
 import type { DiskReader } from './disk.ts';
 import { type Damage, type DamageKind, damageOf, zxidOfPayload } from './log-entry.ts';
 import {
@@ -24,16 +24,14 @@ export const RECORD_BYTES_MAX = 2 ** 30;
 
 export type EntryResult = 'entry' | 'end' | 'damaged';
 
-const NO_BYTES = new Uint8Array(0);
-
 export class SegmentReader {
   readonly #reader: DiskReader;
   readonly #recordBytesMax: number;
   #name = '';
   /** Absolute position in the file of window[0]. */
   #windowPosition = 0;
-  #window: Uint8Array = NO_BYTES;
-  #view = new DataView(NO_BYTES.buffer);
+  #window: Uint8Array = EMPTY_BYTES;
+  #view = new DataView(EMPTY_BYTES.buffer);
   #windowEnd = 0;
   sizeBytes = 0;
   /** Position in the file where the last entry ended: where the next one, or the damage, starts. */
@@ -41,7 +39,7 @@ export class SegmentReader {
   /** Position in the file where the last entry started. */
   entryPosition = 0;
   /** Payload of the last entry. */
-  buffer: Uint8Array = NO_BYTES;
+  buffer: Uint8Array = EMPTY_BYTES;
   start = 0;
   end = 0;
   zxid = ZXID_NONE;

@@ -58,7 +58,9 @@ export class SnapshotReader {
   }
 
   #readBody(): number {
-    const got = this.#refill();
+    this.#start = 0;
+    const got = this.#source.read(this.#chunk, 0, CHUNK_BYTES);
+    this.#end = got;
     if (got === 0) {
       this.error = this.#source.error ?? 'the file ends inside the body';
       return 0;
@@ -68,12 +70,6 @@ export class SnapshotReader {
     this.#take(taken);
     this.error = this.#sink.error;
     return got;
-  }
-
-  #refill(): number {
-    this.#start = 0;
-    this.#end = this.#source.read(this.#chunk, 0, CHUNK_BYTES);
-    return this.#end;
   }
 
   #takeHeader(): boolean {

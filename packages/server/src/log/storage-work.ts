@@ -64,7 +64,7 @@ export class StorageWork {
   failedSnapshotCount = 0;
   /** A role has ended, so aborted work is no longer needed. */
   #isSettling = false;
-  #settled: (() => void)[] = [];
+  readonly #settled: (() => void)[] = [];
   /** Optional snapshots are suppressed while the log ends at this zxid; NaN disables that. */
   #quietZxid = Number.NaN;
 
@@ -332,8 +332,6 @@ export class StorageWork {
     }
     if (!this.#isSettling || !this.isIdle) return;
     this.#isSettling = false;
-    const settled = this.#settled;
-    this.#settled = [];
-    for (const next of settled) next();
+    for (const next of this.#settled.splice(0)) next();
   }
 }

@@ -68,7 +68,7 @@ export class Storage {
   /** Tokens to be reported when the log is synced up to a zxid, in the order of the calls. */
   readonly #syncWaiters: { readonly zxid: number; readonly onSynced: () => void }[] = [];
   /** Operations that are deferred until the first snapshot exists. */
-  #untilSnapshot: (() => void)[] = [];
+  readonly #untilSnapshot: (() => void)[] = [];
   /** The number of epoch writes that are requested but not complete. */
   #epochStoresPending = 0;
   readonly #untilEpochs: (() => void)[] = [];
@@ -431,9 +431,7 @@ export class Storage {
   }
 
   #onSnapshot(): void {
-    const waiting = this.#untilSnapshot;
-    this.#untilSnapshot = [];
-    for (const next of waiting) next();
+    for (const next of this.#untilSnapshot.splice(0)) next();
     this.#tellSynced();
   }
 

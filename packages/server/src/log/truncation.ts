@@ -6,7 +6,7 @@
  * contain truncated transactions are removed too (scenario S2).
  */
 
-import { counterOf, ZXID_MAX, ZXID_NONE } from '@zabra/protocol';
+import { counterOf, ZXID_NONE } from '@zabra/protocol';
 import { isSegmentName, isSnapshotName } from './file-names.ts';
 import type { Intent } from './intent.ts';
 import { Replay, type ReplaySink } from './replay.ts';
@@ -66,7 +66,7 @@ export class Truncation {
     const bounds = {
       baseZxid: base.zxid,
       syncedZxid: null,
-      ownSinceZxid: watermark.isInForce ? watermark.fields.ownSinceZxid : ZXID_MAX,
+      ownSinceZxid: watermark.ownSinceZxid,
       isFirstFree: false,
       hasOlder: false,
       checkpoint: null,

@@ -21,35 +21,25 @@ export class Trace {
 
   /** A word and up to three integers. */
   note(where: string, what: string, x = 0, y = 0, z = 0): void {
-    this.#mix(this.#clock.nowUs | 0);
-    this.#text(where);
-    this.#text(what);
+    this.#begin(where, what);
     this.#number(x);
     this.#number(y);
     this.#number(z);
-    if (this.#listener !== null) {
-      this.#listener.onLine(this.#clock.nowUs, where, `${what} ${x} ${y} ${z}`);
-    }
+    this.#listener?.onLine(this.#clock.nowUs, where, `${what} ${x} ${y} ${z}`);
   }
 
   /** Bytes that were sent, received or stored. */
   bytes(where: string, what: string, buffer: Uint8Array, start: number, end: number): void {
-    this.#mix(this.#clock.nowUs | 0);
-    this.#text(where);
-    this.#text(what);
+    this.#begin(where, what);
     for (let index = start; index < end; index++) this.#mix(buffer[index] as number);
     this.#mix(end - start);
-    if (this.#listener !== null) {
-      this.#listener.onLine(this.#clock.nowUs, where, `${what} ${end - start} bytes`);
-    }
+    this.#listener?.onLine(this.#clock.nowUs, where, `${what} ${end - start} bytes`);
   }
 
   /** Human-readable text. It is hashed too, because differences show up here first. */
   line(where: string, what: string): void {
-    this.#mix(this.#clock.nowUs | 0);
-    this.#text(where);
-    this.#text(what);
-    if (this.#listener !== null) this.#listener.onLine(this.#clock.nowUs, where, what);
+    this.#begin(where, what);
+    this.#listener?.onLine(this.#clock.nowUs, where, what);
   }
 
   /** The hash so far, as sixteen hex digits. */
@@ -57,6 +47,12 @@ export class Trace {
     const a = finish(this.#a ^ this.#b);
     const b = finish(this.#b + this.#a);
     return (a >>> 0).toString(16).padStart(8, '0') + (b >>> 0).toString(16).padStart(8, '0');
+  }
+
+  #begin(where: string, what: string): void {
+    this.#mix(this.#clock.nowUs | 0);
+    this.#text(where);
+    this.#text(what);
   }
 
   #number(value: number): void {

@@ -45,12 +45,9 @@ export class ConfigFiles {
   }
 
   submit(request: StoreConfig): void {
-    this.#running = this.#runAfter(this.#running, request);
-  }
-
-  async #runAfter(running: Promise<void>, request: StoreConfig): Promise<void> {
-    await running;
-    this.#onDone(request.token, await this.#attempt(request));
+    this.#running = this.#running
+      .then(() => this.#attempt(request))
+      .then((error) => this.#onDone(request.token, error));
   }
 
   async #attempt(request: StoreConfig): Promise<string | null> {

@@ -3,6 +3,7 @@
 import { execFileSync } from 'node:child_process';
 import { stat, statfs } from 'node:fs/promises';
 import process from 'node:process';
+import { orElse } from '../../config/attempt.ts';
 import type { DiskDirectory } from '../../log/disk.ts';
 import type { DiskSpace, DiskSpaces } from '../../peer/headroom/disk-headroom.ts';
 
@@ -57,10 +58,6 @@ export function blockBytes(
 
 /** 0 if the program is missing or fails. */
 function askStat(directory: string): number {
-  try {
-    const how = { encoding: 'utf8', stdio: 'pipe', timeout: STAT_MS_MAX } as const;
-    return Number(execFileSync('stat', ['-f', '-c', '%S', '--', directory], how));
-  } catch {
-    return 0;
-  }
+  const how = { encoding: 'utf8', stdio: 'pipe', timeout: STAT_MS_MAX } as const;
+  return orElse(0, () => Number(execFileSync('stat', ['-f', '-c', '%S', '--', directory], how)));
 }

@@ -10,13 +10,11 @@ import { type FileHandle, open, stat } from 'node:fs/promises';
 import path from 'node:path';
 import { assert } from '@zabra/protocol';
 import type { DiskDirectory, DiskReader, ReadFile } from '../../log/disk.ts';
+import { READ_BYTES_MAX } from '../../log/segment-reader.ts';
 import { decompressors } from './decompressors.ts';
 import { isUnsupported, makeStage } from './direct-file.ts';
 
 const { O_DIRECT, O_RDONLY } = fs.constants;
-
-/** Maximum size of one read; a longer one would block the event loop on a slow disk. */
-const READ_BYTES_MAX = 1 << 20;
 
 export class FileReader implements DiskReader {
   readonly decompressors = decompressors;
@@ -103,17 +101,14 @@ export class FileReads {
 
   submit(request: ReadFile): void {
     assert(request.target.length <= READ_BYTES_MAX, 'No read exceeds 1 MiB');
-    this.#running = this.#runAfter(this.#running, request);
+    this.#running = this.#running
+      .then(() => this.#attempt(request))
+      .then((error) => this.#onDone(request.token, error));
   }
 
   /** Waits for all that was submitted. */
   async close(): Promise<void> {
     await this.#running;
-  }
-
-  async #runAfter(running: Promise<void>, request: ReadFile): Promise<void> {
-    await running;
-    this.#onDone(request.token, await this.#attempt(request));
   }
 
   async #attempt(request: ReadFile): Promise<string | null> {

@@ -33,7 +33,7 @@ export class OverlayDisk implements DiskReader {
   readonly decompressors: DiskReader['decompressors'];
   readonly #base: DiskReader;
   readonly #overlays: Readonly<Record<DiskDirectory, Overlay>>;
-  #done: { readonly token: number; readonly error: string | null }[] = [];
+  readonly #done: { readonly token: number; readonly error: string | null }[] = [];
   /** Requests that changed something, in order. */
   readonly changes: DiskRequest[] = [];
 
@@ -55,8 +55,7 @@ export class OverlayDisk implements DiskReader {
 
   /** Completes the requests submitted since the last call; returns false if there were none. */
   complete(onDone: (token: number, error: string | null) => void): boolean {
-    const done = this.#done;
-    this.#done = [];
+    const done = this.#done.splice(0);
     for (const { token, error } of done) onDone(token, error);
     return done.length > 0;
   }

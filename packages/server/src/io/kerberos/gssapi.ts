@@ -28,7 +28,7 @@ const WRONG_KEY = new Set([31, 35, 44, 45].map((code) => 0x96c73a00 + code));
 type Library = Koffi.LibraryHandle;
 type Native = ReturnType<Library['func']>;
 type Pointer = unknown;
-type Slot = [Pointer];
+export type Slot = [Pointer];
 
 interface GssBuffer {
   length: number | bigint;

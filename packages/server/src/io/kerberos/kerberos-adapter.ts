@@ -9,7 +9,7 @@ import type { KerberosLogin } from '../../config/jaas-sections.ts';
 import type { KerberosLogins } from '../../config/kerberos-settings.ts';
 import type { Output, SaslAnswer, SaslStep } from '../../peer/api/ready.ts';
 import { CallLimit } from './call-limit.ts';
-import { type Acceptor, GssApi } from './gssapi.ts';
+import { type Acceptor, GssApi, type Slot } from './gssapi.ts';
 import { KerberosTickets } from './kerberos-tickets.ts';
 
 /** No security layer, and therefore a maximum message size of 0. */
@@ -20,8 +20,6 @@ const NOTHING = Buffer.alloc(0);
  * together would exceed, and its threads are those that also sync the log.
  */
 const STEPS_MAX = 2;
-
-type Slot = [unknown];
 
 /** The result of a step: a token for the peer, and its identity once it is authenticated. */
 interface Word {

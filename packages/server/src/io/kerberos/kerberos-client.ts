@@ -8,7 +8,7 @@
 import { randomUUID } from 'node:crypto';
 import type { KerberosClientSettings } from '../../config/kerberos-client-settings.ts';
 import { CallLimit } from './call-limit.ts';
-import { GssApi } from './gssapi.ts';
+import { GssApi, type Slot } from './gssapi.ts';
 import { waitForKdc } from './kdc-waits.ts';
 import { DialedVisit, type TicketSource } from './kerberos-adapter.ts';
 import { type ReachedServer, serverPrincipal } from './server-principal.ts';
@@ -21,8 +21,6 @@ const [NO_SERVER, NO_KDC, NO_REALM] = [7, 156, 154].map((code) => 0x96c73a00 + c
 const KDC_ADVICE = 'Check that the KDC runs, and that krb5.conf names it for that realm';
 const SERVER_SETTINGS =
   'zookeeper.server.principal, or zookeeper.sasl.client.username and zookeeper.server.realm';
-
-type Slot = [unknown];
 
 interface Exchange {
   step(challenge: Uint8Array): Promise<{ token: Uint8Array | null; isComplete: boolean }>;

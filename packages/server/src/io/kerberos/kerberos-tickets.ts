@@ -10,7 +10,7 @@
 import { randomUUID } from 'node:crypto';
 import type { KerberosLogin } from '../../config/jaas-sections.ts';
 import { CallLimit } from './call-limit.ts';
-import type { GssApi } from './gssapi.ts';
+import type { GssApi, Slot } from './gssapi.ts';
 
 /** How long a login without a ticket waits. The request continues, for the next login. */
 const WAIT_MS_MAX = 2000;
@@ -21,8 +21,6 @@ const RETRY_MS_MAX = 60_000;
 /** Between renewals that failed logins cause. */
 const REFUSED_MS_MIN = 5000;
 const TIMER_MS_MAX = 2 ** 31 - 1;
-
-type Slot = [unknown];
 
 interface Ticket {
   readonly cache: string;

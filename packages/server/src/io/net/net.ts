@@ -76,10 +76,6 @@ export class Network {
     this.#events = events;
   }
 
-  get connectionCount(): number {
-    return this.#connections.size;
-  }
-
   /** True while written bytes have not been sent. */
   get hasUnsent(): boolean {
     for (const { output } of this.#connections.values()) if (output.unsentBytes > 0) return true;

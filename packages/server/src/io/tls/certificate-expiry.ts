@@ -5,9 +5,9 @@
 
 import type { X509Certificate } from 'node:crypto';
 import type { SecureContextOptions } from 'node:tls';
+import { DAY_MS } from '../../config/time-zone.ts';
 import { certificatesIn, isIssuedBy, subjectOf } from './certificate-path.ts';
 
-const DAY_MS = 86_400_000;
 const WARNING_DAYS = 30;
 
 export interface Expiry {

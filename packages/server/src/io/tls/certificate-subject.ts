@@ -15,6 +15,7 @@
 
 import type { X509Certificate } from 'node:crypto';
 import type { Id } from '@zabra/protocol';
+import { orElse } from '../../config/attempt.ts';
 import { X509_SCHEME } from '../../ops/x509-provider.ts';
 import { Der, Tag } from './der.ts';
 import { certificateFields } from './x509-fields.ts';
@@ -45,20 +46,12 @@ export function identitiesOf(certificate: X509Certificate): readonly Id[] {
 
 /** Null when the bytes are not a certificate. */
 export function certificateSubject(certificate: Buffer): string | null {
-  try {
-    return nameText(certificateFields(certificate).subject);
-  } catch {
-    return null;
-  }
+  return orElse(null, () => nameText(certificateFields(certificate).subject));
 }
 
 /** Null when the bytes are not the DER encoding of a name. */
 export function distinguishedName(name: Buffer): string | null {
-  try {
-    return nameText(Der.parse(name));
-  } catch {
-    return null;
-  }
+  return orElse(null, () => nameText(Der.parse(name)));
 }
 
 function nameText(name: Der): string {

@@ -212,7 +212,5 @@ function unprotected(info: Buffer, secret: Buffer): Buffer {
 }
 
 function sha1(...parts: readonly Uint8Array[]): Buffer {
-  const hash = createHash('sha1');
-  for (const part of parts) hash.update(part);
-  return hash.digest();
+  return createHash('sha1').update(Buffer.concat(parts)).digest();
 }

@@ -4,6 +4,7 @@
  */
 
 import { constants, type KeyObject, verify } from 'node:crypto';
+import { orElse } from '../../config/attempt.ts';
 import { type Der, Tag } from './der.ts';
 
 /** By OID. The key decides between RSA, ECDSA and DSA; EdDSA has no separate hash. */
@@ -51,12 +52,8 @@ export function isSignedBy({ body, algorithm, signature }: Signed, key: KeyObjec
   const hash = hashOf(algorithm);
   if (hash === undefined) throw new Error(`its signature algorithm ${oid} is not accepted`);
   const padding = oid === RSA_PSS ? { padding: constants.RSA_PKCS1_PSS_PADDING } : {};
-  try {
-    return verify(hash, body, { key, ...padding }, signature.bits());
-  } catch {
-    // OpenSSL reports an error when the key is of another type than the algorithm.
-    return false;
-  }
+  // OpenSSL reports an error when the key is of another type than the algorithm.
+  return orElse(false, () => verify(hash, body, { key, ...padding }, signature.bits()));
 }
 
 function hashOf(algorithm: Der): string | null | undefined {

@@ -92,9 +92,9 @@ export class Checkers {
     const { port } = from.connection.acceptor;
     // Traffic to and from non-members is not checked.
     if (Number.isNaN(sidOf(from.host)) || Number.isNaN(sidOf(from.other.host))) return;
-    const isQuorum = isOneOf(QUORUM_PORTS, port) || port === OBSERVER_MASTER_PORT;
+    const isQuorum = QUORUM_PORTS.some((one) => one === port) || port === OBSERVER_MASTER_PORT;
     if (isQuorum) this.#quorumWire.onSent(from, sidOf, bytes);
-    else if (isOneOf(ELECTION_PORTS, port)) {
+    else if (ELECTION_PORTS.some((one) => one === port)) {
       this.#electionWire.onSent(from, sidOf(from.host), bytes);
     }
   }
@@ -153,8 +153,4 @@ export class Checkers {
     this.#seenZxids.set(sid, -1);
     this.ledger.onServiceEnded(sid, this.durability.history(sid));
   }
-}
-
-function isOneOf(ports: readonly number[], port: number): boolean {
-  return ports.includes(port);
 }

@@ -46,9 +46,7 @@ export class Configurations {
 
   onSeen(txn: Txn): void {
     if (txn.header.type !== OpCode.reconfig) return;
-    const [op] = txn.ops;
-    const data = op !== undefined && 'data' in op ? op.data : null;
-    const configuration = parseConfiguration(data === null ? '' : utf8Decode(data, 0, data.length));
+    const configuration = configurationOf(txn);
     const found = `${zxidToHex(txn.zxid)} proposes version ${zxidToHex(configuration.zxid)}`;
     expectThat(configuration.zxid === txn.zxid, TEXT, found);
     this.#seen.set(txn.zxid, configuration);
@@ -126,4 +124,10 @@ export function parseConfiguration(text: string): Configuration {
     }
   }
   return { zxid, text, members, voters, groups, weights };
+}
+
+/** The configuration that a reconfig transaction proposes. */
+export function configurationOf({ ops: [op] }: Txn): Configuration {
+  const data = op !== undefined && 'data' in op ? op.data : null;
+  return parseConfiguration(data === null ? '' : utf8Decode(data, 0, data.length));
 }

@@ -117,15 +117,12 @@ export class DurableHistory {
     }
     switch (request.kind) {
       case 'create':
+      case 'truncate':
         this.#forget(request.name);
         this.#readLog(request.name);
         break;
       case 'write':
       case 'sync':
-        this.#readLog(request.name);
-        break;
-      case 'truncate':
-        this.#forget(request.name);
         this.#readLog(request.name);
         break;
       case 'remove':

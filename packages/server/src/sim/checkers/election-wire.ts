@@ -26,7 +26,6 @@ export type OnClaimed = (sid: number, version: number) => void;
 
 /** One direction of an election connection. */
 interface Ear {
-  readonly sid: number;
   readonly held: JuteWriter;
   hasInit: boolean;
 }
@@ -63,7 +62,7 @@ export class ElectionWire {
     let ear = this.#ears.get(from);
     if (ear === undefined) {
       // Only the dialler begins with INIT.
-      ear = { sid, held: new JuteWriter(), hasInit: from !== from.connection.dialler };
+      ear = { held: new JuteWriter(), hasInit: from !== from.connection.dialler };
       this.#ears.set(from, ear);
     }
     ear.held.raw(bytes, 0, bytes.length);
@@ -78,7 +77,7 @@ export class ElectionWire {
       const length = r.int();
       if (r.end - r.position < length) break;
       position = r.position + length;
-      this.#onVote(ear.sid, new JuteReader().reset(ear.held.buffer, r.position, position));
+      this.#onVote(sid, new JuteReader().reset(ear.held.buffer, r.position, position));
     }
     const rest = ear.held.buffer.slice(position, ear.held.position);
     ear.held.reset();

@@ -6,8 +6,13 @@
  */
 
 import type { ReconfigRequest } from '@zabra/client/session';
-import { ErrorCode, errorName, utf8Decode, zxidToHex } from '@zabra/protocol';
-import { type Configuration, type Configurations, parseConfiguration } from './configurations.ts';
+import { ErrorCode, errorName, zxidToHex } from '@zabra/protocol';
+import {
+  type Configuration,
+  type Configurations,
+  configurationOf,
+  parseConfiguration,
+} from './configurations.ts';
 import type { Txn } from './txn.ts';
 import { expectThat } from './violation.ts';
 
@@ -37,9 +42,7 @@ export function validateReconfig(
     return;
   }
   expectThat(isExpected, PROPERTY, `${where} from version ${zxidToHex(request.version)}`);
-  const [op] = txn.ops;
-  const data = op !== undefined && 'data' in op ? op.data : null;
-  const found = parseConfiguration(data === null ? '' : utf8Decode(data, 0, data.length));
+  const found = configurationOf(txn);
   const wanted = membersAfter(before, request);
   const isSame =
     found.members.size === wanted.size &&

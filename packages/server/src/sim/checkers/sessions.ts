@@ -55,11 +55,19 @@ const UNANSWERED: readonly number[] = [
   ErrorCode.AUTHFAILED,
   ErrorCode.CLOSING,
 ];
+const WRITES: ReadonlySet<number> = new Set([
+  OpCode.create,
+  OpCode.create2,
+  OpCode.delete,
+  OpCode.setData,
+  OpCode.setACL,
+  OpCode.multi,
+  OpCode.reconfig,
+]);
 
 /** One client process with its session. */
 interface Record {
   readonly name: string;
-  readonly client: SimClient;
   readonly watches: Watches;
   /** Requests whose outcome is not yet certain, in the order they were issued. */
   readonly open: Map<Request, IssuedRequest>;
@@ -97,7 +105,6 @@ export class Sessions {
     const open = new Map<Request, IssuedRequest>();
     this.#records.set(client, {
       name,
-      client,
       watches,
       open,
       refused: new Set(),
@@ -183,14 +190,14 @@ export class Sessions {
     record.open.delete(request);
     if (record.isReadOnly) this.readOnlyReplyCount++;
     if (request.code === ErrorCode.NOTREADONLY) return this.#onReadOnly(record, issued);
-    if (isWrite(request)) this.#checkWrite(record, issued);
+    if (WRITES.has(request.op)) this.#checkWrite(record, issued);
     else this.#checkRead(record, request);
     this.#arm(record, request);
   }
 
   #onReadOnly(record: Record, { request, txn }: IssuedRequest): void {
     const isRight = record.isReadOnly && txn === null;
-    const isAsked = isWrite(request) || request instanceof SyncRequest;
+    const isAsked = WRITES.has(request.op) || request instanceof SyncRequest;
     expectThat(isRight && isAsked, READ_ONLY, () => `${record.name}: ${describe(request)}`);
     record.refused.add(request.xid);
   }
@@ -322,21 +329,6 @@ function isUnanswered({ zxid, code }: Request): boolean {
 function isOfLocal(request: Request, txn: Txn): boolean {
   const isRefused = request.code === ErrorCode.EPHEMERALONLOCALSESSION;
   return isRefused && wantsEphemeral(request) && txn.err === ErrorCode.SESSIONEXPIRED;
-}
-
-function isWrite(request: Request): boolean {
-  switch (request.op) {
-    case OpCode.create:
-    case OpCode.create2:
-    case OpCode.delete:
-    case OpCode.setData:
-    case OpCode.setACL:
-    case OpCode.multi:
-    case OpCode.reconfig:
-      return true;
-    default:
-      return false;
-  }
 }
 
 function checkMultiResult(

@@ -56,10 +56,6 @@ export class TreeHistory {
     return index < 0 ? null : ((versions[index] as Version).node as ModelNode | null);
   }
 
-  children(path: string): ReadonlySet<string> {
-    return this.#paths.get(path)?.children ?? new Set();
-  }
-
   childrenAt(path: string, zxid: number): Set<string> {
     const history = this.#paths.get(path);
     if (history === undefined) return new Set();

@@ -39,7 +39,6 @@ export class TreeModel {
   readonly #ephemerals = new Map<string, Set<string>>();
   /** Sum of the digests of all znodes; exact, for a sum of so many 32-bit words is small. */
   digest = 0;
-  lastZxid = 0;
   /** The leader of this epoch has diverged, so its digests are wrong; -1: none has. */
   divergedEpoch = -1;
   readonly #w = new JuteWriter();
@@ -75,7 +74,6 @@ export class TreeModel {
       this.#applyOp(txn, op);
       return 'path' in op ? clientStat(this.get(op.path)) : null;
     });
-    this.lastZxid = zxid;
     if (txn.digest !== null && epochOf(zxid) !== this.divergedEpoch) {
       const found = txn.digest;
       expectThat(

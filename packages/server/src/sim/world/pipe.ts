@@ -98,9 +98,7 @@ export class Pipe {
     if (this.#isDead) return;
     this.#isDead = true;
     this.#loseFlight(this.#flightBytes);
-    for (const item of this.#waiting) this.#lose(item);
-    this.#waiting = [];
-    this.waitingBytes = 0;
+    this.#dropWaiting();
     this.#held = [];
     this.#clock.cancel(this.#giveUp);
     this.#giveUp = null;

@@ -104,10 +104,6 @@ export class ProcessLife<M extends Machine> {
     this.#busyUntilUs = world.clock.nowUs;
   }
 
-  get isOver(): boolean {
-    return this.#isOver;
-  }
-
   start(): void {
     this.#put((machine) => machine.start());
   }

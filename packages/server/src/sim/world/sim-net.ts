@@ -52,10 +52,6 @@ export const DEAF: EndpointOwner = {
   onDrained: () => undefined,
 };
 
-interface Listener {
-  readonly accept: OnAccept;
-}
-
 /** When the transport repeats an unanswered dial, microseconds after the first attempt. */
 const DIAL_REPEATS_US = [1_000_000, 3_000_000, 7_000_000];
 const FIRST_LOCAL_PORT = 40_000;
@@ -187,7 +183,7 @@ export class SimNet {
   onSent: OnSent = () => undefined;
   options: NetOptions;
   readonly #prng: Prng;
-  readonly #listeners = new Map<string, Listener>();
+  readonly #listeners = new Map<string, OnAccept>();
   readonly #downHosts = new Set<string>();
   /** Maps `from>to` to the number of partitions that block it. */
   readonly #blocked = new Map<string, number>();
@@ -205,7 +201,7 @@ export class SimNet {
   listen(host: string, port: number, accept: OnAccept): boolean {
     const address = `${host}:${port}`;
     if (this.#listeners.has(address)) return false;
-    this.#listeners.set(address, { accept });
+    this.#listeners.set(address, accept);
     return true;
   }
 
@@ -292,16 +288,16 @@ export class SimNet {
       this.#attemptLater(connection, repeatIndex);
       return;
     }
-    const listener = this.#listeners.get(`${acceptor.host}:${acceptor.port}`);
+    const accept = this.#listeners.get(`${acceptor.host}:${acceptor.port}`);
     const { refuseOneIn } = this.options;
     const isRefused = refuseOneIn > 0 && this.#prng.chance(1, refuseOneIn);
-    if (listener === undefined || isRefused) {
+    if (accept === undefined || isRefused) {
       this.counts.refusedDialCount++;
       acceptor.pipe?.sendLast('reset');
       return;
     }
     this.counts.connectionCount++;
-    acceptor.owner = listener.accept(acceptor);
+    acceptor.owner = accept(acceptor);
     acceptor.pipe?.send('open');
     dialler.pipe?.stopReading(false);
   }
