@@ -1,4 +1,7 @@
-/** The hash functions injected into the lower layers, implemented with Node's crypto module. */
+/**
+ * Implements hash functions and random bytes with Node's crypto module, for the deterministic
+ * modules that may not import it.
+ */
 
 import { createHash, randomBytes } from 'node:crypto';
 import type { Hashes } from '../ops/state-options.ts';

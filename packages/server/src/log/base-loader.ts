@@ -1,9 +1,9 @@
 /**
  * BaseLoader: loads the snapshot from which recovery starts (the base). This is the newest snapshot
  * that loads completely with valid checksums. Each attempt starts from a fresh state, so nothing
- * from a damaged file remains. A snapshot written by Zabra is exact, so the loaded tree must match
- * the stored digest. A snapshot written by Apache may be fuzzy, so a digest mismatch is only
- * logged.
+ * from a damaged file remains. If the loaded tree does not match the digest stored in the snapshot,
+ * a snapshot written by Zabra is rejected. For a snapshot written by Apache the mismatch is only
+ * logged, because Apache's snapshots may be fuzzy.
  */
 
 import { DIGEST_VERSION, int64Equal, int64Hex, ZXID_MAX } from '@zabra/protocol';

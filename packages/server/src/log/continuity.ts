@@ -1,6 +1,7 @@
 /**
- * Checks that a transaction history has no gap. Recovery, DIFF from log files, the background file
- * check (`scrub`) and the offline tools all use this one check (ADR 31).
+ * Checks that a transaction history has no gap. The same check is used by recovery, by a leader
+ * that sends a DIFF from its log files, by the background file check (`scrub`) and by the offline
+ * tools (ADR 31).
  *
  * Within an epoch, zxids reveal every gap. Between epochs they do not: if 5:1 comes after 4:7, the
  * history may be complete, or 4:8 to 4:20 may be missing. A log file that begins an epoch therefore

@@ -1,14 +1,15 @@
 /**
  * Defines the interface through which the state machine accesses the disk. It consists of
- * asynchronous requests, their completions, and bounded synchronous reads for recovery. Requests
- * are submitted through a lane. `io/disk/file-disk` and `sim/world/sim-disk` implement the
- * interface and pass the same contract suite (`test/local/contracts/disk-contract`).
+ * asynchronous requests, their completions, and bounded synchronous reads for recovery.
+ * `io/disk/file-disk` and `sim/world/sim-disk` implement the interface and pass the same contract
+ * suite (`test/local/contracts/disk-contract`).
  *
- * Requests on one channel are executed and completed strictly in submission order; the two channels
- * ('log' and 'snap') are independent. A request completes only when all of its effects are on
- * stable storage, including directory entries. A failed request is never retried: the completion
- * carries the error and the process exits (ADR 6). The exception is a request with `mayFail`:
- * nothing relies on its file yet, so the caller removes the file and continues.
+ * The log directory and the snapshot directory each have an independent queue, called a channel.
+ * Requests on one channel are executed and completed in submission order. Except for a write
+ * without `sync`, a request completes only when all of its effects are on stable storage, including
+ * directory entries. A failed request is never retried: the completion carries the error and the
+ * process exits (ADR 6). The exception is a request with `mayFail`: nothing relies on its file yet,
+ * so the caller removes the file and continues.
  *
  * While the server is serving clients, it also reads through asynchronous requests. Reads are
  * independent of the channels: they neither block writes nor wait for them, and a failed read

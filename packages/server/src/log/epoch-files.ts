@@ -1,8 +1,8 @@
 /**
  * Reads acceptedEpoch and currentEpoch, and determines their values at startup (quorum-protocol.md
- * 4.3, storage-and-config.md 12.2). Each file contains only a decimal number. If a file is lost, or
- * the history shows that it is stale, the file is recreated, provided that the new value cannot
- * break a promise that the server has made:
+ * 4.3, storage-and-config.md 12.2). Each file contains only a decimal number. A file that is lost,
+ * or that the history shows to be out of date, is recreated if a safe value is known. The rules for
+ * a safe value are:
  *
  *   accepted  A promise not to follow a leader of a lower epoch. A value that is too high only
  *             wastes an epoch. A value that is too low lets two leaders share an epoch. The new
@@ -81,7 +81,8 @@ export function settleEpochs(
   if (current !== null) return { accepted, current: floor };
   if (bound !== null && bound <= lastEpoch + 1) return { accepted, current: lastEpoch };
   const range = bound === null ? `${lastEpoch} or more` : `${lastEpoch} to ${bound}`;
-  return `Cannot determine the current epoch, which was ${range}: ${found.damage ?? 'it is lost'}`;
+  const why = found.damage ?? `"${CURRENT_EPOCH_FILE}" is missing or out of date`;
+  return `Cannot determine the current epoch, which was ${range}: ${why}`;
 }
 
 /** The whole ensemble would adopt an absurd acceptedEpoch, and could then run out of epochs. */
@@ -118,7 +119,7 @@ export function highestEpochs(
   return { accepted, current: found.current === null ? accepted : floor };
 }
 
-const WHICH = `Write the higher number into "${ACCEPTED_EPOCH_FILE}" if the other one is right`;
+const WHICH = `If the current epoch is correct, write it into "${ACCEPTED_EPOCH_FILE}"`;
 
 export function encodeEpoch(epoch: number): Uint8Array {
   assert(epoch >= 0 && epoch <= EPOCH_MAX, `Cannot store epoch ${epoch}`);

@@ -1,7 +1,7 @@
 /**
  * Verifies one log file or snapshot whose bytes arrive in chunks. The background file check
- * (`scrub`) uses these classes. They hold at most one log entry in memory, and accept the same
- * files as recovery.
+ * (`scrub`) uses these classes. They hold at most one chunk and one log entry in memory, and accept
+ * the same files as recovery.
  */
 
 import { EMPTY_BYTES, ZXID_NONE, zxidToHex } from '@zabra/protocol';
@@ -218,7 +218,7 @@ export function whyOutOfPlace(
     return null;
   }
   const gap = whyDiscontinuous(lastZxid, next.zxid, readLink(new DataView(header.buffer), 0));
-  return gap === null ? null : `its end or the file after it is missing: ${gap}`;
+  return gap === null ? null : `either its last entries or the next file is missing: ${gap}`;
 }
 
 function joined(parts: readonly Uint8Array[], length: number): Uint8Array {

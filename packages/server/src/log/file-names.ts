@@ -1,8 +1,8 @@
 /**
  * Builds and parses the names of the files in `version-2` (storage-and-config.md 2 and 5.4). Apache
- * accepts any name with the right prefix, so recovery and purge include `snapshot.4b.tmp` and
- * `log.4C.fixed`. The names of Zabra's own additional files therefore start with neither `snapshot`
- * nor `log`.
+ * treats any name with the right prefix as a data file, even `snapshot.4b.tmp` or `log.4C.fixed`,
+ * and so do Zabra's recovery and purge. The names of Zabra's own additional files therefore start
+ * with neither `snapshot` nor `log`.
  */
 
 import { ZXID_MAX, ZXID_NONE, zxidFromHex, zxidToHex } from '@zabra/protocol';

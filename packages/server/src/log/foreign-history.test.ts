@@ -87,7 +87,7 @@ test('Storage lets what runs come to its end before it truncates', () => {
   const txn = makeTxn(makeZxid(1, 64), 0);
   assert.throws(
     () => host.storage.txnLog.append(makeZxid(1, 64), txn, 0, txn.length),
-    /loaded or cut/,
+    /during recovery or truncation/,
   );
   for (let turn = 0; turn < 5; turn++) host.storage.stepWork(1 << 20);
   host.settle();

@@ -1,8 +1,8 @@
 /**
- * Intent: a record of a planned truncation or of the planned installation of a received snapshot.
- * The record makes the operation atomic. It is written to `zabra.intent` before any other file
- * changes. From then on the operation is always completed, either by the running server or, after a
- * crash, at the next startup (`roll-forward`).
+ * Reads and writes the intent, a record that announces a truncation of the log or the installation
+ * of a snapshot received from the leader. The record makes the operation atomic. It is written to
+ * `zabra.intent` before any other file changes. From then on the operation is always completed,
+ * either by the running server or, after a crash, at the next startup (`roll-forward`).
  *
  *   zabra.intent = a side record (`side-record`) with
  *     int  kind            1 truncate, 2 install
@@ -85,8 +85,8 @@ export function whyIntentUnread(reader: DiskReader): string | null {
   return why === null
     ? null
     : `Cannot finish the change in "${INTENT_FILE}": ${why}. It may be partly applied. ` +
-        'Start the version that wrote the file once. If that is impossible, move the history of ' +
-        'this server away, so that the leader sends it a new copy';
+        'Start the Zabra version that wrote the file, which finishes the change. If that is ' +
+        'impossible, move "version-2" away, so that the leader sends this server a new copy';
 }
 
 /** False for an intent that only a later version can read. */

@@ -9,8 +9,8 @@
  * entry; anything else stops the cursor.
  *
  * A log file written by Zabra is complete once the next file exists, and the newest file is
- * complete up to the synced position. The cursor reports an end of file or damage only if it
- * already knew, before the read, that this part of the file was complete.
+ * complete up to the synced position. A read may overlap a write, so the cursor reports an end of
+ * file or damage only in a part of the file that was known to be complete before the read began.
  */
 
 import { counterOf, epochOf, TXN_HEADER_BYTES, ZXID_NONE, zxidToHex } from '@zabra/protocol';

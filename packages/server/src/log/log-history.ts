@@ -5,9 +5,9 @@
  *
  * Reading may start in a file only when all of these are true: Zabra wrote the file, the log has no
  * gap from that file on (see `watermark`), and sending the log is cheaper than sending a snapshot.
- * As in Apache (quorum-protocol.md 7, upstream `ZKDatabase.calculateTxnLogSizeLimit`), the files
- * after the starting file, including padding, must not exceed a fraction of the newest snapshot's
- * size.
+ * The log counts as cheaper if the size of the later log files, including padding, is at most
+ * `snapshotSizeFactor` times the size of the newest snapshot. Apache uses the same rule
+ * (quorum-protocol.md 7, `ZKDatabase.calculateTxnLogSizeLimit`).
  */
 
 import { ZXID_MAX, ZXID_NONE } from '@zabra/protocol';

@@ -1,5 +1,6 @@
 /**
- * Handles unreadable blocks. A media error is damage, like a flipped bit. Any other read error,
+ * Handles disk blocks that cannot be read. A media error such as EIO is treated as damaged data:
+ * the block is returned filled with 0xff bytes, so that its checksum fails. Any other read error,
  * such as a missing permission, says nothing about the data and must not start a repair.
  */
 

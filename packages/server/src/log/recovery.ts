@@ -9,9 +9,9 @@
  *   5 Repair the disk: truncate a partly written end of the log, remove leftover files, sync the
  *     files that were read, and update `zabra.watermark` and the epoch files.
  *
- * A history that is rejected as damaged is a fatal failure, unless the server can wait for a
- * repair. In that case, recovery ends with an empty state and the highest zxid that the history may
- * have reached (`damage-survey`), and changes no file.
+ * A damaged history is a fatal error, unless the server can wait for a leader to send it a new
+ * copy. In that case, recovery leaves the history on disk unchanged and ends with an empty state.
+ * It also reports the highest zxid that the history may have reached (`damage-survey`).
  *
  * The server must not advertise its history until the changes of step 5 are on stable storage,
  * because a vote is a promise that the server has that history. Based on storage-and-config.md 8
@@ -29,6 +29,7 @@ import {
   type SettledEpochs,
   settleEpochs,
 } from './epoch-files.ts';
+import { WATERMARK_FILE } from './file-names.ts';
 import { isIntentDamaged, isOfThisDirectory, readIntent, whyIntentUnread } from './intent.ts';
 import { readDiverged, readNewestLog } from './log-mark.ts';
 import { type Loss, withRemedy } from './remedies.ts';
@@ -160,7 +161,7 @@ export class Recovery {
     this.#correctEpochs();
     const { segments, snapshots } = this.#survey;
     if ([...segments, ...snapshots].some((file) => file.zxid === ZXID_MAX)) {
-      this.#fail('A file name has a zxid of an epoch of 2097152 or more, which is not supported');
+      this.#fail('The zxid in a file name has an unsupported epoch of 2097152 or more');
       return;
     }
     const diverged = readDiverged(port.reader);
@@ -178,7 +179,7 @@ export class Recovery {
     } else if (options.isEnsemble && this.#mayHaveHadHistory) {
       const { current, damage } = this.#epochs;
       const sign = damage ?? `currentEpoch is ${current}`;
-      this.#refuse(`There is no history, but ${sign}: it was lost`);
+      this.#refuse(`The history is lost: there are no snapshots or log entries, but ${sign}`);
     } else this.#beginEmpty();
   }
 
@@ -222,7 +223,7 @@ export class Recovery {
     if (options.isEnsemble && reason === null && slot?.isLegacy !== true)
       this.#newestLogZxid = readNewestLog(port.reader);
     if (reason !== null) {
-      this.#log('warn', `Ignoring the watermark, which describes a different log: ${reason}`);
+      this.#log('warn', `Ignoring "${WATERMARK_FILE}", which is for a different log: ${reason}`);
     }
   }
 
@@ -257,7 +258,9 @@ export class Recovery {
     const mayStart = dbAutocreate || initializeMarker;
     this.#log(
       'info',
-      mayStart ? 'Starting without history' : 'No history, and creating one is not allowed',
+      mayStart
+        ? 'Starting without history'
+        : 'No history found, and starting a new one is not allowed',
     );
     this.#sink.begin();
     this.#startReplay(mayStart ? 0 : ZXID_NONE);
@@ -344,7 +347,7 @@ export class Recovery {
       // The mark proves that a watermark existed. Without it, torn writes look like other damage.
       const isOwn = this.#survey.segments.at(-1)?.zxid === this.#newestLogZxid;
       if (!isOwn || cut === null || cut.reason === null) return null;
-      return `The watermark is lost, and the end of "${cut.name}" is damaged: ${cut.reason}`;
+      return `"${WATERMARK_FILE}" is lost, and the end of "${cut.name}" is damaged: ${cut.reason}`;
     }
     if (slot.isClosed) return null;
     if (this.#newestLogZxid !== slot.segmentZxid || slot.segmentZxid === ZXID_NONE) return null;

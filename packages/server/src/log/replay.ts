@@ -4,14 +4,14 @@
  * (`continuity`). Where Apache would continue past a gap or a doubtful end of file, replay fails,
  * because guessing loses writes.
  *
- * The handling of damage at the end of the newest file depends on whether the stored record of the
- * last synced zxid (`watermark`) is valid:
+ * Damage at the end of the newest file is handled in one of two ways, depending on whether
+ * `zabra.watermark`, which records the last synced zxid, is valid:
  *   valid    If no acknowledged transaction is missing, the damaged end is truncated. The exception
  *            is damage that is followed by an intact entry and that no torn write explains.
  *   invalid  Damage that Apache treats as the end of the file is truncated. Other damage is
  *            rejected.
- * An older file may normally have a torn end only if Apache wrote it, because Zabra syncs each file
- * before starting the next.
+ * An older file may end in a partly written entry only if Apache wrote the file, because Zabra
+ * syncs each file before starting the next.
  */
 
 import { counterOf, int64Hex, ZXID_NONE, zxidToHex } from '@zabra/protocol';
@@ -198,8 +198,8 @@ export class Replay {
     if (found === expected || (hi === 0 && lo === 0)) return;
     this.isUnreproduced = true;
     this.refusal =
-      `The files give the digest 0x${found} at zxid 0x${zxidToHex(checkpoint.zxid)}, ` +
-      `but this server had 0x${expected} there`;
+      `Recovery gives the tree digest 0x${found} at zxid 0x${zxidToHex(checkpoint.zxid)}, ` +
+      `but this server recorded 0x${expected} for that zxid`;
   }
 
   #gapBefore(zxid: number): string | null {

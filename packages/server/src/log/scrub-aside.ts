@@ -1,9 +1,8 @@
 /**
  * Selects the files to set aside (rename) after the background file check (`scrub`) has found
- * damage. The remaining history must have no gap. If the server were rolled back to Apache
- * ZooKeeper, Apache would ignore the gap both when it replays the log and when it sends a DIFF to
- * followers. A damaged log file is therefore set aside with all older log files and the snapshots
- * that need those log files.
+ * damage. The remaining history must have no gap. Otherwise, after a rollback to Apache ZooKeeper,
+ * Apache would silently skip the missing transactions. A damaged log file is therefore set aside
+ * together with all older log files, and with the snapshots that need those files.
  */
 
 import { ZXID_NONE } from '@zabra/protocol';

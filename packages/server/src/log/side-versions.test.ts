@@ -175,7 +175,10 @@ describe('zabra.intent', () => {
       const failure = host.recover() ?? '';
       assert.match(failure, /^Cannot finish the change in "zabra.intent": /);
       assert.match(failure, why);
-      assert.match(failure, /Start the version that wrote the file once\. If that is impossible, /);
+      assert.match(
+        failure,
+        /Start the Zabra version that wrote the file, .* If that is impossible/,
+      );
       assert.equal(host.storage.failure?.code, 1);
       assert.equal(disk.submittedCount, before);
     });

@@ -1,9 +1,8 @@
 /**
  * SlabWriter: encodes each transaction once, in log format, into append-only buffers called slabs.
- * Three consumers share the slabs: the log writes a contiguous range to disk, learners are sent
- * views of the payloads, and the in-memory log for DIFF keeps (slab, start, end) references.
- * Written bytes are never changed or reused, so the garbage collector frees slabs and no reference
- * counting is needed.
+ * The same bytes are written to the log file, sent to learners, and kept in memory for a DIFF,
+ * without being copied. Written bytes are never changed or reused, so the garbage collector frees
+ * slabs and no reference counting is needed.
  *
  * A payload is encoded in place: `begin` returns the writer and `end` completes the entry. If a
  * payload exceeds its estimated size, the slab's current content is copied into a larger slab.

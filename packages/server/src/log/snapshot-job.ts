@@ -1,8 +1,8 @@
 /**
  * SnapshotJob: writes one snapshot and gives it its final name. A regular snapshot is stored
- * alongside the existing log. A snapshot received from a leader replaces the whole history (S9).
- * The replacement takes effect atomically, once a record of the planned replacement (`intent`) is
- * on stable storage.
+ * alongside the existing log. A snapshot received from a leader replaces the whole history
+ * (quorum-protocol.md 22, scenario S9). The replacement takes effect atomically, once a record of
+ * the planned replacement (`intent`) is on stable storage.
  */
 
 import { ZXID_NONE, zxidToHex } from '@zabra/protocol';

@@ -1,6 +1,6 @@
 /**
- * Groups the objects that all components of `Storage` share: the `DiskPort`, the log's metadata,
- * and the transaction log.
+ * Defines the set of objects that all components of `Storage` share, such as the disk interface,
+ * the transaction log and the options.
  */
 
 import type { DiskPort } from './disk-port.ts';

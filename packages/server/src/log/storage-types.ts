@@ -1,7 +1,7 @@
 /**
  * Defines the types that `Storage` shares with its users: options, the consumer of recovered state,
- * the source of snapshot data, and results. To this module, a tree is an opaque snapshot body and
- * transactions are byte ranges.
+ * the source of snapshot data, and results. The `log` module does not interpret the tree or the
+ * transactions; it handles both as bytes.
  */
 
 import type { JuteWriter } from '@zabra/protocol';

@@ -290,7 +290,7 @@ export class StorageWork {
     if (job.kind === 'install') {
       if (this.#isSettling) this.#stepBack(this.#installation as Installation);
       else {
-        const message = `Cannot install the ${job.title}: it was lost`;
+        const message = `Cannot install the ${job.title}: its data is no longer in memory`;
         this.#owner.fail({ code: EXIT_WRITE, message });
       }
     } else if (this.#isSettling) {

@@ -1,7 +1,7 @@
 /**
  * Survey: lists and sorts the contents of the log and snapshot directories at startup, and checks
- * whether the metadata in `zabra.watermark` describes the existing log (ADR 8). It reads only names
- * and a few bytes, and changes nothing.
+ * that `zabra.watermark`, Zabra's record of how far the log was synced, belongs to the log files
+ * that are present (ADR 8). It reads only names and a few bytes, and changes nothing.
  */
 
 import { ZXID_NONE } from '@zabra/protocol';
@@ -72,8 +72,8 @@ export function whyLogLost(reader: DiskReader, { logNames }: Survey): string | n
     ? 'holds an older copy of the log that this server has written'
     : 'is empty, though this server has written logs';
   const remedy =
-    'a member without both version-2 directories gets the data from the others, and a ' +
-    'standalone server needs a backup or "zabra recover --merge"';
+    'either move both version-2 directories away, so that an ensemble member gets the data from ' +
+    'the others, or use a backup or "zabra recover --merge" on a standalone server';
   return `The log directory (dataLogDir) ${what}. Restore it; if it is lost, ${remedy}`;
 }
 
@@ -148,7 +148,7 @@ export function whyVoid(
   acceptedEpoch: number,
 ): string | null {
   if (acceptedEpoch > slot.acceptedEpochMax) {
-    return `acceptedEpoch is ${acceptedEpoch}, but the watermark has ${slot.acceptedEpochMax}`;
+    return `acceptedEpoch is ${acceptedEpoch}, above the recorded limit ${slot.acceptedEpochMax}`;
   }
   if (signature.segmentZxid > slot.segmentZxid) return 'another server has written a newer log';
   const isSame = signature.segmentZxid === slot.segmentZxid;

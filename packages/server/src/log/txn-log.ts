@@ -175,7 +175,7 @@ export class TxnLog {
 
   /** Completes the transaction written since `begin`. */
   end(zxid: number): LogEntry {
-    assert(!this.isClosed, 'Cannot log a transaction while the history is loaded or cut');
+    assert(!this.isClosed, 'Cannot log a transaction during recovery or truncation');
     assert(zxidFollows(this.lastLoggedZxid, zxid), 'Cannot log a transaction that leaves a gap');
     const start = this.#slabs.end();
     const { buffer, position: end } = this.#slabs;

@@ -1,9 +1,9 @@
 /**
- * Watermark: a small file next to the log that records a zxid up to which the log is known to have
- * been synced and acknowledged. This zxid is a lower bound. Recovery uses it to distinguish a
- * partly written end of the log from corruption (ADR 8). Damage after this zxid affects no
- * transaction that is known to be acknowledged, so the log is truncated there. Damage at or before
- * this zxid causes the log to be rejected.
+ * Maintains `zabra.watermark`, a small file next to the log. The file records a zxid up to which
+ * the log is known to be synced and acknowledged; the log may extend further. Recovery uses it to
+ * distinguish a partly written end of the log from corruption (ADR 8). Damage after this zxid
+ * affects no transaction that is known to be acknowledged, so the log is truncated there. Damage at
+ * or before this zxid causes the log to be rejected.
  *
  *   zabra.watermark = slot at 0, slot at 4096, each a side record (`side-record`) with
  *     long   sequence        of two valid slots, the one with the higher sequence is used
@@ -26,8 +26,8 @@
  * The fields from segment to acceptedEpoch form a signature that identifies the log that the
  * watermark describes (ADR 8). Apache appends only to new files and raises acceptedEpoch before it
  * truncates. After Apache has run, therefore, the signature no longer matches and the watermark is
- * invalid. wholeSince covers the one gap that zxids do not reveal: a snapshot that extends past the
- * log, followed by a new epoch (ADR 20).
+ * invalid. wholeSince is needed because zxids do not reveal one kind of gap: the log ends before
+ * the newest snapshot, and the next log file begins a new epoch (ADR 20).
  *
  * The watermark is written after log writes on the same channel, usually without a sync of its own.
  * If the log is idle, the watermark is written after each completed log sync. Otherwise it is

@@ -1,6 +1,6 @@
 /**
- * Records events as a running hash and, optionally, as lines of text. The hash always covers every
- * event, so that two runs of a seed can be compared without storing either. It is not a
+ * Records the events of a simulation run as a running hash and, optionally, as lines of text. The
+ * hash covers every event, so two runs can be compared without storing their events. It is not a
  * cryptographic hash.
  */
 

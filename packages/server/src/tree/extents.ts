@@ -2,8 +2,8 @@
  * Extents: stores byte strings that are too long for a block of the `slabs` allocator. Each such
  * string, called an extent, has a buffer of exactly its size and an id that fits in a znode record.
  * A record and the copies of it that are retained for readers may share an extent, so extents are
- * reference-counted. The buffers are not shared memory, because V8 ignores shared memory when it
- * decides to collect garbage, and long strings are allocated and freed often.
+ * reference-counted. The buffers are not SharedArrayBuffers, because V8 does not count those when
+ * it schedules garbage collection, and extents are allocated and freed often.
  *
  * Invariant: id 0 is never used; `#counts` is positive exactly for the ids in use.
  */

@@ -3,8 +3,8 @@
  * open addressing with linear probing, in 1024 segments chosen by the highest bits of the hash.
  * Each segment grows independently, so no insertion moves more than a thousandth of the entries. A
  * slot is a pair of words, hash and ref; ref 0 means empty. Deletion shifts the following entries
- * back, so there are no tombstones. Records are accessed only through `PathHolder`, and the caller
- * supplies hashes.
+ * back, so there are no tombstones. The index stores no paths: the caller supplies the hashes, and
+ * `PathHolder` compares a path with a record.
  *
  * A segment's capacity need not be a power of two: an entry's home slot is its hash scaled to the
  * capacity. Growing by a quarter keeps the load factor between 0.6 and 0.75.

@@ -1,8 +1,8 @@
 /**
- * RefSet: a set of positive uint32 values in one typed array, with open addressing, linear probing
- * and backward-shift deletion. The tree keeps many sets of znodes, one per owner, and some are
- * large. With typed arrays, the garbage collector does not have to scan their members. Iteration
- * follows slot order and is deterministic.
+ * RefSet: stores a set of znode addresses (refs, which are positive uint32 values) in one typed
+ * array. It is a hash table with linear probing and backward-shift deletion. The tree keeps many
+ * sets of znodes, one per owner, and some are large. With typed arrays, the garbage collector does
+ * not have to scan their members. Iteration follows slot order and is deterministic.
  *
  * Invariant: at least a quarter of the slots are empty (0), and no slot between a member's home
  * slot and its actual slot is empty.

@@ -7,8 +7,9 @@
  * A ref identifies a block: `slab * 2^14 + offset / 16`, 0 for none, so 32 bits address 64 GiB. The
  * contents of blocks are opaque to this file.
  *
- * The first slabs of each size are small, because most trees are small. Each slab keeps one view
- * for its lifetime, because resizable buffers and per-record views cost ten times as much.
+ * The first slabs of each size are small, because most trees are small. Each slab keeps one
+ * DataView for its lifetime, because access through resizable buffers or through a view per record
+ * costs ten times as much.
  *
  * Invariants: the first word of a free block is the ref of the next free block in the same slab, or
  * 0 for the last. A slab that has a free block is in one of three states: it is the `current` slab

@@ -46,7 +46,7 @@ export class ItemSizes {
     const count = view.getInt32(position);
     position += COUNT_BYTES;
     if (count * ACL_ENTRY_BYTES_MIN > ACL_BYTES_MAX) {
-      return this.#refuse(`An ACL of ${count} entries`);
+      return this.#refuse(`Invalid ACL entry count ${count}`);
     }
     for (let index = 0; index < count; index++) {
       for (let field = 0; field < 2; field++) {
@@ -55,7 +55,7 @@ export class ItemSizes {
         if (found <= INCOMPLETE) return found;
         position = this.#fieldEnd;
       }
-      if (position - start > ACL_BYTES_MAX) return this.#refuse('An ACL that is too long');
+      if (position - start > ACL_BYTES_MAX) return this.#refuse('Oversized ACL');
     }
     return position > end ? INCOMPLETE : position - start;
   }
@@ -65,7 +65,7 @@ export class ItemSizes {
     const path = this.#field(view, start, end);
     if (path <= INCOMPLETE) return path;
     const pathEnd = this.#fieldEnd;
-    if (view.getInt32(start) < 0) return this.#refuse('A znode without a path');
+    if (view.getInt32(start) < 0) return this.#refuse('Missing znode path');
     if (pathEnd > end) return INCOMPLETE;
     if (pathEnd - start === COUNT_BYTES + 1 && view.getUint8(start + COUNT_BYTES) === 0x2f) {
       return pathEnd - start;
@@ -82,10 +82,10 @@ export class ItemSizes {
   #field(view: DataView, start: number, end: number): number {
     if (start + COUNT_BYTES > end) return INCOMPLETE;
     const length = view.getInt32(start);
-    if (length < -1) return this.#refuse(`A length of ${length}`);
+    if (length < -1) return this.#refuse(`Invalid length ${length}`);
     if (length > this.#bytesMax) {
       const limit = `jute.maxbuffer and jute.maxbuffer.extrasize allow ${this.#bytesMax}`;
-      return this.#refuse(`A length of ${length} (${limit})`);
+      return this.#refuse(`Invalid length ${length} (${limit})`);
     }
     this.#fieldEnd = start + COUNT_BYTES + Math.max(length, 0);
     return COUNT_BYTES;

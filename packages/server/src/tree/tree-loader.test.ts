@@ -94,16 +94,20 @@ test('TreeLoader refuses what is no body, with the reason', () => {
     ['two roots', bodyOf([], [ROOT, ROOT]), /"" appears twice/],
     ['a znode twice', bodyOf([], [ROOT, { path: '/a' }, { path: '/a' }]), /"\/a" appears twice/],
     ['a path without a slash', bodyOf([], [ROOT, { path: 'a' }]), /"a" has no "\/"/],
-    ['a null path', bodyOf([], [ROOT, { path: null }]), /without a path/],
-    ['a bad length', bodyOf([], [ROOT, { path: '/a', dataLength: -2 }]), /A length of -2/],
+    ['a null path', bodyOf([], [ROOT, { path: null }]), /Missing znode path/],
+    ['a bad length', bodyOf([], [ROOT, { path: '/a', dataLength: -2 }]), /Invalid length -2/],
     [
       'too long data',
       bodyOf([], [ROOT, { path: '/a', dataLength: 1001 }]),
       /1001 \(jute.maxbuffer/,
     ],
-    ['too long a path', bodyOf([], [{ path: 'x'.repeat(1001) }]), /A length of 1001/],
+    ['too long a path', bodyOf([], [{ path: 'x'.repeat(1001) }]), /Invalid length 1001/],
     ['a null ACL', fromHex(['00000000 00000001', '0000000000000001 FFFFFFFF']), /ACL .* null/],
-    ['a vast ACL', fromHex(['00000000 00000001', '0000000000000001 7FFFFFFF']), /An ACL of 2147/],
+    [
+      'a vast ACL',
+      fromHex(['00000000 00000001', '0000000000000001 7FFFFFFF']),
+      /ACL entry count 2147/,
+    ],
   ];
   for (const [name, body, reason] of rows) {
     const { loader } = load(body);

@@ -177,7 +177,7 @@ export class TreeLoader {
   #takeAcl(buffer: Uint8Array, view: DataView, start: number, end: number): void {
     const acl = readAclVector(this.#reader.reset(buffer, start + 8, end));
     if (acl === null || this.#reader.failed) {
-      this.#error = 'An ACL of the table is null';
+      this.#error = 'An ACL in the snapshot is null';
       return;
     }
     const id = this.#tree.acls.load(acl);

@@ -4,10 +4,10 @@
  * table uses open addressing with linear probing and backward-shift deletion, and grows by a
  * quarter. Paths are stored elsewhere, so a watch costs one word here plus the table's free slots.
  *
- * Each table has its own hash salt, so that tables order the same paths differently. The reason is
- * as follows. When a watcher is removed, its paths are freed in table order and reallocated in that
- * order. If a table is filled in its own slot order, the entries form one long cluster until the
- * table grows, and insertion takes quadratic time. Rust's hash maps once had this problem.
+ * Each table has its own hash salt, so that tables order the same paths differently. Without the
+ * salt, a new watcher that reuses the freed paths of a removed watcher could insert them in slot
+ * order. The entries would then form one long cluster, and insertion would take quadratic time.
+ * Rust's hash maps once had this problem.
  *
  * Invariants: no slot between an edge's home slot and its actual slot is empty (0). The path
  * determines the home slot. At least a quarter of the slots are empty.

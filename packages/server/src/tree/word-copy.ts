@@ -1,6 +1,7 @@
 /**
- * Copies a short range between two views, one word at a time. For the ranges that a reply copies
- * from a record, this is faster than `set(subarray())`, which allocates an object per call.
+ * Copies a short range of bytes between two DataViews, four bytes at a time. For the short ranges
+ * that are copied from a znode into a reply, this is faster than `set(subarray())`, which allocates
+ * an object per call.
  */
 
 /** Above this many bytes, the native copy is faster. */

@@ -1,7 +1,7 @@
 /**
- * ZnodeRecords: stores each znode in one block, so that a read costs one cache miss instead of
- * touching seven objects (design decision 4). It creates, changes, copies and frees individual
- * records, and does not depend on the index or on the meaning of the links.
+ * ZnodeRecords: stores each znode as a record in one block of memory, so that a read costs one
+ * cache miss (ADR 4). It creates, changes, copies and frees individual records. Looking up paths
+ * and linking parents to children are handled elsewhere.
  *
  * A znode's data is stored inline after the path if the data fits, which depends only on the data's
  * length. Longer data gets its own block. Data longer than BLOCK_DATA_BYTES_MAX gets a separate

@@ -1,4 +1,7 @@
-/** The decompressors for Apache's compressed snapshots. */
+/**
+ * Provides the gzip and snappy decompressors for reading the compressed snapshots that Apache
+ * ZooKeeper can write.
+ */
 
 import { createRequire } from 'node:module';
 import { snappyUncompressor } from 'hysnappy';

@@ -8,8 +8,8 @@
  * O_DIRECT requires block-aligned lengths, offsets and addresses, so bytes pass through an aligned
  * staging buffer. A partial block from an earlier write is rewritten with the same bytes, as the
  * page cache would do. The last block is padded with zeros, which a preallocated file contains
- * anyway. If the padding does not fit, or the file system does not support direct I/O, `open` and
- * `write` report that and the caller uses a buffered write.
+ * anyway. If the padding would extend past the end of the file, or the file system does not support
+ * direct I/O, `open` and `write` report that and the caller uses a buffered write.
  *
  * Invariant: `#tail` begins with the bytes of the partial block that ends at `#end`.
  */

@@ -7,8 +7,8 @@
  * instead.
  *
  * After the first failure, all later requests complete with the same error, because requests must
- * take effect in order and a disk that failed once cannot be trusted. Requests that are allowed to
- * fail are exempt.
+ * take effect in order and a disk that failed once cannot be trusted. The failure of a request with
+ * `mayFail` does not affect later requests.
  */
 
 import fs from 'node:fs';

@@ -353,7 +353,8 @@ export class GssApi {
       seconds,
     ).catch(this.#discarding(answer));
     const step = { isDone: (status & CONTINUE_NEEDED) === 0, answer: this.#take(answer) };
-    if (step.isDone && (granted[0] & MUTUAL) === 0) throw new Error('it did not authenticate');
+    if (step.isDone && (granted[0] & MUTUAL) === 0)
+      throw new Error('the server did not authenticate itself');
     return { ...step, lifeMs: seconds[0] * 1000 };
   }
 

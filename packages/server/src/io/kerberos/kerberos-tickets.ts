@@ -1,7 +1,7 @@
 /**
  * KerberosTickets keeps a service ticket for each ensemble member, and renews the tickets in the
- * background. Otherwise the GSSAPI library would renew a ticket during a login, and an election
- * would wait for the KDC even though the ticket is still valid.
+ * background. If renewal were left to the GSSAPI library, it would happen during a login, and an
+ * election could have to wait for the KDC.
  *
  * Each ticket has its own credentials and cache, for two reasons. The library locks credentials
  * while it waits for the KDC, and a failed renewal must leave the old ticket in place.
@@ -86,7 +86,7 @@ export class KerberosTickets {
     const member = this.#memberOf(target);
     const { ticket } = member;
     if (ticket === null || (context[0] === null && remainingMs(member) <= 0)) {
-      throw new Error(this.#failureOf(target, 'the last one has expired'));
+      throw new Error(this.#failureOf(target, 'the previous ticket has expired'));
     }
     ticket.userCount++;
     try {

@@ -4,9 +4,9 @@
  * holder is identified by a marker file, which it renames periodically as a heartbeat
  * (`holder-mark`, `lease`). See ADR 26 for the reasons.
  *
- * A leftover marker file is taken over immediately if its process has provably exited, which means
- * that the process ran on this machine and nothing listens on its socket. Otherwise the new process
- * first watches the file for heartbeats.
+ * A new process takes over a leftover marker file immediately if the previous holder ran on this
+ * machine and no longer listens on its socket. Otherwise the new process first watches the file for
+ * heartbeats.
  */
 
 import { randomUUID } from 'node:crypto';

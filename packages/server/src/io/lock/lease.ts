@@ -3,9 +3,10 @@
  * the lock's marker file. A competing process watches that file for longer than the lease lasts,
  * and takes the lock if the name has not changed.
  *
- * A holder that was stalled or cut off from a shared disk for that long must therefore renew the
- * lease before it writes again. To enforce this, `check` is called before and after every change to
- * the directory. Clocks are never compared between machines; each side only measures elapsed time.
+ * A holder that was stalled or cut off from the disk may therefore have lost the lock, and must
+ * renew its lease before it writes again. To enforce this, `check` is called before and after every
+ * change to the directory. Clocks are never compared between machines; each side only measures
+ * elapsed time.
  */
 
 import { performance } from 'node:perf_hooks';

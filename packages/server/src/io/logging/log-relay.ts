@@ -1,8 +1,8 @@
 /**
  * LogRelay passes log output through a buffer in shared memory to a thread, which copies it to a
- * pipe, a socket or a terminal. The main thread must not write to such a descriptor, because the
- * write could block. O_NONBLOCK belongs to the open file description, so any process that shares
- * the description can clear the flag, as Node.js does when it exits.
+ * pipe, a socket or a terminal. The main thread must not write there itself, because the write
+ * could block. Setting O_NONBLOCK is not enough: other processes may share the open file
+ * description and clear the flag, as Node.js does when it exits.
  *
  * A thread costs about 10 MiB. Where possible, the relay avoids the thread by reopening the pipe,
  * which gives this process its own non-blocking file description.

@@ -1,7 +1,8 @@
 /**
  * Implements certificate policy processing (RFC 5280, section 6.1), which Node does not enable in
  * OpenSSL. The server accepts any policy, so the check matters only when a CA requires an explicit
- * policy. For the same reason, a set of policies is enough to replace the RFC's policy tree.
+ * policy. Because any policy is accepted, the code tracks a simple set of valid policies instead of
+ * the RFC's policy tree.
  */
 
 import type { X509Certificate } from 'node:crypto';

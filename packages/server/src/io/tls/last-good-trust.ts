@@ -1,7 +1,8 @@
 /**
  * LastGoodTrust provides the current contents of a truststore, and falls back to the last intact
- * copy while the file is unusable or damaged. The file is read on each use and also whenever it
- * changes. Otherwise the fallback copy could contain a CA that has since been removed.
+ * copy while the file is unusable or damaged. The file is read on each use. It is also read
+ * whenever it changes, so that the fallback copy does not keep a CA that was removed between two
+ * uses.
  */
 
 import fs from 'node:fs';

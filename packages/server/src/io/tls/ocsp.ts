@@ -52,7 +52,7 @@ export function ocspStatus(bytes: Buffer, link: Link): Status {
   const data = basic.at(0);
   const signed = { body: data.encoded, algorithm: basic.at(1), signature: basic.at(2) };
   if (!signersIn(basic, link.issuer).some(({ publicKey }) => isSignedBy(signed, publicKey))) {
-    throw new Error('neither the issuer nor a responder that it authorized signed it');
+    throw new Error('it is signed by neither the issuer nor an authorized responder');
   }
   // After the optional version: responderID, producedAt, responses, extensions.
   const [, , responses, extensions] = data.items().slice(data.at(0).tag === Tag.FIELD ? 1 : 0);

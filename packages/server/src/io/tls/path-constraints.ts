@@ -1,7 +1,7 @@
 /**
- * Checks the CAs' constraints on a certificate path that OpenSSL has not validated as a whole. Only
- * the common constraints are evaluated. A path with any other constraint, such as a name
- * constraint, is rejected.
+ * Checks the constraints of the CA certificates on a certificate path, for the CAs that OpenSSL did
+ * not validate during the handshake. Only the common constraints are evaluated. A path with any
+ * other constraint, such as a name constraint, is rejected.
  */
 
 import type { X509Certificate } from 'node:crypto';
@@ -42,9 +42,10 @@ function checkIssuer(issuer: X509Certificate, depth: number): void {
   }
   refuseCritical(extensions, [BASIC_CONSTRAINTS, Oid.KEY_USAGE, EXTENDED_KEY_USAGE]);
   // Node's `keyUsage` is the extended key usage.
-  if (issuer.keyUsage?.includes(CLIENT_AUTH) === false) throw new Error('it is not for clients');
+  if (issuer.keyUsage?.includes(CLIENT_AUTH) === false)
+    throw new Error('its extended key usage lacks clientAuth');
   const limit = extensionValue(extensions, BASIC_CONSTRAINTS)?.find(Tag.INTEGER);
   if (limit !== undefined && depth > unsignedOf(limit)) {
-    throw new Error('the path is longer than it permits');
+    throw new Error('the certificate chain exceeds its path length limit');
   }
 }

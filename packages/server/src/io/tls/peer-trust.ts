@@ -63,7 +63,7 @@ export class PeerTrust {
       if (objection !== null) onChainRefused(chain);
       if (socket.destroyed) {
         if (objection !== null)
-          this.#warn(`A peer disconnected before it was refused: ${objection}`);
+          this.#warn(`Would have refused a peer that has already disconnected: ${objection}`);
         return;
       }
       socket.off('error', onError);

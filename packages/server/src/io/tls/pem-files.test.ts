@@ -226,8 +226,8 @@ describe('PemFiles', () => {
 
   it('starts with a certificate that is not good at this time, and warns of it', async () => {
     for (const [days, says] of [
-      [[-3, -1], /^warn Verifying peers .*: the certificate of "CN=server" expired on /],
-      [[1, 3], /^warn Verifying peers .*: the certificate of "CN=server" is not valid before /],
+      [[-3, -1], /^warn Peers that verify .*: the certificate of "CN=server" expired on /],
+      [[1, 3], /^warn Peers that verify .*: the certificate of "CN=server" is not valid before /],
     ] as const) {
       const keyFile = writePem(directory, 'stale.pem', ours.issue({ ...SERVER, days }));
       const seat = await open({ keyFile });

@@ -8,9 +8,9 @@
  *   early if the issuers are out of order. It also continues into the truststore, and loops forever
  *   if the truststore has a cycle.
  *
- * This module uses `getPeerCertificate(true)` when the result is provably the same path that the
- * complete list would give. Otherwise it calls `getPeerX509Certificate`, once for each combination
- * of peer certificate and truststore.
+ * This module uses `getPeerCertificate(true)` when the result is certain to contain the peer's
+ * complete path to a trusted CA. Otherwise it calls `getPeerX509Certificate`, once for each
+ * combination of peer certificate and truststore.
  */
 
 import { createHash, X509Certificate } from 'node:crypto';

@@ -1,6 +1,6 @@
 /**
- * Downloads revocation data, bounded in time and size. The URLs come from certificates that a
- * trusted CA has signed, never from a peer alone.
+ * Downloads certificate revocation lists and OCSP responses, with limits on time and size. The URLs
+ * come only from certificates that a trusted CA has signed, so a peer cannot choose them.
  */
 
 import fs from 'node:fs/promises';

@@ -106,7 +106,8 @@ export class TlsFront {
     this.#server.on('tlsClientError', (error, socket) => this.#onFailed(error, socket));
     log('info', `Serving TLS with the ${this.#files.describe(context)}`);
     const staleness = this.#files.staleness(context);
-    if (staleness !== null) log('warn', `Verifying peers will refuse this server: ${staleness}`);
+    if (staleness !== null)
+      log('warn', `Peers that verify certificates will refuse this server: ${staleness}`);
     this.#expiryWatch = new ExpiryWatch((message, hasExpired) => {
       const remedy = `Renew it${settings.reloadsFiles ? '' : ' and restart the server'}`;
       log(hasExpired ? 'error' : 'warn', `${message} (${settings.prefix}*Store). ${remedy}`);

@@ -113,7 +113,7 @@ export class Checkers {
     );
     expectThat(
       digestMismatchCount === 0 || this.#divergedSid !== 0,
-      'A server finds the digests that its leader has foretold',
+      'Each server computes the same digests as its leader',
       `server ${sid} counts ${digestMismatchCount} mismatches`,
     );
   }

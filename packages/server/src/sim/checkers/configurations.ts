@@ -1,16 +1,16 @@
 /**
- * Tracks which configuration applies at each zxid and what its quorums are, for all quorum checks.
- * The simulation supplies the first configuration, and each later configuration comes from a
- * transaction. Between the proposal and the commit of that transaction, both the old and the new
- * configuration apply. This file parses the transactions independently of the server. See invariant
- * I19 of quorum-protocol.md 21.
+ * Tracks which ensemble configuration applies at each zxid, so that the simulation's checkers can
+ * decide whether a set of servers is a quorum. The simulation supplies the first configuration, and
+ * each later configuration comes from a transaction. Between the proposal and the commit of that
+ * transaction, both the old and the new configuration apply. This file parses the transactions
+ * independently of the server. See invariant I19 of quorum-protocol.md 21.
  */
 
 import { counterOf, epochOf, OpCode, utf8Decode, zxidToHex } from '@zabra/protocol';
 import type { Txn } from './txn.ts';
 import { expectThat } from './violation.ts';
 
-const TEXT = 'A reconfiguration proposes a configuration under its own zxid';
+const TEXT = 'The version of a new configuration is the zxid of its reconfiguration';
 const COMMITTED = 'No server uses a configuration that was not committed';
 
 export interface Configuration {

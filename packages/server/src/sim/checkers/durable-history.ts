@@ -2,9 +2,9 @@
  * Computes the history that a server would find on its disk if it lost power now: the transactions
  * in its log files, the zxid of its newest snapshot, and its two epochs. An independent parser
  * reads the durable bytes, incrementally as requests complete and fully after each crash. The
- * formats are in storage-and-config.md 3, 5 and 12.2. A truncation or installation of a snapshot
- * counts as done once `log/intent` has recorded the planned operation on disk, because the server
- * completes the operation at its next start.
+ * formats are in storage-and-config.md 3, 5 and 12.2. A truncation or a snapshot installation
+ * counts as done as soon as it is recorded in `zabra.intent`, because the server would complete it
+ * at the next start.
  */
 
 import { adler32, utf8Decode, zxidFromHex } from '@zabra/protocol';

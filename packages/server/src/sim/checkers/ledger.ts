@@ -52,7 +52,7 @@ const PAST = 'An epoch has one history';
 const GAPLESS = 'Committed transactions follow one another without a gap';
 const AGREEMENT = 'Servers at one zxid have one state';
 const ONCE = 'A request takes effect at most once';
-const REAL_TIME = 'A write comes after all that its client could know of';
+const REAL_TIME = 'A write is ordered after every state seen before it was requested';
 const FIFO = 'Writes of a session take effect in the order in which its client asked for them';
 
 export class Ledger {

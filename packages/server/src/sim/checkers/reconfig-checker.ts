@@ -1,8 +1,8 @@
 /**
  * Checks the result of a reconfiguration at its position in the transaction order. A successful
  * result must be the previously committed membership with the requested change, and its version
- * must be the zxid of the reconfiguration. The only other valid results are refusals that depend on
- * transient server state, because the transaction order does not show that state.
+ * must be the zxid of the reconfiguration. A refusal such as RECONFIGINPROGRESS is always accepted,
+ * because it depends on temporary server state that the checker cannot see.
  */
 
 import type { ReconfigRequest } from '@zabra/client/session';

@@ -1,9 +1,9 @@
 /**
- * A reference model of the replicated state, written from the specification for clarity rather than
- * speed. It shares no code with the modules that it checks. It applies committed transactions in
- * order, provides stats, digests and sessions for comparison, and throws a violation if a correct
- * leader could not have produced a transaction. From client-protocol.md 7 and storage-and-config.md
- * 7.
+ * Implements a reference model of the tree and the sessions, written from the specification for
+ * clarity rather than speed. It shares no code with the modules that it checks. It applies
+ * committed transactions in order, provides stats, digests and sessions for comparison, and throws
+ * a violation if a correct leader could not have produced a transaction. From client-protocol.md 7
+ * and storage-and-config.md 7.
  */
 
 import {

@@ -1,8 +1,8 @@
 /**
  * Simulates one direction of a connection. As in TCP, bytes arrive in order or the stream is cut;
- * they are never reordered, duplicated or changed. The pipe accepts one window of bytes and leaves
- * the rest at the sender, may split chunks, and holds bytes during a partition. It does not
- * interpret the bytes.
+ * they are never reordered, duplicated or changed. The pipe limits the bytes in flight, like a TCP
+ * window. It may split chunks, and it holds bytes back during a partition. It does not interpret
+ * the bytes.
  */
 
 import { assert, type Prng } from '@zabra/protocol';

@@ -1,8 +1,7 @@
 /**
- * A plan holds all parameters that are derived from the seed before a simulation run begins. Each
- * run draws its own sizes, limits, workload and faults ("swarm testing"). A run with every fault at
- * once makes little progress, while a run with only a few kinds of faults reaches states that the
- * other faults would prevent.
+ * Generates the plan of a simulation run from its seed: the sizes, limits, workload and kinds of
+ * faults. Each run enables only some kinds of faults ("swarm testing"), because a run with all of
+ * them makes little progress and never reaches many states.
  */
 
 import type { Prng } from '@zabra/protocol';

@@ -1,8 +1,8 @@
 /**
  * Simulates the storage of the configurations that a server keeps next to its zoo.cfg. Each request
  * takes some time and is then atomic and durable, like a file that is written, synced and renamed.
- * After a crash or power failure, the requests in flight have taken effect in order, up to some
- * point.
+ * A crash or power failure applies the oldest few of the pending requests, possibly none, and loses
+ * the rest.
  */
 
 import type { Prng } from '@zabra/protocol';

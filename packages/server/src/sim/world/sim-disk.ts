@@ -1,6 +1,6 @@
 /**
  * Simulates the disk of a server. It executes the requests of `log/disk` in steps, as an operating
- * system would, with only the following faults.
+ * system would. Its guarantees and faults are:
  *
  * - The effects of a completed durable request survive crashes. This covers the bytes of a `write`
  * with sync and of `create`, `replace`, `finish`, `sync` and `truncate`, and the file names that

@@ -327,7 +327,7 @@ export class SimNet {
       onDrained: () => from.owner?.onDrained(),
       onGiveUp: () => from.close('ETIMEDOUT'),
       onLost: (bytes) => {
-        assert(bytes > 0, 'Lost nothing');
+        assert(bytes > 0, 'A lost chunk must not be empty');
         this.counts.lostChunkCount++;
         this.counts.lostBytes += bytes;
       },
