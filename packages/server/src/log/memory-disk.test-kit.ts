@@ -8,10 +8,10 @@ import fs from 'node:fs';
 import path from 'node:path';
 import type { Prng } from '@zabra/protocol';
 import { decompressors } from '../io/disk/decompressors.ts';
-import { DiskFile } from '../sim/world/disk-file.ts';
-import { DiskNames } from '../sim/world/disk-names.ts';
-import { missingFile, type Step, stepsOf, take } from '../sim/world/disk-steps.ts';
 import type { DiskDirectory, DiskReader, DiskRequest } from './disk.ts';
+import { DiskFile } from './in-memory/disk-file.ts';
+import { DiskNames } from './in-memory/disk-names.ts';
+import { missingFile, type Step, stepsOf, take } from './in-memory/disk-steps.ts';
 
 interface Channel {
   readonly names: DiskNames;

@@ -8,13 +8,13 @@ import { epochOf, ZXID_NONE } from '@zabra/protocol';
 import type { DiskDirectory } from '../log/disk.ts';
 import { encodeEpoch } from '../log/epoch-files.ts';
 import { INTENT_FILE, zxidOfSegmentName, zxidOfSnapshotName } from '../log/file-names.ts';
+import { type DiskFile, SECTOR_BYTES } from '../log/in-memory/disk-file.ts';
 import { encodeIntent } from '../log/intent.ts';
 import { readWatermark } from '../log/watermark.ts';
 import type { Peer } from '../peer/peer.ts';
 import { durableReader, logBytesUpTo } from './checkers/durable-history.ts';
 import { type DamageKind, damageFile } from './damage-kinds.ts';
 import { Drill } from './drill.test-kit.ts';
-import { type DiskFile, SECTOR_BYTES } from './world/disk-file.ts';
 import type { Plan } from './world/plan.ts';
 
 const EPOCHS = 4;

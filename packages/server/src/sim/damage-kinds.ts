@@ -3,8 +3,8 @@
  * one file.
  */
 
-import { type DiskFile, SECTOR_BYTES } from './world/disk-file.ts';
-import { FileDamage } from './world/file-damage.ts';
+import { type DiskFile, SECTOR_BYTES } from '../log/in-memory/disk-file.ts';
+import { FileDamage } from '../log/in-memory/file-damage.ts';
 
 export const DAMAGE_KINDS = [
   'flipped bit',

@@ -7,6 +7,7 @@
 import { counterOf, type Prng } from '@zabra/protocol';
 import type { DiskDirectory } from '../log/disk.ts';
 import { zxidOfSegmentName, zxidOfSnapshotName } from '../log/file-names.ts';
+import { type DiskFile, SECTOR_BYTES } from '../log/in-memory/disk-file.ts';
 import { readWatermark } from '../log/watermark.ts';
 import type { Peer } from '../peer/peer.ts';
 import { durableReader, logBytesUpTo } from './checkers/durable-history.ts';
@@ -14,7 +15,6 @@ import { DAMAGE_KINDS, type DamageKind, damageFile } from './damage-kinds.ts';
 import type { SimEnsemble } from './ensemble.ts';
 import type { SimServer } from './sim-server.ts';
 import type { Trace } from './trace.ts';
-import { type DiskFile, SECTOR_BYTES } from './world/disk-file.ts';
 
 /** A pass that ends after this many others has begun after the damage. */
 const PASSES_TO_HEAL = 2;

@@ -4,9 +4,9 @@
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { FileDamage } from '../log/in-memory/file-damage.ts';
 import { DamageDrill } from './damage-drill.test-kit.ts';
 import { diverge } from './divergence.ts';
-import { FileDamage } from './world/file-damage.ts';
 
 const WRONG = 'The history has diverged';
 const LINK_OFFSET = 8;

@@ -10,8 +10,8 @@
 import { adler32, utf8Decode, zxidFromHex } from '@zabra/protocol';
 import type { DiskReader, DiskRequest } from '../../log/disk.ts';
 import { INTENT_FILE } from '../../log/file-names.ts';
+import type { DiskFile } from '../../log/in-memory/disk-file.ts';
 import { type Intent, readIntent } from '../../log/intent.ts';
-import type { DiskFile } from '../world/disk-file.ts';
 import type { SimDisk } from '../world/sim-disk.ts';
 
 const LOG_HEADER_BYTES = 16;

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { Prng } from '@zabra/protocol';
 import type { DiskReader, DiskRequest } from '../../log/disk.ts';
-import { DiskFile, SECTOR_BYTES } from './disk-file.ts';
+import { DiskFile, SECTOR_BYTES } from '../../log/in-memory/disk-file.ts';
 import { SimClock } from './sim-clock.ts';
 import { type DiskOptions, SimDisk } from './sim-disk.ts';
 

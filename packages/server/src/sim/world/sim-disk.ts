@@ -31,9 +31,9 @@ import type {
   ReadFile,
 } from '../../log/disk.ts';
 import { mayFail } from '../../log/disk.ts';
-import type { DiskFile } from './disk-file.ts';
-import { DiskNames } from './disk-names.ts';
-import { isSync, missingFile, type Step, stepsOf, take } from './disk-steps.ts';
+import type { DiskFile } from '../../log/in-memory/disk-file.ts';
+import { DiskNames } from '../../log/in-memory/disk-names.ts';
+import { isSync, missingFile, type Step, stepsOf, take } from '../../log/in-memory/disk-steps.ts';
 import type { Planned, SimClock } from './sim-clock.ts';
 
 export interface DiskOptions {

@@ -4,7 +4,7 @@
  * disk of the unit tests (`log/memory-disk.test-kit`) both use this code.
  */
 
-import type { DiskChange } from '../../log/disk.ts';
+import type { DiskChange } from '../disk.ts';
 import type { DiskNames } from './disk-names.ts';
 
 /** One step of a request; the steps of a request are taken in order. */
