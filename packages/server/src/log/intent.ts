@@ -1,8 +1,8 @@
 /**
- * Intent: a record of a planned truncation or of the planned installation of a received snapshot.
- * The record makes the operation atomic. It is written to `zabra.intent` before any other file
- * changes. From then on the operation is always completed, either by the running server or, after a
- * crash, at the next startup (`roll-forward`).
+ * Reads and writes the intent, a record that announces a truncation of the log or the installation
+ * of a snapshot received from the leader. The record makes the operation atomic. It is written to
+ * `zabra.intent` before any other file changes. From then on the operation is always completed,
+ * either by the running server or, after a crash, at the next startup (`roll-forward`).
  *
  *   zabra.intent = a side record (`side-record`) with
  *     int  kind            1 truncate, 2 install
@@ -22,7 +22,7 @@
  */
 
 import { type JuteReader, type JuteWriter, ZXID_NONE } from '@zabra/protocol';
-import type { DiskReader } from './disk.ts';
+import { type DiskReader, readFileStart } from './disk.ts';
 import {
   INTENT_FILE,
   isSegmentName,
@@ -70,7 +70,7 @@ export function encodeIntent(intent: Intent): Uint8Array {
 
 /** Returns null if there is no intent or it is unreadable; see `whyIntentUnread`. */
 export function readIntent(reader: DiskReader): Intent | null {
-  const bytes = readFile(reader);
+  const bytes = readFileStart(reader, INTENT_FILE, FILE_BYTES_MAX);
   return bytes === null ? null : decodeIntent(bytes);
 }
 
@@ -79,29 +79,21 @@ export function readIntent(reader: DiskReader): Intent | null {
  * written to a temporary file and renamed, so a crash cannot leave a partial one.
  */
 export function whyIntentUnread(reader: DiskReader): string | null {
-  const bytes = readFile(reader);
+  const bytes = readFileStart(reader, INTENT_FILE, FILE_BYTES_MAX);
   if (bytes === null) return null;
   const why = whyUnread(RECORD, bytes, 0) ?? (decodeIntent(bytes) === null ? DAMAGED : null);
   return why === null
     ? null
     : `Cannot finish the change in "${INTENT_FILE}": ${why}. It may be partly applied. ` +
-        'Start the version that wrote the file once. If that is impossible, move the history of ' +
-        'this server away, so that the leader sends it a new copy';
+        'Start the Zabra version that wrote the file, which finishes the change. If that is ' +
+        'impossible, move "version-2" away, so that the leader sends this server a new copy';
 }
 
 /** False for an intent that only a later version can read. */
 export function isIntentDamaged(reader: DiskReader): boolean {
-  const bytes = readFile(reader);
+  const bytes = readFileStart(reader, INTENT_FILE, FILE_BYTES_MAX);
   if (bytes === null || decodeIntent(bytes) !== null) return false;
   return (whyUnread(RECORD, bytes, 0) ?? DAMAGED) === DAMAGED;
-}
-
-function readFile(reader: DiskReader): Uint8Array | null {
-  const sizeBytes = reader.sizeBytes('snap', INTENT_FILE);
-  if (sizeBytes < 0) return null;
-  const bytes = new Uint8Array(Math.min(sizeBytes, FILE_BYTES_MAX));
-  const got = reader.read('snap', INTENT_FILE, 0, bytes, 0, bytes.length);
-  return bytes.subarray(0, Math.max(0, got));
 }
 
 function decodeIntent(bytes: Uint8Array): Intent | null {

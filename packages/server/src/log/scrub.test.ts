@@ -71,7 +71,7 @@ for (const kind of ['cut between two entries', 'replaced by another'] as const) 
     const half = bytes.slice(0, (bytes.length + LOG_HEADER_BYTES) / 2);
     host.disk.put('log', 'log.5', kind.startsWith('cut') ? half : host.disk.bytes('log', 'log.1'));
     scrubbed.runUntil(() => host.storage.scrubStats.passCount === 1);
-    assert.match(host.messages.join('\n'), /"log.5" is damaged: it(?:s end| begins)/);
+    assert.match(host.messages.join('\n'), /"log.5" is damaged: (?:either|it begins)/);
     assert.deepEqual(restarted(host.disk, OPTIONS).ledger.entries, host.appended);
   });
 }
@@ -168,7 +168,7 @@ test('recovery refuses files that do not reproduce the checkpoint', () => {
   const [hi, lo] = [1, 2];
   for (const [digest, refusal] of [
     [lo, /^$/],
-    [lo + 1, /^The files give the digest .* at zxid 0x2/],
+    [lo + 1, /^Recovery gives the tree digest .* at zxid 0x2/],
   ] as const) {
     const { host } = new Scrubbed(2, 20);
     host.storage.checkpointBy(() => ({ zxid: 2, hi, lo: digest }));

@@ -28,7 +28,7 @@ const WRONG_KEY = new Set([31, 35, 44, 45].map((code) => 0x96c73a00 + code));
 type Library = Koffi.LibraryHandle;
 type Native = ReturnType<Library['func']>;
 type Pointer = unknown;
-type Slot = [Pointer];
+export type Slot = [Pointer];
 
 interface GssBuffer {
   length: number | bigint;
@@ -353,7 +353,8 @@ export class GssApi {
       seconds,
     ).catch(this.#discarding(answer));
     const step = { isDone: (status & CONTINUE_NEEDED) === 0, answer: this.#take(answer) };
-    if (step.isDone && (granted[0] & MUTUAL) === 0) throw new Error('it did not authenticate');
+    if (step.isDone && (granted[0] & MUTUAL) === 0)
+      throw new Error('the server did not authenticate itself');
     return { ...step, lifeMs: seconds[0] * 1000 };
   }
 

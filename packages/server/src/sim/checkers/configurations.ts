@@ -1,16 +1,16 @@
 /**
- * Tracks which configuration applies at each zxid and what its quorums are, for all quorum checks.
- * The simulation supplies the first configuration, and each later configuration comes from a
- * transaction. Between the proposal and the commit of that transaction, both the old and the new
- * configuration apply. This file parses the transactions independently of the server. See invariant
- * I19 of quorum-protocol.md 21.
+ * Tracks which ensemble configuration applies at each zxid, so that the simulation's checkers can
+ * decide whether a set of servers is a quorum. The simulation supplies the first configuration, and
+ * each later configuration comes from a transaction. Between the proposal and the commit of that
+ * transaction, both the old and the new configuration apply. This file parses the transactions
+ * independently of the server. See invariant I19 of quorum-protocol.md 21.
  */
 
 import { counterOf, epochOf, OpCode, utf8Decode, zxidToHex } from '@zabra/protocol';
 import type { Txn } from './txn.ts';
 import { expectThat } from './violation.ts';
 
-const TEXT = 'A reconfiguration proposes a configuration under its own zxid';
+const TEXT = 'The version of a new configuration is the zxid of its reconfiguration';
 const COMMITTED = 'No server uses a configuration that was not committed';
 
 export interface Configuration {
@@ -46,9 +46,7 @@ export class Configurations {
 
   onSeen(txn: Txn): void {
     if (txn.header.type !== OpCode.reconfig) return;
-    const [op] = txn.ops;
-    const data = op !== undefined && 'data' in op ? op.data : null;
-    const configuration = parseConfiguration(data === null ? '' : utf8Decode(data, 0, data.length));
+    const configuration = configurationOf(txn);
     const found = `${zxidToHex(txn.zxid)} proposes version ${zxidToHex(configuration.zxid)}`;
     expectThat(configuration.zxid === txn.zxid, TEXT, found);
     this.#seen.set(txn.zxid, configuration);
@@ -126,4 +124,10 @@ export function parseConfiguration(text: string): Configuration {
     }
   }
   return { zxid, text, members, voters, groups, weights };
+}
+
+/** The configuration that a reconfig transaction proposes. */
+export function configurationOf({ ops: [op] }: Txn): Configuration {
+  const data = op !== undefined && 'data' in op ? op.data : null;
+  return parseConfiguration(data === null ? '' : utf8Decode(data, 0, data.length));
 }

@@ -1,7 +1,7 @@
 /**
- * Checks that a member's vote for itself matches its disk. A vote may be stale, because the last
- * message is resent on a new connection. The vote therefore only has to match some state that the
- * disk has had since the process started.
+ * Checks that when a simulated member votes for itself, the epoch and zxid in the vote match its
+ * disk. A vote may be stale, because the last message is resent on a new connection. The vote
+ * therefore only has to match some state that the disk has had since the process started.
  *
  * This is invariant I13 of quorum-protocol.md 21. Sections 2.2 and 2.3 of that document define the
  * frames.
@@ -26,7 +26,6 @@ export type OnClaimed = (sid: number, version: number) => void;
 
 /** One direction of an election connection. */
 interface Ear {
-  readonly sid: number;
   readonly held: JuteWriter;
   hasInit: boolean;
 }
@@ -63,7 +62,7 @@ export class ElectionWire {
     let ear = this.#ears.get(from);
     if (ear === undefined) {
       // Only the dialler begins with INIT.
-      ear = { sid, held: new JuteWriter(), hasInit: from !== from.connection.dialler };
+      ear = { held: new JuteWriter(), hasInit: from !== from.connection.dialler };
       this.#ears.set(from, ear);
     }
     ear.held.raw(bytes, 0, bytes.length);
@@ -78,7 +77,7 @@ export class ElectionWire {
       const length = r.int();
       if (r.end - r.position < length) break;
       position = r.position + length;
-      this.#onVote(ear.sid, new JuteReader().reset(ear.held.buffer, r.position, position));
+      this.#onVote(sid, new JuteReader().reset(ear.held.buffer, r.position, position));
     }
     const rest = ear.held.buffer.slice(position, ear.held.position);
     ear.held.reset();

@@ -1,9 +1,9 @@
 /**
- * A reference model of the replicated state, written from the specification for clarity rather than
- * speed. It shares no code with the modules that it checks. It applies committed transactions in
- * order, provides stats, digests and sessions for comparison, and throws a violation if a correct
- * leader could not have produced a transaction. From client-protocol.md 7 and storage-and-config.md
- * 7.
+ * Implements a reference model of the tree and the sessions, written from the specification for
+ * clarity rather than speed. It shares no code with the modules that it checks. It applies
+ * committed transactions in order, provides stats, digests and sessions for comparison, and throws
+ * a violation if a correct leader could not have produced a transaction. From client-protocol.md 7
+ * and storage-and-config.md 7.
  */
 
 import {
@@ -39,7 +39,6 @@ export class TreeModel {
   readonly #ephemerals = new Map<string, Set<string>>();
   /** Sum of the digests of all znodes; exact, for a sum of so many 32-bit words is small. */
   digest = 0;
-  lastZxid = 0;
   /** The leader of this epoch has diverged, so its digests are wrong; -1: none has. */
   divergedEpoch = -1;
   readonly #w = new JuteWriter();
@@ -75,7 +74,6 @@ export class TreeModel {
       this.#applyOp(txn, op);
       return 'path' in op ? clientStat(this.get(op.path)) : null;
     });
-    this.lastZxid = zxid;
     if (txn.digest !== null && epochOf(zxid) !== this.divergedEpoch) {
       const found = txn.digest;
       expectThat(
