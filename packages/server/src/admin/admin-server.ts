@@ -6,6 +6,7 @@
 
 import type http from 'node:http';
 import net from 'node:net';
+import { pipeline } from 'node:stream/promises';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { exposureWarning } from '../config/admin-settings.ts';
 import { listenAt } from '../io/net/listening.ts';
@@ -16,7 +17,6 @@ import { ADMIN_COMMANDS, type AdminWorld } from '../peer/view/admin-commands.ts'
 import { type Json, jsonText } from '../peer/view/json-text.ts';
 import { ACTION_NAMES, type ActionOptions, AdminActions } from './admin-actions.ts';
 import { boundedServer } from './bounded-server.ts';
-import { pipeline } from 'node:stream/promises';
 
 export interface AdminOptions extends ActionOptions {
   /** Accepts TLS, or both TLS and plaintext; null for plain HTTP. */

@@ -9,8 +9,8 @@ import os from 'node:os';
 import process from 'node:process';
 import { getHeapSpaceStatistics } from 'node:v8';
 import type { Registry } from 'prom-client';
-import type { Family, Sample } from './metric-families.ts';
 import { orElse } from '../config/attempt.ts';
+import type { Family, Sample } from './metric-families.ts';
 
 const TASKS = '/proc/self/task';
 const NO_THREADS = 'Always 0: threads cannot deadlock';

@@ -9,7 +9,7 @@ import { parseHostPort } from '@zabra/protocol';
 import { Deadline } from '../remote/deadline.ts';
 import { askWord, parseSrvr } from '../remote/four-letter-word.ts';
 import { wordTls } from '../remote/session.ts';
-import { endWith, EXIT_FAILED, EXIT_INVALID, say } from './terminal/exit.ts';
+import { EXIT_FAILED, EXIT_INVALID, endWith, say } from './terminal/exit.ts';
 
 export interface HandOverOptions {
   /** To the server that is named, instead of away from it. */

@@ -8,7 +8,7 @@ import path from 'node:path';
 import process from 'node:process';
 import { readConfiguration } from '../config/configuration.ts';
 import { PID_FILE, serverOfPidFile } from '../host/server-processes.ts';
-import { endWith, EXIT_INVALID } from './terminal/exit.ts';
+import { EXIT_INVALID, endWith } from './terminal/exit.ts';
 
 export function runPlaces(file: string): Promise<void> {
   return endWith(EXIT_INVALID, () => {

@@ -7,7 +7,7 @@ import process from 'node:process';
 import { parseHostPort } from '@zabra/protocol';
 import { askWord } from '../remote/four-letter-word.ts';
 import { wordTls } from '../remote/session.ts';
-import { endWith, EXIT_FAILED, EXIT_INVALID } from './terminal/exit.ts';
+import { EXIT_FAILED, EXIT_INVALID, endWith } from './terminal/exit.ts';
 
 const ASK_MS_MAX = 5000;
 /** The reply to this word is empty until the server has recorded a digest (operations.md 1). */

@@ -21,8 +21,8 @@ import {
 } from './log-plan.ts';
 import { log4jAppender } from './log4j-appenders.ts';
 import { auditLoggerOf } from './logger-names.ts';
-import { readProperties, readPropertiesText } from './properties-file.ts';
 import { flagOf } from './parse-rules.ts';
+import { readProperties, readPropertiesText } from './properties-file.ts';
 
 const APPENDER_PREFIX = 'log4j.appender.';
 /** `filter.1.LevelMin` is the deepest key of an appender. */

@@ -14,9 +14,9 @@ import { DEFAULT_LOG_PLAN, type LoggerPlan, type LogPlan, ROOT_LOGGER } from './
 import { substitute } from './log-variables.ts';
 import { LogbackAppenders } from './logback-appenders.ts';
 import { auditLoggerOf } from './logger-names.ts';
+import { flagOf } from './parse-rules.ts';
 import { parseProperties, readPropertiesText } from './properties-file.ts';
 import { readXmlFile } from './xml-file.ts';
-import { flagOf } from './parse-rules.ts';
 
 const INCLUDES_MAX = 100;
 const LOGGER_CHILDREN: ReadonlySet<string> = new Set(['level', 'appender-ref']);

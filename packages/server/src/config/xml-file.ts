@@ -3,8 +3,8 @@
 import fs from 'node:fs';
 import { createRequire } from 'node:module';
 import type * as Sax from 'sax';
-import type { RawElement } from './log-element.ts';
 import { orElse } from './attempt.ts';
+import type { RawElement } from './log-element.ts';
 
 const DEPTH_MAX = 100;
 

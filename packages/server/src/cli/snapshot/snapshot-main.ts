@@ -9,7 +9,7 @@ import type { Command } from 'commander';
 import type { Wanted } from '../../offline/backup/snapshot-backup.ts';
 import { parseMoment } from '../../offline/cut.ts';
 import { newCommand, withExamples } from '../terminal/examples.ts';
-import { endWith, EXIT_FAILED, say } from '../terminal/exit.ts';
+import { EXIT_FAILED, endWith, say } from '../terminal/exit.ts';
 import { parseCount, parseSeconds, refuse } from '../terminal/quantities.ts';
 import { withSession } from '../terminal/session-options.ts';
 import { withCounters } from '../tree/counter-options.ts';

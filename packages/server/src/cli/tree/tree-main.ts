@@ -9,7 +9,7 @@ import { type Command, Option } from 'commander';
 import { counted } from '../../host/amount-text.ts';
 import type { SessionFlags } from '../../remote/session.ts';
 import { newCommand, withExamples } from '../terminal/examples.ts';
-import { endWith, EXIT_FAILED, exitAfterUsage } from '../terminal/exit.ts';
+import { EXIT_FAILED, endWith, exitAfterUsage } from '../terminal/exit.ts';
 import { Progress } from '../terminal/progress.ts';
 import { parseBytes, parseCount, parseSeconds } from '../terminal/quantities.ts';
 import { repeated, withSession } from '../terminal/session-options.ts';
