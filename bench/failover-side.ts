@@ -26,7 +26,7 @@ export interface FailoverRound {
 }
 
 const PATH = '/failover';
-const PATIENCE_MS = 60_000;
+const DOUBLING_MS = 60_000;
 /** Before the event, so that nobody is idle, and behind it. */
 const WRITES = 200;
 
@@ -64,7 +64,7 @@ export class FailoverSide {
 
   /** One event, and everything back to where it was but for who leads. */
   async round(event: FailoverEvent): Promise<FailoverRound> {
-    const leader = await this.#ensemble.leader(PATIENCE_MS);
+    const leader = await this.#ensemble.leader(DOUBLING_MS);
     const followers = this.#ensemble.servers.filter((server) => server !== leader);
     const ports = followers.map(({ clientPort }) => clientPort);
     const before = await versionAt(ports[0] as number);
@@ -73,7 +73,7 @@ export class FailoverSide {
     await this.#waitForWrites(writer);
     const sinceMs = performance.now();
     await takeAway(leader, event);
-    await waitFor('another leader', PATIENCE_MS, async () => {
+    await waitFor('another leader', DOUBLING_MS, async () => {
       const modes = await Promise.all(followers.map((server) => server.mode()));
       return modes.includes('leader') && modes.includes('follower');
     });
@@ -81,11 +81,11 @@ export class FailoverSide {
     await writer.stop();
     if (!leader.running) {
       leader.start();
-      await leader.waitUntilServing(PATIENCE_MS);
+      await leader.waitUntilServing(DOUBLING_MS);
     }
     await this.#waitUntilInStep();
     const applied = (await versionAt(leader.clientPort)) - before;
-    judge(writer, applied);
+    evaluate(writer, applied);
     return {
       ...pauseOf(writer.acknowledged, event === 'kill' ? sinceMs : null),
       unanswered: writer.unanswered,
@@ -95,13 +95,13 @@ export class FailoverSide {
 
   async #waitForWrites(writer: SteadyWriter): Promise<void> {
     const wanted = writer.acknowledged.length + WRITES;
-    await waitFor(`${WRITES} writes`, PATIENCE_MS, () => {
+    await waitFor(`${WRITES} writes`, DOUBLING_MS, () => {
       return writer.isStopped || writer.acknowledged.length >= wanted;
     });
   }
 
   async #waitUntilInStep(): Promise<void> {
-    await waitFor('three servers in sync', PATIENCE_MS, async () => {
+    await waitFor('three servers in sync', DOUBLING_MS, async () => {
       const ports = this.#ensemble.servers.map(({ clientPort }) => clientPort);
       const zxids = await Promise.all(ports.map((port) => askSrvr(port, 'Zxid')));
       return zxids.every((zxid) => zxid !== null && zxid === zxids[0]);
@@ -146,7 +146,7 @@ function pauseOf(
 }
 
 /** Each write that was acknowledged is there, and no more than those that were sent. */
-function judge(writer: SteadyWriter, applied: number): void {
+function evaluate(writer: SteadyWriter, applied: number): void {
   const acknowledged = writer.acknowledged.length;
   if (applied >= acknowledged && applied <= acknowledged + writer.unanswered) return;
   const said = `${acknowledged} writes acknowledged, ${writer.unanswered} unanswered`;

@@ -37,7 +37,7 @@ let passed = 0;
 let failed = 0;
 
 /** What else the machine does only makes a figure worse: up to three are taken, the best counts. */
-async function judge(floor: Floor, measure: () => Promise<number>): Promise<void> {
+async function evaluate(floor: Floor, measure: () => Promise<number>): Promise<void> {
   const { name, unit, bound, atLeast } = floor;
   const isGood = (one: number): boolean => (atLeast ? one >= bound : one <= bound);
   let figure = await measure();
@@ -87,23 +87,23 @@ async function run(side: Side<TestEnsemble>): Promise<void> {
     const shape = shapeOf(name);
     await side.connect(shape.connections);
     await side.run(shape, WARM_UP_MS);
-    await judge({ name, unit: '/s', bound, atLeast: true }, async () => {
+    await evaluate({ name, unit: '/s', bound, atLeast: true }, async () => {
       return (await side.run(shape, SLICE_MS)).perSecond;
     });
     side.disconnect();
   }
   const alone = shapeOf('writes 1 x 1, 1 KiB');
   await side.connect(alone.connections);
-  await judge(ONE_WRITE, async () => (await side.run(alone, SLICE_MS)).p50Ms);
+  await evaluate(ONE_WRITE, async () => (await side.run(alone, SLICE_MS)).p50Ms);
   side.disconnect();
-  await judge(FAILOVER, () => failover(side.ensemble));
+  await evaluate(FAILOVER, () => failover(side.ensemble));
 }
 
 /** The last one that was started. */
 const sides: Side<TestEnsemble>[] = [];
 let broken = false;
 try {
-  await judge(START, async () => {
+  await evaluate(START, async () => {
     await sides.pop()?.ensemble.end();
     const started = performance.now();
     sides.push(await Side.start('zabra', 3));

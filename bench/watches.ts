@@ -178,7 +178,7 @@ function report(shape: Shape, round: Round): void {
 }
 
 /** True when the rounds after the first, by their medians, are within the targets. */
-function judge(shape: Shape, rounds: readonly Round[]): boolean {
+function evaluate(shape: Shape, rounds: readonly Round[]): boolean {
   const warm = rounds.slice(1);
   const firedMs = median(warm.map((round) => round.firedMs));
   const slowdown = median(warm.map(({ busy, calm }) => busy.p99Ms / calm.p99Ms));
@@ -218,7 +218,7 @@ async function run(ensemble: TestEnsemble, shape: Shape): Promise<boolean> {
   await running;
   crowd.kill();
   writer.close();
-  return judge(shape, rounds);
+  return evaluate(shape, rounds);
 }
 
 const kind = values.kind as ServerKind;

@@ -40,7 +40,7 @@ function dataOf({ configFile }: ServerProcess): string {
   return join(dirname(configFile), 'data');
 }
 
-function reigns(): number {
+function leaderships(): number {
   return [
     ...server(LEADER)
       .log()
@@ -56,7 +56,7 @@ async function undisturbed(use: () => Promise<void>): Promise<void> {
   const root = await zk.create('/load-', '', { sequential: true });
   const writer = new Writer(zk, root);
   writer.start(WRITES_PER_SECOND);
-  const leadershipCount = reigns();
+  const leadershipCount = leaderships();
   const progress = async (): Promise<void> => {
     const wanted = writer.acknowledged.length + 20;
     await waitFor('writes', 10_000, () => writer.acknowledged.length >= wanted);
@@ -71,7 +71,7 @@ async function undisturbed(use: () => Promise<void>): Promise<void> {
   const present = new Set((await zk.getChildren(root)).children);
   assert.equal(present.size, writer.acknowledged.length);
   await zk.close();
-  assert.equal(reigns(), leadershipCount);
+  assert.equal(leaderships(), leadershipCount);
   assert.equal(await server(LEADER).mode(), 'leader');
 }
 

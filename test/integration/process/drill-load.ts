@@ -66,8 +66,8 @@ export class DrillLoad {
       await register.end();
       await watcher.end();
     }
-    for (const held of this.#held) await held.judge();
-    for (const client of this.#clients) client.judge();
+    for (const held of this.#held) await held.evaluate();
+    for (const client of this.#clients) client.evaluate();
     const report = this.#report();
     await Promise.all(this.#clients.map(({ zk }) => zk.close()));
     return report;
@@ -92,7 +92,7 @@ export class DrillLoad {
   }
 
   #judgeSoFar(): void {
-    for (const client of this.#clients) client.judge();
+    for (const client of this.#clients) client.evaluate();
     for (const { register, watcher } of this.#pairs) {
       register.work.rethrow();
       watcher.work.rethrow();

@@ -76,7 +76,7 @@ export class LastingClient {
     }
   }
 
-  judge(): void {
+  evaluate(): void {
     assert.equal(this.zk.sessionId, this.sessionId, `${this.name} has another session`);
     assert.ok(!this.states.includes('EXPIRED'), `${this.name}: ${this.states.join(' ')}`);
   }
@@ -278,7 +278,7 @@ export class LastingWatcher {
     });
     await this.#close();
     await this.work.end();
-    this.#judge();
+    this.#evaluate();
   }
 
   async #listen(stream: AsyncIterable<{ type: string; path: string }>): Promise<void> {
@@ -293,7 +293,7 @@ export class LastingWatcher {
     }
   }
 
-  #judge(): void {
+  #evaluate(): void {
     const all = [...this.#told.values()].flat();
     const sorted = [...all].sort((a, b) => a - b);
     assert.deepEqual(all, sorted, 'events came in another order than the writes');
@@ -326,7 +326,7 @@ export class Ephemeral {
     this.#czxid = stat.czxid;
   }
 
-  async judge(): Promise<void> {
+  async evaluate(): Promise<void> {
     const stat = await this.#client.insist(() => this.#client.zk.exists(this.path));
     assert.ok(stat !== null, `${this.path} is gone`);
     assert.equal(stat.czxid, this.#czxid, `${this.path} was created anew`);

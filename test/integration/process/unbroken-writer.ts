@@ -8,7 +8,7 @@ import { connect, type ZooKeeperClient } from '@zabra/client';
 import { runningMs } from './running-clock.ts';
 import { waitFor } from './wait-for.ts';
 
-const PATIENCE_MS = 30_000;
+const DOUBLING_MS = 30_000;
 
 export class UnbrokenWriter {
   /** When each write was acknowledged, ms. */
@@ -39,17 +39,17 @@ export class UnbrokenWriter {
   /** Waits until it has made so many more writes. */
   async progress(count: number): Promise<void> {
     const wanted = this.acknowledgedMs.length + count;
-    await waitFor(`${count} more writes below ${this.#root}`, PATIENCE_MS, () => {
+    await waitFor(`${count} more writes below ${this.#root}`, DOUBLING_MS, () => {
       return this.#failure !== null || this.acknowledgedMs.length >= wanted;
     });
-    this.#judge();
+    this.#evaluate();
   }
 
   /** Ends, and asserts that all is there that was acknowledged, and nothing else. */
   async end(): Promise<void> {
     this.#isStopping = true;
     await this.#running;
-    this.#judge();
+    this.#evaluate();
     const { children } = await this.zk.getChildren(this.#root);
     const wanted = this.acknowledgedMs.map((_, n) => `n-${n}`);
     assert.deepEqual(new Set(children), new Set(wanted));
@@ -67,7 +67,7 @@ export class UnbrokenWriter {
     }
   }
 
-  #judge(): void {
+  #evaluate(): void {
     if (this.#failure !== null) throw this.#failure;
     assert.deepEqual(this.#states, [], `the client of ${this.#root} lost its connection`);
   }

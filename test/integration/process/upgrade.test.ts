@@ -19,7 +19,7 @@ import { longestGapMs, Writer } from './writer.ts';
 const SIDS = [1, 2, 3];
 const OPTIONS = { tickTimeMs: 500, initLimit: 20, syncLimit: 20, extra: PATIENT };
 const SESSION_TIMEOUT_MS = 10_000;
-const PATIENCE_MS = 60_000;
+const DOUBLING_MS = 60_000;
 const WRITES_PER_SECOND = 50;
 /** Of each writer, before the next server is stopped. */
 const WRITES_BETWEEN = 25;
@@ -44,7 +44,7 @@ describe('an ensemble that goes to this version and back', { concurrency: 1 }, (
             assert.ok(changes <= CHANGES_MAX, `the leader changed ${changes} times`);
             await checkVersions(ensemble, release, kind === release);
           }
-          for (const tenant of tenants) await tenant.judge(ensemble);
+          for (const tenant of tenants) await tenant.evaluate(ensemble);
           for (const server of ensemble.servers) assert.doesNotMatch(server.log(), UNKNOWN_PACKET);
         } finally {
           await Promise.all(tenants.map((tenant) => tenant.leave()));
@@ -85,11 +85,11 @@ class Tenant {
   async progress(): Promise<void> {
     const { acknowledged } = this.writer;
     const wanted = acknowledged.length + WRITES_BETWEEN;
-    await waitFor(`writes below ${this.#root}`, PATIENCE_MS, () => acknowledged.length >= wanted);
+    await waitFor(`writes below ${this.#root}`, DOUBLING_MS, () => acknowledged.length >= wanted);
   }
 
   /** Nothing acknowledged is missing at any server, nor is the session. */
-  async judge(ensemble: TestEnsemble): Promise<void> {
+  async evaluate(ensemble: TestEnsemble): Promise<void> {
     await this.writer.stop();
     const { acknowledged, acknowledgedMs, startedMs } = this.writer;
     assert.equal(this.#client.sessionId, this.#sessionId, 'it was given another session');
@@ -130,7 +130,7 @@ async function roll(
     await ensemble.servers[sid - 1]?.end(signal);
     const server = replace(ensemble, sid, kind);
     server.start();
-    await server.waitUntilServing(PATIENCE_MS);
+    await server.waitUntilServing(DOUBLING_MS);
     await Promise.all(tenants.map((tenant) => tenant.progress()));
     assert.equal(await epochOf(ensemble), epoch, `the epoch after the end of ${sid}`);
   }
@@ -147,7 +147,7 @@ function replace(ensemble: TestEnsemble, sid: number, kind: ServerKind): ServerP
 
 /** Of the reign that all members follow; each leader has one of its own. */
 async function epochOf(ensemble: TestEnsemble): Promise<number> {
-  return await waitFor('one epoch', PATIENCE_MS, () => {
+  return await waitFor('one epoch', DOUBLING_MS, () => {
     const epochs = ensemble.servers.map(({ configFile }) => {
       return readFileSync(join(dirname(configFile), 'data/version-2/currentEpoch'), 'utf8');
     });

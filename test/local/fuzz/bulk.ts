@@ -62,12 +62,12 @@ function setDataRest(w: JuteWriter): void {
 
 /** One with a frame of about `frameBytes`. */
 export function bulkRequest(prng: Prng, frameBytes: number): Bulk {
-  const room = frameBytes - HEADER_BYTES;
+  const headroom = frameBytes - HEADER_BYTES;
   const opcode = prng.pick([...WRITERS.keys()]);
   const write = WRITERS.get(opcode);
   return {
     what: opName(opcode),
-    bytes: requestFrame(1, opcode, (w) => write?.(w, room + HEADER_BYTES + 4, prng)),
+    bytes: requestFrame(1, opcode, (w) => write?.(w, headroom + HEADER_BYTES + 4, prng)),
   };
 }
 

@@ -82,7 +82,7 @@ export async function runLane(options: LaneOptions): Promise<LaneResult> {
     const batch = drawBatch(batchSeed, kind);
     const message =
       attempt(server, batch) ??
-      slowness.judge(batch, server.longestTurnMs) ??
+      slowness.evaluate(batch, server.longestTurnMs) ??
       (await server.reports.expectPrometheus().then(() => null, messageOf));
     if (message !== null) {
       const events = server.bed.events.slice(-EVENTS_SHOWN).map((event) => event.message);
@@ -156,7 +156,7 @@ class Slowness {
     this.#kind = kind;
   }
 
-  judge(batch: Batch, turnMs: number): string | null {
+  evaluate(batch: Batch, turnMs: number): string | null {
     this.#recent = [...this.#recent.slice(1 - RECENT_BATCHES), batch];
     this.longestTurnMs = Math.max(this.longestTurnMs, turnMs);
     if (turnMs <= TURN_MS_MAX) return null;

@@ -48,7 +48,7 @@ function constant(object: KubernetesObject, index: number): string {
 }
 
 /** What the compiler says of these objects; empty when all is well. */
-function judge(objects: readonly KubernetesObject[]): string {
+function evaluate(objects: readonly KubernetesObject[]): string {
   // Below the root, from where the models are found.
   const base = join(ROOT, 'test/dist/local/manifests');
   mkdirSync(base, { recursive: true });
@@ -70,7 +70,7 @@ describe('manifests under the schemas of Kubernetes', () => {
   const files = [TUTORIAL, ...RENDERINGS.map(goldenFile)];
   for (const file of files) {
     it(`are valid: ${file.slice(ROOT.length + 1)}`, () => {
-      assert.equal(judge(new ManifestSet(file).objects), '');
+      assert.equal(evaluate(new ManifestSet(file).objects), '');
     });
   }
 
@@ -78,6 +78,9 @@ describe('manifests under the schemas of Kubernetes', () => {
     const [first] = new ManifestSet(TUTORIAL).objects;
     assert.ok(first !== undefined);
     const misspelt = { ...first, spec: { clusterIp: 'None', ports: [{ port: '2888' }] } };
-    assert.match(judge([misspelt]), /clusterIp.*does not exist|Type 'string' is not assignable/s);
+    assert.match(
+      evaluate([misspelt]),
+      /clusterIp.*does not exist|Type 'string' is not assignable/s,
+    );
   });
 });

@@ -45,10 +45,14 @@ function expectNone(broken: readonly string[]): void {
 }
 
 /** The rule holds when no source breaks it; the message lists all that do. */
-function rule(name: string, judged: readonly Source[], judge: (source: Source) => string[]): void {
+function rule(
+  name: string,
+  evaluated: readonly Source[],
+  evaluate: (source: Source) => string[],
+): void {
   test(name, () => {
-    assert.notEqual(judged.length, 0, 'The rule judged no file at all');
-    expectNone(judged.flatMap(judge));
+    assert.notEqual(evaluated.length, 0, 'The rule judged no file at all');
+    expectNone(evaluated.flatMap(evaluate));
   });
 }
 

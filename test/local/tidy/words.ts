@@ -28,15 +28,15 @@ const NAMES = new Set([
 ]);
 
 /** Words seen so far, and whether they are among the names: few words are new in a file. */
-const judged = new Map<string, boolean>();
+const evaluated = new Map<string, boolean>();
 
 function isName(word: string): boolean {
   const name = word.toLowerCase();
-  const known = judged.get(name);
+  const known = evaluated.get(name);
   if (known !== undefined) return known;
   const digest = createHash('sha256').update(name).digest('hex');
-  judged.set(name, NAMES.has(digest.slice(0, 12)));
-  return judged.get(name) === true;
+  evaluated.set(name, NAMES.has(digest.slice(0, 12)));
+  return evaluated.get(name) === true;
 }
 
 /** `path:line  word` of every word that should not be there. */

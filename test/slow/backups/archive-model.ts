@@ -159,7 +159,7 @@ export class ArchiveModel {
         const status = this.#peer(RECORDER).status();
         return Promise.resolve({
           ...status,
-          isServing: status.inStep,
+          isServing: status.isInSync,
           zxid: status.lastProcessedZxid,
         });
       },

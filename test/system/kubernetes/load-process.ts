@@ -27,9 +27,9 @@ const writer = new Writer(writing.zk, ROOT);
 writer.start(PER_SECOND);
 
 async function judgeSessions(): Promise<void> {
-  await ephemeral.judge();
-  writing.judge();
-  living.judge();
+  await ephemeral.evaluate();
+  writing.evaluate();
+  living.evaluate();
 }
 
 async function readBack(numbers: readonly number[]): Promise<number> {

@@ -347,7 +347,7 @@ test('no method answers to whatever it is given with an error of another kind', 
       // Many calls in one turn of the event loop.
       const calls = fc.array(args, { minLength: 30, maxLength: 30 });
       const property = fc.asyncProperty(calls, async (all) => {
-        await Promise.all(all.map((given) => judged(face, method, given)));
+        await Promise.all(all.map((given) => evaluated(face, method, given)));
       });
       await fc.assert(property, { numRuns: 3 });
     }
@@ -372,7 +372,7 @@ function closedClient(): ZooKeeperClient {
   return client;
 }
 
-async function judged(face: object, method: string, args: unknown[]): Promise<void> {
+async function evaluated(face: object, method: string, args: unknown[]): Promise<void> {
   try {
     await (face as Untyped)[method]?.(...args);
   } catch (error) {

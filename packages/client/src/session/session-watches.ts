@@ -63,10 +63,10 @@ export class SessionWatches {
    * Returns the code of a removal that can complete locally, or null if it needs the server. A
    * request in flight may set the same watch for another watcher, and the server keeps only one.
    */
-  removeLocally(request: Request, underWay: RequestQueue): number | null {
+  removeLocally(request: Request, inFlight: RequestQueue): number | null {
     if (!(request instanceof RemoveWatchesRequest)) return null;
     const { serverPath, watcherType, removed } = request;
-    const coming = [...underWay.pending()].filter((other) => sets(other, request));
+    const coming = [...inFlight.pending()].filter((other) => sets(other, request));
     const own = coming.filter(({ watcher }) => watcher === removed);
     const isThere = own.length > 0 || this.registry.has(watcherType, serverPath, removed);
     if (!isThere) return ErrorCode.NOWATCHER;

@@ -76,7 +76,7 @@ export class DigestExchange {
     }
     const directives = parseDirectives(token);
     if (directives === null) return fault('the server sent a malformed SASL token');
-    return this.#proof === '' ? this.#answer(directives) : this.#judge(directives);
+    return this.#proof === '' ? this.#answer(directives) : this.#evaluate(directives);
   }
 
   #answer({ values: challenge, isUtf8 }: Directives): DigestStep {
@@ -110,7 +110,7 @@ export class DigestExchange {
     return { kind: 'answer', token: utf8Encode(token) };
   }
 
-  #judge({ values: answer }: Directives): DigestStep {
+  #evaluate({ values: answer }: Directives): DigestStep {
     if (answer.get('rspauth') === this.#proof) return { kind: 'done' };
     return fault('the server did not prove that it knows the password');
   }

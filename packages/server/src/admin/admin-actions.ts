@@ -101,9 +101,9 @@ export class AdminActions {
       /^([^ ]*)(?: (.*))?$/s.exec(headerText(authorization)) ?? [];
     const host = javaHost(socket.remoteAddress ?? '');
     const proven = scheme === X509_SCHEME ? await this.#x509Identities(socket, host) : [];
-    const judgement = this.#adapter.judge({ host, proven, scheme, data });
-    if (judgement === 'unknown') return refuse(401, 'Not authenticated');
-    return judgement === 'forbidden' ? refuse(403, 'Not authorized') : null;
+    const evaluation = this.#adapter.evaluate({ host, proven, scheme, data });
+    if (evaluation === 'unknown') return refuse(401, 'Not authenticated');
+    return evaluation === 'forbidden' ? refuse(403, 'Not authorized') : null;
   }
 
   #x509Identities(socket: net.Socket, host: string): Promise<readonly Id[]> {

@@ -15,7 +15,7 @@ const SERVING: PeerStatus = {
   role: 'follower',
   phase: 'broadcast',
   serving: true,
-  inStep: true,
+  isInSync: true,
   keepsClients: false,
   readOnly: false,
   recovered: true,
@@ -41,13 +41,13 @@ const LOADING: PeerStatus = {
   role: 'looking',
   phase: 'recovery',
   serving: false,
-  inStep: false,
+  isInSync: false,
   recovered: false,
   leaderSid: -1,
 };
 const LOOKING: PeerStatus = { ...LOADING, phase: 'election', recovered: true };
 const KEEPING: PeerStatus = { ...LOOKING, keepsClients: true };
-const SILENT: PeerStatus = { ...SERVING, inStep: false };
+const SILENT: PeerStatus = { ...SERVING, isInSync: false };
 const SYNCING: PeerStatus = { ...LOOKING, role: 'follower', phase: 'synchronization' };
 
 function summaryOf(...values: readonly number[]): Summary {

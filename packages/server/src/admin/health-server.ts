@@ -34,8 +34,8 @@ type Check = (status: PeerStatus) => boolean;
 const CHECKS: ReadonlyMap<string, Check> = new Map<string, Check>([
   ['/live', () => true],
   ['/started', (status) => status.recovered],
-  ['/ready', (status) => status.inStep || status.keepsClients],
-  ['/quorum', (status) => status.inStep],
+  ['/ready', (status) => status.isInSync || status.keepsClients],
+  ['/quorum', (status) => status.isInSync],
 ]);
 
 export class HealthServer {

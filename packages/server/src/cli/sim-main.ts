@@ -76,7 +76,7 @@ function describeTotal(total: RunCounts, seedCount: number, tookMs: number): str
   const perSecond = Math.floor((operations * 1000) / Math.max(simulatedMs, 1));
   const lines = [
     `${seedCount} seeds, ${Math.floor(simulatedMs / 1000)} simulated seconds in ${tookMs} ms`,
-    `  elections     ${total.elections} (${total.reigns} leaders established)`,
+    `  elections     ${total.elections} (${total.leaderships} leaders established)`,
     `  synchronised  ${total.logDiffs} learners from log files`,
     `  crashes       ${total.crashes} (${total.powerCuts} with loss of power)`,
     `  partitions    ${total.partitions}`,

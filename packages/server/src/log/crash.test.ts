@@ -162,7 +162,7 @@ function runUntilCrash(host: Host, story: Story, scenario: Scenario): boolean {
   }
 }
 
-function judge(host: Host, story: Story, acked: number, about: string): void {
+function evaluate(host: Host, story: Story, acked: number, about: string): void {
   const found = host.ledger.entries;
   const isPossible = story.possible.some(({ entries, floor, isExact, countsAcks }) => {
     const least = Math.max(floor, countsAcks ? acked : 0);
@@ -188,7 +188,7 @@ function crashAt(scenario: Scenario, request: number, fate: number, kill: boolea
   else disk.cutPower(prng);
   const second = new Host(disk, { ...OPTIONS, seed: fate });
   assert.equal(second.recover(), null, `${about}\n${second.messages.join('\n')}`);
-  judge(second, story, acked, about);
+  evaluate(second, story, acked, about);
   if (kill) votesAreDurable(disk, second, prng, about);
   else goOn(disk, second, about);
   return true;
@@ -271,7 +271,7 @@ for (const [name, scenario] of scenarios) {
       for (let crash = 0; crash < 3; crash++) recoverInterrupted(disk, prng, about);
       const last = new Host(disk, OPTIONS);
       assert.equal(last.recover(), null, `${about}\n${last.messages.join('\n')}`);
-      judge(last, story, acked, about);
+      evaluate(last, story, acked, about);
     }
   });
 }

@@ -54,13 +54,13 @@ export function findCut(reader: DiskReader, moment: Moment): Cut | null {
 
 /** For a point before the log begins: keeps everything before its first transaction. */
 export function cutBeforeLog(reader: DiskReader, moment: Moment): Cut {
-  const before = (firstBehind(reader, ZXID_NONE)?.zxid ?? ZXID_MAX) - 1;
+  const before = (firstAfter(reader, ZXID_NONE)?.zxid ?? ZXID_MAX) - 1;
   const [zxid, timeMs] = 'zxid' in moment ? [moment.zxid, Infinity] : [before, moment.timeMs];
   return { zxid, timeMs, segment: '', bytes: 0 };
 }
 
 /** The first transaction after a zxid, or null. */
-export function firstBehind(reader: DiskReader, zxid: number): Cut | null {
+export function firstAfter(reader: DiskReader, zxid: number): Cut | null {
   for (const { name } of listSegments(reader)) {
     for (const entry of entriesOf(reader, name)) if (entry.zxid > zxid) return entry;
   }

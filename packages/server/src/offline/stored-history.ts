@@ -13,7 +13,7 @@ import { isSegmentName, isSnapshotName } from '../log/file-names.ts';
 import { listSegments } from '../log/survey.ts';
 import type { ReplicatedState } from '../ops/replicated-state.ts';
 import type { DataTree } from '../tree/data-tree.ts';
-import { type Cut, CutReader, cutBeforeLog, findCut, firstBehind, type Moment } from './cut.ts';
+import { type Cut, CutReader, cutBeforeLog, findCut, firstAfter, type Moment } from './cut.ts';
 import { anyOptions, DryRunDisk, OfflineStore } from './offline-store.ts';
 
 /** A backup in memory. */
@@ -109,7 +109,7 @@ async function assertNothingLost(
   const last = store.state.lastProcessedZxid;
   let isKnown = false;
   const disk = new DryRunDisk(paths, true, (reader) => {
-    const next = firstBehind(reader, last);
+    const next = firstAfter(reader, last);
     const hasLog = listSegments(reader).some(({ zxid }) => zxid <= last + 1);
     // Before the start of the log, only the snapshots are needed.
     isKnown = !hasLog || next?.zxid === last + 1;

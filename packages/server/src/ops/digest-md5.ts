@@ -76,7 +76,7 @@ export class DigestMd5 {
       this.#stage = 'challenged';
       return this.#challenge();
     }
-    const answer = this.#stage === 'challenged' ? this.#judge(token) : null;
+    const answer = this.#stage === 'challenged' ? this.#evaluate(token) : null;
     this.#stage = answer === null ? 'failed' : 'done';
     return answer;
   }
@@ -87,7 +87,7 @@ export class DigestMd5 {
     return utf8Encode(`realm="${this.#service.realm}",${nonce},charset=utf-8,algorithm=md5-sess`);
   }
 
-  #judge(token: Uint8Array): Uint8Array | null {
+  #evaluate(token: Uint8Array): Uint8Array | null {
     const directives = parseDirectives(token);
     if (directives === null || !this.#isAcceptable(directives)) return null;
     const { values, isUtf8 } = directives;

@@ -34,7 +34,7 @@ export function multiOperation(multi: Multi): WriteOperation {
     errors: [],
     admission: 'client',
     inMulti: false,
-    skip: (r) => multi.judge(r) === MultiForm.SOUND,
+    skip: (r) => multi.evaluate(r) === MultiForm.SOUND,
     prepare: (p) => multi.prepare(p),
     apply: (a) => multi.apply(a),
     reply: (_core, result, w, request) => reply.write(result, w, request),
@@ -56,7 +56,7 @@ export class Multi {
   }
 
   /** Checks the encoding, allowing only the operations that this server's clients may send. */
-  judge(r: JuteReader): MultiForm {
+  evaluate(r: JuteReader): MultiForm {
     return checkMulti(r, this.#findSpoken);
   }
 

@@ -154,7 +154,7 @@ function createRefusals(name: OpName): Refusal[] {
 
 /** Of a server that may be reconfigured, judged so. */
 function reconfigRefusals(): Refusal[] {
-  const judged = (code: ErrorCode) => (): StateFixture => {
+  const evaluated = (code: ErrorCode) => (): StateFixture => {
     const bed = bedWithAll({ reconfigEnabled: true });
     bed.state.database.reconfigValidator = () => ({ code, text: '' });
     return bed;
@@ -163,8 +163,8 @@ function reconfigRefusals(): Refusal[] {
   return [
     ['RECONFIGDISABLED', reconfigBody],
     ['UNIMPLEMENTED', reconfigBody, () => bedWithAll({ reconfigEnabled: true })],
-    ...codes.map((code): Refusal => [code, reconfigBody, judged(ErrorCode[code])]),
-    ['NOAUTH', reconfigBody, judged(ErrorCode.OK)],
+    ...codes.map((code): Refusal => [code, reconfigBody, evaluated(ErrorCode[code])]),
+    ['NOAUTH', reconfigBody, evaluated(ErrorCode.OK)],
   ];
 }
 

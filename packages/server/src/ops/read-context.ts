@@ -59,7 +59,7 @@ export class ReadContext {
   /** The ACL last checked for this request, or null. Many znodes have the same ACL. */
   #checkedAclId: number | null = null;
   #checkedPerms = 0;
-  #judgement: number = ErrorCode.OK;
+  #evaluation: number = ErrorCode.OK;
   readonly #replyBytesMax: number;
   /** Where the reply begins in its writer. */
   #replyStart = 0;
@@ -120,14 +120,14 @@ export class ReadContext {
     if (this.ref === 0) return ErrorCode.NONODE;
     const aclId = database.tree.nodes.aclId(this.ref);
     if (aclId !== this.#checkedAclId || wanted !== this.#checkedPerms) {
-      this.#judgement = this.#judge(wanted);
+      this.#evaluation = this.#evaluate(wanted);
       this.#checkedAclId = aclId;
       this.#checkedPerms = wanted;
     }
-    return this.#judgement;
+    return this.#evaluation;
   }
 
-  #judge(wanted: number): number {
+  #evaluate(wanted: number): number {
     const { database, request } = this;
     const acl = database.aclOf(this.ref);
     if (acl === null) return ErrorCode.MARSHALLINGERROR;

@@ -17,9 +17,9 @@ const SUPER: Who = { ...ALICE, identities: [{ scheme: 'super', id: '' }] };
 const FIT: ReconfigValidator = () => ({ code: ErrorCode.OK, text: TEXT });
 const UNFIT: ReconfigValidator = () => ({ code: ErrorCode.NEWCONFIGNOQUORUM, text: '' });
 
-function bedOf(judge: ReconfigValidator | null, reconfigEnabled = true): StateFixture {
+function bedOf(evaluate: ReconfigValidator | null, reconfigEnabled = true): StateFixture {
   const bed = new StateFixture({ reconfigEnabled });
-  bed.state.database.reconfigValidator = judge;
+  bed.state.database.reconfigValidator = evaluate;
   return bed;
 }
 

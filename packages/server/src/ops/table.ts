@@ -124,7 +124,7 @@ export class OperationTable implements WriteLookup {
 
   /** Checks the multi at the reader's cursor against what this server's clients may send. */
   formOfMulti(r: JuteReader): MultiForm {
-    return this.#multi.judge(r);
+    return this.#multi.evaluate(r);
   }
 }
 

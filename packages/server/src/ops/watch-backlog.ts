@@ -38,7 +38,7 @@ const WRITE_COST = 300;
 /** The budget of one turn: about 0.2 ms, or three times that in cold code. */
 const TURN_COST = 8_000;
 /** If a round takes longer than this, its budget per turn doubles, repeatedly up to a limit. */
-const PATIENCE_MS = 1000;
+const DOUBLING_MS = 1000;
 const DOUBLINGS_MAX = 6;
 const PROBED_CHANGES = 256;
 /** For a watcher of few paths, changes are looked up by watch, unless more than this many match. */
@@ -164,7 +164,7 @@ export class WatchBacklog {
 
   #turnCost(nowMs: number): number {
     if (this.#round === null) return this.#costMax;
-    const doublings = Math.floor((nowMs - this.#roundSinceMs) / PATIENCE_MS);
+    const doublings = Math.floor((nowMs - this.#roundSinceMs) / DOUBLING_MS);
     return this.#costMax * 2 ** Math.max(0, Math.min(doublings, DOUBLINGS_MAX));
   }
 

@@ -25,7 +25,7 @@ export interface Asker {
   readonly data: string | null;
 }
 
-export type Judgement = 'permitted' | 'unknown' | 'forbidden';
+export type Evaluation = 'permitted' | 'unknown' | 'forbidden';
 
 const PERMISSIONS = [Perms.READ, Perms.WRITE, Perms.CREATE, Perms.DELETE, Perms.ADMIN] as const;
 const PERCENT = 100;
@@ -75,7 +75,7 @@ export class AdminAdapter {
     return json === null ? null : new Monitored(json, (error) => guard.onFailure(name, error));
   }
 
-  judge(asker: Asker): Judgement {
+  evaluate(asker: Asker): Evaluation {
     const identities = this.#identitiesOf(asker);
     if (identities.length === 0) return 'unknown';
     return controlsRoot(this.#server.state.database, identities) ? 'permitted' : 'forbidden';

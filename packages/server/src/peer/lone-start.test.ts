@@ -49,11 +49,11 @@ describe('checkLoneStart', () => {
     it(`judges ${name}`, () => {
       const { tree } = new ServerFixture().server.state.database;
       tree.setConfigNode(utf8Encode(shown), 0, 0);
-      const judgement = checkLoneStart(voters, tree.nodes, mayGoOn);
-      if (says === null) assert.equal(judgement, null);
+      const evaluation = checkLoneStart(voters, tree.nodes, mayGoOn);
+      if (says === null) assert.equal(evaluation, null);
       else {
-        assert.match(judgement?.sentence ?? '', says);
-        assert.equal(judgement?.isRefused, isRefused);
+        assert.match(evaluation?.sentence ?? '', says);
+        assert.equal(evaluation?.isRefused, isRefused);
       }
     });
   }

@@ -29,18 +29,18 @@ export class MemorySaver {
 
   /** Memory is full, and a compaction is freeing some. */
   get isUrgent(): boolean {
-    return this.#isMoving && this.#server.room.memory.level === Level.FULL;
+    return this.#isMoving && this.#server.headroom.memory.level === Level.FULL;
   }
 
   /** Once a turn. */
   tick(): void {
     if (this.#pass !== null) this.#compact(this.#pass.tree, this.#pass.compaction);
-    if (this.#version === this.#server.room.version) return;
-    const { room, state, committedLog } = this.#server;
-    this.#version = room.version;
+    if (this.#version === this.#server.headroom.version) return;
+    const { headroom, state, committedLog } = this.#server;
+    this.#version = headroom.version;
     const { tree } = state.database;
-    const { level, limitBytes, capacityBytes, spareBytes } = room.memory;
-    if (room.memory.isPressed) tree.childLists.clear();
+    const { level, limitBytes, capacityBytes, spareBytes } = headroom.memory;
+    if (headroom.memory.isPressed) tree.childLists.clear();
     const isScarce = level !== Level.AMPLE;
     committedLog.limitBytes(limitBytes * COMMITTED_LOG_PART);
     // A snapshot that would retain more than this is aborted and restarted.

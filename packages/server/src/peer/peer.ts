@@ -208,11 +208,11 @@ export class Peer {
   }
 
   onDiskSpace(spaces: DiskSpaces): void {
-    this.#server.room.disk.onSpaces(spaces);
+    this.#server.headroom.disk.onSpaces(spaces);
   }
 
   onMemory(sample: MemorySample): void {
-    this.#server.room.memory.onSample(sample);
+    this.#server.headroom.memory.onSample(sample);
   }
 
   /** Moves pending log entries to `ready.disk` unless a write is in flight; see `machine.ts`. */
@@ -225,12 +225,12 @@ export class Peer {
     const server = this.#server;
     // Replayed transactions cannot be refused, so the replay waits for a compaction instead.
     if (!this.#saver.isUrgent) server.loadStep(RECOVERY_SLICE_BYTES);
-    if (server.isLoading) server.room.measure();
+    if (server.isLoading) server.headroom.measure();
     if (this.#electionBindAtMs >= 0 && server.nowMs() >= this.#electionBindAtMs) {
       this.#electionBindAtMs = -1;
       this.#member?.ports.openElection();
     }
-    server.room.tick(server.nowMs());
+    server.headroom.tick(server.nowMs());
     this.#saver.tick();
     this.#member?.tick();
     this.#solo?.tick();
@@ -324,11 +324,11 @@ export class Peer {
       return false;
     }
     const { nodes } = state.database.tree;
-    const judgement = checkLoneStart(disk.origin.voters, nodes, config.mayGoOnAlone);
-    if (judgement === null) return true;
-    if (judgement.isRefused) this.#end(EXIT_INVALID_CONFIG, judgement.sentence);
-    else this.#server.log('warn', 'Peer', judgement.sentence);
-    return !judgement.isRefused;
+    const evaluation = checkLoneStart(disk.origin.voters, nodes, config.mayGoOnAlone);
+    if (evaluation === null) return true;
+    if (evaluation.isRefused) this.#end(EXIT_INVALID_CONFIG, evaluation.sentence);
+    else this.#server.log('warn', 'Peer', evaluation.sentence);
+    return !evaluation.isRefused;
   }
 
   #onStored(token: number): void {

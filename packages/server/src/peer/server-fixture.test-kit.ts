@@ -128,7 +128,7 @@ export class ServerFixture implements ClientHost {
   #endTurn(): void {
     const { server, clients } = this;
     server.loadStep(1 << 20);
-    server.room.tick(this.nowMs);
+    server.headroom.tick(this.nowMs);
     this.#solo?.tick();
     const { syncedZxid } = server.disk;
     if (syncedZxid > this.#syncedZxid) this.#solo?.onSynced(syncedZxid);

@@ -52,7 +52,7 @@ export class SnapshotKeeper {
   tick(isServing: boolean): void {
     const { disk, config, ready } = this.#server;
     if (this.#server.isLoading) return;
-    if (disk.maySnapshot) this.#server.room.disk.isWritingSnapshot = false;
+    if (disk.maySnapshot) this.#server.headroom.disk.isWritingSnapshot = false;
     const isFirst = disk.snapshotZxid < 0;
     // While a role is undecided the state may hold what was never committed (scenario S2).
     if (this.#isWanted && (isFirst || isServing)) this.#start(isFirst);
@@ -62,7 +62,7 @@ export class SnapshotKeeper {
     if (this.#wishes.length > 0) this.#answer(isServing);
     const now = this.#server.nowMs();
     if (config.autopurgeIntervalMs <= 0) return;
-    const isScarce = this.#server.room.disk.level !== Level.AMPLE;
+    const isScarce = this.#server.headroom.disk.level !== Level.AMPLE;
     if (isServing && this.#roomZxid < 0 && this.#forRoom.isDue()) {
       disk.txnLog.roll();
       this.#roomZxid = disk.lastLoggedZxid;
@@ -77,10 +77,10 @@ export class SnapshotKeeper {
   #start(isFirst: boolean): void {
     if (!isFirst && !this.#mayWrite()) return;
     if (this.#isWantedForRoom) this.#roomZxid = -1;
-    const { room, state } = this.#server;
-    room.disk.onSnapshot(state.database.snapshotBytes);
+    const { headroom, state } = this.#server;
+    headroom.disk.onSnapshot(state.database.snapshotBytes);
     this.#server.startSnapshot();
-    room.measure();
+    headroom.measure();
   }
 
   /** A snapshot that fills the disk would make the next write to the log fail, which is fatal. */
@@ -93,7 +93,7 @@ export class SnapshotKeeper {
       ? (['purge', 0] as const)
       : (['regular', deletionBytes] as const);
     const isRepair = server.disk.hasDamagedFiles;
-    const { disk } = server.room;
+    const { disk } = server.headroom;
     const lack = disk.whyNoSnapshot(snapshotBytes, isRepair ? 'repair' : purpose, logBytes);
     server.stats.isSnapshotPostponed = lack !== null;
     if (lack === null) return true;

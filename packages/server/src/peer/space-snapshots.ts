@@ -34,8 +34,8 @@ export class SpaceSnapshots {
 
   /** Once a turn. */
   isDue(): boolean {
-    const { disk, state, room } = this.#server;
-    const { level } = room.disk;
+    const { disk, state, headroom } = this.#server;
+    const { level } = headroom.disk;
     const hasRisen = level > this.#level;
     this.#level = level;
     if (level === Level.AMPLE) {
@@ -44,17 +44,18 @@ export class SpaceSnapshots {
     }
     const bytes = state.database.snapshotBytes;
     const nowMs = this.#server.nowMs();
-    const hasLogged = room.appliedCost > this.#seriesCost + room.disk.reserveBytes * FULL_PART;
+    const hasLogged =
+      headroom.appliedCost > this.#seriesCost + headroom.disk.reserveBytes * FULL_PART;
     const isOld = level === Level.FULL && (hasLogged || nowMs >= this.#seriesAtMs + FULL_MS);
     this.#wantsSeries ||= hasRisen || isOld || bytes <= this.#seriesBytes / 2;
     if (nowMs < this.#nextAtMs || (!this.#wantsSeries && this.#seriesLeft === 0)) return false;
     if (!disk.maySnapshot || state.lastProcessedZxid <= disk.snapshotZxid) return false;
     if (this.#wantsSeries && this.#seriesFits()) {
       [this.#wantsSeries, this.#seriesAtMs, this.#seriesBytes] = [false, nowMs, bytes];
-      this.#seriesCost = room.appliedCost;
+      this.#seriesCost = headroom.appliedCost;
       this.#seriesLeft = this.#server.config.autopurgeRetainCount;
     }
-    const isDue = this.#seriesLeft > 0 && room.disk.whyNoSnapshot(bytes, 'purge') === null;
+    const isDue = this.#seriesLeft > 0 && headroom.disk.whyNoSnapshot(bytes, 'purge') === null;
     this.#nextAtMs = nowMs + (isDue ? PAUSE_MS : RETRY_MS);
     if (isDue) this.#seriesLeft--;
     return isDue;
@@ -62,13 +63,13 @@ export class SpaceSnapshots {
 
   /** Counting the space that it finally frees, a series must leave enough to delete the tree. */
   #seriesFits(): boolean {
-    const { reader, room, state } = this.#server;
+    const { reader, headroom, state } = this.#server;
     const { snapshots, segments } = surveyDirectories(reader);
     const freedBytes = [
       ...snapshots.slice(0, 1).map(({ name }) => reader.sizeBytes('snap', name)),
       ...segments.map(({ name }) => reader.sizeBytes('log', name)),
     ].reduce((sum, bytes) => sum + bytes, 0);
     const logBytes = state.database.deletionBytes - freedBytes;
-    return room.disk.whyNoSnapshot(room.disk.seriesBytes, 'purge', logBytes) === null;
+    return headroom.disk.whyNoSnapshot(headroom.disk.seriesBytes, 'purge', logBytes) === null;
   }
 }

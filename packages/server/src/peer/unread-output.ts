@@ -25,7 +25,7 @@ export class UnreadOutput {
 
   /** At the end of each turn. */
   tick(): void {
-    const { ready, room, stats } = this.#server;
+    const { ready, headroom, stats } = this.#server;
     const holders = this.#holders;
     for (const output of ready.outputs) {
       const connection = output as ClientConnection;
@@ -39,7 +39,7 @@ export class UnreadOutput {
     }
     // The last one stays: listing a large directory may be what it takes to free memory.
     for (const connection of holders) {
-      if (holders.size === 1 || total <= room.memory.bufferBytesMax) return;
+      if (holders.size === 1 || total <= headroom.memory.bufferBytesMax) return;
       const why = `${mibText(total)} of output is waiting for clients, more than memory allows`;
       const message = `Closing ${connection.address}: ${why} (see zabra.memoryLimit)`;
       this.#server.log('warn', 'Headroom', message);

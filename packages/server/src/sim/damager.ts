@@ -60,7 +60,7 @@ export class Damager {
   }
 
   /** Half of the victims are stopped first, so that recovery meets the damage before the scrub. */
-  strike(server: SimServer<Peer>): void {
+  inject(server: SimServer<Peer>): void {
     const injured = [...this.injuredSids, server.sid];
     const { configurations, durability } = this.#ensemble.checkers;
     const before = this.#injuries.get(server);

@@ -28,7 +28,7 @@ interface Seen {
   readonly silencesMs: { readonly leader: number[]; readonly learner: number[] };
   /** Noticed in Java's time. */
   readonly late: string[];
-  readonly reigns: number;
+  readonly leaderships: number;
 }
 
 function run(seed: number, plan: Plan): Seen {
@@ -46,7 +46,7 @@ function run(seed: number, plan: Plan): Seen {
   };
   const { failure, counts } = simulate(seed, { onLine }, plan);
   assert.equal(failure, null);
-  return { silencesMs, late, reigns: counts.reigns };
+  return { silencesMs, late, leaderships: counts.leaderships };
 }
 
 describe('fast failure detection', () => {
@@ -73,10 +73,10 @@ describe('fast failure detection', () => {
       pace: { ...PLAN.pace, pauseOneIn: 2000, pauseUsMax: 300_000 },
     };
     for (let seed = 1; seed <= 8; seed++) {
-      const { silencesMs, late, reigns } = run(seed, plan);
+      const { silencesMs, late, leaderships } = run(seed, plan);
       assert.deepEqual(silencesMs, { leader: [], learner: [] }, `seed ${seed}`);
       assert.deepEqual(late, [], `seed ${seed}`);
-      assert.equal(reigns, 1, `seed ${seed}`);
+      assert.equal(leaderships, 1, `seed ${seed}`);
     }
   });
 });

@@ -68,7 +68,7 @@ export class Nemesis<M extends Machine> {
 
   start(): void {
     this.#isActive = true;
-    this.#strikeLater();
+    this.#injectLater();
     this.#handOverLater();
   }
 
@@ -100,17 +100,17 @@ export class Nemesis<M extends Machine> {
     });
   }
 
-  #strikeLater(): void {
+  #injectLater(): void {
     const { faultEveryUs } = this.#plan;
     if (faultEveryUs === 0 || this.#faults.length === 0) return;
     this.#clock.after(this.#prng.below(2 * faultEveryUs) + 1, () => {
       if (!this.#isActive) return;
-      this.#strike(this.#prng.pick(this.#faults));
-      this.#strikeLater();
+      this.#inject(this.#prng.pick(this.#faults));
+      this.#injectLater();
     });
   }
 
-  #strike(fault: Fault): void {
+  #inject(fault: Fault): void {
     const server = this.#prng.pick(this.#servers);
     switch (fault) {
       case 'kill':

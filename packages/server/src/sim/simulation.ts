@@ -109,7 +109,7 @@ class Simulation {
     const fates = { clock, net, prng: prng.fork() };
     const loseVolume = (server: SimServer<Peer>): void => ensemble.loseVolume(server);
     this.#damager = new Damager(ensemble, fates.prng, this.#trace);
-    const damage = (server: SimServer<Peer>): void => this.#damager.strike(server);
+    const damage = (server: SimServer<Peer>): void => this.#damager.inject(server);
     this.#nemesis = new Nemesis(fates, plan, servers, this.#trace, { loseVolume, damage });
     ensemble.listener = {
       onSubmitted: (server, request) => this.#nemesis.onSubmitted(server, request),
@@ -324,9 +324,9 @@ class Simulation {
       const what = `${role} in ${phase}, ${serving ? '' : 'not '}serving`;
       return `${sid}: ${what}, epoch ${currentEpoch}, ${zxidToHex(lastProcessedZxid)} ${digest}`;
     });
-    const { underWayCount } = this.#workload;
+    const { inFlightCount } = this.#workload;
     const sessions = [...this.#ensemble.checkers.ledger.model.sessions.keys()];
-    const rest = `${underWayCount} requests in flight, sessions [${sessions}]`;
+    const rest = `${inFlightCount} requests in flight, sessions [${sessions}]`;
     return `not within ${us / 1_000_000} s: ${lines.join('; ')}; ${rest}`;
   }
 
@@ -341,7 +341,7 @@ class Simulation {
       /** Times that a server has decided whom to follow, or to lead. */
       elections: checkers.electionCount,
       /** Leaders that a quorum has followed. */
-      reigns: checkers.durability.leadershipCount,
+      leaderships: checkers.durability.leadershipCount,
       crashes: killCount + powerCutCount + stopCount,
       powerCuts: powerCutCount,
       partitions: partitionCount,

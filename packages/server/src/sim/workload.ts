@@ -25,7 +25,7 @@ interface Seat {
   readonly host: string;
   client: SimClient | null;
   operations: Operations;
-  underWayCount: number;
+  inFlightCount: number;
   /** Wants its session closed and asks for nothing more. */
   isLeaving: boolean;
 }
@@ -66,7 +66,7 @@ export class Workload {
       host: `10.0.1.${index + 1}`,
       client: null,
       operations: new Operations(world.prng.fork(), options),
-      underWayCount: 0,
+      inFlightCount: 0,
       isLeaving: false,
     }));
   }
@@ -87,14 +87,14 @@ export class Workload {
     const isComplete = clients.length === this.#seats.length;
     return (
       isComplete &&
-      this.underWayCount === 0 &&
+      this.inFlightCount === 0 &&
       clients.every(({ machine }) => machine.isEstablished)
     );
   }
 
   /** Requests that were made and not answered or given up. */
-  get underWayCount(): number {
-    return this.#seats.reduce((sum, seat) => sum + seat.underWayCount, 0);
+  get inFlightCount(): number {
+    return this.#seats.reduce((sum, seat) => sum + seat.inFlightCount, 0);
   }
 
   start(): void {
@@ -129,7 +129,7 @@ export class Workload {
     const client = new SimClient(id, seat.host, this.#world, options, this.#observer(seat));
     seat.client = client;
     seat.isLeaving = false;
-    seat.underWayCount = 0;
+    seat.inFlightCount = 0;
     this.#sessions.add(client);
     client.start();
   }
@@ -155,12 +155,12 @@ export class Workload {
     if (client === null || seat.isLeaving) return;
     const { outstandingMax, sessionEndOneIn } = this.#options;
     const most = client.machine.isEstablished ? outstandingMax : QUEUED_MAX;
-    if (seat.underWayCount >= most) return;
+    if (seat.inFlightCount >= most) return;
     if (sessionEndOneIn > 0 && this.#world.prng.chance(1, sessionEndOneIn)) {
       this.#leave(seat, client);
       return;
     }
-    seat.underWayCount++;
+    seat.inFlightCount++;
     const change = this.changes?.takeDue(this.#world.clock.nowUs) ?? null;
     client.submit(change ?? seat.operations.next());
   }
@@ -183,7 +183,7 @@ export class Workload {
     return {
       onSubmitted: (client, request) => sessions.onSubmitted(client, request),
       onReply: (client, request) => {
-        seat.underWayCount--;
+        seat.inFlightCount--;
         this.#noteReply(client, request);
         sessions.onReply(client, request);
         seat.operations.onReply(request);

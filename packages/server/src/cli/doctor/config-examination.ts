@@ -108,9 +108,9 @@ export interface KeyReport {
   readonly reason: string;
 }
 
-type Judgement = Pick<KeyReport, 'verdict' | 'reason'>;
+type Evaluation = Pick<KeyReport, 'verdict' | 'reason'>;
 
-const HONOURED: Judgement = { verdict: 'honoured', reason: '' };
+const HONOURED: Evaluation = { verdict: 'honoured', reason: '' };
 const PROVIDER = /^(?:zookeeper\.)?authProvider\./;
 const FAMILY = /^(?:zookeeper\.)?(?:authProvider|superUser)\./;
 /** Properties of the JVM and its libraries. `config-findings` handles ZooKeeper's properties. */
@@ -124,13 +124,13 @@ function examineKeys(
   const values = new ConfigValues(entries, properties);
   const reports: KeyReport[] = [];
   for (const [name, text] of entries) {
-    reports.push({ name, source: 'zoo.cfg', ...judge(name, text, 'key', values) });
+    reports.push({ name, source: 'zoo.cfg', ...evaluate(name, text, 'key', values) });
   }
   for (const [name, text] of properties) {
     // A key in zoo.cfg overrides the property.
     const isOverridden = entries.has(name.replace(/^zookeeper\./, '')) || entries.has(name);
     if (isOverridden && name !== 'zabra.memory') continue;
-    reports.push({ name, source: 'property', ...judge(name, text, 'property', values) });
+    reports.push({ name, source: 'property', ...evaluate(name, text, 'property', values) });
   }
   tell(reports, findings);
   for (const [name, text] of [...entries, ...properties]) {
@@ -140,12 +140,12 @@ function examineKeys(
   return reports;
 }
 
-function judge(
+function evaluate(
   name: string,
   text: string,
   spelt: 'key' | 'property',
   values: ConfigValues,
-): Judgement {
+): Evaluation {
   const own = rowOf(Object.values<ConfigKey<unknown>>(KEYS), name, spelt);
   if (own !== undefined) return readable(own, values) ?? HONOURED;
   if (FAMILY.test(name)) return HONOURED;
@@ -175,7 +175,7 @@ function rowOf<Row extends ConfigKey<unknown>>(
 }
 
 /** Null when the server can read the value. */
-function readable(row: ConfigKey<unknown>, values: ConfigValues): Judgement | null {
+function readable(row: ConfigKey<unknown>, values: ConfigValues): Evaluation | null {
   const found = tried(() => values.read(row));
   return found instanceof ConfigError ? { verdict: 'bad', reason: found.message } : null;
 }

@@ -132,10 +132,10 @@ class Examination {
   #examineLoneStart(voters: readonly number[] | null, { database }: ReplicatedState): void {
     const peer = this.#config.settings?.peer;
     if (peer === undefined || peer.ensemble !== null) return;
-    const judgement = checkLoneStart(voters, database.tree.nodes, peer.mayGoOnAlone);
-    if (judgement === null) return;
-    const code = judgement.isRefused ? 'CONFIG-REFUSED' : 'CONFIG-WARNING';
-    this.#findings.add(code, judgement.sentence);
+    const evaluation = checkLoneStart(voters, database.tree.nodes, peer.mayGoOnAlone);
+    if (evaluation === null) return;
+    const code = evaluation.isRefused ? 'CONFIG-REFUSED' : 'CONFIG-WARNING';
+    this.#findings.add(code, evaluation.sentence);
   }
 }
 

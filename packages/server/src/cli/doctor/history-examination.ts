@@ -75,7 +75,7 @@ export async function examineHistory(
     const where = misplaced === null ? '' : `, and ${misplaced}`;
     findings.add('HISTORY-EMPTY', `"${directories.snap}" holds no history${where}`);
   }
-  let outcome = await rehearse(disk, storeOptions);
+  let outcome = await dryRun(disk, storeOptions);
   const { storage } = storeOptions;
   const isAsFound = outcome.failure === null;
   if (outcome.failure !== null && survey.snapshots.length === 0 && !storage.snapshotTrustEmpty) {
@@ -85,7 +85,7 @@ export async function examineHistory(
       findings.add('HISTORY-INCOMPLETE', `No snapshot, and the first log is "${first.name}"`);
     } else findings.add('HISTORY-WITHOUT-SNAPSHOT', outcome.failure.message);
     // Retry with the logs trusted, to collect the remaining findings.
-    outcome = await rehearse(new DryRunDisk(directories, isLive, watch), {
+    outcome = await dryRun(new DryRunDisk(directories, isLive, watch), {
       ...storeOptions,
       storage: { ...storage, snapshotTrustEmpty: true },
     });
@@ -123,7 +123,7 @@ interface Outcome {
   readonly changes: readonly DiskRequest[];
 }
 
-async function rehearse(disk: DryRunDisk, options: StoreOptions): Promise<Outcome> {
+async function dryRun(disk: DryRunDisk, options: StoreOptions): Promise<Outcome> {
   const { awaitsRepair, isEnsemble } = options.storage;
   const store = new OfflineStore(disk, { ...options, toleratesDamage: awaitsRepair });
   try {

@@ -16,7 +16,7 @@ import { writeUnescaped } from '../terminal/escaping.ts';
 import { newCommand, withExamples } from '../terminal/examples.ts';
 import { endWith } from '../terminal/exit.ts';
 import { withSession } from '../terminal/session-options.ts';
-import { judge, statusJson, statusTable } from './status-table.ts';
+import { evaluate, statusJson, statusTable } from './status-table.ts';
 
 interface StatusFlags extends SessionFlags {
   readonly json?: boolean;
@@ -76,9 +76,9 @@ export async function reportMembers(
       return askMember(member, { tls, adminPort: isAlone ? Number(flags.adminPort) : null });
     }),
   );
-  const judgement = judge(states);
-  const text = flags.json ? statusJson(states, judgement) : statusTable(states, judgement);
+  const evaluation = evaluate(states);
+  const text = flags.json ? statusJson(states, evaluation) : statusTable(states, evaluation);
   if (flags.watch && process.stdout.isTTY) writeUnescaped(process.stdout, CLEAR);
   process.stdout.write(text);
-  process.exitCode = judgement.faults.length > 0 ? EXIT_FAULTS : 0;
+  process.exitCode = evaluation.faults.length > 0 ? EXIT_FAULTS : 0;
 }

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { MemberState } from '../../remote/member-state.ts';
-import { judge, statusJson, statusTable } from './status-table.ts';
+import { evaluate, statusJson, statusTable } from './status-table.ts';
 
 const GIB = 2 ** 30;
 
@@ -83,7 +83,7 @@ describe('judge', () => {
   ];
   for (const [name, states, wanted] of rows) {
     it(`tells ${name}`, () => {
-      const { faults } = judge(states);
+      const { faults } = evaluate(states);
       assert.equal(faults.length, wanted.length, faults.join('\n'));
       for (const [index, pattern] of wanted.entries()) assert.match(faults[index] ?? '', pattern);
     });
@@ -92,7 +92,7 @@ describe('judge', () => {
 
 it('statusTable has a row for each, and how far behind it is', () => {
   const states = [member(1, { zxid: 0x1000000f0 }), member(2), member(3, { zxid: 0x99 })];
-  const lines = statusTable(states, judge(states)).split('\n');
+  const lines = statusTable(states, evaluate(states)).split('\n');
   assert.match(
     lines[0] ?? '',
     /^member +version +role +zxid +behind +clients +watches +data +disk left/,
@@ -112,19 +112,19 @@ it('says what it could not check', () => {
     member(3, { integrity: { ...intact, scrubState: -1 }, digests: new Map([['1', '13']]) }),
     member(4, { version: '3.9.5-zabra.0.3.0', watchCount: null }),
   ];
-  const judgement = judge(states);
-  assert.deepEqual(JSON.parse(statusJson(states, judgement)).unchecked, [
+  const evaluation = evaluate(states);
+  assert.deepEqual(JSON.parse(statusJson(states, evaluation)).unchecked, [
     "damage on zk1:2181: Apache's servers do not report it",
     'the files of zk3:2181: the scrub cannot read all of them',
     'the data of zk3:2181: no other member has a digest at the same zxid',
     'damage on zk4:2181: mntr is not allowed, or has failed',
   ]);
-  assert.match(statusTable(states, judgement), /^Not checked: damage on zk1:2181/m);
+  assert.match(statusTable(states, evaluation), /^Not checked: damage on zk1:2181/m);
 });
 
 it('statusJson says the same to programs', () => {
   const states = [member(1, down), member(2), member(3)];
-  const said = JSON.parse(statusJson(states, judge(states)));
+  const said = JSON.parse(statusJson(states, evaluate(states)));
   assert.equal(said.ok, false);
   assert.deepEqual(said.members[1], {
     sid: 2,
@@ -149,26 +149,28 @@ describe('limits', () => {
   ];
 
   it('that are near are warnings, which leave the status ok', () => {
-    assert.deepEqual(judge(near(0.89, 0.74, 0.74)).warnings, []);
+    assert.deepEqual(evaluate(near(0.89, 0.74, 0.74)).warnings, []);
     const states = near(0.9, 0.75, 1.2);
-    const judgement = judge(states);
+    const evaluation = evaluate(states);
     assert.match(
-      statusTable(states, judgement),
+      statusTable(states, evaluation),
       /^Warning: A sequence .* 75% .*zk3.*\nWarning: .* 120% of jute.maxbuffer.*\nWarning: .* 90%/m,
     );
-    const { ok, warnings } = JSON.parse(statusJson(states, judgement));
+    const { ok, warnings } = JSON.parse(statusJson(states, evaluation));
     assert.deepEqual([ok, warnings.length], [true, 3]);
   });
 
   it('are a fault when a sequence counter is almost at its end', () => {
-    assert.match(judge(near(0, 0.95, 0)).faults.join(), /^A sequence counter is at 95% /);
+    assert.match(evaluate(near(0, 0.95, 0)).faults.join(), /^A sequence counter is at 95% /);
   });
 });
 
 it('says when the scrub has not completed a pass, and when memory or disk is scarce', () => {
   const room = { memory: 1, disk: 2, isRefusing: true, isSnapshotFailing: true };
   const integrity = { ...intact, scrubPassCount: 0 };
-  const { faults, warnings, unchecked } = judge([member(1, { role: 'leader', room, integrity })]);
+  const { faults, warnings, unchecked } = evaluate([
+    member(1, { role: 'leader', room, integrity }),
+  ]);
   assert.match(faults.join('\n'), /disk is full.*\n.*cannot write a snapshot.*\nWrites that grow/);
   assert.match(warnings.join(), /memory is low/);
   assert.match(unchecked.join(), /the scrub has not completed a pass yet/);

@@ -19,7 +19,7 @@ const DISK_BYTES_MIN = 1 << 30;
 const QUOTA_WARNING_RATIO = 0.9;
 const SEQUENCE_FAULT_RATIO = 0.95;
 
-export interface Judgement {
+export interface Evaluation {
   readonly digest: ReadonlyMap<MemberState, string>;
   /** Empty: all is well. */
   readonly faults: readonly string[];
@@ -29,7 +29,7 @@ export interface Judgement {
   readonly unchecked: readonly string[];
 }
 
-export function judge(states: readonly MemberState[]): Judgement {
+export function evaluate(states: readonly MemberState[]): Evaluation {
   const faults: string[] = [];
   for (const state of states) {
     const address = addressOf(state.place);
@@ -68,7 +68,7 @@ export function judge(states: readonly MemberState[]): Judgement {
   return { digest, faults: [...faults, ...room.faults, ...limits.faults], warnings, unchecked };
 }
 
-function checkHeadroom(states: readonly MemberState[]): Pick<Judgement, 'faults' | 'warnings'> {
+function checkHeadroom(states: readonly MemberState[]): Pick<Evaluation, 'faults' | 'warnings'> {
   const faults: string[] = [];
   const warnings: string[] = [];
   for (const { place, room } of states) {
@@ -91,7 +91,7 @@ function checkHeadroom(states: readonly MemberState[]): Pick<Judgement, 'faults'
 }
 
 /** All members have the same data, so each limit is named once, for the member closest to it. */
-function checkLimits(states: readonly MemberState[]): Pick<Judgement, 'faults' | 'warnings'> {
+function checkLimits(states: readonly MemberState[]): Pick<Evaluation, 'faults' | 'warnings'> {
   const highest = (kind: keyof LimitRatios) => {
     const ratio = Math.max(0, ...states.map(({ limits }) => limits?.[kind] ?? 0));
     const state = states.find(({ limits }) => limits?.[kind] === ratio);
@@ -198,8 +198,8 @@ const HEAD = [
 ];
 const RIGHT = [4, 5, 6, 7, 8];
 
-export function statusTable(states: readonly MemberState[], judgement: Judgement): string {
-  const { digest, faults, warnings, unchecked } = judgement;
+export function statusTable(states: readonly MemberState[], evaluation: Evaluation): string {
+  const { digest, faults, warnings, unchecked } = evaluation;
   const rows = states.map((state) => {
     const { place, version, role, zxid, clientCount, watchCount, dataBytes } = state;
     const isServing = role !== null;
@@ -228,8 +228,8 @@ export function statusTable(states: readonly MemberState[], judgement: Judgement
   return columns([HEAD, ...rows], RIGHT) + (said + hint === '' ? '' : `\n${said}${hint}`);
 }
 
-export function statusJson(states: readonly MemberState[], judgement: Judgement): string {
-  const { digest, faults, warnings, unchecked } = judgement;
+export function statusJson(states: readonly MemberState[], evaluation: Evaluation): string {
+  const { digest, faults, warnings, unchecked } = evaluation;
   const members = states.map((state) => {
     const { place, version, role, zxid, clientCount, watchCount } = state;
     const { dataBytes, diskFreeBytes, reason } = state;

@@ -27,7 +27,7 @@ export interface TreeTarget {
 const OPS_MAX = 200;
 /** Far below the servers' request size limit. */
 const BYTES_MAX = 256 * 1024;
-const UNDER_WAY_MAX = 8;
+const IN_FLIGHT_MAX = 8;
 const COUNTING_NAME = 'zabra-counter';
 
 export class TreeWriter implements TreeTarget {
@@ -35,7 +35,7 @@ export class TreeWriter implements TreeTarget {
   readonly #guard: string | null;
   #changes: Change[] = [];
   #bytes = 0;
-  readonly #underWay = new Set<Promise<void>>();
+  readonly #inFlight = new Set<Promise<void>>();
   #failure: unknown = null;
 
   /** With `guard`, every transaction fails unless that znode exists. */
@@ -80,14 +80,14 @@ export class TreeWriter implements TreeTarget {
 
   async end(): Promise<void> {
     await this.#send();
-    await Promise.all(this.#underWay);
+    await Promise.all(this.#inFlight);
     this.#check();
   }
 
   /** Waits for the requests in flight, whatever their outcome, and sends no more. */
   async settle(): Promise<void> {
     this.#changes = [];
-    await Promise.all(this.#underWay);
+    await Promise.all(this.#inFlight);
   }
 
   /** Adds changes that must be in the same transaction. */
@@ -108,14 +108,14 @@ export class TreeWriter implements TreeTarget {
   }
 
   async #begin(work: () => Promise<void>): Promise<void> {
-    while (this.#underWay.size >= UNDER_WAY_MAX) await Promise.race(this.#underWay);
+    while (this.#inFlight.size >= IN_FLIGHT_MAX) await Promise.race(this.#inFlight);
     this.#check();
     const done = work()
       .catch((error: unknown) => {
         this.#failure ??= error;
       })
-      .finally(() => this.#underWay.delete(done));
-    this.#underWay.add(done);
+      .finally(() => this.#inFlight.delete(done));
+    this.#inFlight.add(done);
   }
 
   #check(): void {

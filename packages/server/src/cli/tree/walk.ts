@@ -57,7 +57,7 @@ export async function* walk(
     for (const step of steps) insertChildren(step, childrenOf(step as Visit));
     while (first !== null && first.found !== null) {
       const visit = first as Visit & Step;
-      first = stepBehind(first);
+      first = stepAfter(first);
       // Unlink the visit, so that a reference to it does not keep all later visits in memory.
       visit.next = null;
       yield visit;
@@ -75,7 +75,7 @@ function unread(first: Step, count: number, subtrees: readonly Subtree[]): Step[
   const steps: Step[] = [];
   let step: Step | null = first;
   let bytes = 0;
-  for (; step !== null && steps.length < count && bytes < ROUND_BYTES; step = stepBehind(step)) {
+  for (; step !== null && steps.length < count && bytes < ROUND_BYTES; step = stepAfter(step)) {
     if (step.found !== null) continue;
     steps.push(step);
     for (const { tree, root } of subtrees) bytes += tree.bytesOf?.(pathAt(root, step.path)) ?? 0;
@@ -83,7 +83,7 @@ function unread(first: Step, count: number, subtrees: readonly Subtree[]): Step[
   return steps;
 }
 
-function stepBehind(step: Step): Step | null {
+function stepAfter(step: Step): Step | null {
   for (let next = step.next; next !== null && 'names' in next; next = step.next) {
     const { parent, names, at, sides } = next;
     if (at === names.length) step.next = next.next;

@@ -100,10 +100,10 @@ export class QuorumTls {
         onReady(stream, null);
         return;
       }
-      const judged = acceptedObjection(certificate, address, this.#resolver);
+      const evaluated = acceptedObjection(certificate, address, this.#resolver);
       if (acceptedHostCheck === 'warn') {
         onReady(stream, null);
-        void judged.then((objection) => this.#tolerate(address, address, objection));
+        void evaluated.then((objection) => this.#tolerate(address, address, objection));
         return;
       }
       const timer = setTimeout(
@@ -119,7 +119,7 @@ export class QuorumTls {
         if (objection === null) onReady(stream, null);
         else refuse(stream, objection);
       };
-      void judged.then(onVerdict);
+      void evaluated.then(onVerdict);
     };
     this.#front.unified('election', 'accepted', socket, onStream, address);
   }

@@ -15,7 +15,7 @@ import { CURRENT_EPOCH_FILE, LOG_MARK, WATERMARK_FILE } from '../../log/file-nam
 import { type Survey, surveyDirectories } from '../../log/survey.ts';
 import { readWatermark } from '../../log/watermark.ts';
 import { hex } from '../archive/manifest.ts';
-import { type Cut, firstBehind, type Moment } from '../cut.ts';
+import { type Cut, firstAfter, type Moment } from '../cut.ts';
 import type { StoredState } from '../stored-history.ts';
 import { historyAt, isConfiguration, loadHistory } from '../stored-history.ts';
 import { withReader } from '../with-reader.ts';
@@ -93,7 +93,7 @@ async function loadWithLog(
   const zxid = state.lastProcessedZxid;
   const notes = store.events.flatMap(({ level, message }) => (level === 'warn' ? message : []));
   if (moment !== null) {
-    const next = withReader(directories, (reader) => firstBehind(reader, zxid));
+    const next = withReader(directories, (reader) => firstAfter(reader, zxid));
     const doubt = whyUncertain(moment, zxid, cut, next);
     if (doubt !== null) throw new Error(`Cannot reach that point in "${place}": ${doubt}`);
   } else if (newest !== undefined && newest.zxid > zxid && counterOf(newest.zxid) > 0) {

@@ -13,7 +13,7 @@ export interface PeerStatus {
   /** True while clients are served. */
   readonly serving: boolean;
   /** Serving and, on a learner, in contact with the leader within the last two ticks. */
-  readonly inStep: boolean;
+  readonly isInSync: boolean;
   /** True while clients stay connected, but paused, during a leadership transfer. */
   readonly keepsClients: boolean;
   /** True while there is no leader and read-only clients are served all the same. */

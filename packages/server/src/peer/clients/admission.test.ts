@@ -359,7 +359,7 @@ describe('the memory of the input of one connection', () => {
   it('is bounded for many connections together, and all are served in turn', () => {
     const bed = new ServerFixture({ juteMaxBufferBytes: JUTE_MAX_BUFFER });
     const sample = { limitBytes: 32 << 20, source: '', residentBytes: 0, allocatedBytes: 0 };
-    bed.server.room.memory.onSample(sample);
+    bed.server.headroom.memory.onSample(sample);
     const clients = Array.from({ length: 40 }, () => bed.client());
     bed.pass(200);
     bed.disk.isLogStuck = true;
@@ -369,7 +369,7 @@ describe('the memory of the input of one connection', () => {
       bed.run();
     }
     const total = clients.reduce((sum, client) => sum + inputBytes(client), 0);
-    const bound = bed.server.room.memory.bufferBytesMax + clients.length * CHUNK;
+    const bound = bed.server.headroom.memory.bufferBytesMax + clients.length * CHUNK;
     assert.ok(total <= bound && bound < clients.length * bytes.length, `${total} of ${bound}`);
     bed.disk.isLogStuck = false;
     bed.pass(200);

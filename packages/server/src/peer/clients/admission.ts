@@ -79,7 +79,7 @@ export class Admission {
 
   /** This server's share; one write is always allowed. The leader copies each per learner. */
   get #orderedBytesMax(): number {
-    const { bufferBytesMax } = this.#server.room.memory;
+    const { bufferBytesMax } = this.#server.headroom.memory;
     return Math.min(ORDERED_BYTES_MAX, bufferBytesMax / 2) / this.#memberCount;
   }
 
@@ -254,7 +254,7 @@ export class Admission {
     if (this.#held.length > most || queuedScanCount >= QUEUED_SCANS_MAX) return true;
     if (queue.length >= PIPELINE_LENGTH && this.#inProcess > this.#window.size) return true;
     if (this.#inProcess > most && 2 * queue.length * this.#busyCount >= most) return true;
-    const isScarce = this.#queuedBytes > this.#server.room.memory.bufferBytesMax;
+    const isScarce = this.#queuedBytes > this.#server.headroom.memory.bufferBytesMax;
     if (isScarce && queuedBytes > FEW_WRITES_BYTES) return true;
     return queue.length > most || queuedBytes > this.#queuedBytesMax;
   }
@@ -265,7 +265,7 @@ export class Admission {
   }
 
   #hasInputRoom(connection: ClientConnection): boolean {
-    const bytesMax = this.#server.room.memory.bufferBytesMax;
+    const bytesMax = this.#server.headroom.memory.bufferBytesMax;
     return this.#input.admits(connection, bytesMax, this.#server.nowMs());
   }
 

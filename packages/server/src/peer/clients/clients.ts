@@ -143,7 +143,7 @@ export class Clients implements ConnectionOwner {
   onClosed(id: number): void {
     const connection = this.#connections.get(id);
     if (connection === undefined) return;
-    this.#reading.hearLast(connection, this.#goOn);
+    this.#reading.submitRemaining(connection, this.#goOn);
     this.#connections.remove(connection);
     this.#reading.forget(connection);
     this.#words.onClosed(connection);

@@ -113,7 +113,7 @@ export class Reading {
 
   /** Before a read that cannot wait: closes the connection if it takes too much memory or time. */
   boundUrgentReads(connection: ClientConnection): void {
-    this.boundOutput(connection, this.#server.room.memory.bufferBytesMax);
+    this.boundOutput(connection, this.#server.headroom.memory.bufferBytesMax);
     if (connection.destroy || !this.#shares.isIntolerable(connection)) return;
     const why = 'the reads between its pipelined writes take too long';
     const remedy = 'The client should wait for their results before it writes again';
@@ -175,7 +175,10 @@ export class Reading {
   }
 
   /** Submits the remaining writes of a closed connection, in particular a closeSession. */
-  hearLast(connection: ClientConnection, answer: (connection: ClientConnection) => void): void {
+  submitRemaining(
+    connection: ClientConnection,
+    answer: (connection: ClientConnection) => void,
+  ): void {
     const isDeferred = connection.awaitsShare && connection.state === 'open';
     if (!(this.#untold.delete(connection) || isDeferred) || this.isHeld) return;
     this.#server.state.catchUp(connection);

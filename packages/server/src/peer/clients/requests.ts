@@ -115,7 +115,8 @@ export class Requests implements OrderClient {
     if (state.owesEvents) state.catchUp(connection);
     if (opcode === OpCode.auth) return this.#onAuth(connection, request);
     if (opcode === OpCode.sasl) return this.#onSasl(connection, request);
-    if (!this.#authentication.admits(connection)) return this.#onStranger(connection, request);
+    if (!this.#authentication.admits(connection))
+      return this.#onUnauthenticated(connection, request);
     // If the session is closing or has moved, closing the connection is the only response.
     const isLocal = this.#locals.touch(hi, lo, session.timeoutMs);
     if (!isLocal && !order.touch(session, opcode)) return connection.state === 'open';
@@ -198,8 +199,8 @@ export class Requests implements OrderClient {
       return;
     }
     const frame = connection.beginReply(pending.cxid);
-    const { state, room } = this.#server;
-    if (room.isRefusing) room.onOutcome(connection, result.code, pending.frameBytes);
+    const { state, headroom } = this.#server;
+    if (headroom.isRefusing) headroom.onOutcome(connection, result.code, pending.frameBytes);
     // The leader does not know local sessions, so it refuses with a different code.
     const isLocalRefusal = pending.err !== ErrorCode.OK && result.type === OpCode.error;
     const code = isLocalRefusal
@@ -254,7 +255,7 @@ export class Requests implements OrderClient {
   }
 
   #onWrite(connection: ClientConnection, request: CurrentRequest): boolean {
-    const { state, stats, room } = this.#server;
+    const { state, stats, headroom } = this.#server;
     const { opcode, start, end } = request;
     if (!state.isOrderable(opcode)) {
       const why = 'the leader does not support this operation';
@@ -270,7 +271,7 @@ export class Requests implements OrderClient {
       this.#log('PrepRequestProcessor', message);
       return this.#answer(this.#canned.of(connection, request, ErrorCode.MARSHALLINGERROR));
     }
-    if (room.isRefusing && room.refusesEarly(request, connection)) {
+    if (headroom.isRefusing && headroom.refusesEarly(request, connection)) {
       return this.#answer(this.#canned.refusal(connection, request));
     }
     // The leader must also find it malformed, even if it supports more operations than we do.
@@ -443,7 +444,7 @@ export class Requests implements OrderClient {
   }
 
   /** It must authenticate first: whatever else it sends ends the connection, pings included. */
-  #onStranger(connection: ClientConnection, request: CurrentRequest): boolean {
+  #onUnauthenticated(connection: ClientConnection, request: CurrentRequest): boolean {
     const what = `${connection.address} after a ${opName(request.opcode)}`;
     this.#log('AuthenticationHelper', `Closing ${what}: it has not authenticated`);
     const code = ErrorCode.SESSIONCLOSEDREQUIRESASLAUTH;

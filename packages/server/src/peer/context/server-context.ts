@@ -47,7 +47,7 @@ export class ServerContext {
   readonly config: PeerConfig;
   readonly ready = new Ready();
   readonly stats = new ServerStats((path) => this.state.database.tree.nodes.find(path) !== 0);
-  readonly room: Headroom;
+  readonly headroom: Headroom;
   readonly state: ReplicatedState;
   readonly disk: Storage;
   readonly reader: DiskReader;
@@ -83,9 +83,9 @@ export class ServerContext {
     this.state = new ReplicatedState(stateOptions(config, seed.seed), seed.hashes);
     this.state.database.events.onFired = (type) => this.stats.onWatchFired(type);
     const { database } = this.state;
-    this.room = new Headroom(database, config, seed.disk, (...event) => this.log(...event));
-    database.admitsWatches = (id, bytes, count) => this.room.admitsWatches(id, bytes, count);
-    database.admitsBuffer = (bytes) => this.room.admitsBuffer(bytes);
+    this.headroom = new Headroom(database, config, seed.disk, (...event) => this.log(...event));
+    database.admitsWatches = (id, bytes, count) => this.headroom.admitsWatches(id, bytes, count);
+    database.admitsBuffer = (bytes) => this.headroom.admitsBuffer(bytes);
     this.reader = seed.disk;
     this.hashes = seed.hashes;
     this.prng = new Prng(seed.seed);
@@ -145,7 +145,7 @@ export class ServerContext {
   /** Applies a committed transaction. The result is valid until the next call. */
   apply(proposal: Proposal): ReturnType<ReplicatedState['apply']> {
     const { buffer, start, end } = proposal;
-    this.room.onApplied(proposal);
+    this.headroom.onApplied(proposal);
     const result = this.state.apply(buffer, start, end);
     assert(!result.isMalformed, 'Cannot apply a committed transaction: it is malformed');
     this.stats.onApplied(txnType(buffer, start), buffer, start, end);

@@ -79,17 +79,17 @@ it('without a reserve, a multi may not trade one znode for another, but may shri
 
 it('the cost of a transaction covers the memory of its ACL entries', () => {
   const bed = new HeadroomFixture();
-  const { room } = bed.server;
+  const { headroom } = bed.server;
   const ops = [
     createWith('/a', hosts(500, 1)),
     setAcl('/a', hosts(900, 2)),
     multi(set('/small', 3), createWith('/b', hosts(500, 3)), createWith('/c', hosts(500, 4))),
   ];
   for (const op of ops) {
-    const [cost, used] = [room.appliedCost, room.memory.usedBytes];
+    const [cost, used] = [headroom.appliedCost, headroom.memory.usedBytes];
     assert.equal(bed.ask(op), 'OK');
     bed.pass(200);
-    assert.ok(room.appliedCost - cost > 0.8 * (room.memory.usedBytes - used));
+    assert.ok(headroom.appliedCost - cost > 0.8 * (headroom.memory.usedBytes - used));
   }
 });
 

@@ -76,12 +76,12 @@ export class HeadroomFixture extends ServerFixture {
 
   setFree(freeBytes: number): void {
     const space = { freeBytes, sizeBytes: 50 * GIB };
-    this.server.room.disk.onSpaces({ log: space, snap: space, isShared: true });
+    this.server.headroom.disk.onSpaces({ log: space, snap: space, isShared: true });
     this.pass(200);
   }
 
   setLimit(limitBytes: number, residentBytes = 0): void {
-    this.server.room.memory.onSample({
+    this.server.headroom.memory.onSample({
       limitBytes,
       source: '',
       residentBytes,

@@ -9,21 +9,21 @@ import type { Headroom } from './headroom.ts';
 const STALE_COST_MIN = 64 * 1024;
 
 export class HeadroomReport {
-  readonly #room: Headroom;
+  readonly #headroom: Headroom;
   readonly #send: (refusals: number, slackBytes: number) => void;
   #version = -1;
   /** What the leader assumes. */
   #told = { refusals: 0, slackBytes: Number.POSITIVE_INFINITY, atCost: 0 };
 
-  constructor(room: Headroom, send: (refusals: number, slackBytes: number) => void) {
-    this.#room = room;
+  constructor(headroom: Headroom, send: (refusals: number, slackBytes: number) => void) {
+    this.#headroom = headroom;
     this.#send = send;
   }
 
   /** Once a turn. */
   tick(): void {
-    if (this.#version === this.#room.version) return;
-    const { version, ownRefusals: refusals, slackBytes, appliedCost } = this.#room;
+    if (this.#version === this.#headroom.version) return;
+    const { version, ownRefusals: refusals, slackBytes, appliedCost } = this.#headroom;
     this.#version = version;
     if (slackBytes === Number.POSITIVE_INFINITY) return;
     const told = this.#told;

@@ -64,16 +64,16 @@ describe('a full disk', () => {
       assert.equal(bed.ask(op, other), REFUSED);
     }
     assert.equal(bed.server.disk.lastLoggedZxid, lastLoggedZxid);
-    assert.equal(bed.server.room.refusedWriteCount, 2);
+    assert.equal(bed.server.headroom.refusedWriteCount, 2);
     bed.setFree(300 * MIB);
     assert.equal(bed.ask(create('/a')), REFUSED);
     bed.setFree(330 * MIB);
     assert.equal(bed.ask(create('/a')), 'OK');
-    assert.equal(bed.server.room.disk.level, Level.LOW);
+    assert.equal(bed.server.headroom.disk.level, Level.LOW);
   });
 
   it('keeps the room for deletes from other writes, and refuses them before the log fails', () => {
-    const { disk } = new HeadroomFixture().server.room;
+    const { disk } = new HeadroomFixture().server.headroom;
     const refusalsAt = (freeMib: number): number => {
       const space = { freeBytes: freeMib * MIB, sizeBytes: 50 * GIB };
       disk.onSpaces({ log: space, snap: space, isShared: true });
@@ -144,7 +144,7 @@ describe('a full disk', () => {
       for (const [index, [opcode, write]] of ops.entries())
         bed.user.request(100 + index, opcode, write);
       bed.run();
-      assert.equal(bed.server.room.refusedWriteCount, 1);
+      assert.equal(bed.server.headroom.refusedWriteCount, 1);
     }
   });
 
@@ -157,7 +157,7 @@ describe('a full disk', () => {
 
   it('begins no snapshot that would take the reserve of the log', () => {
     const bed = new HeadroomFixture();
-    const { disk } = bed.server.room;
+    const { disk } = bed.server.headroom;
     bed.setFree(200 * MIB);
     assert.equal(disk.whyNoSnapshot(50 * MIB, 'regular'), null);
     assert.match(disk.whyNoSnapshot(100 * MIB, 'regular') ?? '', /needs 228 MiB in dataDir/);
@@ -168,17 +168,17 @@ describe('a full disk', () => {
   });
 
   it('counts a snapshot from its start, until a report shows all of it', () => {
-    const { room } = new HeadroomFixture().server;
+    const { headroom } = new HeadroomFixture().server;
     const refusesBulkyAt = (freeMib: number): boolean => {
       const space = { freeBytes: freeMib * MIB, sizeBytes: 50 * GIB };
-      room.disk.onSpaces({ log: space, snap: space, isShared: true });
-      room.measure();
-      return (room.disk.refusals & Demand.BULKY) !== 0;
+      headroom.disk.onSpaces({ log: space, snap: space, isShared: true });
+      headroom.measure();
+      return (headroom.disk.refusals & Demand.BULKY) !== 0;
     };
     assert.equal(refusesBulkyAt(1000), false);
-    room.disk.onSnapshot(800 * MIB);
+    headroom.disk.onSnapshot(800 * MIB);
     assert.equal(refusesBulkyAt(900), true);
-    room.disk.isWritingSnapshot = false;
+    headroom.disk.isWritingSnapshot = false;
     assert.equal(refusesBulkyAt(900), false);
   });
 });
@@ -194,7 +194,7 @@ describe('full memory', () => {
 
   it('refuses only what grows, and ends by itself after deletes', () => {
     const bed = filled();
-    assert.ok(Math.abs(bed.server.room.memory.usedBytes - capacityOf(LIMIT)) < 40_000);
+    assert.ok(Math.abs(bed.server.headroom.memory.usedBytes - capacityOf(LIMIT)) < 40_000);
     const accepted = WRITES.filter(([, op]) => filled().ask(op) !== REFUSED).map(([name]) => name);
     const growing = WRITES.slice(0, 7).map(([name]) => name);
     assert.deepEqual(accepted, WRITES.map(([name]) => name).slice(growing.length));
@@ -244,9 +244,9 @@ describe('full memory', () => {
     bed.setLimit(limitBytes);
     const child = (index: number): string => `/small/${index}`.padEnd(20_000, 'n');
     const count = bed.repeat((index) => create(child(index)));
-    const { room, state } = bed.server;
+    const { headroom, state } = bed.server;
     const listBytes = count * 20_000;
-    assert.ok(listBytes > room.memory.bufferBytesMax, `${count}`);
+    assert.ok(listBytes > headroom.memory.bufferBytesMax, `${count}`);
     assert.ok(state.database.dataBytes + listBytes < capacityOf(limitBytes) + limitBytes / 16);
     assert.equal(bed.ask(children('/small'), bed.client()), 'OK');
     assert.equal(state.database.tree.childLists.bytes > listBytes - 20_000, true);
@@ -297,17 +297,17 @@ describe('full memory', () => {
   it('only warns of the budget', () => {
     const bed = new HeadroomFixture({ memoryBudgetBytes: 10_000 });
     bed.setLimit(GIB);
-    assert.equal(bed.server.room.memoryLevel, Level.LOW);
+    assert.equal(bed.server.headroom.memoryLevel, Level.LOW);
     assert.equal(bed.ask(create('/new', 100_000)), 'OK');
   });
 
   it('counts as full while the process is near its limit, until memory is freed', () => {
-    const room = new MemoryHeadroom(() => undefined);
+    const headroom = new MemoryHeadroom(() => undefined);
     const levelAt = (residentMib: number, allocatedMib: number): number => {
       const [residentBytes, allocatedBytes] = [residentMib * MIB, allocatedMib * MIB];
-      room.onSample({ limitBytes: 1000 * MIB, source: '', residentBytes, allocatedBytes });
-      room.measure(MIB, 0);
-      return room.level;
+      headroom.onSample({ limitBytes: 1000 * MIB, source: '', residentBytes, allocatedBytes });
+      headroom.measure(MIB, 0);
+      return headroom.level;
     };
     const samples = [
       [900, 800],
@@ -325,14 +325,14 @@ describe('full memory', () => {
   });
 
   it('lets no cycle of deletes and creates grow the process to its limit', () => {
-    const room = new MemoryHeadroom(() => undefined);
+    const headroom = new MemoryHeadroom(() => undefined);
     let residentBytes = 890 * MIB;
     const levelAt = (dataMib: number): number => {
       const allocatedBytes = dataMib * MIB;
-      room.measure(allocatedBytes, 0);
-      room.onSample({ limitBytes: 1000 * MIB, source: '', residentBytes, allocatedBytes });
-      room.measure(allocatedBytes, 0);
-      return room.level;
+      headroom.measure(allocatedBytes, 0);
+      headroom.onSample({ limitBytes: 1000 * MIB, source: '', residentBytes, allocatedBytes });
+      headroom.measure(allocatedBytes, 0);
+      return headroom.level;
     };
     assert.equal(levelAt(500), 1);
     // No freed byte is reused.

@@ -16,39 +16,39 @@ export interface Electorate {
 }
 
 export class QuorumHeadroom {
-  readonly #room: Headroom;
+  readonly #own: Headroom;
   readonly #electorate: Electorate;
   /** The running cost at which each follower's reported slack is used up. */
   readonly #costsMax = new WeakMap<LearnerHandler, number>();
   #version = -1;
 
-  constructor(room: Headroom, electorate: Electorate) {
-    this.#room = room;
+  constructor(own: Headroom, electorate: Electorate) {
+    this.#own = own;
     this.#electorate = electorate;
   }
 
   /** Once a turn. */
   tick(handlers: ReadonlyMap<unknown, LearnerHandler>): void {
-    const room = this.#room;
+    const own = this.#own;
     for (const handler of handlers.values()) {
       const { headroom } = handler;
       if (!headroom.isNew) continue;
       headroom.isNew = false;
-      this.#costsMax.set(handler, room.appliedCost + headroom.slackBytes);
+      this.#costsMax.set(handler, own.appliedCost + headroom.slackBytes);
       this.#version = -1;
     }
-    if (this.#version === room.version) return;
-    this.#version = room.version;
+    if (this.#version === own.version) return;
+    this.#version = own.version;
     const learners = [...handlers.values()].filter(({ state }) => state === 'broadcast');
     this.#decide(learners.filter(({ isObserver }) => !isObserver));
-    for (const learner of learners) learner.tellRefusals(room.refusals);
+    for (const learner of learners) learner.tellRefusals(own.refusals);
   }
 
   #decide(followers: readonly LearnerHandler[]): void {
-    const room = this.#room;
-    let refusals = room.ownRefusals;
-    let costMax = room.appliedCost + room.slackBytes;
-    // Without a quorum nothing commits anyway, and a lack of room would be the wrong reason.
+    const own = this.#own;
+    let refusals = own.ownRefusals;
+    let costMax = own.appliedCost + own.slackBytes;
+    // Without a quorum nothing commits anyway, and a lack of own would be the wrong reason.
     if (this.#isQuorum(followers)) {
       for (const demand of Object.values(Demand)) {
         const able = followers.filter(({ headroom }) => (headroom.refusals & demand) === 0);
@@ -57,9 +57,9 @@ export class QuorumHeadroom {
       costMax = Math.min(costMax, this.#quorumCostMax(followers));
     }
     const short = followers.filter(({ headroom }) => headroom.refusals !== 0).map(({ sid }) => sid);
-    if (room.ownRefusals !== 0) short.push(this.#electorate.sid);
+    if (own.ownRefusals !== 0) short.push(this.#electorate.sid);
     const who = `memory or disk is full on server ${short.sort((a, b) => a - b).join(', ')}`;
-    room.decide(refusals, costMax, who);
+    own.decide(refusals, costMax, who);
   }
 
   /** The highest cost that a quorum can take. */

@@ -74,7 +74,7 @@ export class LeaderSequencer implements WriteSequencer, CommitSink {
     this.#reaper = new NodeReaper(server, (request) => this.#order(request, null, this));
     const { localSessionsEnabled, ensemble } = server.config;
     this.#closed = localSessionsEnabled && ensemble !== null ? new ClosedSessions() : null;
-    server.room.reset();
+    server.headroom.reset();
     // A new term restarts the timeout of every session.
     server.state.database.sessions.forEach((hi, lo, timeoutMs) => {
       this.#tracker.track(hi, lo, timeoutMs, server.nowMs());
@@ -217,7 +217,7 @@ export class LeaderSequencer implements WriteSequencer, CommitSink {
   #order(request: OpRequest, pending: PendingRequest | null, owner: SessionOwner): void {
     if (this.#isOver) return;
     assert(!this.#isPaused, 'Cannot order a request during a leadership transfer');
-    const { state, stats, room } = this.#server;
+    const { state, stats, headroom } = this.#server;
     const code = this.#checkSession(request, owner);
     const isLocal =
       code === ErrorCode.SESSIONEXPIRED && this.#isOfLocalSession(request, pending, owner);
@@ -225,7 +225,7 @@ export class LeaderSequencer implements WriteSequencer, CommitSink {
     const { txnLog } = this.#server.disk;
     const entry = txnLog.begin(request.end - request.start + TXN_MORE_BYTES);
     const start = entry.position;
-    const isRefused = room.isRefusing && room.refusesWrite(request, state.pending);
+    const isRefused = headroom.isRefusing && headroom.refusesWrite(request, state.pending);
     const refusal = isRefused ? ErrorCode.OPERATIONTIMEOUT : ErrorCode.OK;
     const sessionError = (isLocal ? ErrorCode.OK : code) || refusal;
     const ephemeralError =
@@ -235,7 +235,7 @@ export class LeaderSequencer implements WriteSequencer, CommitSink {
     if (pending !== null) stats.orderWaitMs.add(this.#server.nowMs() - pending.receivedMs);
     stats.proposalBytes.add(entry.position - start);
     const proposal = txnLog.end(zxid);
-    room.onOrdered(proposal);
+    headroom.onOrdered(proposal);
     this.#origins.push(pending);
     this.#proposer.propose(proposal);
   }

@@ -37,7 +37,7 @@ export class Leading extends RoleHost implements LeaderHost {
   /** The last synced zxid, and when it last advanced. */
   #syncedZxid: number;
   #syncedAtMs: number;
-  readonly #room = new QuorumHeadroom(this.server.room, this);
+  readonly #headroom = new QuorumHeadroom(this.server.headroom, this);
 
   constructor(parts: MemberContext, campaign: Campaign, onLeft: (reason: string) => void) {
     super(parts, campaign, onLeft, parts.membership.sid);
@@ -216,7 +216,7 @@ export class Leading extends RoleHost implements LeaderHost {
 
   tick(): void {
     this.leader.tick();
-    if (this.order !== null) this.#room.tick(this.leader.handlers);
+    if (this.order !== null) this.#headroom.tick(this.leader.handlers);
     this.order?.tick();
     this.#watchDisk();
   }

@@ -65,10 +65,14 @@ export class SoloServer implements Proposer {
   }
 
   tick(): void {
-    const { room } = this.#server;
-    if (room.version !== this.#headroomVersion) {
-      this.#headroomVersion = room.version;
-      room.decide(room.ownRefusals, room.appliedCost + room.slackBytes, 'memory or disk is full');
+    const { headroom } = this.#server;
+    if (headroom.version !== this.#headroomVersion) {
+      this.#headroomVersion = headroom.version;
+      headroom.decide(
+        headroom.ownRefusals,
+        headroom.appliedCost + headroom.slackBytes,
+        'memory or disk is full',
+      );
     }
     this.order.tick();
   }

@@ -158,7 +158,7 @@ describe('a client of a follower', () => {
     const { bed, link, history } = new FollowerFixture();
     // As configOf has them.
     const [tickTimeMs, syncLimitTicks] = [2000, 5];
-    const states = (): boolean[] => [bed.peer.status().serving, bed.peer.status().inStep];
+    const states = (): boolean[] => [bed.peer.status().serving, bed.peer.status().isInSync];
     bed.pass(2 * tickTimeMs);
     assert.deepEqual(states(), [true, true]);
     bed.pass(20);

@@ -192,7 +192,7 @@ export class Learning extends RoleHost implements LearnerHost {
   receiveSnapshot(link: PacketLink, zxid: number): void {
     this.closeKept('the leader sends a snapshot');
     this.log('info', 'Learner', `Getting a snapshot from leader 0x${zxidToHex(zxid)}`);
-    this.server.room.measure();
+    this.server.headroom.measure();
     this.#intake = new SnapshotIntake(this.server.state.beginLoad(), zxid);
     (link as QuorumLink).packets.enterRaw();
   }
@@ -216,8 +216,8 @@ export class Learning extends RoleHost implements LearnerHost {
 
   /** Frees the current tree if both do not fit. If the snapshot fails, it is reloaded from disk. */
   #makeRoomFor(intake: SnapshotIntake): void {
-    const { state, room } = this.server;
-    if (state.released !== null || intake.load.bytes < room.memory.headroomBytes) return;
+    const { state, headroom } = this.server;
+    if (state.released !== null || intake.load.bytes < headroom.memory.headroomBytes) return;
     this.log('info', 'Learner', 'Releasing the current tree to free memory for the snapshot');
     this.isMemoryUnbacked = true;
     state.release();
@@ -325,18 +325,18 @@ export class Learning extends RoleHost implements LearnerHost {
   }
 
   #beginHeadroomReports(): void {
-    const { room } = this.server;
-    room.reset();
+    const { headroom } = this.server;
+    headroom.reset();
     this.onRefusals(0);
     if (this.isObserver || this.leaderVersion < Since.HEADROOM) return;
-    this.#headroomReport = new HeadroomReport(room, (...report) => {
+    this.#headroomReport = new HeadroomReport(headroom, (...report) => {
       this.learner.handOver?.sayHeadroom(...report);
     });
   }
 
   onRefusals(refusals: number): void {
     const who = 'memory or disk is full on the leader or on too many members';
-    this.server.room.decide(refusals, Number.POSITIVE_INFINITY, who);
+    this.server.headroom.decide(refusals, Number.POSITIVE_INFINITY, who);
   }
 
   #serveObservers(order: LearnerSequencer, epoch: number): void {
@@ -393,7 +393,7 @@ export class Learning extends RoleHost implements LearnerHost {
       this.#sayReady = null;
     }
     this.learner.tick();
-    this.observers?.master.tick(this.server.room.refusals);
+    this.observers?.master.tick(this.server.headroom.refusals);
     this.#headroomReport?.tick();
     const doubt = this.learner.serving ? this.stateCheck.tick() : null;
     if (doubt !== null) this.leave(doubt);

@@ -35,7 +35,10 @@ function contextOf(text: string, changes: Partial<ReconfigContext> = {}): Reconf
   };
 }
 
-function judge(request: Partial<ReconfigRequest>, context = contextOf(CURRENT)): ReconfigVerdict {
+function evaluate(
+  request: Partial<ReconfigRequest>,
+  context = contextOf(CURRENT),
+): ReconfigVerdict {
   return validateReconfig({ ...ANY, ...request }, ZXID, context);
 }
 
@@ -104,7 +107,7 @@ describe('validateReconfig', () => {
   ];
   for (const [name, request, wanted] of rows) {
     it(name, () => {
-      const { code, text } = judge(request);
+      const { code, text } = evaluate(request);
       assert.equal(errorName(code), wanted);
       assert.notEqual(text, '');
     });
@@ -131,62 +134,62 @@ describe('validateReconfig', () => {
         'too few of the new voters (1, 8) are connected and in sync',
       ],
     ];
-    for (const [request, reason] of reasons) assert.equal(judge(request).text, reason);
+    for (const [request, reason] of reasons) assert.equal(evaluate(request).text, reason);
   });
 
   it('says what the configuration becomes', () => {
-    const { text } = judge({ joining: OBSERVER, leaving: '2' });
+    const { text } = evaluate({ joining: OBSERVER, leaving: '2' });
     const line = 'server.9=h9:2888:3888:observer;0.0.0.0:2181';
     assert.equal(text, [ONE, THREE, line, 'version=100000009'].join('\n'));
-    const grouped = judge({ newMembers: [ONE, TWO, 'group.1=1:2', 'weight.2=3'].join('\n') });
+    const grouped = evaluate({ newMembers: [ONE, TWO, 'group.1=1:2', 'weight.2=3'].join('\n') });
     const weights = ['group.1=1:2', 'weight.1=1', 'weight.2=3', 'version=100000009'];
     assert.equal(grouped.text, [ONE, TWO, ...weights].join('\n'));
   });
 
   it('gives out client parts for TLS only where all members can read them already', () => {
     const secure = 'server.3=h3:2888:3888:participant;0.0.0.0:2181;0.0.0.0:2182';
-    const before = judge({ joining: secure });
+    const before = evaluate({ joining: secure });
     assert.equal(errorName(before.code), 'BADARGUMENTS');
     assert.match(before.text, /^server 3 has a TLS client address, .* secureClientPort in its zoo/);
     const context = contextOf(CURRENT.replace(THREE, secure));
     assert.equal(
-      judge({ leaving: '2' }, context).text,
+      evaluate({ leaving: '2' }, context).text,
       [ONE, secure, 'version=100000009'].join('\n'),
     );
     const joining = 'server.9=h9:2888:3888:observer;;2182';
-    assert.match(judge({ joining }, context).text, /^server\.9=.*:observer;;0\.0\.0\.0:2182$/m);
+    assert.match(evaluate({ joining }, context).text, /^server\.9=.*:observer;;0\.0\.0\.0:2182$/m);
   });
 
   it('changes groups all at once only', () => {
     const context = contextOf(GROUPED);
-    assert.equal(errorName(judge({ leaving: '9' }, context).code), 'BADARGUMENTS');
-    assert.equal(errorName(judge({ newMembers: GROUPED }, context).code), 'OK');
+    assert.equal(errorName(evaluate({ leaving: '9' }, context).code), 'BADARGUMENTS');
+    assert.equal(errorName(evaluate({ newMembers: GROUPED }, context).code), 'OK');
   });
 
   it('takes one change at a time', () => {
     const context = contextOf(CURRENT);
     context.membership.propose(configOf(CURRENT.replace('100000004', '100000005')));
-    assert.equal(errorName(judge({ leaving: '3' }, context).code), 'RECONFIGINPROGRESS');
+    assert.equal(errorName(evaluate({ leaving: '3' }, context).code), 'RECONFIGINPROGRESS');
   });
 
   it('K1: lets a member join without a client port only if the leader has no plain one', () => {
     const joining = 'server.9=h9:2888:3888:observer';
-    assert.equal(errorName(judge({ joining }).code), 'BADARGUMENTS');
+    assert.equal(errorName(evaluate({ joining }).code), 'BADARGUMENTS');
     const context = contextOf(CURRENT, { isSecureOnly: true });
-    assert.equal(errorName(judge({ joining }, context).code), 'OK');
+    assert.equal(errorName(evaluate({ joining }, context).code), 'OK');
   });
 
   it('lets one voter remain where no server stands alone', () => {
     const context = contextOf(CURRENT, { standaloneEnabled: false });
-    assert.equal(errorName(judge({ leaving: '2,3' }, context).code), 'OK');
-    assert.equal(errorName(judge({ newMembers: `${ONE},${OBSERVER}` }, context).code), 'OK');
-    assert.equal(errorName(judge({ leaving: '1,2,3' }, context).code), 'BADARGUMENTS');
-    assert.equal(errorName(judge({ newMembers: '' }, context).code), 'MARSHALLINGERROR');
+    assert.equal(errorName(evaluate({ leaving: '2,3' }, context).code), 'OK');
+    assert.equal(errorName(evaluate({ newMembers: `${ONE},${OBSERVER}` }, context).code), 'OK');
+    assert.equal(errorName(evaluate({ leaving: '1,2,3' }, context).code), 'BADARGUMENTS');
+    assert.equal(errorName(evaluate({ newMembers: '' }, context).code), 'MARSHALLINGERROR');
   });
 
   it('takes several addresses where they are enabled', () => {
     const context = contextOf(CURRENT, { multiAddressEnabled: true });
     const joining = 'server.9=h9:1:2|g9:1:2:observer;3';
-    assert.equal(errorName(judge({ joining }, context).code), 'OK');
+    assert.equal(errorName(evaluate({ joining }, context).code), 'OK');
   });
 });

@@ -7,8 +7,8 @@
 /** A role that ends sooner than this without serving counts as a failure. */
 const ROLE_MS_MIN = 1000;
 /** The delay after the second consecutive failure; each further failure doubles it. */
-const PATIENCE_MIN_MS = 50;
-const PATIENCE_MAX_MS = 1000;
+const BACKOFF_MIN_MS = 50;
+const BACKOFF_MAX_MS = 1000;
 
 export class RoleBackoff {
   #sinceMs = 0;
@@ -27,6 +27,6 @@ export class RoleBackoff {
   /** 0 starts the election immediately. */
   get delayMs(): number {
     if (this.#failures < 2) return 0;
-    return Math.min(PATIENCE_MIN_MS * 2 ** (this.#failures - 1), PATIENCE_MAX_MS);
+    return Math.min(BACKOFF_MIN_MS * 2 ** (this.#failures - 1), BACKOFF_MAX_MS);
   }
 }

@@ -50,7 +50,7 @@ export abstract class RoleHost implements CommitSink {
     this.campaign = campaign;
     this.server = parts.server;
     this.sid = parts.server.config.sid;
-    this.limits = zabLimits(parts.server.config, () => parts.server.room.memory.queueBytesMax);
+    this.limits = zabLimits(parts.server.config, () => parts.server.headroom.memory.queueBytesMax);
     this.pace = parts.server.pace;
     this.storage = parts.server.disk;
     this.txnLog = parts.server.disk.txnLog;

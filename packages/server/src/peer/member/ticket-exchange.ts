@@ -19,7 +19,7 @@ const { IN_PROGRESS, SUCCESS, ERROR } = QuorumAuthStatus;
 type Ask = (token: Uint8Array) => void;
 /** Why an authenticated principal may not be a member; null if it may. */
 type RefusalOf = (principal: string) => string | null;
-type Judged = Pick<SaslAnswer, 'token' | 'userName' | 'failure'>;
+type Evaluated = Pick<SaslAnswer, 'token' | 'userName' | 'failure'>;
 
 export abstract class TicketExchange implements AuthExchange {
   readonly say: SayAuth;
@@ -42,7 +42,7 @@ export abstract class TicketExchange implements AuthExchange {
     return this.onPacket(packet.status, packet.token);
   }
 
-  onAnswer(answer: Judged): Verdict {
+  onAnswer(answer: Evaluated): Verdict {
     this.#isAsking = false;
     return this.onVerdict(answer);
   }
@@ -56,7 +56,7 @@ export abstract class TicketExchange implements AuthExchange {
   /** The peer sent something other than SASL. */
   protected abstract onOther(): Verdict;
   protected abstract onPacket(status: number, token: Uint8Array): Verdict;
-  protected abstract onVerdict(answer: Judged): Verdict;
+  protected abstract onVerdict(answer: Evaluated): Verdict;
 }
 
 /** The exchange on an incoming connection. */
@@ -80,7 +80,7 @@ export class AcceptedTicket extends TicketExchange {
     return status === ERROR ? { refusal: 'it aborted SASL' } : this.ask(token);
   }
 
-  protected override onVerdict({ token, userName, failure }: Judged): Verdict {
+  protected override onVerdict({ token, userName, failure }: Evaluated): Verdict {
     if (failure !== null) return this.#refuse(failure);
     if (userName === null) {
       this.say(IN_PROGRESS, token ?? NO_TOKEN);
@@ -120,7 +120,7 @@ export class DialedTicket extends TicketExchange {
     };
   }
 
-  protected override onVerdict({ token, userName, failure }: Judged): Verdict {
+  protected override onVerdict({ token, userName, failure }: Evaluated): Verdict {
     if (failure !== null) return { refusal: failure };
     this.#isDone = userName !== null;
     this.say(IN_PROGRESS, token ?? NO_TOKEN);

@@ -22,7 +22,7 @@ export interface MetricView {
   readonly localSessionCount: number;
   readonly digestMismatchCount: number;
   readonly integrity: Pick<IntegrityView, keyof IntegrityView>;
-  readonly room: Headroom;
+  readonly headroom: Headroom;
   readonly limits: Pick<LimitMonitor, 'quotas' | 'quotaRefusals' | 'sequences' | 'lists'>;
   readonly uptimeMs: number;
   readonly quorumSize: number;

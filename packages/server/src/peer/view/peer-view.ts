@@ -69,7 +69,7 @@ export class PeerView implements AdminView, MetricView {
       role: this.role,
       phase: this.#server.isLoading ? 'recovery' : (member?.phase ?? 'broadcast'),
       serving: this.serving,
-      inStep: this.serving && this.#isLeaderHeard,
+      isInSync: this.serving && this.#isLeaderHeard,
       keepsClients: this.#clients.kept.isKeeping,
       readOnly: this.isReadOnly,
       recovered: stats.dbInitTimeMs.count > 0,
@@ -266,11 +266,11 @@ export class PeerView implements AdminView, MetricView {
   }
 
   get diskFreeBytes(): number {
-    return this.#server.room.disk.freeBytes;
+    return this.#server.headroom.disk.freeBytes;
   }
 
-  get room(): ServerContext['room'] {
-    return this.#server.room;
+  get headroom(): ServerContext['headroom'] {
+    return this.#server.headroom;
   }
 
   get zxidsLeft(): number {

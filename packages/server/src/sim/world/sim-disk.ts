@@ -125,9 +125,9 @@ export class SimDisk {
     for (const channel of [this.#log, this.#snap]) {
       this.#clock.cancel(channel.completion);
       channel.completion = null;
-      const underWay = channel.queue[0];
+      const inFlight = channel.queue[0];
       channel.queue = [];
-      if (underWay !== undefined && !this.#isFailed) this.#carryOutInPart(channel, underWay);
+      if (inFlight !== undefined && !this.#isFailed) this.#carryOutInPart(channel, inFlight);
     }
     this.#onCompletion = () => undefined;
   }

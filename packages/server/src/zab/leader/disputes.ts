@@ -61,7 +61,7 @@ export class Disputes {
   tick(): string | null {
     for (const handler of this.#open) {
       const claim = this.#handlers.has(handler.link.id) ? handler.testimony : null;
-      const verdict = claim === null ? null : this.#judge(claim);
+      const verdict = claim === null ? null : this.#evaluate(claim);
       if (verdict === 'leader') {
         const where = `at zxid 0x${zxidToHex(claim?.zxid ?? 0)}`;
         return `the other members found that its data diverged ${where}`;
@@ -73,7 +73,7 @@ export class Disputes {
     return null;
   }
 
-  #judge(claim: Testimony): Verdict {
+  #evaluate(claim: Testimony): Verdict {
     const { sid, verifiers, witness } = this.#host;
     // The `standing` of the members on each side, by sid.
     const forLeader = new Map(isIndependent(witness, claim) ? [[sid, witness.standing]] : []);

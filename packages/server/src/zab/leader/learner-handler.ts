@@ -25,7 +25,7 @@ import { type LearnerBody, SnapshotBody } from './learner-body.ts';
 import { WaitingPackets } from './waiting-packets.ts';
 
 /** The factor by which the queue limit is raised while a learner synchronizes. */
-const JOINING_PATIENCE = 16;
+const JOINING_FACTOR = 16;
 /** This much memory is always available, so ordinary writes skip the check. */
 const AFFORDABLE_BYTES = 1 << 20;
 
@@ -104,7 +104,7 @@ export class LearnerHandler implements LearnerOwner {
   /**
    * Packets queued until the body is sent: the proposals outstanding at its start, and NEWLEADER.
    */
-  readonly #behindBody = new WaitingPackets();
+  readonly #afterBody = new WaitingPackets();
   readonly #untilUpToDate = new WaitingPackets();
 
   constructor(link: PacketLink, nowMs: number, deadlineMs: number, graceUntilMs: number) {
@@ -143,7 +143,7 @@ export class LearnerHandler implements LearnerOwner {
 
   /** The total number of bytes queued for the learner. */
   get queuedBytes(): number {
-    return this.link.unsentBytes + this.#behindBody.bytes + this.#untilUpToDate.bytes;
+    return this.link.unsentBytes + this.#afterBody.bytes + this.#untilUpToDate.bytes;
   }
 
   /**
@@ -156,7 +156,7 @@ export class LearnerHandler implements LearnerOwner {
     // Writes accumulate while a large tree is transferred and stored.
     const isJoining = this.state !== 'broadcast' || this.#untilUpToDate.bytes > 0;
     const bytesMax = Math.min(
-      limits.queueBytesMax * (isJoining ? JOINING_PATIENCE : 1),
+      limits.queueBytesMax * (isJoining ? JOINING_FACTOR : 1),
       limits.queueRoomBytes() * (isJoining ? 2 : 1),
     );
     return behindBytes > bytesMax;
@@ -209,7 +209,7 @@ export class LearnerHandler implements LearnerOwner {
     if (step === 'done') {
       body.close();
       this.#body = null;
-      this.#behindBody.leave(this.link, true);
+      this.#afterBody.leave(this.link, true);
     }
     return step !== 'waits';
   }
@@ -299,6 +299,6 @@ export class LearnerHandler implements LearnerOwner {
   #waitingRoom(): WaitingPackets | null {
     const isUpToDate = this.state !== 'sync' && this.state !== 'acked';
     if (!isUpToDate || this.#untilUpToDate.bytes > 0) return this.#untilUpToDate;
-    return this.#body === null ? null : this.#behindBody;
+    return this.#body === null ? null : this.#afterBody;
   }
 }

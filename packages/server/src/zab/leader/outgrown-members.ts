@@ -6,12 +6,12 @@
  */
 
 export class OutgrownMembers {
-  readonly #patienceMs: number;
+  readonly #graceMs: number;
   /** When the first such member connected; -1 if none has. */
   #sinceMs = -1;
 
-  constructor(patienceMs: number) {
-    this.#patienceMs = patienceMs;
+  constructor(graceMs: number) {
+    this.#graceMs = graceMs;
   }
 
   /**
@@ -19,6 +19,6 @@ export class OutgrownMembers {
    */
   onCame(nowMs: number): boolean {
     if (this.#sinceMs < 0) this.#sinceMs = nowMs;
-    return nowMs - this.#sinceMs > this.#patienceMs;
+    return nowMs - this.#sinceMs > this.#graceMs;
   }
 }

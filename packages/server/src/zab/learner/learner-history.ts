@@ -19,7 +19,7 @@ import type { LearnerHost } from '../zab-host.ts';
  * The limit for uncommitted proposals, as a multiple of the queue limit. It covers what an Apache
  * leader accepts at once: a thousand requests of maximum size.
  */
-const UNCOMMITTED_PATIENCE = 16;
+const UNCOMMITTED_FACTOR = 16;
 
 /** The result of handling a packet: null, or why the connection must be closed. */
 export type Outcome = string | null;
@@ -70,7 +70,7 @@ export class LearnerHistory {
     this.#lastSeen = zxid;
     if (this.#loggingEpoch >= 0) this.#log(proposal);
     else this.#hold(copyOf(proposal));
-    const bytesMax = this.#host.limits.queueBytesMax * UNCOMMITTED_PATIENCE;
+    const bytesMax = this.#host.limits.queueBytesMax * UNCOMMITTED_FACTOR;
     if (this.#pendingBytes <= bytesMax) return null;
     return `${this.#pendingBytes} bytes of proposals wait for their COMMIT`;
   }
