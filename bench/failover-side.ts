@@ -26,7 +26,7 @@ export interface FailoverRound {
 }
 
 const PATH = '/failover';
-const DOUBLING_MS = 60_000;
+const DEADLINE_MS = 60_000;
 /** Before the event, so that nobody is idle, and behind it. */
 const WRITES = 200;
 
@@ -64,7 +64,7 @@ export class FailoverSide {
 
   /** One event, and everything back to where it was but for who leads. */
   async round(event: FailoverEvent): Promise<FailoverRound> {
-    const leader = await this.#ensemble.leader(DOUBLING_MS);
+    const leader = await this.#ensemble.leader(DEADLINE_MS);
     const followers = this.#ensemble.servers.filter((server) => server !== leader);
     const ports = followers.map(({ clientPort }) => clientPort);
     const before = await versionAt(ports[0] as number);
@@ -73,7 +73,7 @@ export class FailoverSide {
     await this.#waitForWrites(writer);
     const sinceMs = performance.now();
     await takeAway(leader, event);
-    await waitFor('another leader', DOUBLING_MS, async () => {
+    await waitFor('another leader', DEADLINE_MS, async () => {
       const modes = await Promise.all(followers.map((server) => server.mode()));
       return modes.includes('leader') && modes.includes('follower');
     });
@@ -81,7 +81,7 @@ export class FailoverSide {
     await writer.stop();
     if (!leader.running) {
       leader.start();
-      await leader.waitUntilServing(DOUBLING_MS);
+      await leader.waitUntilServing(DEADLINE_MS);
     }
     await this.#waitUntilInStep();
     const applied = (await versionAt(leader.clientPort)) - before;
@@ -95,13 +95,13 @@ export class FailoverSide {
 
   async #waitForWrites(writer: SteadyWriter): Promise<void> {
     const wanted = writer.acknowledged.length + WRITES;
-    await waitFor(`${WRITES} writes`, DOUBLING_MS, () => {
+    await waitFor(`${WRITES} writes`, DEADLINE_MS, () => {
       return writer.isStopped || writer.acknowledged.length >= wanted;
     });
   }
 
   async #waitUntilInStep(): Promise<void> {
-    await waitFor('three servers in sync', DOUBLING_MS, async () => {
+    await waitFor('three servers in sync', DEADLINE_MS, async () => {
       const ports = this.#ensemble.servers.map(({ clientPort }) => clientPort);
       const zxids = await Promise.all(ports.map((port) => askSrvr(port, 'Zxid')));
       return zxids.every((zxid) => zxid !== null && zxid === zxids[0]);

@@ -20,7 +20,7 @@ const ZABRA = [process.execPath, join(ROOT, 'packages/server/dist/bin/zabra.js')
 const KINDS = ['zabra', 'apache-3.9.5'] as const;
 const ALICE = /sasl: alice@TEST\.LOCAL/;
 const BOB = `bob@${OTHER_REALM}`;
-const DOUBLING_MS = 30_000;
+const DEADLINE_MS = 30_000;
 
 type Environment = Readonly<Record<string, string>>;
 
@@ -69,7 +69,7 @@ function kinit(cache = write('cache', '')): string {
 function start([program = '', ...args]: readonly string[], environment: Environment) {
   const noCache = { KRB5CCNAME: join(kdc.directory, 'no-cache') };
   const env = { ...process.env, ...kdc.environment, ...noCache, ...environment };
-  const child = spawn(program, args, { env, timeout: DOUBLING_MS });
+  const child = spawn(program, args, { env, timeout: DEADLINE_MS });
   let text = '';
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk) => (text += chunk));
   const code = new Promise<number | null>((resolve) => {
@@ -79,7 +79,7 @@ function start([program = '', ...args]: readonly string[], environment: Environm
     type: (line: string) => child.stdin.write(`${line}\n`),
     /** Waits for the output, and forgets all output so far. */
     async says(wanted: RegExp): Promise<void> {
-      await waitFor(String(wanted), DOUBLING_MS, () => wanted.test(text));
+      await waitFor(String(wanted), DEADLINE_MS, () => wanted.test(text));
       text = '';
     },
     async ends(wantedCode: number, wanted: RegExp): Promise<void> {

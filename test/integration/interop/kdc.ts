@@ -14,7 +14,7 @@ import { waitFor } from '../process/wait-for.ts';
 export const REALM = 'TEST.LOCAL';
 export const OTHER_REALM = 'OTHER.LOCAL';
 const SBIN = '/usr/sbin';
-const DOUBLING_MS = 10_000;
+const DEADLINE_MS = 10_000;
 
 export class Kdc {
   readonly directory: string;
@@ -56,7 +56,7 @@ export class Kdc {
     }
     const args = ['-n', '-r', REALM, '-r', OTHER_REALM];
     const child = spawn(join(SBIN, 'krb5kdc'), args, { env, stdio: 'ignore' });
-    await waitFor('the key distribution centre', DOUBLING_MS, () => isListening(port));
+    await waitFor('the key distribution centre', DEADLINE_MS, () => isListening(port));
     return new Kdc(directory, port, child);
   }
 

@@ -15,7 +15,7 @@ import { Kdc, REALM } from './kdc.ts';
 
 const [OWN, OTHER] = ['zkquorum/own', 'zkquorum/other'];
 const [OWN_NAME, OTHER_NAME] = [`${OWN}@${REALM}`, `${OTHER}@${REALM}`];
-const DOUBLING_MS = 30_000;
+const DEADLINE_MS = 30_000;
 
 describe('Kerberos tickets of a member', () => {
   let kdc: Kdc;
@@ -89,13 +89,13 @@ describe('Kerberos tickets of a member', () => {
     assert.notEqual(await logIn(), OWN_NAME);
     // The next test needs a ticket that is soon due for renewal.
     process.env['KRB5_CONFIG'] = configure('16s');
-    await waitFor('a login', DOUBLING_MS, async () => (await logIn()) === OWN_NAME);
+    await waitFor('a login', DEADLINE_MS, async () => (await logIn()) === OWN_NAME);
   });
 
   it('uses a valid ticket while its renewal waits, and names the KDC without one', async () => {
     assert.equal(await logIn(), OWN_NAME);
     isSilent = true;
-    await waitFor('the renewal', DOUBLING_MS, () => held.length > 0);
+    await waitFor('the renewal', DEADLINE_MS, () => held.length > 0);
     const strangers = ['a', 'b', 'c', 'd', 'e'].map((host) => logIn(`zkquorum/${host}@${REALM}`));
     assert.equal(await logIn(), OWN_NAME);
     // There is also a ticket for a member that has only connected to us. It is for another key.
@@ -104,6 +104,6 @@ describe('Kerberos tickets of a member', () => {
     assert.equal(held.length, 1, 'only one thread waits for the KDC');
     assert.equal(await logIn(), OWN_NAME);
     resume();
-    await waitFor('the warning', DOUBLING_MS, () => /other@.*KDC.*expires/.test(warnings.join()));
+    await waitFor('the warning', DEADLINE_MS, () => /other@.*KDC.*expires/.test(warnings.join()));
   });
 });

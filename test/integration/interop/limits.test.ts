@@ -14,7 +14,7 @@ import { programIn } from '../process/releases.ts';
 import { ROOT, type ServerKind, type ServerProcess } from '../process/server-process.ts';
 import { waitFor } from '../process/wait-for.ts';
 
-const DOUBLING_MS = 30_000;
+const DEADLINE_MS = 30_000;
 const QUOTAS = {
   '/soft': 'count=3,bytes=-1',
   '/app/count': 'count=-1,bytes=-1=;countHardLimit=3',
@@ -55,7 +55,7 @@ async function exceedQuotas(kind: ServerKind): Promise<string[]> {
     });
     const lines = (await askWord(server.clientPort, 'mntr')).split('\n');
     seen.push(...lines.filter((line) => /^zk_\w+_quota_\w+_per_namespace/.test(line)).sort());
-    const warnings = await waitFor('three warnings', DOUBLING_MS, () => {
+    const warnings = await waitFor('three warnings', DEADLINE_MS, () => {
       const found = server.log().match(/Quota exceeded: \S+ \[.*?\]/g) ?? [];
       const firsts = Object.keys(QUOTAS).map((path) => found.find((one) => one.includes(path)));
       return firsts.includes(undefined) ? null : firsts;
@@ -97,7 +97,7 @@ it('a mixed ensemble passes the end of a sequence counter, and top names Apache'
     assert.equal(await apache.waitUntilServing(), 'leader');
     two.start();
     for (const server of [one, two]) await server.waitUntilServing();
-    await waitFor('a warning', DOUBLING_MS, () =>
+    await waitFor('a warning', DEADLINE_MS, () =>
       one.log().includes('Approaching a limit: the sequence counter of "/s"'),
     );
     // An Apache leader repeats the last number, and our members apply what it decides.
@@ -107,7 +107,7 @@ it('a mixed ensemble passes the end of a sequence counter, and top names Apache'
     );
     assert.match(await zabra('status', one), /A sequence counter is at 100%/);
 
-    const { members } = await waitFor('the creates in top', DOUBLING_MS, async () => {
+    const { members } = await waitFor('the creates in top', DEADLINE_MS, async () => {
       await withClient(two, (client) => outcome(client.create('/s/first', '')));
       const text = await zabra('top', one);
       assert.match(text, /"operation":"create2?","path":"\/s\/\*"/, text);

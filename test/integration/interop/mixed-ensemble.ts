@@ -22,7 +22,7 @@ export type SyncKind = 'DIFF' | 'TRUNC' | 'SNAP';
 const SESSION_TIMEOUT_MS = 10_000;
 /** The longest that servers grant. */
 const LASTING_SESSION_TIMEOUT_MS = 40_000;
-const DOUBLING_MS = 60_000;
+const DEADLINE_MS = 60_000;
 const CHILDREN = 10;
 /** Modes; the others are no answer, and read-only. */
 const TAKES_WRITES = /^(?:leader|follower|observer)$/;
@@ -77,7 +77,7 @@ export class MixedEnsemble {
   }
 
   leader(): Promise<ServerProcess> {
-    return this.#ensemble.leader(DOUBLING_MS);
+    return this.#ensemble.leader(DEADLINE_MS);
   }
 
   /**
@@ -144,7 +144,7 @@ export class MixedEnsemble {
     for (const other of others) other.freeze(true);
     const lost = [1, 2, 3].map((n) => zk.create(`/tail-${n}`, 'never committed'));
     const refused = Promise.allSettled(lost);
-    await waitFor('the tail in the log of the leader', DOUBLING_MS, () =>
+    await waitFor('the tail in the log of the leader', DEADLINE_MS, () =>
       isLogged(leader, '/tail-3'),
     );
     await Promise.all([...others, leader].map((server) => server.end('SIGKILL')));
@@ -157,14 +157,14 @@ export class MixedEnsemble {
   async start(...sids: readonly number[]): Promise<void> {
     const servers = sids.map((sid) => this.server(sid));
     for (const server of servers) server.start();
-    await Promise.all(servers.map((server) => server.waitUntilServing(DOUBLING_MS)));
+    await Promise.all(servers.map((server) => server.waitUntilServing(DEADLINE_MS)));
   }
 
   /** Starts one server and asserts how its leader brought it in step. */
   async rejoin(server: ServerProcess, wanted: SyncKind): Promise<void> {
     const before = server.log().length;
     server.start();
-    await server.waitUntilServing(DOUBLING_MS);
+    await server.waitUntilServing(DEADLINE_MS);
     const said = SAYS[server.kind === 'zabra' ? 'zabra' : 'apache'];
     const kinds = await waitFor('the server to say how it was synchronized', 5000, () => {
       const log = server.log().slice(before);
@@ -183,10 +183,10 @@ export class MixedEnsemble {
   async #waitUntilLevel(zk: ZooKeeperClient): Promise<void> {
     const last = `/level-${++this.#round}`;
     await zk.create(last);
-    await waitFor('the last znode in every log', DOUBLING_MS, () =>
+    await waitFor('the last znode in every log', DEADLINE_MS, () =>
       this.servers.every((server) => isLogged(server, last)),
     );
-    await waitFor('the same zxid everywhere', DOUBLING_MS, async () => {
+    await waitFor('the same zxid everywhere', DEADLINE_MS, async () => {
       const zxids = this.servers.map(({ clientPort }) => askSrvr(clientPort, 'Zxid'));
       const [first, ...others] = await Promise.all(zxids);
       return first !== null && others.every((zxid) => zxid === first);
@@ -199,7 +199,7 @@ export class MixedEnsemble {
     const count = await assertSameContents(ports);
     assert.ok(count > CHILDREN, `${count} znodes`);
     const ours = this.#ensemble.healthPorts.filter((_, at) => this.servers[at]?.kind === 'zabra');
-    await waitFor('equal digests', DOUBLING_MS, async () => {
+    await waitFor('equal digests', DEADLINE_MS, async () => {
       const views = await Promise.all(ours.map(readQuorum));
       return views.every(({ zxid, digest }) => {
         return zxid === views[0]?.zxid && digest === views[0]?.digest;
@@ -227,7 +227,7 @@ async function withClient(
   server: ServerProcess,
   use: (zk: ZooKeeperClient) => Promise<void>,
 ): Promise<void> {
-  await waitFor(`port ${server.clientPort} to take writes`, DOUBLING_MS, async () =>
+  await waitFor(`port ${server.clientPort} to take writes`, DEADLINE_MS, async () =>
     TAKES_WRITES.test(String(await server.mode())),
   );
   const zk = await connect(`127.0.0.1:${server.clientPort}`, {

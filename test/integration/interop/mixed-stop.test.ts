@@ -13,7 +13,7 @@ import { runningMs } from '../process/running-clock.ts';
 import { waitFor } from '../process/wait-for.ts';
 import { MixedEnsemble } from './mixed-ensemble.ts';
 
-const DOUBLING_MS = 60_000;
+const DEADLINE_MS = 60_000;
 /** 128 and the signal's number. */
 const SIGTERM_EXIT = 143;
 /** Steps of the end have limits of their own, 3.5 s in all; the machine may be busy. */
@@ -40,7 +40,7 @@ describe('SIGTERM to a leader of ours', { concurrency: 1 }, () => {
       const extra = ['4lw.commands.whitelist=*, ydld'];
       await MixedEnsemble.run({ ...options, extra }, async (ensemble) => {
         const leader = await ensemble.leader();
-        const answer = await waitFor('an answer to ydld', DOUBLING_MS, () =>
+        const answer = await waitFor('an answer to ydld', DEADLINE_MS, () =>
           askWord(leader.clientPort, 'ydld'),
         );
         assert.equal(answer, 'Failed to send yield leadership request to leader.');
@@ -89,7 +89,7 @@ class Burst {
 
   /** Some are acknowledged, and others are still on their way. */
   async progress(): Promise<void> {
-    await waitFor('writes', DOUBLING_MS, () => this.#acknowledged.length >= 5, 1);
+    await waitFor('writes', DEADLINE_MS, () => this.#acknowledged.length >= 5, 1);
   }
 
   /** The paths that were acknowledged. */

@@ -16,7 +16,7 @@ import type { ServerKind, ServerProcess } from '../process/server-process.ts';
 import { waitFor } from '../process/wait-for.ts';
 import { MixedEnsemble } from './mixed-ensemble.ts';
 
-const DOUBLING_MS = 60_000;
+const DEADLINE_MS = 60_000;
 const LEADER = 3;
 /** The timeout of a session that idles for twice that. */
 const IDLE_MS = 16_000;
@@ -66,7 +66,7 @@ const IDLE_CASES: readonly MasterCase[] = [
 
 /** The sid of the follower that an observer has found, once it serves its clients. */
 async function masterOf(observer: ServerProcess, notSid: number): Promise<number> {
-  return await waitFor('a master', DOUBLING_MS, async () => {
+  return await waitFor('a master', DEADLINE_MS, async () => {
     if ((await observer.mode()) !== 'observer') return null;
     const sid = await figure(observer, 'observer_master_id');
     return sid === null || sid < 1 || sid === notSid ? null : sid;
@@ -83,7 +83,7 @@ async function moveSession(ensemble: MixedEnsemble, observer: ServerProcess): Pr
   await zk.create(path, null, { ephemeral: true });
   for (const server of [observer, master]) {
     await server.end('SIGKILL');
-    await waitFor('the session at the other server', DOUBLING_MS, () =>
+    await waitFor('the session at the other server', DEADLINE_MS, () =>
       zk.setData(path, 'moved').then(
         () => true,
         () => false,
@@ -92,7 +92,7 @@ async function moveSession(ensemble: MixedEnsemble, observer: ServerProcess): Pr
     await zk.sync(path);
     assert.equal((await zk.getData(path)).stat.ephemeralOwner, session);
     server.start();
-    await server.waitUntilServing(DOUBLING_MS);
+    await server.waitUntilServing(DEADLINE_MS);
   }
   assert.equal(zk.sessionId, session);
   await zk.close();
@@ -102,7 +102,7 @@ async function assertMasters(ensemble: MixedEnsemble, observers: readonly number
   for (const sid of observers) {
     const master = await masterOf(ensemble.server(sid), -1);
     assert.notEqual(master, LEADER, `observer ${sid} is at the leader`);
-    await waitFor('the master to count its observers', DOUBLING_MS, async () => {
+    await waitFor('the master to count its observers', DEADLINE_MS, async () => {
       return ((await figure(ensemble.server(master), 'synced_observers')) ?? 0) >= 1;
     });
   }
@@ -118,7 +118,7 @@ async function idleThrough(observer: ServerProcess): Promise<void> {
   const path = `/idle-${observer.clientPort}`;
   await zk.create(path, null, { ephemeral: true });
   const untilMs = runningMs() + 2 * IDLE_MS + 1000;
-  await waitFor('twice the timeout to pass', DOUBLING_MS, () => runningMs() > untilMs);
+  await waitFor('twice the timeout to pass', DEADLINE_MS, () => runningMs() > untilMs);
   assert.notEqual(await zk.exists(path), null);
   await zk.close();
 }

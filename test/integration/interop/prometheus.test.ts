@@ -16,7 +16,7 @@ import { TestEnsemble } from '../process/ensemble.ts';
 import { ROOT } from '../process/server-process.ts';
 import { waitFor } from '../process/wait-for.ts';
 
-const DOUBLING_MS = 30_000;
+const DEADLINE_MS = 30_000;
 const FILES = ['deploy/grafana/dashboard.json', 'deploy/grafana/rules.yml'];
 
 /** As lines of PromQL. */
@@ -99,7 +99,7 @@ it('each expression gives data of three members', async () => {
         const left = new Set([...ours, ...publicExpressions()]);
         assert.ok(left.size > 150, `${left.size} expressions`);
         let round = 0;
-        await waitFor('data for each expression', DOUBLING_MS, async () => {
+        await waitFor('data for each expression', DEADLINE_MS, async () => {
           await load(client, round++);
           for (const expression of left) {
             if ((await prometheus.count(expression)) > 0) left.delete(expression);

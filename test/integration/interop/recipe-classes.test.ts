@@ -17,7 +17,7 @@ import { CACHE, ROOT } from '../process/server-process.ts';
 import { waitFor } from '../process/wait-for.ts';
 
 const JARS = join(CACHE, 'curator-5.9.0/lib/*');
-const DOUBLING_MS = 60_000;
+const DEADLINE_MS = 60_000;
 /** So long a call that must wait is watched. */
 const BLOCKED_MS = 300;
 
@@ -50,7 +50,7 @@ function excludes(way: Way, meanwhile: Check = async () => {}): Check {
     const hold = async (): Promise<void> => {
       const { lastZxid } = zk;
       entered = ask('enter');
-      await waitFor('the other to queue', DOUBLING_MS, () =>
+      await waitFor('the other to queue', DEADLINE_MS, () =>
         zk.sync().then(() => zk.lastZxid > lastZxid),
       );
       await isBlocked(entered);
@@ -124,7 +124,7 @@ const CHECKS: Readonly<Record<string, Check>> = {
     await isBlocked(own);
     assert.equal(hasBegun, false);
     await ask('enter');
-    await waitFor('the work', DOUBLING_MS, () => hasBegun);
+    await waitFor('the work', DEADLINE_MS, () => hasBegun);
     await isBlocked(own);
     await Promise.all([ask('leave'), own]);
     const entered = ask('enter');
@@ -147,7 +147,7 @@ const CHECKS: Readonly<Record<string, Check>> = {
     await ask('enter');
     const own = await z.join(zk, path, 'own', null, options);
     await seen(z.members(zk, path, options), (all) => [...all.keys()].join() === 'other,own');
-    await waitFor('both', DOUBLING_MS, async () => (await ask('list')) === 'other,own');
+    await waitFor('both', DEADLINE_MS, async () => (await ask('list')) === 'other,own');
     await Promise.all([ask('leave'), own.release()]);
   },
   register: async ({ zk, path, ask }) => {
@@ -194,7 +194,7 @@ describe('R2: the classes of Curator and kazoo in the manual', () => {
   });
 
   for (const [recipe = '', library = '', name = '', option = ''] of rows()) {
-    it(`${recipe} works with ${name} of ${library}`, { timeout: DOUBLING_MS }, async () => {
+    it(`${recipe} works with ${name} of ${library}`, { timeout: DEADLINE_MS }, async () => {
       const [, key, value] = /`(\w+): '(.*)'`/.exec(option) ?? [];
       const options = key === undefined ? {} : { [key]: value };
       const path = `/${library}/${name}`;

@@ -15,7 +15,7 @@ import { type ServerKind, ServerProcess } from '../process/server-process.ts';
 import { waitFor } from '../process/wait-for.ts';
 
 const BATCH = 100;
-const DOUBLING_MS = 60_000;
+const DEADLINE_MS = 60_000;
 
 async function write(server: ServerProcess, prefix: string): Promise<void> {
   const zk = await connect(`127.0.0.1:${server.clientPort}`);
@@ -24,7 +24,7 @@ async function write(server: ServerProcess, prefix: string): Promise<void> {
 }
 
 async function countOn(server: ServerProcess): Promise<number> {
-  await server.waitUntilServing(DOUBLING_MS);
+  await server.waitUntilServing(DEADLINE_MS);
   const zk = await connect(`127.0.0.1:${server.clientPort}`);
   const { children } = await zk.getChildren('/');
   await zk.close();
@@ -37,13 +37,13 @@ async function loseEndOfEpoch(ensemble: TestEnsemble): Promise<void> {
   const stopAll = () => Promise.all(ensemble.servers.map((server) => server.end('SIGKILL')));
   // It must not lead, so that its restart begins a new log file and no new epoch.
   for (const server of others) server.start();
-  await ensemble.leader(DOUBLING_MS);
+  await ensemble.leader(DEADLINE_MS);
   victim.start();
-  await victim.waitUntilServing(DOUBLING_MS);
+  await victim.waitUntilServing(DEADLINE_MS);
   await write(victim, 'a');
   await victim.end('SIGKILL');
   victim.start();
-  await victim.waitUntilServing(DOUBLING_MS);
+  await victim.waitUntilServing(DEADLINE_MS);
   await write(victim, 'b');
   await stopAll();
   const namesOf = (prefix: string) =>
@@ -51,7 +51,7 @@ async function loseEndOfEpoch(ensemble: TestEnsemble): Promise<void> {
   const lost = namesOf('log.').sort().at(-1) ?? '';
   await ensemble.start();
   await write(victim, 'c');
-  await waitFor('the last batch everywhere', DOUBLING_MS, async () =>
+  await waitFor('the last batch everywhere', DEADLINE_MS, async () =>
     (await Promise.all(others.map(countOn))).every((count) => count === 3 * BATCH),
   );
   await stopAll();

@@ -11,7 +11,7 @@ import { Authority, CN } from '#server/io/tls/certificates.test-kit.js';
 import { ServerProcess } from '../process/server-process.ts';
 import { waitFor } from '../process/wait-for.ts';
 
-const DOUBLING_MS = 90_000;
+const DEADLINE_MS = 90_000;
 const HOSTS = ['127.0.0.1', '127.0.0.2'];
 const LOGIN = 'org.apache.zookeeper.server.auth.DigestLoginModule required';
 
@@ -79,7 +79,7 @@ class SecureEnsemble {
 
   async start(): Promise<void> {
     for (const server of this.servers) server.start();
-    await waitFor('both members', DOUBLING_MS, async () =>
+    await waitFor('both members', DEADLINE_MS, async () =>
       /^0 [^]*(?:follower[^]*leader|leader[^]*follower)/.test(await this.run('status ZK --secure')),
     );
   }
@@ -119,7 +119,7 @@ for (const kind of ['zabra', 'apache-3.9.5'] as const) {
       const recorder = ensemble.begin(
         'snapshot save ZK log --schedule 1h --secure --config shared.cfg',
       );
-      await recorder.until(/^Recording into/m, DOUBLING_MS);
+      await recorder.until(/^Recording into/m, DEADLINE_MS);
       for (const [command, says] of COMMANDS) {
         assert.match(await ensemble.run(`${command} --secure`), says, command);
       }

@@ -16,7 +16,7 @@ import { TestEnsemble } from '../process/ensemble.ts';
 import type { ServerKind } from '../process/server-process.ts';
 import { waitFor } from '../process/wait-for.ts';
 
-const DOUBLING_MS = 30_000;
+const DEADLINE_MS = 30_000;
 const PATH: Field = { t: 'path', v: '/' };
 const VERSION: Field = { t: 'int', v: -1 };
 const NO_FLAGS: Field = { t: 'int', v: 0 };
@@ -59,7 +59,7 @@ class Mover {
 
   /** A new session that has moved, and who had it; made anew if a server cut one off first. */
   async #moved(from: string, to: string): Promise<{ old: Link; present: Link }> {
-    return await waitFor('a session that moves', DOUBLING_MS, async () => {
+    return await waitFor('a session that moves', DEADLINE_MS, async () => {
       const label = `s${this.#count++}`;
       const old = await this.#connect(from, { kind: 'new', label });
       const present = await this.#connect(to, { kind: 'resume', label });
@@ -89,7 +89,7 @@ class Mover {
 
 /** Where the leader and its follower are, once both say what they are. */
 async function portsByRole({ servers }: TestEnsemble): Promise<ReadonlyMap<string, number>> {
-  return await waitFor('a leader and a follower', DOUBLING_MS, async () => {
+  return await waitFor('a leader and a follower', DEADLINE_MS, async () => {
     const roles = await Promise.all(servers.map((server) => server.mode()));
     const ports = new Map(servers.map(({ clientPort }, at) => [roles[at] ?? '', clientPort]));
     return ports.has('leader') && ports.has('follower') ? ports : null;

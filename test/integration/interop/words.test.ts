@@ -13,7 +13,7 @@ import type { ServerKind } from '../process/server-process.ts';
 import { waitFor } from '../process/wait-for.ts';
 
 const APACHE = 'apache-3.9.5';
-const DOUBLING_MS = 30_000;
+const DEADLINE_MS = 30_000;
 const WORDS = ['cons', 'dump', 'wchs', 'wchc', 'wchp', 'hash', 'gtmk', 'crst', 'isro', 'ruok'];
 
 /** What no two runs have in common. */
@@ -74,7 +74,7 @@ async function saidBy(kind: ServerKind): Promise<readonly string[]> {
     await zk.close();
     // Apache answers closeSession before it takes the watches of the connection off.
     if (kind === APACHE) {
-      await waitFor('the watches to go', DOUBLING_MS, async () =>
+      await waitFor('the watches to go', DEADLINE_MS, async () =>
         (await askWord(port, 'wchs')).startsWith('0 connections'),
       );
     }

@@ -11,7 +11,7 @@ import { waitFor } from './wait-for.ts';
 
 const [ITEMS, KILLS] = process.env['ZABRA_NIGHT'] === '1' ? [10_000, 50] : [600, 3];
 const [PRODUCERS, CONSUMERS] = [4, 3];
-const DOUBLING_MS = 120_000;
+const DEADLINE_MS = 120_000;
 
 class Consumers {
   readonly delivered: number[] = [];
@@ -22,7 +22,7 @@ class Consumers {
 
   async consume(servers: string, signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
-      const options = { sessionTimeoutMs: 4000, connectTimeoutMs: DOUBLING_MS, renew: true };
+      const options = { sessionTimeoutMs: 4000, connectTimeoutMs: DEADLINE_MS, renew: true };
       await using zk = await connect(servers, options);
       await this.#consumeUntilCrash(zk, signal).catch((error: unknown) => {
         if (!signal.aborted && !(error instanceof HoldLostError)) throw error;
@@ -72,7 +72,7 @@ it(`R5: none of ${ITEMS} items is lost in ${KILLS} leader kills and consumer cra
         leader.start();
         await leader.waitUntilServing();
       }
-      await waitFor('an empty queue', DOUBLING_MS, async () => {
+      await waitFor('an empty queue', DEADLINE_MS, async () => {
         return (await producer.exists('/jobs/entries').catch(() => null))?.numChildren === 0;
       });
       assert.equal((await producer.exists('/jobs/entries'))?.cversion, 2 * ITEMS, 'a duplicate');

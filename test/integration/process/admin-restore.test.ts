@@ -9,7 +9,7 @@ import { TestEnsemble } from './ensemble.ts';
 import { waitFor } from './wait-for.ts';
 
 const SOMEBODY = { Authorization: 'ip' };
-const DOUBLING_MS = 10_000;
+const DEADLINE_MS = 10_000;
 
 it('snapshot and restore move the data to another server', async () => {
   await TestEnsemble.run({ kinds: ['zabra'], withAdmin: true }, async (from) => {
@@ -44,7 +44,7 @@ it('restore ends the sessions, and lasts beyond the next start', async () => {
     assert.equal(answer.status, 200);
     const { last_zxid: zxid, error } = (await answer.json()) as Record<string, unknown>;
     assert.deepEqual([typeof zxid, error], ['number', null]);
-    await waitFor('the expiry', DOUBLING_MS, () => holder.state === 'EXPIRED');
+    await waitFor('the expiry', DEADLINE_MS, () => holder.state === 'EXPIRED');
     assert.deepEqual(await childrenOf(ensemble), ['kept', 'zookeeper']);
     await write(ensemble, '/behind', 'z');
     const [server] = ensemble.servers;
@@ -70,7 +70,7 @@ async function write({ connectString }: TestEnsemble, path: string, data: string
 }
 
 async function childrenOf({ connectString }: TestEnsemble): Promise<string[]> {
-  return await waitFor('the children of the root', DOUBLING_MS, async () => {
+  return await waitFor('the children of the root', DEADLINE_MS, async () => {
     const client = await connect(connectString, { sessionTimeoutMs: 20_000 });
     const { children } = await client.getChildren('/');
     await client.close();

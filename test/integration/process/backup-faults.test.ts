@@ -8,7 +8,7 @@ import { acquireLock, connect } from '@zabra/client';
 import { Program } from '#server/host/program.test-kit.js';
 import {
   createMany,
-  DOUBLING_MS,
+  DEADLINE_MS,
   expect,
   SESSION,
   schedule,
@@ -134,7 +134,7 @@ it('B2, B3, B4: a directory without a manifest is complete, or refused', () =>
       await expect(1, /it has data/, 'snapshot', 'restore', saves, config);
       await expect(0, /Restored into/, 'snapshot', 'restore', saves, join(home, 'data'));
       server.start();
-      await server.waitUntilServing(DOUBLING_MS);
+      await server.waitUntilServing(DEADLINE_MS);
       await using reader = await connect(ensemble.connectString(1), SESSION);
       assert.equal((await reader.getChildren('/')).children.length, 701);
     },
@@ -144,7 +144,7 @@ it('B1, B5: each restore ends the sessions, gets a higher epoch, and begins a ti
   ChangingEnsemble.run(['zabra', 'zabra', 'zabra'], async (ensemble) => {
     const sids = [1, 2, 3];
     const lines = sids.map((sid) => ensemble.line(sid));
-    await Promise.all(sids.map((sid) => ensemble.start(sid, lines).waitUntilServing(DOUBLING_MS)));
+    await Promise.all(sids.map((sid) => ensemble.start(sid, lines).waitUntilServing(DEADLINE_MS)));
     const [servers, to] = [ensemble.connectString(...sids), join(ensemble.directory, 'log')];
     const saved = join(ensemble.directory, 'saved');
     const recorder = await schedule(servers, to);
@@ -169,10 +169,10 @@ it('B1, B5: each restore ends the sessions, gets a higher epoch, and begins a ti
       assert.ok(epochs.size === 1 && Math.min(...epochs) > lastEpoch, `${[...epochs]}`);
       lastEpoch = Math.max(...epochs);
       for (const sid of sids) ensemble.server(sid).start();
-      await waitFor('the expiry', DOUBLING_MS, () => client.state === 'EXPIRED' && signal.aborted);
+      await waitFor('the expiry', DEADLINE_MS, () => client.state === 'EXPIRED' && signal.aborted);
       client = await connect(servers, SESSION);
       assert.deepEqual((await client.getChildren('/')).children, ['zookeeper']);
-      await recorder.until(new RegExp(`timeline ${timeline} begins`), DOUBLING_MS);
+      await recorder.until(new RegExp(`timeline ${timeline} begins`), DEADLINE_MS);
       await expect(0, /Saved/, 'snapshot', 'save', to, `${saved}-old`, '--at', moment);
       await expect(0, /^lock$/m, 'tree', 'ls', `${saved}-old:/`);
     }
@@ -206,8 +206,8 @@ it('B6: a schedule records large znodes, frees old files, and fails visibly', ()
       await using client = await connect(servers, { ...SESSION, requestBytesMax: 8_000_000 });
       await client.create('/large', new Uint8Array(4_000_000));
       const range = join(to, 'archive/1');
-      const first = await waitFor('a log', DOUBLING_MS, () => filesIn(range, 'log.')[0]);
-      await waitFor('retention', DOUBLING_MS, async () => {
+      const first = await waitFor('a log', DEADLINE_MS, () => filesIn(range, 'log.')[0]);
+      await waitFor('retention', DEADLINE_MS, async () => {
         await client.setData('/', '');
         return !fs.existsSync(first);
       });
@@ -215,10 +215,10 @@ it('B6: a schedule records large znodes, frees old files, and fails visibly', ()
       const { mzxid } = await client.setData('/', null);
       // The end of another session may follow that write.
       const zxids = [0n, 1n, 2n].map((more) => (mzxid + more).toString(16)).join('|');
-      await recorder.until(new RegExp(`no change since 0x(?:${zxids})`), DOUBLING_MS);
+      await recorder.until(new RegExp(`no change since 0x(?:${zxids})`), DEADLINE_MS);
       // A session that expires now leads to a newer snapshot, which hides the damaged one.
       let damaged = '';
-      await waitFor('a new range', DOUBLING_MS, () => {
+      await waitFor('a new range', DEADLINE_MS, () => {
         const newest = filesIn(range, 'snapshot.').findLast((file) => /\.[\da-f]+$/.test(file));
         if (newest !== undefined && newest !== damaged) flipBit((damaged = newest), 100);
         return /^Gap.*\n.*snapshot of/m.test(recorder.out);
@@ -227,7 +227,7 @@ it('B6: a schedule records large znodes, frees old files, and fails visibly', ()
         (file) => [file, fs.readFileSync(file)] as const,
       );
       for (const [file] of lost) fs.rmSync(file);
-      await recorder.until(/^Gap[^]*^Gap/m, DOUBLING_MS);
+      await recorder.until(/^Gap[^]*^Gap/m, DEADLINE_MS);
       const port = /on port (\d+)/.exec(recorder.out)?.[1];
       const metrics = await (await fetch(`http://127.0.0.1:${port}/metrics`)).text();
       const complete = Number(/^zabra_backup_complete_timestamp_seconds (.*)/m.exec(metrics)?.[1]);
@@ -238,7 +238,7 @@ it('B6: a schedule records large znodes, frees old files, and fails visibly', ()
       recorder.process.kill('SIGKILL');
       await waitFor(
         'the end of the recorder',
-        DOUBLING_MS,
+        DEADLINE_MS,
         () => !fs.existsSync(`/proc/${child}/fd/1`),
       );
       const again = await schedule(servers, to, '--timeout', '10');
@@ -265,7 +265,7 @@ it('a schedule starts anew when the ensemble is replaced by one with lower zxids
       await server.end('SIGKILL');
       fs.rmSync(join(home, 'data/version-2'), { recursive: true });
       server.start();
-      await recorder.until(/timeline 2 begins/, DOUBLING_MS);
+      await recorder.until(/timeline 2 begins/, DEADLINE_MS);
       await stop(recorder);
       await expect(0, /intact up to 0x1/, 'snapshot', 'verify', to);
     },
@@ -278,11 +278,11 @@ it('the directory of a schedule of 0.2.0 is read, and kept when it is continued'
       const [servers, to] = [ensemble.connectString(1), join(ensemble.directory, 'log')];
       const args = ['snapshot', 'save', servers, to, '--schedule', '1h'];
       const old = new Program(process.execPath, [programIn(rootOf('zabra-0.2.0')), ...args]);
-      await old.until(/snapshot of 0x/, DOUBLING_MS);
+      await old.until(/snapshot of 0x/, DEADLINE_MS);
       await createMany(client, '/old', 10);
       const moment = `0x${client.lastZxid.toString(16)}`;
       await client.create('/later');
-      await waitFor('the write', DOUBLING_MS, async () =>
+      await waitFor('the write', DEADLINE_MS, async () =>
         (await zabra('snapshot', 'verify', to)).text.includes('15 znodes'),
       );
       await expect(1, /uses ".*version-2"/, ...args);
@@ -298,7 +298,7 @@ it('B14: status at a follower whose members have no client ports says what it ca
     const lines = [1, 2, 3].map((sid) => ensemble.line(sid).replace(/;.*/, ''));
     const starting = [1, 2, 3].map((sid) => {
       const own = ['reconfigEnabled=false', `clientPort=${ensemble.port(sid, 'client')}`];
-      return ensemble.start(sid, lines, own).waitUntilServing(DOUBLING_MS);
+      return ensemble.start(sid, lines, own).waitUntilServing(DEADLINE_MS);
     });
     const follower = (await Promise.all(starting)).indexOf('follower') + 1;
     const says = /Not checked: the leader: it was not found/;

@@ -7,7 +7,7 @@ import { type Program, runZabra } from '#server/host/program.test-kit.js';
 import { ChangingEnsemble } from './changing-ensemble.ts';
 import { zabra } from './recover-command.ts';
 
-export const DOUBLING_MS = 60_000;
+export const DEADLINE_MS = 60_000;
 export const SESSION = { sessionTimeoutMs: 20_000 };
 
 export async function expect(
@@ -27,7 +27,7 @@ export async function schedule(
   ...more: readonly string[]
 ): Promise<Program> {
   const program = runZabra('snapshot', 'save', servers, to, '--schedule', '1h', ...more);
-  await program.until(/^Recording into/m, DOUBLING_MS);
+  await program.until(/^Recording into/m, DEADLINE_MS);
   return program;
 }
 
@@ -50,7 +50,7 @@ export async function withServer(
 ): Promise<void> {
   await ChangingEnsemble.run(['zabra'], async (ensemble) => {
     const home = join(ensemble.directory, 's1');
-    await ensemble.start(1, [ensemble.line(1)], extra(home)).waitUntilServing(DOUBLING_MS);
+    await ensemble.start(1, [ensemble.line(1)], extra(home)).waitUntilServing(DEADLINE_MS);
     await using client = await connect(ensemble.connectString(1), SESSION);
     await use(ensemble, client, home);
   });

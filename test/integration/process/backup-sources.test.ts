@@ -4,7 +4,7 @@ import fs from 'node:fs';
 import { join } from 'node:path';
 import { it } from 'node:test';
 import { connect } from '@zabra/client';
-import { createMany, DOUBLING_MS, expect, schedule, stop, withServer } from './backup-fixture.ts';
+import { createMany, DEADLINE_MS, expect, schedule, stop, withServer } from './backup-fixture.ts';
 import { TestEnsemble } from './ensemble.ts';
 import { zabra } from './recover-command.ts';
 import { waitFor } from './wait-for.ts';
@@ -102,7 +102,7 @@ it('goes on recording when its working directory is deleted', () =>
       const recorder = await schedule(ensemble.connectString(1), to);
       fs.rmSync(join(to, 'version-2'), { recursive: true, maxRetries: 5 });
       await client.create('/after');
-      await waitFor('the write in the archive', DOUBLING_MS, async () =>
+      await waitFor('the write in the archive', DEADLINE_MS, async () =>
         /^\/?after$/m.test((await zabra('tree', 'ls', `${to}:/`)).text),
       );
       await stop(recorder);

@@ -24,14 +24,14 @@ interface Write {
 const MEMBERS = [1, 2, 3];
 const WRITERS = 4;
 const LOAD_MS = 4000;
-const DOUBLING_MS = 60_000;
+const DEADLINE_MS = 60_000;
 
 export async function backupUnderLoad(from: ServerKind, to: ServerKind): Promise<void> {
   const kinds = [from, from, from, to, to, to];
   await ChangingEnsemble.run(kinds, async (ensemble) => {
     const lines = MEMBERS.map((sid) => ensemble.line(sid));
     for (const sid of MEMBERS) ensemble.start(sid, lines);
-    for (const sid of MEMBERS) await ensemble.server(sid).waitUntilServing(DOUBLING_MS);
+    for (const sid of MEMBERS) await ensemble.server(sid).waitUntilServing(DEADLINE_MS);
     const servers = ensemble.connectString(...MEMBERS);
     const archive = join(ensemble.directory, 'archive');
     const recorder = runZabra(
@@ -44,7 +44,7 @@ export async function backupUnderLoad(from: ServerKind, to: ServerKind): Promise
       '--keep',
       '30',
     );
-    await recorder.until(/^Recording into/m, DOUBLING_MS);
+    await recorder.until(/^Recording into/m, DEADLINE_MS);
     const writes = await load(servers);
     const members = await zabra('status', servers);
     assert.equal(members.code, 0, members.text);
@@ -63,7 +63,7 @@ export async function backupUnderLoad(from: ServerKind, to: ServerKind): Promise
     await comparesDigests(ensemble, archive, moment);
     const restored = [4, 5, 6].map((sid) => ensemble.line(sid));
     for (const sid of [4, 5, 6]) ensemble.start(sid, restored);
-    for (const sid of [4, 5, 6]) await ensemble.server(sid).waitUntilServing(DOUBLING_MS);
+    for (const sid of [4, 5, 6]) await ensemble.server(sid).waitUntilServing(DEADLINE_MS);
     const names = await namesIn(ensemble.connectString(4, 5, 6));
     for (const { name, sentMs, ackedMs } of writes) {
       const isThere = names.has(name);

@@ -7,7 +7,7 @@ import net from 'node:net';
 import { JuteWriter, PacketType, writeInit } from '@zabra/protocol';
 
 /** Longest time that a server may take to hang up. */
-const DOUBLING_MS = 20_000;
+const DEADLINE_MS = 20_000;
 const PROTOCOL_VERSION = 0x10000;
 
 /** Each is malformed on the election port and on the quorum port alike. */
@@ -55,7 +55,7 @@ export async function converse(port: number, words: readonly Uint8Array[]): Prom
   const chunks: Buffer[] = [];
   const rest = [...words];
   const socket = net.connect(port, '127.0.0.1');
-  socket.setTimeout(DOUBLING_MS, () => {
+  socket.setTimeout(DEADLINE_MS, () => {
     socket.destroy(new Error(`The server on port ${port} does not hang up`));
   });
   const say = (): void => {

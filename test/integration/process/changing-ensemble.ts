@@ -27,7 +27,7 @@ export const SUPER: Identity = { scheme: 'digest', auth: 'super:secret' };
 const SUPER_DIGEST = `super:${createHash('sha1').update(SUPER.auth).digest('base64')}`;
 const PORTS_PER_SERVER = 7;
 const TICK_TIME_MS = 500;
-const DOUBLING_MS = 60_000;
+const DEADLINE_MS = 60_000;
 
 /** Where each port of a server stands among those reserved for it. */
 const PORT = { client: 0, quorum: 1, election: 2, health: 3, otherClient: 4, otherQuorum: 5 };
@@ -110,7 +110,7 @@ export class ChangingEnsemble {
 
   /** One server alone, ready to be joined. */
   async startFirst(sid = 1): Promise<void> {
-    await this.start(sid, [this.line(sid)]).waitUntilServing(DOUBLING_MS);
+    await this.start(sid, [this.line(sid)]).waitUntilServing(DEADLINE_MS);
   }
 
   /** Starts servers that are no members yet and waits until they follow those that are. */
@@ -121,7 +121,7 @@ export class ChangingEnsemble {
       const role = sid % 2 === 0 ? 'participant' : 'observer';
       return this.start(sid, [...present, this.line(sid, { role })]);
     });
-    await Promise.all(joiners.map((server) => server.waitUntilServing(DOUBLING_MS)));
+    await Promise.all(joiners.map((server) => server.waitUntilServing(DEADLINE_MS)));
   }
 
   server(sid: number): ServerProcess {
@@ -137,7 +137,7 @@ export class ChangingEnsemble {
 
   /** Sid of the one that leads. */
   async leader(...sids: readonly number[]): Promise<number> {
-    return await waitFor('a leader', DOUBLING_MS, async () => {
+    return await waitFor('a leader', DEADLINE_MS, async () => {
       for (const sid of sids) if ((await this.server(sid).mode()) === 'leader') return sid;
       return null;
     });
@@ -146,7 +146,7 @@ export class ChangingEnsemble {
   /** Waits until these servers of ours have the same zxid and the same tree. */
   async waitUntilEqual(...sids: readonly number[]): Promise<void> {
     const ports = sids.map((sid) => this.port(sid, 'health'));
-    await waitFor(`equal trees on servers ${sids.join(', ')}`, DOUBLING_MS, async () => {
+    await waitFor(`equal trees on servers ${sids.join(', ')}`, DEADLINE_MS, async () => {
       const views = await Promise.all(ports.map(readQuorum));
       const [first] = views;
       return views.every(

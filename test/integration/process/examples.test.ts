@@ -9,7 +9,7 @@ import { TestEnsemble } from './ensemble.ts';
 import { ROOT } from './server-process.ts';
 import { waitFor } from './wait-for.ts';
 
-const DOUBLING_MS = 60_000;
+const DEADLINE_MS = 60_000;
 
 let ensemble: TestEnsemble;
 const children: ChildProcess[] = [];
@@ -33,7 +33,7 @@ function run(name: string, ...args: readonly string[]) {
   const closed = once(child, 'close');
   return {
     child,
-    says: (text: string) => waitFor(`"${text}"`, DOUBLING_MS, () => output.includes(text)),
+    says: (text: string) => waitFor(`"${text}"`, DEADLINE_MS, () => output.includes(text)),
     async exits(signal?: NodeJS.Signals): Promise<void> {
       if (signal !== undefined) child.kill(signal);
       assert.deepEqual(await closed, [0, null], output);

@@ -4,7 +4,7 @@ import { connect } from 'node:net';
 import { runningMs } from './running-clock.ts';
 
 /** A server that runs answers at once; one that is stopped is asked as well, again and again. */
-const DOUBLING_MS = 2000;
+const DEADLINE_MS = 2000;
 
 export function askWord(port: number, word: string): Promise<string> {
   return new Promise((resolve, reject) => {
@@ -12,9 +12,9 @@ export function askWord(port: number, word: string): Promise<string> {
     const socket = connect(port, '127.0.0.1', () => socket.write(word));
     const sinceMs = runningMs();
     const timer = setInterval(() => {
-      if (runningMs() - sinceMs < DOUBLING_MS) return;
-      socket.destroy(new Error(`No answer to ${word} on port ${port} within ${DOUBLING_MS} ms`));
-    }, DOUBLING_MS / 20);
+      if (runningMs() - sinceMs < DEADLINE_MS) return;
+      socket.destroy(new Error(`No answer to ${word} on port ${port} within ${DEADLINE_MS} ms`));
+    }, DEADLINE_MS / 20);
     socket.setEncoding('utf8');
     socket.on('data', (chunk: string) => {
       text += chunk;

@@ -15,7 +15,7 @@ import { dataOf, recover } from './recover-command.ts';
 import { ServerProcess } from './server-process.ts';
 import { waitFor } from './wait-for.ts';
 
-const DOUBLING_MS = 60_000;
+const DEADLINE_MS = 60_000;
 const OPTIONS = { kinds: ['zabra', 'zabra', 'zabra'] as const, tickTimeMs: 500, initLimit: 20 };
 
 describe('one server with data and two new ones', { concurrency: 1 }, () => {
@@ -40,7 +40,7 @@ describe('one server with data and two new ones', { concurrency: 1 }, () => {
       const [old, ...others] = ensemble.servers as [ServerProcess, ServerProcess, ServerProcess];
       await writeAlone(old, '/old');
       for (const server of others) server.start();
-      await Promise.all(others.map((server) => server.waitUntilServing(DOUBLING_MS)));
+      await Promise.all(others.map((server) => server.waitUntilServing(DEADLINE_MS)));
       await write(others[0] as ServerProcess, '/new');
       old.start();
       await waitForData(old, '/new');
@@ -77,7 +77,7 @@ describe('volumes that come back empty', { concurrency: 1 }, () => {
       await first.end('SIGTERM');
       for (const server of [second, third]) await loseVolume(server);
       for (const server of servers) server.start();
-      await waitFor('the word of the loss', DOUBLING_MS, () => {
+      await waitFor('the word of the loss', DEADLINE_MS, () => {
         return /Cannot lead: most of the members .* "zabra recover"/.test(first.log());
       });
       for (const server of servers) assert.equal(await server.mode(), null);
@@ -107,7 +107,7 @@ async function writeAlone(server: ServerProcess, path: string): Promise<void> {
   const alone = new ServerProcess('zabra', aloneFile, `${logFile}-alone`, clientPort);
   alone.start();
   try {
-    await alone.waitUntilServing(DOUBLING_MS);
+    await alone.waitUntilServing(DEADLINE_MS);
     await write(alone, path);
   } finally {
     await alone.end('SIGTERM');
@@ -121,7 +121,7 @@ async function write({ clientPort }: ServerProcess, path: string): Promise<void>
 }
 
 async function waitForData({ clientPort }: ServerProcess, path: string): Promise<void> {
-  await waitFor(`${path} at port ${clientPort}`, DOUBLING_MS, async () => {
+  await waitFor(`${path} at port ${clientPort}`, DEADLINE_MS, async () => {
     const client = await connect(`127.0.0.1:${clientPort}`).catch(() => null);
     try {
       return (await client?.exists(path).catch(() => null)) ?? null;

@@ -19,7 +19,7 @@ import { longestGapMs } from './writer.ts';
 
 /** Of writes. On a loaded machine; an election in Apache's time would take longer in itself. */
 const GAP_MS_MAX = 3000;
-const DOUBLING_MS = 30_000;
+const DEADLINE_MS = 30_000;
 const WRITES = 100;
 const ATTEMPTS = 5;
 /** 128 and the signal's number. */
@@ -85,7 +85,7 @@ async function moveLead({ ensemble, leader }: Scene, act: () => Promise<void>): 
     const before = cancelled();
     const failure = await act().catch((error: unknown) => error);
     if (failure !== undefined && cancelled() === before) throw failure;
-    await waitFor('the end of the hand-over', DOUBLING_MS, async () => {
+    await waitFor('the end of the hand-over', DEADLINE_MS, async () => {
       return cancelled() > before || (await isMoved());
     });
     if (await isMoved()) return;
@@ -95,13 +95,13 @@ async function moveLead({ ensemble, leader }: Scene, act: () => Promise<void>): 
 
 /** Another one leads, and by a hand-over, not by an election. */
 async function assertHandedOver({ ensemble, leader, followers }: Scene): Promise<ServerProcess> {
-  const next = await ensemble.leader(DOUBLING_MS);
+  const next = await ensemble.leader(DEADLINE_MS);
   assert.notEqual(next, leader);
   await waitForLine(leader, /Leaving LEADING: transferred leadership to \d/);
   for (const server of followers) {
     // Somebody may lead while the other one does not serve its clients yet.
     for (const line of [/^zabra_hand_overs 1(\.0)?$/m, /^zabra_client_pause_ms_count 1(\.0)?$/m]) {
-      await waitFor(`${line} in the metrics`, DOUBLING_MS, async () =>
+      await waitFor(`${line} in the metrics`, DEADLINE_MS, async () =>
         line.test(await metricsOf(ensemble, server)),
       );
     }
@@ -125,14 +125,14 @@ describe('SIGTERM to the leader of three', { concurrency: 1 }, () => {
       await assertHandedOver(scene);
       // Its own clients have to go elsewhere, with their sessions.
       guest.updateServerList(ensemble.connectString);
-      const stat = await waitFor('the client of the old leader to be back', DOUBLING_MS, () =>
+      const stat = await waitFor('the client of the old leader to be back', DEADLINE_MS, () =>
         guest.exists('/guest').catch(() => null),
       );
       assert.equal(stat.ephemeralOwner, session);
       assert.equal(guest.sessionId, session);
       await guest.close();
       leader.start();
-      assert.equal(await leader.waitUntilServing(DOUBLING_MS), 'follower');
+      assert.equal(await leader.waitUntilServing(DEADLINE_MS), 'follower');
     });
   });
 });
@@ -219,13 +219,13 @@ describe('an epoch of three that runs out of zxids', { concurrency: 1 }, () => {
         const { ensemble, leader, writers, guest } = scene;
         const states: string[] = [];
         guest.onState((state) => states.push(String(state)));
-        await waitFor('a new epoch', DOUBLING_MS, () => /Leading epoch 2 from/.test(leader.log()));
+        await waitFor('a new epoch', DEADLINE_MS, () => /Leading epoch 2 from/.test(leader.log()));
         for (const writer of writers) await writer.progress(WRITES);
         assert.match(leader.log(), /2\d\d zxids of this epoch are left: a new epoch begins/);
         assert.match(leader.log(), /Leaving LEADING: transferred leadership to \d/);
         assert.equal(await ensemble.leader(), leader);
         // The next epoch may end while it is asked.
-        await waitFor('the zxids that are left', DOUBLING_MS, async () => {
+        await waitFor('the zxids that are left', DEADLINE_MS, async () => {
           const metrics = await metricsOf(ensemble, leader);
           const left = Number(/^zabra_zxids_left ([\d.]+)$/m.exec(metrics)?.[1]);
           return left > 0 && left <= ZXIDS_PER_EPOCH;

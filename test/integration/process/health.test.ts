@@ -18,11 +18,11 @@ const PROBES = ['/live', '/started', '/ready', '/quorum', '/metrics'];
 /** What a probe may take at most: Kubernetes' own default is a second. */
 const PROBE_MS_MAX = 1000;
 /** A probe that waited for a quorum or for the disk would never be answered. */
-const DOUBLING_MS = 20_000;
+const DEADLINE_MS = 20_000;
 
 async function probe(port: number, path: string): Promise<Response> {
   const sinceMs = runningMs();
-  const signal = AbortSignal.timeout(DOUBLING_MS);
+  const signal = AbortSignal.timeout(DEADLINE_MS);
   const answer = await fetch(`http://127.0.0.1:${port}${path}`, { signal });
   const tookMs = runningMs() - sinceMs;
   assert.ok(tookMs <= PROBE_MS_MAX, `${path} took ${tookMs} ms`);

@@ -17,7 +17,7 @@ import { PATIENT } from './ensemble.ts';
 import { ServerProcess } from './server-process.ts';
 import { waitFor } from './wait-for.ts';
 
-const DOUBLING_MS = 60_000;
+const DEADLINE_MS = 60_000;
 const PORTS_PER_SERVER = 4;
 const SIDS = [1, 2, 3] as const;
 /** The same address, as three people write it. */
@@ -75,7 +75,7 @@ class Ensemble {
 
   /** Probes say that it is in step, and a client of it alone can write. */
   async serves(sid: number): Promise<void> {
-    await waitFor(`server ${sid} to be ready`, DOUBLING_MS, async () => {
+    await waitFor(`server ${sid} to be ready`, DEADLINE_MS, async () => {
       const response = await fetch(`http://[::1]:${this.#port(sid, 3)}/quorum`).catch(() => null);
       return response?.status === 200;
     });

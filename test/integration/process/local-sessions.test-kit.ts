@@ -13,7 +13,7 @@ import type { ServerKind, ServerProcess } from './server-process.ts';
 import { waitFor } from './wait-for.ts';
 
 const SESSION_TIMEOUT_MS = 10_000;
-const DOUBLING_MS = 30_000;
+const DEADLINE_MS = 30_000;
 /** Of a session that nobody pings: it must be counted before it ends. */
 const SILENT_TIMEOUT_MS = 6000;
 
@@ -137,7 +137,7 @@ async function waitForSessions(
   wanted: { readonly local: number; readonly global: number },
 ): Promise<void> {
   const { local, global } = wanted;
-  await waitFor(`${local} local and ${global} global sessions`, DOUBLING_MS, async () => {
+  await waitFor(`${local} local and ${global} global sessions`, DEADLINE_MS, async () => {
     const mntr = await askWord(clientPort, 'mntr');
     return Object.entries(wanted).every(([name, count]) => {
       return mntr.includes(`\nzk_${name}_sessions\t${count}\n`);

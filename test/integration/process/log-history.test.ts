@@ -14,7 +14,7 @@ import type { ServerProcess } from './server-process.ts';
 import { waitFor } from './wait-for.ts';
 import { Writer } from './writer.ts';
 
-const DOUBLING_MS = 60_000;
+const DEADLINE_MS = 60_000;
 const SESSION_TIMEOUT_MS = 10_000;
 /** `commitLogCount` has no smaller value than 500. */
 const MORE_THAN_MEMORY_HOLDS = 4000;
@@ -70,13 +70,13 @@ async function writeMany(zk: ZooKeeperClient): Promise<void> {
 
 /** How a member was brought in step since its log was so long. */
 async function howItCame(server: ServerProcess, from: number): Promise<string> {
-  return await waitFor('the member to be up to date', DOUBLING_MS, () => {
+  return await waitFor('the member to be up to date', DEADLINE_MS, () => {
     return /Up to date in epoch \d+ by (\w+)/.exec(server.log().slice(from))?.[1] ?? null;
   });
 }
 
 async function assertSame(ensemble: TestEnsemble): Promise<void> {
-  await waitFor('one state', DOUBLING_MS, async () => {
+  await waitFor('one state', DEADLINE_MS, async () => {
     const views = await Promise.all(ensemble.healthPorts.map(readQuorum));
     const [first] = views;
     return views.every(({ zxid, digest }) => zxid === first?.zxid && digest === first?.digest);
@@ -91,7 +91,7 @@ describe('a follower that was away for longer than memory remembers', { concurre
       const from = away.log().length;
       away.start();
       assert.equal(await howItCame(away, from), 'DIFF');
-      await away.waitUntilServing(DOUBLING_MS);
+      await away.waitUntilServing(DEADLINE_MS);
       await writer.stop();
       assert.match(leader.log(), /Synchronising \d at 0x\w+: DIFF from the log files/);
       assert.equal(await metric(leaderPort, 'zabra_log_diffs'), 1);

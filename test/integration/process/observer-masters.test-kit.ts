@@ -18,7 +18,7 @@ import {
 import type { ServerKind, ServerProcess } from './server-process.ts';
 import { waitFor } from './wait-for.ts';
 
-const DOUBLING_MS = 60_000;
+const DEADLINE_MS = 60_000;
 const OBSERVER = 4;
 
 /** What secures connections between servers, by name. */
@@ -69,7 +69,7 @@ export async function drillSecuredMasters(
 /** Sid of the follower at which the observer is. */
 export async function masterOf(ensemble: TestEnsemble, notSid: number): Promise<number> {
   const observer = ensemble.servers[OBSERVER - 1] as ServerProcess;
-  return await waitFor('a master', DOUBLING_MS, async () => {
+  return await waitFor('a master', DEADLINE_MS, async () => {
     if ((await observer.mode()) !== 'observer') return null;
     const sid = (await figure(observer, 'observer_master_id')) ?? 0;
     const master = ensemble.servers[sid - 1];

@@ -14,7 +14,7 @@ import { UnbrokenWriter } from './unbroken-writer.ts';
 import { waitFor } from './wait-for.ts';
 import { longestGapMs } from './writer.ts';
 
-const DOUBLING_MS = 30_000;
+const DEADLINE_MS = 30_000;
 /** On a loaded machine. */
 const PAUSE_MS_MAX = 3000;
 const WRITES = 50;
@@ -47,7 +47,7 @@ describe('an observer at followers', { concurrency: 1 }, () => {
         await writer.progress(WRITES);
         const sinceMs = runningMs();
         assert.match(await askWord(successor.clientPort, 'rqld'), /^Sent leadership request/);
-        await waitFor('the leader that was asked for', DOUBLING_MS, async () => {
+        await waitFor('the leader that was asked for', DEADLINE_MS, async () => {
           if ((await successor.mode()) === 'leader') return true;
           // A hand-over that the machine holds up for a second comes to nothing.
           await askWord(successor.clientPort, 'rqld');

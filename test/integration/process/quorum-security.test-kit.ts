@@ -15,7 +15,7 @@ import type { ServerProcess } from './server-process.ts';
 import { waitFor } from './wait-for.ts';
 
 /** The start of a JVM is part of what is waited for. */
-const DOUBLING_MS = 60_000;
+const DEADLINE_MS = 60_000;
 const LOGIN = 'org.apache.zookeeper.server.auth.DigestLoginModule required';
 const FLAGS = ['SERVER_JVMFLAGS', 'JDK_JAVA_OPTIONS'];
 /** Marks the lines that `reconfigure` replaces. */
@@ -99,7 +99,7 @@ export async function roll(ensemble: TestEnsemble, lines: readonly string[]): Pr
     reconfigure(server, lines);
     await server.end('SIGTERM');
     server.start();
-    await server.waitUntilServing(DOUBLING_MS);
+    await server.waitUntilServing(DEADLINE_MS);
   }
 }
 
@@ -117,9 +117,9 @@ export async function exercise(ensemble: TestEnsemble): Promise<void> {
   await writeEverywhere(ensemble, 'first');
   const leader = await ensemble.leader();
   await leader.end('SIGKILL');
-  await ensemble.leader(DOUBLING_MS);
+  await ensemble.leader(DEADLINE_MS);
   leader.start();
-  await leader.waitUntilServing(DOUBLING_MS);
+  await leader.waitUntilServing(DEADLINE_MS);
   await writeEverywhere(ensemble, 'second');
 }
 
@@ -149,7 +149,7 @@ export async function replyOf(
 }
 
 export async function waitForLine(server: ServerProcess, says: RegExp): Promise<void> {
-  await waitFor(`"${says.source}" in the log`, DOUBLING_MS, () => says.test(server.log()));
+  await waitFor(`"${says.source}" in the log`, DEADLINE_MS, () => says.test(server.log()));
 }
 
 /** Runs `use` with servers that have the lines which their keys give, and are started. */

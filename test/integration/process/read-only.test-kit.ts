@@ -11,7 +11,7 @@ import type { ServerKind, ServerProcess } from './server-process.ts';
 import { waitFor } from './wait-for.ts';
 
 const SESSION_TIMEOUT_MS = 20_000;
-const DOUBLING_MS = 40_000;
+const DEADLINE_MS = 40_000;
 /** How long a client tries that a read-only server must not take. */
 const REFUSAL_MS = 1500;
 
@@ -44,7 +44,7 @@ async function drill(ensemble: TestEnsemble): Promise<void> {
   await writer.create('/mine', null, { ephemeral: true });
   await writer.sync();
   await Promise.all(others.map((server) => server.end('SIGKILL')));
-  await waitFor('read-only mode', DOUBLING_MS, async () => {
+  await waitFor('read-only mode', DEADLINE_MS, async () => {
     return (await askWord(alone.clientPort, 'isro')) === 'ro';
   });
   await assertWords(alone);
@@ -112,7 +112,7 @@ function credentialsOf({ sessionId, sessionPassword }: ZooKeeperClient) {
 
 /** At once if it is in that state already. */
 function stateOf(client: ZooKeeperClient, wanted: string): Promise<unknown> {
-  return waitFor(`a client that is ${wanted}`, DOUBLING_MS, () => client.state === wanted);
+  return waitFor(`a client that is ${wanted}`, DEADLINE_MS, () => client.state === wanted);
 }
 
 async function codeOf(attempt: Promise<unknown>): Promise<string> {

@@ -11,7 +11,7 @@ import { ChangingEnsemble, SUPER } from './changing-ensemble.ts';
 import { DrillLoad } from './drill-load.ts';
 import { waitFor } from './wait-for.ts';
 
-const DOUBLING_MS = 60_000;
+const DEADLINE_MS = 60_000;
 
 async function run(
   serverCount: number,
@@ -60,7 +60,7 @@ async function assertFiles(
   const version = lines.pop()?.replace('version=', '');
   const name = `zoo.cfg.dynamic.${version}`;
   for (const sid of sids) {
-    const files = await waitFor(`the file ${name} of server ${sid} alone`, DOUBLING_MS, () => {
+    const files = await waitFor(`the file ${name} of server ${sid} alone`, DEADLINE_MS, () => {
       const present = ensemble.files(sid);
       const isNamed = present.get('zoo.cfg')?.endsWith(`/${name}\n`) === true;
       return isNamed && !present.has('zoo.cfg.dynamic.next') ? present : null;
@@ -147,7 +147,7 @@ describe('an ensemble that is reconfigured', { concurrency: 1 }, () => {
       });
       await Promise.all([1, 2, 3].map((sid) => ensemble.server(sid).end('SIGKILL')));
       for (const sid of [1, 2]) ensemble.server(sid).start();
-      for (const sid of [1, 2]) await ensemble.server(sid).waitUntilServing(DOUBLING_MS);
+      for (const sid of [1, 2]) await ensemble.server(sid).waitUntilServing(DEADLINE_MS);
       assert.equal(await ensemble.server(1).mode(), 'leader');
       assert.equal(await ensemble.server(2).mode(), 'observer');
       await withOperator(ensemble.connectString(2), async (operator) => {

@@ -17,7 +17,7 @@ import { longestGapMs, Writer } from './writer.ts';
 
 const THREE = ['zabra', 'zabra', 'zabra'] as const;
 const SESSION_TIMEOUT_MS = 10_000;
-const DOUBLING_MS = 30_000;
+const DEADLINE_MS = 30_000;
 /** From an empty start to readiness, and from names to a leader. */
 const START_MS_MAX = 3000;
 const ATTEMPTS = 3;
@@ -58,14 +58,14 @@ describe('three pods that start', { concurrency: 1 }, () => {
       const aloneMs = runningMs();
       first.start();
       const { clientPort } = first;
-      await waitFor('imok', DOUBLING_MS, async () => {
+      await waitFor('imok', DEADLINE_MS, async () => {
         return (await askWord(clientPort, 'ruok')) === 'imok';
       });
       const aloneTookMs = runningMs() - aloneMs;
       const togetherMs = runningMs();
       for (const server of others) server.start();
       for (const port of ensemble.healthPorts) {
-        await waitFor('a server that is ready', DOUBLING_MS, () => isReady(port));
+        await waitFor('a server that is ready', DEADLINE_MS, () => isReady(port));
       }
       return Math.max(aloneTookMs, runningMs() - togetherMs);
     });
@@ -85,11 +85,11 @@ describe('three pods that start', { concurrency: 1 }, () => {
       });
       // Long enough that everybody waits as long between two attempts as they ever will.
       const sinceMs = runningMs();
-      await waitFor('pauses that have grown', DOUBLING_MS, () => runningMs() - sinceMs > 8000);
+      await waitFor('pauses that have grown', DEADLINE_MS, () => runningMs() - sinceMs > 8000);
       const majority = { 'zk-0.test': '127.0.0.1', 'zk-1.test': '127.0.0.1' };
       for (const file of files.slice(0, 2)) writeNames(file, majority);
       const resolvedMs = runningMs();
-      await Promise.all([first, second].map((server) => server.waitUntilServing(DOUBLING_MS)));
+      await Promise.all([first, second].map((server) => server.waitUntilServing(DEADLINE_MS)));
       return runningMs() - resolvedMs;
     });
   });
@@ -110,7 +110,7 @@ describe('an update that rolls through three pods', { concurrency: 1 }, () => {
         const writer = new Writer(client, '/roll');
         writer.start(20);
         const changes = await roll(ensemble, (count) => {
-          return waitFor(`${count} more writes`, DOUBLING_MS, () => {
+          return waitFor(`${count} more writes`, DEADLINE_MS, () => {
             return writer.acknowledged.length > count;
           });
         });
@@ -131,9 +131,9 @@ async function makeLeader(ensemble: TestEnsemble, ordinal: number): Promise<void
   const server = ensemble.servers[ordinal];
   assert.ok(server !== undefined);
   for (const port of ensemble.healthPorts) {
-    await waitFor('a server that is ready', DOUBLING_MS, () => isReady(port));
+    await waitFor('a server that is ready', DEADLINE_MS, () => isReady(port));
   }
-  await waitFor('the leader that was asked for', DOUBLING_MS, async () => {
+  await waitFor('the leader that was asked for', DEADLINE_MS, async () => {
     if ((await server.mode()) === 'leader') return true;
     await askWord(server.clientPort, 'rqld');
     return false;
@@ -160,7 +160,7 @@ async function roll(
     assert.equal(await server.end('SIGTERM'), 143);
     assert.ok(runningMs() - sinceMs < END_MS_MAX, 'a pod that ends');
     server.start();
-    await waitFor('the pod to be ready again', DOUBLING_MS, () => isReady(port));
+    await waitFor('the pod to be ready again', DEADLINE_MS, () => isReady(port));
     count += 10;
     await progress(count);
     assert.equal(await epochOf(ensemble), epoch, `the epoch after the end of zk-${ordinal}`);
@@ -170,7 +170,7 @@ async function roll(
 
 /** Of the reign that all members follow; each leader has its own. */
 async function epochOf(ensemble: TestEnsemble): Promise<number> {
-  return await waitFor('one epoch', DOUBLING_MS, async () => {
+  return await waitFor('one epoch', DEADLINE_MS, async () => {
     const views = await Promise.all(ensemble.healthPorts.map(readQuorum));
     const [first] = views;
     const isOne = views.every((view) => view.serving && view.currentEpoch === first?.currentEpoch);

@@ -12,7 +12,7 @@ import { Authority, CN, writePem } from '#server/io/tls/certificates.test-kit.js
 import { TestEnsemble } from './ensemble.ts';
 import { waitFor } from './wait-for.ts';
 
-const DOUBLING_MS = 20_000;
+const DEADLINE_MS = 20_000;
 
 it('an expiring quorum certificate shows in the log and a metric until it is renewed', async () => {
   await TestEnsemble.run({ kinds: ['zabra', 'zabra'] }, async (ensemble) => {
@@ -43,7 +43,7 @@ it('an expiring quorum certificate shows in the log and a metric until it is ren
     );
     assert.equal(await metric(), soon);
     const later = issue(90);
-    await waitFor('the new expiry', DOUBLING_MS, async () => (await metric()) === later);
+    await waitFor('the new expiry', DEADLINE_MS, async () => (await metric()) === later);
   });
 });
 
@@ -52,7 +52,7 @@ it('an AdminServer on all addresses warns of an open root, and only of that', as
     const [server] = ensemble.servers;
     const warnings = (): number => server?.log().split('Anyone who reaches the Admin').length ?? 0;
     await ensemble.start();
-    await waitFor('the warning', DOUBLING_MS, () => warnings() === 2);
+    await waitFor('the warning', DEADLINE_MS, () => warnings() === 2);
     const malformed = await fetch(`http://127.0.0.1:${ensemble.adminPorts[0]}/commands/%zz`);
     assert.equal(malformed.status, 400);
     const client = await connect(ensemble.connectString);
@@ -66,7 +66,7 @@ it('an AdminServer on all addresses warns of an open root, and only of that', as
     assert.equal((await fetch(url, { headers })).status, 200);
     await server?.end('SIGTERM');
     await ensemble.start();
-    await waitFor('two checks of the AdminServer', DOUBLING_MS, async () => {
+    await waitFor('two checks of the AdminServer', DEADLINE_MS, async () => {
       const monitor = await fetch(`http://127.0.0.1:${ensemble.adminPorts[0]}/commands/monitor`);
       return ((await monitor.json()) as { uptime: number }).uptime > 2000;
     });

@@ -8,7 +8,7 @@ import { connect, type ZooKeeperClient } from '@zabra/client';
 import { runningMs } from './running-clock.ts';
 import { waitFor } from './wait-for.ts';
 
-const DOUBLING_MS = 30_000;
+const DEADLINE_MS = 30_000;
 
 export class UnbrokenWriter {
   /** When each write was acknowledged, ms. */
@@ -39,7 +39,7 @@ export class UnbrokenWriter {
   /** Waits until it has made so many more writes. */
   async progress(count: number): Promise<void> {
     const wanted = this.acknowledgedMs.length + count;
-    await waitFor(`${count} more writes below ${this.#root}`, DOUBLING_MS, () => {
+    await waitFor(`${count} more writes below ${this.#root}`, DEADLINE_MS, () => {
       return this.#failure !== null || this.acknowledgedMs.length >= wanted;
     });
     this.#evaluate();

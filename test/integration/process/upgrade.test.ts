@@ -19,7 +19,7 @@ import { longestGapMs, Writer } from './writer.ts';
 const SIDS = [1, 2, 3];
 const OPTIONS = { tickTimeMs: 500, initLimit: 20, syncLimit: 20, extra: PATIENT };
 const SESSION_TIMEOUT_MS = 10_000;
-const DOUBLING_MS = 60_000;
+const DEADLINE_MS = 60_000;
 const WRITES_PER_SECOND = 50;
 /** Of each writer, before the next server is stopped. */
 const WRITES_BETWEEN = 25;
@@ -85,7 +85,7 @@ class Tenant {
   async progress(): Promise<void> {
     const { acknowledged } = this.writer;
     const wanted = acknowledged.length + WRITES_BETWEEN;
-    await waitFor(`writes below ${this.#root}`, DOUBLING_MS, () => acknowledged.length >= wanted);
+    await waitFor(`writes below ${this.#root}`, DEADLINE_MS, () => acknowledged.length >= wanted);
   }
 
   /** Nothing acknowledged is missing at any server, nor is the session. */
@@ -130,7 +130,7 @@ async function roll(
     await ensemble.servers[sid - 1]?.end(signal);
     const server = replace(ensemble, sid, kind);
     server.start();
-    await server.waitUntilServing(DOUBLING_MS);
+    await server.waitUntilServing(DEADLINE_MS);
     await Promise.all(tenants.map((tenant) => tenant.progress()));
     assert.equal(await epochOf(ensemble), epoch, `the epoch after the end of ${sid}`);
   }
@@ -147,7 +147,7 @@ function replace(ensemble: TestEnsemble, sid: number, kind: ServerKind): ServerP
 
 /** Of the reign that all members follow; each leader has one of its own. */
 async function epochOf(ensemble: TestEnsemble): Promise<number> {
-  return await waitFor('one epoch', DOUBLING_MS, () => {
+  return await waitFor('one epoch', DEADLINE_MS, () => {
     const epochs = ensemble.servers.map(({ configFile }) => {
       return readFileSync(join(dirname(configFile), 'data/version-2/currentEpoch'), 'utf8');
     });

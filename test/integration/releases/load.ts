@@ -14,7 +14,7 @@ const ALL = 31;
 /** Beyond the life of this data. */
 const TTL_MS = 10 ** 12;
 const CLIENTS = 4;
-const DOUBLING_MS = 60_000;
+const DEADLINE_MS = 60_000;
 /** Outlives the servers' ends and the comparison. */
 export const SESSION_TIMEOUT_MS = 600_000;
 
@@ -51,7 +51,7 @@ export class Load {
   /** Waits for so many more writes. */
   async progress(wanted: number): Promise<void> {
     const until = this.#count + wanted;
-    await waitFor('writes', DOUBLING_MS, () => this.#count >= until);
+    await waitFor('writes', DEADLINE_MS, () => this.#count >= until);
   }
 
   /** The sessions live on. */

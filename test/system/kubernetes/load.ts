@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const PROGRAM = fileURLToPath(new URL('./load-process.js', import.meta.url));
-const DOUBLING_MS = 120_000;
+const DEADLINE_MS = 120_000;
 
 export interface LoadReport {
   readonly acknowledged: number;
@@ -90,8 +90,8 @@ export class Load {
     const answer = new Promise<LoadReport>((resolve, reject) => {
       this.#waiting.push({ resolve, reject });
       timer = setTimeout(
-        () => reject(new Error(`No answer of the load within ${DOUBLING_MS} ms`)),
-        DOUBLING_MS,
+        () => reject(new Error(`No answer of the load within ${DEADLINE_MS} ms`)),
+        DEADLINE_MS,
       );
     });
     return await answer.finally(() => clearTimeout(timer));

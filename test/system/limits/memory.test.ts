@@ -20,7 +20,7 @@ import { MemoryGroup } from './memory-group.ts';
 const execute = promisify(execFile);
 const MIB = 1 << 20;
 const LIMIT_MIB = Number(process.env['ZABRA_LIMIT_MIB'] ?? 192);
-const DOUBLING_MS = 180_000;
+const DEADLINE_MS = 180_000;
 /** A member that has missed more writes than the leader has in memory gets a snapshot. */
 const EXTRA = [...PATIENT, 'snapshotSizeFactor=-1'];
 const MISSED_COUNT = 510;
@@ -40,7 +40,7 @@ class Trial {
   }
 
   leader(): Promise<ServerProcess> {
-    return this.#ensemble.leader(DOUBLING_MS);
+    return this.#ensemble.leader(DEADLINE_MS);
   }
 
   async withClient<T>(use: (client: ZooKeeperClient) => Promise<T>): Promise<T> {
@@ -55,7 +55,7 @@ class Trial {
   /** Returns the part of the capacity that the new znodes' data has. */
   async fillUp(filling: Filling, dataBytes: number): Promise<number> {
     await this.withClient(async (client) => {
-      await waitFor('a lasting refusal', DOUBLING_MS, async () => {
+      await waitFor('a lasting refusal', DEADLINE_MS, async () => {
         await filling.fill(client);
         return (await gaugeOf(await this.#ensemble.leader(), 'zabra_refusing_writes')) === 1;
       });
@@ -75,7 +75,7 @@ class Trial {
       );
       const seen = server.log().length;
       server.start();
-      await server.waitUntilServing(DOUBLING_MS);
+      await server.waitUntilServing(DEADLINE_MS);
       assert.match(server.log().slice(seen), /Getting a snapshot from leader/);
       this.checkAlive('a restart');
     }
@@ -85,7 +85,7 @@ class Trial {
   async restartAll(): Promise<void> {
     await Promise.all(this.servers.map((server) => server.end('SIGKILL')));
     for (const server of this.servers) server.start();
-    await Promise.all(this.servers.map((server) => server.waitUntilServing(DOUBLING_MS)));
+    await Promise.all(this.servers.map((server) => server.waitUntilServing(DEADLINE_MS)));
     this.checkAlive('a replay');
   }
 

@@ -83,7 +83,7 @@ function configText({ servers }: Plan, server: PlannedServer): string {
     clientPortAddress: HOST,
     maxClientCnxns: 0,
     'autopurge.purgeInterval': 1,
-    '4lw.commands.whitelist': '*,topp',
+    '4lw.commands.whitelist': '*,topp,ydld,rqld',
     'zabra.emptyNeedsAllVoters': true,
     'zabra.healthPort': server.healthPort,
     'zabra.healthAddress': HOST,

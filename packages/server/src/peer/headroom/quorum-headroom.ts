@@ -48,7 +48,7 @@ export class QuorumHeadroom {
     const own = this.#own;
     let refusals = own.ownRefusals;
     let costMax = own.appliedCost + own.slackBytes;
-    // Without a quorum nothing commits anyway, and a lack of own would be the wrong reason.
+    // Without a quorum nothing commits anyway, and a lack of space would be the wrong reason.
     if (this.#isQuorum(followers)) {
       for (const demand of Object.values(Demand)) {
         const able = followers.filter(({ headroom }) => (headroom.refusals & demand) === 0);
