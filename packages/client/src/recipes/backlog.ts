@@ -1,7 +1,8 @@
 /**
  * Backlog caches the sorted item names of a queue, so that a consumer does not list a long queue
  * again for every item. The cache is updated without a watch. The Stat of the queue's znode shows
- * how many items were added, and their names follow from the sequence numbers.
+ * how many items were added, and Backlog derives the names of these items from their sequence
+ * numbers.
  */
 
 import type { DataResult, ZooKeeperClient } from '../client/client.ts';

@@ -4,8 +4,8 @@
  * that exists while a round of work is running.
  *
  * When no workers remain, a client deletes `ready` and increments the version of the barrier's
- * znode in one transaction. This version lets a slow worker see that its round has ended, and
- * prevents that worker from ending the next round.
+ * znode in one transaction. A slow worker can tell from the new version that its round has ended,
+ * and therefore cannot end the next round by mistake.
  */
 
 import type { ZooKeeperClient } from '../client/client.ts';

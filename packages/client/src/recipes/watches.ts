@@ -1,6 +1,6 @@
 /**
- * The Watches class performs reads that set a watch, and records these watches. When a recipe
- * finishes, the class removes the watches that have not fired.
+ * The Watches class keeps track of the watches that a recipe sets when it reads znodes. When a
+ * recipe finishes, the class removes the watches that have not fired.
  */
 
 import type { ChildrenResult, DataResult, ZooKeeperClient } from '../client/client.ts';

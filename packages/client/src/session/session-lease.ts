@@ -1,8 +1,7 @@
 /**
  * SessionLease computes the earliest time, on the client's clock, at which the session can expire.
- * A server restarts the session timeout whenever it receives a request. So once a request is
- * answered, the session lasts for at least one timeout from the time at which that request was
- * sent.
+ * A server restarts the session timeout whenever it receives a request. A reply therefore proves
+ * that the session will last until at least one timeout after the client sent the request.
  */
 
 export class SessionLease {

@@ -1,7 +1,7 @@
 /**
  * Defines fixed limits and the defaults of configurable limits. Each constant states its unit and
- * the reason for its value. A limit that two modules share must be defined here, so that both ends
- * of a connection agree on it.
+ * the reason for its value. A limit that several modules use must be defined here, so that both
+ * ends of a connection use the same value.
  */
 
 /**

@@ -5,7 +5,8 @@
  *
  * - In version 1 the address is one `host:port`. In version 2 it is a list joined by `|`.
  * - The receiver drops wildcard addresses, such as 0.0.0.0, from the list.
- * - A server older than 3.5 sends only its ID. It is recognized by a first long of 0 or more.
+ * - A server older than 3.5 sends only its ID. The receiver recognizes this form because the first
+ * long is not negative.
  */
 
 import { formatHostPort, type HostPort, isEveryHost, parseHostPort } from '../base/host.ts';

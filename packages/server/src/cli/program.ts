@@ -205,7 +205,8 @@ function addRepairs(program: Command): void {
     .addOption(
       repeated(
         '--merge [location]',
-        "Merge in another member's data; may be repeated. Omit the location to use only local data",
+        "Rebuild this server's data from its own intact files and from those at the location, " +
+          "such as another member's data directory. Repeat the option to add more locations",
       ).preset(''),
     )
     .option('--accept-loss', 'With --merge, continue even if transactions may be lost')
@@ -215,7 +216,8 @@ function addRepairs(program: Command): void {
     .option('--backup <directory>', 'Copy the current files here before changing them')
     .option(
       '--kept <directory>',
-      "Do not recover; copy the data that was set aside when a leader replaced this server's data",
+      'Export old data to this directory instead of recovering. A server keeps its old data ' +
+        'when a leader overwrites it with a different history',
     )
     .option(
       '--yes <confirmation>',

@@ -1,7 +1,8 @@
 /**
  * Builds the system properties for logging from the `ZABRA_LOG*` environment variables, which
  * `bin/zkEnv.sh` sets. Apache's server gets the same settings from its scripts and its class path.
- * Separate variables are used because a path in SERVER_JVMFLAGS cannot contain white space.
+ * The settings are not passed as flags in SERVER_JVMFLAGS, because paths in that variable cannot
+ * contain white space.
  */
 
 import fs from 'node:fs';

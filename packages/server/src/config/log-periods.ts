@@ -1,7 +1,6 @@
 /**
- * Computes when a log file that rolls over by time starts a new period. The length of the period
- * follows from the date pattern in the archive names. For example, `yyyy-MM-dd` gives one file per
- * day.
+ * Computes the times at which a log file rolls over. The date pattern in the names of the archived
+ * files determines the interval. For example, `yyyy-MM-dd` gives one file per day.
  */
 
 import { type DateFormat, dateFormatter } from './date-format.ts';

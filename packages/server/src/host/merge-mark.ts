@@ -2,9 +2,10 @@
  * Manages the file `zabra.merging`, which prevents a server from starting after an interrupted
  * `zabra recover --merge`. The file exists only during a merge that loses transactions.
  *
- * Such a merge first writes a snapshot, and then a new history ID, which tells other members that
- * the data does not continue their own history. If a server started between these steps, members
- * that still have the lost transactions would delete them instead of keeping a copy.
+ * Such a merge first writes a snapshot, and then gives the data a new history ID. The new ID tells
+ * the other members to keep a copy of their old data before they replace it. If this server started
+ * between the two steps, the other members would keep no copy, even if they still had the lost
+ * transactions.
  *
  * Line 1 of the file is the name of the snapshot, and line 2 is the confirmation code of the merge.
  * Each further line describes one loss.

@@ -1,8 +1,8 @@
 /**
- * DamageSurvey: computes the highest zxid that a server with a damaged history may have
- * acknowledged (ADR 31). The server votes with this upper bound, so it never helps to elect a
- * leader with a shorter history. The last synced zxid in `zabra.watermark` is only a lower bound,
- * so this class also examines the end of the newest log file.
+ * DamageSurvey: computes the highest zxid that a server may have acknowledged before its files were
+ * damaged (ADR 31). The server votes only for candidates that have reached this zxid, so that no
+ * acknowledged transaction is lost. The last synced zxid in `zabra.watermark` is only a lower
+ * bound, so this class also examines the end of the newest log file.
  */
 
 import { COUNTER_MAX, counterOf, makeZxid, ZXID_NONE } from '@zabra/protocol';

@@ -16,9 +16,8 @@
  *                          kept; ZXID_NONE if they are removed (version 2)
  *     int  repairNumber    install: if above 0, they are set aside under this number (version 3)
  *
- * The two lists of files identify the directory state that the intent applies to (ADR 8). A log
- * file or snapshot that is in neither list was written later by another server, and makes the
- * intent invalid.
+ * The two lists name the files that existed when the intent was written (ADR 8). If any other log
+ * file or snapshot exists, another server has since used the directory, and the intent is invalid.
  */
 
 import { type JuteReader, type JuteWriter, ZXID_NONE } from '@zabra/protocol';

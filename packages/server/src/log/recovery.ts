@@ -2,10 +2,10 @@
  * Recovery: incrementally rebuilds the in-memory state from the data directories. The steps are:
  *
  *   1 Complete any truncation or snapshot installation that was interrupted (`roll-forward`).
- *   2 Load the newest intact snapshot, or start from an empty state if that is plausible.
+ *   2 Load the newest intact snapshot, or start from an empty state if no snapshot is expected.
  *   3 Replay the log from there (`replay`).
- *   4 Check that the history includes every transaction that was acknowledged, and every
- *     transaction that a snapshot proves to have existed.
+ *   4 Check that the recovered state has reached both the last acknowledged zxid and the zxid of
+ *     the newest snapshot file.
  *   5 Repair the disk: truncate a partly written end of the log, remove leftover files, sync the
  *     files that were read, and update `zabra.watermark` and the epoch files.
  *
@@ -239,7 +239,7 @@ export class Recovery {
       this.#refuse(reason, 'snapshots');
       return;
     }
-    const why = isAsked ? 'as configured' : 'since it goes back to the first transaction';
+    const why = isAsked ? 'as configured' : 'because the log starts at the first transaction';
     this.#log('warn', `No snapshot found: replaying the log from an empty state, ${why}`);
     this.#sink.begin();
     this.#startReplay(0, isAsked);
@@ -353,7 +353,7 @@ export class Recovery {
     if (this.#newestLogZxid !== slot.segmentZxid || slot.segmentZxid === ZXID_NONE) return null;
     const writtenZxid = Math.max(slot.syncedZxid, slot.segmentZxid);
     if (seenZxid >= writtenZxid) return null;
-    return `The newest log file has lost its end: 0x${zxidToHex(writtenZxid)} was written to it`;
+    return `The newest log file is truncated: 0x${zxidToHex(writtenZxid)} was written to it`;
   }
 
   #settleEpochs(replay: Replay): void {

@@ -4,12 +4,14 @@
  * (`continuity`). Where Apache would continue past a gap or a doubtful end of file, replay fails,
  * because guessing loses writes.
  *
- * Damage at the end of the newest file is handled in one of two ways, depending on whether
- * `zabra.watermark`, which records the last synced zxid, is valid:
- *   valid    If no acknowledged transaction is missing, the damaged end is truncated. The exception
- *            is damage that is followed by an intact entry and that no torn write explains.
- *   invalid  Damage that Apache treats as the end of the file is truncated. Other damage is
- *            rejected.
+ * The handling of damage at the end of the newest file depends on `zabra.watermark`, the file that
+ * records the last synced zxid:
+ * - If that file is valid and no acknowledged transaction is missing, the damaged end is truncated.
+ * However, replay fails if an intact entry follows the damage and a torn write cannot have caused
+ * the damage.
+ * - If that file is invalid, replay truncates only damage that Apache treats as the end of the log.
+ * Any other damage makes replay fail.
+ *
  * An older file may end in a partly written entry only if Apache wrote the file, because Zabra
  * syncs each file before starting the next.
  */

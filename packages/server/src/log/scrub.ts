@@ -3,11 +3,11 @@
  * restart needs the files, and repairs the damage from the in-memory state (ADR 31). This class
  * schedules the passes over the files and limits their rate.
  *
- * A repair starts by saving the in-memory state in a snapshot. The snapshot comes first because it
- * is the only write that can fail without stopping the server. The repair then restores the small
- * metadata files and starts a new log file. If the first snapshot does not cover all earlier log
- * files, a second snapshot is written. The damaged files are set aside last, so a crash during the
- * repair leaves the evidence of the damage in place.
+ * A repair starts by saving the in-memory state in a snapshot. The snapshot comes first because the
+ * server survives a failed snapshot, whereas any other failed write stops it. The repair then
+ * restores the small metadata files and starts a new log file. If the first snapshot does not cover
+ * all earlier log files, a second snapshot is written. The damaged files are set aside last, so a
+ * crash during the repair leaves the evidence of the damage in place.
  */
 
 import { ZXID_MAX, ZXID_NONE } from '@zabra/protocol';

@@ -3,16 +3,19 @@
  *
  *   file    = header body seal [digest seal [zxid seal]]
  *   header  = 5A 4B 53 4E ("ZKSN"), int version 2, long dbid         only the magic is checked
- *   dbid    = -1, or the zxid if the file has no digest (encoded like a link in `log-format`)
+ *   dbid    = -1, or the snapshot's zxid (see below)
  *   body    = sessions, ACL table, znodes, "/": opaque here, self-delimiting
  *   seal    = long checksum, ustring "/"
  *   digest  = long zxid, int version, long tree digest
  *   zxid    = long last processed zxid
  *
+ * The dbid field holds the snapshot's zxid only if the file has no digest section. The zxid is then
+ * encoded with check bits, in the same way as the dbid of a log file (`log-format`).
+ *
  * A seal's checksum is the Adler-32 of all uncompressed bytes before it. The trailer does not list
  * its sections; they are inferred from the number of bytes after the first seal. Apache's reader
- * relies on its own settings instead, so the writer never emits the zxid section without the
- * digest.
+ * instead expects the sections that its own settings enable, so Zabra never writes the zxid section
+ * without the digest section.
  */
 
 import {

@@ -26,13 +26,14 @@
  * The fields from segment to acceptedEpoch form a signature that identifies the log that the
  * watermark describes (ADR 8). Apache appends only to new files and raises acceptedEpoch before it
  * truncates. After Apache has run, therefore, the signature no longer matches and the watermark is
- * invalid. wholeSince is needed because zxids do not reveal one kind of gap: the log ends before
- * the newest snapshot, and the next log file begins a new epoch (ADR 20).
+ * invalid. The field wholeSince covers a gap that zxids cannot reveal (ADR 20). That gap arises if
+ * one log file ends before the zxid of the newest snapshot, and the next log file begins a new
+ * epoch.
  *
- * The watermark is written after log writes on the same channel, usually without a sync of its own.
- * If the log is idle, the watermark is written after each completed log sync. Otherwise it is
- * written every few log syncs. The slot that is known to be on stable storage is never overwritten,
- * so a torn write loses only the latest update.
+ * The watermark is written through the same disk queue as the log, after the log writes and usually
+ * without a sync of its own. If the log is idle, the watermark is written after each completed log
+ * sync. Otherwise it is written every few log syncs. The slot that is known to be on stable storage
+ * is never overwritten, so a torn write loses only the latest update.
  */
 
 import { EMPTY_BYTES, type JuteReader, ZXID_MAX, ZXID_NONE } from '@zabra/protocol';

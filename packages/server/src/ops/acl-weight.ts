@@ -1,7 +1,8 @@
 /**
  * AclWeight: estimates how much the ACLs of one request would add to the log and to memory. The
- * added size can be a thousand times the size of the ACLs on the wire, because an `auth` entry
- * becomes one entry for each identity of the writer, and each entry is an object.
+ * stored ACLs can be a thousand times larger than the ACLs in the request. The reason is that each
+ * `auth` entry expands to one entry per identity of the client, and each entry is a separate object
+ * in memory.
  */
 
 import { type Id, type JuteReader, readAclVector } from '@zabra/protocol';

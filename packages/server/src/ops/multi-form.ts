@@ -1,9 +1,8 @@
 /**
- * Checks whether a multi request can be decoded and, if not, whether the failure is logged as an
- * error transaction (client-protocol.md 9). This reproduces the behaviour of Apache ZooKeeper
- * 3.9.5, which logs a malformed multi but no other malformed write. The one exception is a multi
- * whose first malformed operation is a create with a null ACL, which is rejected without a
- * transaction.
+ * Checks whether a multi request can be decoded. For a malformed multi, it also decides whether an
+ * error transaction is logged (client-protocol.md 9). As in Apache ZooKeeper 3.9.5, a malformed
+ * multi is normally logged, unlike other malformed writes. However, no transaction is logged if the
+ * first malformed operation is a create with a null ACL.
  */
 
 import { isCreateMode, isTtlMode, type JuteReader, OpCode } from '@zabra/protocol';

@@ -1,7 +1,8 @@
 /**
  * Validates the paths of writes. Some writes validate the full path at once. Other writes check
- * only for a slash and for NUL, because the name is not final yet or because an invalid path would
- * not be found anyway (client-protocol.md 7.2).
+ * only that the path contains a slash and no NUL character. For these writes, either the name is
+ * not final yet, or an invalid path fails later because no such znode exists (client-protocol.md
+ * 7.2).
  */
 
 import {

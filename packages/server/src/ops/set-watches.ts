@@ -3,8 +3,8 @@
  * (client-protocol.md 11.5). If a znode has changed since the client's last zxid, the client
  * immediately gets a synthetic event instead of the watch. If the client may not read the znode, it
  * gets no event and loses the watch. The same would have happened if it had stayed connected. The
- * lists are processed in order, and events are not merged across them. Persistent watches get no
- * missed events.
+ * request's lists of paths are processed in order, and a path in several lists can cause several
+ * events. For persistent watches, events that the client missed are not sent.
  *
  *   request  relativeZxid, data, exist, child [, persistent, recursive]
  */

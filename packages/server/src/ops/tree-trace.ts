@@ -1,7 +1,7 @@
 /**
- * Records the creation zxid and time of every znode, in 8 bytes each, before a learner discards its
- * tree to make room for the leader's snapshot. The learner uses this record to check whether the
- * snapshot comes from the same history as the discarded tree.
+ * Lets a learner check whether the leader's snapshot comes from the same history as the learner's
+ * own tree, even after the learner has discarded that tree to free memory. Before the tree is
+ * discarded, this code stores an 8-byte summary of each znode's creation zxid and creation time.
  */
 
 import { zxidHi, zxidLo } from '@zabra/protocol';

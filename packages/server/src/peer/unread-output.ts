@@ -1,6 +1,7 @@
 /**
  * UnreadOutput: limits the total unsent output of all clients, based on the available memory (ADR
- * 33). The clients that have had a large backlog the longest are closed first.
+ * 33). When the limit is exceeded, the server disconnects clients that have a large backlog,
+ * starting with the client whose backlog is oldest.
  */
 
 import type { ClientConnection } from './clients/client-connection.ts';

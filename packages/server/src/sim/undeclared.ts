@@ -1,5 +1,5 @@
 /**
- * Simulates Apache servers by using real Zabra members. Zabra members recognize each other by extra
+ * Simulates Apache servers by disguising Zabra members. Zabra members recognize each other by extra
  * bytes in their packets, called declarations (`zab/declaration`). This code erases those bytes in
  * both directions, so that each end treats the other as an Apache server.
  */

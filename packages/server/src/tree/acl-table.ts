@@ -5,7 +5,7 @@
  * retained for snapshot readers. An id is freed when its count reaches zero. Ids are local to one
  * server, so the snapshot loader assigns new ones. Based on ZooKeeper's `ReferenceCountedACLCache`.
  *
- * Invariant: an entry of `#ids` is the key of exactly one live slot; slot 0 is never used.
+ * Invariant: each entry in `#ids` maps to exactly one ACL that is in use. No ACL has the id 0.
  */
 
 import { type Acl, assert, OPEN_ACL_UNSAFE } from '@zabra/protocol';

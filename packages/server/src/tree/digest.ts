@@ -1,9 +1,9 @@
 /**
  * Computes the digests of znodes and of the tree (storage-and-config.md 7). A znode's digest is a
  * CRC-32 over its path (the root's path counts as empty), its data and 60 bytes of its stat in a
- * special field order. The tree digest is the sum, modulo 2^64, of the digests of all znodes that
- * are identical on every server. The CRC of path and data is cached in each znode, so a stat change
- * hashes only 60 bytes, regardless of the data size.
+ * special field order. The tree digest is the sum, modulo 2^64, of the digests of all znodes,
+ * except for the system znodes that may differ between servers. The CRC of path and data is cached
+ * in each znode, so a stat change hashes only 60 bytes, regardless of the data size.
  */
 
 import { crc32, utf8Encode } from '@zabra/protocol';

@@ -18,7 +18,7 @@
  * 4. Notifications add `zxid since, long id`, which identify the sender's history
  * (`other-histories.ts`), and LEADERINFO adds that ID. DIFF and TRUNC identify the last transaction
  * that the leader and the learner share (`match-point.ts`).
- * 5. Notifications add `zxid gap`, before which the sender may lack transactions
+ * 5. Notifications add `zxid gap`. The sender may lack transactions that precede this zxid
  * (`peer/member/candidacy.ts`). The packets DIGEST and DIVERGED are added, and SNAP carries the
  * leader's tree digest (`testimony.ts`).
  * 6. The packets HEADROOM and REFUSALS, which report a lack of memory or disk space.

@@ -1,7 +1,7 @@
 /**
  * Measures how long a learner was paused, so that the leader can extend the sessions of that
  * learner's clients by the same time. A learner reports client activity in its replies to PINGs, so
- * the delay of these replies is used as the measure. Pauses of the leader itself are not counted
+ * the pause is measured as the delay of these replies. Pauses of the leader itself are not counted
  * (`MemberPace.lostMs`).
  */
 

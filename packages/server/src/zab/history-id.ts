@@ -1,7 +1,7 @@
 /**
- * Creates history IDs, which tell apart unrelated transaction logs that use the same zxids. This
- * happens because every new ensemble starts at epoch 1, and because an ensemble restored by `zabra
- * recover` may reuse zxids that other servers have also used. An ID of 0 means unknown.
+ * Creates history IDs, which tell apart unrelated transaction logs that use the same zxids. Zxids
+ * can repeat because every new ensemble starts at epoch 1. An ensemble that was restored by `zabra
+ * recover` may also reuse zxids. An ID of 0 means unknown.
  */
 
 const SIDS = 256;

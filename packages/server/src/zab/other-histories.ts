@@ -1,8 +1,9 @@
 /**
  * Tracks which other members have data written by clients, based on the information in their
  * election votes. New servers and servers that lost their disks can form a majority, but must not
- * start an empty ensemble while another member has data. If they have already started one and no
- * client has written to it, they abandon it and take that member's data (ADR 25).
+ * start an empty ensemble while another member has data. If these servers have already started an
+ * empty ensemble and no client has written to it, they abandon that ensemble and copy the other
+ * member's data (ADR 25).
  */
 
 import { epochOf, ServerState, SID_NONE, ZXID_NONE } from '@zabra/protocol';

@@ -1,9 +1,10 @@
 /**
- * Grades measured latencies as good, slow or bad, and describes them. The thresholds for "bad" are
- * stricter than the limits of a server, to leave a margin for load:
- * - A disk sync is bad from 100 ms. A server warns at one second (`fsync.warningthresholdms`).
- * - A network round trip is bad from half a tick. A server drops a member that is silent for
- * `syncLimit` ticks.
+ * Grades measured latencies as good, slow or bad, and describes them. To leave a margin for load, a
+ * latency is graded as bad well before a server would react to it:
+ * - A disk sync is bad if it takes 100 ms or more. A server warns at one second
+ * (`fsync.warningthresholdms`).
+ * - A network round trip is bad if it takes half a tick or more. A server disconnects a member that
+ * is silent for `syncLimit` ticks.
  */
 
 import type { Waits } from './measuring.ts';

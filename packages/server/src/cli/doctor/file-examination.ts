@@ -89,7 +89,7 @@ export class FileExamination {
     const repair =
       this.#options.scrubIntervalMs > 0
         ? "A running Zabra server's background file check (scrub) moves such a file aside"
-        : 'The scrub is off, so the server would not repair this';
+        : 'The background file check (scrub) is off, so the server will not repair this file';
     this.#findings.add('FILE-DAMAGED', `"${name}": ${fault}. ${repair}`);
   }
 
@@ -127,7 +127,7 @@ export class FileExamination {
   /** `mayCompare`: the watermark is valid, and no server is writing it. */
   #examineSideFiles(mayCompare: boolean): void {
     if (whyWatermarkUnread(this.#reader) === DAMAGED) {
-      const sentence = `"${WATERMARK_FILE}" is damaged. The server would write a new one`;
+      const sentence = `"${WATERMARK_FILE}" is damaged. The server will replace it at startup`;
       this.#findings.add('FILE-DAMAGED', sentence);
     }
     if (!this.#options.isEnsemble) return;
@@ -136,7 +136,7 @@ export class FileExamination {
     const { damage } =
       slot === null ? found : correctedEpochs(found, slot.acceptedEpochMax, slot.currentEpoch);
     if (damage === null) return;
-    const repair = 'The server would rewrite the file, if it can start with this data';
+    const repair = 'If the server can start with this data, it will rewrite the file';
     this.#findings.add('FILE-DAMAGED', `${damage}. ${repair}`);
   }
 }

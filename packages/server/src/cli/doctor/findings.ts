@@ -85,7 +85,7 @@ export const FINDING_KINDS = {
     'renew it; after the expiry, new connections and the next election fail',
   ),
   'TLS-TRUST': warning(
-    'members with the same truststore would refuse the certificate of this server',
+    'other members will refuse this certificate if they use the same truststore as this server',
     'trust its CA; allow it for serverAuth and clientAuth; publish its revocation status',
   ),
   'ADMIN-OPEN': warning(
@@ -139,7 +139,7 @@ export const FINDING_KINDS = {
     'check dataDir if you expected some',
   ),
   'HISTORY-REFUSED': blocker(
-    'the server would refuse this history',
+    'the server will refuse to load these snapshots and logs',
     'a member repairs itself from the leader; otherwise run zabra recover --merge, or use a backup',
   ),
   'HISTORY-WITHOUT-SNAPSHOT': blocker(
@@ -159,7 +159,7 @@ export const FINDING_KINDS = {
     'compare the members with zabra status; copy the data from a correct one',
   ),
   'HISTORY-UNCHECKED': note(
-    'a log file that is missing at the end of an epoch would not be noticed',
+    'the doctor cannot check whether a log file is missing at the end of an epoch',
     'compare the number of znodes with another member',
   ),
   'FILE-DAMAGED': blocker(

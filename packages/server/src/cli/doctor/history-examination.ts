@@ -38,9 +38,9 @@ interface ExaminedHistory {
 }
 
 const REPAIRS =
-  'The member would repair itself from a leader; if most members are damaged, use ' +
-  'zabra recover --merge';
-const DOES_NOT_REPAIR = 'The member would not repair itself';
+  'This member will repair the damage with data from the leader when it starts. If most members ' +
+  'are damaged, use zabra recover --merge';
+const DOES_NOT_REPAIR = 'This member will not repair the damage automatically when it starts';
 const PLAUSIBLE_MAX = 100;
 /** Three quarters of the maximum. */
 const EPOCH_HIGH = Math.floor((EPOCH_MAX / 4) * 3);
@@ -205,7 +205,7 @@ function examineAgreement(
   const { gap, isMismatching, mismatchingSinceZxid } = state.agreement;
   if (!isMismatching) return;
   const repairIf = (condition: string): string =>
-    awaitsRepair ? `The member would repair itself if ${condition}` : 'It would not be repaired';
+    awaitsRepair ? `This member will repair the damage if ${condition}` : DOES_NOT_REPAIR;
   if (gap === null) {
     const since = `No digest matches from 0x${zxidToHex(mismatchingSinceZxid)} on`;
     findings.add(

@@ -1,7 +1,8 @@
 /**
- * Tests whether a member's own truststore accepts the member's certificate, both as a client
- * certificate and as a server certificate. The test is a TLS handshake in memory, with the member
- * on both sides. Other members will reach the same result if they have the same truststore.
+ * Tests whether this server's truststore accepts this server's own certificate, both as a client
+ * certificate and as a server certificate. The test is a TLS handshake in memory, in which this
+ * server is both the client and the server. Other members will reach the same result if they have
+ * the same truststore.
  */
 
 import { duplexPair } from 'node:stream';

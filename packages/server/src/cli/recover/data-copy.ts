@@ -1,8 +1,8 @@
 /**
  * Copies a server's data files for `zabra recover`. It makes a durable backup before a recovery
- * changes anything. For `--kept`, it copies the old snapshots and logs that the server set aside
- * when a leader replaced its data. A copy shares disk blocks with the original if the file system
- * supports that.
+ * changes anything. A server keeps its old snapshots and logs under other names when a leader
+ * overwrites client writes. With `--kept`, this code copies those old files. A copy shares disk
+ * blocks with the original if the file system supports that.
  */
 
 import fs from 'node:fs';
@@ -89,7 +89,7 @@ export function copyKeptHistories({ snap, log }: DataDirectories, to: string): s
       fs.copyFileSync(path.join(directory, file), copy, COPYFILE_EXCL | COPYFILE_FICLONE);
     }
   }
-  if (made.size === 0) throw new Error(`No replaced history is kept in "${snap}"`);
+  if (made.size === 0) throw new Error(`There is no old data to export in "${snap}"`);
   const lines = [...made].map((dataDir) => `bin/zabra server 21810 ${dataDir}\n`);
   return `To inspect the replaced data, start a standalone server on it:\n${lines.join('')}`;
 }

@@ -4,8 +4,8 @@
  * written.
  *
  * The most advanced history is chosen, as in a leader election. That history is complete if the
- * files of a quorum show that no member of that quorum had a later transaction. This is enough
- * because every committed transaction was stored by a quorum.
+ * files prove, for a quorum of members, that none of them had a later transaction. Any committed
+ * transaction was stored by at least one member of every quorum.
  */
 
 import { EPOCH_MAX, makeZxid } from '@zabra/protocol';
@@ -90,7 +90,7 @@ function assertOneHistory(sources: readonly MergeSource[]): void {
 
 function whyUnrelated(one: MergeSource, other: MergeSource): string | null {
   const areNamed = one.historyId !== 0 && other.historyId !== 0;
-  if (areNamed && one.historyId !== other.historyId) return 'their ids differ';
+  if (areNamed && one.historyId !== other.historyId) return 'their history IDs differ';
   if (predatesRecovery(one, other) || predatesRecovery(other, one)) {
     return 'one was recovered after a loss of data, and the other has no later transaction';
   }

@@ -1,8 +1,8 @@
 /**
  * Reads one data directory as an input of `zabra recover --merge`, without changing it. A dry run
- * of the server's startup determines the last zxid of the directory, or a range for that zxid if
- * files are damaged. A scan of the log files then lists the sequences of consecutive intact
- * transactions.
+ * of the server's startup determines the last zxid in the directory. If files are damaged, only a
+ * lower and an upper bound of that zxid may be known. A scan of the log files then lists the
+ * sequences of consecutive intact transactions.
  */
 
 import fs from 'node:fs';

@@ -175,7 +175,7 @@ class PathReplay {
       if (leg.proof === 'unknown' && !isConfirmed) return 'refuted';
       if (leg.proof === 'disputed' && hasMismatch) return 'refuted';
       if (leg.proof === 'disputed' && !isConfirmed) {
-        losses.push(`A member has transactions ${between}; nothing shows if they were committed`);
+        losses.push(`A member has transactions ${between} whose commit status is unknown`);
       } else if (!isConfirmed) {
         notes.push(`Only the order of the files shows that nothing is missing ${between}`);
       } else if (leg.proof !== 'likely') {

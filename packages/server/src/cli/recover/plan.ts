@@ -1,6 +1,6 @@
 /**
- * Plans the recovery from the permanent loss of a quorum. The plan names the surviving member's
- * history, the remaining members and the new epoch. Planning uses a dry run and changes nothing.
+ * Plans the recovery from the permanent loss of a quorum. The plan states which data is kept, which
+ * members remain, and the new epoch. Planning uses a dry run and changes nothing.
  *
  * Lost transactions cannot silently reappear, for these reasons:
  *   - The history restarts in an epoch above any epoch that the lost members can have seen. None
@@ -134,8 +134,8 @@ export function afterText({ survivor, ensemble }: RecoveryPlan, configFile: stri
   if (others.length === 0) return `Done. ${start}`;
   return (
     `Done. ${start}Then start ${ids(others)}, each with the new server list, its myid and an ` +
-    'empty version-2.\nZabra servers wait for this one when zabra.emptyNeedsAllVoters=true ' +
-    'is set in their zoo.cfg;\nothers must not be started before this one runs.\n'
+    'empty version-2.\nDo not start them before this server is running, unless they are Zabra ' +
+    'servers\nwith zabra.emptyNeedsAllVoters=true in their zoo.cfg.\n'
   );
 }
 

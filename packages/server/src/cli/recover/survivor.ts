@@ -13,7 +13,7 @@ import { readWatermark } from '../../log/watermark.ts';
 import { DryRunDisk, OfflineStore, offlineOptions } from '../../offline/offline-store.ts';
 import { askServer, findRunningServer } from '../doctor/running-server.ts';
 
-const MERGE = 'To combine what is intact here and on the other members, use zabra recover --merge';
+const MERGE = 'To combine the intact files of all members, use zabra recover --merge';
 
 export type Survivor = Awaited<ReturnType<typeof examineSurvivor>>;
 

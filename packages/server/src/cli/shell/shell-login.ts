@@ -1,7 +1,7 @@
 /**
  * Holds the SASL login for the shell's sessions. The shell and the server both read `java.env`, so
- * a Kerberos login that is configured only in that file may be meant for the server. The shell
- * therefore continues without SASL if such a login fails on first use.
+ * a Kerberos login that is configured only in that file may be meant for the server. If the first
+ * attempt to use such a login fails, the shell therefore continues without SASL.
  */
 
 import type { ConnectOptions, SaslMechanism } from '@zabra/client';

@@ -63,6 +63,6 @@ function describeDirectory(place: string, say: Say): void {
     const times = `from ${timeText(firstMs)} to ${timeText(lastMs)}`;
     say(`Restores ${hex(firstZxid)} to ${hex(lastZxid)}, any moment ${times}`);
   }
-  if (runs.length === 0) say('Restores only the snapshots: no log follows them');
+  if (runs.length === 0) say('Only the snapshots can be restored: no log follows them');
   if (damage.length > 0) throw new Error(['Damaged:', ...damage].join('\n  '));
 }

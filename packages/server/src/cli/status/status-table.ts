@@ -76,7 +76,7 @@ function checkHeadroom(states: readonly MemberState[]): Pick<Evaluation, 'faults
     const address = addressOf(place);
     for (const resource of ['memory', 'disk'] as const) {
       const line = (state: string) =>
-        `${address}: ${resource} is ${state}; its log has the figures`;
+        `${address}: ${resource} is ${state}; see its log for details`;
       if (room[resource] === Level.LOW) warnings.push(line('low'));
       if (room[resource] === Level.FULL) faults.push(line('full'));
     }

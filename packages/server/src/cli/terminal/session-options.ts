@@ -7,7 +7,7 @@ import { type Command, Option } from 'commander';
 
 export const SECURE_OPTION = [
   '--secure',
-  'Use TLS, with the stores set in CLIENT_JVMFLAGS',
+  'Use TLS, with the keystore and truststore set in CLIENT_JVMFLAGS',
 ] as const;
 
 export function withSession(command: Command): Command {

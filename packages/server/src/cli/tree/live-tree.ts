@@ -89,10 +89,9 @@ export class LiveTree implements TreeSource {
     const { acl } = await this.client.getACL(path);
     // Servers hide digests from clients that may read a znode but not set its ACL.
     if (acl.some(({ scheme, id }) => scheme === 'digest' && id?.endsWith(':x') === true)) {
-      const wanted = 'which only clients with the permission "a" may read; see --auth';
-      throw new Error(
-        `Cannot read the ACL of "${path}": the server hides its passwords, ${wanted}`,
-      );
+      const reason = 'the server hides the password hashes in the ACL';
+      const remedy = 'Use --auth to log in as a user with the permission "a" (admin)';
+      throw new Error(`Cannot read the ACL of "${path}": ${reason}. ${remedy}`);
     }
     return acl;
   }

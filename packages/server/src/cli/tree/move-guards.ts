@@ -40,7 +40,7 @@ export function sparingCopies(
     }
     // An interrupted copy leaves a protected znode empty until its children are there.
     if (aclKey(znode.acl) !== OPEN_KEY && (isEmpty(copied) || isSameData)) return znode;
-    const remedy = 'Both are kept. Delete one of them, and run the command again';
+    const remedy = 'Both znodes are kept. Delete one of them, and run the command again';
     const reason = `it was created during the move, and "${at}" has different data`;
     throw new Error(`Cannot move "${path}": ${reason}. ${remedy}`);
   };
@@ -65,7 +65,7 @@ export async function refuseEmptying(from: Subtree, to: Subtree): Promise<void> 
     if (lasting(found[0]) !== null || lasting(found[1]) === null || path === '') continue;
     const reason = `it has no data, and "${pathAt(to.root, path)}" would be deleted`;
     const remedy =
-      'It may have moved already. Omit --mirror, or run "zabra tree cp --mirror" first';
+      'The source may have moved already. Omit --mirror, or run "zabra tree cp --mirror" first';
     throw new Error(`Cannot mirror "${from.root}": ${reason}. ${remedy}`);
   }
 }

@@ -132,7 +132,7 @@ export async function copyOnce(
   const writer = new TreeWriter(client);
   let isWarned = false;
   const onOpen = (path: string): void => {
-    const what = `protected znodes such as "${path}" are open until their children exist`;
+    const what = `znodes such as "${path}" are unprotected until their children are copied`;
     if (!isWarned)
       say(
         `Warning: without a login, ${what}. To avoid this, add any --auth digest:USER:PASSWORD\n`,

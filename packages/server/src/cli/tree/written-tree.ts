@@ -1,7 +1,7 @@
 /**
- * Holds the znodes that were read from a YAML export file. Their data and ACLs overflow into a
- * temporary file (see `spool.ts`), so memory use depends only on the number of znodes. The export
- * file may list a path without listing the path's ancestors.
+ * Holds the znodes that were read from a YAML export file. Their data and ACLs are moved to a
+ * temporary file once they exceed a few MiB (see `spool.ts`), so memory use depends only on the
+ * number of znodes. The export file may list a path without listing the path's ancestors.
  */
 
 import { OPEN_ACL_UNSAFE } from '@zabra/client';

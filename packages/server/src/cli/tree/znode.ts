@@ -1,6 +1,7 @@
 /**
  * Defines how the tree commands represent a znode, whether the znode comes from servers, a snapshot
- * or an export file. Only properties that can be recreated elsewhere are compared and copied.
+ * or an export file. The commands compare and copy only the properties that a client can set on
+ * another ensemble.
  */
 
 import type { Acl } from '@zabra/client';

@@ -1,7 +1,8 @@
 /**
- * Replaces files with copies when a process on another machine may still have them open. A process
- * that lost access to a shared disk may have started a write while it still held the directory
- * lock. That write may reach the disk hours later. It then changes the old file and not the copy.
+ * Protects data files against delayed writes from another machine, by replacing each file with a
+ * copy. The previous holder of the directory lock may have started a write just before it lost
+ * access to the shared disk. That write may reach the disk hours later. It then changes the old
+ * file, which is no longer used, and not the copy.
  */
 
 import fs from 'node:fs/promises';

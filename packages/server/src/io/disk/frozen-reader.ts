@@ -1,14 +1,14 @@
 /**
  * FrozenReader provides a point-in-time view of data directories that a server is still writing.
  * Files and bytes that are added later are not visible. A log file is preallocated with zeros, so
- * its data ends where the trailing zeros begin. The reader searches for that position backwards
- * from the end of the file, so entries that are appended meanwhile are either included or lie after
- * that position.
+ * its data ends where the trailing zeros begin. The reader finds that position by searching
+ * backwards from the end of the file. The server may append entries during the search, but it never
+ * changes the bytes before the position that was found.
  *
- * Files that the server overwrites in place are copied into memory. The order is: first the log
- * marker files (`log/log-mark`) and the epoch files, then the watermark, which records how much of
- * the log was synced. The end of the log is located last. In this order, the copied metadata never
- * refers to log entries that the view lacks.
+ * Files that the server overwrites in place are copied into memory. The log marker files
+ * (`log/log-mark`) and the epoch files are copied first. Next is `zabra.watermark`, which records
+ * how much of the log was synced. The end of the log is located last. In this order, the copied
+ * metadata never refers to log entries that the view lacks.
  *
  * Reading a file that the server has purged in the meantime fails with a system error.
  */

@@ -152,7 +152,7 @@ export class KerberosTickets {
     const failure = this.#failureOf(member.target, reason);
     const leftMs = remainingMs(member);
     if (failure !== member.failure) {
-      const rest = leftMs > 0 ? `. The current one expires in ${Math.ceil(leftMs / 1000)} s` : '';
+      const rest = leftMs > 0 ? `. The old ticket expires in ${Math.ceil(leftMs / 1000)} s` : '';
       this.#warn(`Kerberos login to other members: ${failure}${rest}`);
     }
     member.failure = failure;

@@ -4,8 +4,8 @@
  * holder is identified by a marker file, which it renames periodically as a heartbeat
  * (`holder-mark`, `lease`). See ADR 26 for the reasons.
  *
- * A new process takes over a leftover marker file immediately if the previous holder ran on this
- * machine and no longer listens on its socket. Otherwise the new process first watches the file for
+ * If the previous holder ran on this machine and no longer listens on its socket, a new process
+ * takes over the lock immediately. Otherwise the new process first watches the marker file for
  * heartbeats.
  */
 

@@ -1,7 +1,7 @@
 /**
- * DatedArchives manages the archives of a log that rolls over by time, and their retention. It
- * finds archives by generating the file names for past periods, never by matching wildcards. A file
- * whose name the archive pattern cannot produce is therefore never touched.
+ * DatedArchives manages the archived files of a log that rolls over by time, and deletes the old
+ * ones. It finds archives by generating the file names for past periods, never by matching
+ * wildcards. A file whose name the archive pattern cannot produce is therefore never touched.
  */
 
 import fs from 'node:fs';

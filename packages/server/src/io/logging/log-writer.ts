@@ -70,7 +70,7 @@ export class LogWriter {
       if (result === 'timed-out') break;
     }
     const hasLines = Atomics.load(this.#backlog, Backlog.CHARACTERS) > 0;
-    const rest = hasLines ? 'their queued lines follow' : 'an archive may stay uncompressed';
+    const rest = hasLines ? 'the unwritten lines follow below' : 'an archive may stay uncompressed';
     this.#takeBack(`Cannot finish the log files, no progress for ${STALL_MS_MAX} ms: ${rest}`);
   }
 

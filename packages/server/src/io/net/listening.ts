@@ -1,8 +1,8 @@
 /**
  * Binds the server's listening ports. With any form of wildcard address, a port listens on both
- * IPv4 and IPv6 if the machine supports them. With a host name, the port binds to the first of that
- * name's addresses that belongs to this machine, trying IPv4 first. Other members use the same
- * order when they connect, and so does Java when it binds a port.
+ * IPv4 and IPv6 if the machine supports them. A host name may resolve to several addresses. The
+ * port binds to the first address that belongs to this machine, and IPv4 addresses are tried first.
+ * Other members use the same order when they connect, and so does Java when it binds a port.
  */
 
 import net from 'node:net';

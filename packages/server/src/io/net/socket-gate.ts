@@ -1,7 +1,7 @@
 /**
- * SocketGate refuses connections before sockets use up the descriptors that files need. A server
- * that cannot open a snapshot or the next log file must exit, whereas a refused client can try
- * another server.
+ * SocketGate refuses new connections when few file descriptors are left, so that the server can
+ * still open files. A server that cannot open a snapshot or the next log file must exit, whereas a
+ * refused client can try another server.
  *
  * Each new descriptor gets the lowest free number (POSIX `open`), so a new socket's number is a
  * lower bound on how many descriptors are in use. Sockets may use numbers only up to a limit, and

@@ -1,8 +1,8 @@
 /**
  * LastGoodTrust provides the current contents of a truststore, and falls back to the last intact
  * copy while the file is unusable or damaged. The file is read on each use. It is also read
- * whenever it changes, so that the fallback copy does not keep a CA that was removed between two
- * uses.
+ * whenever it changes. Otherwise the fallback copy could still trust a CA that the operator has
+ * removed from the file.
  */
 
 import fs from 'node:fs';

@@ -1,7 +1,7 @@
 /**
- * Checks the constraints of the CA certificates on a certificate path, for the CAs that OpenSSL did
- * not validate during the handshake. Only the common constraints are evaluated. A path with any
- * other constraint, such as a name constraint, is rejected.
+ * Checks the constraints in CA certificates that OpenSSL did not validate during the TLS handshake.
+ * Only the common constraints are evaluated. A path with any other constraint, such as a name
+ * constraint, is rejected.
  */
 
 import type { X509Certificate } from 'node:crypto';

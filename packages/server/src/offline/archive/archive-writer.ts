@@ -1,9 +1,9 @@
 /**
- * Copies transactions and snapshots into the archive of a scheduled backup (ADR 36). They come from
- * the files of an observer process that follows the ensemble, and that process may truncate or
- * replace its files at any time. The writer therefore appends transactions only if those files
- * still contain the last archived transaction or snapshot. Otherwise, the archive continues after a
- * gap, with a new snapshot.
+ * Copies transactions and snapshots into the archive of a scheduled backup (ADR 36). The source is
+ * the data directory of an observer that follows the ensemble. The observer may truncate or replace
+ * its files at any time. The writer therefore appends transactions only if those files still
+ * contain the last archived transaction or snapshot. Otherwise, the archive continues after a gap,
+ * with a new snapshot.
  */
 
 import fs from 'node:fs';

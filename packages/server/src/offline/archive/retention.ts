@@ -1,7 +1,7 @@
 /**
  * Deletes old snapshots and logs from the archive of a scheduled backup. It keeps at least `--keep`
- * snapshots. It also keeps the whole period that so many scheduled snapshots would cover, so that
- * extra, unscheduled snapshots never shorten the period that can be restored.
+ * snapshots. It also keeps enough files to cover a period of `--keep` times the snapshot interval.
+ * Extra snapshots outside the schedule therefore never shorten the period that can be restored.
  */
 
 import fs from 'node:fs';

@@ -1,6 +1,7 @@
 /**
- * Copies a snapshot into the archive of a scheduled backup, from the observer process that follows
- * the ensemble. It also checks whether that process still has the snapshot that was archived last.
+ * Copies a snapshot into the archive of a scheduled backup. The source is the data directory of an
+ * observer that follows the ensemble. This code also checks whether the observer still has the most
+ * recently archived snapshot.
  */
 
 import fs from 'node:fs';

@@ -2,7 +2,7 @@
  * Handles a backup archive whose last log file is longer than the archive's manifest states. The
  * extra bytes are moved to a separate file instead of being deleted. After a crash they are not
  * needed, because the backup fetches them again. But if someone replaced the manifest with an older
- * version, they may be the only copy of those transactions.
+ * version, the extra bytes may be the only copy of some transactions.
  */
 
 import fs from 'node:fs';

@@ -3,7 +3,7 @@
  * enabled, the leader assumes that a request of an unknown session comes from a local session on a
  * learner, and accepts it. Without this record, the leader would also accept a delayed request of a
  * closed session, as ZooKeeper's `LeaderSessionTracker` does. Only the latest 100,000 sessions are
- * kept, because no request is delayed for longer than that many closes.
+ * kept, because a delayed request arrives long before that many other sessions have closed.
  */
 
 /** Covers over a minute at a thousand closed sessions per second; about 10 MB at most. */

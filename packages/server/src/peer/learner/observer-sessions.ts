@@ -1,10 +1,10 @@
 /**
- * Tracks which observer each session is connected to, on a follower that serves observers
+ * Lets a follower that serves observers track which observer each client session is connected to
  * (quorum-protocol.md 11.3). The leader sees all these sessions as the follower's, so it cannot
  * tell when a client moves between the follower and its observers. The follower therefore blocks
- * delayed requests from the client's previous observer, which Apache ZooKeeper does not do. It also
- * tells that observer about the move, so that two servers never both keep the session's connection
- * open during a leadership transfer.
+ * delayed requests from the client's previous observer, which Apache ZooKeeper does not do. The
+ * follower also tells the previous observer that the session has moved. Otherwise two servers could
+ * each keep a connection of that session open during a leadership transfer.
  */
 
 import type { LearnerHandler } from '../../zab/leader/learner-handler.ts';

@@ -3,14 +3,14 @@
  * The best candidate may be a voter only in the uncommitted configuration. Members that never
  * received that configuration would ignore the candidate forever. The rules are:
  *
- * - A member that has the uncommitted configuration in its log includes it in its votes, provided
- * that enough members are reachable to form its quorum.
+ * - If a member has the uncommitted configuration in its log, it attaches the configuration to its
+ * votes. It does so only while it can reach a quorum of that configuration.
  * - A member with an older log uses the received configuration for this election. It drops the
  * configuration when the votes of other members no longer include it.
  * - A member that knows the configuration only from votes never leads under it and never passes it
  * on.
- * - If such a member then fails to join the elected leader, it ignores the configuration in the
- * next election, because the configuration may add an unreachable server.
+ * - If such a member cannot join the elected leader, the configuration may have added an
+ * unreachable server. The member therefore ignores the configuration in the next election.
  */
 
 import type { EnsembleConfig } from '../../zab/ensemble-config.ts';

@@ -1,8 +1,9 @@
 /**
- * Opens this server's quorum port and holds the connections of learners that arrive before it
- * leads. The port is open during elections, while the server prepares to take over leadership, and
- * while it leads. A learner may know the election result just before the leader does, and refusing
- * its connection would delay the failover. Apache servers open the port only once they lead.
+ * Opens this server's quorum port and keeps learners waiting if they connect before this server has
+ * become the leader. The port is open during elections, while the server prepares to take over
+ * leadership, and while it leads. A learner may know the election result just before the leader
+ * does, and refusing its connection would delay the failover. Apache servers open the port only
+ * once they lead.
  */
 
 import { type HostPort, isSamePlace, placeKey } from '@zabra/protocol';
@@ -105,7 +106,7 @@ export class QuorumListener {
       server.log('warn', 'QuorumPeer', `${reason}. Learners can use the other addresses`);
     if (failure === null || failure === this.#told) return;
     this.#told = failure;
-    const consequence = 'This server avoids leadership until learners can connect';
+    const consequence = 'This server avoids becoming the leader until it can open its quorum port';
     server.log('error', 'QuorumPeer', `${failure}. ${consequence}`);
   }
 

@@ -1,9 +1,9 @@
 /**
  * Implements the four-letter words that go through all connections, sessions or watches: `stat`,
  * `cons`, `dump`, `wchs`, `wchc` and `wchp` (operations.md 1.4). Responses match ZooKeeper's byte
- * for byte. They are generated in small pieces so that the server keeps serving, and an empty piece
- * lets the caller pause during work that prints nothing. An item that changes in the meantime
- * appears in either its old or its new state.
+ * for byte. They are generated in small pieces, so that the server can serve clients in between.
+ * Long work that prints nothing yields empty pieces for the same reason. An item that changes in
+ * the meantime appears in either its old or its new state.
  */
 
 import { int64Hex, printable, zxidToHex } from '@zabra/protocol';

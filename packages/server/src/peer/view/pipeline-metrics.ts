@@ -23,7 +23,7 @@ import {
 } from './metric-spec.ts';
 
 const NOTHING = atOnce(0);
-const NO_QUEUE = 'Always 0: packets are not queued. Counts the packets sent to each learner';
+const NO_QUEUE = 'Always 0: packets are not queued. Has one sample per packet sent to a learner';
 
 function packetsAtOnce({ packetsToLearners }: MetricView): SummarySet {
   return new Map([...packetsToLearners].map(([sid, count]) => [sid, atOnce(count)]));

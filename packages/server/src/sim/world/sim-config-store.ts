@@ -1,8 +1,8 @@
 /**
  * Simulates the storage of the configurations that a server keeps next to its zoo.cfg. Each request
  * takes some time and is then atomic and durable, like a file that is written, synced and renamed.
- * A crash or power failure applies the oldest few of the pending requests, possibly none, and loses
- * the rest.
+ * In a crash or power failure, zero or more of the oldest pending requests take effect, and the
+ * others are lost.
  */
 
 import type { Prng } from '@zabra/protocol';

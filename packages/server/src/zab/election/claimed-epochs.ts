@@ -1,7 +1,7 @@
 /**
  * Records the epoch that each server reported when it last voted for itself. The leader uses it to
- * detect a server or disk that comes from another ensemble (quorum-protocol.md 3.1). No real member
- * can have data from a later epoch than that of a leader with a quorum.
+ * detect a server or disk that comes from another ensemble (quorum-protocol.md 3.1). Once a leader
+ * has a quorum, no member of the same ensemble can have data from an epoch later than the leader's.
  */
 
 import { ServerState } from '@zabra/protocol';

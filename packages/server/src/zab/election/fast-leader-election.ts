@@ -4,7 +4,8 @@
  *
  * - A quorum of LOOKING voters agrees on a candidate, and no better vote arrives within
  * FINALIZE_WAIT_MS. This wait is skipped if all voters agree. It is also skipped if all connected
- * voters run Zabra and agree, and every disconnected voter has sent a vote at some earlier time.
+ * voters run Zabra and agree, unless there is a disconnected voter from which this server has never
+ * received a vote.
  * - A quorum replies that it already follows a leader, and that leader confirms that it is leading.
  * This is how a server joins a running ensemble.
  *

@@ -1,9 +1,9 @@
 /**
  * Keeps a voter with an empty disk from deciding an election before it has heard from all other
- * voters (ADR 11). Its previous disk may have held committed transactions, so its vote could elect
- * a leader that lacks them while the only server that has them is down. This class therefore holds
- * back incoming votes until every voter has voted in the same round. Votes that name an existing
- * leader are not held back.
+ * voters (ADR 11). The voter may have lost committed transactions together with its previous disk.
+ * If the only other server with these transactions is down, the voter could help to elect a leader
+ * that lacks them. This class therefore holds back incoming votes until every voter has voted in
+ * the same round. Votes that name an existing leader are not held back.
  */
 
 import { type Notification, ServerState, SID_NONE } from '@zabra/protocol';

@@ -5,9 +5,9 @@
  *
  * 1. If a quorum computed the same digest independently, that digest is correct.
  * 2. If all voters have replied without such a quorum, earlier digest comparisons decide
- * (`standing`). A tree that matched another server's digests ranks above one that was never
- * compared, which ranks above one that mismatched. If neither tree has matched and they rank
- * equally, the leader's tree is used.
+ * (`standing`). A tree that has matched another server's digests ranks highest. A tree that was
+ * never compared ranks next, and a tree that had a mismatch ranks lowest. If neither tree has
+ * matched and they rank equally, the leader's tree is used.
  * 3. Otherwise neither tree is overwritten, and the follower keeps waiting.
  */
 
@@ -64,7 +64,7 @@ export class Disputes {
       const verdict = claim === null ? null : this.#evaluate(claim);
       if (verdict === 'leader') {
         const where = `at zxid 0x${zxidToHex(claim?.zxid ?? 0)}`;
-        return `the other members found that its data diverged ${where}`;
+        return `the other members found that this server's data diverged ${where}`;
       }
       if (verdict === 'follower') handler.link.send(OwnPacket.DIVERGED, claim?.zxid ?? 0, null);
       if (verdict !== 'open') this.#open.delete(handler);

@@ -409,7 +409,8 @@ export class Learner {
   }
 
   #onDiverged(zxid: number): void {
-    const reason = `the other members found that its data diverged at zxid 0x${zxidToHex(zxid)}`;
+    const where = `at zxid 0x${zxidToHex(zxid)}`;
+    const reason = `the other members found that this server's data diverged ${where}`;
     this.#host.onDiverged(reason);
     this.#leave(reason);
   }

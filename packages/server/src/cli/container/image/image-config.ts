@@ -1,7 +1,7 @@
 /**
  * Translates the environment variables of a container image into the configuration files and server
- * flags that the image's entry point needs. The only I/O here is reading the secrets that variables
- * refer to.
+ * flags that the image's entry point needs. This code does no I/O, except that it reads the secret
+ * files that the variables name.
  */
 
 import { refusal } from '../../../config/config-error.ts';

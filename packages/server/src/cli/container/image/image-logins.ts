@@ -93,7 +93,8 @@ function section(name: string, options: readonly string[]): string {
 
 function option(name: string, value: string): string {
   if (/["\\$\s]/.test(name) || /["\\\r\n]|\$\{/.test(value)) {
-    throw refusal(`Cannot write the login "${name}": the name or password contains \\, " or $\{`);
+    const reason = `the name or password contains a backslash, a double quote or "$\{"`;
+    throw refusal(`Cannot write the login "${name}": ${reason}`);
   }
   return `${name}="${value}"`;
 }

@@ -65,9 +65,10 @@ function addMembershipCommands(program: Command): void {
     .requiredOption('--replicas <count>', 'Number of pods that will remain', count)
     .option(
       '--set <name>',
-      'StatefulSet name to print in the kubectl command (default: from host names)',
+      'StatefulSet name for the "kubectl scale" command that is suggested when the members ' +
+        'have been removed (default: taken from their host names)',
     )
-    .option('--first-id <id>', 'Server ID of ordinal 0', count, 1)
+    .option('--first-id <id>', 'Server ID of the pod with ordinal 0', count, 1)
     .action(async (flags: LeaveFlags) => (await import('./change-main.ts')).runLeave(flags));
   withChange(withPod(program.command('join').description('Add this pod to the ensemble')))
     .option('--line <server line>', 'Add the server with the given server.N=… line, not this pod')
@@ -80,7 +81,7 @@ function addMembershipCommands(program: Command): void {
     .requiredOption('--set <name>', 'Name of the StatefulSet')
     .requiredOption('--domain <name>', 'Domain of the pods: SERVICE.NAMESPACE.svc.cluster.local')
     .option('--shrink-only', 'Only remove voters; use it before the StatefulSet changes')
-    .option('--former-replicas <count>', 'Size of the set before the change', count, 0)
+    .option('--former-replicas <count>', 'Number of pods before the change', count, 0)
     .option('--members-file <file>', 'Read --former-replicas from this file, if it exists', '')
     .option('--secure-port <port>', 'TLS client port, used with --client-port 0', count, 2281)
     .option('--timeout <duration>', 'Time limit, such as 120 (seconds) or 30m', parseSeconds, 120)
@@ -101,8 +102,8 @@ function withFirstOrdinal(command: Command): Command {
 function withPod(command: Command): Command {
   return withPorts(withFirstOrdinal(command))
     .option('--members <count>', 'Initial number of voters', count, 3)
-    .option('--member-set <name>', 'StatefulSet of the voters, if this pod is in another one', '')
-    .option('--first-id <id>', 'Server ID of ordinal 0', count, 1)
+    .option('--member-set <name>', 'StatefulSet of the voters; omit if this pod belongs to it', '')
+    .option('--first-id <id>', 'Server ID of the pod with ordinal 0', count, 1)
     .addOption(
       new Option('--role <role>', 'Role of this pod')
         .choices(['participant', 'observer'])

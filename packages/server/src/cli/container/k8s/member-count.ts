@@ -1,4 +1,4 @@
-/** Reads a file in which the Helm chart stores a number of pods. */
+/** Reads the pod count from a file that the Helm chart provides. */
 
 import fs from 'node:fs';
 import { attempt } from '../../../config/attempt.ts';

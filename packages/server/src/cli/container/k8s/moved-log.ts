@@ -20,7 +20,7 @@ export function refuseMovedLog(last: string, base: string): void {
   const namesIn = (directory: string) => orElse([], () => fs.readdirSync(directory));
   const hasData = namesIn(before.snap).length > 0;
   if (before.log === now.log || !hasData || namesIn(now.log).some(isSegmentName)) return;
-  const remedy = 'Restore the setting, or move the log files there';
+  const remedy = 'Restore the previous dataLogDir, or move the log files to the new directory';
   throw new ConfigError(
     `Cannot start with the log in "${now.log}": it was in "${before.log}". ${remedy}`,
     EXIT_DATA_DIRECTORY,

@@ -83,7 +83,7 @@ async function addMissing(view: View, options: ScaleOptions): Promise<void> {
     .map((index) => voterLine(options, set, index));
   if (lines.length === 0) return;
   const { config: joiners, error } = parseEnsembleText(lines.join('\n'));
-  if (joiners === null) throw new Error(`Cannot name the new members: ${error}`);
+  if (joiners === null) throw new Error(`Cannot build the new server lines: ${error}`);
   for (const [sid, { mode, reason }] of await view.states(joiners)) {
     if (mode === 'follower') continue;
     throw new Error(`Server ${sid} does not follow: ${reason || `its mode is ${mode}`}`);
