@@ -92,7 +92,7 @@ function spoil(disk: MemoryDisk, directory: DiskDirectory, name: string, damage:
 }
 
 for (const whose of ['ours', "Apache's"] as const) {
-  describe(`Storage, on a directory that is ${whose}`, () => {
+  describe(`Storage, with a directory that is ${whose}`, () => {
     for (const { what, directory, find, ours, apache, unseen = 0 } of ROWS) {
       if (whose !== 'ours' && what.startsWith('zabra.')) continue;
       for (const damage of DAMAGES) {
@@ -117,7 +117,7 @@ for (const whose of ['ours', "Apache's"] as const) {
       }
     }
 
-    it('starts with a next log that was begun and never synced', () => {
+    it('starts with a new log file that was created but never synced', () => {
       for (const damage of DAMAGES.slice(0, 3)) {
         const { disk, appended, storage } = member(whose === 'ours');
         const name = `log.${(storage.lastLoggedZxid + 1).toString(16)}`;
@@ -132,8 +132,8 @@ for (const whose of ['ours', "Apache's"] as const) {
   });
 }
 
-describe('Storage, with no snapshot that is whole', () => {
-  it('replays a log that goes back to the first transaction of all', () => {
+describe('Storage, with no intact snapshot', () => {
+  it('replays a log that starts at the very first transaction', () => {
     const host = new Host(new MemoryDisk(), { isEnsemble: false });
     assert.equal(host.recover(), null);
     for (let zxid = 1; zxid < 9; zxid++) host.append(30, zxid);
@@ -148,7 +148,7 @@ describe('Storage, with no snapshot that is whole', () => {
     }
   });
 
-  it('refuses a log that begins later, and says what would make it start', () => {
+  it('refuses a log that starts later, and suggests a remedy', () => {
     const { disk } = member(true);
     for (const name of snapshots(disk)) disk.delete('snap', name);
     const asMember = new Host(disk).recover();

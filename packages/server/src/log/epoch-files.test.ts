@@ -6,7 +6,7 @@ import { EPOCH_MAX, makeZxid, ZXID_NONE } from '@zabra/protocol';
 import { EPOCH_LEAP, readEpochs, type SettledEpochs, settleEpochs } from './epoch-files.ts';
 import { MemoryDisk } from './memory-disk.test-kit.ts';
 
-test('epoch files are a number, with a line end at most', () => {
+test('an epoch file contains a number and at most a line ending', () => {
   const rows: [string, number | null][] = [
     ['7', 7],
     ['7\n', 7],
@@ -60,7 +60,7 @@ const ROWS: readonly Row[] = [
   ['both older than the history, with a bound', 3, 3, 5, '5 5'],
 ];
 
-test('settleEpochs makes a lost epoch anew where no promise can be broken by it', () => {
+test('settleEpochs recreates a lost epoch if that cannot break a promise', () => {
   for (const [name, accepted, current, acceptedMax, wanted] of ROWS) {
     const damage = accepted === '' || current === '' ? 'empty' : null;
     const found = { accepted: accepted || null, current: current || null, damage };
@@ -70,7 +70,7 @@ test('settleEpochs makes a lost epoch anew where no promise can be broken by it'
   }
 });
 
-test('settleEpochs begins with 0, and ends at the last epoch that there is', () => {
+test('settleEpochs starts at 0 and stops at the maximum epoch', () => {
   const none = { accepted: null, current: null, damage: null };
   assert.deepEqual(settleEpochs(none, ZXID_NONE, null), { accepted: 0, current: 0 });
   const lost = { accepted: null, current: EPOCH_MAX - 1, damage: null };

@@ -45,7 +45,7 @@ function flipped(bytes: Uint8Array, from: number, bit: number): Uint8Array {
   return copy;
 }
 
-test('a link is read as it was written, and not at all with a flipped bit', () => {
+test('a link round-trips, and is rejected if a bit is flipped', () => {
   const zxid = fc
     .tuple(fc.nat(EPOCH_MAX), fc.nat(COUNTER_MAX))
     .map(([epoch, counter]) => makeZxid(epoch, counter));
@@ -59,7 +59,7 @@ test('a link is read as it was written, and not at all with a flipped bit', () =
   fc.assert(property, RUNS);
 });
 
-test('whyDiscontinuous holds the start of an epoch against its link', () => {
+test('whyDiscontinuous checks the start of an epoch against its link', () => {
   const z = makeZxid;
   const rows: [last: number, next: number, link: number, isContinuous: boolean][] = [
     [z(4, 7), z(4, 8), ZXID_NONE, true],
@@ -121,7 +121,7 @@ test('SnapshotFileCheck accepts a snapshot in any chunks, and finds any flipped 
   fc.assert(property, RUNS);
 });
 
-test('SnapshotFileCheck finds a snapshot of ours under the name of a later one', () => {
+test('SnapshotFileCheck detects a Zabra snapshot that has the name of a later one', () => {
   const property = fc.property(SIZES, CHUNK, (sizes, chunkBytes) => {
     const bytes = written(sizes).bytes('snap', `snapshot.${sizes.length}`);
     const faultAs = (isOwn: boolean) =>

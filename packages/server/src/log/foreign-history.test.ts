@@ -6,7 +6,7 @@ import { makeZxid, ZXID_NONE } from '@zabra/protocol';
 import { appendMany, type Host, Ledger, makeTxn, restarted, started } from './ledger.test-kit.ts';
 import { MemoryDisk } from './memory-disk.test-kit.ts';
 
-test('Storage cuts its history on TRUNC, snapshots included', () => {
+test('Storage truncates its history on TRUNC, including snapshots', () => {
   const disk = new MemoryDisk();
   const host = started(disk, { snapCount: 20 });
   for (let round = 0; round < 50; round++) {
@@ -30,7 +30,7 @@ test('Storage cuts its history on TRUNC, snapshots included', () => {
   assert.deepEqual(restarted(disk).ledger.entries, host.appended);
 });
 
-test('Storage does not guess what TRUNC could mean', () => {
+test('Storage does not guess the meaning of an ambiguous TRUNC', () => {
   const disk = new MemoryDisk();
   const host = started(disk);
   appendMany(host, 5);
@@ -69,7 +69,7 @@ function busy(disk: MemoryDisk): Host {
   return host;
 }
 
-test('Storage lets what runs come to its end before it recovers', () => {
+test('Storage waits for running operations before it recovers', () => {
   const disk = new MemoryDisk();
   const host = busy(disk);
   const whole = host.appended;
@@ -79,7 +79,7 @@ test('Storage lets what runs come to its end before it recovers', () => {
   assert.deepEqual(host.ledger.entries, whole);
 });
 
-test('Storage lets what runs come to its end before it truncates', () => {
+test('Storage waits for running operations before it truncates', () => {
   const disk = new MemoryDisk();
   const host = busy(disk);
   const whole = host.appended;
@@ -96,7 +96,7 @@ test('Storage lets what runs come to its end before it truncates', () => {
   assert.deepEqual(host.ledger.entries, whole.slice(0, 59));
 });
 
-test('Storage refuses TRUNC when the only base below it is damaged, and changes nothing', () => {
+test('Storage refuses TRUNC and changes nothing if the only earlier snapshot is damaged', () => {
   const disk = new MemoryDisk();
   const host = started(disk, { snapCount: 10 });
   for (let round = 0; round < 12; round++) {
@@ -114,7 +114,7 @@ test('Storage refuses TRUNC when the only base below it is damaged, and changes 
   assert.deepEqual(restarted(disk).ledger.entries, host.appended);
 });
 
-test('Storage replaces everything by a received snapshot', () => {
+test('Storage replaces everything with a received snapshot', () => {
   const disk = new MemoryDisk();
   const host = started(disk, { snapCount: 10 });
   for (let round = 0; round < 25; round++) {
@@ -148,7 +148,7 @@ test('Storage replaces everything by a received snapshot', () => {
   assert.equal(second.storage.currentEpoch, 3);
 });
 
-test('Storage keeps the old history when a role ends before the received one is whole', () => {
+test('Storage keeps the old history if a role ends before the new one is complete', () => {
   const disk = new MemoryDisk();
   const host = started(disk);
   appendMany(host, 8);

@@ -114,7 +114,7 @@ for (const name of sets) {
   const newer = expected['recoveredByBuildOf3.9.5'];
   const starts = newer?.starts ?? expected.recovered.starts;
   if (!starts) {
-    test(`${name} is refused, and no file of it changes`, () => {
+    test(`${name} is refused, and its files are unchanged`, () => {
       const disk = diskOf(name);
       const names = [...disk.list('log'), ...disk.list('snap')];
       const { failure, host } = recover(disk);
@@ -142,7 +142,7 @@ for (const name of sets) {
     assert.deepEqual(sessions.sort(byId), expected.recovered.sessions.sort(byId));
   });
 
-  test(`${name} replays from every snapshot to the same digest, whatever the slices`, () => {
+  test(`${name} replays from every snapshot to the same digest, for any slice size`, () => {
     const all = recover(diskOf(name)).state;
     const snapshots = diskOf(name)
       .list('snap')
@@ -164,7 +164,7 @@ for (const name of sets) {
     }
   });
 
-  test(`${name} is the same for the process that comes after ours`, () => {
+  test(`${name} recovers to the same state after a restart`, () => {
     const disk = diskOf(name);
     const first = recover(disk);
     const names = disk.list('log');
@@ -214,14 +214,14 @@ function toldOf(disk: MemoryDisk): readonly number[] {
   return sink.told;
 }
 
-test('a snapshot that is ahead of its name says from where on it is exact', () => {
+test('a fuzzy snapshot reports the zxid from which its state is exact', () => {
   assert.deepEqual(toldOf(diskOf('derived-fuzzy-renamed')), [0x3a, 0x4b]);
   assert.deepEqual(toldOf(diskOf('standalone')), [0x4b, 0x4b]);
   assert.deepEqual(toldOf(diskOf('no-digest')), [0x27, 0x27]);
   assert.deepEqual(toldOf(diskOf('empty')), [0, 0]);
 });
 
-test('a state that came without a digest may be ahead of its zxid by anything', () => {
+test('a state received without a digest may be arbitrarily far ahead of its zxid', () => {
   const disk = new MemoryDisk();
   const host = new Host(disk, { isEnsemble: false });
   assert.equal(host.recover(), null);
@@ -239,7 +239,7 @@ test('a state that came without a digest may be ahead of its zxid by anything', 
   assert.deepEqual(told, [9, ZXID_MAX]);
 });
 
-test('a directory that Apache wrote goes on with our log, and none of its files is ours', () => {
+test('a directory written by Apache is continued, and its files do not count as ours', () => {
   const disk = diskOf('standalone');
   const host = new Host(disk, { isEnsemble: false });
   host.storage.recover(new MiniState());

@@ -56,7 +56,7 @@ function search(host: Host, after: number, until = host.storage.syncedZxid): Log
   return cursor;
 }
 
-test('LogCursor gives what is behind each zxid, whole, in order, across files', () => {
+test('LogCursor returns all entries after any zxid, in order and across files', () => {
   const host = started(new MemoryDisk(), ROLLING);
   write(host, 10);
   const last = host.storage.syncedZxid;
@@ -69,7 +69,7 @@ test('LogCursor gives what is behind each zxid, whole, in order, across files', 
   }
 });
 
-test('LogCursor takes an epoch mark for all before it, and no zxid that is not there', () => {
+test('LogCursor accepts the start of an epoch as a position, but no missing zxid', () => {
   const host = started(new MemoryDisk(), ROLLING);
   write(host, 4);
   host.append(9, z(3, 1));
@@ -96,7 +96,7 @@ test('LogCursor takes an epoch mark for all before it, and no zxid that is not t
   assert.equal(host.storage.openHistory(z(0, 7), last), null);
 });
 
-test('LogCursor reads entries that are longer than a window, and than a read', () => {
+test('LogCursor reads entries that are longer than a window or a single read', () => {
   const host = started(new MemoryDisk());
   for (const bytes of [10, 300_000, 5, 1_500_000, 262_144 - 50, 7]) {
     host.append(bytes, host.storage.lastLoggedZxid === 0 ? z(1, 1) : undefined);
@@ -106,7 +106,7 @@ test('LogCursor reads entries that are longer than a window, and than a read', (
   assert.deepEqual(drain(host, cursor, z(1, 6)), host.appended.slice(1));
 });
 
-test('LogCursor asks for no more than is wanted', () => {
+test('LogCursor reads no more than is requested', () => {
   const host = started(new MemoryDisk());
   for (let count = 0; count < 12; count++) {
     host.append(100_000, count === 0 ? z(1, 1) : undefined);
@@ -122,7 +122,7 @@ test('LogCursor asks for no more than is wanted', () => {
   assert.ok(host.disk.submittedCount - before < 12);
 });
 
-test('LogCursor goes on in files that come while it reads', () => {
+test('LogCursor continues in files that are created while it reads', () => {
   const host = started(new MemoryDisk(), ROLLING);
   write(host, 4);
   const cursor = search(host, z(1, 1));
@@ -131,7 +131,7 @@ test('LogCursor goes on in files that come while it reads', () => {
   assert.deepEqual(drain(host, cursor, z(1, 8)), host.appended.slice(1));
 });
 
-test('LogCursor believes no end that it read before the log went on', () => {
+test('LogCursor ignores an end of file that it read before the log grew', () => {
   for (const preAllocBytes of [0, 8192]) {
     const host = started(new MemoryDisk(), { preAllocBytes });
     write(host, 3);
@@ -143,7 +143,7 @@ test('LogCursor believes no end that it read before the log went on', () => {
   }
 });
 
-test('LogCursor takes the end of a file from behind what was written last into it', () => {
+test('LogCursor finds the end of a file only after the last write to it', () => {
   // The next file begins an epoch: a missing end would look like a whole history.
   for (const preAllocBytes of [0, 8192]) {
     const host = started(new MemoryDisk(), { preAllocBytes, txnLogSizeLimitBytes: 20_000 });
@@ -161,7 +161,7 @@ test('LogCursor takes the end of a file from behind what was written last into i
   }
 });
 
-test('LogCursor reaches what is synced, and nothing else', () => {
+test('LogCursor reads only synced entries', () => {
   const host = started(new MemoryDisk());
   write(host, 3);
   appendMany(host, 1);
@@ -173,7 +173,7 @@ test('LogCursor reaches what is synced, and nothing else', () => {
   assert.equal(drain(host, cursor, z(1, 4)).length, 3);
 });
 
-test('LogCursor ends at a gap, and none begins there any more', () => {
+test('LogCursor stops at a gap, and no new cursor starts there', () => {
   const host = started(new MemoryDisk(), ROLLING);
   write(host, 8);
   host.disk.delete('log', 'log.100000003');
@@ -191,7 +191,7 @@ test('LogCursor ends at a gap, and none begins there any more', () => {
   assert.equal(host.storage.failure, null);
 });
 
-test('LogCursor ends at rotten bytes, a lost end and a file that is no log', () => {
+test('LogCursor stops at corrupt bytes, a truncated file and a file that is not a log', () => {
   const rows: [string, (bytes: Uint8Array) => Uint8Array, RegExp][] = [
     ['a flipped bit', flipped(-20), /checksum of an entry is wrong/],
     ['a wrong magic', flipped(0), /has no transaction log header/],
@@ -225,7 +225,7 @@ function lengthened(bytes: Uint8Array): Uint8Array {
   return bytes;
 }
 
-test('LogCursor ends when the disk cannot be read, and the server goes on', () => {
+test('LogCursor stops on a read error, and the server keeps running', () => {
   const host = started(new MemoryDisk(), ROLLING);
   write(host, 4);
   const cursor = open(host, z(1, 1));
@@ -249,7 +249,7 @@ function purgeable(): Host {
   return host;
 }
 
-test('Storage purges no log file that is read or lies behind one', () => {
+test('Storage does not purge a log file that is being read, or any later one', () => {
   const host = purgeable();
   const names = host.disk.list('log');
   const cursor = search(host, z(1, 1));
@@ -267,7 +267,7 @@ test('Storage purges no log file that is read or lies behind one', () => {
   cursor.close();
 });
 
-test('Storage begins no cursor while files are removed', () => {
+test('Storage opens no cursor while files are being removed', () => {
   const host = purgeable();
   host.storage.purge(3);
   assert.equal(host.storage.openHistory(z(1, 10), z(1, 12)), null);

@@ -29,7 +29,7 @@ const LOG_EXAMPLE = hex(`
   00000002 0000000051C6D660
   42`);
 
-test('SlabWriter and the log header give the example of 3.3', () => {
+test('SlabWriter and the log header produce the example in 3.3', () => {
   const w = new JuteWriter();
   const clientHi = 0x01020304;
   const header = { clientHi, clientLo: 0x05060708, cxid: 7, timeMs: 1700000000000 };
@@ -60,7 +60,7 @@ test('SegmentReader reads the example of 3.3, padded or not', () => {
   }
 });
 
-test('SlabWriter opens a new slab when an entry does not fit, and the old one stays', () => {
+test('SlabWriter opens a new slab when an entry does not fit, and keeps the old one', () => {
   const slabs = new SlabWriter(100);
   const payload = new Uint8Array(40).fill(7);
   const first = slabs.append(payload, 0, 40);
@@ -74,7 +74,7 @@ test('SlabWriter opens a new slab when an entry does not fit, and the old one st
   assert.equal(slabs.position, 513);
 });
 
-test('zxidFollows lets a history go on by one or into a later epoch at 1', () => {
+test('zxidFollows accepts the next zxid, or counter 1 of a later epoch', () => {
   const rows: [number, number, boolean][] = [
     [0, 1, true],
     [0, 2, false],

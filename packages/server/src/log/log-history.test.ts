@@ -49,7 +49,7 @@ function sizeOf(host: Host, name: string): number {
   return host.disk.sizeBytes(name.startsWith('log') ? 'log' : 'snap', name);
 }
 
-test('LogHistory counts the files behind the first against a part of the newest snapshot', () => {
+test('LogHistory limits the files after the first to a fraction of the snapshot size', () => {
   const disk = new MemoryDisk();
   const first = started(disk, ROLLING);
   write(first, 6);
@@ -98,7 +98,7 @@ test('LogHistory uses no file that Apache wrote', () => {
   assert.equal(oldestServed(host), 4);
 });
 
-test('LogHistory begins anew after Apache has gone on with our log', () => {
+test('LogHistory starts over after Apache has appended to the Zabra log', () => {
   const disk = new MemoryDisk();
   const host = started(disk, ROLLING);
   write(host, 4);
@@ -126,7 +126,7 @@ function withSnapshotBeyond(disk: MemoryDisk): void {
   disk.put('snap', 'snapshot.100000009', other.disk.bytes('snap', 'snapshot.100000009'));
 }
 
-test('LogHistory uses no file before a hole that zxids do not show, now and ever after', () => {
+test('LogHistory never uses files before a gap that the zxids do not reveal', () => {
   const disk = new MemoryDisk();
   withSnapshotBeyond(disk);
   const host = restarted(disk, ROLLING);
@@ -146,7 +146,7 @@ test('LogHistory uses no file before a hole that zxids do not show, now and ever
   assert.equal(serves(later, z(2, 0), z(2, 2)), true);
 });
 
-test('LogHistory uses its files from the first on, over restarts and snapshots', () => {
+test('LogHistory uses all of its files, across restarts and snapshots', () => {
   const disk = new MemoryDisk();
   const first = started(disk, ROLLING);
   write(first, 5);
@@ -177,7 +177,7 @@ test('LogHistory forgets the files that a received snapshot replaces', () => {
   assert.equal(serves(host, z(1, 9), z(1, 11)), true);
 });
 
-test('LogHistory uses nothing that was written without syncs before the last start', () => {
+test('LogHistory ignores files written without syncs before the last start', () => {
   const disk = new MemoryDisk();
   const options = { ...ROLLING, forceSync: false };
   const first = started(disk, options);
@@ -189,7 +189,7 @@ test('LogHistory uses nothing that was written without syncs before the last sta
   assert.equal(oldestServed(second), 4);
 });
 
-test('LogHistory believes no watermark of the first version, which knew of no holes', () => {
+test('LogHistory ignores a version 1 watermark, which does not record gaps', () => {
   const disk = new MemoryDisk();
   write(started(disk, ROLLING), 4);
   const slot = readWatermark(disk);

@@ -87,13 +87,13 @@ for (const row of rows) {
   });
 }
 
-test('planPurge takes a compressed snapshot for whole by its first bytes', () => {
+test('planPurge checks only the first bytes of a compressed snapshot', () => {
   const disk = new MemoryDisk();
   for (const zxid of ['1', '2', '3', '4']) disk.put('snap', `snapshot.${zxid}.gz`, GZIP);
   assert.deepEqual(planPurge(disk, 3, 4).snapshotNames, ['snapshot.1.gz']);
 });
 
-test('Storage purges and still recovers, whenever the power goes', () => {
+test('Storage recovers after a power cut at any point of a purge', () => {
   for (let crash = 0; crash < 24; crash++) {
     const disk = new MemoryDisk();
     const host = new Host(disk, { isEnsemble: false, snapCount: 8, seed: crash });
@@ -142,7 +142,7 @@ test('Storage does not purge the snapshot that it had to fall back to', () => {
   assert.deepEqual(last.ledger.entries, host.appended);
 });
 
-test('SnapshotTrigger stays within its limits and below none of them', () => {
+test('SnapshotTrigger fires within its count and size limits, and never earlier', () => {
   for (const [snapCount, least, most] of [
     [100, 51, 100],
     [2, 2, 2],

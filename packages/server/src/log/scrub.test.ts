@@ -38,7 +38,7 @@ class Scrubbed {
   }
 }
 
-test('the scrub saves a standalone server that could not have started again', () => {
+test('the scrub repairs a standalone server that could not have restarted', () => {
   const scrubbed = new Scrubbed(10, 20);
   const { disk, storage, appended } = scrubbed.host;
   const bytes = disk.bytes('log', 'log.1').slice();
@@ -92,7 +92,7 @@ test('a repair opens no new log file until a snapshot is written', () => {
   assert.deepEqual(restarted(host.disk, OPTIONS).ledger.entries, host.appended);
 });
 
-test('a side file is written again only after a snapshot has saved memory', () => {
+test('a side file is rewritten only after a snapshot has saved the in-memory state', () => {
   const scrubbed = new Scrubbed(10, 20);
   const { disk, storage } = scrubbed.host;
   scrubbed.runUntil(() => scrubbed.nowMs > 100);
@@ -107,7 +107,7 @@ test('a side file is written again only after a snapshot has saved memory', () =
   assert.ok(disk.sizeBytes('log', 'zabra.watermark') > 0);
 });
 
-test('a snapshot that recovery could not use counts as damage at once', () => {
+test('a snapshot that recovery could not use is immediately treated as damaged', () => {
   const { host } = new Scrubbed(10, 20);
   host.snapshot();
   host.settle();

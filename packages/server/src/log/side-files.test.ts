@@ -23,7 +23,7 @@ import { readWatermark, Watermark, type WatermarkSlot } from './watermark.ts';
 
 const KIND = { magic: 0x41424344, version: 1, oldestReader: 1 };
 
-test('a side record is read by the format before and after, and never when it is damaged', () => {
+test('a side record is readable by older and newer formats, but never if damaged', () => {
   const record = writeRecord(KIND, (w) => w.int(42));
   assert.equal(readRecord(KIND, record, 0)?.int(), 42);
   const later = { ...KIND, version: 2 };
@@ -43,7 +43,7 @@ test('a side record is read by the format before and after, and never when it is
   }
 });
 
-test('Watermark never loses what was synced, wherever the power goes', () => {
+test('Watermark never loses a synced value in a power cut', () => {
   for (let seed = 0; seed < 300; seed++) {
     const prng = new Prng(seed);
     const disk = new MemoryDisk();
@@ -73,7 +73,7 @@ test('Watermark never loses what was synced, wherever the power goes', () => {
   }
 });
 
-test('Watermark is written after each sync when idle, seldom under load, synced at last', () => {
+test('Watermark is written after each sync when idle, rarely under load, then synced', () => {
   const disk = new MemoryDisk();
   const port = new DiskPort(disk, (request) => disk.submit(request));
   const prng = new Prng(1);
@@ -112,7 +112,7 @@ test('Watermark claims nothing when writes are not synced', () => {
   assert.equal(readWatermark(disk)?.syncedZxid, ZXID_NONE);
 });
 
-test('whyVoid finds an interlude of another server in the signature', () => {
+test('whyVoid detects from the signature that another server used the directory', () => {
   const slot: WatermarkSlot = {
     slotIndex: 0,
     sequence: 3,
@@ -145,7 +145,7 @@ test('whyVoid finds an interlude of another server in the signature', () => {
   }
 });
 
-test('Storage believes no watermark after Apache has written to the directory', () => {
+test('Storage ignores a watermark after Apache has written to the directory', () => {
   const disk = new MemoryDisk();
   const host = new Host(disk, { isEnsemble: false });
   assert.equal(host.recover(), null);
@@ -169,7 +169,7 @@ test('Storage believes no watermark after Apache has written to the directory', 
   assert.ok(next.messages.some((message) => message.includes('watermark')));
 });
 
-test('Storage believes its watermark after an epoch that it accepted itself', () => {
+test('Storage trusts its watermark after it has accepted an epoch itself', () => {
   for (let requests = 0; requests < 4; requests++) {
     const disk = new MemoryDisk();
     const host = started(disk);
@@ -186,7 +186,7 @@ test('Storage believes its watermark after an epoch that it accepted itself', ()
   }
 });
 
-test('an intent is void when the directory holds what it does not know', () => {
+test('an intent is invalid if the directory has files that it does not list', () => {
   const intent = {
     kind: 'truncate',
     zxid: 5,
@@ -214,7 +214,7 @@ test('an intent is void when the directory holds what it does not know', () => {
   assert.equal(readIntent(disk), null);
 });
 
-test('a received snapshot without its intent is thrown away', () => {
+test('a received snapshot without its intent is discarded', () => {
   const disk = new MemoryDisk();
   const host = new Host(disk, { isEnsemble: false });
   assert.equal(host.recover(), null);
@@ -228,7 +228,7 @@ test('a received snapshot without its intent is thrown away', () => {
   assert.deepEqual(disk.list('snap').sort(), ['snapshot.0', 'zabra.log-elsewhere']);
 });
 
-test('names give the zxid that Apache reads out of them', () => {
+test('file names are parsed to the same zxid as in Apache', () => {
   const rows: [string, number][] = [
     ['snapshot.0', 0],
     ['snapshot.4b', 0x4b],
@@ -256,7 +256,7 @@ test('names give the zxid that Apache reads out of them', () => {
   assert.equal(compressionOfName('snapshot.4b'), 'none');
 });
 
-test('Storage refuses directories that are mixed up, without history, or unreadable', () => {
+test('Storage refuses directories that are swapped, unreadable or have no history', () => {
   const rows: [string, (disk: MemoryDisk) => void, number, RegExp][] = [
     [
       'a snapshot in the log directory',
@@ -291,7 +291,7 @@ test('Storage refuses directories that are mixed up, without history, or unreada
   }
 });
 
-test('Storage without leave to make a history has no zxid, until it receives one', () => {
+test('Storage that may not create a history has no zxid until it receives one', () => {
   const disk = new MemoryDisk();
   const host = new Host(disk, { dbAutocreate: false });
   assert.equal(host.recover(), null);

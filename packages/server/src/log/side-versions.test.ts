@@ -66,7 +66,7 @@ function directory(): MemoryDisk {
 
 const warnings = (host: Host): string[] => host.messages.filter((line) => line.startsWith('warn'));
 
-test('the first format of each side file is read as it was written', () => {
+test('the first format of each side file round-trips', () => {
   const disk = new MemoryDisk();
   disk.put('log', 'zabra.watermark', slots(sealed(FIRST.watermark)));
   assert.deepEqual(readWatermark(disk), {
@@ -104,7 +104,7 @@ describe('zabra.watermark', () => {
   const present = directory().bytes('log', 'zabra.watermark');
   const own = present.subarray(0, 16 + 101 + 4);
 
-  it('of a later format that we may read is in force, its further fields are passed over', () => {
+  it('in a compatible later format is used, and its extra fields are ignored', () => {
     const disk = directory();
     const found = readWatermark(disk);
     const index = found?.slotIndex ?? 0;
@@ -130,7 +130,7 @@ describe('zabra.watermark', () => {
     ],
   ];
   for (const [name, bytes, why] of rows) {
-    it(`${name} is set aside with one line, and there is one again`, () => {
+    it(`${name} is set aside with one log line, and recreated`, () => {
       const disk = directory();
       disk.put('log', 'zabra.watermark', bytes);
       const host = restarted(disk);
@@ -166,7 +166,7 @@ describe('zabra.intent', () => {
     ['of a format before the first', writeRecord({ ...AGE, magic: INTENT }, () => {}), /it is/],
   ];
   for (const [name, bytes, why] of rows) {
-    it(`${name} ends the start, says what to do, and nothing is changed`, () => {
+    it(`${name} aborts the startup with advice, and changes nothing`, () => {
       const disk = directory();
       disk.put('snap', 'zabra.intent', bytes);
       disk.put('snap', 'zabra.received', Uint8Array.of(1, 2, 3));
@@ -184,7 +184,7 @@ describe('zabra.intent', () => {
     });
   }
 
-  it('of a later format that we may read is carried out', () => {
+  it('in a compatible later format is executed', () => {
     const disk = directory();
     const intent = {
       kind: 'truncate',
@@ -204,7 +204,7 @@ describe('zabra.intent', () => {
   });
 });
 
-test('files that only a later version knows stay as they are', () => {
+test('files that only a later version knows are left unchanged', () => {
   const disk = directory();
   const bytes = Uint8Array.of(9, 8, 7);
   for (const name of ['log', 'snap'] as const) disk.put(name, 'zabra.later', bytes);

@@ -92,7 +92,7 @@ function load(disk: MemoryDisk, name: string, bytesMax = 10_000): [MiniState, Sn
   return [state, reader];
 }
 
-test('SnapshotWriter gives the example of 5.3, however the body is sliced', () => {
+test('SnapshotWriter produces the example in 5.3, however the body is sliced', () => {
   const body = SNAPSHOT_EXAMPLE.subarray(16, BODY_END);
   for (const sliceBytes of [1, 7, 100, 1000]) {
     const digest = { hi: 1, lo: 0x5ff6da77 };
@@ -122,7 +122,7 @@ test('SnapshotReader reads the example of 5.3 and every tail that a server may w
   }
 });
 
-test('readTail reads the zxid section alone, the oldest digest, and ignores what is behind', () => {
+test('readTail reads a lone zxid section and the oldest digest, and ignores extra bytes', () => {
   const rows: [string, (w: JuteWriter, sum: number) => number, number | null][] = [
     ['zxid alone', (w, sum) => section(w, sum, () => w.zxid(7)), 7],
     ['digest as text', (w, sum) => section(w, sum, () => writeOldDigest(w)), null],
@@ -155,7 +155,7 @@ function section(w: JuteWriter, sum: number, write: () => void): number {
   return writeSeal(w, adler32(w.buffer, start, w.position, sum));
 }
 
-test('SnapshotReader refuses a snapshot with any one bit flipped or cut anywhere', () => {
+test('SnapshotReader refuses a snapshot with any flipped bit or truncated anywhere', () => {
   // The text of the last seal is all that no checksum covers.
   const last = SNAPSHOT_EXAMPLE.length - 1;
   for (let position = 0; position < SNAPSHOT_EXAMPLE.length; position++) {
@@ -172,7 +172,7 @@ test('SnapshotReader refuses a snapshot with any one bit flipped or cut anywhere
   }
 });
 
-test('SnapshotCheck believes a snapshot that is as it was written, and no other', () => {
+test('SnapshotCheck accepts only an unmodified snapshot', () => {
   const disk = new MemoryDisk();
   const check = (bytes: Uint8Array) => {
     disk.put('snap', 'snapshot.9', bytes);
@@ -189,7 +189,7 @@ test('SnapshotCheck believes a snapshot that is as it was written, and no other'
   }
 });
 
-test('what SnapshotWriter writes is read back whole, sizes large and small', () => {
+test('the output of SnapshotWriter round-trips, for large and small sizes', () => {
   for (const nodeCount of [0, 1, 50, 3000]) {
     const state = new MiniState();
     state.begin();

@@ -17,7 +17,7 @@ import {
 } from './ledger.test-kit.ts';
 import { MemoryDisk } from './memory-disk.test-kit.ts';
 
-test('Storage brings back what was appended, in the next process', () => {
+test('Storage recovers appended entries after a restart', () => {
   const disk = new MemoryDisk();
   const first = started(disk);
   for (let round = 0; round < 20; round++) {
@@ -41,7 +41,7 @@ test('Storage brings back what was appended, in the next process', () => {
   ]);
 });
 
-test('Storage misses a log directory that was lost, or is another one now', () => {
+test('Storage detects a lost or replaced log directory', () => {
   const disk = new MemoryDisk();
   const first = started(disk);
   appendMany(first, 20);
@@ -73,7 +73,7 @@ test('Storage notices an older copy of its log directory', () => {
   assert.match(third.recover() ?? '', /\(dataLogDir\) holds an older copy of the log/);
 });
 
-test('Storage promises nothing on an empty directory before the first snapshot is there', () => {
+test('Storage reports nothing as durable in an empty directory until the first snapshot', () => {
   const disk = new MemoryDisk();
   const host = new Host(disk);
   assert.equal(host.recover(), null);
@@ -98,7 +98,7 @@ test('Storage promises nothing on an empty directory before the first snapshot i
   assert.equal(host.storage.isEmpty, false);
 });
 
-test('Storage has one write in flight, and what comes meanwhile goes in the next', () => {
+test('Storage has one write in flight, and batches later entries into the next', () => {
   const disk = new MemoryDisk();
   const host = started(disk);
   appendMany(host, 1);
@@ -116,7 +116,7 @@ test('Storage has one write in flight, and what comes meanwhile goes in the next
   assert.deepEqual(restarted(disk).ledger.entries, host.appended);
 });
 
-test('Storage writes so much at once that a slow disk still shows that it comes forward', () => {
+test('Storage limits the size of a write so that a slow disk still shows progress', () => {
   const disk = new MemoryDisk();
   const host = started(disk);
   appendMany(host, 1);
@@ -136,7 +136,7 @@ test('Storage writes so much at once that a slow disk still shows that it comes 
   assert.deepEqual(restarted(disk).ledger.entries, host.appended);
 });
 
-test('Storage takes only the zxid that follows', () => {
+test('Storage accepts only the next zxid', () => {
   const host = started(new MemoryDisk());
   appendMany(host, 3);
   const rows: [number, boolean][] = [
@@ -157,7 +157,7 @@ test('Storage takes only the zxid that follows', () => {
   }
 });
 
-test('Storage rolls the log and wants a snapshot between half and all of snapCount', () => {
+test('Storage rolls the log and requests a snapshot between snapCount/2 and snapCount', () => {
   for (let seed = 0; seed < 10; seed++) {
     const disk = new MemoryDisk();
     const host = started(disk, { snapCount: 20, seed });
@@ -179,7 +179,7 @@ test('Storage rolls the log and wants a snapshot between half and all of snapCou
   }
 });
 
-test('Storage wants no snapshot of a history that it has just received as one', () => {
+test('Storage requests no snapshot right after it has received one', () => {
   const host = started(new MemoryDisk(), { snapCount: 20 });
   while (!host.storage.wantsSnapshot()) appendMany(host, 1);
   do host.storage.flush();
@@ -190,7 +190,7 @@ test('Storage wants no snapshot of a history that it has just received as one', 
   assert.equal(host.storage.wantsSnapshot(), false);
 });
 
-test('Storage rolls by size, with a snapshot and without', () => {
+test('Storage rolls the log by size, with or without a snapshot', () => {
   const rows: [HostOptions, boolean][] = [
     [{ snapSizeLimitBytes: 40_000 }, true],
     [{ txnLogSizeLimitBytes: 20_000 }, false],
@@ -210,7 +210,7 @@ test('Storage rolls by size, with a snapshot and without', () => {
   }
 });
 
-test('Storage rolls once a file is full, not at each entry until the next one is there', () => {
+test('Storage rolls once per full file, not on every entry until the next file exists', () => {
   const disk = new MemoryDisk();
   const host = started(disk, { preAllocBytes: 65_536, txnLogSizeLimitBytes: 20_000 });
   // Many wait while one is written.
@@ -223,7 +223,7 @@ test('Storage rolls once a file is full, not at each entry until the next one is
   assert.deepEqual(restarted(disk).ledger.entries, host.appended);
 });
 
-test('Storage that is started often comes to a snapshot all the same', () => {
+test('Storage eventually takes a snapshot even if it is restarted often', () => {
   const disk = new MemoryDisk();
   let host = started(disk, { snapCount: 100 });
   for (let start = 0; start < 10 && host.storage.snapshotZxid === 0; start++) {
@@ -235,7 +235,7 @@ test('Storage that is started often comes to a snapshot all the same', () => {
   assert.ok(host.storage.snapshotZxid > 0);
 });
 
-test('Storage does without a snapshot that the disk does not give back', () => {
+test('Storage discards a snapshot that cannot be read back', () => {
   const disk = new MemoryDisk();
   const host = started(disk);
   appendMany(host, 10);
@@ -252,7 +252,7 @@ test('Storage does without a snapshot that the disk does not give back', () => {
   assert.deepEqual(second.ledger.entries, host.appended);
 });
 
-test('Storage preallocates log files and lets them grow before they are full', () => {
+test('Storage preallocates log files and extends them before they are full', () => {
   const disk = new MemoryDisk();
   const host = started(disk, { preAllocBytes: 8192 });
   appendMany(host, 1);
@@ -267,7 +267,7 @@ test('Storage preallocates log files and lets them grow before they are full', (
   assert.deepEqual(restarted(disk).ledger.entries, host.appended);
 });
 
-test('Storage without preallocation or sync writes what it would otherwise', () => {
+test('Storage writes the same data without preallocation or sync', () => {
   const disk = new MemoryDisk();
   const options = { preAllocBytes: 0, forceSync: false };
   const host = started(disk, options);
@@ -280,7 +280,7 @@ test('Storage without preallocation or sync writes what it would otherwise', () 
   assert.deepEqual(restarted(disk, options).ledger.entries, host.appended);
 });
 
-test('Storage takes entries that are larger than a slab', () => {
+test('Storage accepts entries that are larger than a slab', () => {
   const disk = new MemoryDisk();
   const host = started(disk);
   appendMany(host, 2, 1_500_000);
@@ -309,7 +309,7 @@ test('Storage ends at the first failed request and speaks no more', () => {
   assert.equal(disk.submittedCount, submitted);
 });
 
-test('Storage settles: all is synced, an unfinished snapshot given up, then it works again', () => {
+test('Storage settles: it syncs all, aborts an unfinished snapshot, and stays usable', () => {
   const disk = new MemoryDisk();
   const host = started(disk);
   appendMany(host, 10, 500);
@@ -333,7 +333,7 @@ test('Storage settles: all is synced, an unfinished snapshot given up, then it w
   assert.deepEqual(restarted(disk).ledger.entries, host.appended);
 });
 
-test('Storage keeps epochs, never lowers them, and repairs what a crash left between', () => {
+test('Storage stores epochs, never lowers them, and repairs them after a crash', () => {
   const disk = new MemoryDisk();
   const host = started(disk);
   host.await(host.storage.storeAcceptedEpoch(4));

@@ -29,7 +29,7 @@ test('MemoryDisk keeps what was synced and may lose what was not', () => {
   assert.deepEqual([...outcomes].sort(), ['0', '3']);
 });
 
-test('MemoryDisk loses a file whose name no sync has covered, at times', () => {
+test('MemoryDisk sometimes loses a file whose directory entry was not synced', () => {
   const outcomes = new Set<number>();
   for (let seed = 0; seed < 50; seed++) {
     const disk = new MemoryDisk();
@@ -41,7 +41,7 @@ test('MemoryDisk loses a file whose name no sync has covered, at times', () => {
   assert.deepEqual([...outcomes].sort(), [-1, 2]);
 });
 
-test('Ledger finds the end of a body that is cut anywhere', () => {
+test('Ledger finds the end of a body that is split at any position', () => {
   const w = new JuteWriter();
   const stream = new Ledger();
   stream.entries = ['1:2', '2:3'];

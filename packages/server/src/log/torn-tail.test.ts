@@ -102,7 +102,7 @@ function syncedOf(mark: Mark, last: number): number | null {
   return mark === 'below' ? last - 1 : last;
 }
 
-test('a file cut at any byte of its last entry loses it, unless it was acknowledged', () => {
+test('a truncated last entry is dropped, unless it was acknowledged', () => {
   const { bytes, starts } = logFile(4);
   const [from, to] = [starts[3] as number, starts[4] as number];
   for (let cut = from + 1; cut < to; cut++) {
@@ -117,7 +117,7 @@ test('a file cut at any byte of its last entry loses it, unless it was acknowled
   }
 });
 
-test('an end that is zeros from any byte of the last entry on loses it, or is refused', () => {
+test('a last entry that is zeroed from any byte on is dropped, or the log is refused', () => {
   const { bytes, starts } = logFile(4);
   const [from, to] = [starts[3] as number, starts[4] as number];
   for (let cut = from + 4; cut < to; cut++) {
@@ -130,7 +130,7 @@ test('an end that is zeros from any byte of the last entry on loses it, or is re
   }
 });
 
-test('one wrong byte in the last entry is refused without a watermark and above it is cut', () => {
+test('a corrupt last entry is refused without a watermark, and dropped if above it', () => {
   const { bytes, starts } = logFile(4);
   const [from, to] = [starts[3] as number, starts[4] as number];
   for (let position = from; position < to; position++) {
@@ -148,7 +148,7 @@ test('one wrong byte in the last entry is refused without a watermark and above 
   }
 });
 
-test('a wrong byte before whole entries is refused, whatever the watermark says', () => {
+test('a corrupt byte before intact entries is refused, regardless of the watermark', () => {
   const { bytes, starts } = logFile(4);
   for (let position = (starts[1] as number) + 4; position < (starts[2] as number); position++) {
     const damaged = bytes.slice();
@@ -161,7 +161,7 @@ test('a wrong byte before whole entries is refused, whatever the watermark says'
   }
 });
 
-test('sectors lost out of the last write are cut together with what follows them', () => {
+test('the log is truncated at the first lost sector of the last write', () => {
   const { bytes, starts } = logFile(12, 300);
   for (let sector = 1; sector * 512 < bytes.length - 1024; sector++) {
     const damaged = bytes.slice();
@@ -217,7 +217,7 @@ function unknownTypeFile(): Uint8Array {
   return bytes;
 }
 
-test('a newest file without an entry is removed, so that its name can be given again', () => {
+test('a newest file without entries is removed, so that its name can be reused', () => {
   const { bytes } = logFile(3);
   for (const file of [new Uint8Array(0), logFile(1, 60, 4).bytes.slice(0, 16)]) {
     const disk = diskWith({ 'log.1': bytes, 'log.4': file }, null);
@@ -227,7 +227,7 @@ test('a newest file without an entry is removed, so that its name can be given a
   }
 });
 
-test('a history that ends before a snapshot which was worth loading is refused', () => {
+test('a history that ends before the zxid of a damaged snapshot is refused', () => {
   const { bytes } = logFile(3);
   const disk = diskWith({ 'log.1': bytes }, null);
   const damaged = disk.bytes('snap', 'snapshot.0');
@@ -240,7 +240,7 @@ test('a history that ends before a snapshot which was worth loading is refused',
   assert.match(next.recover() ?? '', /ends at zxid 0x3, but there is a snapshot of 0x4/);
 });
 
-test('TailScan finds a whole entry wherever it lies, across the borders of its reads too', () => {
+test('TailScan finds an intact entry at any offset, even across read boundaries', () => {
   const txn = makeTxn(9, 200);
   const slabs = new SlabWriter(1000);
   slabs.append(txn, 0, txn.length);
@@ -267,7 +267,7 @@ test('TailScan finds a whole entry wherever it lies, across the borders of its r
   }
 });
 
-test('a torn end of an older file is normal where Apache wrote it, corruption where we did', () => {
+test('a torn end of an older file is normal for Apache, but corruption for Zabra', () => {
   const older = logFile(4).bytes;
   const { starts } = logFile(4);
   const torn = older.slice();
@@ -310,7 +310,7 @@ function backwards(): Record<string, Uint8Array> {
   return { 'log.1': bytes };
 }
 
-test('an entry that repeats the zxid before it has no effect', () => {
+test('an entry that repeats the previous zxid has no effect', () => {
   const slabs = new SlabWriter(4096);
   for (const zxid of [1, 2, 2, 3]) {
     const txn = makeTxn(zxid, 0, slabs.position);
@@ -331,7 +331,7 @@ test('a log that ends below the watermark is refused even if nothing looks damag
   assert.match(message, /ends at zxid 0x3, but 0x4 was acknowledged/);
 });
 
-test('isTornWrite tells missing sectors from rotten bytes', () => {
+test('isTornWrite distinguishes missing sectors from corrupt bytes', () => {
   const entry = new Uint8Array(1500).fill(9);
   entry.fill(0, 0, 4);
   const at = 700;

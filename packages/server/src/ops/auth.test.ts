@@ -38,7 +38,7 @@ function bytes(text: string): Uint8Array {
   return new TextEncoder().encode(text);
 }
 
-test('digest identities are those of the protocol', () => {
+test('digest identities match the protocol specification', () => {
   const rows = [
     ['bob:bob', BOB_ID],
     ['user:pass', 'user:smGaoVKd/cQkjm7b88GyorAUz20='],
@@ -51,7 +51,7 @@ test('digest identities are those of the protocol', () => {
   assert.match(digestIdentity('', 'sha1', HASHES), /^:.{27}=$/);
 });
 
-test('authenticate adds what the connection lacks, or fails', () => {
+test('authenticate adds an identity that the connection lacks, or fails', () => {
   const providers = new AuthProviders(HASHES, SUPER_DIGEST);
   const rows: readonly [string | null, string | null, ErrorName, Id[]][] = [
     ['digest', 'bob:bob', 'OK', [{ scheme: 'digest', id: BOB_ID }]],
@@ -157,7 +157,7 @@ test('trap 37: a null ACL id is legal for scheme auth, and cannot be decoded for
   assert.equal(stored([{ ...ANYONE, id: null }], [IP, BOB]), 'MARSHALLINGERROR');
 });
 
-test('trap 38: scheme auth may make duplicates, and leaves out ip and super', () => {
+test('trap 38: scheme auth may produce duplicates, and omits ip and super', () => {
   const own = { ...BOB, perms: 5 };
   const root: Id = { scheme: 'super', id: '' };
   assert.deepEqual(stored([own, AUTH], [IP, root, BOB]), [own, own]);
@@ -165,7 +165,7 @@ test('trap 38: scheme auth may make duplicates, and leaves out ip and super', ()
   assert.equal(stored([AUTH], [IP, root]), 'INVALIDACL');
 });
 
-test('an ACL that no transaction holds is refused before it is written out', () => {
+test('an ACL too large for a transaction is refused before it is serialized', () => {
   const fixUp = new AclFixUp(new AuthProviders(HASHES, ''), 1 << 20);
   const identities = Array.from({ length: 127 }, (_, n) => ({ scheme: 'digest', id: `u${n}:p` }));
   const acl = Array.from({ length: 65_000 }, (_, perms) => ({ ...AUTH, perms }));
@@ -176,7 +176,7 @@ test('an ACL that no transaction holds is refused before it is written out', () 
   assert.ok(user + system < 1_000_000, `it took ${user + system} µs`);
 });
 
-test('the fix-up of an ACL', () => {
+test('ACL normalization', () => {
   const fixUp = new AclFixUp(new AuthProviders(HASHES, ''), 1 << 20);
   const rows: readonly [string, readonly Acl[] | null, Id[], ErrorName | readonly Acl[]][] = [
     ['null', null, [IP], 'INVALIDACL'],
@@ -226,7 +226,7 @@ test('the fix-up of an ACL', () => {
   }
 });
 
-test('ip ids: what is valid and what matches', () => {
+test('validation and matching of ip ids', () => {
   const provider = new AuthProviders(HASHES, '').find('ip');
   assert.ok(provider !== undefined);
   const rows: readonly [string, boolean, string, boolean][] = [
@@ -263,7 +263,7 @@ test('ip ids: what is valid and what matches', () => {
   }
 });
 
-test('the permission check passes on any overlap of the wanted bits', () => {
+test('the permission check passes if any of the requested bits is granted', () => {
   const providers = new AuthProviders(HASHES, '');
   const mine: Acl = { ...BOB, perms: Perms.READ | Perms.ADMIN };
   const rows: readonly [string, readonly Acl[], number, Id[], boolean][] = [

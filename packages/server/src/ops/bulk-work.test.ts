@@ -90,7 +90,7 @@ describe('BulkWork', () => {
 });
 
 describe('a long child list', () => {
-  it('is current after any change, and is encoded only after one', () => {
+  it('is up to date after any change, and is re-encoded only after a change', () => {
     const bed = new StateFixture();
     const prng = new Prng(26);
     const model = new Set<string>();

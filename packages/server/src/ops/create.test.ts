@@ -111,7 +111,7 @@ function refusalOfCreates(bed: StateFixture, path: string, acl = worldAcl(31)): 
   return [...new Set(codes)].join(' or ');
 }
 
-test('trap 31: NOAUTH hides whether the znode is there, NONODE of its parent comes first', () => {
+test('trap 31: NOAUTH hides whether the znode exists, but a missing parent comes first', () => {
   const bed = new StateFixture({ extendedTypes: true });
   bed.create('/p');
   bed.create('/p/c');
@@ -123,7 +123,7 @@ test('trap 31: NOAUTH hides whether the znode is there, NONODE of its parent com
   }
 });
 
-test('trap 32: the ACL is judged before existence, a trailing slash only after the parent', () => {
+test('trap 32: the ACL is checked before existence, a trailing slash after the parent', () => {
   const bed = bedWithTraps({ extendedTypes: true });
   assert.equal(refusalOfCreates(bed, 'no', []), 'BADARGUMENTS');
   assert.equal(refusalOfCreates(bed, '/no/x', []), 'INVALIDACL');
@@ -248,7 +248,7 @@ test('trap 41: containers and TTL znodes show no owner, and are stored with one'
   assert.equal(bed.create('/t/x'), '/t/x');
 });
 
-test('trap 27: flags 4 make a persistent znode by create, and a container inside a multi', () => {
+test('trap 27: flags 4 give a persistent znode in create, and a container in a multi', () => {
   for (const type of [OpCode.create, OpCode.create2]) {
     const bed = new StateFixture();
     bed.create('/p', { opcode: type, flags: 4 });
@@ -277,7 +277,7 @@ test('trap 28: createTTL without TTL flags and with a negative ttl is not logged
   }
 });
 
-test('a created znode and its parent have the Stat of the protocol', () => {
+test('a created znode and its parent have the Stat that the protocol specifies', () => {
   const bed = new StateFixture();
   bed.create('/p');
   const before = bed.mustStat('/p');

@@ -77,7 +77,7 @@ test('the first check of delete that fails decides the code', () => {
   ]);
 });
 
-test('trap 34: permission to delete is on the parent, and nothing on the znode matters', () => {
+test('trap 34: delete checks the ACL of the parent, not that of the znode', () => {
   const bed = new StateFixture();
   bed.create('/p', { acl: worldAcl(31) });
   bed.create('/p/c', { acl: worldAcl(0) });
@@ -211,7 +211,7 @@ test('the first check of setACL that fails decides the code', () => {
   ]);
 });
 
-test('trap 35: setACL changes the aversion alone, which is the version it asks for', () => {
+test('trap 35: setACL checks and changes only the aversion', () => {
   const bed = new StateFixture();
   bed.create('/n');
   bed.create('/n/c');

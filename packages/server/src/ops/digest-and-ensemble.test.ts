@@ -33,7 +33,7 @@ const IDENTITIES: readonly (readonly [algorithm: string, id: string])[] = [
   ],
 ];
 
-test('every hash makes identities of its own', () => {
+test('each hash algorithm produces different identities', () => {
   for (const [algorithm, id] of IDENTITIES) {
     const schemes = { ...NO_SCHEMES, digestAlgorithm: algorithm };
     const outcome = new AuthProviders(HASHES, '', schemes).authenticate(
@@ -45,7 +45,7 @@ test('every hash makes identities of its own', () => {
   }
 });
 
-test('the super digest is made with the same hash', () => {
+test('the super digest uses the same hash algorithm', () => {
   const schemes = { ...NO_SCHEMES, digestAlgorithm: 'sha256' };
   const supers = (superDigest: string): boolean => {
     const providers = new AuthProviders(HASHES, superDigest, schemes);
@@ -56,7 +56,7 @@ test('the super digest is made with the same hash', () => {
   assert.equal(supers('bob:X1SKGw3XQQSIPMZRf5lW7e07VPY='), false);
 });
 
-test('without the scheme digest nobody authenticates by it, and no new ACL names it', () => {
+test('a disabled digest scheme is refused in auth and in new ACLs', () => {
   const providers = new AuthProviders(HASHES, SHA256_ID, { ...NO_SCHEMES, digest: false });
   const { code } = providers.authenticate('digest', utf8Encode('bob:bob'), [IP]);
   assert.equal(code, ErrorCode.AUTHFAILED);
@@ -64,7 +64,7 @@ test('without the scheme digest nobody authenticates by it, and no new ACL names
   assert.equal(new AclFixUp(providers, 1 << 20).run([acl], [IP]), ErrorCode.INVALIDACL);
 });
 
-test('an ensemble that has a name sends away who looks for another one', () => {
+test('a named ensemble rejects a client that asks for another name', () => {
   const rows: readonly (readonly [string[] | null, string | null, number])[] = [
     [['a', 'b'], 'a', ErrorCode.OK],
     [['a', 'b'], 'b', ErrorCode.OK],
@@ -88,7 +88,7 @@ test('an ensemble that has a name sends away who looks for another one', () => {
   assert.equal(code, ErrorCode.AUTHFAILED, 'where nobody has configured the scheme');
 });
 
-test('the scheme ensemble stands in no ACL, and auth does not stand for it', () => {
+test('the ensemble scheme is invalid in an ACL, and auth does not expand to it', () => {
   const providers = new AuthProviders(HASHES, '', { ...NO_SCHEMES, ensemble: true });
   const fixUp = new AclFixUp(providers, 1 << 20);
   const named = { perms: 1, scheme: 'ensemble', id: 'a' };

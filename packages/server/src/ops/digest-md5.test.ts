@@ -21,7 +21,7 @@ const USERS = new SaslUsers(
   ]),
 );
 
-test('an exchange of Apache 3.9.5 with its own client comes out the same', () => {
+test('an exchange recorded between Apache 3.9.5 and its client is reproduced', () => {
   const nonce = '1jXJaDVxynwNMmjCZyW/8AeNS9sM1i9AQHCaFpAd';
   const hashes = { ...HASHES, randomBytes: () => Buffer.from(nonce, 'base64') };
   const exchange = new DigestMd5(USERS, hashes);
@@ -157,7 +157,7 @@ test('what Apache takes is taken, and proved in turn', () => {
   }
 });
 
-test('what Apache refuses is refused, for good', () => {
+test('tokens that Apache refuses are refused, and the failure is final', () => {
   for (const [name, says] of REFUSED) {
     const exchange = new DigestMd5(USERS, HASHES);
     const challenge = text(exchange.answer(new Uint8Array(0))) ?? '';
@@ -168,7 +168,7 @@ test('what Apache refuses is refused, for good', () => {
   }
 });
 
-test('servers among themselves are another service, and nobody acts for another there', () => {
+test('servers use a separate service name, and may not act for another user', () => {
   const server = { realm: 'zk-quorum-sasl-md5', uri: 'zookeeper-quorum/zk-quorum-sasl-md5' };
   const rows: readonly (readonly [string, Says, DigestService, boolean])[] = [
     ['a server', server, QUORUM_SERVICE, true],
@@ -185,7 +185,7 @@ test('servers among themselves are another service, and nobody acts for another 
   }
 });
 
-test('the opening token may say anything, and each challenge is another', () => {
+test('the opening token is ignored, and each challenge is unique', () => {
   let count = 0;
   const hashes = {
     ...HASHES,
@@ -198,7 +198,7 @@ test('the opening token may say anything, and each challenge is another', () => 
   for (const challenge of challenges) assert.match(challenge ?? '', /nonce="[\w+/]{40}"/);
 });
 
-test('a response to one challenge is none to another', () => {
+test('a response to one challenge is invalid for another', () => {
   let count = 0;
   const hashes = {
     ...HASHES,
@@ -212,7 +212,7 @@ test('a response to one challenge is none to another', () => {
   assert.notEqual(first.answer(token), null);
 });
 
-test('no token but the right one is taken, whatever its bytes', () => {
+test('only the correct token is accepted', () => {
   const pieces = fc.array(
     fc.oneof(
       fc.constantFrom(

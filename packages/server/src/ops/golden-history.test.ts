@@ -152,7 +152,7 @@ function checkEnd(state: ReplicatedState, { recovered }: Expected): void {
 }
 
 for (const name of WHOLE_HISTORIES) {
-  test(`the history ${name} replays into the tree that its server had`, () => {
+  test(`the history ${name} replays to the tree of the original server`, () => {
     const expected = expectedOf(name);
     const state = newState(expected);
     assert.ok(replayLogs(state, name) > 0);
@@ -169,7 +169,7 @@ function digestZxid(bytes: Uint8Array, bodyEnd: number, zxid: number): number {
 }
 
 for (const name of SNAPSHOTS) {
-  test(`every snapshot of ${name} and the log behind it lead to the same end`, () => {
+  test(`every snapshot of ${name} plus the later log gives the same final state`, () => {
     const expected = expectedOf(name);
     for (const url of files(name, 'snapshot')) {
       const bytes = bytesOf(url);

@@ -61,7 +61,7 @@ function multi(bed: StateFixture, ...ops: MultiOp[]): Prepared {
   return bed.prepare(OpCode.multi, multiBody(ops));
 }
 
-test('each operation has its result in its place, with the number it was asked by', () => {
+test('results are in request order and have the opcode of their request', () => {
   const bed = keeperFixture();
   for (const path of ['/r', '/r/a', '/r/a/b', '/s']) bed.create(path);
   const prepared = multi(
@@ -102,7 +102,7 @@ test('each operation has its result in its place, with the number it was asked b
   );
 });
 
-test('a removal sees what the multi has created before it, pending or not', () => {
+test('a removal sees znodes created earlier in the multi, pending or not', () => {
   const bed = keeperFixture();
   bed.create('/r');
   const first = bed.prepare(OpCode.create, createBody('/r/pending'));
@@ -117,7 +117,7 @@ test('a removal sees what the multi has created before it, pending or not', () =
   assert.equal(bed.state.pendingCount, 0);
 });
 
-test('what fails fails alone, and undoes everything', () => {
+test('only the failing operation reports its error, and everything is rolled back', () => {
   const bed = keeperFixture();
   for (const path of ['/r', '/r/a', '/s', '/s/a']) bed.create(path);
   bed.create('/locked', { acl: worldAcl(Perms.WRITE) });
@@ -155,7 +155,7 @@ test('what fails fails alone, and undoes everything', () => {
   assert.deepEqual(results(bed.commit(late)), ['error -112']);
 });
 
-test('a multi that a removal makes too long for a transaction is refused, and nothing goes', () => {
+test('a multi that a removal makes too large is refused, and deletes nothing', () => {
   const bed = keeperFixture({ txnBytesMax: 3400 });
   bed.create('/r');
   for (let index = 0; index < 12; index++) bed.create(`/r/${'x'.repeat(200)}${index}`);
@@ -170,7 +170,7 @@ test('a multi that a removal makes too long for a transaction is refused, and no
   assert.deepEqual(bed.dump(), before);
 });
 
-test('a server without the extensions has a multi with one of them refused, by any leader', () => {
+test('a multi with an extension from a server without them is refused by any leader', () => {
   const off = new StateFixture();
   const on = keeperFixture();
   for (const op of [checkNot('/a'), createIf('/a'), remove('/a')]) {
@@ -184,7 +184,7 @@ test('a server without the extensions has a multi with one of them refused, by a
   }
 });
 
-test('a multi of another session does not see the ephemerals of this one as its own', () => {
+test('a multi does not treat the ephemerals of another session as its own', () => {
   const bed = keeperFixture();
   bed.create('/r');
   const ours = bed.prepare(OpCode.multi, multiBody([createIf('/r/e', 1)]));

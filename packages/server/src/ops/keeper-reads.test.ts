@@ -71,7 +71,7 @@ test('a filtered list names the children of one kind, with the Stat of the paren
   assert.deepEqual(readStringVector(reader(empty)), []);
 });
 
-test('a list with Stats and data has either, both or none, in the order of the names', () => {
+test('a list returns Stats, data, both or neither, in the order of the names', () => {
   const bed = keeperFixture({ extendedTypes: true });
   plantChildren(bed);
   for (const [listType, names] of NAMES) {
@@ -95,7 +95,7 @@ test('a list with Stats and data has either, both or none, in the order of the n
   }
 });
 
-test('below the root, names are whole', () => {
+test('the names of children of the root are not truncated', () => {
   const bed = keeperFixture();
   bed.create('/a');
   bed.create('/e', { flags: 1 });
@@ -131,7 +131,7 @@ test('what a list says of a child beyond its name is for those who may read the 
   for (const [opcode, body, code] of rows) assert.equal(bed.read(opcode, body).err, code);
 });
 
-test('the watch of a list fires for every child, and is not set by a list that fails', () => {
+test('the watch of a list fires for every child, and is not set if the list fails', () => {
   const bed = keeperFixture();
   plantWatched(bed);
   const watcher = new TestWatcher(1);
@@ -190,7 +190,7 @@ function readList(path: string) {
   return { path, watch: false, listType: 0, withStat: true, withData: true };
 }
 
-test('multiRead takes every read of a znode, and a client of Keeper has its watches', () => {
+test('multiRead accepts every read of a znode, and sets watches for a Keeper client', () => {
   const bed = keeperFixture();
   bed.create('/p');
   bed.create('/p/c', { data: 'x' });
@@ -216,7 +216,7 @@ test('multiRead takes every read of a znode, and a client of Keeper has its watc
   assert.deepEqual(watcher.take(), ['changed /p 3', 'created /missing 4', 'children /p 5']);
 });
 
-test('a read that fails inside a multiRead has the form that its client can decode', () => {
+test('a failed read in a multiRead is encoded in a form that its client can decode', () => {
   const bed = keeperFixture();
   const end = 'ffffffff 01 ffffffff';
   const apache = `ffffffff 00 ffffff9b ffffff9b ${end}`;
@@ -243,7 +243,7 @@ function filtered(path: string): MultiOp {
   return { type: OpCode.filteredList, request: { path, watch: true, listType: 1 } };
 }
 
-test('any other client gets no watch from a multiRead, as from Apache', () => {
+test('a multiRead sets no watch for other clients, as in Apache', () => {
   const bed = keeperFixture();
   bed.create('/p');
   const watcher = new TestWatcher(1);
@@ -253,7 +253,7 @@ test('any other client gets no watch from a multiRead, as from Apache', () => {
   assert.deepEqual(watcher.take(), []);
 });
 
-test('without the extensions nothing of all this exists', () => {
+test('none of these reads exists without the extensions', () => {
   const bed = new StateFixture();
   bed.create('/p');
   const watcher = new TestWatcher(1);
@@ -289,7 +289,7 @@ function dataOf(reply: Reply): string | null {
   return reader(reply).string();
 }
 
-test('the znodes below /keeper can be read in every way', () => {
+test('the znodes below /keeper support every kind of read', () => {
   const bed = keeperFixture();
   const flags = '/keeper/feature_flags';
   const names = ['api_version', 'feature_flags', 'availability_zone'];
@@ -324,7 +324,7 @@ test('the znodes below /keeper can be read in every way', () => {
   assert.equal(bed.read(OpCode.getData, pathBody(flags)).err, 'MARSHALLINGERROR');
 });
 
-test('they hide what the tree has at their paths alone, and writes know none of them', () => {
+test('virtual znodes hide real ones only at their own paths, and writes ignore them', () => {
   const bed = keeperFixture();
   for (const path of ['/keeper', '/keeper/other', '/keeper/api_version', '/keepers']) {
     assert.equal(bed.write(OpCode.setData, pathVersionBody(path, 0)).err, 'MARSHALLINGERROR');
@@ -341,7 +341,7 @@ test('they hide what the tree has at their paths alone, and writes know none of 
   assert.equal(bed.stat('/keeper'), null);
 });
 
-test('they say what the present leader can do, and where this server is', () => {
+test('virtual znodes show the features of the leader and the location of this server', () => {
   const bed = new StateFixture({ keeper: { availabilityZone: '' } });
   const flags = () => {
     const r = reader(bed.read(OpCode.getData, pathWatchBody('/keeper/feature_flags')));
@@ -363,7 +363,7 @@ test('they say what the present leader can do, and where this server is', () => 
   assert.equal(zone.err, 'NONODE');
 });
 
-test('a watch on one of them is kept, by a client that comes back as well, and never fires', () => {
+test('a watch on a virtual znode is kept, even after a reconnect, and never fires', () => {
   const bed = keeperFixture();
   const watcher = new TestWatcher(1);
   bed.state.addWatcher(watcher);

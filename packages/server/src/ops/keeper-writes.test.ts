@@ -55,7 +55,7 @@ test('createIfNotExists creates what is not there and is content with what is', 
   assert.equal(bed.state.lastProcessedZxid, second.zxid);
 });
 
-test('createIfNotExists makes ephemerals, and sees what is not applied yet', () => {
+test('createIfNotExists creates ephemerals, and sees pending changes', () => {
   const bed = keeperFixture();
   const first = bed.prepare(IF_NOT, createBody('/e', { flags: 1 }));
   const second = bed.prepare(IF_NOT, createBody('/e', { flags: 1 }), BOB);
@@ -69,7 +69,7 @@ test('createIfNotExists makes ephemerals, and sees what is not applied yet', () 
   assert.equal(bed.mustStat('/e').ephemeralOwnerLo, 0);
 });
 
-test('createIfNotExists is refused as create is, whether or not the znode is there', () => {
+test('createIfNotExists is refused like create, whether or not the znode exists', () => {
   const bed = keeperFixture();
   bed.create('/closed', { acl: worldAcl(31) });
   bed.create('/closed/c');
@@ -110,7 +110,7 @@ test('createIfNotExists is refused as create is, whether or not the znode is the
   assert.deepEqual(bed.dump(), before);
 });
 
-test('a body that is cut short gets no zxid', () => {
+test('a request with a truncated body gets no zxid', () => {
   const bed = keeperFixture();
   for (const [opcode, body] of [
     [IF_NOT, createBody('/a', { data: 'x' })],
@@ -130,7 +130,7 @@ function plantTree(bed: StateFixture): void {
   bed.create('/r/a/n', { data: null });
 }
 
-test('removeRecursive is logged as deletes, children first, and spares what is beside', () => {
+test('removeRecursive is logged as deletes, children first, and leaves siblings alone', () => {
   const bed = keeperFixture();
   plantTree(bed);
   const prepared = bed.prepare(REMOVE, removeBody('/r', 7));
@@ -162,7 +162,7 @@ test('one znode more than the client allows is NOTEMPTY, and nothing goes', () =
   assert.equal(bed.write(REMOVE, removeBody('/r', 0xffffffff)).err, 'OK');
 });
 
-test('a subtree that no transaction holds is NOTEMPTY', () => {
+test('a subtree too large for one transaction gives NOTEMPTY', () => {
   const long = 'x'.repeat(200);
   for (const [count, err] of [
     [14, 'OK'],
@@ -176,7 +176,7 @@ test('a subtree that no transaction holds is NOTEMPTY', () => {
   }
 });
 
-test('a znode that is not there is removed already', () => {
+test('removing a missing znode succeeds', () => {
   const bed = keeperFixture();
   bed.create('/r');
   const before = bed.dump();
@@ -188,7 +188,7 @@ test('a znode that is not there is removed already', () => {
   assert.deepEqual(bed.dump(), before);
 });
 
-test('removeRecursive asks what each delete asks, and spares what every tree has', () => {
+test('removeRecursive makes the checks of each delete, and protects built-in znodes', () => {
   const bed = keeperFixture();
   bed.create('/p', { acl: worldAcl(Perms.ALL) });
   bed.create('/p/leaf', { acl: worldAcl(Perms.READ) });
@@ -220,7 +220,7 @@ test('removeRecursive asks what each delete asks, and spares what every tree has
   assert.equal(bed.write(REMOVE, removeBody('/q'), superUser).err, 'OK');
 });
 
-test('every znode that goes has its event, and so has its parent', () => {
+test('every removed znode fires an event, and so does its parent', () => {
   const bed = keeperFixture();
   plantTree(bed);
   const watcher = new TestWatcher(1);
@@ -273,7 +273,7 @@ function deletesOf(bed: StateFixture, root: string): MultiOp[] {
   return ops;
 }
 
-test('it does what a multi of the deletes does, or nothing where that is refused', () => {
+test('removeRecursive equals a multi of the deletes, and does nothing if that fails', () => {
   fc.assert(
     fc.property(growth, fc.constantFrom(...STEP_PATHS), (steps, root) => {
       const ours = keeperFixture();
@@ -293,7 +293,7 @@ test('it does what a multi of the deletes does, or nothing where that is refused
   );
 });
 
-test('no transaction has the number of an operation of Keeper', () => {
+test('no transaction has a Keeper opcode as its type', () => {
   for (const type of [OpCode.checkNotExists, IF_NOT, REMOVE, OpCode.filteredList]) {
     const bed = keeperFixture();
     bed.create('/n');

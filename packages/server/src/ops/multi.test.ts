@@ -121,7 +121,7 @@ test('the operations of a multi see each other, share zxid and time, and answer 
   assert.equal(stat.ctimeMs, stat.mtimeMs);
 });
 
-test('a Stat in a result is that right after its operation', () => {
+test('the Stat in a result is the state right after that operation', () => {
   const bed = new StateFixture();
   bed.create('/n');
   const reply = bed.write(OpCode.multi, multiBody([setOp('/n', 'a'), setOp('/n', 'bcd')]));
@@ -133,7 +133,7 @@ test('a Stat in a result is that right after its operation', () => {
   assert.equal(again.stats.position, STAT_BYTES, 'the Stats of earlier multis are dropped');
 });
 
-test('trap 14: a refused multi has header OK, changes nothing, and costs a zxid', () => {
+test('trap 14: a refused multi has header OK, changes nothing, and consumes a zxid', () => {
   const faults: readonly [fault: MultiOp, err: number][] = [
     [checkOp('/b', 0), ErrorCode.NONODE],
     [checkOp('/p', 7), ErrorCode.BADVERSION],
@@ -173,7 +173,7 @@ test('the golden reply of a failed multi', () => {
   );
 });
 
-test('what a refused multi announced is forgotten, what was announced before is not', () => {
+test('a refused multi discards its own pending changes, but not earlier ones', () => {
   const bed = new StateFixture();
   bed.create('/s');
   const first = bed.prepare(OpCode.create, createBody('/s/n', { flags: 2 }));
@@ -198,7 +198,7 @@ test('what a refused multi announced is forgotten, what was announced before is 
   assert.equal(bed.state.pendingCount, 0);
 });
 
-test('a multi that sets a znode twice, another between, has the digest of the last data', () => {
+test('a multi that sets znode A, then B, then A has the digest of the last data', () => {
   const bed = new StateFixture();
   bed.create('/a');
   bed.create('/b');
@@ -208,14 +208,14 @@ test('a multi that sets a znode twice, another between, has the digest of the la
   assert.equal(bed.state.digestMismatchCount, 0);
 });
 
-test('an empty multi is a success and a transaction', () => {
+test('an empty multi succeeds and is logged as a transaction', () => {
   const bed = new StateFixture();
   const prepared = bed.prepare(OpCode.multi, multiBody([]), EXPIRED);
   assert.deepEqual(results(bed.commit(prepared)), []);
   assert.deepEqual(txnOf(prepared.entry), { type: OpCode.multi, subs: [], hasDigest: true });
 });
 
-test('a multi of a session that has moved is not answered but closed', () => {
+test('a multi of a moved session fails as a whole with SESSIONMOVED', () => {
   const bed = new StateFixture();
   const reply = bed.write(OpCode.multi, multiBody([createOp('/a'), createOp('/b')]), MOVED);
   assert.deepEqual([reply.err, reply.body.length], ['SESSIONMOVED', 0]);
@@ -223,7 +223,7 @@ test('a multi of a session that has moved is not answered but closed', () => {
   assert.deepEqual(results(expired), ['error -112', 'error -2']);
 });
 
-test('TTL without extended types fails as an operation of its own', () => {
+test('TTL without extended types fails only its own operation', () => {
   const bed = new StateFixture();
   const request = { path: '/t', data: null, acl: OPEN, flags: 5, ttlMs: 9 };
   const reply = bed.write(OpCode.multi, multiBody([{ type: OpCode.createTTL, request }]));
@@ -296,7 +296,7 @@ test('one undecodable operation makes the whole multi undecodable', () => {
   }
 });
 
-test('a null id of an ACL spoils the whole multi, not one operation of it', () => {
+test('a null ACL id fails the whole multi, not just one operation', () => {
   const bed = new StateFixture();
   const acl = [{ perms: 31, scheme: 'world', id: null }];
   const ops: MultiOp[] = [
@@ -310,7 +310,7 @@ test('a null id of an ACL spoils the whole multi, not one operation of it', () =
   assert.equal(bed.stat('/a'), null);
 });
 
-test('a multi of reads alone is refused with a zxid, whatever stands behind them', () => {
+test('a multi of only reads is refused with a zxid, whatever bytes follow them', () => {
   const bed = new StateFixture();
   const reads = rawMulti(OpCode.getData, readBody('/a'));
   assert.equal(bed.isWellFormed(bed.request(OpCode.multi, reads)), true);
@@ -322,7 +322,7 @@ test('a multi of reads alone is refused with a zxid, whatever stands behind them
   assert.equal(bed.isWellFormed(bed.request(OpCode.multi, mixed)), false);
 });
 
-test('reading stops at the first header that says done, whatever else it says', () => {
+test('decoding stops at the first header with the done flag, ignoring its other fields', () => {
   const bed = new StateFixture();
   const body: Body = (w) => {
     writeMultiHeader(w, { type: OpCode.create, done: false, err: -1 });
@@ -362,7 +362,7 @@ test('a refusal that would be too long to log is a plain error', () => {
   assert.deepEqual(results(bed.commit(few)), ['error 0', 'error -101']);
 });
 
-test('a create2 that another leader logged as such inside a multi is applied', () => {
+test('a create2 that another leader logged inside a multi is applied', () => {
   const bed = new StateFixture();
   const prepared = bed.prepare(OpCode.multi, multiBody([createOp('/a', 0, OpCode.create2)]));
   const entry = prepared.entry.slice();
@@ -373,7 +373,7 @@ test('a create2 that another leader logged as such inside a multi is applied', (
   assert.equal(bed.mustStat('/a').czxid, 1);
 });
 
-test('a znode that a multi sets twice, with another one between, keeps its digest', () => {
+test('a multi that sets znode A, then B, then A keeps the digest correct', () => {
   const bed = new StateFixture();
   bed.create('/a');
   const ops = [setOp('/a', 'first'), createOp('/b', 0, OpCode.create), setOp('/a', 'second')];

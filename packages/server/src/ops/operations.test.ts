@@ -193,7 +193,7 @@ const OTHERS: Readonly<Partial<Record<OpName, readonly Refusal[]>>> = {
   reconfig: reconfigRefusals(),
 };
 
-test('every operation refuses by each code that it lists', () => {
+test('every operation can fail with each error code that it lists', () => {
   for (const facts of ABOUT_THE_TREE) {
     const { opcode, errors } = facts;
     const name = opName(opcode) as OpName;
@@ -211,7 +211,7 @@ test('every operation refuses by each code that it lists', () => {
   }
 });
 
-test('every operation asks for the permission that it names, and for no other', () => {
+test('every operation requires exactly the permission that it declares', () => {
   for (const facts of ABOUT_THE_TREE) {
     const { opcode, permission } = facts;
     if (permission === null || permission === 'parts') continue;
@@ -235,7 +235,7 @@ test('every operation asks for the permission that it names, and for no other', 
   }
 });
 
-test('requests and replies are the records that the table of operations names', () => {
+test('requests and replies use the records named in the table of operations', () => {
   for (const facts of ABOUT_THE_TREE) {
     const { opcode } = facts;
     if (ABOUT[opName(opcode) as OpName] === undefined) continue;

@@ -245,7 +245,7 @@ test('pipelining changes nothing, and the transactions alone rebuild the tree', 
   );
 });
 
-test('the steps of the property above succeed often enough to mean something', () => {
+test('the steps of the property above succeed often enough to be meaningful', () => {
   let succeeded = 0;
   let total = 0;
   for (const steps of fc.sample(fc.array(step, { minLength: 40, maxLength: 40 }), 50)) {
@@ -258,7 +258,7 @@ test('the steps of the property above succeed often enough to mean something', (
   assert.ok(succeeded > total / 8, `${succeeded} of ${total}`);
 });
 
-test('a pipeline that never runs empty forgets what is applied', () => {
+test('a pipeline that is never empty still drops applied changes', () => {
   const bed = new StateFixture();
   const lag = 7;
   const paths = ['/a', '/b', '/c'];

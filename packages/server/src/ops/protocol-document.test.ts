@@ -27,7 +27,7 @@ function textOf(file: string, name: string): string {
   return [...found].join('\n');
 }
 
-test('every test that it names is there, and is about the operation', () => {
+test('every test named in the document exists and covers its operation', () => {
   for (const [name, [file, title]] of Object.entries(OPERATION_TESTS)) {
     const text = textOf(file, title);
     assert.notEqual(text, '', `There is no test "${title}" in ${file}`);
@@ -37,7 +37,7 @@ test('every test that it names is there, and is about the operation', () => {
   }
 });
 
-test('every number but those of results and events is an operation of the server', () => {
+test('every opcode except error and notification is a server operation', () => {
   const unanswered = OPERATIONS.filter(({ opcode }) => {
     return !FACTS.some((facts) => facts.opcode === opcode);
   });

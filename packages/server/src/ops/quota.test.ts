@@ -46,7 +46,7 @@ function usage(bed: StateFixture, path: string): string | null {
   return bed.data(`/zookeeper/quota${path}/${STATS}`);
 }
 
-test('the text of a quota', () => {
+test('the text format of a quota', () => {
   const rows: readonly [string, readonly number[], ('passes over a pair' | '')?][] = [
     ['count=1,bytes=2', [1, 2, -1, -1]],
     ['count=1,bytes=2=;byteHardLimit=3;countHardLimit=4', [1, 2, 4, 3]],
@@ -100,7 +100,7 @@ test('limits and usage that nobody could read, or of no path, are refused', () =
   bed.create('/zookeeper/quota/other', { data: 'rubbish' });
 });
 
-test('what usage says beside count and bytes stays, in order of its keys', () => {
+test('usage keeps fields other than count and bytes, sorted by key', () => {
   const bed = new StateFixture();
   bed.create('/q');
   setQuota(bed, '/q', 'count=9');
@@ -111,7 +111,7 @@ test('what usage says beside count and bytes stays, in order of its keys', () =>
   assert.equal(usage(bed, '/q'), 'count=3,bytes=4=;bar=5;countHardLimit=4;foo=3');
 });
 
-test('a new quota is counted, its own znode included, and follows every write below it', () => {
+test('a new quota counts its subtree, including the top znode, and tracks later writes', () => {
   const bed = new StateFixture();
   bed.create('/q', { data: '12' });
   bed.create('/q/a', { data: '345' });
@@ -146,7 +146,7 @@ const WRITES: readonly [act: (bed: StateFixture) => void, usage: string][] = [
   ],
 ];
 
-test('trap 40: usage changes no Stat but its length, and no digest', () => {
+test('trap 40: a usage update changes only the length in the Stat, and no digest', () => {
   const bed = new StateFixture();
   bed.create('/q');
   setQuota(bed, '/q', 'count=9');
@@ -168,7 +168,7 @@ test('trap 40: usage changes no Stat but its length, and no digest', () => {
   }
 });
 
-test('only the deepest quota counts, and a path is matched by names', () => {
+test('only the deepest quota applies, and paths are matched by component', () => {
   const bed = new StateFixture();
   bed.create('/q');
   bed.create('/q/deep');
@@ -182,7 +182,7 @@ test('only the deepest quota counts, and a path is matched by names', () => {
   );
 });
 
-test('deleting the limits ends the quota', () => {
+test('deleting the limits removes the quota', () => {
   const bed = new StateFixture({ enforceQuota: true });
   bed.create('/q');
   setQuota(bed, '/q', 'countHardLimit=1');
@@ -192,7 +192,7 @@ test('deleting the limits ends the quota', () => {
   assert.equal(usage(bed, '/q'), 'count=1,bytes=0');
 });
 
-test('missing usage is nobody to tell', () => {
+test('a missing usage znode is not updated or recreated', () => {
   const bed = new StateFixture();
   bed.create('/q');
   setQuota(bed, '/q', 'count=9');
@@ -208,7 +208,7 @@ interface Row {
   readonly set?: ErrorName;
 }
 
-test('hard limits refuse what would exceed them, soft ones nothing', () => {
+test('hard limits refuse writes that exceed them, and soft limits do not', () => {
   const rows: readonly Row[] = [
     // In use: two znodes, 4 bytes; the child would add one of 3, the set put `data` for "1234".
     { limits: 'count=1,bytes=1', child: 'OK', set: 'OK' },
@@ -270,7 +270,7 @@ test('pipelined writes count against a hard quota until they are applied or disc
   );
 });
 
-test('the operations of a multi count against a hard quota, and not once it has failed', () => {
+test('the operations of a multi count against a hard quota, unless the multi fails', () => {
   const bed = new StateFixture({ enforceQuota: true });
   bed.create('/q');
   setQuota(bed, '/q', 'countHardLimit=3');

@@ -75,7 +75,7 @@ test('the first check of a read that fails decides the code', () => {
   }
 });
 
-test('trap 18: a read with bytes behind it passes; cut anywhere it is undecodable', () => {
+test('trap 18: a read with trailing bytes succeeds, and a truncated one is undecodable', () => {
   const bed = new StateFixture();
   const watcher = new TestWatcher(1);
   bed.state.addWatcher(watcher);
@@ -146,7 +146,7 @@ function aclIds(r: JuteReader): (string | null)[] {
   return (readAclVector(r) ?? []).map(({ id }) => id);
 }
 
-test('getACL masks digest ids for whoever lacks ADMIN', () => {
+test('getACL masks digest ids for clients without ADMIN', () => {
   const bed = new StateFixture();
   bed.create('/n', { acl: DIGEST_ACL });
   const stranger = reader(bed.read(OpCode.getACL, pathBody('/n')));
@@ -275,7 +275,7 @@ test('multiRead with a null path is refused as a whole', () => {
   assert.deepEqual([reply.err, reply.body.length], ['MARSHALLINGERROR', 0]);
 });
 
-test('multiRead with a write, another read, or no end is undecodable', () => {
+test('multiRead with a write, an unsupported read or no terminator is undecodable', () => {
   const bed = new StateFixture();
   const rows: readonly [number, Body, boolean][] = [
     [OpCode.create, createBody('/a'), true],

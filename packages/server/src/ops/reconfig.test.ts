@@ -52,7 +52,7 @@ describe('reconfig', () => {
     assert.equal(bed.state.digestMismatchCount, 0);
   });
 
-  it('is judged by what it asks for and under its own zxid', () => {
+  it('is validated with its own arguments and its own zxid', () => {
     const asked: [ReconfigRequest, number][] = [];
     const bed = bedOf((request, zxid) => {
       asked.push([request, zxid]);

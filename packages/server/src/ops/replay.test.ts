@@ -37,7 +37,7 @@ function foreign(bed: StateFixture, type: number, body: Body): Uint8Array {
   return w.toBytes();
 }
 
-test('transactions of no known type or with too few bytes are reported and change nothing', () => {
+test('transactions that are too short or of unknown type are reported and ignored', () => {
   const bed = new StateFixture();
   bed.create('/n', { data: 'kept' });
   const dump = bed.dump();
@@ -66,7 +66,7 @@ test('transactions of no known type or with too few bytes are reported and chang
   assert.equal(bed.data('/n'), 'changed');
 });
 
-test('a create without parentCversion raises the parent by one', () => {
+test('a create without parentCversion increments the cversion of the parent', () => {
   const bed = new StateFixture();
   bed.create('/p');
   const entry = foreign(bed, OpCode.create, (w) => {
@@ -105,7 +105,7 @@ test('T17: a create onto an existing znode fixes the parent for type 1 only', ()
   }
 });
 
-test('T16: a replayed delete of what is gone still raises the pzxid of the parent', () => {
+test('T16: a replayed delete of a missing znode still raises the pzxid of the parent', () => {
   const bed = new StateFixture();
   bed.create('/p');
   const entry = foreign(bed, OpCode.delete, pathBody('/p/gone'));
@@ -123,7 +123,7 @@ test('T15: a duplicate zxid of an error has no effect', () => {
   assert.equal(bed.state.lastProcessedZxid, 1);
 });
 
-test('reconfig is refused, and the transaction of another leader is applied', () => {
+test('reconfig is refused, but a reconfig transaction from another leader is applied', () => {
   const request: Body = (w) => {
     w.string(null);
     w.string(null);

@@ -43,7 +43,7 @@ const READS = ['exists', 'getData', 'getACL', 'getChildren', 'getChildren2'];
 const MORE_READS = ['checkWatches', 'removeWatches', 'multiRead', 'setWatches', 'whoAmI'];
 const REST_OF_READS = ['getEphemerals', 'getAllChildrenNumber', 'setWatches2', 'addWatch'];
 
-test('which number is a read, a write, and admitted from clients', () => {
+test('opcodes are classified as reads, writes and allowed for clients', () => {
   const { state } = new StateFixture();
   const writes = [...CLIENT_WRITES, ...MORE_WRITES, ...SERVER_WRITES];
   const reads = [...READS, ...MORE_READS, ...REST_OF_READS];
@@ -113,7 +113,7 @@ test('trap 20: a refused write is an error transaction without digest, and moves
   }
 });
 
-test('a transaction may be as long as an entry that every member can read, to the byte', () => {
+test('a transaction may be exactly as long as the largest entry all members can read', () => {
   const bed = new StateFixture({ txnBytesMax: 2048 });
   const { length } = bed.prepare(OpCode.create, createBody('/a', { data: 'x' })).entry;
   const most = 1 + 2048 - length;
@@ -140,7 +140,7 @@ test('a write too long to be logged is refused, and only the refusal is logged',
   }
 });
 
-test('an undecodable write that is prepared all the same is refused as such', () => {
+test('an undecodable write that is prepared anyway is refused as undecodable', () => {
   const bed = new StateFixture();
   const rows: readonly [number, Body][] = [
     [OpCode.create, (w) => w.string('/a')],
@@ -174,7 +174,7 @@ const SOUND_WRITES: readonly [number, Body][] = [
   [OpCode.closeSession, NO_BODY],
 ];
 
-test('trap 18: bytes behind a write are ignored, and no part of its transaction', () => {
+test('trap 18: trailing bytes of a write are ignored and not logged', () => {
   const bed = new StateFixture({ extendedTypes: true });
   const plain = new StateFixture({ extendedTypes: true });
   for (const [opcode, body] of SOUND_WRITES) {
@@ -189,7 +189,7 @@ test('trap 18: bytes behind a write are ignored, and no part of its transaction'
   }
 });
 
-test('the body of a transaction is what the storage document says', () => {
+test('the body of a transaction matches the storage specification', () => {
   const bed = new StateFixture();
   const bodyOf = (opcode: number, body: Body): string => {
     const { entry } = bed.prepare(opcode, body);
@@ -264,7 +264,7 @@ test('with digests off no transaction has one, and none is compared', () => {
   assert.equal(bed.state.digestMismatchCount, 0);
 });
 
-test('a digest that differs is counted and remembered, and changes nothing', () => {
+test('a digest mismatch is counted and recorded, and changes nothing', () => {
   const bed = new StateFixture();
   const wrong = (version: number): void => {
     const { entry } = bed.prepare(OpCode.create, createBody(`/n${bed.zxid}`));
@@ -341,7 +341,7 @@ test('trap 33: a write is judged by what is on its way, whoever sent it', () => 
   assert.equal(bed.state.pendingCount, 0);
 });
 
-test('discardPending forgets what will never be applied', () => {
+test('discardPending drops changes that will never be applied', () => {
   const bed = new StateFixture();
   bed.prepare(OpCode.create, CREATE_A);
   bed.prepare(OpCode.create, createBody('/b'));

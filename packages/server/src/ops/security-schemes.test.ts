@@ -22,7 +22,7 @@ const SCHEMES = {
 };
 const providers = new AuthProviders(HASHES, '', SCHEMES);
 
-test('a distinguished name is what Java takes for one', () => {
+test('distinguished names are validated as in Java', () => {
   const rows: readonly (readonly [string, boolean])[] = [
     ['CN=a', true],
     ['cn=a, o=b', true],
@@ -88,7 +88,7 @@ test('ids of scheme sasl are principals or bare names', () => {
   }
 });
 
-test('an ACL means who is named, whoever is above names, and nobody else', () => {
+test('an ACL admits only the named identities and super users', () => {
   const rows: readonly (readonly [scheme: string, identity: string, aclId: string, boolean])[] = [
     ['x509', 'CN=a', 'CN=a', true],
     ['x509', 'CN=a', 'cn=a', false],
@@ -111,7 +111,7 @@ test('an ACL means who is named, whoever is above names, and nobody else', () =>
   }
 });
 
-test('nobody is above names where nobody is configured to be', () => {
+test('there is no super user unless one is configured', () => {
   const plain = new AuthProviders(HASHES, '', { ...NO_SCHEMES, x509: true, sasl: true });
   assert.equal(plain.find('x509')?.matches('', 'CN=a'), false);
   assert.equal(plain.find('sasl')?.matches('bob', ''), false);
@@ -131,7 +131,7 @@ test('super users get the identity that passes every check', () => {
   assert.equal(providers.earned({ scheme: 'sasl', id: 'super' }).length, 1);
 });
 
-test('auth adds nothing: it succeeds for who has a certificate, and never for sasl', () => {
+test('auth adds no identity: it succeeds with a certificate, and never for sasl', () => {
   const own: Id = { scheme: 'x509', id: 'CN=a' };
   const rows: readonly (readonly [string, Id[], number])[] = [
     ['x509', [own], ErrorCode.OK],
@@ -146,7 +146,7 @@ test('auth adds nothing: it succeeds for who has a certificate, and never for sa
   assert.equal(none.authenticate('x509', null, [own]).code, ErrorCode.AUTHFAILED);
 });
 
-test('scheme auth stands for both, and an ACL may name neither where there is none', () => {
+test('scheme auth expands to both schemes, and an ACL may not name a disabled one', () => {
   const identities: Id[] = [
     { scheme: 'ip', id: '10.0.0.1' },
     { scheme: 'x509', id: 'CN=a' },

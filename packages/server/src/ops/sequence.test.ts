@@ -15,7 +15,7 @@ import {
   worldAcl,
 } from './state-fixture.test-kit.ts';
 
-test('trap 23: the displayed cversion counts creates and deletes, the suffix creates only', () => {
+test('trap 23: the displayed cversion counts creates and deletes, the suffix only creates', () => {
   const bed = new StateFixture();
   assert.equal(bed.mustStat('/').cversion, -1);
   assert.equal(bed.mustStat('/zookeeper').cversion, -2);
@@ -71,7 +71,7 @@ test('trap 24: any create advances the sequence, deletes and failed multis do no
   }
 });
 
-test('pipelined sequential creates count each other', () => {
+test('pipelined sequential creates get consecutive numbers', () => {
   const bed = new StateFixture();
   bed.create('/s');
   const prepared = [0, 1, 2].map(() =>

@@ -80,7 +80,7 @@ test('closeSession ends the session and its ephemerals, committed and pending, n
   assert.equal(bed.state.database.sessions.size, 0);
 });
 
-test('a closing session frees the parent for a delete that is prepared behind it', () => {
+test('a pending closeSession lets a later delete remove the parent of its ephemerals', () => {
   const bed = new StateFixture();
   bed.create('/p');
   bed.create('/p/e', { flags: 1 });
@@ -91,7 +91,7 @@ test('a closing session frees the parent for a delete that is prepared behind it
   assert.equal(bed.mustStat('/p').czxid, again.zxid);
 });
 
-test('closeSession asks nobody: an expired session closes too, and an unknown one', () => {
+test('closeSession also succeeds for an expired or unknown session', () => {
   const bed = new StateFixture();
   bed.create('/e', { flags: 1 });
   assert.equal(bed.write(OpCode.closeSession, NO_BODY, EXPIRED).err, 'OK');
@@ -101,7 +101,7 @@ test('closeSession asks nobody: an expired session closes too, and an unknown on
   assert.equal(bed.commit(empty).err, 'OK');
 });
 
-test('without closeSessionTxn the transaction is bare, and all ephemerals go all the same', () => {
+test('without closeSessionTxn the transaction has no body, but ephemerals are deleted', () => {
   const bed = new StateFixture({ closeSessionTxn: false });
   bed.create('/e1', { flags: 1 });
   bed.create('/e2', { flags: 1 });
@@ -111,7 +111,7 @@ test('without closeSessionTxn the transaction is bare, and all ephemerals go all
   assert.deepEqual([bed.stat('/e1'), bed.stat('/e2')], [null, null]);
 });
 
-test('T8: a list too long to be read back is cut, and the rest dies with the session', () => {
+test('T8: a list too long to read back is truncated, and the rest is still deleted', () => {
   const bed = new StateFixture({ txnBytesMax: 2048 });
   for (let index = 0; index < 50; index++)
     bed.create(`/e-${index}-${'x'.repeat(40)}`, { flags: 1 });
@@ -124,7 +124,7 @@ test('T8: a list too long to be read back is cut, and the rest dies with the ses
   assert.equal(bed.mustStat('/').numChildren, 1);
 });
 
-test('an entry of closeSession takes what the list forgot, and forgives what is gone', () => {
+test('closeSession deletes unlisted ephemerals, and ignores listed ones that are missing', () => {
   const bed = new StateFixture();
   bed.create('/e1', { flags: 1 });
   bed.create('/e2', { flags: 1 });
@@ -149,14 +149,14 @@ test('forEachDeadOwner finds owners without a session', () => {
   assert.deepEqual(dead, [[BOB.hi, BOB.lo]]);
 });
 
-test('the reply to a session that has moved or expired is its code and no body', () => {
+test('the reply to a moved or expired session has an error code and no body', () => {
   const bed = new StateFixture();
   const reply = bed.write(OpCode.create, createBody('/a'), EXPIRED);
   assert.deepEqual([reply.err, reply.body.length], ['SESSIONEXPIRED', 0]);
   assert.equal(reader(reply).remaining(), 0);
 });
 
-test('closeSession keeps no record of each of many ephemerals, yet writes see them gone', () => {
+test('closeSession keeps no record per ephemeral, yet later writes see them as deleted', () => {
   const bed = new StateFixture();
   bed.create('/p');
   for (let index = 0; index <= RECORDED_EPHEMERALS_MAX; index++) {

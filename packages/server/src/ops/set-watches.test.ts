@@ -89,7 +89,7 @@ test('trap 49: persistent watches catch up on nothing, and hold from then on', (
   assert.deepEqual(watcher.take(), ['changed /a 5', 'created /gone 6']);
 });
 
-test('setWatches tells nobody of a znode that he may not read, and sets no watch there', () => {
+test('setWatches sends no event and sets no watch for a znode without READ', () => {
   const { bed, watcher } = bedWithWatcher();
   bed.create('/locked', { acl: worldAcl(Perms.ALL & ~Perms.READ) });
   bed.create('/open', { acl: worldAcl(Perms.READ) });
@@ -108,7 +108,7 @@ test('setWatches tells nobody of a znode that he may not read, and sets no watch
   assert.equal(bed.state.database.watches.pathCount, 0);
 });
 
-test('setWatches stops at a null list, when what stands before it is done', () => {
+test('setWatches processes the lists before a null list, and then stops', () => {
   for (const [opcode, listCount] of [
     [OpCode.setWatches, 3],
     [OpCode.setWatches2, 5],
@@ -131,7 +131,7 @@ test('setWatches stops at a null list, when what stands before it is done', () =
   }
 });
 
-test('setWatches that is cut does nothing at all', () => {
+test('a truncated setWatches has no effect', () => {
   const { bed, watcher } = bedWithWatcher();
   const whole = new JuteWriter();
   setWatchesBody(0, { data: ['/a'], recursive: ['/b'] })(whole);

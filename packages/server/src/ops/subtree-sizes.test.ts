@@ -7,7 +7,7 @@ import { pathVersionBody, StateFixture, setDataBody } from './state-fixture.test
 
 const STATS = '/zookeeper/quota/g/zookeeper_stats';
 
-test('the usage of a quota that is set repeatedly follows a model, after one walk', (t) => {
+test('the usage of a repeatedly set quota matches a model, with only one traversal', (t) => {
   const fixture = new StateFixture();
   const { database } = fixture.state;
   const prng = new Prng(7);

@@ -154,7 +154,7 @@ describe('WatchBacklog', () => {
     },
   );
 
-  it('tells each watcher what it would have heard at once, in the same order', () => {
+  it('delivers the same events in the same order as immediate delivery', () => {
     fc.assert(
       fc.property(
         fc.array(step, { maxLength: 200, size: 'max' }),
@@ -183,7 +183,7 @@ describe('WatchBacklog', () => {
     );
   });
 
-  it('tells who watches few of many changed paths of just those', () => {
+  it('notifies a watcher of only its own paths when many paths change', () => {
     const pair = new Pair();
     for (const index of range(500)) pair.add(1, `/p${index}`, DATA);
     pair.add(2, '/p250', DATA);
@@ -201,7 +201,7 @@ describe('WatchBacklog', () => {
     pair.same(1);
   });
 
-  it('tells a watch that meets more changes than are worth collecting of each of them', () => {
+  it('delivers every change to a watch that matches too many changes to collect', () => {
     const pair = new Pair();
     pair.add(1, '/', RECURSIVE);
     pair.add(1, '/x', DATA);
@@ -210,7 +210,7 @@ describe('WatchBacklog', () => {
     pair.same(1);
   });
 
-  it('keeps a turn short, and is patient for a second only', () => {
+  it('keeps turns short, but works faster once the backlog is a second old', () => {
     const pair = new Pair();
     for (const watcherId of range(3000)) pair.add(watcherId, '/a', PERSISTENT);
     const told = (): number =>
@@ -229,7 +229,7 @@ describe('WatchBacklog', () => {
     for (const watcherId of range(3000)) pair.same(watcherId);
   });
 
-  it('has as much of a turn for those who ask, all of them together', () => {
+  it('gives all watchers that ask to catch up one shared budget per turn', () => {
     const pair = new Pair();
     for (const watcherId of range(1000)) pair.add(watcherId, '/a', PERSISTENT);
     pair.fire(NODE_DATA_CHANGED, '/a');
@@ -247,7 +247,7 @@ describe('WatchBacklog', () => {
     for (const watcherId of range(1000)) pair.same(watcherId);
   });
 
-  it('does not tell a watcher of what was before it, nor by a path that was another then', () => {
+  it('does not notify a new watcher of earlier changes, even if a record is reused', () => {
     const pair = new Pair(1);
     pair.add(1, '/a', DATA);
     pair.add(2, '/b', DATA);

@@ -37,7 +37,7 @@ function watchBy(bed: StateFixture, watcher: TestWatcher, opcode: number, path: 
   bed.read(opcode, pathWatchBody(path, true), ALICE, watcher);
 }
 
-test('one-shot watches fire once, at what they watch, with the zxid of the transaction', () => {
+test('one-shot watches fire once, for their event type, with the zxid of the transaction', () => {
   const { bed, watcher } = bedWithWatcher();
   watchBy(bed, watcher, OpCode.exists, '/n');
   bed.create('/n');
@@ -59,7 +59,7 @@ test('one-shot watches fire once, at what they watch, with the zxid of the trans
   assert.deepEqual(watcher.take(), []);
 });
 
-test('a watch on a path that is no UTF-8 is found again by the same bytes', () => {
+test('a watch on a path that is invalid UTF-8 is matched by the same bytes', () => {
   const { bed, watcher } = bedWithWatcher();
   const ask = (opcode: number, last: number): string =>
     bed.read(
@@ -117,7 +117,7 @@ function watchAll(bed: StateFixture, watcher: TestWatcher, path: string): void {
   for (const mode of Object.values(AddWatchMode)) addWatch(bed, watcher, path, mode);
 }
 
-test('trap 43: one frame per trigger, and a delete consumes data and child watch alike', () => {
+test('trap 43: one frame per trigger, and a delete consumes both data and child watches', () => {
   const { bed, watcher } = bedWithWatcher();
   const triggers: readonly [act: () => void, told: string[]][] = [
     [() => bed.create('/n'), ['created /n 1', 'children / 1']],
@@ -156,7 +156,7 @@ test('events of one change come in the order of the protocol', () => {
   ]);
 });
 
-test('trap 48: recursive watches match ancestors by name, and / matches everything', () => {
+test('trap 48: recursive watches match by path component, and / matches everything', () => {
   const { bed, watcher } = bedWithWatcher();
   addWatch(bed, watcher, '/a', AddWatchMode.PERSISTENT_RECURSIVE);
   bed.create('/ab');
@@ -230,7 +230,7 @@ test('replay fires nothing and leaves the watches alone', () => {
   assert.equal(bed.state.database.watches.has('/n', 7, WatcherType.DATA), true);
 });
 
-test('trap 44: watches die with the connection', () => {
+test('trap 44: watches are removed when the connection closes', () => {
   const { bed, watcher } = bedWithWatcher();
   bed.create('/n');
   for (const path of ['/', '/n', '/m']) watchAll(bed, watcher, path);
@@ -260,7 +260,7 @@ const DENIED: readonly [
   ['a create', OpCode.exists, '/p/new', (bed) => bed.create('/p/new', { acl: worldAcl(30) })],
 ];
 
-test('trap 47: an event that READ forbids is held back, and its watch is gone', () => {
+test('trap 47: an event without READ permission is suppressed, and its watch is removed', () => {
   for (const [name, opcode, path, act] of DENIED) {
     for (const perms of [30, 31]) {
       const { bed, watcher } = bedWithWatcher();
@@ -276,7 +276,7 @@ test('trap 47: an event that READ forbids is held back, and its watch is gone', 
   }
 });
 
-test('an event is filtered by the ACL of the znode it is about, by the ids of the moment', () => {
+test('an event is filtered by the ACL of its znode, using the current identities', () => {
   const { bed, watcher } = bedWithWatcher();
   const bob = { scheme: 'digest', id: 'bob:secret' };
   bed.create('/p', { acl: [...worldAcl(30), { perms: 1, ...bob }] });
@@ -292,7 +292,7 @@ test('an event is filtered by the ACL of the znode it is about, by the ids of th
   assert.deepEqual(watcher.take(), ['children /p 5']);
 });
 
-test('two watchers are both told', () => {
+test('two watchers are both notified', () => {
   const { bed, watcher } = bedWithWatcher();
   const other = new TestWatcher(8, BOB.identities);
   bed.state.addWatcher(other);
@@ -302,7 +302,7 @@ test('two watchers are both told', () => {
   assert.deepEqual([watcher.take(), other.take()], [['created /n 1'], ['created /n 1']]);
 });
 
-test('a watch on the empty path is not one on the root', () => {
+test('a watch on the empty path is not a watch on the root', () => {
   const { bed, watcher } = bedWithWatcher();
   watchBy(bed, watcher, OpCode.getChildren, '');
   watchBy(bed, watcher, OpCode.getData, '');
@@ -321,7 +321,7 @@ test('addWatch asks for nothing but a mode it knows', () => {
   assert.equal(bed.read(OpCode.addWatch, pathVersionBody(null, 0)).err, 'MARSHALLINGERROR');
 });
 
-test('nobody has a watch on a null path, whatever its type', () => {
+test('a null path has no watch of any type', () => {
   const { bed, watcher } = bedWithWatcher();
   for (const opcode of [OpCode.checkWatches, OpCode.removeWatches]) {
     const codes = [0, 1, 3, 5, 6].map((type) => {

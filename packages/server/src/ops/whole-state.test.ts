@@ -60,7 +60,7 @@ function pushAll(load: StateLoad, bytes: Uint8Array, size: number): number {
   return consumed;
 }
 
-test('what is streamed out loads into the same state, wherever it is cut', () => {
+test('a stream loads into the same state, wherever it is split', () => {
   const bed = bedWithHistory();
   const body = readAll(bed.state.openStream(), 500);
   const trailing = new Uint8Array([...body, 1, 2, 3]);
@@ -80,7 +80,7 @@ test('what is streamed out loads into the same state, wherever it is cut', () =>
   }
 });
 
-test('a loaded state goes on where the other is', () => {
+test('a loaded state continues from the position of the original', () => {
   const bed = bedWithHistory();
   const other = new StateFixture();
   const load = other.state.beginLoad();
@@ -125,7 +125,7 @@ test('a stream is a point in time, several at once', () => {
   assert.deepEqual(wasThere, ['/', '/later']);
 });
 
-test('installing counts quotas afresh and knows them again', () => {
+test('installing a state rediscovers and recounts its quotas', () => {
   const bed = bedWithHistory();
   const stats = '/zookeeper/quota/p/zookeeper_stats';
   const right = bed.data(stats);
@@ -141,7 +141,7 @@ test('installing counts quotas afresh and knows them again', () => {
   assert.equal(other.data(stats), 'count=22,bytes=1310');
 });
 
-test('the quotas of the state before are forgotten', () => {
+test('the quotas of the previous state are dropped', () => {
   const other = bedWithHistory();
   assert.equal(other.state.database.quota.isIdle, false);
   const load = other.state.beginLoad();
@@ -215,7 +215,7 @@ test('digests are not compared where a snapshot may be ahead of its name', () =>
   assert.deepEqual([other.state.digestMismatchCount, other.state.digestMismatchZxid], [1, 4]);
 });
 
-test('a load that fails or is given up leaves the present state alone', () => {
+test('a failed or aborted load leaves the current state unchanged', () => {
   const bed = bedWithHistory();
   const before = bed.dump();
   const load = bed.state.beginLoad();
@@ -228,7 +228,7 @@ test('a load that fails or is given up leaves the present state alone', () => {
   assert.deepEqual(bed.dump(), before);
 });
 
-test('a stream fails when its tree is replaced under it', () => {
+test('a stream fails if its tree is replaced while it is open', () => {
   const bed = bedWithHistory();
   const stream = bed.state.openStream();
   const w = new JuteWriter();

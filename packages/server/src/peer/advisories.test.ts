@@ -52,7 +52,7 @@ test('CVE-2026-84501: an ensemble name or an auth scheme forges no log line', ()
   }
 });
 
-test('a log message is truncated, whatever it quotes', () => {
+test('a log message is truncated, whatever text it quotes', () => {
   const bed = new ReportFixture();
   bed.server.log('warn', 'Peer', 'x'.repeat(1_000_000));
   assert.equal(bed.events[0]?.message, `${'x'.repeat(16_384)}...[truncated]`);

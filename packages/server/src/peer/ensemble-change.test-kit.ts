@@ -1,6 +1,6 @@
 /**
- * Changes of the ensemble for a `MemberFixture`: server 3 of three, with what the others propose
- * and commit of configurations.
+ * Reconfiguration helpers for a `MemberFixture`, which is server 3 of three. They script the
+ * configurations that the other servers propose and commit.
  */
 
 import assert from 'node:assert/strict';

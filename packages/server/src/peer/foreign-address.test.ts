@@ -9,7 +9,7 @@ import { MemberFixture } from './member-fixture.test-kit.ts';
 const REASON = 'listen EADDRNOTAVAIL: address not available';
 
 describe('a member that cannot listen', () => {
-  it('at the address of another machine hears which line its myid takes', () => {
+  it('on the address of another machine logs which server line its myid selects', () => {
     const bed = new MemberFixture();
     bed.run();
     bed.peer.onListenFailed('quorum', 'h3', 2888, REASON);
@@ -27,7 +27,7 @@ describe('a member that cannot listen', () => {
     ['a server that stands alone', '2001:db8::1', REASON, null, false],
   ];
   for (const [what, host, reason, config, isTold] of rows) {
-    it(`${isTold ? 'is told' : 'is not told'} of myid for ${what}`, () => {
+    it(`${isTold ? 'is told' : 'is not told'} to check myid for ${what}`, () => {
       assert.equal(foreignAddressHint(host, reason, { ensemble: config, sid: 3 }) !== '', isTold);
     });
   }

@@ -46,7 +46,7 @@ const ROWS: readonly Row[] = [
 
 describe('checkLoneStart', () => {
   for (const { name, voters, shown, mayGoOn = false, says, isRefused = false } of ROWS) {
-    it(`judges ${name}`, () => {
+    it(`checks ${name}`, () => {
       const { tree } = new ServerFixture().server.state.database;
       tree.setConfigNode(utf8Encode(shown), 0, 0);
       const evaluation = checkLoneStart(voters, tree.nodes, mayGoOn);

@@ -20,7 +20,7 @@ function existsNode(bed: MemberFixture, path: string): string | undefined {
 }
 
 describe('a server that stands alone', () => {
-  it('opens its port at once, serves its history when loaded, keeps what it answered', () => {
+  it('opens its port immediately, serves after loading, and keeps acknowledged writes', () => {
     const bed = new MemberFixture(ALONE);
     const early = bed.connect();
     bed.turn();
@@ -38,7 +38,7 @@ describe('a server that stands alone', () => {
     assert.equal(existsNode(killed, '/b'), 'NONODE');
   });
 
-  it('begins a history even where members of an ensemble may not', () => {
+  it('creates a history even if ensemble members may not', () => {
     const bed = new MemberFixture({ ...ALONE, dbAutocreate: false });
     bed.run();
     assert.equal(existsNode(bed, '/'), 'OK');
@@ -46,7 +46,7 @@ describe('a server that stands alone', () => {
 });
 
 describe('stop', () => {
-  it('reads no more, answers what was asked, and ends when all that was logged is on disk', () => {
+  it('stops reading, answers pending requests, and exits when the log is on disk', () => {
     const bed = new MemberFixture(ALONE);
     bed.run();
     const client = bed.connect();
@@ -67,7 +67,7 @@ describe('stop', () => {
     assert.deepEqual([existsNode(other, '/a'), existsNode(other, '/b')], ['OK', 'NONODE']);
   });
 
-  it('waits a second for answers, and for the disk as long as that takes', () => {
+  it('waits one second for replies, and indefinitely for the disk', () => {
     const bed = new MemberFixture(ALONE);
     bed.run();
     const client = bed.connect();
@@ -88,7 +88,7 @@ describe('stop', () => {
     assert.equal(existsNode(next, '/a'), 'OK');
   });
 
-  it('ends a server that is loading, electing, leading or following', () => {
+  it('stops a server that is loading, electing, leading or following', () => {
     const prepare: readonly ((bed: MemberFixture) => void)[] = [
       () => undefined,
       (bed) => bed.pass(500),
@@ -106,7 +106,7 @@ describe('stop', () => {
     }
   });
 
-  it('takes up no role that was won in its very turn', () => {
+  it('does not start a role that was won in the same turn', () => {
     const bed = new MemberFixture();
     bed.run();
     let isStopped = false;
@@ -122,14 +122,14 @@ describe('stop', () => {
 });
 
 describe('a port that cannot be opened', () => {
-  it('ends the server when it is the clients', () => {
+  it('stops the server if it is the client port', () => {
     const bed = new MemberFixture(ALONE);
     bed.peer.onListenFailed('client', '', 2181, 'EADDRINUSE');
     bed.run();
     assert.equal(bed.exit?.code, 1);
   });
 
-  it('is tried again for elections, three times, then ends the server', () => {
+  it('is retried three times if it is the election port, and then stops the server', () => {
     const bed = new MemberFixture();
     bed.taken.add('election:3888');
     bed.run();
@@ -143,7 +143,7 @@ describe('a port that cannot be opened', () => {
     assert.equal(bed.exit?.code, 14);
   });
 
-  it('costs a leader its role when nobody can join it (S17)', () => {
+  it('makes a leader step down if no learner can connect (S17)', () => {
     const bed = new MemberFixture();
     const link = lead(bed, 0, 0);
     bed.voter = () => null;
@@ -171,7 +171,7 @@ describe('a disk that fails', () => {
     assert.deepEqual(link.heard(), []);
   });
 
-  it('is no quorum for a leader', () => {
+  it('does not count toward the quorum of a leader', () => {
     const bed = new MemberFixture();
     const link = lead(bed, 0, 0);
     link.heard();

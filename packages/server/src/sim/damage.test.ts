@@ -38,7 +38,7 @@ describe('a member that has lost the last log file of an epoch', () => {
     assert.ok(drill.namesIn(3, 'log').some((name) => name.startsWith('zabra.damaged.1.log.')));
   });
 
-  it('is repaired by a leader that declares nothing, as Apache does', () => {
+  it('is repaired by a leader that sends no declaration, like Apache', () => {
     const drill = new DamageDrill({ undeclared: [1, 2] });
     drill.killAll();
     drill.damage(3, 'last log of an epoch', 'deleted');
@@ -73,7 +73,7 @@ it('a leader with a gap in its files sends a snapshot instead of a DIFF', () => 
 });
 
 describe('a damaged member in a quorum of two', () => {
-  it('votes for a member that has everything, if it knows its own end', () => {
+  it('votes for a member with the full history, if it knows its own last zxid', () => {
     const drill = new DamageDrill();
     drill.killAll();
     drill.damage(3, 'last log of an epoch', 'flipped bit');
@@ -82,7 +82,7 @@ describe('a damaged member in a quorum of two', () => {
     drill.expectEverything();
   });
 
-  it('knows its end without the newest log after a clean stop, and not after a kill', () => {
+  it('knows its last zxid without the newest log after a clean stop, but not a kill', () => {
     for (const isClean of [true, false]) {
       const drill = new DamageDrill();
       const { leader, one, other } = rolesOf(drill);
@@ -145,7 +145,7 @@ describe('a damaged member with a second fault does not elect a lagging member',
   }
 });
 
-it('an absurd acceptedEpoch is replaced by that of the watermark', () => {
+it('an implausible acceptedEpoch is replaced by the one in the watermark', () => {
   const drill = new DamageDrill();
   const { one } = rolesOf(drill);
   drill.server(one).kill();
@@ -157,7 +157,7 @@ it('an absurd acceptedEpoch is replaced by that of the watermark', () => {
   assert.equal(drill.peer(one).status().currentEpoch, 4);
 });
 
-it('the scrub leaves no gap in the files that stay', () => {
+it('the scrub leaves no gap in the remaining files', () => {
   const drill = new DamageDrill({ scrubIntervalMs: 200 });
   const { one } = rolesOf(drill);
   drill.damage(one, 'last log of an epoch', 'flipped bit');
@@ -188,7 +188,7 @@ it('an older snapshot under the name of the newest is skipped', () => {
   assert.ok(drill.hasSaid(one, `Cannot use "${name}", trying an older one: it holds the state at`));
 });
 
-it('two damaged members are repaired by the third, if they know their ends', () => {
+it('two damaged members are repaired by the third, if they know their last zxids', () => {
   const drill = new DamageDrill();
   drill.killAll();
   drill.damage(2, 'last log of an epoch', 'zeroed block');

@@ -93,7 +93,7 @@ describe('a member whose tree has changed without a transaction', () => {
     assert.deepEqual(touchedSids(drill), [3]);
   });
 
-  it('stays out after a restart until it is repaired', () => {
+  it('does not rejoin after a restart until it is repaired', () => {
     const drill = new DamageDrill();
     const leader = drill.leader();
     const victim = (leader % 3) + 1;
@@ -113,7 +113,7 @@ describe('a member whose tree has changed without a transaction', () => {
 describe('a gap between epochs in files without links', () => {
   for (const undeclared of [[], [1, 2]]) {
     const others = undeclared.length === 0 ? 'Zabra' : 'Apache';
-    it(`is shown by the digests and repaired among members of ${others}`, () => {
+    it(`is detected by the digests and repaired among members of ${others}`, () => {
       const drill = new DamageDrill({ undeclared });
       drill.killAll();
       drill.damage(3, 'last log of an epoch', 'deleted');
@@ -157,7 +157,7 @@ describe('a gap between epochs in files without links', () => {
   });
 });
 
-it('a follower keeps its data and serves on under a leader of Apache that has diverged', () => {
+it('a follower keeps its data and keeps serving under a diverged Apache leader', () => {
   const drill = new DamageDrill({ undeclared: [3] });
   assert.equal(drill.leader(), 3);
   drill.dismissCheckers();

@@ -50,7 +50,7 @@ function run(seed: number, plan: Plan): Seen {
 }
 
 describe('fast failure detection', () => {
-  it('notices in time who is cut off without a word, in 8 seeds', () => {
+  it('detects a silent partition in time, in 8 seeds', () => {
     const faults = { ...QUIET_PLAN.faults, isolate: 1 };
     const found = { leader: 0, learner: 0 };
     for (let seed = 1; seed <= 8; seed++) {
@@ -65,7 +65,7 @@ describe('fast failure detection', () => {
     assert.ok(found.leader > 2 && found.learner > 2, JSON.stringify(found));
   });
 
-  it('raises no false alarm where turns, syncs and packets take half as long, in 8 seeds', () => {
+  it('raises no false alarm if turns, syncs and packets take half the limit, in 8 seeds', () => {
     const plan: Plan = {
       ...PLAN,
       net: { ...PLAN.net, slowOneIn: 50, slowUsMax: 100_000 },

@@ -51,7 +51,7 @@ function run(seed: number, plan: Plan): Seen {
   return { lost, pausesUs, rollovers };
 }
 
-describe('an ensemble whose leadership moves all the time', () => {
+describe('an ensemble whose leadership moves repeatedly', () => {
   for (const [voterCount, observerCount] of KINDS) {
     it(`of ${voterCount} voters and ${observerCount} observers loses no request`, () => {
       for (let seed = 1; seed <= 3; seed++) {
@@ -66,7 +66,7 @@ describe('an ensemble whose leadership moves all the time', () => {
 });
 
 describe('an ensemble whose followers serve the observers', () => {
-  it('loses no request when its leadership moves all the time', () => {
+  it('loses no request when its leadership moves repeatedly', () => {
     for (let seed = 1; seed <= 4; seed++) {
       const observers = { observerCount: 2, hasObserverMasters: true };
       const plan = { ...QUIET_PLAN, ...observers, handOverEveryUs: 250_000 };
@@ -92,7 +92,7 @@ describe('an ensemble whose epochs run out of zxids', () => {
   }
 });
 
-describe('a client that came back and was told a longer timeout', () => {
+describe('a client that reconnected with a longer timeout', () => {
   for (const place of ['a follower', 'the leader'] as const) {
     it(`keeps its session at ${place} when the leadership moves`, () => {
       const drill = new Drill();

@@ -48,8 +48,8 @@ class RoomDrill extends DamageDrill {
   }
 }
 
-describe('followers that are short of room', () => {
-  it('stop growth only when the others are no quorum', () => {
+describe('followers that are low on memory or disk', () => {
+  it('block growth only if the other members are not a quorum', () => {
     const drill = new RoomDrill();
     const [first = 0, second = 0] = drill.followers;
     drill.setFree(first, 200);
@@ -85,7 +85,7 @@ describe('followers that are short of room', () => {
     }
   });
 
-  it('break no guarantee while room comes and goes under load and failures', () => {
+  it('break no guarantee while free space varies under load and failures', () => {
     const drill = new RoomDrill();
     const prng = new Prng(1);
     let refusingCount = 0;
@@ -103,7 +103,7 @@ describe('followers that are short of room', () => {
     assert.ok(drill.sids.every((sid) => drill.takesGrowth(sid)));
   });
 
-  it('are heeded by a new leader', () => {
+  it('are taken into account by a new leader', () => {
     const drill = new RoomDrill();
     const leader = drill.leader();
     for (const sid of drill.followers) drill.setFree(sid, 200);
@@ -115,7 +115,7 @@ describe('followers that are short of room', () => {
   });
 });
 
-describe('a member whose memory does not hold two trees', () => {
+describe('a member without enough memory for two trees', () => {
   const PLAN = { commitLogCount: 2, snapshotSizeFactor: -1 };
   const filled = (): [RoomDrill, number] => {
     const drill = new RoomDrill(PLAN);
@@ -138,7 +138,7 @@ describe('a member whose memory does not hold two trees', () => {
     });
   }
 
-  it('has its history again if the snapshot does not arrive', () => {
+  it('reloads its history if the snapshot does not arrive', () => {
     const [drill, sid] = filled();
     const { digest } = drill.peer(sid).status();
     drill.restartBehind(sid, 4 * MIB);

@@ -38,12 +38,12 @@ function begin(voterCount: number, isAtLeader: boolean): Scene & { readonly sid:
 
 function noNews(): void {}
 
-describe('sessions of a server that runs in slices', () => {
+describe('sessions of a server that runs only in short time slices', () => {
   for (const [name, voterCount] of [
     ['stands alone', 1],
     ['leads', 3],
   ] as const) {
-    it(`live on where it ${name}`, () => {
+    it(`survive if it ${name}`, () => {
       const { drill, sid, leader } = begin(voterCount, true);
       drill.setPace(sid, SLICES);
       drill.run(60_000);
@@ -51,7 +51,7 @@ describe('sessions of a server that runs in slices', () => {
     });
   }
 
-  it('live on at a follower that its leader hears late', () => {
+  it('survive on a follower whose packets reach the leader late', () => {
     const { drill, sid, leader } = begin(3, false);
     // Ever longer, so that the leader knows it for slow and not for dead.
     for (const turnUsMin of [1_200_000, 2_000_000, 3_000_000]) {
@@ -61,7 +61,7 @@ describe('sessions of a server that runs in slices', () => {
     assert.equal(drill.countOf(leader, EXPIRY), 0);
   });
 
-  it('end when their clients are gone, after four timeouts at the latest', () => {
+  it('expire within four timeouts after their clients are gone', () => {
     const { drill, sid, clients } = begin(1, true);
     drill.setPace(sid, SLICES);
     drill.run(10_000);

@@ -19,7 +19,7 @@ const PLAN: Plan = {
 /** Of volumes that were lost in all runs, at least. */
 const LOSSES_MIN = 12;
 
-it('an ensemble that loses one volume after the other loses nothing, in 12 seeds', () => {
+it('an ensemble that loses its volumes one at a time loses no data, in 12 seeds', () => {
   let losses = 0;
   const onLine = (_atUs: number, _where: string, what: string): void => {
     if (what.startsWith('loses its volume')) losses++;

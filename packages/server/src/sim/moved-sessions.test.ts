@@ -46,9 +46,9 @@ function handOver(drill: Drill): void {
   drill.settle();
 }
 
-describe('a session that has moved on while its leadership moves', () => {
+describe('a session that has moved during a leadership transfer', () => {
   for (const { name, plan, way } of MOVES) {
-    it(`from ${name} is not served by the first any more`, () => {
+    it(`from ${name} is no longer served by the first server`, () => {
       const drill = new Drill(plan);
       drill.start();
       drill.settle();

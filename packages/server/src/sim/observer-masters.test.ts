@@ -31,8 +31,8 @@ function mastersOf(seed: number, plan: Plan): { role: string; server: string }[]
   return found;
 }
 
-describe('observers at followers', () => {
-  it('go to followers alone', () => {
+describe('observers attached to followers', () => {
+  it('connect only to followers', () => {
     for (let seed = 1; seed <= 2; seed++) {
       const masters = mastersOf(seed, PLAN);
       assert.ok(masters.length >= 2, `${masters.length} times`);
@@ -40,7 +40,7 @@ describe('observers at followers', () => {
     }
   });
 
-  it('find others when members die, pause and lose each other', () => {
+  it('find other masters when members crash, pause or are partitioned', () => {
     const faults = { ...QUIET_PLAN.faults, kill: 5, powerCut: 2, isolate: 2, pause: 1, cut: 3 };
     const plan = { ...PLAN, faults, faultEveryUs: 400_000, observerMasterBytesMax: 2000 };
     const servers = new Set<string>();

@@ -21,7 +21,7 @@ describe('simulate', () => {
     });
   }
 
-  it('gives the same trace for the same seed, in one process, and another for another', () => {
+  it('gives the same trace for the same seed in one process, and differs by seed', () => {
     const one = simulate(3, null);
     const lines: string[] = [];
     const again = simulate(3, {
@@ -32,7 +32,7 @@ describe('simulate', () => {
     assert.notEqual(simulate(4, null).hash, one.hash);
   });
 
-  it('draws plans that differ, from the smallest ensemble to the largest', () => {
+  it('generates varied plans, from the smallest ensemble to the largest', () => {
     const plans = Array.from({ length: 100 }, (_, seed): Plan => drawPlan(new Prng(seed)));
     assert.deepEqual([...new Set(plans.map(({ voterCount }) => voterCount))].sort(), [1, 3, 5, 7]);
     assert.ok(plans.some(({ observerCount }) => observerCount > 0));
@@ -41,64 +41,64 @@ describe('simulate', () => {
     assert.equal(new Set(plans.map((plan) => JSON.stringify(plan))).size, plans.length);
   });
 
-  it('lets observers behind followers in where epochs are short, as in seed 701942', () => {
+  it('lets observers join through followers when epochs are short (seed 701942)', () => {
     const { failure, plan } = simulate(701_942, null);
     assert.equal(failure, null);
     assert.ok(plan.hasObserverMasters && plan.observerCount > 0 && plan.zxidsPerEpoch === 100);
   });
 
-  it('elects a member that only a pending configuration has (seed 342477373553)', () => {
+  it('elects a member that is only in a pending configuration (seed 342477373553)', () => {
     const { failure, plan } = simulate(342_477_373_553, null);
     assert.equal(failure, null);
     assert.ok(plan.changes.everyUs > 0 && plan.hierarchy.groups.length > 0);
   });
 
-  it('gives a history no second id where a leader did not pass on the first (seed 1660)', () => {
+  it('gives a history no second id if a leader did not pass on the first (seed 1660)', () => {
     const { failure, plan } = simulate(1660, null);
     assert.equal(failure, null);
     assert.deepEqual(plan.undeclared, [3, 6]);
   });
 
-  it('tells Apache members nothing of a hand-over that began before they came (seed 3031)', () => {
+  it('does not announce a hand-over to Apache members that joined during it (seed 3031)', () => {
     const { failure, plan } = simulate(3031, null);
     assert.equal(failure, null);
     assert.deepEqual(plan.undeclared, [3]);
   });
 
-  it('lets a new server give up an epoch that it began alone and stored (seed 358)', () => {
+  it('lets a new server abandon an epoch that it started and stored alone (seed 358)', () => {
     const { failure, plan } = simulate(358, null);
     assert.equal(failure, null);
     assert.ok(plan.changes.spareCount > 0);
   });
 
-  it('lets a member give up what was never committed, and once only (seeds 1725, 1980)', () => {
+  it('lets a member discard uncommitted transactions, only once (seeds 1725, 1980)', () => {
     for (const seed of [1725, 1980]) assert.equal(simulate(seed, null).failure, null);
   });
 
-  it('opens the quorum port anew where a configuration moves it in an election (seed 1994)', () => {
+  it('reopens the quorum port if a configuration moves it in an election (seed 1994)', () => {
     const { failure, plan } = simulate(1994, null);
     assert.equal(failure, null);
     assert.ok(plan.changes.spareCount > 0);
   });
 
-  it('tells a server where the others are that ended after all was healed (seed 3066)', () => {
+  it('gives current addresses to a server that exited after faults ended (seed 3066)', () => {
     const { failure, plan } = simulate(3066, null);
     assert.equal(failure, null);
     assert.ok(plan.changes.spareCount > 0);
   });
 
-  it('loses no volume while only one other member has anything (seed 673)', () => {
+  it('wipes no volume while only one other member has data (seed 673)', () => {
     const { failure, plan } = simulate(673, null);
     assert.equal(failure, null);
     assert.equal(plan.voterCount, 3);
   });
 
-  it('believes a server that tells of a change in the turn in which it stops (seed 266)', () => {
+  it('accepts a change that a server reports in the turn in which it stops (seed 266)', () => {
     const plan = { ...drawPlan(new Prng(266)), undeclared: [] };
     assert.equal(simulate(266, null, plan).failure, null);
   });
 
-  it('serves at least a hundred operations a second where nothing fails', () => {
+  it('serves at least a hundred operations a second without faults', () => {
     const { failure, counts } = simulate(1, null, QUIET_PLAN);
     assert.equal(failure, null);
     assert.ok(counts.operations * 1000 >= 100 * counts.simulatedMs, JSON.stringify(counts));

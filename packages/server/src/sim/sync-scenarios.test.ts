@@ -246,7 +246,7 @@ describe('a member that gets a history', () => {
   });
 });
 
-describe('a member that gets a history out of the log files', () => {
+describe('a member that gets a history from the log files', () => {
   const LOG_FILES = { ...SHORT_LOG, snapshotSizeFactor: 0 };
   const behind = (drill: Drill): void => withOneBehind(drill, MORE_THAN_IT_HOLDS);
   const isFromLog = (drill: Drill): void => {
@@ -255,7 +255,7 @@ describe('a member that gets a history out of the log files', () => {
     assert.equal(drill.countOf(3, /Leaving LEADING/), 0);
   };
 
-  it('has it without a hole, whatever is written meanwhile and wherever it breaks off', () => {
+  it('receives it without a gap, despite concurrent writes and interruptions', () => {
     playStruck({
       plan: LOG_FILES,
       stage: (drill) => {
@@ -269,7 +269,7 @@ describe('a member that gets a history out of the log files', () => {
     });
   });
 
-  it('has it out of many files, while snapshots are taken and old files are purged', () => {
+  it('receives it from many files, while snapshots are taken and old files are purged', () => {
     playStruck({
       plan: { ...LOG_FILES, snapCount: 4, autopurgeIntervalMs: 20, preAllocBytes: 4096 },
       stage: behind,
@@ -282,7 +282,7 @@ describe('a member that gets a history out of the log files', () => {
     });
   });
 
-  it('gets the rest as a snapshot when the log of its leader is rotten', () => {
+  it('gets the rest as a snapshot if the log of its leader is corrupt', () => {
     const drill = new Drill(LOG_FILES);
     behind(drill);
     rot(drill, 3, '/meanwhile-4');

@@ -32,7 +32,7 @@ test('AclTable gives equal lists one id and different lists different ids', () =
   }
 });
 
-test('AclTable forgets a list with its last record, and uses the id again', () => {
+test('AclTable frees a list with its last reference, and reuses the id', () => {
   const table = new AclTable();
   const id = table.retain([world]);
   assert.equal(table.retain([world]), id);
@@ -46,7 +46,7 @@ test('AclTable forgets a list with its last record, and uses the id again', () =
   assert.equal(table.retain([digest]), id);
 });
 
-test('AclTable does not take a forgotten list for the one it saw last', () => {
+test('AclTable does not mistake a freed list for the most recently used one', () => {
   const table = new AclTable();
   const acl = [world];
   table.release(table.retain(acl));
@@ -56,7 +56,7 @@ test('AclTable does not take a forgotten list for the one it saw last', () => {
   assert.deepEqual(table.get(again), acl);
 });
 
-test('AclTable refuses to release what nobody holds', () => {
+test('AclTable refuses to release an unreferenced list', () => {
   const table = new AclTable();
   const id = table.load([world]);
   assert.throws(() => table.release(id), /Cannot release ACL 1/);
@@ -71,7 +71,7 @@ test('AclTable knows the open ACL of built-in znodes without an entry', () => {
   assert.equal(table.size, 0);
 });
 
-test('AclTable drops loaded lists that no record took, and keeps ids without a list', () => {
+test('AclTable drops unreferenced loaded lists, and keeps ids that have no list', () => {
   const table = new AclTable();
   const used = table.load([world]);
   const unused = table.load([digest]);

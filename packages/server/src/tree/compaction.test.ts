@@ -89,7 +89,7 @@ test('a compaction waits while a reader is open', () => {
   assert.equal(compaction.step(), 'done');
 });
 
-test('what is kept by ref follows a moved znode, or is dropped', () => {
+test('data stored by ref follows a moved znode, or is dropped', () => {
   const tree = new DataTree({ digestEnabled: true, extendedTypes: true });
   const { nodes, childLists } = tree;
   const create = (path: string, cversion: number) =>

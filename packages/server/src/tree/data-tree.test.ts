@@ -31,7 +31,7 @@ function digestOf(tree: DataTree): string {
   return `${tree.digestHi} ${tree.digestLo}`;
 }
 
-test('DataTree.createNode raises the parent only to a larger cversion, and then its pzxid', () => {
+test('DataTree.createNode updates cversion and pzxid of the parent only if cversion grows', () => {
   const rows: [string, number, number, number][] = [
     ['the next', 4, 4, 20],
     ['one further ahead', 9, 9, 20],
@@ -51,7 +51,7 @@ test('DataTree.createNode raises the parent only to a larger cversion, and then 
   }
 });
 
-test('DataTree.createNode stands still at the largest cversion', () => {
+test('DataTree.createNode stops counting at the maximum cversion', () => {
   const tree = newTree();
   create(tree, '/p', 1, 5);
   tree.raiseParent('/p', 0x7fffffff, 6);
@@ -60,7 +60,7 @@ test('DataTree.createNode stands still at the largest cversion', () => {
   assert.deepEqual([tree.nodes.cversion(ref), tree.nodes.pzxid(ref)], [0x7fffffff, 6]);
 });
 
-test('DataTree.createNode of a znode that is there gives it the ACL and nothing else', () => {
+test('DataTree.createNode of an existing znode changes only its ACL', () => {
   const tree = newTree();
   create(tree, '/p', 1, 5);
   create(tree, '/p/c', 1, 6);
@@ -76,7 +76,7 @@ test('DataTree.createNode of a znode that is there gives it the ACL and nothing 
   assert.deepEqual([nodes.cversion(nodes.find('/p')), nodes.pzxid(nodes.find('/p'))], [2, 9]);
 });
 
-test('DataTree refuses what has no parent', () => {
+test('DataTree refuses a znode without a parent', () => {
   const tree = newTree();
   const digest = digestOf(tree);
   assert.equal(create(tree, '/no/child', 1, 5), ErrorCode.NONODE);
@@ -91,7 +91,7 @@ test('DataTree refuses what has no parent', () => {
   assert.equal(tree.acls.size, 1);
 });
 
-test('DataTree.deleteNode raises the pzxid of the parent, also when the znode is not there', () => {
+test('DataTree.deleteNode raises the pzxid of the parent, even if the znode is missing', () => {
   const tree = newTree();
   create(tree, '/p', 1, 5);
   create(tree, '/p/c', 1, 6);
@@ -105,7 +105,7 @@ test('DataTree.deleteNode raises the pzxid of the parent, also when the znode is
   assert.equal(nodes.childCount(nodes.find('/p')), 0);
 });
 
-test('DataTree.deleteNode takes along what a snapshot ahead of the log left below', () => {
+test('DataTree.deleteNode also deletes descendants left by a fuzzy snapshot', () => {
   const tree = newTree();
   const twin = newTree();
   for (const either of [tree, twin]) {
@@ -124,7 +124,7 @@ test('DataTree.deleteNode takes along what a snapshot ahead of the log left belo
   assert.equal(digestOf(tree), digestOf(twin));
 });
 
-test('DataTree.setData and setAcl set what the transaction says, even backwards', () => {
+test('DataTree.setData and setAcl apply the values of the transaction, even older ones', () => {
   const tree = newTree();
   const { nodes } = tree;
   assert.equal(tree.setData('/p', DATA, 0, 3, 1, 9, 9), ErrorCode.NONODE);
@@ -158,7 +158,7 @@ test('DataTree.setDataSilently changes the data and its length, and no other fie
   assert.deepEqual(stat(), before);
 });
 
-test('DataTree.setConfigNode makes the configuration znode as each member has it', () => {
+test('DataTree.setConfigNode creates the same configuration znode on every member', () => {
   const tree = newTree();
   const { nodes } = tree;
   const digest = digestOf(tree);
@@ -212,14 +212,14 @@ test('DataTree keeps ephemerals by owner, and lets the visitor delete them', () 
   assert.equal(tree.ephemeralCount(0x01000000, 77), 0);
 });
 
-test('DataTree takes a TTL znode for an ephemeral when extended types are off', () => {
+test('DataTree treats a TTL znode as ephemeral when extended types are off', () => {
   const tree = newTree(false);
   create(tree, '/t', -1, 2, 0xff000000 | 0, 60_000);
   assert.equal(tree.ttls.size, 0);
   assert.equal(tree.ephemeralCount(0xff000000 | 0, 60_000), 1);
 });
 
-test('DataTree ends with its readers failed', () => {
+test('DataTree fails its open readers when it is discarded', () => {
   const tree = newTree();
   const reader = tree.openReader();
   tree.dispose();

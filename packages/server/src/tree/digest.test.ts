@@ -43,7 +43,7 @@ test('DataTree has no digest when digests are off', () => {
   assert.equal(tree.nodes.nodeDigest(tree.nodes.find('/')), 0);
 });
 
-test('isDigested leaves out what lies below /zookeeper, and nothing else', () => {
+test('isDigested excludes only the znodes below /zookeeper', () => {
   const rows: [string, boolean][] = [
     ['', true],
     ['/zookeeper', true],

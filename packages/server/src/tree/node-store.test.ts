@@ -75,7 +75,7 @@ test('NodeStore finds the root under its two names, and nothing under odd paths'
   }
 });
 
-test('NodeStore finds a znode by the bytes of its path wherever they stand', () => {
+test('NodeStore finds a znode by the bytes of its path at any buffer offset', () => {
   const tree = newTree();
   const ref = create(tree, '/größe');
   const bytes = encoder.encode('??/größe!');
@@ -85,7 +85,7 @@ test('NodeStore finds a znode by the bytes of its path wherever they stand', () 
   assert.equal(tree.nodes.isAt(ref, bytes, 2, bytes.length - 1), true);
 });
 
-test('NodeStore shows clients a cversion of both directions and owners that are sessions', () => {
+test('NodeStore shows a cversion that counts creates and deletes, and only session owners', () => {
   const rows: [string, number, number, number, number][] = [
     ['persistent', 0, 0, 0, 0],
     ['ephemeral', 0x01000012, -5, 0x01000012, -5],
@@ -157,7 +157,7 @@ test('NodeStore shows the cversions of the built-in znodes', () => {
   }
 });
 
-test('NodeStore keeps null and empty data apart', () => {
+test('NodeStore distinguishes null data from empty data', () => {
   const tree = newTree();
   const none = create(tree, '/none', null);
   const empty = create(tree, '/empty', new Uint8Array(0));
@@ -169,7 +169,7 @@ test('NodeStore keeps null and empty data apart', () => {
   assert.equal(dataOf(tree, none), null);
 });
 
-test('NodeStore keeps a ref through data of every size, in and out of the record', () => {
+test('NodeStore keeps a ref stable for data of any size, inline or external', () => {
   // Around the ends of a block, of what lies behind the path, and of what has an extent.
   const sizes = [0, 1, 15, 16, 17, 100, 4095, 4096, 4097, 4111, 4112, 4200, 70_000];
   for (const first of sizes) {
@@ -199,7 +199,7 @@ test('NodeStore does not grow while data changes between the same sizes', () => 
   assert.equal(tree.bytes, bytes);
 });
 
-test('NodeStore has paths of any length', () => {
+test('NodeStore supports paths of any length', () => {
   for (const length of [2, 1023, 1024, 1025, 5000, 200_000]) {
     const tree = newTree();
     const name = 'n'.repeat(length - 1);
@@ -249,7 +249,7 @@ test('NodeStore lists children in the order of their creation', () => {
   assert.deepEqual(names(), ['d']);
 });
 
-test('NodeStore walks a subtree parents first, and not what is beside it', () => {
+test('NodeStore walks a subtree parents first, and skips its siblings', () => {
   const tree = newTree();
   for (const path of ['/a', '/a/b', '/a/b/c', '/a/d', '/ab', '/a/b/e']) create(tree, path);
   const rows: [string, string[]][] = [
@@ -267,7 +267,7 @@ test('NodeStore walks a subtree parents first, and not what is beside it', () =>
   assert.equal(count, tree.nodes.count);
 });
 
-test('NodeStore costs at most 160 bytes beyond path and data for a znode', () => {
+test('NodeStore uses at most 160 bytes per znode in addition to path and data', () => {
   const tree = newTree();
   create(tree, '/p');
   const data = bytesOf(100, 0);

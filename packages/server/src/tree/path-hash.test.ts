@@ -17,7 +17,7 @@ function hashOf(hash: PathHash, text: string): number {
   return hash.of(bytes, 0, bytes.length);
 }
 
-test('PathHash depends on the bytes alone, wherever they stand', () => {
+test('PathHash depends only on the bytes, not on their offset', () => {
   fc.assert(
     fc.property(
       fc.uint8Array({ maxLength: 40 }),
@@ -35,7 +35,7 @@ test('PathHash depends on the bytes alone, wherever they stand', () => {
   );
 });
 
-test('PathHash spreads numbered names over both ends of the hash', () => {
+test('PathHash spreads numbered names over the high and low bits of the hash', () => {
   const drawn = Array.from({ length: 50 }, (_, seed) => drawPathHash(new Prng(seed)));
   for (const hash of [PLAIN_PATH_HASH, ...drawn]) {
     const high = new Set<number>();
@@ -50,7 +50,7 @@ test('PathHash spreads numbered names over both ends of the hash', () => {
   }
 });
 
-test('PathHash parts with another seed what fell together with one', () => {
+test('PathHash separates paths that collide under another seed', () => {
   const byHash = new Map<number, string>();
   const pairs: [string, string][] = [];
   const prng = new Prng(1);
@@ -66,7 +66,7 @@ test('PathHash parts with another seed what fell together with one', () => {
   for (const [a, b] of pairs) assert.notEqual(hashOf(secret, a), hashOf(secret, b), `${a} ${b}`);
 });
 
-test('PathHash parts what a flip of the highest bits made fall together', () => {
+test('PathHash separates paths that would collide under any seed in a word-wise hash', () => {
   // In a hash of four bytes a step these two are one, whatever the seed.
   const a = Uint8Array.of(1, 2, 3, 4, 5, 6, 7, 8);
   const b = Uint8Array.of(1, 2, 3, 4 ^ 0x80, 5, 6, 7 ^ 0x01, 8 ^ 0x80);

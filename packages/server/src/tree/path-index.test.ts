@@ -17,7 +17,7 @@ class TextHolder {
   }
 }
 
-test('PathIndex finds what a map finds, also when all hashes fall together', () => {
+test('PathIndex behaves like a Map, even when all hashes collide', () => {
   const hashOf = fc.constantFrom(0, 1, 0x3fffff, 0x3ffffe, 0x200000, -1, 0x12345678);
   const step = fc.record({ path: fc.nat({ max: 60 }), remove: fc.boolean() });
   fc.assert(

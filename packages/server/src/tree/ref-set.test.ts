@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import { RefSet } from './ref-set.ts';
 
-test('RefSet is a set', () => {
+test('RefSet behaves like a Set', () => {
   const ref = fc.oneof(
     fc.integer({ min: 1, max: 40 }),
     fc.integer({ min: 0xffffffc0, max: 0xffffffff }),
@@ -34,7 +34,7 @@ test('RefSet is a set', () => {
   );
 });
 
-test('RefSet gives storage back when it empties', () => {
+test('RefSet releases memory when it is emptied', () => {
   const set = new RefSet();
   for (let ref = 1; ref <= 10_000; ref++) set.add(ref);
   const full = set.bytes;

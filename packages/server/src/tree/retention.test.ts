@@ -37,7 +37,7 @@ function read(reader: TreeReader, countMax = 1000): string[] {
   return paths;
 }
 
-test('TreeReader goes on when the new znode that it would look at next is deleted', () => {
+test('TreeReader continues if its next znode is new and gets deleted', () => {
   const tree = newTree('/a', '/m');
   const reader = tree.openReader();
   const second = tree.openReader();
@@ -51,7 +51,7 @@ test('TreeReader goes on when the new znode that it would look at next is delete
   assert.deepEqual(read(second), ['/a', '/m']);
 });
 
-test('TreeReader goes on when the deleted znode that it would look at next is freed', () => {
+test('TreeReader continues if its next znode is deleted and gets freed', () => {
   const tree = newTree('/a', '/b', '/c');
   const oldest = tree.openReader();
   tree.deleteNode('/b', 2);
@@ -63,7 +63,7 @@ test('TreeReader goes on when the deleted znode that it would look at next is fr
   assert.deepEqual(read(reader), ['/c']);
 });
 
-test('TreeReader comes to children that were deleted before their parent was', () => {
+test('TreeReader visits children that were deleted before their parent', () => {
   const tree = newTree('/a', '/p', '/p/c', '/p/d', '/q');
   const reader = tree.openReader();
   assert.deepEqual(read(reader, 2), ['/a', '/p']);
@@ -75,7 +75,7 @@ test('TreeReader comes to children that were deleted before their parent was', (
   assert.equal(tree.nodes.retention.retiredCount, 0);
 });
 
-test('A deleted znode is no child of anything, though a reader still needs it', () => {
+test('A deleted znode is not listed as a child, even if a reader still needs it', () => {
   const tree = newTree('/p', '/p/a', '/p/a/x', '/p/b', '/p/c');
   const reader = tree.openReader();
   for (const path of ['/p/a/x', '/p/a', '/p/c']) tree.deleteNode(path, 2);
@@ -90,7 +90,7 @@ test('A deleted znode is no child of anything, though a reader still needs it', 
   assert.deepEqual(read(reader), ['/p', '/p/a', '/p/a/x', '/p/b', '/p/c']);
 });
 
-test('Nothing is kept for the only reader of what it has read already', () => {
+test('Znodes that the only reader has already read are not retained', () => {
   const tree = newTree('/a', '/b');
   const reader = tree.openReader();
   read(reader, 2);
@@ -102,7 +102,7 @@ test('Nothing is kept for the only reader of what it has read already', () => {
   assert.deepEqual(read(reader), []);
 });
 
-test('One copy of a znode serves all readers that saw it, and goes with the last of them', () => {
+test('One copy of a znode serves all readers that saw it, and is freed with the last', () => {
   const tree = newTree('/a');
   const readers = [tree.openReader(), tree.openReader(), tree.openReader()];
   for (let round = 0; round < 5; round++) tree.setData('/a', DATA, 0, round, 1, 2, 2);
@@ -119,7 +119,7 @@ test('One copy of a znode serves all readers that saw it, and goes with the last
   assert.equal(tree.nodes.retention.retiredCount, 0);
 });
 
-test('What many changes kept is freed bit by bit with later changes', () => {
+test('Copies retained by many changes are freed gradually during later changes', () => {
   const tree = newTree('/p');
   for (let number = 0; number < 5000; number++) create(tree, `/p/${number}`);
   const reader = tree.openReader();
@@ -141,7 +141,7 @@ test('What many changes kept is freed bit by bit with later changes', () => {
   assert.ok(tree.bytes <= bytes + 256 * 1024);
 });
 
-test('What a reader kept goes in a few turns, and costs a list of children nothing', () => {
+test('Copies retained for a reader are freed in a few turns, and do not slow child lists', () => {
   const tree = newTree('/p');
   for (let number = 0; number < 5000; number++) create(tree, `/p/${number}`);
   const reader = tree.openReader();

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SessionTable } from './session-table.ts';
 
-test('SessionTable keeps the timeout of each session, whatever its halves', () => {
+test('SessionTable keeps the timeout of each session, for any halves of its id', () => {
   const table = new SessionTable();
   const rows: [number, number, number][] = [
     [0x01000000, 1, 4000],

@@ -20,7 +20,7 @@ test('unitsFor rounds up to whole units', () => {
   for (const [bytes, units] of rows) assert.equal(unitsFor(bytes), units);
 });
 
-test('Slabs gives out blocks that never overlap, whatever is freed in between', () => {
+test('Slabs allocates blocks that never overlap, whatever is freed in between', () => {
   const action = fc.oneof(
     { weight: 3, arbitrary: fc.integer({ min: 1, max: BLOCK_UNITS_MAX }) },
     fc.constant(0),
@@ -56,7 +56,7 @@ test('Slabs gives out blocks that never overlap, whatever is freed in between', 
   );
 });
 
-test('Slabs gives a freed block out again for its size', () => {
+test('Slabs reuses a freed block for the same size', () => {
   const slabs = new Slabs();
   const first = slabs.alloc(7);
   slabs.alloc(7);

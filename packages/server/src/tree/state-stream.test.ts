@@ -45,7 +45,7 @@ test('StateStream writes sessions, ACLs, znodes and the terminator of a new tree
   assert.deepEqual([r.remaining(), r.failed], [0, false]);
 });
 
-test('StateStream writes the same in slices of any size, and no slice much longer', () => {
+test('StateStream writes the same bytes for any slice size, and barely exceeds that size', () => {
   const tree = new DataTree({ digestEnabled: true, extendedTypes: false });
   const sessions = new SessionTable();
   const data = new Uint8Array(50);
@@ -62,7 +62,7 @@ test('StateStream writes the same in slices of any size, and no slice much longe
   }
 });
 
-test('StateStream gives back what was kept when it is closed early or was read to its end', () => {
+test('StateStream releases retained data when it is closed early or fully read', () => {
   const tree = new DataTree({ digestEnabled: true, extendedTypes: false });
   const data = new Uint8Array(9);
   tree.createNode('/a', data, 0, 9, OPEN_ACL_UNSAFE, 0, 0, -1, 1, 0);

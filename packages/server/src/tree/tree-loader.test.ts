@@ -86,7 +86,7 @@ function bodyOf(aclIds: readonly number[], nodes: readonly Node[], terminated = 
 
 const ROOT = { path: '' };
 
-test('TreeLoader refuses what is no body, with the reason', () => {
+test('TreeLoader refuses an invalid body and gives the reason', () => {
   const rows: [string, Uint8Array, RegExp][] = [
     ['an orphan', bodyOf([], [ROOT, { path: '/a/b' }]), /"\/a\/b" comes before its parent/],
     ['a child before the root', bodyOf([], [{ path: '/a' }]), /"\/a" comes before its parent/],
@@ -120,7 +120,7 @@ test('TreeLoader refuses what is no body, with the reason', () => {
   }
 });
 
-test('TreeLoader waits for the rest of whatever is cut', () => {
+test('TreeLoader waits for the rest of any incomplete field', () => {
   const body = bodyOf([5], [ROOT, { path: '/a', aclId: 5, dataLength: 1000 }]);
   for (let length = 0; length < body.length; length++) {
     const { loader, consumed } = load(body.slice(0, length));
@@ -129,7 +129,7 @@ test('TreeLoader waits for the rest of whatever is cut', () => {
   assert.equal(load(body).loader.ended, true);
 });
 
-test('TreeLoader takes negative counts for none, as Java does', () => {
+test('TreeLoader treats negative counts as zero, as Java does', () => {
   const rest = bodyOf([], [ROOT]).slice(8);
   const body = Uint8Array.from([0xff, 0xff, 0xff, 0xff, 0x80, 0, 0, 0, ...rest]);
   assert.equal(load(body).loader.ended, true);
@@ -162,7 +162,7 @@ test('TreeLoader gives ACLs ids of our own, drops unused ones, keeps unknown one
   assert.equal(acls.size, 3);
 });
 
-test('TreeLoader keeps the wire values of a Stat that no number holds', () => {
+test('TreeLoader preserves Stat values that a JavaScript number cannot represent', () => {
   const w = new JuteWriter();
   w.int(0);
   w.int(0);

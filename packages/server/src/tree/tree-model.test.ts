@@ -185,7 +185,7 @@ function assertOwners(tree: DataTree, naive: NaiveTree): void {
   }
 }
 
-test('DataTree is NaiveTree after any changes', () => {
+test('DataTree equals NaiveTree after any changes', () => {
   fc.assert(
     fc.property(
       fc.array(stepOf([...CHANGES, ...RARE]), { maxLength: 80, size: 'max' }),
@@ -253,7 +253,7 @@ function finish(reading: Reading): void {
   assert.deepEqual(new Map([...reading.shown].toSorted()), new Map([...reading.wanted].toSorted()));
 }
 
-test('TreeReader shows the tree as it was at its opening, whatever happens meanwhile', () => {
+test('TreeReader shows the tree as it was when opened, despite later changes', () => {
   const kinds = [...CHANGES, ...CHANGES, ...RARE, 'open', 'open', 'read', 'read', 'close'];
   fc.assert(
     fc.property(
@@ -287,7 +287,7 @@ test('TreeReader shows the tree as it was at its opening, whatever happens meanw
   );
 });
 
-test('TreeReader fails alone, the oldest first, when it would keep too much alive', () => {
+test('TreeReader fails individually, oldest first, if it would retain too much', () => {
   const pair = new Pair(100_000);
   const change = { kind: 'create', size: 3000, acl: 0, owner: 0, number: 3 };
   const paths = Array.from({ length: 30 }, (_, index) => `/n${index}`);
@@ -320,7 +320,7 @@ test('TreeReader counts the data that only it still needs, however long', () => 
   finish(second);
 });
 
-test('TreeLoader makes of what StateStream wrote the same state, however it is cut', () => {
+test('TreeLoader restores the state that StateStream wrote, however it is split', () => {
   const session = fc.tuple(fc.integer(), fc.integer(), fc.integer({ min: 0 }));
   fc.assert(
     fc.property(

@@ -44,7 +44,7 @@ test('WatchTable fires each mode for the events of its tables, and standard ones
   }
 });
 
-test('WatchTable tells a watcher of a deletion once, and uses up both of its watches', () => {
+test('WatchTable notifies a watcher of a deletion once, and consumes both of its watches', () => {
   const table = new WatchTable();
   table.add('/a', 7, DATA);
   table.add('/a', 7, CHILD);
@@ -74,7 +74,7 @@ test('WatchTable fires recursive watches by component, and each watcher once', (
   assert.deepEqual(fired(table, NODE_DELETED, '/a/bc/d'), [1, 2, 4]);
 });
 
-test('WatchTable keeps the empty path and the root apart', () => {
+test('WatchTable distinguishes the empty path from the root', () => {
   const table = new WatchTable();
   table.add('', 1, DATA);
   table.add('/', 2, DATA);
@@ -115,7 +115,7 @@ test('WatchTable checks and removes by type as ZooKeeper does', () => {
   assert.equal(table.has('/a', 1, ANY), false);
 });
 
-test('WatchTable lets the visitor watch again, for the next time', () => {
+test('WatchTable lets the visitor set a new watch for the next event', () => {
   const table = new WatchTable();
   table.add('/a', 1, DATA);
   let count = 0;
@@ -129,7 +129,7 @@ test('WatchTable lets the visitor watch again, for the next time', () => {
   assert.equal(count, 2);
 });
 
-test('WatchTable has paths of any length and forgets them', () => {
+test('WatchTable stores and frees paths of any length', () => {
   const table = new WatchTable();
   const paths = ['/é', `/${'x'.repeat(1023)}`, `/${'x'.repeat(1024)}`, `/${'é'.repeat(90_000)}`];
   for (const path of paths) table.add(path, 1, PERSISTENT);
@@ -146,7 +146,7 @@ test('WatchTable has paths of any length and forgets them', () => {
   assert.equal(table.pathCount, 0);
 });
 
-test('WatchTable costs at most 40 bytes beside the path for a watch', () => {
+test('WatchTable uses at most 40 bytes per watch in addition to the path', () => {
   const table = new WatchTable();
   // So many that the slabs are nearly full, and with ten watchers again.
   const count = 32_700;
@@ -249,7 +249,7 @@ const watchers = fc.integer({ min: 100, max: 112 });
 const modes = fc.constantFrom(DATA, CHILD, PERSISTENT, RECURSIVE);
 const MODES_OF_TYPE: readonly number[] = [0, CHILD, DATA, 15, PERSISTENT, RECURSIVE];
 
-test('WatchTable is the two naive tables after any history', () => {
+test('WatchTable equals the two naive tables after any operations', () => {
   const step = fc.oneof(
     { weight: 6, arbitrary: fc.tuple(fc.constant('add'), paths, watchers, modes) },
     {

@@ -9,7 +9,7 @@ import { WatcherEdges } from './watcher-edges.ts';
 
 const encoder = new TextEncoder();
 
-test('WatcherEdges finds every edge by its path while others come and go', () => {
+test('WatcherEdges finds every edge by its path while others are added and removed', () => {
   const step = fc.tuple(fc.nat({ max: 120 }), fc.boolean());
   fc.assert(
     fc.property(fc.array(step, { maxLength: 500, size: 'max' }), (steps) => {
@@ -56,7 +56,7 @@ class CountingRecords extends WatchRecords {
   }
 }
 
-test('WatcherEdges takes paths in the order of another table without searching long', () => {
+test('WatcherEdges avoids long probes when paths come in the order of another table', () => {
   const count = 30_000;
   const records = new CountingRecords(PLAIN_PATH_HASH);
   const first = new WatcherEdges(records, 1);

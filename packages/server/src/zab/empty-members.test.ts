@@ -10,7 +10,7 @@ import { ElectionFixture, looking } from './election/election-fixture.test-kit.t
 import { makeVerifier } from './quorum-verifier.ts';
 import { configOf } from './script-host.test-kit.ts';
 
-test('empty members elect by majority, or only all together where that is asked for', () => {
+test('empty members elect by majority, or only unanimously if so configured', () => {
   const host = new ElectionFixture(2);
   host.emptyNeedsAllVoters = true;
   host.election.start(0, 0);
@@ -25,7 +25,7 @@ test('empty members elect by majority, or only all together where that is asked 
   assert.equal(withHistory.after(200).length, 1);
 });
 
-test('an empty voter without weight has to be heard, and need not agree', () => {
+test('an empty voter without weight must respond, but need not agree', () => {
   const lines = ['server.1=a:1:2', 'server.2=b:1:2', 'server.3=c:1:2', 'group.1=1:2:3'];
   const host = new ElectionFixture(2);
   host.verifiers = [makeVerifier(configOf([...lines, 'weight.3=0'].join('\n')))];

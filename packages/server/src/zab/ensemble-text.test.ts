@@ -7,7 +7,7 @@ import { memberOf } from './ensemble-config.ts';
 import { formatEnsembleText, parseEnsembleEntries, parseEnsembleText } from './ensemble-text.ts';
 import { configOf } from './script-host.test-kit.ts';
 
-test('the canonical text reads and writes as itself', () => {
+test('the canonical text round-trips unchanged', () => {
   const texts = [
     'server.1=127.0.0.1:242:243:participant\nserver.2=127.0.0.1:244:245:observer\nversion=0',
     'server.1=a:1:2:participant;0.0.0.0:2181\nversion=100000000',
@@ -19,7 +19,7 @@ test('the canonical text reads and writes as itself', () => {
   for (const text of texts) assert.equal(formatEnsembleText(configOf(text)), text);
 });
 
-test('a text is brought into the canonical form', () => {
+test('a text is normalized to the canonical form', () => {
   const rows: [string, string][] = [
     ['server.1=a:1:2', 'server.1=a:1:2:participant\nversion=0'],
     ['server.1=a:1:2;2181', 'server.1=a:1:2:participant;0.0.0.0:2181\nversion=0'],
@@ -38,7 +38,7 @@ test('a text is brought into the canonical form', () => {
   for (const [text, wanted] of rows) assert.equal(formatEnsembleText(configOf(text)), wanted);
 });
 
-test('the parts of a server line are where the grammar says', () => {
+test('a server line is split into parts according to the grammar', () => {
   const config = configOf(
     'server.7=[2001:db8::1]:2888:3888|h.example:2889:3889:observer;h:2181\nserver.1=x:1:2',
   );
@@ -55,7 +55,7 @@ test('the parts of a server line are where the grammar says', () => {
   assert.equal(memberOf(config, 2), null);
 });
 
-test('each wrong text gives one sentence that says what is wrong', () => {
+test('each invalid text gives a one-sentence error message', () => {
   const one = 'server.1=a:1:2\n';
   const rows: [string, RegExp][] = [
     ['', /no server line/],
@@ -106,7 +106,7 @@ test('entries of zoo.cfg are read without a version line', () => {
   assert.match(String(parseEnsembleEntries([['version', '1']], 0).error), /key "version"/);
 });
 
-test('no text makes the parser throw, and what it accepts it writes and reads again', () => {
+test('no text makes the parser throw, and every accepted text round-trips', () => {
   const line = fc.oneof(
     fc.string(),
     fc.stringMatching(/^(server|group|weight)\.[0-9]{1,3}=[a-c:0-9;|[\]]{0,20}$/),

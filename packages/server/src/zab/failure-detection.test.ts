@@ -42,7 +42,7 @@ function answer(rig: LeaderFixture, link: ScriptLink, floorMs = 0): void {
 }
 
 describe('a leader with fast failure detection', () => {
-  it('pings its own kind often and says how long its pauses are, and Java as ever', () => {
+  it('pings Zabra learners often with its pause length, and Apache learners as usual', () => {
     const { rig, two } = leaderRig();
     const java = rig.javaHello(3);
     rig.ackEpoch(java, 0, 0);
@@ -62,7 +62,7 @@ describe('a leader with fast failure detection', () => {
     assert.deepEqual(java.take(), ['PING 100000000']);
   });
 
-  it('closes a learner that has agreed to it and went silent, and leaves without a quorum', () => {
+  it('closes a silent learner that agreed to it, and steps down without a quorum', () => {
     const { rig, two } = leaderRig();
     answer(rig, two);
     pass(rig, DETECTION_MS - NOTICE_MS);
@@ -86,7 +86,7 @@ describe('a leader with fast failure detection', () => {
     assert.equal(off.two.closedFor, null);
   });
 
-  it('takes no pause of its own for a silence of the learner', () => {
+  it('does not mistake its own pause for silence of the learner', () => {
     const { rig, two } = leaderRig();
     answer(rig, two);
     turn(rig, 3000);
@@ -97,7 +97,7 @@ describe('a leader with fast failure detection', () => {
     assert.equal(two.closedFor, null);
   });
 
-  it('is as patient as the pauses of either end want it', () => {
+  it('extends its timeout to match the pauses of either end', () => {
     const { rig, two } = leaderRig();
     answer(rig, two, 2000);
     pass(rig, 2000);
@@ -113,7 +113,7 @@ describe('a leader with fast failure detection', () => {
     assert.notEqual(own.two.closedFor, null);
   });
 
-  it('reads the touch table in front, and refuses a tail that is none', () => {
+  it('reads the leading touch table, and refuses an invalid trailer', () => {
     const { rig, two } = leaderRig();
     rig.host.takeDeeds();
     rig.packet(two, PacketType.PING, 0, bytesOf('00000001000000020000 0fa0 00000000'));
@@ -122,7 +122,7 @@ describe('a leader with fast failure detection', () => {
     assert.match(two.closedFor ?? '', /malformed/);
   });
 
-  it('refuses a tail from a learner that is not of our own kind', () => {
+  it('refuses a trailer from a learner that is not a Zabra server', () => {
     const { rig } = leaderRig();
     const java = rig.javaHello(3);
     rig.ackEpoch(java, 0, 0);
@@ -151,7 +151,7 @@ function passLearner(rig: LearnerFixture, ms: number): void {
 }
 
 describe('a learner with fast failure detection', () => {
-  it('answers a leader of our own kind with its own pauses behind the touch table', () => {
+  it('answers a Zabra leader with its own pause length after the touch table', () => {
     const rig = learnerRig();
     rig.host.touches = bytesOf('0000000100000002 00000fa0');
     rig.host.pace.floorMs = 12;
@@ -164,7 +164,7 @@ describe('a learner with fast failure detection', () => {
     assert.equal(bytesToHex(rig.host.touches), '000000010000000200000fa0');
   });
 
-  it('gives up a leader that has agreed to it and went silent', () => {
+  it('disconnects from a silent leader that agreed to it', () => {
     const rig = learnerRig();
     rig.hear(PacketType.PING, z(1, 0), bytesOf('00000000'));
     passLearner(rig, DETECTION_MS - NOTICE_MS);
@@ -175,7 +175,7 @@ describe('a learner with fast failure detection', () => {
     ]);
   });
 
-  it('waits for syncLimit when the leader is none of ours, or detection is off', () => {
+  it('waits for syncLimit if the leader is not a Zabra server, or detection is off', () => {
     for (const [detectionMs, data] of [
       [DETECTION_MS, null],
       [0, bytesOf('00000000')],

@@ -73,7 +73,7 @@ function textHex(text: string): string {
   return [...text].map((char) => char.charCodeAt(0).toString(16).padStart(2, '0')).join('');
 }
 
-test('INIT and the vote of a fresh server 2 are those of the capture', () => {
+test('INIT and the vote of a fresh server 2 match the capture', () => {
   const cfg = textHex(FOUR_TEXT);
   assert.equal(FOUR_TEXT.length, 0xb2);
   const init = hex('ffffffffffff0000 | 0000000000000002 | 0000000f') + textHex('127.0.0.1:24302');
@@ -118,7 +118,7 @@ test('the answer of an established leader and the vote of an observer are as cap
   assert.equal(dialled(4, sent.at(-1) as Vote).slice(2 * 35), looking + cfg + TAIL);
 });
 
-test('a learner says what the captured learners said', () => {
+test('a learner sends the same bytes as the captured learners', () => {
   const fresh = new LearnerFixture();
   fresh.connect();
   assert.equal(
@@ -180,7 +180,7 @@ test('a learner says what the captured learners said', () => {
   );
 });
 
-test('a rejoin in an epoch that was accepted is answered as in the capture', () => {
+test('a rejoin in an already accepted epoch is answered as in the capture', () => {
   const rig = new LearnerFixture();
   rig.host.holds([z(1, 0x0e)], 1);
   rig.discover(1);
@@ -190,7 +190,7 @@ test('a rejoin in an epoch that was accepted is answered as in the capture', () 
   );
 });
 
-test('a leader says what the captured leaders said', () => {
+test('a leader sends the same bytes as the captured leaders', () => {
   const rig = new LeaderFixture();
   rig.host.holds([z(1, 0x12), z(1, 0x13)], 1);
   const two = rig.javaHello(2);
@@ -229,7 +229,7 @@ test('a leader says what the captured leaders said', () => {
   );
 });
 
-test('an observer is told as in the capture, a truncation and a snapshot too', () => {
+test('packets to an observer, a truncation and a snapshot match the capture', () => {
   const rig = new LeaderFixture();
   rig.host.holds([z(1, 0x14), z(1, 0x15)], 1);
   const two = rig.establish();

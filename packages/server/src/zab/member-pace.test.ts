@@ -16,7 +16,7 @@ test('a process that runs evenly has no pauses', () => {
   assert.deepEqual([pace.lagMs, pace.floorMs, pace.pingMs], [0, 0, 250]);
 });
 
-test('a turn that comes late says by how much, and twice the pause is the floor', () => {
+test('a late turn reports its delay, and the floor is twice the pause', () => {
   const pace = new MemberPace(1500);
   const now = even(pace, 0, 1000);
   pace.onTurn(325, now + 325);
@@ -34,7 +34,7 @@ test('a slow sync of the log counts like a late turn', () => {
   assert.ok(pace.floorMs >= 2000 && pace.floorMs <= 2700, `${pace.floorMs}`);
 });
 
-test('one pause in a thousand slots is the exception, two are the rule', () => {
+test('one pause in a thousand slots is ignored, but two raise the floor', () => {
   const pace = new MemberPace(1500);
   let now = even(pace, 0, 101_000);
   now += 200;

@@ -34,7 +34,7 @@ function declared(version: number): string {
 }
 
 describe('a declaration', () => {
-  it('is read with the version that it has, whatever stands behind it', () => {
+  it('is parsed with its version, ignoring trailing bytes', () => {
     const rows: [string, string, number][] = [
       ['nothing, as of an Apache member', '', 0],
       ['ours', declared(ZABRA_VERSION), ZABRA_VERSION],
@@ -66,7 +66,7 @@ function leaderWith(version: number, more = ''): { rig: LeaderFixture; three: Sc
 const isPing = (line: string): boolean => line.startsWith('PING');
 
 describe('a leader', () => {
-  it('says all that it knows to a learner of a later version, passes over what it does not', () => {
+  it('uses all its features with a newer learner, and ignores unknown packets', () => {
     const { rig, three } = leaderWith(FUTURE, '0000000c 7768617465766572');
     rig.packet(three, UNKNOWN_PACKET, 0, MORE);
     rig.packet(three, UNKNOWN_PACKET, 0);
@@ -85,7 +85,7 @@ describe('a leader', () => {
     ],
     ['that declares nothing', 0, 'server 3 is an Apache member'],
   ] as const) {
-    it(`sends a learner ${name} nothing that it does not know`, () => {
+    it(`sends a learner ${name} only packets that it supports`, () => {
       const { rig, three } = leaderWith(version);
       rig.after(rig.host.limits.tickTimeMs);
       const pings = three.take();
@@ -121,7 +121,7 @@ function learnerOf(leaderVersion: number, more = ''): LearnerFixture {
 }
 
 describe('a learner', () => {
-  it('takes what it knows of a leader of a later version, and passes over what it does not', () => {
+  it('uses the known features of a newer leader, and ignores unknown ones', () => {
     assert.equal(isOwnPacket(UNKNOWN_PACKET), false);
     const rig = learnerOf(FUTURE, '0000000c 7768617465766572');
     assert.equal(rig.host.leaderVersion, FUTURE);
@@ -138,7 +138,7 @@ describe('a learner', () => {
   });
 
   for (const version of [0, 1]) {
-    it(`asks a leader of version ${version} for nothing that it does not know`, () => {
+    it(`sends a leader of version ${version} only requests that it supports`, () => {
       const rig = learnerOf(version);
       assert.equal(rig.host.leaderVersion, version);
       assert.equal(rig.learner.handOver?.requestLeadership(), false);

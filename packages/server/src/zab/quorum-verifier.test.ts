@@ -13,7 +13,7 @@ function ensembleOf(voters: number, more: readonly string[] = []): string {
 const NINE = ensembleOf(9, ['group.1=1:2:3', 'group.2=4:5:6', 'group.3=7:8:9']);
 const WEIGHED = ensembleOf(4, ['group.1=1:2:3', 'group.2=4', 'weight.1=3', 'weight.4=0']);
 
-test('a verifier counts what its configuration says, and nothing else', () => {
+test('a verifier counts only the votes that its configuration defines', () => {
   const rows: [string, string, number[], boolean][] = [
     ['one of one', ensembleOf(1), [1], true],
     ['one of two', ensembleOf(2), [1], false],
@@ -36,7 +36,7 @@ test('a verifier counts what its configuration says, and nothing else', () => {
   }
 });
 
-test('weights are those of the configuration: zero for who does not vote', () => {
+test('weights come from the configuration, and are zero for non-voters', () => {
   const plain = makeVerifier(configOf(ensembleOf(2, ['server.3=o:1:2:observer'])));
   assert.deepEqual(
     [1, 3, 9].map((sid) => plain.weightOf(sid)),

@@ -46,7 +46,7 @@ function reconfigure(rig: LeaderFixture, ...lines: readonly (string | undefined)
   return zxid;
 }
 
-test('a reconfiguration needs a quorum of what is and of what is to be', () => {
+test('a reconfiguration needs a quorum of both the old and the new configuration', () => {
   const [rig, links] = established(4, 5);
   const zxid = reconfigure(rig, D, 'server.5=e:1:2', A);
   assert.equal(rig.host.reconfig.lastSeen.members.length, 3);
@@ -62,7 +62,7 @@ test('a reconfiguration needs a quorum of what is and of what is to be', () => {
   }
 });
 
-test('what was proposed before a reconfiguration is committed before it', () => {
+test('earlier proposals are committed before a reconfiguration', () => {
   const [rig, links] = established();
   const first = rig.propose();
   const zxid = reconfigure(rig, A, B);
@@ -75,7 +75,7 @@ test('what was proposed before a reconfiguration is committed before it', () => 
   assert.deepEqual(others, ['commit 200000002', 'activate 200000002 1']);
 });
 
-test('an observer hears of it with the transaction, one packet for both', () => {
+test('an observer receives the transaction and its activation in one packet', () => {
   const [rig, links] = established();
   const observer = rig.join(4, HELD, PacketType.OBSERVERINFO);
   rig.ack(observer, START);
@@ -87,7 +87,7 @@ test('an observer hears of it with the transaction, one packet for both', () => 
   assert.deepEqual(observer.take(), [`${head}${hexOf(A, B, C)}`]);
 });
 
-test('a leader whose place is taken commits nothing more, and goes after its learners', () => {
+test('a replaced leader commits nothing more, and leaves after its learners', () => {
   const [rig, links] = established();
   const zxid = reconfigure(rig, B, C);
   rig.host.reconfig.end = 'another leads';
@@ -106,7 +106,7 @@ test('a leader whose place is taken commits nothing more, and goes after its lea
   assert.equal(rig.host.takeDeeds().at(-1), 'leave: another leads');
 });
 
-test('a leader whose place is taken does not wait for ever', () => {
+test('a replaced leader does not wait forever', () => {
   const [rig, links] = established();
   const zxid = reconfigure(rig, B, C);
   rig.host.reconfig.end = 'another leads';
@@ -116,7 +116,7 @@ test('a leader whose place is taken does not wait for ever', () => {
   assert.match(rig.host.takeDeeds().at(-1) ?? '', /^leave: /);
 });
 
-test('who joins hears of a reconfiguration under way as if it came later', () => {
+test('a joining learner receives a pending reconfiguration as a proposal after UPTODATE', () => {
   const [rig, links] = established();
   const before = rig.propose();
   reconfigure(rig, A, B);
@@ -132,7 +132,7 @@ test('who joins hears of a reconfiguration under way as if it came later', () =>
   assert.equal(links.size, 2);
 });
 
-test('a leader that completes a configuration without a place for it serves nobody', () => {
+test('a leader that completes a configuration that excludes it does not serve', () => {
   const rig = new LeaderFixture();
   rig.host.reconfig.end = 'no place';
   const link = rig.hello(2);
@@ -148,7 +148,7 @@ test('a leader that completes a configuration without a place for it serves nobo
   assert.equal(rig.host.takeDeeds().at(-1), 'leave: no place');
 });
 
-test('a member of the configuration that is to be counts as one', () => {
+test('a member of the proposed configuration counts as a member', () => {
   const [rig] = established();
   reconfigure(rig, A, B, D);
   rig.hello(4, 5);
@@ -157,7 +157,7 @@ test('a member of the configuration that is to be counts as one', () => {
   assert.match(rig.host.takeDeeds().at(-1) ?? '', /member 4 has accepted epoch 5/);
 });
 
-test('whoever is furthest leads next, if it is there to hear of it', () => {
+test('the most up-to-date member leads next, if it is connected', () => {
   const from = configOf([A, B, C].join('\n'));
   const acked = new Map([
     [2, 20],
@@ -187,7 +187,7 @@ test('whoever is furthest leads next, if it is there to hear of it', () => {
   assert.equal(next('server.1=a:9:2'), 1, 'alone it goes on at its new address');
 });
 
-test('a learner sees what is proposed at once, in history and live', () => {
+test('a learner sees a proposed configuration immediately, during sync or broadcast', () => {
   const rig = new LearnerFixture();
   rig.discover();
   rig.hear(PacketType.DIFF, z(1, 1));
@@ -202,7 +202,7 @@ test('a learner sees what is proposed at once, in history and live', () => {
   assert.deepEqual(rig.host.takeDeeds(), ['proposed 1,3'], 'once');
 });
 
-test('a learner leaves when its role changes, wherever that finds it', () => {
+test('a learner leaves when its role changes, in any phase', () => {
   const sid = new JuteWriter();
   sid.number(2);
   const serving = new LearnerFixture();

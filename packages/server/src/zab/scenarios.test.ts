@@ -78,7 +78,7 @@ test('S4, S10: history, then currentEpoch, then the word; a crash between leaves
   assert.deepEqual(rig.link.take(), ['ACK 200000000']);
 });
 
-test('S5: NEWLEADER comes behind the whole body, which is of one point in time', () => {
+test('S5: NEWLEADER follows the complete body, which shows one point in time', () => {
   const rig = new LeaderFixture();
   rig.host.limits.queueBytesMax = 1 << 22;
   rig.host.holds([z(1, 5)], 1);
@@ -282,7 +282,7 @@ const LOOKING: Vote = {
   peerEpoch: 0,
 };
 
-test('S18: a member that does not answer keeps no vote from the others', () => {
+test('S18: an unresponsive member does not delay votes to the others', () => {
   const dials: ScriptLink[] = [];
   const mesh = meshOf(3, dials, []);
   mesh.send(1, LOOKING);
@@ -293,7 +293,7 @@ test('S18: a member that does not answer keeps no vote from the others', () => {
   assert.ok(second.takeHex().length > 120, 'INIT and the vote, while the other dial hangs');
 });
 
-test('S19: established members agree, whatever round they heard of their leader in', () => {
+test('S19: established members agree, whichever round they learned of their leader in', () => {
   const decided: Vote[] = [];
   const election = new FastLeaderElection({
     sid: 1,
@@ -318,7 +318,7 @@ test('S19: established members agree, whatever round they heard of their leader 
   assert.equal(decided[0]?.leader, 3);
 });
 
-test('S20: truncated and malformed votes are dropped, and the mesh lives on', () => {
+test('S20: truncated and malformed votes are dropped, and the mesh keeps running', () => {
   const heard: number[] = [];
   const mesh = meshOf(1, [], heard);
   const link = new ScriptLink();
@@ -341,7 +341,7 @@ test('S20: truncated and malformed votes are dropped, and the mesh lives on', ()
   assert.equal(link.closedFor, null);
 });
 
-test('what a follower acknowledged is never truncated while it may be counted', () => {
+test('a proposal that a follower acknowledged is never truncated while the ACK may count', () => {
   // Released leaders answer this follower with TRUNC, though its ACK may commit the proposal.
   const rig = new LeaderFixture();
   const two = rig.establish();

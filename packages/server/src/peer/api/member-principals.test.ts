@@ -1,4 +1,4 @@
-/** Which principals are members. The admission table has the same over real connections. */
+/** Tests which principals are members. The admission table repeats this over real connections. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';

@@ -47,7 +47,7 @@ function multiOf(xid: number, dataBytes: number): Uint8Array {
 }
 
 describe('request_throttle_max_requests', () => {
-  it('holds what is more, and answers everything in its order', () => {
+  it('queues excess requests, and answers all of them in order', () => {
     const bed = bedWith({ requestsMax: 2 });
     const client = bed.client();
     const other = bed.client();
@@ -73,7 +73,7 @@ describe('request_throttle_max_requests', () => {
     assert.equal(bed.server.stats.throttleQueueTimeMs.count, 5);
   });
 
-  it('never has more in process than it says', () => {
+  it('never has more requests in progress than the limit', () => {
     const bed = bedWith({ requestsMax: 3 });
     const clients = [bed.client(), bed.client(), bed.client()];
     for (let xid = 1; xid <= 20; xid++) {
@@ -88,7 +88,7 @@ describe('request_throttle_max_requests', () => {
     for (const client of clients) assert.equal(client.replies().length, 20);
   });
 
-  it('holds sessions that connect, multis, syncs and closeSession, and loses none', () => {
+  it('queues connects, multis, syncs and closeSession, and loses none', () => {
     const bed = bedWith({ requestsMax: 1 });
     const client = bed.client();
     bed.disk.isLogStuck = true;
@@ -110,7 +110,7 @@ describe('request_throttle_max_requests', () => {
     assert.notEqual(bed.server.state.database.tree.nodes.find('/m2'), 0);
   });
 
-  it('is not kept up by a client that does not read', () => {
+  it('is not blocked by a client that does not read', () => {
     const bed = bedWith({ requestsMax: 2 });
     const [slow, client] = [bed.client(), bed.client()];
     slow.create(1, '/big', new Uint8Array(512 * 1024));
@@ -131,7 +131,7 @@ describe('request_throttle_max_requests', () => {
     );
   });
 
-  it('drops the requests of a connection that is gone', () => {
+  it('drops the requests of a closed connection', () => {
     const bed = bedWith({ requestsMax: 1 });
     const client = bed.client();
     const gone = bed.client();
@@ -149,7 +149,7 @@ describe('request_throttle_max_requests', () => {
     assert.equal(bed.server.stats.outstandingRequests, 0);
   });
 
-  it('carries them out all the same when it is told not to drop what is stale', () => {
+  it('still executes them if dropping stale requests is disabled', () => {
     for (const changes of [{ dropsStale: false }, { isStaleWhenClosed: false }]) {
       const bed = bedWith({ requestsMax: 1, ...changes });
       const client = bed.client();
@@ -169,7 +169,7 @@ describe('request_throttle_max_requests', () => {
     }
   });
 
-  it('closes the connection of a request that is older than its session may be', () => {
+  it('closes the connection of a request that is older than its session timeout', () => {
     const bed = bedWith({ requestsMax: 1, isStaleWhenLate: true });
     const client = bed.client(40_000);
     const late = bed.client(4000);
@@ -186,7 +186,7 @@ describe('request_throttle_max_requests', () => {
     assert.deepEqual(codes(client), ['1 OK']);
   });
 
-  it('forgets what it held when the role ends', () => {
+  it('drops queued requests when the role ends', () => {
     const bed = bedWith({ requestsMax: 1 });
     const client = bed.client();
     bed.disk.isLogStuck = true;
@@ -205,7 +205,7 @@ describe('request_throttle_max_requests', () => {
 });
 
 describe('globalOutstandingLimit', () => {
-  it('is not reached by the reads of a client that does not take their replies', () => {
+  it('is not reached by the reads of a client that does not read its replies', () => {
     const bed = new ServerFixture({ globalOutstandingLimit: 10 });
     const [slow, client] = [bed.client(), bed.client()];
     slow.create(1, '/big', new Uint8Array(512 * 1024));
@@ -230,8 +230,8 @@ describe('globalOutstandingLimit', () => {
   });
 });
 
-describe('a client that is not read because too much is in process', () => {
-  it('is not taken for silent', () => {
+describe('a client that is paused because too many requests are in progress', () => {
+  it('is not treated as idle', () => {
     const bed = new ServerFixture({ globalOutstandingLimit: 2 });
     const client = bed.client(4000);
     bed.disk.isLogStuck = true;
@@ -250,7 +250,7 @@ describe('a client that is not read because too much is in process', () => {
 });
 
 describe('throttled_op_wait_time', () => {
-  it('refuses what was held longer, in its place, without carrying it out', () => {
+  it('refuses a request that waited longer, in order and without executing it', () => {
     const bed = bedWith({ requestsMax: 1, waitMsMax: 100 });
     const client = bed.client();
     bed.disk.isLogStuck = true;
@@ -271,7 +271,7 @@ describe('throttled_op_wait_time', () => {
     assert.equal(bed.server.stats.throttledOps, 2);
   });
 
-  it('never refuses the beginning or the end of a session', () => {
+  it('never refuses createSession or closeSession', () => {
     const bed = bedWith({ requestsMax: 1, waitMsMax: 100 });
     const client = bed.client();
     bed.disk.isLogStuck = true;
@@ -292,7 +292,7 @@ describe('throttled_op_wait_time', () => {
 describe('large requests', () => {
   const LIMITS = { largeRequestBytes: 1000, largeRequestBytesMax: 5000 };
 
-  it('close the connection whose request exceeds what all may have in process', () => {
+  it('close the connection whose request exceeds the shared limit', () => {
     const bed = bedWith(LIMITS);
     const [first, second, third] = [bed.client(), bed.client(), bed.client()];
     bed.disk.isLogStuck = true;
@@ -312,7 +312,7 @@ describe('large requests', () => {
     assert.deepEqual(codes(first), ['2 OK'], 'what was answered counts no more');
   });
 
-  it('are refused before they are whole', () => {
+  it('are refused before they are fully received', () => {
     const bed = bedWith(LIMITS);
     const client = bed.client();
     const bytes = multiOf(1, 8000);
@@ -324,7 +324,7 @@ describe('large requests', () => {
     assert.equal(client.closed, 'cut');
   });
 
-  it('count no more when their connection is gone', () => {
+  it('no longer count after their connection closes', () => {
     const bed = bedWith(LIMITS);
     const client = bed.client();
     bed.disk.isLogStuck = true;
@@ -341,7 +341,7 @@ describe('large requests', () => {
   });
 });
 
-describe('the memory of the input of one connection', () => {
+describe('the input memory of one connection', () => {
   const JUTE_MAX_BUFFER = 300_000;
   const CHUNK = 65_536;
 
@@ -376,7 +376,7 @@ describe('the memory of the input of one connection', () => {
     assert.ok(clients.every((client) => client.replies().length === 1));
   });
 
-  it('is at most twice jute.maxbuffer, whatever waits', () => {
+  it('is at most twice jute.maxbuffer, however much input is waiting', () => {
     for (const dataBytes of [10, 5000, 90_000, 299_000]) {
       const bed = new ServerFixture({
         juteMaxBufferBytes: JUTE_MAX_BUFFER,
@@ -400,7 +400,7 @@ describe('the memory of the input of one connection', () => {
     }
   });
 
-  it('takes a frame of the largest size and none above it', () => {
+  it('accepts a frame of the maximum size, but no larger one', () => {
     const bed = new ServerFixture({ juteMaxBufferBytes: JUTE_MAX_BUFFER });
     const [client, other] = [bed.client(), bed.client()];
     const overhead = multiOf(1, 0).length - 4;

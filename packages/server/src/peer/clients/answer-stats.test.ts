@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { OpCode } from '@zabra/protocol';
 import { AnswerStats } from './answer-stats.ts';
 
-test('AnswerStats keeps the last answer, and the extremes since the beginning', () => {
+test('AnswerStats keeps the last reply, and the minimum and maximum latency', () => {
   const stats = new AnswerStats();
   assert.equal(stats.lastOpText, 'null');
   for (const ms of [7, 2, 4]) stats.onAnswered(OpCode.setData, 3, 9, 1000 + ms, ms);
@@ -19,7 +19,7 @@ test('AnswerStats keeps the last answer, and the extremes since the beginning', 
   assert.deepEqual([minLatencyMs, averageLatencyMs, maxLatencyMs], [0, 4, 7]);
 });
 
-test('AnswerStats.reset makes the least latency a true one', () => {
+test('AnswerStats.reset takes the minimum latency from later replies only', () => {
   const stats = new AnswerStats();
   stats.onAnswered(OpCode.getData, 1, 1, 1, 9);
   stats.reset();

@@ -53,7 +53,7 @@ test('an over-long value is truncated visibly, and the fields after it remain', 
   assert.deepEqual(changed(), [`operation=setData znode=${znode} result=failure`]);
 });
 
-test('a long list of users is whole in the first line of a multi, then truncated', () => {
+test('a long list of users is complete in the first line of a multi, then truncated', () => {
   const { bed, client } = audited();
   bed.authenticate(client, 'digest', `${'\x01'.repeat(16_000)}:secret`);
   bed.authenticate(client, 'digest', 'bob:secret');

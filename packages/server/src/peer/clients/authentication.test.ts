@@ -92,8 +92,8 @@ function hex({ body }: Reply): string {
   return Buffer.from(body).toString('hex');
 }
 
-describe('a connection that has proved nothing', () => {
-  it('trap 11: is its address to ACLs, IPv4 or IPv6, which is written out', () => {
+describe('an unauthenticated connection', () => {
+  it('trap 11: is identified in ACLs by its IPv4 or uncompressed IPv6 address', () => {
     const addresses = ['10.0.0.1', '0:0:0:0:0:0:0:1'];
     for (const id of addresses) {
       const bed = new ServerFixture();
@@ -143,7 +143,7 @@ describe('the SASL exchange', () => {
     assert.deepEqual(identitiesOf(client), ['ip 10.0.0.1', 'sasl root', 'super ']);
   });
 
-  it('gives ACLs of scheme auth what it proves', () => {
+  it('expands ACLs of scheme auth to the authenticated identity', () => {
     const bed = bedWith();
     const client = bed.client();
     logIn(bed, client, 'bob', 'bobsecret');
@@ -161,7 +161,7 @@ describe('the SASL exchange', () => {
     assert.equal(one(bed, client).err, 'OK');
   });
 
-  it('keeps its place among the replies', () => {
+  it('is answered in request order', () => {
     const bed = bedWith();
     const client = bed.client();
     client.create(1, '/a');
@@ -176,7 +176,7 @@ describe('the SASL exchange', () => {
     assert.match(tokenOf(replies[1] as Reply), /^realm=/);
   });
 
-  it('answers nothing where there is no SASL, and goes on', () => {
+  it('returns no token if SASL is disabled, and keeps the connection', () => {
     const bed = new ServerFixture();
     const client = bed.client();
     const reply = sendToken(bed, client, 1, '');
@@ -184,7 +184,7 @@ describe('the SASL exchange', () => {
     assert.equal(client.closed, '');
   });
 
-  it('costs the connection when it is no record', () => {
+  it('closes the connection if the request cannot be decoded', () => {
     for (const body of [new Uint8Array(2), new Uint8Array(4).fill(0xff)]) {
       const bed = bedWith();
       const client = bed.client();
@@ -232,7 +232,7 @@ describe('a SASL exchange that fails', () => {
     });
   }
 
-  it('stays failed on its connection, which may do without', () => {
+  it('stays failed on its connection, which may continue without SASL', () => {
     const bed = bedWith({ allowSaslFailedClients: true });
     const client = bed.client();
     logIn(bed, client, 'bob', 'wrong');
@@ -242,7 +242,7 @@ describe('a SASL exchange that fails', () => {
     assert.equal(one(bed, client).err, 'OK');
   });
 
-  it('comes of a token behind the last one, too, and takes nothing away', () => {
+  it('also results from an extra token after the last one, and removes no identity', () => {
     const bed = bedWith({ allowSaslFailedClients: true });
     const client = bed.client();
     logIn(bed, client, 'bob', 'bobsecret');
@@ -278,7 +278,7 @@ describe('enforcement', () => {
     });
   }
 
-  it('admits whoever holds one of the schemes, and no other', () => {
+  it('admits only clients that authenticated with one of the schemes', () => {
     const rows: readonly (readonly [string[], string, string])[] = [
       [['digest'], 'digest', 'OK'],
       [['sasl', 'digest'], 'digest', 'OK'],
@@ -300,7 +300,7 @@ describe('enforcement', () => {
     }
   });
 
-  it('admits who logs in by SASL', () => {
+  it('admits a client that logs in with SASL', () => {
     const bed = bedWith({ requiredSchemes: ['sasl'] });
     const client = bed.client();
     assert.equal(logIn(bed, client, 'bob', 'bobsecret').err, 'OK');
@@ -326,7 +326,7 @@ describe('enforcement', () => {
 });
 
 describe('a connection over TLS', () => {
-  it('has what its certificate proves before it says a word, super included', () => {
+  it('has the identity of its certificate before any request, including super', () => {
     const schemes = { ...NO_SCHEMES, x509: true, x509SuperUser: 'CN=admin' };
     const bed = bedWith({ schemes });
     const admin = bed.connect('10.0.0.9', 4000, [{ scheme: 'x509', id: 'CN=admin' }]);
@@ -357,7 +357,7 @@ describe('a connection over TLS', () => {
   });
 });
 
-describe('what the log says of authentication', () => {
+describe('authentication logging', () => {
   it('shows no token and no password', () => {
     const bed = bedWith();
     const seen: string[] = [];

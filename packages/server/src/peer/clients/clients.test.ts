@@ -33,8 +33,8 @@ function range(first: number, count: number): number[] {
   return Array.from({ length: count }, (_, index) => first + index);
 }
 
-describe('how many connections there may be', () => {
-  it('maxClientCnxns closes what is more from one address, and counts each address alone', () => {
+describe('connection limits', () => {
+  it('maxClientCnxns closes excess connections, counting each address separately', () => {
     const bed = new ServerFixture({ maxClientCnxns: 2 });
     const clients = [bed.connect(), bed.connect(), bed.connect(), bed.connect('10.0.0.2')];
     bed.run();
@@ -47,7 +47,7 @@ describe('how many connections there may be', () => {
     assert.equal(bed.connect().handshake()?.timeoutMs, 10_000);
   });
 
-  it('maxCnxns closes what is more in all', () => {
+  it('maxCnxns closes connections above the total limit', () => {
     const bed = new ServerFixture({ maxClientCnxns: 0, maxCnxns: 2 });
     const clients = ['10.0.0.1', '10.0.0.2', '10.0.0.3'].map((host) => bed.connect(host));
     bed.run();
@@ -57,7 +57,7 @@ describe('how many connections there may be', () => {
     );
   });
 
-  it('0 is no limit', () => {
+  it('0 means no limit', () => {
     const bed = new ServerFixture({ maxClientCnxns: 0 });
     for (let count = 0; count < 100; count++) bed.connect();
     bed.run();
@@ -66,7 +66,7 @@ describe('how many connections there may be', () => {
 });
 
 describe('globalOutstandingLimit', () => {
-  it('stops to read who has a request outstanding, and goes on when there are fewer', () => {
+  it('pauses connections with outstanding requests, and resumes them below the limit', () => {
     const bed = new ServerFixture({ globalOutstandingLimit: 5 });
     const client = bed.client();
     const other = bed.client();
@@ -86,7 +86,7 @@ describe('globalOutstandingLimit', () => {
     assert.equal(bed.server.stats.outstandingRequests, 0);
   });
 
-  it('never stops for good a connection that waits for nothing any more', () => {
+  it('always resumes a connection that has no outstanding request left', () => {
     const bed = new ServerFixture({ globalOutstandingLimit: 1 });
     const clients = [bed.client(), bed.client(), bed.client()];
     for (const client of clients) client.create(1, `/of${client.connection.id}`);
@@ -118,8 +118,8 @@ describe('globalOutstandingLimit', () => {
   });
 });
 
-describe('a client that is not read because its writes wait', () => {
-  it('keeps its session for as long as they do', () => {
+describe('a client that is paused because its writes are waiting', () => {
+  it('keeps its session while the writes wait', () => {
     const bed = new ServerFixture({ globalOutstandingLimit: 1 });
     const client = bed.client();
     bed.disk.isLogStuck = true;
@@ -134,7 +134,7 @@ describe('a client that is not read because its writes wait', () => {
 });
 
 describe('a client that does not read', () => {
-  it('is heard while its output waits, up to a bound, and loses nothing by it', () => {
+  it('is still read while its output waits, up to a limit, and loses nothing', () => {
     const bed = new ServerFixture();
     const client = bed.client();
     client.create(1, '/big', HALF_MIB);
@@ -156,7 +156,7 @@ describe('a client that does not read', () => {
     assert.equal(client.connection.pauseReading, false);
   });
 
-  it('is heard too when it was not read because its write waited', () => {
+  it('is also read again after it was paused for a waiting write', () => {
     const bed = new ServerFixture({ globalOutstandingLimit: 5 });
     const client = bed.client();
     client.create(1, '/big', HALF_MIB);
@@ -172,7 +172,7 @@ describe('a client that does not read', () => {
     assert.equal(bed.server.state.database.sessions.size, 1);
   });
 
-  it('keeps its session while it pings, and loses it when it says nothing', () => {
+  it('keeps its session while it pings, and loses it when it is silent', () => {
     for (const isThere of [true, false]) {
       const bed = new ServerFixture();
       const client = bed.client();
@@ -189,7 +189,7 @@ describe('a client that does not read', () => {
     }
   });
 
-  it('is not answered on either when its reads wait behind a write', () => {
+  it('has its replies throttled even when its reads are queued behind a write', () => {
     const bed = new ServerFixture();
     const client = bed.client();
     client.create(1, '/big', HALF_MIB);
@@ -209,7 +209,7 @@ describe('a client that does not read', () => {
     assert.equal(bed.server.stats.outstandingRequests, 0);
   });
 
-  it('has its reads run before its next write is applied, however much that is', () => {
+  it('has all of its reads executed before its next write is applied', () => {
     const bed = new ServerFixture();
     const client = bed.client();
     client.create(1, '/big', HALF_MIB);
@@ -235,7 +235,7 @@ describe('a client that does not read', () => {
     assert.equal(bed.server.stats.outstandingRequests, 0);
   });
 
-  it('is closed when it asks for more than may wait, in front of a write', () => {
+  it('is closed if its reads before a write exceed the output limit', () => {
     const bed = new ServerFixture({ clientOutputBytesMax: 4 << 20 });
     const client = bed.client();
     client.create(1, '/big', HALF_MIB);
@@ -255,7 +255,7 @@ describe('a client that does not read', () => {
     assert.ok(peak <= 8 << 20, `${peak} bytes were made for it`);
   });
 
-  it('is closed when more waits for it than may', () => {
+  it('is closed if its queued output exceeds the limit', () => {
     const bed = new ServerFixture({ clientOutputBytesMax: 10_000 });
     const client = bed.client();
     const writer = bed.client();
@@ -276,7 +276,7 @@ describe('a client that does not read', () => {
   });
 });
 
-describe('a connection that says nothing', () => {
+describe('a silent connection', () => {
   it('is closed without a session after 10 s', () => {
     const bed = new ServerFixture();
     const client = bed.connect();
@@ -305,8 +305,8 @@ describe('a connection that says nothing', () => {
   });
 });
 
-describe('a session that is over here', () => {
-  it('trap 6: that has moved to another server costs who asks the connection, no code', () => {
+describe('a session that has ended on this server', () => {
+  it('trap 6: because it moved closes the connection on a request, with no error code', () => {
     const check: MultiOp = { type: OpCode.check, request: { path: '/', version: -1 } };
     for (const [opcode, body] of [...SUCCESSES, [OpCode.multi, multiBody([check])] as const]) {
       // These are about the connection, and the end of the session is wanted from anywhere.
@@ -324,7 +324,7 @@ describe('a session that is over here', () => {
     }
   });
 
-  it('trap 7: that is about to be closed has its requests dropped, and its connection ends', () => {
+  it('trap 7: because it is closing has its requests dropped and its connection closed', () => {
     const bed = new ServerFixture();
     const client = bed.client(4000);
     bed.disk.isLogStuck = true;
@@ -348,7 +348,7 @@ describe('a session that is over here', () => {
 });
 
 describe('the end of a role', () => {
-  it('leaves no request outstanding, whatever was in hand', () => {
+  it('leaves no request outstanding, whatever was in progress', () => {
     const bed = new ServerFixture({ globalOutstandingLimit: 5 });
     const clients = [bed.client(), bed.client()];
     bed.disk.isLogStuck = true;
@@ -377,7 +377,7 @@ describe('the end of a role', () => {
     assert.equal(client.closed, 'cut');
   });
 
-  it('lets a client come back to the next role with its session', () => {
+  it('lets a client resume its session in the next role', () => {
     const bed = new ServerFixture();
     const first = bed.connect();
     const session = first.handshake();

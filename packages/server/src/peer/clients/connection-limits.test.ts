@@ -1,4 +1,4 @@
-/** maxCnxns and maxClientCnxns, for each listener alone. */
+/** Tests maxCnxns and maxClientCnxns, which apply to each listener separately. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
@@ -6,7 +6,7 @@ import { ServerFixture } from '../server-fixture.test-kit.ts';
 import { ConnectionLimits } from './connection-limits.ts';
 
 describe('ConnectionLimits', () => {
-  it('says which limit is reached, and makes room when a connection is gone', () => {
+  it('reports which limit is reached, and frees a slot when a connection closes', () => {
     const limits = new ConnectionLimits(3, 2);
     assert.equal(limits.onOpen('a'), null);
     assert.equal(limits.onOpen('a'), null);
@@ -23,13 +23,13 @@ describe('ConnectionLimits', () => {
     assert.equal(limits.onOpen('b'), null);
   });
 
-  it('knows no limit of 0', () => {
+  it('treats a limit of 0 as unlimited', () => {
     const limits = new ConnectionLimits(0, 0);
     for (let count = 0; count < 1000; count++) assert.equal(limits.onOpen('a'), null);
   });
 });
 
-describe('a connection that says nothing', () => {
+describe('a silent connection', () => {
   const HOST = '10.0.0.1';
   const OTHER = '10.0.0.2';
   /** What the port answers to a word of somebody new. */
@@ -41,7 +41,7 @@ describe('a connection that says nothing', () => {
   };
 
   for (const limits of [{ maxClientCnxns: 2 }, { maxClientCnxns: 0, maxCnxns: 2 }]) {
-    it(`makes room for a new one after a while, with ${JSON.stringify(limits)}`, () => {
+    it(`is evicted for a new one after a while, with ${JSON.stringify(limits)}`, () => {
       const bed = new ServerFixture(limits);
       const silent = [bed.connect(HOST), bed.connect(HOST)];
       assert.equal(ask(bed), '');
@@ -54,7 +54,7 @@ describe('a connection that says nothing', () => {
     });
   }
 
-  it('makes none where its own address is not the one with too many', () => {
+  it('is not evicted if another address is the one over the limit', () => {
     const bed = new ServerFixture({ maxClientCnxns: 1, maxCnxns: 2 });
     const silent = bed.connect(OTHER);
     const client = bed.client();
@@ -64,8 +64,8 @@ describe('a connection that says nothing', () => {
   });
 });
 
-describe('a port for TLS', () => {
-  it('counts its connections apart from those of the plain port', () => {
+describe('a TLS port', () => {
+  it('counts its connections separately from those of the plain port', () => {
     const bed = new ServerFixture({ maxClientCnxns: 1, maxCnxns: 0 });
     const states = [null, null, [], []].map(
       (proven, index) => bed.clients.onOpen('10.0.0.1', 1000 + index, proven).destroy,

@@ -28,7 +28,7 @@ function logged(connectionLog: boolean): string[] {
 }
 
 describe('ConnectionLog', () => {
-  it('tells of connections and words when it is on', () => {
+  it('logs connections and four-letter words when enabled', () => {
     const [accepted, asked, closed, ...others] = logged(true);
     const from = '/127.0.0.1:50000';
     const factory = `info [${FACTORY}:NIOServerCnxn`;
@@ -41,7 +41,7 @@ describe('ConnectionLog', () => {
     assert.match(others[1] ?? '', /\[Thread-1:.* \/127\.0\.0\.1:50001 which had sessionid 0x1/);
   });
 
-  it('leaves a word at DEBUG when it is off, and nothing else', () => {
+  it('logs only four-letter words, at DEBUG, when disabled', () => {
     const line = `debug [${FACTORY}:NIOServerCnxn] Processing ruok command from /127.0.0.1:50000`;
     assert.deepEqual(logged(false), [line]);
   });

@@ -28,7 +28,7 @@ function admitted(
 }
 
 describe('ConnectionThrottle', () => {
-  it('admits as many at once as the bucket holds, and then as many as come back', () => {
+  it('admits a burst of the bucket size, and then admits at the refill rate', () => {
     const bucket = throttle({ tokensMax: 10, fillMs: 100, fillTokens: 2 });
     assert.equal(admitted(bucket, 20, 0), 10);
     assert.equal(bucket.deficit, 10);
@@ -43,7 +43,7 @@ describe('ConnectionThrottle', () => {
     assert.equal(admitted(bucket, 20, 1_000_000), 3);
   });
 
-  it('weighs sessions, in a bucket that is as many times larger', () => {
+  it('weights sessions, and scales the bucket accordingly', () => {
     const weights = { tokensMax: 4, fillMs: 10, isWeighted: true, newWeight: 3, renewWeight: 2 };
     assert.equal(admitted(throttle(weights), 20, 0), 4);
     assert.equal(admitted(throttle(weights), 20, 0, 'renew'), 6);
@@ -53,7 +53,7 @@ describe('ConnectionThrottle', () => {
     assert.equal(admitted(bucket, 20, 10), 1, 'the refill too');
   });
 
-  it('refuses by chance more and more while the bucket is empty, and less while it is full', () => {
+  it('raises the drop probability while the bucket is empty, and lowers it while full', () => {
     const bucket = throttle({
       tokensMax: 5,
       fillMs: 1000,
@@ -81,14 +81,14 @@ describe('ConnectionThrottle', () => {
     );
   });
 
-  it('changes the chance at most once in a freeze time', () => {
+  it('changes the drop probability at most once per freeze time', () => {
     const bucket = throttle({ tokensMax: 1, fillMs: 100_000, freezeMs: 50, dropIncrease: 0.1 });
     admitted(bucket, 2, 0);
     for (let nowMs = 1; nowMs <= 51; nowMs++) bucket.admits('new', nowMs);
     assert.equal(bucket.dropProbability, 0.1);
   });
 
-  it('refuses about as often as the chance says', () => {
+  it('drops connections at about the drop probability', () => {
     const bucket = throttle({ tokensMax: 1, fillMs: 1, freezeMs: 0, dropIncrease: 0.3 });
     admitted(bucket, 2, 0);
     bucket.admits('new', 0.5);
@@ -109,7 +109,7 @@ describe('connection_throttle_tokens', () => {
       throttle: { ...NO_THROTTLE, connections: configOf(changes) },
     });
 
-  it('closes a session that connects too soon without a word, and counts it', () => {
+  it('silently closes a connection that comes too soon, and counts it', () => {
     const bed = throttled({ tokensMax: 3, fillMs: 100 });
     const clients = Array.from({ length: 5 }, () => bed.connect());
     for (const client of clients) client.greet({});
@@ -126,7 +126,7 @@ describe('connection_throttle_tokens', () => {
     assert.notEqual(bed.connect().handshake(), null);
   });
 
-  it('counts sessions that come back as well', () => {
+  it('also counts resumed sessions', () => {
     const bed = throttled({ tokensMax: 2, fillMs: 1_000_000 });
     const client = bed.connect();
     const session = client.handshake();
@@ -136,7 +136,7 @@ describe('connection_throttle_tokens', () => {
     assert.equal(third.closed, 'cut');
   });
 
-  it('shows the chance of a refusal as a metric', () => {
+  it('exposes the drop probability as a metric', () => {
     const bed = throttled({ tokensMax: 1, fillMs: 1_000_000, freezeMs: 10, dropIncrease: 0.5 });
     const value = (): number | undefined =>
       bed.view.metrics().find(({ name }) => name === 'connection_drop_probability')?.value;

@@ -91,7 +91,7 @@ describe('fair shares', () => {
     assert.deepEqual(sizes, [false, true, true, true, true, true, true, false]);
   });
 
-  it('bound a turn in which many ask at once, except for pings and returning sessions', () => {
+  it('limit a turn with many requests, except for pings and resumed sessions', () => {
     const bed = bedWith({ '/large': 1_000_000 });
     const crowd = upTo(24).map(() => bed.client());
     const pinging = bed.client();
@@ -123,7 +123,7 @@ describe('fair shares', () => {
     assert.deepEqual([flood.xids(), light.xids()], [upTo(200), upTo(200)]);
   });
 
-  it('still run the deferred requests of a client that hangs up', () => {
+  it('still run the deferred requests of a client that disconnects', () => {
     const bed = bedWith({ '/large': SHARE_WORK, '/a': 0 });
     const client = bed.client();
     const w = new JuteWriter();
@@ -149,7 +149,7 @@ describe('a raised jute.maxbuffer', () => {
     [0xfffff, 'cut'],
     [4 << 20, ''],
   ] as const) {
-    it(`of ${juteMaxBufferBytes} ${closed ? 'leaves' : 'raises'} the limit of output`, () => {
+    it(`of ${juteMaxBufferBytes} ${closed ? 'leaves' : 'raises'} the output limit`, () => {
       const bed = new ServerFixture({ juteMaxBufferBytes, clientOutputBytesMax: 100_000 });
       const client = bed.client();
       client.create(1, '/a', new Uint8Array(LARGE));

@@ -64,7 +64,7 @@ describe('a new session', () => {
     assert.deepEqual(closed(), [true, true, true]);
   });
 
-  it('trap 9: has a negative id on a high server, exact in every bit and unsigned in print', () => {
+  it('trap 9: has an exact negative id if the server id is high, and prints it unsigned', () => {
     const bed = new ServerFixture({ sid: 254 });
     const client = bed.connect();
     const session = client.handshake();
@@ -89,7 +89,7 @@ describe('a new session', () => {
     assert.deepEqual(bed.connect().handshake({ session }), session);
   });
 
-  it('trap 10: gets the password that Java has for its id, on any server', () => {
+  it('trap 10: gets the password that Java derives from its id, on any server', () => {
     for (const sid of [1, 254]) {
       const session = new ServerFixture({ sid }).connect().handshake();
       assert.ok(session !== null);
@@ -97,7 +97,7 @@ describe('a new session', () => {
     }
   });
 
-  it('gets an id of this server and the password that belongs to it', () => {
+  it('gets an id from this server and the matching password', () => {
     const bed = new ServerFixture();
     const first = bed.connect().handshake();
     const second = bed.connect().handshake();
@@ -120,14 +120,14 @@ describe('a new session', () => {
     }
   });
 
-  it('takes any password, a null one too', () => {
+  it('accepts any password, including null', () => {
     const bed = new ServerFixture();
     for (const password of [null, new Uint8Array(0), new Uint8Array(33).fill(1)]) {
       assert.equal(bed.connect().handshake({ password })?.timeoutMs, 10_000);
     }
   });
 
-  it('trap 12: is answered when its transaction is on disk; what came behind waits for it', () => {
+  it('trap 12: is answered once its transaction is on disk, and later requests wait', () => {
     // As chunks: each frame alone, all in one, and cut within the second frame.
     const ways: readonly (readonly number[])[] = [
       [OLD_CONNECT.length],
@@ -184,7 +184,7 @@ describe('the readOnly byte of the response', () => {
     }
   });
 
-  it('trap 18: is the first of what stands behind the record, the rest is ignored', () => {
+  it('trap 18: comes from the first byte after the record, and the rest is ignored', () => {
     const bed = new ServerFixture();
     const client = bed.connect();
     const bytes = Uint8Array.from([...OLD_CONNECT, 0, 1, 1, 1, 1]);
@@ -197,7 +197,7 @@ describe('the readOnly byte of the response', () => {
 });
 
 describe('the order of checks', () => {
-  it('closes without a word while the server does not serve', () => {
+  it('closes silently while the server is not serving', () => {
     const bed = new ServerFixture();
     bed.endRole();
     const client = bed.connect();
@@ -205,7 +205,7 @@ describe('the order of checks', () => {
     assert.equal(client.closed, 'cut');
   });
 
-  it('trap 5: closes without a word a client that has seen more, whose session lives on', () => {
+  it('trap 5: silently closes a client that has seen a later zxid, and keeps its session', () => {
     const bed = new ServerFixture();
     const session = bed.connect().handshake();
     const last = bed.server.state.lastProcessedZxid;
@@ -221,7 +221,7 @@ describe('the order of checks', () => {
     }
   });
 
-  it('looks at what the client has seen before it throws anybody out', () => {
+  it('checks the last zxid of the client before it closes any other connection', () => {
     const bed = new ServerFixture();
     const holder = bed.connect();
     const session = holder.handshake();
@@ -229,7 +229,7 @@ describe('the order of checks', () => {
     assert.equal(holder.closed, '');
   });
 
-  it('trap 4: throws the holder out before it looks at the password', () => {
+  it('trap 4: closes the current connection of the session before the password check', () => {
     const bed = new ServerFixture();
     const holder = bed.connect();
     const session = holder.handshake();
@@ -240,7 +240,7 @@ describe('the order of checks', () => {
     assert.deepEqual(bed.connect().handshake({ session }), session, 'the session lives');
   });
 
-  it('closes on a ConnectRequest that ends too soon', () => {
+  it('closes the connection on a truncated ConnectRequest', () => {
     const bed = new ServerFixture();
     const client = bed.connect();
     client.sendRaw(Uint8Array.of(0, 0, 0, 4, 0, 0, 0, 0));
@@ -280,7 +280,7 @@ function rejections(readOnly: boolean | null): string[] {
 describe('a session that is refused', () => {
   const zeros = `00000000 00000000 0000000000000000 00000010 ${ZEROS}`.replaceAll(' ', '');
 
-  it('trap 2: gets no timeout and no id, and a password of 16 bytes all the same', () => {
+  it('trap 2: gets no timeout and no id, but still a password of 16 bytes', () => {
     for (const bytes of rejections(null)) assert.equal(bytes, `00000024${zeros}`);
     for (const bytes of rejections(false)) assert.equal(bytes, `00000025${zeros}00`);
   });
@@ -291,8 +291,8 @@ describe('a session that is refused', () => {
   });
 });
 
-describe('a session that comes back', () => {
-  it('dies as soon as it was told last, however long it was to live before', () => {
+describe('a resumed session', () => {
+  it('expires after its latest timeout, even if the earlier one was longer', () => {
     const bed = new ServerFixture();
     const session = bed.connect().handshake({ timeoutMs: 40_000 });
     const client = bed.connect();
@@ -329,7 +329,7 @@ describe('a session that comes back', () => {
     assert.equal(second.closed, '', 'it lives as long as it was told');
   });
 
-  it('goes to whoever asked last when two ask at once', () => {
+  it('goes to the last of two concurrent connections', () => {
     const bed = new ServerFixture();
     const session = bed.connect().handshake();
     const clients = [bed.connect(), bed.connect()];
@@ -342,7 +342,7 @@ describe('a session that comes back', () => {
     assert.deepEqual(clients[1]?.response(), session);
   });
 
-  it('is closed by a closeSession that came in while it was away', () => {
+  it('is closed by a closeSession that arrived while it was disconnected', () => {
     const bed = new ServerFixture();
     const holder = bed.connect();
     const session = holder.handshake();
@@ -356,8 +356,8 @@ describe('a session that comes back', () => {
   });
 });
 
-describe('a session that could not be made', () => {
-  it('costs its connection: there is nothing to answer', () => {
+describe('a session that could not be created', () => {
+  it('closes its connection without a response', () => {
     const bed = new ServerFixture();
     const client = bed.connect();
     bed.disk.isLogStuck = true;

@@ -22,7 +22,7 @@ function authenticate(client: FixtureClient, xid: number, credentials: string): 
 }
 
 describe('Authentication, of a connection with many identities', () => {
-  it('refuses one too many, and closes', () => {
+  it('refuses an identity above the limit, and closes the connection', () => {
     const bed = new ServerFixture();
     const client = bed.client();
     // The address is one already.
@@ -37,7 +37,7 @@ describe('Authentication, of a connection with many identities', () => {
     assert.equal(client.connection.identities.length, CONNECTION_IDENTITIES_MAX);
   });
 
-  it('refuses names that are too long together', () => {
+  it('refuses names whose total length is too large', () => {
     const bed = new ServerFixture();
     const client = bed.client();
     authenticate(client, 1, `${'x'.repeat(CONNECTION_IDENTITY_CHARACTERS_MAX / 2)}:password`);
@@ -50,7 +50,7 @@ describe('Authentication, of a connection with many identities', () => {
     assert.equal(client.closed, 'gently');
   });
 
-  it('takes the same identity as often as it comes', () => {
+  it('accepts the same identity any number of times', () => {
     const bed = new ServerFixture();
     const client = bed.client();
     const count = 2 * CONNECTION_IDENTITIES_MAX;

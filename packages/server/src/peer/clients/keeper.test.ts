@@ -62,7 +62,7 @@ function codes(client: FixtureClient): [xid: number, err: string][] {
 }
 
 describe('a server that stands alone', () => {
-  it('answers what was asked at once in its order, reads seeing the writes before them', () => {
+  it('answers pipelined requests in order, and reads see earlier writes', () => {
     const bed = new ServerFixture(KEEPER);
     const client = bed.client();
     client.create(1, '/r');
@@ -100,7 +100,7 @@ describe('a server that stands alone', () => {
     );
   });
 
-  it('says at /keeper what it can do', () => {
+  it('lists its features at /keeper', () => {
     const bed = new ServerFixture(KEEPER);
     const client = bed.client();
     client.getData(1, '/keeper/feature_flags');
@@ -113,7 +113,7 @@ describe('a server that stands alone', () => {
     assert.equal(none?.err, 'NONODE');
   });
 
-  it('that is not told to closes on each of them, as on any that it does not know', () => {
+  it('without the extensions closes on each of them, as on any unknown opcode', () => {
     for (const opcode of [500, 501, 502, 503, 506, 504]) {
       const bed = new ServerFixture();
       const client = bed.client();
@@ -126,7 +126,7 @@ describe('a server that stands alone', () => {
     }
   });
 
-  it('that is not told to refuses a multi with one of them in its place, with a zxid', () => {
+  it('without the extensions refuses a multi that has one, in order and with a zxid', () => {
     const bed = new ServerFixture();
     const client = bed.client();
     client.request(1, OpCode.multi, multiBody([create('/a'), checkNot('/b')]));
@@ -197,7 +197,7 @@ class Following {
 }
 
 describe('a follower with the extensions', () => {
-  it('forwards them to a leader of its own kind, and answers as the client asked', () => {
+  it('forwards them to a Zabra leader, and replies in the requested form', () => {
     const side = new Following(encodeLeaderInfo());
     const client = side.client();
     client.getData(1, '/keeper/feature_flags');
@@ -229,7 +229,7 @@ describe('a follower with the extensions', () => {
     assert.equal(replies[4]?.body.length, 0);
   });
 
-  it('sends an Apache leader none of their writes, says so at /keeper, and still reads', () => {
+  it('sends no Keeper write to an Apache leader, shows that at /keeper, and serves reads', () => {
     const side = new Following();
     const client = side.client();
     client.create(1, '/a');
@@ -263,7 +263,7 @@ describe('a follower with the extensions', () => {
 });
 
 describe('a follower without the extensions', () => {
-  it('lets no multi with one of them reach a leader that would know them', () => {
+  it('does not forward a multi with an extension to a leader that supports it', () => {
     const side = new Following(encodeLeaderInfo(), {});
     const client = side.client();
     client.request(1, OpCode.multi, multiBody([checkNot('/a')]));
@@ -289,7 +289,7 @@ describe('a follower without the extensions', () => {
 });
 
 describe('a leader', () => {
-  it('orders them for its learners, with or without the extensions, as Apache writes', () => {
+  it('logs them as Apache writes for its learners, with or without the extensions', () => {
     for (const changes of [{}, KEEPER]) {
       const bed = new MemberFixture(changes);
       const link = lead(bed, 0, 0);

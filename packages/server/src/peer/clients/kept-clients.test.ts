@@ -84,7 +84,7 @@ function sayValid(link: FixtureLink, { bed, session }: Scene, valid: boolean): v
 }
 
 describe('a client that is kept across a hand-over', () => {
-  it('stays when the next leader has ordered the writes of others, and hears of them', () => {
+  it('stays connected and is notified if the next leader has ordered other writes', () => {
     const scene = handOver();
     const history = new History(2);
     const link = comeLate(scene, history, history.create('/late'));
@@ -106,7 +106,7 @@ describe('a client that is kept across a hand-over', () => {
     );
   });
 
-  it('whose session was to become global finds it, although it was away (seed 702129)', () => {
+  it('that disconnected during a session upgrade finds its session (seed 702129)', () => {
     const upgrading = { localSessionsEnabled: true, localSessionsUpgradingEnabled: true };
     const bed = new FollowerFixture(upgrading, OUR_LEADER);
     const client = bed.bed.connect();
@@ -141,7 +141,7 @@ describe('a client that is kept across a hand-over', () => {
     }
   });
 
-  it('is not kept once more before that is known', () => {
+  it('is not kept across a second hand-over before its session is revalidated', () => {
     for (const isKnown of [true, false]) {
       const scene = handOver();
       const { bed, client } = scene;
@@ -155,7 +155,7 @@ describe('a client that is kept across a hand-over', () => {
     }
   });
 
-  it('is closed when another reign lies between', () => {
+  it('is closed if there was another leader in between', () => {
     const scene = handOver();
     const { bed, client } = scene;
     const link = follow(bed.bed, 3, OUR_LEADER);
@@ -165,7 +165,7 @@ describe('a client that is kept across a hand-over', () => {
     assert.equal(client.closed, 'cut');
   });
 
-  it('at an observer is closed when its next master is of a version that cannot be told', () => {
+  it('at an observer is closed if its next master is too old to revalidate it', () => {
     const text = THREE_TEXT.replace(/(server.3.*):participant/, '$1:observer');
     const { config } = parseEnsembleText(text);
     const options = { ensemble: config, observerMasterPort: 2191, localSessionsEnabled: true };

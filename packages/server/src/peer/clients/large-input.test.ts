@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import type { ClientConnection } from './client-connection.ts';
 import { LargeInput } from './large-input.ts';
 
-test('the oldest stalled requests are closed, and none that waits for the server', () => {
+test('the oldest stalled requests are closed, but none that is waiting for the server', () => {
   const evicted: number[] = [];
   const input = new LargeInput(({ id }) => evicted.push(id));
   for (let id = 0; id < 10; id++) {

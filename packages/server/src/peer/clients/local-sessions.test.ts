@@ -67,7 +67,7 @@ function proposed(bed: MemberFixture, link: FixtureLink): string[] {
 }
 
 describe('a local session of a follower', () => {
-  it('costs no word to the leader, but for its writes', () => {
+  it('sends nothing to the leader except its writes', () => {
     const bed = new FollowerFixture(UPGRADING);
     const { client, session } = join(bed);
     assert.equal(session.sessionHi >>> 24, 3);
@@ -81,7 +81,7 @@ describe('a local session of a follower', () => {
     assert.deepEqual([localSessionCount, sessionCount], [1, 0]);
   });
 
-  it('becomes global ahead of the first request that wants an ephemeral, under its id', () => {
+  it('becomes global, with the same id, before its first ephemeral create', () => {
     const wishes: ((client: FixtureClient) => void)[] = [
       (client) => client.create(1, '/e', null, CreateMode.EPHEMERAL),
       (client) => client.create(1, '/e-', null, CreateMode.EPHEMERAL_SEQUENTIAL),
@@ -110,7 +110,7 @@ describe('a local session of a follower', () => {
     }
   });
 
-  it('stays local whatever else it creates', () => {
+  it('stays local when it creates other kinds of znodes', () => {
     const bed = new FollowerFixture(UPGRADING);
     const { client } = join(bed);
     client.create(1, '/a');
@@ -121,7 +121,7 @@ describe('a local session of a follower', () => {
     assert.equal(bed.bed.peer.status().localSessionCount, 1);
   });
 
-  it('is told why it gets no ephemeral where sessions stay what they are', () => {
+  it('gets an error for an ephemeral create if upgrading is disabled', () => {
     const bed = new FollowerFixture(LOCAL);
     const { client, session } = join(bed);
     client.create(1, '/e', null, CreateMode.EPHEMERAL);
@@ -144,7 +144,7 @@ describe('a local session of a follower', () => {
     ]);
   });
 
-  it('is closed here, behind what it has asked for', () => {
+  it('is closed locally, after its earlier requests', () => {
     const bed = new FollowerFixture(UPGRADING);
     const { client, session } = join(bed);
     client.create(1, '/a');
@@ -161,7 +161,7 @@ describe('a local session of a follower', () => {
     assert.deepEqual(bed.heard(), ['REVALIDATE'], 'it is not ours any more');
   });
 
-  it('expires here when nothing is heard of it, and lives on while something is', () => {
+  it('expires locally when it is silent, and stays alive while it is active', () => {
     const bed = new FollowerFixture(UPGRADING);
     const [silent, alive] = [join(bed, 5000), join(bed, 5000)];
     for (let count = 0; count < 10; count++) {
@@ -175,7 +175,7 @@ describe('a local session of a follower', () => {
     assert.equal(bed.heard().includes('REQUEST closeSession'), false);
   });
 
-  it('is resumed here without a question, by its password', () => {
+  it('is resumed locally with its password, without asking the leader', () => {
     const bed = new FollowerFixture(UPGRADING);
     const { client, session } = join(bed);
     const second = bed.bed.connect();
@@ -186,7 +186,7 @@ describe('a local session of a follower', () => {
     assert.deepEqual(bed.heard(), []);
   });
 
-  it('becomes global with the timeout that it was told last', () => {
+  it('becomes global with its latest timeout', () => {
     const bed = new FollowerFixture(UPGRADING);
     const { session } = join(bed, 5000);
     const client = bed.bed.connect();
@@ -197,7 +197,7 @@ describe('a local session of a follower', () => {
     assert.equal(sessions.timeoutMs(session.sessionHi, session.sessionLo), 30_000);
   });
 
-  it('dies as soon as it was told last', () => {
+  it('expires after its latest timeout', () => {
     const bed = new FollowerFixture(UPGRADING);
     const { session } = join(bed, 40_000);
     const client = bed.bed.connect();
@@ -221,7 +221,7 @@ describe('a local session of a follower', () => {
     assert.deepEqual(bed.bed.connect().handshake({ session }), session);
   });
 
-  it('of a server that stands alone does not exist', () => {
+  it('does not exist on a standalone server', () => {
     const bed = new MemberFixture({ ...UPGRADING, ensemble: null });
     bed.until(() => bed.peer.status().serving);
     const client = bed.connect();
@@ -232,7 +232,7 @@ describe('a local session of a follower', () => {
 });
 
 describe('a local session of the leader', () => {
-  it('is made, used and closed like one of a follower', () => {
+  it('is created, used and closed as on a follower', () => {
     const bed = new MemberFixture(UPGRADING);
     const link = lead(bed, 0, 0);
     const client = bed.connect();
@@ -248,7 +248,7 @@ describe('a local session of the leader', () => {
     assert.equal(bed.peer.status().localSessionCount, 0);
   });
 
-  it('becomes global for an ephemeral, or hears that it cannot have one', () => {
+  it('becomes global for an ephemeral create, or gets an error', () => {
     for (const [changes, wanted, code] of [
       [UPGRADING, [String(OpCode.createSession), String(OpCode.create)], 'OK'],
       [LOCAL, ['EPHEMERALONLOCALSESSION'], 'EPHEMERALONLOCALSESSION'],
@@ -272,7 +272,7 @@ describe('a leader', () => {
     return proposed(bed, link);
   };
 
-  it('takes writes of sessions that only its learners know, where there are such', () => {
+  it('accepts writes of sessions known only to learners, if local sessions are enabled', () => {
     const create = [String(OpCode.create)];
     const expired = ['SESSIONEXPIRED'];
     assert.deepEqual(outcome(LOCAL, 0x01000000, CreateMode.PERSISTENT), create);
@@ -281,7 +281,7 @@ describe('a leader', () => {
     assert.deepEqual(outcome({}, 0x01000000, CreateMode.PERSISTENT), expired);
   });
 
-  it('takes none of a session that is over', () => {
+  it('refuses writes of a session that has ended', () => {
     const bed = new MemberFixture(LOCAL);
     const link = lead(bed, 0, 0);
     const HI = 0x01000000;

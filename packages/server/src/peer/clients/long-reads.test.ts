@@ -25,8 +25,8 @@ function countChildren(client: FixtureClient, times: number): void {
   }
 }
 
-describe('reads that take long', () => {
-  it('run one in a turn, so that others have theirs', () => {
+describe('slow reads', () => {
+  it('run one per turn, so that other clients are served', () => {
     const bed = new ServerFixture();
     const client = bed.client();
     const acl = Array.from({ length: 2500 }, (_, n) => {
@@ -88,7 +88,7 @@ describe('reads that take long', () => {
     assert.deepEqual([light.closed, light.xids()], ['', [1, 2, 3]]);
   });
 
-  it('are dropped when their client hangs up, but its writes are not', (context) => {
+  it('are dropped when their client disconnects, but its writes are not', (context) => {
     const bed = serverWithQueue();
     const client = bed.client();
     countChildren(client, 200);

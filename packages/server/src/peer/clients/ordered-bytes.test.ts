@@ -13,8 +13,8 @@ function codes(client: FixtureClient): string[] {
   return client.replies().map(({ xid, err }) => `${xid} ${err}`);
 }
 
-describe('bytes of writes in process', () => {
-  it('hold back further writes, never a read, and everything is answered', () => {
+describe('bytes of writes in flight', () => {
+  it('delay further writes but never a read, and every request is answered', () => {
     const bed = new ServerFixture({ maxClientCnxns: 0 });
     const clients = Array.from({ length: 80 }, () => bed.client());
     const reader = bed.client();
@@ -56,7 +56,7 @@ describe('bytes of writes in process', () => {
     assert.equal(codes(client).filter((code) => code.endsWith('OK')).length, 100);
   });
 
-  it('are as many as before once a role is over', () => {
+  it('return to their previous count when a role ends', () => {
     const bed = new ServerFixture();
     const data = new Uint8Array(1_000_000);
     for (let reign = 0; reign < 2; reign++) {

@@ -69,7 +69,7 @@ function granted(sessionLo: number): ConnectResponse {
 }
 
 describe('read-only mode', () => {
-  it('begins when no leader was found for so long, and not where it is not enabled', () => {
+  it('starts after the configured time without a leader, and only if enabled', () => {
     const { bed } = partitioned(WITH_LOCAL);
     bed.pass(1900);
     assert.equal(bed.peer.status().readOnly, false);
@@ -83,7 +83,7 @@ describe('read-only mode', () => {
     assert.equal(never.bed.peer.status().readOnly, false);
   });
 
-  it('shows itself to four-letter words', () => {
+  it('is reported by four-letter words', () => {
     const { bed } = readOnly(WITH_LOCAL);
     assert.equal(word(bed, 'isro'), 'ro');
     const srvr = word(bed, 'srvr').split('\n');
@@ -122,7 +122,7 @@ describe('read-only mode', () => {
     assert.deepEqual([lastProcessedZxid, lastLoggedZxid], [makeZxid(1, 3), makeZxid(1, 3)]);
   });
 
-  it('takes read-only clients alone, and none that has seen more', () => {
+  it('accepts only read-only clients that have not seen a later zxid', () => {
     const { bed } = readOnly(WITH_LOCAL);
     for (const greeting of [
       { readOnly: false },
@@ -140,7 +140,7 @@ describe('read-only mode', () => {
     assert.equal(bytesToHex(frame.subarray(36)), '01');
   });
 
-  it('gives local sessions, which are resumed, expire and are closed here', () => {
+  it('creates local sessions, which are resumed, expired and closed locally', () => {
     const { bed } = readOnly(WITH_LOCAL);
     const { client, session } = join(bed);
     assert.equal(bed.peer.status().localSessionCount, 1);
@@ -158,7 +158,7 @@ describe('read-only mode', () => {
     assert.equal(bed.peer.status().localSessionCount, 0);
   });
 
-  it('leaves it to a leader whether a session of the ensemble lives', () => {
+  it('leaves the expiry of global sessions to a leader', () => {
     const { bed } = readOnly(WITH_LOCAL);
     const client = bed.connect();
     assert.equal(client.handshake({ session: granted(77), readOnly: true }), null);
@@ -183,7 +183,7 @@ describe('read-only mode', () => {
     assert.equal(other.connect().handshake({ session, readOnly: true })?.timeoutMs, 0);
   });
 
-  it('ends with the search: its clients come back to the role, with their sessions', () => {
+  it('ends with the election, and its clients reconnect with their sessions', () => {
     const { bed, history } = readOnly(WITH_LOCAL);
     const { client, session } = join(bed);
     client.getData(1, '/0', true);

@@ -1,6 +1,6 @@
 /**
- * What replies look like, operation by operation: their xid, their zxid, and whether a body follows
- * the header (client-protocol.md 3, 4 and 6, traps 13 to 22).
+ * Tests the form of the reply to each operation: its xid, its zxid, and whether a body follows the
+ * header (client-protocol.md 3, 4 and 6, traps 13 to 22).
  */
 
 import assert from 'node:assert/strict';
@@ -51,7 +51,7 @@ function readerOf({ body }: Reply): JuteReader {
 /** Xids that have a meaning to some client or other, and ordinary ones. */
 const XIDS = [1, 0, -1, -4, -8, 0x7fffffff, -0x80000000];
 
-test('trap 13: every xid comes back as it was sent, that of a ping always as -2', () => {
+test('trap 13: every xid is echoed, except that a ping reply always has -2', () => {
   for (const xid of XIDS) {
     const bed = new ServerFixture();
     const client = bed.client();
@@ -62,7 +62,7 @@ test('trap 13: every xid comes back as it was sent, that of a ping always as -2'
   }
 });
 
-test('requests and replies are the records that the table of operations names', () => {
+test('requests and replies use the records named in the table of operations', () => {
   const bed = new ServerFixture();
   const client = bed.client();
   for (const [opcode, body] of SUCCESSES) {
@@ -97,7 +97,7 @@ test('trap 15: a reply that refuses is its header and nothing else', () => {
   }
 });
 
-test('trap 16: success of addWatch carries four zero bytes, that of many others nothing', () => {
+test('trap 16: a successful addWatch reply has four zero bytes, many others have no body', () => {
   const bed = new ServerFixture();
   const client = bed.client();
   for (const [opcode, body, expected] of SUCCESSES) {
@@ -114,7 +114,7 @@ test('trap 16: success of addWatch carries four zero bytes, that of many others 
   assert.equal(client.closed, 'gently');
 });
 
-test('trap 17: no vector and no string of a reply is null, but null data is', () => {
+test('trap 17: vectors and strings in a reply are never null, but data may be', () => {
   const bed = new ServerFixture();
   const client = bed.client();
   // As a snapshot of another server may hold it: an ACL entry without an id.
@@ -151,7 +151,7 @@ test('trap 17: no vector and no string of a reply is null, but null data is', ()
   assert.equal(ask(bed, client, OpCode.sync, pathBody(null)).err, 'MARSHALLINGERROR');
 });
 
-test('trap 18: bytes behind any request are ignored', () => {
+test('trap 18: trailing bytes of any request are ignored', () => {
   const [plain, other] = [new ServerFixture(), new ServerFixture()];
   const [client, talker] = [plain.client(), other.client()];
   for (const [opcode, body] of SUCCESSES) {
@@ -174,7 +174,7 @@ test('trap 54: sync asks nothing of its path, but that there is one', () => {
   assert.equal(ask(bed, client, OpCode.sync, pathBody(null)).err, 'MARSHALLINGERROR');
 });
 
-test('trap 19: an unknown operation ends the connection, an unsupported TTL does not', () => {
+test('trap 19: an unknown operation closes the connection, an unsupported TTL does not', () => {
   const bed = new ServerFixture();
   const client = bed.client();
   const { createTTL, create, create2, createContainer } = OpCode;
@@ -194,7 +194,7 @@ test('trap 19: an unknown operation ends the connection, an unsupported TTL does
   }
 });
 
-test('trap 20: a refused write has a zxid of its own, and whoever reads is told of it', () => {
+test('trap 20: a refused write has its own zxid, which later reads report', () => {
   const bed = new ServerFixture();
   const [client, reader] = [bed.client(), bed.client()];
   const { state, disk } = bed.server;
@@ -221,7 +221,7 @@ test('trap 21: a read answers with the last zxid of the server, not that of the 
   }
 });
 
-test('trap 22: no ordinary reply has a zxid of 0 or -1, on an empty server either', () => {
+test('trap 22: no ordinary reply has a zxid of 0 or -1, even on an empty server', () => {
   const bed = new ServerFixture();
   const client = bed.client();
   assert.ok(ask(bed, client, OpCode.exists, pathWatchBody('/a')).zxid > 0);

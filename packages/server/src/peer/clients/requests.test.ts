@@ -1,6 +1,6 @@
 /**
- * The order of replies and events on one connection, and the requests that are answered in no
- * ordinary way (client-protocol.md 4, 6 and 13.5).
+ * Tests the order of replies and events on one connection, and requests that get special handling
+ * (client-protocol.md 4, 6 and 13.5).
  */
 
 import assert from 'node:assert/strict';
@@ -84,7 +84,7 @@ describe('FIFO', () => {
     assert.equal(bytesToHex(replies[7]?.body ?? ONE), 'ffffffff', 'sasl: a null token');
   });
 
-  it('answers a read at once when nothing is before it, with the last zxid applied', () => {
+  it('answers a read immediately if nothing precedes it, with the last applied zxid', () => {
     const bed = new ServerFixture();
     const client = bed.client();
     const other = bed.client();
@@ -118,7 +118,7 @@ describe('FIFO', () => {
     );
   });
 
-  it('keeps xids as they come, even the same one twice', () => {
+  it('echoes xids unchanged, even duplicates', () => {
     const bed = new ServerFixture();
     const client = bed.client();
     for (const xid of [0, 7, 7, -8, 0x7fffffff, -0x80000000]) client.getData(xid, '/');
@@ -164,7 +164,7 @@ describe('auth', () => {
     assert.equal(replies[2]?.zxid, 0);
   });
 
-  it('is refused and closes behind what was asked before', () => {
+  it('that fails closes the connection after earlier requests are answered', () => {
     const bed = new ServerFixture();
     const client = bed.client();
     bed.disk.isLogStuck = true;
@@ -185,7 +185,7 @@ describe('auth', () => {
     assert.equal(client.closed, 'gently');
   });
 
-  it('that cannot be decoded closes without a word', () => {
+  it('that cannot be decoded closes the connection silently', () => {
     const bed = new ServerFixture();
     const client = bed.client();
     client.request(-4, OpCode.auth, (w) => w.int(0));
@@ -195,7 +195,7 @@ describe('auth', () => {
   });
 });
 
-describe('requests that are none', () => {
+describe('invalid requests', () => {
   const unknown = [0, 10, 13, 20, 99, 108, -1, -10, 0x7fffffff];
 
   for (const opcode of unknown) {
@@ -234,7 +234,7 @@ describe('requests that are none', () => {
     assert.equal(bed.server.disk.lastLoggedZxid, before, 'it takes no zxid');
   }
 
-  it('trap 29: no client deletes an empty znode by deleteContainer, which asks for no ACL', () => {
+  it('trap 29: clients cannot delete a znode with deleteContainer, which checks no ACL', () => {
     const bed = new ServerFixture();
     const owner = bed.client();
     owner.create(1, '/p');
@@ -262,7 +262,7 @@ describe('requests that are none', () => {
     assert.equal(bed.server.state.database.sessions.size, before + 1, 'that of the handshake');
   });
 
-  it('a write that cannot be decoded takes no zxid and keeps its connection', () => {
+  it('an undecodable write consumes no zxid and keeps its connection open', () => {
     const bed = new ServerFixture();
     const client = bed.client();
     const before = bed.server.disk.lastLoggedZxid;
@@ -282,7 +282,7 @@ describe('requests that are none', () => {
     assert.equal(client.closed, '');
   });
 
-  it('a sync repeats its path as text, whatever bytes it came in', () => {
+  it('a sync echoes its path as text, whatever bytes were sent', () => {
     const bed = new ServerFixture();
     const client = bed.client();
     client.request(1, OpCode.sync, (w) => w.bytes(Uint8Array.of(0x2f, 0xff)));
@@ -291,7 +291,7 @@ describe('requests that are none', () => {
     assert.deepEqual(replies, ['000000042fefbfbd']);
   });
 
-  it('a frame too short for a header closes without a word', () => {
+  it('a frame too short for a header closes the connection silently', () => {
     for (const length of [0, 4, 7]) {
       const bed = new ServerFixture();
       const client = bed.client();
@@ -302,7 +302,7 @@ describe('requests that are none', () => {
     }
   });
 
-  it('a length beyond jute.maxbuffer, or below 0, closes without a word', () => {
+  it('a length above jute.maxbuffer or below 0 closes the connection silently', () => {
     const rows: [length: number, closed: '' | 'cut'][] = [
       [1000, ''],
       [1001, 'cut'],
@@ -325,7 +325,7 @@ describe('requests that are none', () => {
 });
 
 describe('closeSession', () => {
-  it('is answered behind all that was asked before, then closed, and nothing follows it', () => {
+  it('is answered after all earlier requests, and then the connection is closed', () => {
     const bed = new ServerFixture();
     const client = bed.client();
     client.create(1, '/e', null, 1);
@@ -354,8 +354,8 @@ describe('closeSession', () => {
   });
 });
 
-describe('a session that another connection has taken', () => {
-  it('lets its pending writes be, and answers nobody', () => {
+describe('a session that another connection has taken over', () => {
+  it('completes its pending writes without sending replies', () => {
     const bed = new ServerFixture();
     const first = bed.connect();
     const session = first.handshake();

@@ -6,13 +6,13 @@ import { int64Hex } from '@zabra/protocol';
 import { SessionIds } from './session-ids.ts';
 
 describe('SessionIds', () => {
-  it('puts the server in the high byte and 40 bits of the clock behind it', () => {
+  it('puts the server id in the high byte, followed by 40 bits of the clock', () => {
     const ids = new SessionIds(1, 0x12_3456_789a);
     ids.next();
     assert.equal(int64Hex(ids.hi, ids.lo), '1123456789a0001');
   });
 
-  it('wraps the clock at 40 bits and keeps the server', () => {
+  it('wraps the clock at 40 bits and keeps the server id', () => {
     const ids = new SessionIds(0xfe, 2 ** 40 + 5);
     ids.next();
     assert.equal(int64Hex(ids.hi, ids.lo), 'fe00000000050001');

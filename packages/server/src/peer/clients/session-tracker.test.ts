@@ -1,4 +1,4 @@
-/** Sessions live, move and expire as client-protocol.md 12 says. */
+/** Tests that sessions are kept alive, moved and expired as client-protocol.md 12 specifies. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
@@ -31,7 +31,7 @@ describe('SessionTracker', () => {
     }
   });
 
-  it('gives a touched session its whole time again', () => {
+  it('restarts the timeout of a touched session', () => {
     const tracker = new SessionTracker(TICK_MS, EVEN, 0);
     tracker.track(HI, 1, 4000, 0);
     for (let now = 0; now <= 60_000; now += 1000) {
@@ -41,7 +41,7 @@ describe('SessionTracker', () => {
     assert.deepEqual(expired(tracker, 67_000), [1]);
   });
 
-  it('names an expired session once and takes no touch for it any more', () => {
+  it('reports an expired session once, and ignores later touches', () => {
     const tracker = new SessionTracker(TICK_MS, EVEN, 0);
     tracker.track(HI, 1, 4000, 0);
     assert.deepEqual(expired(tracker, 10_000), [1]);
@@ -53,7 +53,7 @@ describe('SessionTracker', () => {
     assert.equal(tracker.count, 0);
   });
 
-  it('gives a client that comes back the time that it was told, less or more', () => {
+  it('uses the new timeout of a resumed session, whether shorter or longer', () => {
     for (const [before, after] of [
       [30_000, 4000],
       [4000, 30_000],
@@ -68,7 +68,7 @@ describe('SessionTracker', () => {
     }
   });
 
-  it('takes the client at its last word when an old connection is heard of late', () => {
+  it('keeps the latest timeout when a touch from an old connection arrives late', () => {
     const tracker = new SessionTracker(TICK_MS, EVEN, 0);
     tracker.track(HI, 1, 30_000, 0);
     tracker.renew(HI, 1, 4000, 1000);
@@ -87,7 +87,7 @@ describe('SessionTracker', () => {
   });
 });
 
-describe('SessionTracker, time in which nobody could be heard', () => {
+describe('SessionTracker, time during which the server could not receive', () => {
   const TIMEOUT_MS = 4000;
 
   /** When a silent session dies, where `lost` is called each 50 ms. */
@@ -103,19 +103,19 @@ describe('SessionTracker, time in which nobody could be heard', () => {
     return -1;
   }
 
-  it('is given back, whether it was lost at once or in slices', () => {
+  it('extends the deadline, whether it was one pause or many', () => {
     const atOnce = deathMs((now, pace) => (pace.lostMs = now < 3000 ? 0 : 3000));
     assert.ok(atOnce >= TIMEOUT_MS + 3000 && atOnce <= TIMEOUT_MS + 3000 + TICK_MS + 50);
     const inSlices = deathMs((now, pace) => (pace.lostMs = now / 2));
     assert.ok(inSlices >= 2 * TIMEOUT_MS && inSlices <= 2 * TIMEOUT_MS + TICK_MS + 50);
   });
 
-  it('is given back up to three timeouts, so that sessions of the dead end', () => {
+  it('extends the deadline by at most three timeouts, so that dead sessions expire', () => {
     const ms = deathMs((now, pace) => (pace.lostMs = now));
     assert.ok(ms >= 4 * TIMEOUT_MS && ms <= 4 * TIMEOUT_MS + TICK_MS + 50, `${ms} ms`);
   });
 
-  it('counts at a learner that is late to say what it heard, until it is gone', () => {
+  it('includes the delay of a learner that reports touches late, until it disconnects', () => {
     const late = new Hearing();
     late.onHeard(0);
     const silence = deathMs((now) => (now < 9000 ? undefined : late.onHeard(now)), late);
@@ -128,7 +128,7 @@ describe('SessionTracker, time in which nobody could be heard', () => {
 });
 
 describe('the owner of a session', () => {
-  it('serves the owner only, and whoever claims the session last', () => {
+  it('serves only the owner, which is the last server to claim the session', () => {
     const tracker = new SessionTracker(TICK_MS, EVEN, 0);
     const first = {};
     const second = {};
@@ -141,7 +141,7 @@ describe('the owner of a session', () => {
     assert.equal(tracker.check(HI, 2, first), ErrorCode.SESSIONEXPIRED);
   });
 
-  it('does not expire what was closed by its client', () => {
+  it('does not expire a session that its client closed', () => {
     const tracker = new SessionTracker(TICK_MS, EVEN, 0);
     tracker.track(HI, 1, 4000, 0);
     tracker.close(HI, 1);

@@ -16,15 +16,15 @@ function answerTo(bed: ServerFixture, greeting: Greeting): string {
   return response.timeoutMs === 0 ? 'expired' : 'served';
 }
 
-describe('a server alone, whose data was lost', () => {
-  it('ends a session that has seen more of a server alone', () => {
+describe('a standalone server that has lost its data', () => {
+  it('expires a session that has seen a later zxid of a standalone server', () => {
     const bed = new ServerFixture();
     const session = new ServerFixture({ sid: 2 }).connect().handshake();
     const last = bed.server.state.lastProcessedZxid;
     assert.equal(answerTo(bed, { session, lastZxidSeen: last + 1 }), 'expired');
   });
 
-  it('ends one of an ensemble when nobody has served it for its timeout', () => {
+  it('expires a session of an ensemble once it has been unserved for its timeout', () => {
     const bed = new ServerFixture();
     const session = new ServerFixture({ sid: 2 }).connect().handshake();
     const greeting = { session, lastZxidSeen: makeZxid(3, 9), timeoutMs: 10_000 };

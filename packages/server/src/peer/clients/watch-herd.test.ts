@@ -72,7 +72,7 @@ function heard(client: FixtureClient): string[] {
 }
 
 describe('a herd of watchers', () => {
-  it('is told over several turns, each watcher once, and the writer does not wait for it', () => {
+  it('is notified over several turns, each watcher once, without delaying the writer', () => {
     const scene = herdOf();
     change(scene);
     const first = toldCount(scene);
@@ -90,7 +90,7 @@ describe('a herd of watchers', () => {
     assert.equal(scene.bed.server.state.database.watches.pathCount, 0);
   });
 
-  it('hears of the change before any reply, to whatever it asked', () => {
+  it('is notified of the change before the reply to any request', () => {
     const scene = herdOf();
     const [reader, pinger, creator, rearmer] = scene.herd.slice(-4) as [
       FixtureClient,
@@ -114,7 +114,7 @@ describe('a herd of watchers', () => {
     assert.deepEqual(heard(reader), []);
   });
 
-  it('may speak all at once, and is told over several turns all the same', () => {
+  it('is still notified over several turns if all watchers send requests at once', () => {
     const scene = herdOf();
     change(scene);
     for (const client of scene.herd) client.request(-2, OpCode.ping);
@@ -131,7 +131,7 @@ describe('a herd of watchers', () => {
     for (const client of scene.herd) assert.deepEqual(heard(client), ['3 /a', '-2']);
   });
 
-  it('is heard to the end when it hangs up behind what it was not told yet', () => {
+  it('has its requests processed if it disconnects with events still pending', () => {
     const scene = herdOf();
     change(scene);
     for (const client of scene.herd) client.request(2, OpCode.closeSession);
@@ -142,7 +142,7 @@ describe('a herd of watchers', () => {
     assert.equal(sessions.size, 1, 'only that of the writer is left');
   });
 
-  it('hears of the change before replies that had to wait', () => {
+  it('is notified of the change before deferred replies', () => {
     const scene = herdOf();
     const { bed } = scene;
     const waiting = scene.herd.at(-1) as FixtureClient;
@@ -163,7 +163,7 @@ describe('a herd of watchers', () => {
     assert.deepEqual(heard(waiting), ['3 /a', '5', '6', '3 /a', '7']);
   });
 
-  it('is judged by who it was when the change was made', () => {
+  it('is authorized with the identities that it had at the time of the change', () => {
     const scene = herdOf();
     const { bed, writer } = scene;
     writer.request(3, OpCode.setACL, (w) => {
@@ -206,7 +206,7 @@ describe('a herd of watchers', () => {
     for (const client of scene.herd) assert.deepEqual(heard(client), wanted);
   });
 
-  it('may lose members while it is told', () => {
+  it('may lose watchers while it is being notified', () => {
     const scene = herdOf();
     change(scene);
     for (const client of scene.herd.slice(100, 300)) client.hangUp();

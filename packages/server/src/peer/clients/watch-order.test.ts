@@ -1,6 +1,6 @@
 /**
- * Watches and replies on one connection: which comes first, and that nothing is lost between what a
- * read returned and the watch that it set (client-protocol.md 6, traps 44 to 46).
+ * Tests the order of watch events and replies on one connection, and that no change is missed
+ * between a read and the watch that it sets (client-protocol.md 6, traps 44 to 46).
  */
 
 import assert from 'node:assert/strict';
@@ -56,7 +56,7 @@ const READS = [
 ];
 
 describe('watches', () => {
-  it('trap 46: tell the writer itself before its own reply', () => {
+  it('trap 46: notify the writer before its own reply', () => {
     for (const [opcode, body, told] of OWN_WRITES) {
       const bed = new ServerFixture();
       const client = bed.client();
@@ -73,7 +73,7 @@ describe('watches', () => {
     }
   });
 
-  it('trap 46: tell a reader before it can see what changed', () => {
+  it('trap 46: notify a reader before it can see the change', () => {
     for (const opcode of READS) {
       const bed = new ServerFixture();
       const [reader, writer] = [bed.client(), bed.client()];
@@ -97,7 +97,7 @@ describe('watches', () => {
     }
   });
 
-  it('trap 46: of a setWatches that comes too late tell before its reply', () => {
+  it('trap 46: restored by a late setWatches fire before its reply', () => {
     for (const opcode of [OpCode.setWatches, OpCode.setWatches2]) {
       const bed = new ServerFixture();
       const client = bed.client();
@@ -176,7 +176,7 @@ describe('a read that sets a watch', () => {
     const when = isBehindWrite ? 'that waits for a write' : 'answered at once';
     for (const [opcode, path, change, after] of READ_AND_CHANGED) {
       const what = `${opName(opcode)} of ${path}, ${when}`;
-      it(`trap 45: ${what}: shows ${after} or is told of it, whenever that comes`, () => {
+      it(`trap 45: ${what}: shows ${after} or is notified, for any timing`, () => {
         const outcomes = new Set<string>();
         const read: Act = (client) => {
           if (isBehindWrite) client.create(8, '/w');
@@ -212,7 +212,7 @@ describe('a read that sets a watch', () => {
     }
   }
 
-  it('trap 45: setWatches tells of a change or sets the watch, whenever the change is made', () => {
+  it('trap 45: setWatches reports a change or sets the watch, for any timing', () => {
     for (let turns = 0; turns <= TURNS_MAX; turns++) {
       const bed = new ServerFixture();
       const [watcher, writer] = [bed.client(), bed.client()];

@@ -1,4 +1,6 @@
-/** The window against a model of a server: a fixed round trip, and a highest rate of commits. */
+/**
+ * Tests the write window against a model server with a fixed round trip and a maximum commit rate.
+ */
 
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
@@ -36,7 +38,7 @@ it('shortens the queue for a light client without lowering the rate', () => {
   assert.ok(latencyMs < 10 && rate > 29, `${latencyMs} ms, ${rate}`);
 });
 
-it('does not apply after the light client has gone', () => {
+it('does not apply after the light client has disconnected', () => {
   assert.deepEqual(run(25, [FAST, { ...FAST, hasLightClient: false }]), [40, 25]);
 });
 

@@ -33,7 +33,7 @@ function busyBed(...words: string[]) {
 }
 
 describe('topp', () => {
-  it('has the rates of hosts, clients and paths in the last window', () => {
+  it('shows the rates of hosts, clients and paths in the last window', () => {
     const { bed, reader, poller } = busyBed('topp');
     const { clients, paths, hosts, total } = JSON.parse(bed.word('topp')) as ActivityReport;
     assert.deepEqual(

@@ -11,7 +11,7 @@ const CLIENT_HELLO = Uint8Array.of(0x16, 3, 1, 2, 0, 1, 0, 1, 0xfc, 3, 3, 0, 0, 
 const REQUEST = new TextEncoder().encode('GET /health HTTP/1.1\r\nHost: zk1\r\n\r\n');
 
 describe('Strangers', () => {
-  it('tells of a host once in ten minutes, and of another one at once', () => {
+  it('logs a host once in ten minutes, and another host immediately', () => {
     const said: string[] = [];
     let nowMs = 0;
     const strangers = new Strangers({
@@ -31,13 +31,13 @@ describe('Strangers', () => {
   });
 });
 
-describe('a server that is spoken to by the wrong protocol', () => {
+describe('a server that receives the wrong protocol', () => {
   const rows = [
     ['TLS', CLIENT_HELLO, /speaks TLS at the clientPort\. TLS clients must use secureClientPort/],
     ['HTTP', REQUEST, /speaks HTTP at the clientPort\. Probes .* zabra\.healthPort/],
   ] as const;
   for (const [protocol, bytes, says] of rows) {
-    it(`names ${protocol} at the client port, and closes`, () => {
+    it(`logs ${protocol} at the client port, and closes the connection`, () => {
       const bed = new MemberFixture({ ensemble: configOf({}).ensemble });
       for (let count = 0; count < 3; count++) {
         const client = bed.connect('10.0.0.7');
@@ -51,7 +51,7 @@ describe('a server that is spoken to by the wrong protocol', () => {
   }
 
   for (const kind of ['quorum', 'election'] as const) {
-    it(`names both at the ${kind} port`, () => {
+    it(`logs both protocols at the ${kind} port`, () => {
       const bed = new MemberFixture();
       bed.run();
       for (const bytes of [CLIENT_HELLO, REQUEST, REQUEST]) {
@@ -66,7 +66,7 @@ describe('a server that is spoken to by the wrong protocol', () => {
   }
 });
 
-it('foreignProtocol takes nothing of ZooKeeper for a stranger', () => {
+it('foreignProtocol never mistakes ZooKeeper traffic for another protocol', () => {
   const heads = ['ruok', 'srvr', 'conf', 'gtmk'].map((word) => Buffer.from(word).readInt32BE());
   for (const head of [0, 45, 1_048_575, -1, 0x5f5a4b5f, ...heads]) {
     assert.equal(foreignProtocol(head), null, head.toString(16));

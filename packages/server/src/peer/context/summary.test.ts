@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { Prng } from '@zabra/protocol';
 import { Summary } from './summary.ts';
 
-test('Summary gives the quantiles of what was added, to 3 %', () => {
+test('Summary gives the quantiles of the added values to within 3%', () => {
   for (let seed = 1; seed <= 40; seed++) {
     const prng = new Prng(seed);
     const most = 2 ** prng.below(31);

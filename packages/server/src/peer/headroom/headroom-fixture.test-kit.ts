@@ -1,4 +1,6 @@
-/** A standalone server whose free memory and disk space a test sets, and requests for it. */
+/**
+ * A standalone server whose free memory and disk space are set by the test, and request builders.
+ */
 
 import assert from 'node:assert/strict';
 import {

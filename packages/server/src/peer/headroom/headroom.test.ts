@@ -55,7 +55,7 @@ describe('a full disk', () => {
     });
   }
 
-  it('L1: logs nothing for a refusal, opens sessions, and takes writes when there is room', () => {
+  it('L1: logs no refusal, opens sessions, and accepts writes once there is space', () => {
     const bed = new HeadroomFixture();
     bed.setFree(100 * MIB);
     const other = bed.client();
@@ -72,7 +72,7 @@ describe('a full disk', () => {
     assert.equal(bed.server.headroom.disk.level, Level.LOW);
   });
 
-  it('keeps the room for deletes from other writes, and refuses them before the log fails', () => {
+  it('reserves space for deletes, and refuses them too before the log fails', () => {
     const { disk } = new HeadroomFixture().server.headroom;
     const refusalsAt = (freeMib: number): number => {
       const space = { freeBytes: freeMib * MIB, sizeBytes: 50 * GIB };
@@ -106,7 +106,7 @@ describe('a full disk', () => {
     assert.deepEqual([bed.ask(erase('/small/child')), bed.ask(erase('/small'))], ['OK', 'OK']);
   });
 
-  it('limits large multis that fail by their bytes, for each connection and for all', () => {
+  it('limits the bytes of large failing multis, per connection and in total', () => {
     const bed = new HeadroomFixture({ maxClientCnxns: 0 });
     const names = Array.from({ length: 500 }, (_, index) => `/${'n'.repeat(1000)}${index}`);
     for (const op of [create('/small/child'), ...names.map((name) => create(name))]) bed.ask(op);
@@ -121,7 +121,7 @@ describe('a full disk', () => {
     assert.equal(bed.ask(failing), 'FAILED');
   });
 
-  it('does not hold a logged refusal against the deletes of a client', () => {
+  it('does not count a logged refusal against the deletes of a client', () => {
     const bed = new HeadroomFixture({ autopurgeIntervalMs: 3_600_000 });
     const name = `/${'n'.repeat(3000)}`;
     bed.ask(create(name));
@@ -132,7 +132,7 @@ describe('a full disk', () => {
     assert.equal(bed.ask(multi(erase(name))), 'OK');
   });
 
-  it('judges a write by those in flight before it', () => {
+  it('counts earlier writes in flight when it checks a write', () => {
     const shrinking = multi(set('/large', 0), create('/other', 1500));
     const pairs = [
       [erase('/small'), create('/small', 1000)],
@@ -148,14 +148,14 @@ describe('a full disk', () => {
     }
   });
 
-  it('counts what was logged since the system reported the space', () => {
+  it('counts the bytes logged since the last report of free space', () => {
     const bed = new HeadroomFixture();
     bed.setFree(258 * MIB);
     // 2 MiB of headroom, and less than a twentieth of the reserve.
     assert.ok(bed.repeat(() => set('/large', 10_000)) < 1500);
   });
 
-  it('begins no snapshot that would take the reserve of the log', () => {
+  it('starts no snapshot that would use the space reserved for the log', () => {
     const bed = new HeadroomFixture();
     const { disk } = bed.server.headroom;
     bed.setFree(200 * MIB);
@@ -192,7 +192,7 @@ describe('full memory', () => {
     return bed;
   };
 
-  it('refuses only what grows, and ends by itself after deletes', () => {
+  it('refuses only writes that add data, and recovers automatically after deletes', () => {
     const bed = filled();
     assert.ok(Math.abs(bed.server.headroom.memory.usedBytes - capacityOf(LIMIT)) < 40_000);
     const accepted = WRITES.filter(([, op]) => filled().ask(op) !== REFUSED).map(([name]) => name);
@@ -203,7 +203,7 @@ describe('full memory', () => {
     assert.equal(bed.ask(create('/new')), 'OK');
   });
 
-  it('keeps the reserve from a session that hoards ephemerals, and bounds it for all', () => {
+  it('denies the reserve to a session that hoards ephemerals, and limits it for all', () => {
     const bed = new HeadroomFixture();
     bed.setLimit(2 * LIMIT);
     bed.repeat((index) => create(`/fill${index}`, 100_000));
@@ -213,7 +213,7 @@ describe('full memory', () => {
     assert.ok(count > 0 && count < 400, `${count}`);
   });
 
-  it('refuses the watches of a hoarder before any write, and leaves others theirs', () => {
+  it('refuses the watches of a hoarding client before any write, but not those of others', () => {
     const bed = new HeadroomFixture();
     bed.setLimit(LIMIT);
     const count = bed.repeat((index) => exists(`/${index}`.padEnd(5000, 'w'), true));
@@ -238,7 +238,7 @@ describe('full memory', () => {
     assert.deepEqual([client.replies(), client.connection.destroy], [[], true]);
   });
 
-  it('keeps room for the longest child list, and refuses it while the process is too large', () => {
+  it('reserves memory for the longest child list, and refuses it if memory is short', () => {
     const bed = new HeadroomFixture();
     const limitBytes = 48 * MIB;
     bed.setLimit(limitBytes);
@@ -294,7 +294,7 @@ describe('full memory', () => {
     assert.equal(flooded.connection.destroy, true);
   });
 
-  it('only warns of the budget', () => {
+  it('only logs a warning about the budget', () => {
     const bed = new HeadroomFixture({ memoryBudgetBytes: 10_000 });
     bed.setLimit(GIB);
     assert.equal(bed.server.headroom.memoryLevel, Level.LOW);
@@ -324,7 +324,7 @@ describe('full memory', () => {
     );
   });
 
-  it('lets no cycle of deletes and creates grow the process to its limit', () => {
+  it('does not let cycles of deletes and creates grow the process to its limit', () => {
     const headroom = new MemoryHeadroom(() => undefined);
     let residentBytes = 890 * MIB;
     const levelAt = (dataMib: number): number => {

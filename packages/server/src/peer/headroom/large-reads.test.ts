@@ -1,4 +1,4 @@
-/** Small requests that need large buffers: they wait for their share, and for memory. */
+/** Tests that small requests that need large buffers wait for their fair share and for memory. */
 
 import assert from 'node:assert/strict';
 import { it } from 'node:test';

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ClosedSessions } from './closed-sessions.ts';
 
-test('it knows each of the last sessions, whatever the sign of their halves', () => {
+test('remembers each recent session, whatever the signs of the halves of its id', () => {
   const closed = new ClosedSessions(2);
   closed.add(-1, 0x80000000);
   closed.add(0x69b76da, 3);

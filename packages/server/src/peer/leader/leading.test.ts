@@ -98,7 +98,7 @@ describe('a leader whose own disk is stuck', () => {
     assertVotesAsDisk(bed, makeZxid(1, 1));
   });
 
-  it('goes on while its disk is slow and comes forward', () => {
+  it('keeps leading while its disk is slow but makes progress', () => {
     const bed = new MemberFixture();
     const link = lead(bed, 0, 0);
     for (let count = 0; count < 10; count++) {
@@ -112,8 +112,8 @@ describe('a leader whose own disk is stuck', () => {
   });
 });
 
-describe('a leader that stood still', () => {
-  it('for longer than syncLimit answers no read any more', () => {
+describe('a leader that was paused', () => {
+  it('for longer than syncLimit stops answering reads', () => {
     for (const [stallMs, isAnswered] of [
       [9000, true],
       [11_000, false],
@@ -136,7 +136,7 @@ describe('a leader that stood still', () => {
 });
 
 describe('a session of a learner', () => {
-  it('that moves lives as long as its client was told, not as long as when it was made', () => {
+  it('that moves uses its latest timeout, not its original one', () => {
     const bed = new MemberFixture();
     const link = lead(bed, 0, 0);
     createSession(bed, link, 1, 4000);
@@ -151,7 +151,7 @@ describe('a session of a learner', () => {
     assert.equal(asked?.value, 5);
   });
 
-  it('lives while its learner hears of it', () => {
+  it('stays alive while its learner reports touches', () => {
     const bed = new MemberFixture();
     const link = lead(bed, 0, 0);
     createSession(bed, link, 1, 4000);
@@ -161,7 +161,7 @@ describe('a session of a learner', () => {
     assert.equal(revalidate(bed, link, 1, 4000), true);
   });
 
-  it('outlives a stall of the leader, whose learner could not tell what it heard', () => {
+  it('survives a stall of the leader, during which its learner could not report touches', () => {
     const bed = new MemberFixture();
     const link = lead(bed, 0, 0);
     createSession(bed, link, 1, 4000);
@@ -176,7 +176,7 @@ describe('a session of a learner', () => {
     assert.equal(revalidate(bed, link, 1, 4000), false);
   });
 
-  it('that moves is known to live once all is committed that it asked for before', () => {
+  it('that moves is revalidated only after its earlier writes are committed', () => {
     const bed = new MemberFixture();
     const first = lead(bed, 0, 0);
     const second = joinLate(bed, 2);
@@ -196,7 +196,7 @@ describe('a session of a learner', () => {
     assert.deepEqual(heard, ['COMMIT', 'REVALIDATE']);
   });
 
-  it('that has moved is refused through the learner that it has left', () => {
+  it('that has moved is refused on its previous learner', () => {
     const bed = new MemberFixture();
     const first = lead(bed, 0, 0);
     const second = joinLate(bed, 2);

@@ -82,7 +82,7 @@ function range(count: number): number[] {
 }
 
 describe('a container', () => {
-  it('goes at the next sweep once its last child is gone, by a transaction of its own', () => {
+  it('is deleted in its own transaction by the first sweep after its last child', () => {
     const bed = bedWith();
     const client = clientOf(bed);
     used(bed, client, ['/c']);
@@ -111,7 +111,7 @@ describe('a container', () => {
     assert.equal(exists(bed, '/c'), true);
   });
 
-  it('that never had a child stays, unless there is a limit and it is older', () => {
+  it('that never had a child stays, unless it is older than a configured limit', () => {
     for (const [neverUsedMsMax, afterMs, stays] of [
       [0, 10 * MINUTE_MS, true],
       [5 * MINUTE_MS, 4 * MINUTE_MS + 500, true],
@@ -125,7 +125,7 @@ describe('a container', () => {
     }
   });
 
-  it('with a child on its way is left alone', () => {
+  it('with a pending child create is not deleted', () => {
     const bed = bedWith();
     const client = clientOf(bed);
     used(bed, client, ['/c']);
@@ -142,7 +142,7 @@ describe('a container', () => {
 });
 
 describe('a TTL znode', () => {
-  it('goes at the first sweep after its time, which writing its data begins anew', () => {
+  it('is deleted by the first sweep after its TTL, which setData restarts', () => {
     const bed = bedWith();
     const client = clientOf(bed);
     ttlNode(client, '/short', 30_000);
@@ -163,7 +163,7 @@ describe('a TTL znode', () => {
     assert.equal(bed.server.stats.ttlNodesDeletedCount, 3);
   });
 
-  it('stays while it has children, and goes at the sweep after the last', () => {
+  it('stays while it has children, and is deleted by the sweep after the last one', () => {
     const bed = bedWith();
     const client = clientOf(bed);
     ttlNode(client, '/t', 1000);
@@ -175,7 +175,7 @@ describe('a TTL znode', () => {
     assert.equal(exists(bed, '/t'), false);
   });
 
-  it('whose data is about to be written is left alone', () => {
+  it('with a pending setData is not deleted', () => {
     const bed = bedWith();
     const client = clientOf(bed);
     ttlNode(client, '/t', 30_000);
@@ -199,8 +199,8 @@ describe('a TTL znode', () => {
   });
 });
 
-describe('the pace of a sweep', () => {
-  it('keeps to so many deletions a minute', () => {
+describe('the rate of a sweep', () => {
+  it('respects the limit of deletions per minute', () => {
     const bed = bedWith({ deletionsPerMinuteMax: 600 });
     const client = clientOf(bed);
     used(
@@ -218,7 +218,7 @@ describe('the pace of a sweep', () => {
     assert.equal(stats.containersDeletedCount, 50);
   });
 
-  it('keeps a turn short, however many are due', () => {
+  it('keeps a turn short, however many znodes are due', () => {
     const bed = bedWith({ deletionsPerMinuteMax: 1_000_000_000, neverUsedMsMax: 1 });
     const client = clientOf(bed);
     containers(client, 1000);
@@ -237,7 +237,7 @@ describe('the pace of a sweep', () => {
     assert.ok(longest <= 200, `${longest} in one turn`);
   });
 
-  it('looks at part of the znodes only in one turn', () => {
+  it('examines only some of the znodes in one turn', () => {
     const bed = bedWith({ deletionsPerMinuteMax: 1_000_000_000 });
     const client = clientOf(bed);
     containers(client, 12_000);
@@ -266,8 +266,8 @@ describe('the pace of a sweep', () => {
   });
 });
 
-describe('the end of a reign', () => {
-  it('ends its sweep, and the next begins its own an interval later', () => {
+describe('the end of a leadership term', () => {
+  it('stops its sweep, and the next term starts a new one an interval later', () => {
     const bed = bedWith({ deletionsPerMinuteMax: 60 });
     const client = clientOf(bed);
     used(
@@ -288,7 +288,7 @@ describe('the end of a reign', () => {
     assert.equal(bed.server.stats.containersDeletedCount, 20);
   });
 
-  it('lets nothing be ordered while the server stops', () => {
+  it('proposes nothing while the server is stopping', () => {
     const bed = bedWith();
     used(bed, clientOf(bed), ['/c']);
     const zxid = bed.server.state.lastProcessedZxid;

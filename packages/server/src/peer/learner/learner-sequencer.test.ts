@@ -120,7 +120,7 @@ function touchesOf(bytes: Uint8Array): string[] {
 }
 
 describe('a committed transaction', () => {
-  it('answers the oldest request forwarded when it is of its session and cxid', () => {
+  it('answers the oldest forwarded request if the session and cxid match', () => {
     const bed = new OrderBed();
     bed.submit(1, 7, OpCode.create);
     bed.submit(2, 7, OpCode.create);
@@ -135,7 +135,7 @@ describe('a committed transaction', () => {
     assert.deepEqual(bed.take(), [], 'a request is answered once');
   });
 
-  it('that refuses a request answers it, too', () => {
+  it('that is an error also answers its request', () => {
     const bed = new OrderBed();
     bed.submit(1, 1, OpCode.create);
     bed.submit(1, 2, OpCode.create);
@@ -147,7 +147,7 @@ describe('a committed transaction', () => {
     ]);
   });
 
-  it('of a closeSession that the leader made by itself answers no other request', () => {
+  it('of a closeSession initiated by the leader answers no other request', () => {
     const bed = new OrderBed();
     bed.submit(1, 0, OpCode.create);
     bed.commit(1, 0, OpCode.closeSession, new Uint8Array(0));
@@ -167,14 +167,14 @@ describe('a committed transaction', () => {
     assert.deepEqual(bed.take(), ['answer 1:0 code 0']);
   });
 
-  it('of a closeSession answers whoever asked for it before the session is over', () => {
+  it('of a closeSession answers the requesting client before the session ends', () => {
     const bed = new OrderBed();
     bed.submit(1, 9, OpCode.closeSession);
     bed.commit(1, 9, OpCode.closeSession, new Uint8Array(0));
     assert.deepEqual(bed.take(), ['answer 1:9 code 0', 'closed 1']);
   });
 
-  it('that refuses a closeSession, as another leader might, lets the queue go on', () => {
+  it('that refuses a closeSession, as another leader might, does not block the queue', () => {
     const bed = new OrderBed();
     bed.submit(1, 9, OpCode.closeSession);
     bed.submit(2, 1, OpCode.create);
@@ -187,15 +187,15 @@ describe('a committed transaction', () => {
   });
 });
 
-describe('what is forwarded', () => {
-  it('begins with the session where a local one becomes global', () => {
+describe('forwarding', () => {
+  it('sends createSession first when a local session becomes global', () => {
     const bed = new OrderBed();
     const creation = requestOf(1, 0, OpCode.createSession, new Uint8Array(4));
     bed.order.upgrade(creation, 30_000);
     assert.deepEqual(bed.take(), ['forward 1:0 op -10']);
   });
 
-  it('syncs are answered in order, and an answer that nobody waits for is nothing', () => {
+  it('syncs are answered in order, and an unexpected answer is ignored', () => {
     const bed = new OrderBed();
     bed.submit(1, 1, OpCode.sync);
     bed.submit(2, 2, OpCode.sync);
@@ -219,8 +219,8 @@ describe('what is forwarded', () => {
   });
 });
 
-describe('what observers of ours ask', () => {
-  it('is answered in its turn among what our own clients ask', () => {
+describe('a request from an attached observer', () => {
+  it('is answered in order with the requests of local clients', () => {
     const bed = new OrderBed();
     bed.submit(1, 1, OpCode.sync);
     bed.order.awaitSync(() => bed.said.push('observer synced'));
@@ -235,7 +235,7 @@ describe('what observers of ours ask', () => {
     assert.deepEqual(bed.take(), ["observer's true", 'revalidated 1 4000 true true']);
   });
 
-  it('is not for us to ask again', () => {
+  it('is not resent by this server', () => {
     const bed = new OrderBed();
     bed.order.awaitSync(() => undefined);
     bed.order.revalidateFor(HI, 1, 4000, () => undefined);
@@ -248,7 +248,7 @@ describe('what observers of ours ask', () => {
     );
   });
 
-  it('keeps their sessions alive', () => {
+  it('keeps its session alive', () => {
     const bed = new OrderBed();
     bed.order.touchFor(HI, 5, 4000);
     assert.deepEqual(touchesOf(bed.order.takeTouches()), ['5 4000']);
@@ -256,7 +256,7 @@ describe('what observers of ours ask', () => {
 });
 
 describe('the touch table', () => {
-  it('names each session heard of once, and begins empty after each PING', () => {
+  it('lists each touched session once, and is cleared after each PING', () => {
     const bed = new OrderBed();
     const [first, second] = [new ClientSession(HI, 1, 4000), new ClientSession(HI, 2, 5000)];
     for (const session of [first, second, first, first]) bed.order.touch(session);
@@ -266,7 +266,7 @@ describe('the touch table', () => {
     assert.deepEqual(touchesOf(bed.order.takeTouches()), ['2 5000']);
   });
 
-  it('names a new session on every learner, whoever made it (T22)', () => {
+  it('lists a new session on every learner, whichever server created it (T22)', () => {
     const bed = new OrderBed();
     bed.commit(
       9,
@@ -277,7 +277,7 @@ describe('the touch table', () => {
     assert.deepEqual(touchesOf(bed.order.takeTouches()), ['9 30000']);
   });
 
-  it('is not emptied by what an earlier reign had heard', () => {
+  it('lists a session again in a new leadership term', () => {
     const bed = new OrderBed();
     const { sessions } = bed.bed.clients;
     const connection = bed.bed.connect().connection;

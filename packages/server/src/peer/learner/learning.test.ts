@@ -25,7 +25,7 @@ describe('a client of a follower', () => {
     ]);
   });
 
-  it('reads at once, and gets its writes answered when they are committed', () => {
+  it('reads immediately, and gets replies to its writes when they are committed', () => {
     const bed = new FollowerFixture();
     const { client } = bed.client();
     client.create(1, '/a');
@@ -59,7 +59,7 @@ describe('a client of a follower', () => {
     );
   });
 
-  it('gets a sync answered behind all that was committed before it', () => {
+  it('gets the reply to a sync after all earlier commits', () => {
     const bed = new FollowerFixture();
     const { client } = bed.client();
     client.request(1, OpCode.sync, (w) => w.string('/'));
@@ -79,7 +79,7 @@ describe('a client of a follower', () => {
     );
   });
 
-  it('comes back with its session when the leader says that it lives', () => {
+  it('resumes its session when the leader confirms that it is valid', () => {
     const bed = new FollowerFixture();
     const { client, session } = bed.client();
     const second = bed.bed.connect();
@@ -97,7 +97,7 @@ describe('a client of a follower', () => {
     assert.equal(third.closed, 'gently');
   });
 
-  it('may have seen what was lost before this epoch, and its start, and no more', () => {
+  it('may have seen a lost zxid or the start of this epoch, but no later zxid', () => {
     const bed = new FollowerFixture();
     const { session } = bed.client();
     bed.bed.hangUp(bed.link);
@@ -120,7 +120,7 @@ describe('a client of a follower', () => {
     }
   });
 
-  it('is not asked about with a wrong password', () => {
+  it('is not revalidated with the leader if its password is wrong', () => {
     const bed = new FollowerFixture();
     const { session } = bed.client();
     const other = bed.bed.connect();
@@ -142,7 +142,7 @@ describe('a client of a follower', () => {
     assert.equal(client.raw().length, 0);
   });
 
-  it('is named to the leader once between two PINGs, whatever it sends', () => {
+  it('is reported to the leader once between two PINGs, whatever it sends', () => {
     const bed = new FollowerFixture();
     const { client, session } = bed.client();
     const name = `${int64Hex(session.sessionHi, session.sessionLo)} 10000`;
@@ -154,7 +154,7 @@ describe('a client of a follower', () => {
     assert.deepEqual(bed.touches(), []);
   });
 
-  it('is served while the leader is silent, and called out of step after two ticks of it', () => {
+  it('is served while the leader is silent, which counts as out of sync after two ticks', () => {
     const { bed, link, history } = new FollowerFixture();
     // As configOf has them.
     const [tickTimeMs, syncLimitTicks] = [2000, 5];
@@ -170,7 +170,7 @@ describe('a client of a follower', () => {
     assert.deepEqual(states(), [false, false]);
   });
 
-  it('is closed when the leader is lost, and finds its session with the next one', () => {
+  it('is closed when the leader is lost, and resumes its session under the next one', () => {
     const bed = new FollowerFixture();
     const { client, session } = bed.client();
     client.create(1, '/a');

@@ -26,7 +26,7 @@ function scene(): Scene {
 }
 
 describe('a session among the observers of one follower', () => {
-  it('belongs to whoever claimed it last, and the one before is told', () => {
+  it('belongs to the last observer that claimed it, and the previous one is notified', () => {
     const { sessions, one, two, told } = scene();
     assert.equal(sessions.mayAsk(two, HI, 1), true, 'it may be local to whoever asks');
     sessions.claim(one, HI, 1);
@@ -38,7 +38,7 @@ describe('a session among the observers of one follower', () => {
     assert.deepEqual([told(), sessions.mayAsk(two, HI, 1)], [['two loses 1'], false]);
   });
 
-  it('that has left them all is lost by the one that had it', () => {
+  it('that moves to another server is removed from its previous observer', () => {
     const { sessions, one, told } = scene();
     sessions.claim(one, HI, 1);
     sessions.onMoved(HI, 1);
@@ -46,7 +46,7 @@ describe('a session among the observers of one follower', () => {
     assert.deepEqual(told(), ['one loses 1']);
   });
 
-  it('is kept across a hand-over by one alone', () => {
+  it('is kept across a hand-over by only one observer', () => {
     const { sessions, one, two, told } = scene();
     assert.equal(sessions.keep(one, HI, 1), true);
     assert.equal(sessions.keep(two, HI, 1), false);
@@ -54,14 +54,14 @@ describe('a session among the observers of one follower', () => {
     assert.deepEqual(told(), ['one loses 1']);
   });
 
-  it('is not kept when its client came to another first', () => {
+  it('is not kept if its client reached another observer first', () => {
     const { sessions, one, two } = scene();
     sessions.claim(two, HI, 1);
     sessions.take(HI, 2);
     assert.deepEqual([sessions.keep(one, HI, 1), sessions.keep(one, HI, 2)], [false, false]);
   });
 
-  it('is forgotten with its end and with its observer', () => {
+  it('is forgotten when it ends or its observer disconnects', () => {
     const { sessions, one, two } = scene();
     for (const lo of [1, 2, 3]) sessions.claim(lo === 3 ? two : one, HI, lo);
     sessions.take(HI, 9);

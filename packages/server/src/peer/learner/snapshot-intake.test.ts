@@ -37,7 +37,7 @@ function pushAll(intake: SnapshotIntake, bytes: Uint8Array, sizes: readonly numb
 }
 
 describe('SnapshotIntake', () => {
-  it('takes a body and its signature however they are cut, and not a byte more', () => {
+  it('consumes exactly the body and its signature, however they are split', () => {
     const sizes = fc.array(fc.integer({ min: 1, max: 3000 }), { minLength: 1, maxLength: 8 });
     fc.assert(
       fc.property(sizes, fc.uint8Array({ maxLength: 40 }), (cuts, behind) => {
@@ -56,7 +56,7 @@ describe('SnapshotIntake', () => {
     );
   });
 
-  it('refuses a body without its signature, at any letter of it', () => {
+  it('refuses a body if any character of its signature is wrong', () => {
     for (let letter = 0; letter < SIGNATURE_BYTES; letter++) {
       const bytes = BODY.slice();
       const at = BODY.length - SIGNATURE_BYTES + letter;
@@ -70,14 +70,14 @@ describe('SnapshotIntake', () => {
     }
   });
 
-  it('says what is wrong with a body that is none', () => {
+  it('reports why a body is invalid', () => {
     const intake = new SnapshotIntake(newState().beginLoad(), 1);
     const bytes = new Uint8Array(64).fill(0xff);
     assert.equal(intake.push(bytes, 0, 64), 64, 'nothing of it is a packet');
     assert.notEqual(intake.error, null);
   });
 
-  it('leaves the present state alone until it is installed', () => {
+  it('leaves the current state unchanged until the snapshot is installed', () => {
     const state = newState();
     const before = state.digest();
     const intake = new SnapshotIntake(state.beginLoad(), HISTORY.zxid);

@@ -35,7 +35,7 @@ function voteFor(leader: number, counter: number, heard: Notification): Notifica
 }
 
 describe('a voter that has lost its disk', () => {
-  it('helps nobody to lead who may lack what it held, until it has heard every voter', () => {
+  it('votes for no candidate that may lack its data until it has heard from every voter', () => {
     const bed = new MemberFixture({ emptyNeedsAllVoters: true });
     const votes = new Set<number>();
     // Server 2 has committed more with us, and is away.
@@ -51,7 +51,7 @@ describe('a voter that has lost its disk', () => {
     assert.equal(bed.peer.status().leaderSid, 2);
   });
 
-  it('has no say either when it has promised an epoch and was given no history yet', () => {
+  it('also has no vote if it has accepted an epoch but has no history yet', () => {
     const bed = new MemberFixture({ emptyNeedsAllVoters: true });
     const link = follow(bed, 2);
     assert.deepEqual(link.heard(), ['FOLLOWERINFO 0', 'ACKEPOCH 0']);
@@ -80,7 +80,7 @@ describe('a server of another ensemble at our election port', () => {
   const elsewhere = THREE.replace('h3', 'k3');
   const version = makeZxid(5, 0);
 
-  it('does not take us into its own', () => {
+  it('does not make this server join that ensemble', () => {
     // Most ensembles number their servers from 1.
     const theirs = LINES.map((line) => line.replace('=h', '=k'));
     for (const lines of [[NINE], [NINE, elsewhere], theirs]) {
@@ -91,13 +91,13 @@ describe('a server of another ensemble at our election port', () => {
     }
   });
 
-  it('is not believed if its configuration is older than the one that removed us', () => {
+  it('is ignored if its configuration is older than the one that removed this server', () => {
     const bed = new MemberFixture({ ...ON, configVersionMin: version + 1 });
     callIn(bed, { config: textOf(version, NINE, THREE) });
     assert.deepEqual(stored(bed), []);
   });
 
-  it('is one of ours when its configuration has us where we are', () => {
+  it('is accepted if its configuration has this server at the correct address', () => {
     const bed = new MemberFixture(ON);
     callIn(bed, { config: textOf(version, NINE, THREE) });
     assert.deepEqual(stored(bed), ['committed 500000000']);
@@ -111,7 +111,7 @@ describe('a server of another ensemble at our election port', () => {
     assert.deepEqual(stored(third), ['committed 500000000']);
   });
 
-  it('is not one of ours by its sid alone', () => {
+  it('is not accepted just because of its sid', () => {
     const ensemble = configOf(0, ...LINES, FOUR);
     for (const [host, wanted] of [
       ['k4', []],
@@ -125,10 +125,10 @@ describe('a server of another ensemble at our election port', () => {
   });
 });
 
-describe('a member where we know it', () => {
+describe('a member at a known address', () => {
   const NINE = 'server.9=h9:2888:3888:participant';
 
-  it('is believed when it tells of a configuration that has nobody whom we know', () => {
+  it('is trusted when it reports a configuration with no known member', () => {
     const version = makeZxid(1, 7);
     const bed = new MemberFixture(ON);
     bed.voter = (sid, heard) => {
@@ -145,7 +145,7 @@ describe('a member where we know it', () => {
     assert.deepEqual(stored(other), ['committed 100000007']);
   });
 
-  it('is still known after somebody has told us where it was before', () => {
+  it('is still known after another server reports its previous address', () => {
     const moved = TWO.replace('3888', '3889');
     const bed = new MemberFixture({ ...ON, ensemble: configOf(0, moved, THREE) });
     callIn(bed, { config: textOf(makeZxid(1, 1), ...LINES) });

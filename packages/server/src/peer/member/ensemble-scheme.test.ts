@@ -31,7 +31,7 @@ function counts({ server }: ServerFixture): number[] {
 }
 
 describe('a client that asks for an ensemble', () => {
-  it('goes on when it is the right one, as whom it was', () => {
+  it('continues with unchanged identities if the name matches', () => {
     const bed = bedOf(['east', 'west']);
     const client = bed.client();
     for (const [index, name] of ['east', 'west', '', null].entries()) ask(client, index, name);
@@ -47,7 +47,7 @@ describe('a client that asks for an ensemble', () => {
     assert.deepEqual(counts(bed), [2, 0, 2]);
   });
 
-  it('is closed without a word when it is not, and its session lives on', () => {
+  it('is closed silently if the name differs, and keeps its session', () => {
     const bed = bedOf(['east']);
     const client = bed.connect();
     const session = client.handshake();
@@ -60,7 +60,7 @@ describe('a client that asks for an ensemble', () => {
     assert.equal(bed.server.stats.authFailedCount, 0);
   });
 
-  it('is welcome whatever it asks for where the ensemble has no name', () => {
+  it('is accepted with any name if the ensemble has none', () => {
     const bed = bedOf(null);
     const client = bed.client();
     ask(client, -4, 'anything');

@@ -21,7 +21,7 @@ function orphan(): MemberFixture {
 }
 
 describe('the quorum port', () => {
-  it('is open while the member looks or leads, and closed while it follows', () => {
+  it('is open while the member is looking or leading, and closed while it follows', () => {
     const bed = new MemberFixture();
     bed.run();
     assert.ok(bed.ports.has('quorum:2888'));
@@ -35,7 +35,7 @@ describe('the quorum port', () => {
     assert.ok(bed.ports.has('quorum:2888'));
   });
 
-  it('lets a learner wait that knows before us that we lead', () => {
+  it('queues a learner that learns the election result before the leader does', () => {
     const bed = orphan();
     const early = hello(bed, 1, 1);
     assert.deepEqual([early.closed, early.heard()], ['', []]);
@@ -44,7 +44,7 @@ describe('the quorum port', () => {
     assert.deepEqual(early.heard(), ['LEADERINFO 200000000']);
   });
 
-  it('sends whoever waits away when another leads, and the oldest when too many wait', () => {
+  it('closes waiting learners if another member leads, and the oldest if too many wait', () => {
     const bed = orphan();
     const links = Array.from({ length: 65 }, (_, index) => bed.join(index % 2 === 0 ? 1 : 2));
     bed.run();
@@ -58,7 +58,7 @@ describe('the quorum port', () => {
     assert.ok(links.every(({ closed }) => closed !== ''));
   });
 
-  it('sends whoever waits away after a second when we do not come to lead', () => {
+  it('closes waiting learners after a second if this member does not become leader', () => {
     const bed = orphan();
     const early = hello(bed, 1, 1);
     bed.pass(900);
@@ -67,7 +67,7 @@ describe('the quorum port', () => {
     assert.equal(early.closed, 'by us', 'its vote is wanted');
   });
 
-  it('that cannot be had ends the reign before it begins', () => {
+  it('that cannot be opened ends the leader role before it starts', () => {
     const bed = orphan();
     bed.peer.onListenFailed('quorum', 'h3', 2888, 'EADDRINUSE');
     bed.voter = AGREE;
@@ -76,7 +76,7 @@ describe('the quorum port', () => {
   });
 });
 
-describe('a client that connects while nobody leads', () => {
+describe('a client that connects while there is no leader', () => {
   it('waits for the next role when the last one has just ended', () => {
     const bed = orphan();
     const client = bed.connect();
@@ -90,7 +90,7 @@ describe('a client that connects while nobody leads', () => {
     assert.ok(link.heard().includes('REQUEST ffffffffffffffff'), 'its createSession is forwarded');
   });
 
-  it('waits no longer than half a second, and not at all for a first role', () => {
+  it('waits at most half a second, and never for the first role', () => {
     const bed = orphan();
     bed.pass(300);
     const client = bed.connect();
@@ -111,7 +111,7 @@ describe('a client that connects while nobody leads', () => {
     assert.equal(first.closed, 'cut');
   });
 
-  it('may give up, and is then forgotten', () => {
+  it('may disconnect, and is then forgotten', () => {
     const bed = orphan();
     const client = bed.connect();
     client.greet({});

@@ -1,4 +1,4 @@
-/** Whom observers attach to (quorum-protocol.md 13). */
+/** Tests which server an observer connects to (quorum-protocol.md 13). */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
@@ -29,7 +29,7 @@ function nextOf(masters: LearnerMasters, leaderSid: number) {
 }
 
 describe('the master of a learner', () => {
-  it('is the leader without a port, and for a follower', () => {
+  it('is the leader for a follower, or if there is no observer master port', () => {
     const config = configOf(WITH_OBSERVER);
     for (const [sid, port] of [
       [9, 0],
@@ -40,7 +40,7 @@ describe('the master of a learner', () => {
     }
   });
 
-  it('is each voter but the leader in turn, in an order that is drawn', () => {
+  it('is each voter except the leader in turn, in random order', () => {
     const orders = new Set<string>();
     for (let seed = 1; seed <= 20; seed++) {
       const masters = mastersOf(new Membership(9, configOf(WITH_OBSERVER), null), 2191, seed);
@@ -56,7 +56,7 @@ describe('the master of a learner', () => {
     assert.ok(orders.size > 5, `${orders.size} orders`);
   });
 
-  it('is once more who has served, unless that one leads now', () => {
+  it('is the previous master again, unless that server is now the leader', () => {
     const masters = mastersOf(new Membership(9, configOf(WITH_OBSERVER), null), 2191);
     const first = masters.next(3);
     first.onServing();
@@ -67,14 +67,14 @@ describe('the master of a learner', () => {
     assert.notEqual(masters.next(second.sid).sid, second.sid);
   });
 
-  it('is the leader where nobody else votes', () => {
+  it('is the leader if there is no other voter', () => {
     const config = configOf([...LINES.slice(2, 3), 'server.9=h9:2888:3888:observer']);
     const masters = mastersOf(new Membership(9, config, null), 2191);
     assert.equal(masters.next(3).sid, 3);
     assert.deepEqual(masters.next(3).addresses, [{ host: 'h3', port: 2888 }]);
   });
 
-  it('is of the present configuration', () => {
+  it('is a member of the current configuration', () => {
     const membership = new Membership(9, configOf(WITH_OBSERVER), null);
     const masters = mastersOf(membership, 2191);
     masters.next(3);

@@ -69,7 +69,7 @@ describe('LinkAuthenticator, two servers that know the password', () => {
       assert.deepEqual(to.said, ['info 10.0.0.9:5 authenticated as zk']);
     });
 
-    it(`opens the election port behind INIT, in pieces of ${pieceBytes} bytes`, () => {
+    it(`opens the election port after INIT, in pieces of ${pieceBytes} bytes`, () => {
       const [from, to] = [new GateSide(AUTH), new GateSide(AUTH)];
       const dialed = from.dial('election').output;
       const accepted = to.accept('election');
@@ -82,7 +82,7 @@ describe('LinkAuthenticator, two servers that know the password', () => {
     });
   }
 
-  it('says what Apache says, packet by packet', () => {
+  it('sends the same packets as Apache', () => {
     const side = new GateSide(AUTH);
     const output = side.accept('quorum', OPENING);
     const [challenge = ''] = packets(output);
@@ -104,7 +104,7 @@ describe('LinkAuthenticator, two servers that know the password', () => {
     assert.deepEqual([side.takeHeard(), dialing.takeHeard()], [['learner'], ['leader']]);
   });
 
-  it('hears what came in one piece with the last word', () => {
+  it('delivers data that arrives in the same chunk as the last SASL packet', () => {
     const [from, to] = [new GateSide(AUTH), new GateSide(AUTH)];
     const dialed = from.dial('quorum').output;
     const accepted = to.accept('quorum', taken(dialed));
@@ -116,12 +116,12 @@ describe('LinkAuthenticator, two servers that know the password', () => {
   });
 });
 
-describe('LinkAuthenticator, who must not come in', () => {
+describe('LinkAuthenticator, rejected peers', () => {
   for (const [name, config] of [
     ['a wrong password', wrong],
     ['an unknown user', unknown],
   ] as const) {
-    it(`cuts ${name}, in one line at either end, and whether or not SASL is required`, () => {
+    it(`rejects ${name} with one log line per end, even if SASL is optional`, () => {
       for (const kind of ['quorum', 'election'] as const) {
         for (const server of [AUTH, lenient]) {
           const [from, to] = [new GateSide(config), new GateSide(server)];
@@ -146,7 +146,7 @@ describe('LinkAuthenticator, who must not come in', () => {
     });
   }
 
-  it('cuts a server that begins without SASL, whatever it begins with', () => {
+  it('rejects a server that starts without SASL, whatever it sends first', () => {
     for (const [kind, ...chunks] of [
       ['quorum', HELLO],
       ['quorum', Uint8Array.of(0xff)],
@@ -163,7 +163,7 @@ describe('LinkAuthenticator, who must not come in', () => {
     }
   });
 
-  it('cuts what is no INIT, and what only looks like SASL', () => {
+  it('rejects an invalid INIT, and data that only resembles SASL', () => {
     const rubbish = bytesFromHex('5f24350135000000000000000000000000000000') ?? HELLO;
     for (const [kind, bytes, says] of [
       ['election', bytesFromHex('fffffffffffffff0') ?? HELLO, 'it did not begin with INIT'],
@@ -178,7 +178,7 @@ describe('LinkAuthenticator, who must not come in', () => {
     }
   });
 
-  it('does not take an answer to another challenge', () => {
+  it('rejects a response to another challenge', () => {
     const [from, to] = [new GateSide(AUTH), new GateSide(AUTH)];
     const dialed = from.dial('quorum').output;
     const accepted = to.accept('quorum', taken(dialed));
@@ -191,7 +191,7 @@ describe('LinkAuthenticator, who must not come in', () => {
     assert.deepEqual(to.heard, ['learner']);
   });
 
-  it('cuts who is silent, says half of it, or does not go on, and keeps nobody waiting', () => {
+  it('closes silent, incomplete or stalled handshakes without delaying others', () => {
     for (const [kind, says, ...chunks] of [
       ['quorum', 'authenticate'],
       ['election', 'send INIT'],
@@ -218,7 +218,7 @@ describe('LinkAuthenticator, who must not come in', () => {
     }
   });
 
-  it('bounds those that wait: the oldest goes', () => {
+  it('limits waiting connections by closing the oldest', () => {
     const side = new GateSide(AUTH);
     const outputs = Array.from({ length: 65 }, () => side.accept('quorum'));
     assert.deepEqual(outputs.map(({ closeAfterFlush }) => closeAfterFlush).indexOf(false), 1);
@@ -226,8 +226,8 @@ describe('LinkAuthenticator, who must not come in', () => {
   });
 });
 
-describe('LinkAuthenticator, where the other side is not believed', () => {
-  it('leaves a server that proves nothing, or speaks no SASL, or is silent', () => {
+describe('LinkAuthenticator, an untrusted remote server', () => {
+  it('disconnects from a server that fails to authenticate, lacks SASL or is silent', () => {
     const challenge = 'realm="r",nonce="n",charset=utf-8,algorithm=md5-sess';
     for (const [says, ...answers] of [
       [
@@ -258,7 +258,7 @@ describe('LinkAuthenticator, where the other side is not believed', () => {
     assert.match(side.said.join(), /it did not authenticate in time$/);
   });
 
-  it('tells once of a server that hangs up, until it could be reached', () => {
+  it('logs a disconnecting server only once, until it is reached again', () => {
     const [from, to] = [new GateSide(AUTH), new GateSide(AUTH)];
     const hangUp = (): void => {
       const { output } = from.dial('quorum');
@@ -277,8 +277,8 @@ describe('LinkAuthenticator, where the other side is not believed', () => {
   });
 });
 
-describe('LinkAuthenticator, on the way to SASL', () => {
-  it('lets in who does not authenticate where it need not', () => {
+describe('LinkAuthenticator, during a migration to SASL', () => {
+  it('admits an unauthenticated server if SASL is optional', () => {
     const side = new GateSide(lenient);
     side.accept('quorum', HELLO);
     assert.deepEqual(side.takeHeard(), HELLO_HEARD);
@@ -287,7 +287,7 @@ describe('LinkAuthenticator, on the way to SASL', () => {
     assert.deepEqual(side.said, []);
   });
 
-  it('lets in who has nothing to say behind INIT, in time, and whoever only knocks', () => {
+  it('admits callback requests, and after a timeout a server that is silent after INIT', () => {
     const side = new GateSide(lenient);
     side.accept('election', INIT);
     assert.deepEqual(side.heard, []);
@@ -299,7 +299,7 @@ describe('LinkAuthenticator, on the way to SASL', () => {
     assert.deepEqual(side.takeHeard(), []);
   });
 
-  it('does not dial with SASL before it must, and then towards every server', () => {
+  it('dials with SASL only once it is required, and then to every server', () => {
     for (const config of [null, mute]) {
       const side = new GateSide(config);
       const { output } = side.dial('election');
@@ -314,7 +314,7 @@ describe('LinkAuthenticator, on the way to SASL', () => {
 });
 
 describe('a connection whose Kerberos token is being validated', () => {
-  it('may not send without bound', () => {
+  it('may not send unlimited data', () => {
     const side = new GateSide({ ...AUTH, servicePrincipal: 'zk/_HOST@A' });
     const output = side.accept('quorum', OPENING, new Uint8Array(1000));
     assert.equal(output.closeAfterFlush, false);

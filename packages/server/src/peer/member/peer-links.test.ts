@@ -1,4 +1,4 @@
-/** Links of the quorum and election ports as outputs: what is written, held, closed and found. */
+/** Tests how links on the quorum and election ports are written, paused, closed and looked up. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
@@ -55,7 +55,7 @@ function joined(...parts: readonly Uint8Array[]): Uint8Array {
 }
 
 describe('PeerLinks', () => {
-  it('finds links by id until they are removed, and never gives an id twice', () => {
+  it('finds links by id until they are removed, and never reuses an id', () => {
     const { links } = new Owner();
     const [mesh, quorum] = [links.openMesh('a:1'), links.openQuorum('b:2')];
     assert.notEqual(mesh.id, quorum.id);
@@ -66,7 +66,7 @@ describe('PeerLinks', () => {
     assert.ok(links.openMesh('a:1').id > quorum.id);
   });
 
-  it('asks the driver to dial, with the output that it is to report on', () => {
+  it('asks the driver to dial, and passes the output to report on', () => {
     const { links, ready } = new Owner();
     const link = links.openQuorum('h2:2888');
     links.dial(link, { host: 'h2', port: 2888 });
@@ -77,7 +77,7 @@ describe('PeerLinks', () => {
 });
 
 describe('a quorum link', () => {
-  it('counts what waits in its output and in the network', () => {
+  it('counts the bytes queued in its output and in the network', () => {
     const { links, ready } = new Owner();
     const link = links.openQuorum('b:2');
     link.send(PacketType.PING, 1, null);
@@ -88,7 +88,7 @@ describe('a quorum link', () => {
     assert.equal(link.unsentBytes, 7);
   });
 
-  it('delivers nothing while it is paused, not even of the chunk at hand', () => {
+  it('delivers nothing while it is paused, not even the rest of the current chunk', () => {
     const owner = new Owner();
     const link = owner.links.openQuorum('b:2');
     owner.onEach = (from, type) => {
@@ -107,7 +107,7 @@ describe('a quorum link', () => {
     assert.equal(link.output.pauseReading, false);
   });
 
-  it('lets a body pass between packets', () => {
+  it('passes a raw body through between packets', () => {
     const owner = new Owner();
     const link = owner.links.openQuorum('b:2');
     owner.bodyBytes = 5;
@@ -119,7 +119,7 @@ describe('a quorum link', () => {
     assert.deepEqual(owner.take(), ['SNAP 1', 'body 5', 'PING 2']);
   });
 
-  it('says and hears nothing any more once it is closed, in the same chunk already', () => {
+  it('sends and receives nothing once it is closed, even within the same chunk', () => {
     const owner = new Owner();
     const link = owner.links.openQuorum('b:2');
     owner.onEach = (from) => from.close('enough');
@@ -135,7 +135,7 @@ describe('a quorum link', () => {
     assert.equal(link.output.destroy, true);
   });
 
-  it('that cannot be understood tells its owner', () => {
+  it('reports malformed input to its owner', () => {
     const owner = new Owner();
     const link = owner.links.openQuorum('b:2');
     const bytes = packet(PacketType.PING, 1);
@@ -150,7 +150,7 @@ describe('a quorum link', () => {
 });
 
 describe('a mesh link', () => {
-  it('ends at once, or behind what was written', () => {
+  it('closes immediately, or after flushing its output', () => {
     const owner = new Owner();
     const [first, second] = [owner.links.openMesh('a:1'), owner.links.openMesh('a:2')];
     for (const link of [first, second]) link.write(new Uint8Array(3), 0, 3);

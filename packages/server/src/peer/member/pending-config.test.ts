@@ -44,7 +44,7 @@ function telling(said: Partial<Said> = {}): Answer {
 }
 
 describe('a member that holds a proposed configuration', () => {
-  it('tells it once those who are there can elect by it', () => {
+  it('advertises it once the reachable members are a quorum of it', () => {
     const [bed, link] = followerOf();
     link.say(PacketType.PROPOSAL, z(1, 1), reconfig(z(1, 1), THREE, ZERO));
     bed.run();
@@ -67,7 +67,7 @@ describe('a member that holds a proposed configuration', () => {
 });
 
 describe('a member that a proposed configuration moves', () => {
-  it('can be followed in both places (seed 319889239830)', () => {
+  it('can be followed at both addresses (seed 319889239830)', () => {
     const [bed, link] = followerOf();
     const moved = THREE.replace('2888', '2889');
     link.say(PacketType.PROPOSAL, z(1, 1), reconfig(z(1, 1), ONE, moved));
@@ -79,8 +79,8 @@ describe('a member that a proposed configuration moves', () => {
   });
 });
 
-describe('a member that never heard of a proposed configuration', () => {
-  it('votes for who can lead by that alone, and follows it', () => {
+describe('a member that never received a proposed configuration', () => {
+  it('votes for and follows a candidate that can lead only under that configuration', () => {
     const others = [4, 5].map((sid) => `server.${sid}=h${sid}:2888:3888:participant`);
     const weights = [1, 2, 3].map((sid) => `group.${sid}=${sid}\nweight.${sid}=${sid > 1 ? 1 : 0}`);
     const rows: readonly (readonly [string, readonly string[], readonly string[], number])[] = [
@@ -100,7 +100,7 @@ describe('a member that never heard of a proposed configuration', () => {
     }
   });
 
-  it('heeds no one who is not ahead of it, or does not look, and nothing that is old', () => {
+  it('ignores members that are not ahead or not looking, and old configurations', () => {
     const rows: readonly (readonly [string, MemberFixture, Partial<Said>])[] = [
       ['as far as we are', lookingBed(), { zxid: 0, peerEpoch: 0, leader: 1 }],
       ['a follower', lookingBed(), { state: FOLLOWING, leader: 2 }],
@@ -116,7 +116,7 @@ describe('a member that never heard of a proposed configuration', () => {
     }
   });
 
-  it('forgets it when nobody tells it any more, and votes for itself again', () => {
+  it('drops it when no member advertises it any more, and votes for itself again', () => {
     const bed = lookingBed();
     const votes: number[] = [];
     let isTold = true;
@@ -132,7 +132,7 @@ describe('a member that never heard of a proposed configuration', () => {
     assert.equal(votes.at(-1), 3);
   });
 
-  it('does without it in the next election when it came to nothing', () => {
+  it('does not use it in the next election if the last one failed', () => {
     const bed = lookingBed();
     const votes: number[] = [];
     bed.voter = (sid, heard) => {
@@ -149,7 +149,7 @@ describe('a member that never heard of a proposed configuration', () => {
     assert.equal(bed.peer.status().leaderSid, 0, 'but not for ever');
   });
 
-  it('never leads by it', () => {
+  it('never leads under it', () => {
     const bed = lookingBed();
     bed.voter = (sid, heard) => {
       // They have lost what they held, and so begin another round.

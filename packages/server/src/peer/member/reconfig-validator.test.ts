@@ -113,7 +113,7 @@ describe('validateReconfig', () => {
     });
   }
 
-  it('says what is wrong, since clients hear a code alone', () => {
+  it('describes the error, since clients receive only a code', () => {
     const reasons: readonly (readonly [Partial<ReconfigRequest>, string])[] = [
       [
         { leaving: '3', fromVersion: 5 },
@@ -137,7 +137,7 @@ describe('validateReconfig', () => {
     for (const [request, reason] of reasons) assert.equal(evaluate(request).text, reason);
   });
 
-  it('says what the configuration becomes', () => {
+  it('returns the resulting configuration', () => {
     const { text } = evaluate({ joining: OBSERVER, leaving: '2' });
     const line = 'server.9=h9:2888:3888:observer;0.0.0.0:2181';
     assert.equal(text, [ONE, THREE, line, 'version=100000009'].join('\n'));
@@ -146,7 +146,7 @@ describe('validateReconfig', () => {
     assert.equal(grouped.text, [ONE, TWO, ...weights].join('\n'));
   });
 
-  it('gives out client parts for TLS only where all members can read them already', () => {
+  it('allows TLS client addresses only if all members can already parse them', () => {
     const secure = 'server.3=h3:2888:3888:participant;0.0.0.0:2181;0.0.0.0:2182';
     const before = evaluate({ joining: secure });
     assert.equal(errorName(before.code), 'BADARGUMENTS');
@@ -160,13 +160,13 @@ describe('validateReconfig', () => {
     assert.match(evaluate({ joining }, context).text, /^server\.9=.*:observer;;0\.0\.0\.0:2182$/m);
   });
 
-  it('changes groups all at once only', () => {
+  it('changes groups only in a non-incremental reconfig', () => {
     const context = contextOf(GROUPED);
     assert.equal(errorName(evaluate({ leaving: '9' }, context).code), 'BADARGUMENTS');
     assert.equal(errorName(evaluate({ newMembers: GROUPED }, context).code), 'OK');
   });
 
-  it('takes one change at a time', () => {
+  it('accepts one change at a time', () => {
     const context = contextOf(CURRENT);
     context.membership.propose(configOf(CURRENT.replace('100000004', '100000005')));
     assert.equal(errorName(evaluate({ leaving: '3' }, context).code), 'RECONFIGINPROGRESS');
@@ -179,7 +179,7 @@ describe('validateReconfig', () => {
     assert.equal(errorName(evaluate({ joining }, context).code), 'OK');
   });
 
-  it('lets one voter remain where no server stands alone', () => {
+  it('allows a single remaining voter if standalone mode is disabled', () => {
     const context = contextOf(CURRENT, { standaloneEnabled: false });
     assert.equal(errorName(evaluate({ leaving: '2,3' }, context).code), 'OK');
     assert.equal(errorName(evaluate({ newMembers: `${ONE},${OBSERVER}` }, context).code), 'OK');
@@ -187,7 +187,7 @@ describe('validateReconfig', () => {
     assert.equal(errorName(evaluate({ newMembers: '' }, context).code), 'MARSHALLINGERROR');
   });
 
-  it('takes several addresses where they are enabled', () => {
+  it('accepts multiple addresses if they are enabled', () => {
     const context = contextOf(CURRENT, { multiAddressEnabled: true });
     const joining = 'server.9=h9:1:2|g9:1:2:observer;3';
     assert.equal(errorName(evaluate({ joining }, context).code), 'OK');

@@ -28,8 +28,8 @@ import { AGREE, MemberFixture } from '../member-fixture.test-kit.ts';
 
 const { PROPOSAL, COMMIT, COMMITANDACTIVATE, DIFF, NEWLEADER, UPTODATE } = PacketType;
 
-describe('a follower to whom a configuration is proposed', () => {
-  it('acknowledges it only when it cannot forget it any more', () => {
+describe('a follower that receives a proposed configuration', () => {
+  it('acknowledges it only once it is durable', () => {
     const [bed, link] = followerOf();
     bed.isConfigStuck = true;
     link.say(PROPOSAL, z(1, 1), reconfig(z(1, 1), ONE, TWO, THREE, FOUR));
@@ -43,7 +43,7 @@ describe('a follower to whom a configuration is proposed', () => {
     assert.equal(bed.peer.status().configVersion, 0, 'it goes by the old one until the commit');
   });
 
-  it('ends when that cannot be stored', () => {
+  it('exits if it cannot be stored', () => {
     const [bed, link] = followerOf();
     bed.isConfigStuck = true;
     link.say(PROPOSAL, z(1, 1), reconfig(z(1, 1), ONE, TWO, THREE, FOUR));
@@ -55,7 +55,7 @@ describe('a follower to whom a configuration is proposed', () => {
     assert.deepEqual(link.heard(), []);
   });
 
-  it('goes by it from the commit on, and keeps following', () => {
+  it('uses it from the commit on, and keeps following', () => {
     const [bed, link] = followerOf();
     change(bed, link, 2, ONE, TWO, THREE, FOUR);
     assert.deepEqual(stored(bed), ['proposed 100000001', 'committed 100000001']);
@@ -65,7 +65,7 @@ describe('a follower to whom a configuration is proposed', () => {
     assert.equal(link.closed, '');
   });
 
-  it('does without a file of what is committed: others know it as well', () => {
+  it('keeps running if it cannot store the committed configuration, which others have', () => {
     const [bed, link] = followerOf();
     link.say(PROPOSAL, z(1, 1), reconfig(z(1, 1), ONE, TWO, THREE, FOUR));
     bed.run();
@@ -81,7 +81,7 @@ describe('a follower to whom a configuration is proposed', () => {
     assert.ok(bed.says().includes('Cannot store it: no space'));
   });
 
-  it('ignores all of it where reconfigEnabled is false, and stays a follower', () => {
+  it('ignores it if reconfigEnabled is false, and stays a follower', () => {
     const [bed, link] = followerOf({ reconfigEnabled: false });
     change(bed, link, 1, ONE, TWO);
     assert.deepEqual(stored(bed), []);
@@ -91,8 +91,8 @@ describe('a follower to whom a configuration is proposed', () => {
   });
 });
 
-describe('a member that joins while a configuration is on its way', () => {
-  it('acknowledges NEWLEADER when it cannot forget what it carries', () => {
+describe('a member that joins while a configuration is pending', () => {
+  it('acknowledges NEWLEADER only once the configuration in it is durable', () => {
     const bed = new MemberFixture(ON);
     const link = follow(bed, 1);
     link.heard();
@@ -112,7 +112,7 @@ describe('a member that joins while a configuration is on its way', () => {
     assert.deepEqual(stored(bed), ['proposed 100000000', 'committed 100000000']);
   });
 
-  it('does not go by what an Apache leader has only proposed', () => {
+  it('does not use a configuration that an Apache leader has only proposed', () => {
     const bed = new MemberFixture(ON);
     const link = follow(bed, 1);
     const lines = [ONE, TWO, THREE, FOUR];
@@ -129,7 +129,7 @@ describe('a member that joins while a configuration is on its way', () => {
     assert.equal(bed.peer.status().configVersion, z(1, 1));
   });
 
-  it('forgets what never was committed when the leader does not know of it', () => {
+  it('drops an uncommitted configuration that the leader does not know', () => {
     const bed = new MemberFixture({ ...ON, proposedEnsemble: configOf(z(1, 3), ONE, THREE) });
     const link = follow(bed, 2);
     link.say(DIFF, 0);
@@ -149,7 +149,7 @@ describe('a member that joins while a configuration is on its way', () => {
     assert.equal(bed.configs[0]?.isSettled, true);
   });
 
-  it('leaves at UPTODATE when what it carries gives it another role', () => {
+  it('leaves at UPTODATE if the new configuration changes its role', () => {
     const bed = new MemberFixture(ON);
     const link = follow(bed, 1);
     const observer = THREE.replace('participant', 'observer');
@@ -164,7 +164,7 @@ describe('a member that joins while a configuration is on its way', () => {
 });
 
 describe('a member that looks for a leader', () => {
-  it('counts by what others know to be committed, once it hears of it', () => {
+  it('counts votes under a committed configuration once it learns of it from others', () => {
     const bed = new MemberFixture(ON);
     const text = textOf(z(1, 4), ONE, TWO, THREE.replace('participant', 'observer'));
     bed.voter = (sid, heard) => (sid === 1 ? { ...heard, leader: 1, config: text } : null);
@@ -184,7 +184,7 @@ describe('a member that looks for a leader', () => {
     );
   });
 
-  it('does not heed what is old, or wrong, or not its business', () => {
+  it('ignores old, invalid and unrelated configurations', () => {
     const newer = textOf(z(1, 4), ONE, TWO, THREE);
     const rows: readonly (readonly [Partial<PeerConfig>, string])[] = [
       [{ ...ON, ensemble: configOf(z(1, 5), ...LINES) }, newer],
@@ -204,7 +204,7 @@ describe('a member that looks for a leader', () => {
     }
   });
 
-  it('needs both when it may have acknowledged what was proposed, and only then', () => {
+  it('needs both quorums only if it may have acknowledged the proposed configuration', () => {
     const [bed, link] = followerOf();
     link.say(PROPOSAL, z(1, 1), reconfig(z(1, 1), THREE, FOUR));
     bed.run();
@@ -220,7 +220,7 @@ describe('a member that looks for a leader', () => {
     assert.equal(stored(copy)[0], 'withdrawn 100000007', 'its log does not have that one');
   });
 
-  it('asks where members were and where they are to be, while it knows of both', () => {
+  it('contacts members at their old and new addresses while it knows both', () => {
     const [bed, link] = followerOf();
     const moved = LINES.map((line) => line.replace(':3888', ':3889'));
     link.say(PROPOSAL, z(1, 1), reconfig(z(1, 1), ...moved));
@@ -232,7 +232,7 @@ describe('a member that looks for a leader', () => {
     restarted.until(() => restarted.peer.status().role === 'leader');
   });
 
-  it('remembers by its log what others took out of its files', () => {
+  it('recovers from its log a configuration that was removed from its files', () => {
     const [bed, link] = followerOf();
     link.say(PROPOSAL, z(1, 1), reconfig(z(1, 1), THREE, FOUR));
     link.say(COMMIT, z(1, 1));

@@ -1,6 +1,6 @@
 /**
- * What a change of the ensemble does to a member's role and to its ports, and how a leader carries
- * one out (quorum-protocol.md 15.5).
+ * Tests how a reconfiguration affects the role and ports of a member, and how a leader executes it
+ * (quorum-protocol.md 15.5).
  */
 
 import assert from 'node:assert/strict';
@@ -55,7 +55,7 @@ function request(client: FixtureClient, joining: string | null, leaving: string 
 }
 
 describe('a change of roles', () => {
-  it('makes us lead without an election when we are named', () => {
+  it('makes the designated member lead without an election', () => {
     const [bed, link] = followerOf();
     bed.voter = () => null;
     change(bed, link, 3, ONE, THREE);
@@ -66,7 +66,7 @@ describe('a change of roles', () => {
     assert.equal(follower.heard().at(-1), 'LEADERINFO 200000000');
   });
 
-  it('lets learners wait for us when our disk takes its time', () => {
+  it('makes learners wait for the new leader if its disk is slow', () => {
     const [bed, link] = followerOf();
     bed.voter = () => null;
     bed.disk.isLogStuck = true;
@@ -80,7 +80,7 @@ describe('a change of roles', () => {
     assert.equal(follower.heard().at(-1), 'LEADERINFO 200000000');
   });
 
-  it('makes us follow whoever is named, without an election', () => {
+  it('makes a member follow the designated leader without an election', () => {
     const [bed, link] = followerOf();
     bed.voter = () => null;
     change(bed, link, 1, ONE, THREE);
@@ -89,7 +89,7 @@ describe('a change of roles', () => {
     assert.deepEqual(bed.link.heard(), ['FOLLOWERINFO 100000000']);
   });
 
-  it('makes an observer of a follower, of the same leader', () => {
+  it('turns a follower into an observer of the same leader', () => {
     const [bed, link] = followerOf();
     bed.voter = () => null;
     change(bed, link, 2, ONE, TWO, THREE.replace('participant', 'observer'));
@@ -97,7 +97,7 @@ describe('a change of roles', () => {
     assert.deepEqual(bed.link.heard(), ['OBSERVERINFO 100000000']);
   });
 
-  it('leaves who is removed where it is, as a follower that does not vote', () => {
+  it('keeps a removed member connected as a non-voting follower', () => {
     const [bed, link] = followerOf();
     change(bed, link, 2, ONE, TWO);
     assert.deepEqual([bed.peer.status().role, link.closed], ['follower', '']);
@@ -115,7 +115,7 @@ describe('a change of roles', () => {
     assert.ok(!told.includes(3));
   });
 
-  it('looks for a leader when the one that was named does not lead', () => {
+  it('starts an election if the designated member does not lead', () => {
     const [bed, link] = followerOf();
     bed.voter = () => null;
     change(bed, link, 1, ONE, THREE);
@@ -126,7 +126,7 @@ describe('a change of roles', () => {
 });
 
 describe('a change of ports', () => {
-  it('moves the client port and keeps those who came in by the old one', () => {
+  it('moves the client port and keeps the connections of the old one', () => {
     const [bed, link] = followerOf();
     assert.ok(bed.ports.has('client:2181'));
     const client = bed.connect();
@@ -161,13 +161,13 @@ describe('a leader that is asked to change the ensemble', () => {
     return [bed, link];
   }
 
-  it('gives an ensemble that has no version yet that of its epoch', () => {
+  it('derives the version of an unversioned configuration from its epoch', () => {
     const [bed] = leader();
     assert.deepEqual(stored(bed), ['proposed 100000000', 'committed 100000000']);
     assert.equal(bed.peer.status().configVersion, z(1, 0));
   });
 
-  it('answers when both quorums have it, with what it has become', () => {
+  it('replies with the new configuration once both quorums have acknowledged it', () => {
     const [bed, link] = leader();
     const client = connected(bed, link);
     request(client, null, '2');
@@ -185,7 +185,7 @@ describe('a leader that is asked to change the ensemble', () => {
     assert.equal(bed.peer.status().role, 'leader');
   });
 
-  it('refuses what nobody follows, and one while another is on its way', () => {
+  it('refuses a change that lacks a quorum, or while another is in progress', () => {
     const [bed, link] = leader();
     const client = connected(bed, link);
     request(client, 'server.4=h4:1:2:participant;5,server.5=h5:1:2:participant;5', null);
@@ -206,7 +206,7 @@ describe('a leader that is asked to change the ensemble', () => {
     assert.match(refusals[1] ?? '', /another reconfiguration is in progress/);
   });
 
-  it('names another when it is removed, tells who asked, and follows', () => {
+  it('designates a successor if it is removed, replies to the client, and follows', () => {
     const [bed, link] = leader();
     const second = joinLate(bed, 2);
     const client = connected(bed, link, second);
@@ -230,7 +230,7 @@ describe('a leader that is asked to change the ensemble', () => {
     assert.ok(!bed.ports.has('quorum:2888'));
   });
 
-  it('orders nothing more once it has given up', () => {
+  it('proposes nothing more once it has stepped down', () => {
     const [bed, link] = leader();
     const second = joinLate(bed, 2);
     const client = connected(bed, link, second);

@@ -22,7 +22,7 @@ function memberOfTwoAddresses(): MemberFixture {
 }
 
 describe('a member with two addresses', () => {
-  it('opens both ports at both', () => {
+  it('opens both ports on both addresses', () => {
     const bed = memberOfTwoAddresses();
     bed.run();
     for (const port of ['election:3888', 'election:3889', 'quorum:2888', 'quorum:2889']) {
@@ -44,7 +44,7 @@ describe('a member with two addresses', () => {
     assert.ok(bed.says().some((line) => /^Leaving LEADING: .*h3:2888.*/.test(line)));
   });
 
-  it('lives on when one of its election addresses cannot be opened, and ends without any', () => {
+  it('keeps running if one election address cannot be opened, and exits if none can', () => {
     const bed = memberOfTwoAddresses();
     bed.taken.add('election:3889');
     bed.pass(TRIES_MS);

@@ -23,14 +23,14 @@ const TYPED = ['server.1=[2001:DB8::1]:1:2;[::]:3', 'server.2=Zk2.Test:1:2;3'] a
 const TOLD = ['server.1=[2001:db8:0:0:0:0:0:1]:1:2;0.0.0.0:3', 'server.2=zk2.test.:1:2;3'] as const;
 
 describe('a host that is spelled in two ways', () => {
-  it('makes no other membership', () => {
+  it('does not change the membership', () => {
     assert.ok(isSameMembership(configOf(0, ...TYPED), configOf(5, ...TOLD)));
     assert.ok(
       !isSameMembership(configOf(0, ...TYPED), configOf(0, TYPED[0], 'server.2=zk3:1:2;3')),
     );
   });
 
-  it('is where a member is known to be', () => {
+  it('matches the known address of a member', () => {
     const places = new KnownPlaces();
     places.learn(configOf(0, ...TYPED));
     assert.ok(places.hasMemberOf(configOf(0, TOLD[0])));
@@ -38,7 +38,7 @@ describe('a host that is spelled in two ways', () => {
     assert.ok(!places.has(2, [{ host: 'zk2.test', port: 9 }]));
   });
 
-  it('cannot be that of two members', () => {
+  it('cannot be used by two members', () => {
     const [one, two] = TYPED.map((line) => configOf(0, line).members[0]);
     const joiner = { ...(configOf(0, TOLD[0]).members[0] as NonNullable<typeof one>), sid: 9 };
     assert.ok(one !== undefined && two !== undefined);
@@ -46,7 +46,7 @@ describe('a host that is spelled in two ways', () => {
     assert.equal(conflictOf(joiner, [two]), null);
   });
 
-  it('opens no port anew', () => {
+  it('does not reopen any port', () => {
     const ensemble = configOf(0, ONE, TWO, THREE.replace('h3', 'H3.'));
     const [bed, link] = followerOf({ ensemble });
     const opened = () => bed.says().filter((line) => line.startsWith('Listening')).length;

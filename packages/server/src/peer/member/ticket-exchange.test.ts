@@ -45,7 +45,7 @@ describe('AcceptedTicket', () => {
     }
   });
 
-  it('takes no second token while one is judged', () => {
+  it('refuses a second token while one is being validated', () => {
     const us = side();
     const exchange = accept(us);
     hear(exchange, IN_PROGRESS);
@@ -53,7 +53,7 @@ describe('AcceptedTicket', () => {
     assert.equal(us.asked.length, 1);
   });
 
-  it('refuses who is no member, whose ticket is bad, and who has none', () => {
+  it('refuses a non-member, an invalid ticket and a missing ticket', () => {
     for (const answer of [
       { token: null, userName: 'zkquorum/elsewhere@REALM', failure: null },
       { token: null, userName: null, failure: 'expired' },
@@ -71,7 +71,7 @@ describe('AcceptedTicket', () => {
 });
 
 describe('DialedTicket', () => {
-  it('speaks first, and passes once both sides are done', () => {
+  it('sends the first token, and succeeds once both sides are done', () => {
     const us = side();
     const exchange = new DialedTicket(us.ask, us.say);
     assert.equal(exchange.onAnswer(MORE), 'more');
@@ -81,7 +81,7 @@ describe('DialedTicket', () => {
     assert.deepEqual(us.said, [IN_PROGRESS, IN_PROGRESS]);
   });
 
-  it('believes nobody who lets it in too soon, or not at all', () => {
+  it('rejects a server that accepts it too early or not at all', () => {
     for (const status of [SUCCESS, ERROR]) {
       const us = side();
       const exchange = new DialedTicket(us.ask, us.say);

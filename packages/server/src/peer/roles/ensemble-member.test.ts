@@ -19,8 +19,8 @@ import {
 } from '../ensemble-script.test-kit.ts';
 import { AGREE, ledBy2, MemberFixture } from '../member-fixture.test-kit.ts';
 
-describe('a server without history and without leave to begin one', () => {
-  it('looks, does not vote, and takes the history of whoever leads', () => {
+describe('a server that has no history and may not create one', () => {
+  it('looks for a leader without voting, and adopts the history of the leader', () => {
     const bed = new MemberFixture({ dbAutocreate: false });
     bed.voter = AGREE;
     bed.pass(2000);
@@ -35,7 +35,7 @@ describe('a server without history and without leave to begin one', () => {
     assert.equal(bed.peer.status().lastProcessedZxid, history.zxid);
   });
 
-  it('is given a snapshot when it comes to us', () => {
+  it('receives a snapshot when it connects to this leader', () => {
     const bed = new MemberFixture();
     memberWith(2, bed);
     bed.hangUp(bed.link);
@@ -53,8 +53,8 @@ describe('a server without history and without leave to begin one', () => {
   });
 });
 
-describe('a leader that throws us out', () => {
-  it('is not asked again without pause, and followed as soon as it lets us', () => {
+describe('a leader that disconnects this member', () => {
+  it('is retried with a delay, and followed as soon as it accepts the member', () => {
     const bed = new MemberFixture();
     bed.voter = ledBy2(1);
     const hangUp = (): void => {
@@ -79,8 +79,8 @@ describe('a leader that throws us out', () => {
   });
 });
 
-describe('a follower speaks', () => {
-  it('of an epoch, a history and a proposal only when they are on its disk', () => {
+describe('a follower acknowledges', () => {
+  it('an epoch, a history and a proposal only when they are on its disk', () => {
     const bed = new MemberFixture();
     bed.run();
     bed.disk.isSnapStuck = true;
@@ -129,7 +129,7 @@ describe('SNAP', () => {
     assert.equal(bed.peer.status().lastProcessedZxid, history.zxid);
   });
 
-  it('that never ends costs its leader after initLimit', () => {
+  it('that never completes ends the role after initLimit', () => {
     const bed = new MemberFixture();
     const link = follow(bed, 1);
     link.say(PacketType.SNAP, makeZxid(1, 5));
@@ -139,7 +139,7 @@ describe('SNAP', () => {
     assertVotesAsDisk(bed, 0);
   });
 
-  it('that breaks off leaves the state as it was', () => {
+  it('that is interrupted leaves the state unchanged', () => {
     const bed = new MemberFixture();
     memberWith(3, bed);
     bed.hangUp(bed.link);
@@ -177,8 +177,8 @@ describe('SNAP', () => {
   });
 });
 
-describe('a history that was stored and never became that of an epoch', () => {
-  it('votes with the epoch that it reaches into, as after a restart', () => {
+describe('a history that was stored before its epoch became current', () => {
+  it('votes with the epoch of its last zxid, as after a restart', () => {
     const bed = new MemberFixture();
     const link = follow(bed, 2);
     const history = new History(1);
@@ -192,8 +192,8 @@ describe('a history that was stored and never became that of an epoch', () => {
   });
 });
 
-describe('a DIFF with a hole', () => {
-  it('makes room for a snapshot, even while what came of it is on its way to the disk', () => {
+describe('a DIFF with a gap', () => {
+  it('falls back to a snapshot, even while its entries are still being written', () => {
     for (const isGone of [false, true]) {
       const bed = new MemberFixture();
       const first = follow(bed, 1);
@@ -263,7 +263,7 @@ describe('TRUNC', () => {
     }
   });
 
-  it('of what was committed asks for a snapshot, and the files of our history stay', () => {
+  it('of committed transactions requests a snapshot, and keeps the history files', () => {
     const bed = new MemberFixture();
     memberWith(3, bed);
     bed.hangUp(bed.link);
@@ -283,7 +283,7 @@ describe('TRUNC', () => {
     assert.ok(bed.disk.list('snap').includes('zabra.kept.100000003.snapshot.0'));
   });
 
-  it('to a point that is not ours asks for a snapshot, and changes nothing', () => {
+  it('to an unknown zxid requests a snapshot, and changes nothing', () => {
     const bed = new MemberFixture();
     memberWith(3, bed);
     bed.hangUp(bed.link);
@@ -311,7 +311,7 @@ describe('a leader', () => {
     assertVotesAsDisk(bed, makeZxid(2, 2));
   });
 
-  it('commits by the word of others, and counts its own only when its log is synced', () => {
+  it('commits on the ACKs of others, and counts its own only once its log is synced', () => {
     const bed = new MemberFixture();
     const link = lead(bed, 0, 0);
     link.heard();
@@ -329,7 +329,7 @@ describe('a leader', () => {
 });
 
 describe('a configuration', () => {
-  it('is what the znode of it says', () => {
+  it('matches the content of the configuration znode', () => {
     const bed = new MemberFixture();
     const link = lead(bed, 0, 0);
     const newLeader = link.packets().find(({ type }) => type === PacketType.NEWLEADER);

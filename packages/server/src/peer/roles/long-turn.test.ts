@@ -1,4 +1,4 @@
-/** What a member tells its peers before a long turn, and for how long that holds. */
+/** Tests how a member announces a long event loop turn to its peers, and how long that applies. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';

@@ -30,7 +30,7 @@ describe('namespaces in metrics', () => {
     assert.doesNotMatch(bed.word('mntr'), /made_up|nnnn/);
   });
 
-  it('are whole up to 128 characters, and truncated beyond', () => {
+  it('are kept up to 128 characters, and truncated beyond that', () => {
     const bed = new ReportFixture();
     const client = bed.client();
     for (const name of ['日'.repeat(128), '本'.repeat(129), 'n'.repeat(MEGABYTE)]) {
@@ -60,7 +60,7 @@ describe('namespaces in metrics', () => {
     assert.equal(monitor['cnt_latency 999\\u2028x_write_per_namespace'], 1);
   });
 
-  it('are 1000 at most, and those that were deleted make room for new ones', () => {
+  it('are limited to 1000, and deleted ones free their slots', () => {
     const bed = new ReportFixture();
     const client = bed.client();
     bed.ask(client, OpCode.create, createBody('/old'));
@@ -76,7 +76,7 @@ describe('namespaces in metrics', () => {
     assert.ok(names.includes('old') && names.includes('new'));
   });
 
-  it('make room for one that is used continuously', () => {
+  it('free a slot for a namespace that is used continuously', () => {
     const bed = new ReportFixture();
     const client = bed.client();
     const paths = Array.from({ length: 1001 }, (_, index) => `/old-${index}`);
@@ -104,7 +104,7 @@ describe('paths in reports', () => {
     }
   });
 
-  it('are whole up to 16384 characters, and truncated beyond', () => {
+  it('are kept up to 16384 characters, and truncated beyond that', () => {
     const bed = new ReportFixture();
     const client = bed.client();
     const [whole, long] = [`/${'日'.repeat(16_383)}`, `/${'本'.repeat(300_000)}`];
@@ -120,7 +120,7 @@ describe('paths in reports', () => {
     }
   });
 
-  it('control no terminal through the members in conf', () => {
+  it('cannot inject terminal control codes through the members in conf', () => {
     const ensembleText = 'server.1=[fe80::1%\x1bc]:1:2:participant\nversion=0';
     assert.match(answerOf('conf', viewOf({ ensembleText })) ?? '', /%\\u001bc\].*\nversion=0$/);
   });

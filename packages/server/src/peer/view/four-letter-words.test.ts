@@ -19,7 +19,7 @@ import {
   viewOf,
 } from './word-view.test-kit.ts';
 
-describe('texts of real servers', () => {
+describe('output of real servers', () => {
   it('srvr of a follower', () => {
     const stats = statsOf(109, 121, [10_000, 50_247, 114]);
     const view = viewOf({ stats, mode: 'follower', zxid: 0x10000003b, znodeCount: 9 });
@@ -40,7 +40,7 @@ describe('texts of real servers', () => {
     assert.match(text ?? '', /\nProposal sizes last\/min\/max: -1\/-1\/-1\n$/);
   });
 
-  it('stat of a server that stands alone', () => {
+  it('stat of a standalone server', () => {
     const stats = statsOf(32, 33, [10, 12, 6]);
     const connections = [connectionOf(41_622, 'session', 20, 20), connectionOf(48_644, null, 1, 0)];
     const view = viewOf({ stats, zxid: 0x159, znodeCount: 21, connectionCount: 2 });
@@ -51,7 +51,7 @@ describe('texts of real servers', () => {
     assert.equal(text, golden('stat-standalone.txt'));
   });
 
-  it('conf of a server that stands alone', () => {
+  it('conf of a standalone server', () => {
     const clientAddress = { host: '127.0.0.1', port: 25_110 };
     const directory = '/var/lib/zookeeper/version-2';
     const config = { ...PLAIN, clientAddress, dataDir: directory, dataLogDir: directory };
@@ -92,7 +92,7 @@ describe('texts of real servers', () => {
     assert.equal(answerOf('envi', viewOf({ config })), wanted);
   });
 
-  it('of a server that does not serve', () => {
+  it('of a server that is not serving', () => {
     const wanted = JSON.parse(golden('_not-serving.json')) as Record<string, string>;
     const view = viewOf({ serving: false, config: { ...PLAIN, fourLetterWords: new Set(['*']) } });
     for (const [word, text] of Object.entries(wanted)) {
@@ -102,7 +102,7 @@ describe('texts of real servers', () => {
 });
 
 describe('answerWord', () => {
-  it('answers the words that are enabled, srvr always, and says which are not', () => {
+  it('answers enabled words and always srvr, and reports disabled ones', () => {
     const rows: [enabled: string[], word: string, isAnswered: boolean][] = [
       [[], 'srvr', true],
       [[], 'ruok', false],
@@ -117,7 +117,7 @@ describe('answerWord', () => {
     }
   });
 
-  it('moves the leadership only by words that are named', () => {
+  it('moves the leadership only for explicitly whitelisted words', () => {
     const rows: readonly [word: string, enabled: string[], can: boolean, answer: RegExp][] = [
       ['ydld', ['ydld'], true, /^Sent yield leadership request to leader\.$/],
       ['ydld', ['ydld'], false, /^Failed to send yield leadership request to leader\.$/],
@@ -145,21 +145,21 @@ describe('answerWord', () => {
     for (const word of words.split(' ')) assert.notEqual(answerOf(word, viewOf({})), null, word);
   });
 
-  it('knows no other word, whatever objects have by themselves', () => {
+  it('knows no other word, including inherited object properties', () => {
     for (const word of ['reqs', 'RUOK', 'toString', '__proto__', 'kill', '']) {
       assert.equal(answerOf(word, viewOf({})), null);
     }
   });
 
-  it('srst begins the counters anew', () => {
+  it('srst resets the counters', () => {
     const view = viewOf({ stats: statsOf(5, 6, [1, 2, 3]) });
     assert.equal(answerOf('srst', view), 'Server stats reset.\n');
     assert.match(answerOf('srvr', view) ?? '', /min\/avg\/max: 0\/0\.0\/0\nReceived: 0\nSent: 0\n/);
   });
 });
 
-describe('the mask of traces', () => {
-  it('is shown and set, and nothing is said to who leaves its eight bytes out', () => {
+describe('the trace mask', () => {
+  it('is shown and set, and a request without its eight bytes gets no reply', () => {
     const view = viewOf({});
     assert.equal(answerOf('gtmk', view), '306');
     const mask = Uint8Array.of(0, 0, 0, 1, 0, 0, 0, 2, 0xff);
@@ -170,7 +170,7 @@ describe('the mask of traces', () => {
     assert.equal(answerOf('gtmk', { ...view, serving: false }), '-1');
   });
 
-  it('comes behind its word on the connection', () => {
+  it('follows its four-letter word on the connection', () => {
     const bed = new ServerFixture();
     const client = bed.connect();
     client.sendRaw(Buffer.from('stm'));
@@ -187,7 +187,7 @@ describe('the mask of traces', () => {
 });
 
 describe('hash', () => {
-  it('has a digest for every 128th zxid, the newest last, and forgets the oldest', () => {
+  it('has a digest for every 128th zxid, newest last, and drops the oldest', () => {
     const digests = new DigestLog();
     const view = viewOf({ lists: listsOf({ digests }) });
     assert.equal(answerOf('hash', view), '');
@@ -202,7 +202,7 @@ describe('hash', () => {
     assert.deepEqual([lines.length, lines.at(-1)], [1024, '3e780: 0']);
   });
 
-  it('is of the tree of the server', () => {
+  it('shows the digest of the tree of the server', () => {
     const bed = new ServerFixture();
     const client = bed.client();
     for (let xid = 1; xid < 128; xid++) client.create(xid, `/n${xid}`);
@@ -217,7 +217,7 @@ describe('hash', () => {
 });
 
 describe('javaDouble', () => {
-  it('prints a fraction always, rounded half up to four places, without zeros at the end', () => {
+  it('always prints a fraction, rounded half up to four places, without trailing zeros', () => {
     const rows: [number, string][] = [
       [0, '0.0'],
       [5, '5.0'],
@@ -231,7 +231,7 @@ describe('javaDouble', () => {
   });
 });
 
-describe('a word on a connection', () => {
+describe('a four-letter word on a connection', () => {
   it('is answered without a header, then closed; what follows it is ignored', () => {
     const bed = new ServerFixture();
     for (const tail of ['', '\n', '\r\n', 'stat', 'x'.repeat(5000)]) {
@@ -243,7 +243,7 @@ describe('a word on a connection', () => {
     }
   });
 
-  it('may come in pieces', () => {
+  it('may arrive in pieces', () => {
     const bed = new ServerFixture();
     const client = bed.connect();
     for (const letter of 'ruok') {
@@ -253,7 +253,7 @@ describe('a word on a connection', () => {
     assert.equal(Buffer.from(client.raw()).toString(), 'imok');
   });
 
-  it('that does not exist closes without a word', () => {
+  it('that is unknown closes the connection silently', () => {
     const bed = new ServerFixture();
     const client = bed.connect();
     client.sendRaw(Buffer.from('what'));
@@ -263,7 +263,7 @@ describe('a word on a connection', () => {
     assert.equal(bed.server.stats.malformedRequestCount, 1);
   });
 
-  it('is no word once the connection has a session', () => {
+  it('is not recognized once the connection has a session', () => {
     const bed = new ServerFixture();
     const client = bed.client();
     client.sendRaw(Buffer.from('ruok'));
@@ -284,7 +284,7 @@ describe('a word on a connection', () => {
     assert.match(text, /\nNode count: 5\n$/);
   });
 
-  it('is answered while nobody is served', () => {
+  it('is answered while the server is not serving', () => {
     const bed = new ServerFixture();
     bed.endRole();
     for (const [word, text] of [

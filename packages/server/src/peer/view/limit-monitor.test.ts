@@ -80,7 +80,7 @@ describe('a quota', () => {
     });
   }
 
-  it('that is hard refuses, after the warning of the soft one, and is counted', () => {
+  it('that is hard refuses writes after the soft quota warning, and is counted', () => {
     const bed = new LimitBed({ enforceQuota: true });
     bed.setQuota('/app/a', 'count=-1,bytes=4=;byteHardLimit=10');
     bed.setQuota('/app/b', 'count=7,bytes=100');
@@ -99,7 +99,7 @@ describe('a quota', () => {
     ]);
   });
 
-  it('that is hard and not enforced names the setting', () => {
+  it('that is hard but not enforced is logged with the name of the setting', () => {
     const bed = new LimitBed();
     bed.setQuota('/q', 'countHardLimit=1');
     assert.equal(bed.create(['/q/a']), 1);
@@ -118,7 +118,7 @@ describe('a quota', () => {
 });
 
 describe('a sequence counter', () => {
-  it('is logged hourly from 75%, and at its end, until its znode is deleted', () => {
+  it('is logged hourly from 75% and when exhausted, until its znode is deleted', () => {
     const bed = new LimitBed();
     const raise = (cversion: number): void => {
       const { database, lastProcessedZxid } = bed.server.state;

@@ -90,7 +90,7 @@ function listed(word: string, lists: LongWordView): string | null {
   return answerOf(word, viewOf({ lists }));
 }
 
-describe('long words of real servers', () => {
+describe('long four-letter words, compared with real servers', () => {
   it('cons', () => {
     const rows = [
       connectionOf(34_758, null, 1, 0),
@@ -175,8 +175,8 @@ function ask(bed: ServerFixture, word: string): string {
   return Buffer.from(asker.raw()).toString();
 }
 
-describe('long words of a server', () => {
-  it('cons tells of the answers, crst begins anew', () => {
+describe('long four-letter words on a running server', () => {
+  it('cons shows reply statistics, and crst resets them', () => {
     const bed = new ServerFixture();
     const client = bed.client(20_000);
     client.create(1, '/a');
@@ -197,7 +197,7 @@ describe('long words of a server', () => {
     assert.match(ask(bed, 'cons'), /lop=PING,est=\d+,to=20000,lzxid=0x2,lresp=\d+,llat=0,minlat=0/);
   });
 
-  it('cons of a new session, and of one that came back', () => {
+  it('cons of a new session and of a resumed one', () => {
     const bed = new ServerFixture();
     const client = bed.connect();
     const session = client.handshake({ timeoutMs: 10_000 });
@@ -207,7 +207,7 @@ describe('long words of a server', () => {
     assert.match(ask(bed, 'cons'), /lop=null,est=\d+,to=10000,lcxid=0x0,lzxid=0x0,lresp=0,/);
   });
 
-  it('dump names session, ephemerals and connections', () => {
+  it('dump lists sessions, ephemerals and connections', () => {
     const bed = new ServerFixture();
     const client = bed.client();
     client.create(1, '/e', null, 1);
@@ -219,14 +219,14 @@ describe('long words of a server', () => {
     assert.match(text, new RegExp(`\\tip: /10\\.0\\.0\\.1:\\d+ sessionId: ${name}\\n`));
   });
 
-  it('dump leaves out who has had its last word and has not hung up', () => {
+  it('dump omits a connection that got its final reply but is still open', () => {
     const bed = new ServerFixture();
     bed.connect().connection.closeAfterFlush = true;
     assert.equal(bed.clients.connectionCount, 1);
     assert.match(ask(bed, 'dump'), /Connections Sets \(1\)\/\(1\):\n1 expire at /);
   });
 
-  it('wchs counts the data table alone', () => {
+  it('wchs counts only data watches', () => {
     const bed = new ServerFixture();
     const client = bed.client();
     client.getData(1, '/', true);
@@ -249,7 +249,7 @@ describe('a long answer', () => {
   const COUNT = 50_000;
   const pathOf = (index: number) => `/watched/${String(index).padStart(30, '0')}`;
 
-  it('is made turn by turn, as the network takes it, while others are served', () => {
+  it('is generated turn by turn at the speed of the network, while others are served', () => {
     const bed = new ServerFixture();
     const client = bed.client(1_000_000);
     const { watches } = bed.server.state.database;
@@ -284,7 +284,7 @@ describe('a long answer', () => {
     assert.ok(!told.includes('/other/'));
   });
 
-  it('takes no more than some thousand steps of a turn', () => {
+  it('takes at most a few thousand steps per turn', () => {
     const bed = new ServerFixture();
     const { watches } = bed.server.state.database;
     for (let index = 0; index < COUNT; index++) watches.add(pathOf(index), 1, WatchMode.DATA);
@@ -295,7 +295,7 @@ describe('a long answer', () => {
     assert.ok(turns > 20 && turns < 200, `${turns} turns`);
   });
 
-  it('ends with its asker', () => {
+  it('stops when its client disconnects', () => {
     const bed = new ServerFixture();
     const { watches } = bed.server.state.database;
     for (let index = 0; index < COUNT; index++) watches.add(pathOf(index), 1, WatchMode.DATA);

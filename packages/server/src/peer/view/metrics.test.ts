@@ -1,4 +1,4 @@
-/** The table of metrics: names, kinds, and who shows what (operations.md 3). */
+/** Tests the table of metrics: names, types, and which roles report each one (operations.md 3). */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
@@ -38,13 +38,13 @@ describe('the table of metrics', () => {
     }
   });
 
-  it('has the size of paths and data that Apache has for a new tree', () => {
+  it('reports the same size of paths and data as Apache for a new tree', () => {
     const rows = new ServerFixture().view.metrics();
     const paths = '/ /zookeeper /zookeeper/quota /zookeeper/config'.replaceAll(' ', '');
     assert.equal(rows.find(({ name }) => name === 'approximate_data_size')?.value, paths.length);
   });
 
-  it('shows what only a leader or a member has to those alone', () => {
+  it('shows leader and member metrics only on leaders and members', () => {
     const names = (rows: readonly { readonly name: string }[]): Set<string> =>
       new Set(rows.map(({ name }) => name));
     const alone = names(new ServerFixture().view.metrics());
@@ -61,7 +61,7 @@ describe('the table of metrics', () => {
     assert.equal(synced?.value, 1);
   });
 
-  it('counts how learners are brought up to date, and what a learner receives', () => {
+  it('counts how learners are synchronized, and what a learner receives', () => {
     const value = (bed: MemberFixture, name: string): number | undefined =>
       bed.peer.metrics().find((row) => row.name === name)?.value;
     const leader = new MemberFixture();
@@ -76,7 +76,7 @@ describe('the table of metrics', () => {
     assert.equal(value(learner, 'learner_commit_received_count'), 5);
   });
 
-  it('tells voters, observers and strangers apart, and counts syncs that wait', () => {
+  it('distinguishes voters, observers and non-members, and counts pending syncs', () => {
     const bed = new MemberFixture();
     const link = lead(bed, 0, 0);
     joinLate(bed, 2);

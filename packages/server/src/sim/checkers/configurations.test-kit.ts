@@ -1,4 +1,4 @@
-/** The configuration with which tests of the checkers begin. */
+/** The initial configuration for tests of the checkers. */
 
 import { Configurations } from './configurations.ts';
 

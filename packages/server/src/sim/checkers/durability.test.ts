@@ -1,4 +1,4 @@
-/** The durability checker: acknowledgements against the durable contents of the disks. */
+/** Tests the checker that compares acknowledgements with the durable contents of the disks. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
@@ -85,7 +85,7 @@ describe('Durability', () => {
     assert.deepEqual([history.lastZxid, history.has(TWO)], [TWO, true]);
   });
 
-  it('does not count what a power cut would still lose', () => {
+  it('does not count data that a power cut would lose', () => {
     const bench = new Bench();
     bench.log(1, ONE);
     const name = `log.${ONE.toString(16)}`;
@@ -97,7 +97,7 @@ describe('Durability', () => {
     assert.equal(bench.durability.history(1).has(TWO), true);
   });
 
-  it('asks nothing of the logs that a begun installation has left (seed 888000386)', () => {
+  it('ignores logs left over from an unfinished installation (seed 888000386)', () => {
     const bench = new Bench();
     bench.log(1, ONE);
     bench.log(1, makeZxid(2, 1));
@@ -121,7 +121,7 @@ describe('Durability', () => {
     assert.equal(bench.durability.history(1).lastZxid, makeZxid(3, 0));
   });
 
-  it('wants a committed transaction on the disks of a quorum of voters', () => {
+  it('requires a committed transaction on the disks of a quorum of voters', () => {
     const bench = new Bench();
     for (const sid of [1, 4]) bench.log(sid, ONE);
     const apply = () => bench.ledger.onApplied(1, ONE, bench.durability.history(1));
@@ -132,7 +132,7 @@ describe('Durability', () => {
     assert.equal(other.ledger.lastCommittedZxid, ONE);
   });
 
-  it('wants the epoch and history of an established leader on the disks of a quorum', () => {
+  it('requires the epoch and history of an established leader on a quorum of disks', () => {
     const bench = new Bench();
     for (const sid of [1, 2]) bench.log(sid, ONE);
     bench.epoch(1, 2);
@@ -148,7 +148,7 @@ describe('Durability', () => {
     assert.throws(() => other.durability.onLeading(1, 2, 2), /One server leads an epoch/);
   });
 
-  it('notices when a disk loses what it held of committed history, or an epoch falls', () => {
+  it('detects when a disk loses committed history, or an epoch decreases', () => {
     const bench = new Bench();
     for (const sid of [1, 2]) bench.log(sid, ONE);
     bench.ledger.onApplied(1, ONE, bench.durability.history(1));
@@ -164,7 +164,7 @@ describe('Durability', () => {
 });
 
 describe('Ledger', () => {
-  it('knows one content and one past per zxid, no gap, and one state', () => {
+  it('requires one content, one history and one state per zxid, and no gap', () => {
     const bench = new Bench();
     for (const sid of [1, 2]) bench.log(sid, ONE);
     const other = txnBytes({ zxid: ONE, type: OpCode.createSession, session: 77 });

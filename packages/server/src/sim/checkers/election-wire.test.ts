@@ -1,4 +1,4 @@
-/** Votes against the disks of those who cast them. */
+/** Tests the checker that compares votes with the disks of their senders. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
@@ -17,7 +17,7 @@ describe('ElectionWire', () => {
     wire.onSent(bench.learner, 2, w.toBytes());
   }
 
-  it('wants votes for oneself to be what is or was on the disk', () => {
+  it('requires a vote for oneself to match the current or an earlier disk state', () => {
     const bench = new WireBench(ELECTION_PORT);
     const wire = new ElectionWire(() => undefined);
     const history = bench.durability.history(2);
@@ -35,7 +35,7 @@ describe('ElectionWire', () => {
     assert.throws(() => votes(bench, wire, 1, ONE), /zxid 100000001/);
   });
 
-  it('forgets what was before the process began', () => {
+  it('forgets disk states from before the process started', () => {
     const bench = new WireBench(ELECTION_PORT);
     bench.epoch(2, 'acceptedEpoch', 2).epoch(2, 'currentEpoch', 2);
     const wire = new ElectionWire(() => undefined);

@@ -14,7 +14,7 @@ function proposal(zxid: number): Uint8Array {
 }
 
 describe('QuorumWire', () => {
-  it('lets a leader and a learner do all in their order', () => {
+  it('accepts a correct exchange between a leader and a learner', () => {
     const bench = new WireBench().serve();
     bench.says(bench.leader, PROPOSAL, ONE, proposal(ONE));
   });
@@ -109,7 +109,7 @@ describe('QuorumWire', () => {
     ],
   ];
   for (const [name, message, act] of wrong) {
-    it(`objects to ${name}`, () => {
+    it(`rejects ${name}`, () => {
       assert.throws(() => act(new WireBench()), message);
     });
   }

@@ -1,4 +1,7 @@
-/** What clients see against the ledger: states that go back, stale reads, lost writes. */
+/**
+ * Tests the checker that compares what clients see with the committed history. It detects states
+ * that go backwards, stale reads and lost writes.
+ */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
@@ -83,7 +86,7 @@ class Bench {
 }
 
 describe('Sessions', () => {
-  it('accepts writes and reads of the states that they name', () => {
+  it('accepts writes and reads that match the state at their zxid', () => {
     const bench = new Bench().create('/a', 2, 1);
     const old = bench.stat('/a');
     bench.commit({ zxid: 3, type: OpCode.setData, session: 9, path: '/a', value: 1 });
@@ -94,7 +97,7 @@ describe('Sessions', () => {
     assert.deepEqual([bench.sessions.replyCount, bench.sessions.successCount], [4, 3]);
   });
 
-  it('objects to a state that goes back, and to one that nobody has committed', () => {
+  it('rejects a state that goes backwards or was never committed', () => {
     const bench = new Bench().create('/a', 2, 1).create('/b', 3, 2);
     const reply = { data: DATA, stat: bench.stat('/a') };
     const ask = () => bench.ask(new GetDataRequest('/a'));
@@ -102,7 +105,7 @@ describe('Sessions', () => {
     assert.throws(() => bench.answer(ask(), 4, ErrorCode.OK, reply), /names a committed state/);
   });
 
-  it('lets go of what read-only servers alone have shown (seed 31000332)', () => {
+  it('forgets states that only read-only servers have shown (seed 31000332)', () => {
     const bench = new Bench().create('/a', 2, 1);
     const reply = { data: DATA, stat: bench.stat('/a') };
     const ask = () => bench.ask(new GetDataRequest('/a'));
@@ -115,7 +118,7 @@ describe('Sessions', () => {
     assert.throws(() => bench.answer(ask(), 2, ErrorCode.OK, reply), /never sees an older/);
   });
 
-  it('takes what was committed in the turn in which a server stops (seed 50099)', () => {
+  it('accepts commits from the turn in which a server stops (seed 50099)', () => {
     for (const endsService of [false, true]) {
       const bench = new Bench().create('/a', 2, 1);
       const request = bench.ask(new SetDataRequest('/a', DATA, -1));
@@ -136,7 +139,7 @@ describe('Sessions', () => {
     }
   });
 
-  it('objects to reads that are not the state that they name', () => {
+  it('rejects reads that do not match the state at their zxid', () => {
     const bench = new Bench().create('/a', 2, 1);
     const stat = bench.stat('/a');
     const read = /A read returns the state/;
@@ -151,7 +154,7 @@ describe('Sessions', () => {
     assert.throws(() => bench.answer(ask(new ExistsRequest('/a')), 2, ErrorCode.NONODE), read);
   });
 
-  it('objects to an acknowledged write that is in no transaction, or in another', () => {
+  it('rejects an acknowledged write with a missing or different transaction', () => {
     const bench = new Bench().create('/a', 2, 1);
     const lost = bench.ask(new SetDataRequest('/a', DATA, -1));
     const stat = bench.stat('/a');
@@ -169,7 +172,7 @@ describe('Sessions', () => {
     assert.throws(() => bench.answer(done, 4, ErrorCode.OK, stat), /A write returns what it did/);
   });
 
-  it('objects to a write before what its client knew, and to one that takes effect twice', () => {
+  it('rejects a write ordered before a state its client saw, or applied twice', () => {
     const bench = new Bench().create('/a', 3 - 1, 1);
     bench.commit({ zxid: 3, type: OpCode.setData, session: 9, path: '/a', value: 1 });
     const request = bench.ask(new SetDataRequest('/a', DATA, -1));
@@ -198,7 +201,7 @@ describe('Sessions', () => {
     assert.throws(() => bench.commit(late), /takes no writes/);
   });
 
-  it('lets a server in read-only mode show what may never be committed, but no other past', () => {
+  it('lets a read-only server show uncommitted state, but not a wrong committed state', () => {
     const bench = new Bench().create('/a', 2, 1);
     bench.sessions.onConnected(bench.client, true);
     const stat = bench.stat('/a');
@@ -213,7 +216,7 @@ describe('Sessions', () => {
     assert.equal(empty.sessions.replyCount, 1, 'a server without history answers at zxid 0');
   });
 
-  it('wants a reason for a session that becomes known to all', () => {
+  it('requires a reason for a session to become global', () => {
     const ephemeral = (bench: Bench) => {
       const mode = CreateMode.EPHEMERAL;
       return bench.ask(new CreateRequest(OpCode.create, '/e', DATA, OPEN_ACL_UNSAFE, mode));
@@ -234,7 +237,7 @@ describe('Sessions', () => {
     other.answer(late, 2, EPHEMERALONLOCALSESSION);
   });
 
-  it('lets a request whose connection was lost take effect or not, but not an unsent one', () => {
+  it('allows either outcome after a connection loss, but no effect for an unsent request', () => {
     const bench = new Bench().create('/a', 2, 1);
     const lost = bench.ask(new SetDataRequest('/a', DATA, -1));
     bench.answer(lost, 0, ErrorCode.CONNECTIONLOSS);

@@ -13,7 +13,7 @@ import { ONE, WireBench } from './wire.test-kit.ts';
 const { SNAP, UPTODATE } = PacketType;
 
 describe('SnapSkipper', () => {
-  it('finds the packet behind the body of a SNAP, however the bytes are cut', () => {
+  it('finds the packet after the body of a SNAP, however the bytes are split', () => {
     const body = new JuteWriter();
     const sessions = new SessionTable();
     sessions.put(1, 2, 4000);

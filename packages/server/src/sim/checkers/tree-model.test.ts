@@ -22,7 +22,7 @@ function modelOf(...sketches: readonly TxnSketch[]): TreeModel {
 }
 
 describe('TreeModel', () => {
-  it('begins with the digest of a new tree that ZooKeeper has', () => {
+  it('starts with the ZooKeeper digest of a new tree', () => {
     assert.equal(new TreeModel().digest.toString(16), '51c6d660');
   });
 
@@ -43,7 +43,7 @@ describe('TreeModel', () => {
     assert.equal(model.ephemeralsOf('0:1').size, 0);
   });
 
-  it('keeps the past of every path', () => {
+  it('keeps the history of every path', () => {
     const model = modelOf(
       SESSION,
       CREATE_A,
@@ -63,7 +63,7 @@ describe('TreeModel', () => {
     assert.equal(history.firstTrigger('/a', ['deleted'], 6), null);
   });
 
-  it('takes the ephemerals of a session away with it', () => {
+  it('deletes the ephemerals of a session when it closes', () => {
     const model = modelOf(
       SESSION,
       { ...CREATE_A, isEphemeral: true },

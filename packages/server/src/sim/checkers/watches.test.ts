@@ -1,4 +1,7 @@
-/** Watches against the past of the tree: missed, false and caught-up events. */
+/**
+ * Tests the checker that compares watch events with the history of the tree: missed events, false
+ * events, and events delivered after a reconnection.
+ */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
@@ -31,7 +34,7 @@ function changed(zxid: number) {
 }
 
 describe('Watches', () => {
-  it('wants the event before any reply that is as new', () => {
+  it('requires the event before any reply that reflects the change', () => {
     const { watches, watch } = bench();
     watches.arm(watch, 'data', 2);
     watches.onReply('client', 3);
@@ -40,7 +43,7 @@ describe('Watches', () => {
     watches.onReply('client', 9);
   });
 
-  it('takes the first change and no other', () => {
+  it('accepts an event only for the first change', () => {
     const { watches, watch } = bench();
     watches.arm(watch, 'data', 2);
     assert.throws(() => watches.onEvent('client', changed(6), [watch]), /first was 4/);
@@ -48,7 +51,7 @@ describe('Watches', () => {
     watches.onEvent('client', changed(6), [watch]);
   });
 
-  it('refuses events that did not happen, and those that nobody waits for', () => {
+  it('rejects events that did not happen or have no watch', () => {
     const { watches, watch } = bench();
     watches.arm(watch, 'data', 2);
     assert.throws(() => watches.onEvent('client', changed(5), [watch]));
@@ -58,7 +61,7 @@ describe('Watches', () => {
     assert.throws(() => watches.onEvent('client', changed(6), [watch]), /no watch is set/);
   });
 
-  it('knows the kinds of watches by what they wait for', () => {
+  it('matches each kind of watch with its event types', () => {
     const { watches, watch } = bench();
     watches.arm(watch, 'child', 6);
     watches.onReply('client', 7);
@@ -78,7 +81,7 @@ describe('Watches', () => {
     watches.onReply('client', 9);
   });
 
-  it('lets a creation be missed that was undone while nobody was connected', () => {
+  it('allows missing a create that was undone while the client was disconnected', () => {
     const { watches, watch } = bench();
     watches.arm(watch, 'exist', 1);
     watches.onReconnected();

@@ -1,4 +1,4 @@
-/** What a write must lead to, by examples of right and wrong transactions. */
+/** Tests the checker for the outcome of a write, with correct and incorrect transactions. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
@@ -82,13 +82,13 @@ describe('checkWrite', () => {
   for (const sketch of BEFORE) model.apply(makeTxn(sketch));
 
   for (const [name, request, right, wrong] of rows) {
-    it(`judges ${name}`, () => {
+    it(`checks ${name}`, () => {
       checkWrite(model, request, makeTxn(right));
       assert.throws(() => checkWrite(model, request, makeTxn(wrong)), /Writes are linearizable/);
     });
   }
 
-  it('judges the operations of a multi on top of one another, and its codes', () => {
+  it('checks the operations of a multi cumulatively, and its error codes', () => {
     const make = { path: '/m', data: DATA, acl: OPEN_ACL_UNSAFE, flags: CreateMode.PERSISTENT };
     const below = { ...make, path: '/m/n' };
     const request = new MultiRequest([
@@ -103,7 +103,7 @@ describe('checkWrite', () => {
     checkWrite(model, first, { ...makeTxn(refused(NONODE)), errs: [NONODE, -2] });
   });
 
-  it('lets a write be refused because its session moved, or is over', () => {
+  it('allows refusing a write because its session moved or ended', () => {
     checkWrite(model, create('/b'), makeTxn(refused(ErrorCode.SESSIONMOVED)));
     checkWrite(model, create('/b'), makeTxn({ ...refused(ErrorCode.SESSIONEXPIRED), session: 9 }));
     const expired = makeTxn(refused(ErrorCode.SESSIONEXPIRED));
@@ -112,7 +112,7 @@ describe('checkWrite', () => {
     assert.throws(() => checkWrite(model, create('/b'), late));
   });
 
-  it('lets a session that no transaction has made write, but own nothing', () => {
+  it('lets a session without a createSession transaction write, but own no znode', () => {
     const local = { session: 9 };
     const made = makeTxn({ ...created('/b', 2), ...local });
     const expired = makeTxn({ ...refused(ErrorCode.SESSIONEXPIRED), ...local });

@@ -1,7 +1,7 @@
 /**
- * The driver of machines, on a small machine that logs what clients send and echoes it once it is
- * on disk: turns, inputs in order, completions, connections, crashes, and the same run for the
- * same seed.
+ * Tests the simulator's process driver with a small state machine that logs client data and echoes
+ * it once it is on disk. Covers turns, input order, completions, connections, crashes and
+ * determinism.
  */
 
 import assert from 'node:assert/strict';
@@ -185,7 +185,7 @@ class Bench {
 }
 
 describe('ProcessLife', () => {
-  it('drives a machine from its start to echoes that were on disk before', () => {
+  it('starts a machine that echoes data only after it is on disk', () => {
     const bench = new Bench(1);
     assert.deepEqual(bench.machine.calls, ['listening client', 'disk 1']);
     const [endpoint, ear] = bench.connect();
@@ -199,7 +199,7 @@ describe('ProcessLife', () => {
     assert.equal(bench.machine.calls.filter((call) => call.startsWith('open')).length, 1);
   });
 
-  it('takes a turn at least every 20 ms', () => {
+  it('runs a turn at least every 20 ms', () => {
     const bench = new Bench(2);
     const before = bench.machine.turnCount;
     bench.run(1_000_000);
@@ -207,7 +207,7 @@ describe('ProcessLife', () => {
     assert.ok(turns >= 49 && turns <= 60, `${turns} turns`);
   });
 
-  it('tells the machine once of every closed connection, whoever closed it', () => {
+  it('notifies the machine once of every closed connection, whichever end closed it', () => {
     for (const [byte, wanted] of [
       [255, 'closed by this server'],
       [254, 'closed by this server'],
@@ -225,14 +225,14 @@ describe('ProcessLife', () => {
     }
   });
 
-  it('reports a dial to nobody as a closed link', () => {
+  it('reports a dial with no listener as a closed link', () => {
     const bench = new Bench(4);
     bench.machine.dial({ kind: 'quorum', host: '10.0.0.9', port: 1 });
     bench.run();
     assert.ok(bench.machine.calls.includes('link closed 1 ECONNRESET'));
   });
 
-  it('ends with a kill: clients hear of it, the disk stays, a new machine finds it', () => {
+  it('ends on a kill: clients are disconnected, and a new machine finds the same disk', () => {
     const bench = new Bench(5);
     const [endpoint, ear] = bench.connect();
     endpoint.send(Uint8Array.of(1, 2, 3));
@@ -249,7 +249,7 @@ describe('ProcessLife', () => {
     assert.equal(bench.machine.disk.sizeBytes('log', 'echo'), 3);
   });
 
-  it('ends connections that its machine had not heard of (seed 234)', () => {
+  it('closes connections that were not yet reported to its machine (seed 234)', () => {
     const bench = new Bench(1);
     bench.server.pause(10_000_000);
     const [endpoint, ear] = bench.connect();
@@ -261,7 +261,7 @@ describe('ProcessLife', () => {
     assert.notEqual(ear.closed, '');
   });
 
-  it('falls silent when the power goes', () => {
+  it('goes silent on a power cut', () => {
     const bench = new Bench(6);
     const [endpoint, ear] = bench.connect();
     bench.run();
@@ -285,7 +285,7 @@ describe('ProcessLife', () => {
     assert.deepEqual([thrower.thrown.length, thrower.server.isRunning], [1, false]);
   });
 
-  it('does nothing during a pause and everything after it', () => {
+  it('does nothing during a pause, and catches up afterwards', () => {
     const bench = new Bench(9);
     const [endpoint, ear] = bench.connect();
     bench.run();
@@ -297,7 +297,7 @@ describe('ProcessLife', () => {
     assert.deepEqual(ear.heard, [1]);
   });
 
-  it('gives the same trace for the same seed, and another for another', () => {
+  it('gives the same trace for the same seed, and a different one for another seed', () => {
     const hash = (seed: number) => {
       const bench = new Bench(seed);
       const [endpoint] = bench.connect();

@@ -6,7 +6,7 @@ import { Prng } from '@zabra/protocol';
 import { type Planned, SimClock } from './sim-clock.ts';
 
 describe('SimClock', () => {
-  it('lets things happen by time, and in the order of planning within one time', () => {
+  it('runs events in time order, and simultaneous events in scheduling order', () => {
     const clock = new SimClock();
     const happened: string[] = [];
     clock.at(30, () => happened.push('c'));
@@ -22,7 +22,7 @@ describe('SimClock', () => {
     assert.equal(clock.stepCount, 5);
   });
 
-  it('leaves what lies beyond the given time for later', () => {
+  it('does not run events scheduled after the given time', () => {
     const clock = new SimClock();
     let count = 0;
     clock.at(10, () => count++);
@@ -33,7 +33,7 @@ describe('SimClock', () => {
     assert.equal(count, 2);
   });
 
-  it('does not do what was cancelled', () => {
+  it('does not run cancelled events', () => {
     const clock = new SimClock();
     let count = 0;
     const planned = clock.at(10, () => count++);
@@ -44,13 +44,13 @@ describe('SimClock', () => {
     assert.equal(count, 1);
   });
 
-  it('refuses the past', () => {
+  it('refuses to schedule an event in the past', () => {
     const clock = new SimClock();
     clock.runUntil(10);
     assert.throws(() => clock.at(9, () => undefined), /Cannot schedule/);
   });
 
-  it('keeps a thousand things in order, whatever is planned and cancelled between', () => {
+  it('keeps a thousand events in order while others are scheduled and cancelled', () => {
     const prng = new Prng(7);
     const clock = new SimClock();
     const happened: number[] = [];

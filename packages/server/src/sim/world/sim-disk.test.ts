@@ -1,4 +1,4 @@
-/** The fault model of the simulated disk: what a kill and a power cut may do, and what not. */
+/** Tests the fault model of the simulated disk: the possible effects of a kill and a power cut. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
@@ -87,7 +87,7 @@ describe('SimDisk at a power cut', () => {
     }
   });
 
-  it('keeps, loses or tears each sector that was not synced, and meets all three', () => {
+  it('keeps, loses or tears each unsynced sector, and all three outcomes occur', () => {
     const fates = { kept: 0, lost: 0, torn: 0 };
     for (let seed = 0; seed < 100; seed++) {
       const bench = new Bench(seed).withFile(4 * SECTOR_BYTES);
@@ -115,7 +115,7 @@ describe('SimDisk at a power cut', () => {
     for (const count of Object.values(fates)) assert.ok(count > 50, JSON.stringify(fates));
   });
 
-  it('leaves an unsynced length as it was, as it became, or between', () => {
+  it('leaves an unsynced length at its old value, its new value or in between', () => {
     const lengths = new Set<number>();
     for (let seed = 0; seed < 200; seed++) {
       const bench = new Bench(seed).withFile(100);
@@ -129,7 +129,7 @@ describe('SimDisk at a power cut', () => {
     assert.ok([...lengths].some((length) => length > 100 && length < 4100));
   });
 
-  it('undoes or keeps a replace as a whole', () => {
+  it('undoes or keeps a replace atomically', () => {
     const seen = new Set<string>();
     for (let seed = 0; seed < 300; seed++) {
       const bench = new Bench(seed);
@@ -149,7 +149,7 @@ describe('SimDisk at a power cut', () => {
     assert.deepEqual([...seen].sort(), ['done 50', 'under way 49', 'under way 50']);
   });
 
-  it('keeps what a completed remove took away from coming back', () => {
+  it('does not restore a file after its remove has completed', () => {
     for (let seed = 0; seed < 50; seed++) {
       const bench = new Bench(seed).withFile(10);
       bench.submit({ kind: 'remove', directory: 'log', names: ['f'], token: 0 });
@@ -162,7 +162,7 @@ describe('SimDisk at a power cut', () => {
 });
 
 describe('SimDisk at a kill', () => {
-  it('keeps what was written without sync, and loses it if the power goes later', () => {
+  it('keeps unsynced writes, and loses them in a later power cut', () => {
     let lostCount = 0;
     for (let seed = 0; seed < 40; seed++) {
       const bench = new Bench(seed).withFile(SECTOR_BYTES);
@@ -178,7 +178,7 @@ describe('SimDisk at a kill', () => {
     assert.ok(lostCount > 0);
   });
 
-  it('carries out some first part of the request under way and none of those behind it', () => {
+  it('executes a prefix of the current request, and none of the queued ones', () => {
     const parts = new Set<number>();
     for (let seed = 0; seed < 100; seed++) {
       const bench = new Bench(seed).withFile(100);
@@ -198,7 +198,7 @@ describe('SimDisk at a kill', () => {
 });
 
 describe('SimDisk when a sync fails', () => {
-  it('says so once, completes nothing more, and still keeps what was synced before', () => {
+  it('reports it once, completes nothing more, and keeps previously synced data', () => {
     const bench = new Bench(1).withFile(1000);
     bench.disk.setOptions({ ...QUICK, failOneIn: 1 });
     const failed = bench.write(1000, filled(1000, 2), true);
@@ -216,7 +216,7 @@ describe('SimDisk when a sync fails', () => {
 });
 
 describe('DiskFile', () => {
-  it('keeps a durable rest behind an unsynced truncation, until that is synced', () => {
+  it('keeps truncated bytes durable until the truncation is synced', () => {
     const file = new DiskFile();
     file.write(0, filled(2000, 1));
     file.sync();

@@ -1,4 +1,4 @@
-/** What connections of the simulated network promise, and which faults they may meet. */
+/** Tests the guarantees and the faults of connections in the simulated network. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
@@ -67,7 +67,7 @@ function numbered(from: number, count: number): Uint8Array {
 }
 
 describe('SimNet', () => {
-  it('opens a connection and carries bytes both ways in their order', () => {
+  it('opens a connection and delivers bytes in order in both directions', () => {
     for (let seed = 0; seed < 50; seed++) {
       const bench = new Bench({ splitOneIn: 2, slowOneIn: 3, slowUsMax: 20_000 }, seed).run();
       assert.equal(bench.near.isOpen, true);
@@ -82,14 +82,14 @@ describe('SimNet', () => {
     }
   });
 
-  it('keeps what a dialler sends before it is connected', () => {
+  it('buffers data that is sent before the connection is established', () => {
     const bench = new Bench();
     bench.nearEnd.send(numbered(0, 10));
     bench.run();
     assert.deepEqual(bench.far.heard, [...numbered(0, 10)]);
   });
 
-  it('refuses a dial where nobody listens', () => {
+  it('refuses a dial with no listener', () => {
     const bench = new Bench({}, 1, false).run();
     assert.equal(bench.near.closed, 'ECONNRESET');
     assert.equal(bench.net.counts.refusedDialCount, 1);
@@ -111,7 +111,7 @@ describe('SimNet', () => {
     assert.equal(late.near.isOpen, true);
   });
 
-  it('lets bytes beyond the window wait at the sender and says when none waits', () => {
+  it('queues bytes beyond the window at the sender, and signals when they have drained', () => {
     const bench = new Bench().run();
     bench.nearEnd.send(numbered(0, 800));
     bench.nearEnd.send(numbered(0, 800));
@@ -123,7 +123,7 @@ describe('SimNet', () => {
     assert.equal(bench.far.heard.length, 1700);
   });
 
-  it('holds everything while the reader has stopped, and the sender lives', () => {
+  it('buffers everything while the reader is paused and the sender is alive', () => {
     const bench = new Bench({ giveUpUs: 1_000_000 }).run();
     bench.farEnd?.stopReading(true);
     for (let count = 0; count < 4; count++) bench.nearEnd.send(numbered(0, 500));
@@ -134,7 +134,7 @@ describe('SimNet', () => {
     assert.deepEqual([bench.far.heard.length, bench.near.closed], [2000, null]);
   });
 
-  it('keeps the order when what was held meets what is under way', () => {
+  it('keeps buffered and in-flight bytes in order', () => {
     for (let seed = 0; seed < 50; seed++) {
       const bench = new Bench({ slowOneIn: 2, slowUsMax: 5000, windowBytes: 65_536 }, seed).run();
       for (let from = 0; from < 200; from += 10) {
@@ -148,7 +148,7 @@ describe('SimNet', () => {
     }
   });
 
-  it('holds bytes between hosts that are kept apart, and gives up after a while', () => {
+  it('buffers bytes between partitioned hosts, and times out after a while', () => {
     const bench = new Bench().run();
     bench.net.block('a', 'b');
     bench.nearEnd.send(numbered(0, 10));
@@ -168,7 +168,7 @@ describe('SimNet', () => {
     assert.equal(bench.far.closed, 'ECONNRESET', 'the other end finds out when it speaks');
   });
 
-  it('delivers all that was sent before an end, and drops what waits at a destroy', () => {
+  it('delivers all sent bytes before an end, and drops queued bytes on a destroy', () => {
     const ended = new Bench().run();
     ended.nearEnd.send(numbered(0, 900));
     ended.nearEnd.send(numbered(0, 900));
@@ -185,7 +185,7 @@ describe('SimNet', () => {
     assert.equal(destroyed.near.closed, null, 'the owner that ends it hears nothing');
   });
 
-  it('loses what is under way at a cut and tells each end in its own time', () => {
+  it('loses in-flight bytes on a cut, and notifies each end independently', () => {
     const bench = new Bench().run();
     bench.nearEnd.send(numbered(0, 10));
     bench.nearEnd.connection.cut(1000, 2_000_000);
@@ -200,7 +200,7 @@ describe('SimNet', () => {
     assert.ok(bench.net.counts.lostBytes >= 20);
   });
 
-  it('tells nobody of a host without power until somebody speaks to it', () => {
+  it('reports a host without power only once data is sent to it', () => {
     const bench = new Bench().run();
     bench.net.setUp('b', false);
     bench.farEnd?.vanish();

@@ -10,7 +10,7 @@ import { CandidateOrder } from './candidate-order.ts';
 const OLD = makeVerifier(configOf('server.1=a:1:2\nserver.2=b:1:2\nserver.3=c:1:2'));
 const of = (leader: number, zxid = 5, peerEpoch = 1) => ({ leader, zxid, peerEpoch });
 
-test('epoch, zxid and sid decide, and nothing else', () => {
+test('candidates are ordered only by epoch, zxid and sid', () => {
   const order = new CandidateOrder(1);
   assert.equal(order.beats(of(3), of(2), [OLD]), true);
   assert.equal(order.beats(of(2), of(3), [OLD]), false);

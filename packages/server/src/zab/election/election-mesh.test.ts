@@ -6,7 +6,7 @@ import { SID_ANONYMOUS } from '@zabra/protocol';
 import { bytesOf, type ScriptLink, THREE_TEXT } from '../script-host.test-kit.ts';
 import { frame, Host, init, join, said, vote } from './election-mesh-fixture.test-kit.ts';
 
-test('the larger sid dials, says INIT and its newest message, and keeps the connection', () => {
+test('the larger sid dials, sends INIT and its newest message, and keeps the connection', () => {
   const host = new Host(3);
   host.mesh.send(1, vote(7));
   host.mesh.send(1, vote(8));
@@ -26,14 +26,14 @@ test('the larger sid dials, says INIT and its newest message, and keeps the conn
   assert.deepEqual(said(link), ['vote 9']);
 });
 
-test('INIT names every address when the ensemble understands that', () => {
+test('INIT lists every address if the ensemble supports that', () => {
   const host = new Host(3, true);
   host.mesh.send(1, vote(7));
   host.mesh.onDialed(host.lastDial.link);
   assert.deepEqual(said(host.lastDial.link), ['INIT v2 3 own:5 ::1:6', 'vote 7']);
 });
 
-test('where servers authenticate, a dial is no connection before that has succeeded', () => {
+test('with authentication, a dial counts as connected only after it has authenticated', () => {
   for (const sid of [1, 3]) {
     const host = new Host(sid, false, undefined, true);
     host.mesh.send(2, vote(7));
@@ -58,7 +58,7 @@ test('where servers authenticate, a dial is no connection before that has succee
   assert.equal(host.dials.length, 1, 'not in a tight loop');
 });
 
-test('the smaller sid only knocks: INIT, hang up, and again after 1 to 2 s', () => {
+test('the smaller sid only requests a callback: INIT, close, and retry after 1 to 2 s', () => {
   const host = new Host(1);
   host.mesh.send(3, vote(7));
   const knock = host.lastDial.link;
@@ -73,7 +73,7 @@ test('the smaller sid only knocks: INIT, hang up, and again after 1 to 2 s', () 
   assert.equal(host.dials.length, 2);
 });
 
-test('the larger sid calls back whoever knocks, at the address that it names', () => {
+test('the larger sid calls back at the address in the callback request', () => {
   const host = new Host(3);
   const knock = host.accept(init(1));
   assert.equal(knock.closedFor, null, 'what was said to it before may still be on its way');
@@ -91,7 +91,7 @@ test('the larger sid calls back whoever knocks, at the address that it names', (
   assert.equal(host.dials.length, 2);
 });
 
-test('a knock without an address is answered where the configuration says', () => {
+test('a callback request without an address is answered at the configured address', () => {
   const host = new Host(3);
   host.accept(init(1, [{ host: '0.0.0.0', port: 9 }]));
   assert.deepEqual(
@@ -100,7 +100,7 @@ test('a knock without an address is answered where the configuration says', () =
   );
 });
 
-test('a knock whose names lead nowhere is answered where it came from', () => {
+test('a callback request with unresolvable names is answered at its source address', () => {
   const host = new Host(3);
   const dialed: string[] = [];
   const failDials = (count: number) => {
@@ -148,7 +148,7 @@ test('the connection of a larger sid is kept, and replaces an older one', () => 
   assert.deepEqual(said(host.accept(init(3))), ['vote 8'], 'or what is to be said now, alone');
 });
 
-test('INIT and frames may arrive cut anywhere', () => {
+test('INIT and frames may arrive split at any position', () => {
   const bytes = join(
     init(3, [
       { host: 'x', port: 1 },
@@ -169,7 +169,7 @@ test('INIT and frames may arrive cut anywhere', () => {
   assert.deepEqual(host.heard, ['3: 1', '3: 2']);
 });
 
-test('while a connection does not take it, the newest message replaces the older ones', () => {
+test('while a connection is blocked, the newest message replaces the older ones', () => {
   const host = new Host(3);
   host.mesh.send(1, vote(1));
   const { link } = host.lastDial;
@@ -185,7 +185,7 @@ test('while a connection does not take it, the newest message replaces the older
   assert.deepEqual(said(link), ['vote 4']);
 });
 
-test('a member out of reach is told of once for each reason, and named until it is reached', () => {
+test('an unreachable member is logged once per reason, and listed until it is reached', () => {
   const host = new Host(3);
   const fail = (reason: string): void => {
     host.after(3000);
@@ -213,7 +213,7 @@ test('a member out of reach is told of once for each reason, and named until it 
   assert.equal(host.told.length, 4, 'it was reached in between, so this is news');
 });
 
-test('failed dials are repeated with growing pauses of at most 2 s, over all addresses', () => {
+test('failed dials are retried on all addresses with a backoff of at most 2 s', () => {
   const text = 'server.1=a:1:2|b:1:2\nserver.3=c:1:2';
   const host = new Host(3, true, text);
   host.mesh.send(1, vote(1));
@@ -252,7 +252,7 @@ test('a connection that delivers no vote during five polls is replaced', () => {
   assert.equal(host.dials.length, dialCount + 1);
 });
 
-test('a dial that hangs is given up after its time', () => {
+test('a dial that hangs times out', () => {
   const host = new Host(3);
   host.mesh.connectAll();
   assert.deepEqual(
@@ -273,7 +273,7 @@ test('a dial that hangs is given up after its time', () => {
   assert.equal(host.dials.length, 6);
 });
 
-test('connections that stay silent time out, and only so many may wait', () => {
+test('silent connections time out, and their number is limited', () => {
   const host = new Host(3);
   const silent = host.accept();
   const slow = host.accept(init(1).slice(0, 10));
@@ -287,7 +287,7 @@ test('connections that stay silent time out, and only so many may wait', () => {
   assert.notEqual(links[0]?.closedFor, null, 'the oldest goes first');
 });
 
-test('what does not begin with INIT is closed', () => {
+test('a connection that does not start with INIT is closed', () => {
   const rows: [string, RegExp][] = [
     ['ffffffffffff0002 0000000000000001 00000001 61', /did not begin with INIT/],
     ['ffffffffffff0000 0000000000000001 00000000', /did not begin with INIT/],
@@ -301,13 +301,13 @@ test('what does not begin with INIT is closed', () => {
   }
 });
 
-test('a peer from before 3.5 says its sid alone', () => {
+test('a peer older than 3.5 sends only its sid', () => {
   const host = new Host(1);
   host.accept(join(bytesOf('0000000000000003'), frame(5)));
   assert.deepEqual(host.heard, ['3: 5']);
 });
 
-test('a malformed vote costs itself, a malformed frame its connection', () => {
+test('a malformed vote is dropped, and a malformed frame closes its connection', () => {
   const host = new Host(1);
   const link = host.accept(init(3));
   host.say(link, join(bytesOf('00000004 00000000'), frame(6)));
@@ -322,7 +322,7 @@ test('a malformed vote costs itself, a malformed frame its connection', () => {
   assert.equal(host.heard.filter((line) => line === '3: 7').length <= 1, true);
 });
 
-test('a sid outside the configuration is answered and forgotten when it goes', () => {
+test('a sid outside the configuration is answered, and forgotten when it disconnects', () => {
   const host = new Host(1);
   host.mesh.send(9, vote(1));
   assert.equal(host.dials.length, 0, 'nobody knows where it is');
@@ -336,7 +336,7 @@ test('a sid outside the configuration is answered and forgotten when it goes', (
   assert.deepEqual(host.mesh.connected(), []);
 });
 
-test('a smaller stranger that knocks is called back', () => {
+test('a non-member with a smaller sid is called back on request', () => {
   const host = new Host(3, false, THREE_TEXT.replace('server.2=b:1:2:participant\n', ''));
   host.accept(init(2));
   assert.equal(host.lastDial.to, 'peer:9');
@@ -346,7 +346,7 @@ test('a smaller stranger that knocks is called back', () => {
   assert.deepEqual(host.heard, ['2: 4']);
 });
 
-test('an observer without a sid gets one of its own, below all others', () => {
+test('an observer without a sid is assigned a unique one, below all others', () => {
   const host = new Host(1);
   const links = [1, 2].map(() => host.accept(join(init(SID_ANONYMOUS), frame(5))));
   assert.deepEqual(host.heard, ['-3: 5', '-4: 5']);
@@ -357,14 +357,14 @@ test('an observer without a sid gets one of its own, below all others', () => {
   );
 });
 
-test('only so many strangers are kept', () => {
+test('the number of connected non-members is limited', () => {
   const host = new Host(1);
   const links = Array.from({ length: 40 }, (_, index) => host.accept(init(100 + index)));
   assert.equal(links.filter((link) => link.closedFor !== null).length, 8);
   assert.equal(host.mesh.connected().length, 32);
 });
 
-test('a lost connection is dialled again when something waits for it', () => {
+test('a lost connection is redialed when a message is waiting for it', () => {
   const host = new Host(3);
   host.mesh.send(1, vote(1));
   const { link } = host.lastDial;
@@ -375,7 +375,7 @@ test('a lost connection is dialled again when something waits for it', () => {
   assert.equal(host.dials.length, 2);
 });
 
-test('stop closes everything, and nothing is accepted from then on', () => {
+test('stop closes everything, and no connection is accepted afterwards', () => {
   const host = new Host(2);
   const kept = host.accept(init(3));
   const hello = host.accept();

@@ -10,7 +10,7 @@ import { ElectionFixture, looking, settled, show, started } from './election-fix
 
 const { FOLLOWING, LEADING, OBSERVING } = ServerState;
 
-test('start tells every other voter, and nobody else, our own vote', () => {
+test('start sends the own vote to every other voter, and only to them', () => {
   const host = started(1, 7, 3);
   assert.deepEqual(host.told, ['2 LOOKING 1 7 r1 e3', '3 LOOKING 1 7 r1 e3']);
 });
@@ -29,7 +29,7 @@ test('an observer and a server outside the configuration vote for nobody', () =>
   assert.deepEqual(joiner.after(200), ['FOLLOWING 3 0 r1 e0']);
 });
 
-test('the better vote is epoch, then zxid, then sid', () => {
+test('votes are compared by epoch, then zxid, then sid', () => {
   const rows: [Vote, boolean][] = [
     [looking(1, 9, 1, 5), false],
     [looking(3, 8, 1, 5), false],
@@ -47,7 +47,7 @@ test('the better vote is epoch, then zxid, then sid', () => {
   }
 });
 
-test('a quorum waits 200 ms for a better vote, and not when every voter agrees', () => {
+test('a quorum waits 200 ms for a better vote, unless every voter agrees', () => {
   const host = started(2);
   host.hear(3, looking(3));
   assert.deepEqual(host.after(199), []);
@@ -62,7 +62,7 @@ test('a quorum waits 200 ms for a better vote, and not when every voter agrees',
   assert.deepEqual(leader.decided, ['LEADING 3 0 r1 e0']);
 });
 
-test('among our own kind nobody waits for a voter that has no connection', () => {
+test('Zabra members do not wait for a disconnected voter', () => {
   const host = started(2);
   host.hear(1, looking(1), true);
   host.connected.delete(1);
@@ -95,7 +95,7 @@ test('among our own kind nobody waits for a voter that has no connection', () =>
   assert.equal(replaced.decided.length, 1, 'all three agree, whatever their kind');
 });
 
-test('a better vote within the 200 ms begins the count anew', () => {
+test('a better vote within the 200 ms restarts the count', () => {
   const host = started(2);
   host.hear(1, looking(2));
   host.after(150);
@@ -104,7 +104,7 @@ test('a better vote within the 200 ms begins the count anew', () => {
   assert.deepEqual(host.after(100), ['FOLLOWING 3 0 r1 e0']);
 });
 
-test('who is proposed for a history that it has no more begins the next round', () => {
+test('a member proposed with a history that it no longer has starts the next round', () => {
   const host = started(2, 5, 1);
   assert.deepEqual(host.hear(1, looking(2, 7, 1, 1)), [
     '1 LOOKING 2 5 r2 e1',
@@ -130,7 +130,7 @@ test('a later round is joined, an earlier one is answered and not counted', () =
   assert.deepEqual(host.after(200), ['LEADING 2 5 r7 e1']);
 });
 
-test('votes of strangers are answered with the vote decided last, and never counted', () => {
+test('votes of non-members are answered with the last decided vote, and never counted', () => {
   const host = started(2, 5, 1);
   assert.deepEqual(host.hear(9, looking(3, 99, 1, 9)), ['9 LOOKING 2 5 r1 e1']);
   assert.deepEqual(host.hear(4, looking(SID_NONE)), ['4 LOOKING 2 5 r1 e1']);
@@ -143,7 +143,7 @@ test('votes of strangers are answered with the vote decided last, and never coun
   assert.deepEqual(host.hear(9, looking(9)), ['9 LEADING 2 5 r1 e2']);
 });
 
-test('a member that led once does not repeat to strangers what it was elected for', () => {
+test('a former leader does not send its old winning vote to non-members', () => {
   const host = started(2, 5, 1);
   for (const sid of [1, 3]) host.hear(sid, settled(FOLLOWING, 2, 1, 1));
   assert.deepEqual(host.decided, ['LEADING 2 0 r1 e1']);
@@ -153,7 +153,7 @@ test('a member that led once does not repeat to strangers what it was elected fo
   assert.deepEqual(host.hear(9, looking(9)), ['9 LOOKING 2 5 r2 e1']);
 });
 
-test('a settled member answers those who look with its final vote and the new epoch', () => {
+test('a settled member answers looking members with its final vote and the new epoch', () => {
   const host = started(2, 5, 1);
   host.hear(3, looking(3, 5, 1, 1));
   host.after(200);
@@ -163,7 +163,7 @@ test('a settled member answers those who look with its final vote and the new ep
   assert.deepEqual(host.hear(1, settled(FOLLOWING, 3, 1, 2)), []);
 });
 
-test('between role and next election it is silent, then a new round begins', () => {
+test('a member is silent between its role and the next election, then starts a new round', () => {
   const host = started(2);
   host.hear(3, looking(3));
   host.after(200);
@@ -177,7 +177,7 @@ test('between role and next election it is silent, then a new round begins', () 
   assert.deepEqual(host.sent, ['1 LOOKING 2 6 r2 e2', '3 LOOKING 2 6 r2 e2']);
 });
 
-test('what others said just before we look counts, unless they are gone', () => {
+test('votes received just before the election count, unless their senders disconnected', () => {
   const lost = (isGone: boolean, isStopped: boolean): ElectionFixture => {
     const host = started(2, 5, 1);
     host.hear(3, looking(3, 5, 1, 1));
@@ -199,7 +199,7 @@ test('what others said just before we look counts, unless they are gone', () => 
   }
 });
 
-test('an appointed leader is what others are told, without an election', () => {
+test('a designated leader is reported to others without an election', () => {
   const host = started(2, 5, 1);
   assert.equal(show(host.election.appoint(2, 9, 1)), 'LEADING 2 9 r1 e1');
   assert.equal(show(host.election.appoint(3, 9, 1)), 'FOLLOWING 3 9 r1 e1');
@@ -217,7 +217,7 @@ test('a late joiner finds the established leader, whatever the rounds', () => {
   assert.equal(host.election.round, 12);
 });
 
-test('followers of a leader that does not say that it leads decide nothing', () => {
+test('votes of followers decide nothing unless their leader confirms that it leads', () => {
   const text = `${THREE_TEXT.replace('observer', 'participant')}\nserver.5=e:1:2`;
   const host = new ElectionFixture(1);
   host.verifiers = [makeVerifier(configOf(text))];
@@ -228,7 +228,7 @@ test('followers of a leader that does not say that it leads decide nothing', () 
   assert.deepEqual(host.decided, ['FOLLOWING 3 0 r1 e5']);
 });
 
-test('who is followed already leads: votes of followers for ourselves elect us', () => {
+test('a member is elected by the votes of members that already follow it', () => {
   const host = started(3);
   host.hear(1, settled(FOLLOWING, 3, 1, 1));
   assert.deepEqual(host.decided, [], 'one follower, and our own vote, which is of another epoch');
@@ -248,7 +248,7 @@ test('votes of observers are ignored', () => {
   assert.deepEqual(host.after(500), []);
 });
 
-test('a member whose database is unexpectedly empty neither counts nor is counted', () => {
+test('a member with an unexpectedly empty database neither counts votes nor is counted', () => {
   const host = started(2, 5, 1);
   host.hear(3, looking(3, ZXID_NONE, 1, 9));
   assert.deepEqual(host.after(1000), []);
@@ -261,7 +261,7 @@ test('a member whose database is unexpectedly empty neither counts nor is counte
   assert.deepEqual(empty.decided, ['FOLLOWING 3 0 r1 e2']);
 });
 
-test('an idle poll repeats the vote, dials, and comes half as often each time', () => {
+test('an idle poll resends the vote, dials, and doubles its interval', () => {
   const host = started(2);
   const times: number[] = [];
   for (let at = 0; at <= 4000; at += 10) {
@@ -273,7 +273,7 @@ test('an idle poll repeats the vote, dials, and comes half as often each time', 
   assert.equal(host.connects, 5);
 });
 
-test('a new connection of a voter hears our vote of now', () => {
+test('a newly connected voter receives the current vote', () => {
   const host = started(2);
   host.sent = [];
   host.election.onConnected(3);
@@ -345,7 +345,7 @@ test('a new leader needs the votes of both configurations, an established one of
   assert.deepEqual(ours.decided, [], 'we lead with both or not at all');
 });
 
-test('a voter that proposes nobody takes us along into its round', () => {
+test('a voter that proposes nobody still advances this member to its round', () => {
   const host = between();
   const told = host.hear(8, looking(SID_NONE, 0, 3));
   assert.deepEqual(told[0], '1 LOOKING 2 5 r3 e1');
@@ -353,14 +353,14 @@ test('a voter that proposes nobody takes us along into its round', () => {
   assert.deepEqual(host.hear(8, looking(SID_NONE, 0, 3)), [], 'its vote counts nowhere');
 });
 
-test('a leader that a reconfiguration of Apache has named has no round', () => {
+test('a leader designated by an Apache reconfiguration has no round', () => {
   const host = started(2);
   host.hear(1, settled(FOLLOWING, 3, -1, 7));
   host.hear(3, settled(LEADING, 3, -1, 7));
   assert.deepEqual(host.decided, ['FOLLOWING 3 0 r0 e7']);
 });
 
-test('who gets no answer asks observers as well, one of which may lead by now', () => {
+test('a member that gets no answer also asks observers, since one may now be the leader', () => {
   const host = started(1);
   host.memberSids = [1, 2, 3, 4];
   host.sent = [];

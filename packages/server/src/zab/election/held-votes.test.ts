@@ -34,7 +34,7 @@ function told(votes: HeldVotes, word: HeardVote, isConnected = true): [number, n
   return counted.map(({ sid, vote }) => [sid, vote.leader]);
 }
 
-test('votes for a history are told when all voters were heard in one round', () => {
+test('votes for a history are released once all voters have voted in one round', () => {
   const votes = new HeldVotes(3);
   assert.deepEqual(told(votes, heard(1, 1, 5, 1)), [[1, SID_NONE]]);
   assert.deepEqual(told(votes, heard(2, 2, 0, 2)), [[2, 2]], 'it has none either');
@@ -45,13 +45,13 @@ test('votes for a history are told when all voters were heard in one round', () 
   ]);
 });
 
-test('a vote for the member that we were is no word on what others have', () => {
+test('a vote for the former self of this member says nothing about other histories', () => {
   const votes = new HeldVotes(3);
   assert.deepEqual(told(votes, heard(1, 3, 9, 1)), [[1, SID_NONE]]);
   assert.deepEqual(told(votes, heard(2, 2, 5, 1)), [[2, SID_NONE]]);
 });
 
-test('who does not look any more, or is gone, was not heard', () => {
+test('a voter that stopped looking or disconnected does not count as heard', () => {
   const votes = new HeldVotes(3);
   told(votes, heard(1, 1, 9, 1));
   assert.deepEqual(told(votes, heard(2, 2, 5, 1), false), [[2, SID_NONE]]);
@@ -59,7 +59,7 @@ test('who does not look any more, or is gone, was not heard', () => {
   assert.deepEqual(told(votes, heard(2, 2, 5, 1)), [[2, SID_NONE]]);
 });
 
-test('who is followed already does not lead before it has heard every voter (seed 1542)', () => {
+test('a member with followers does not lead until it has heard every voter (seed 1542)', () => {
   const votes = new HeldVotes(3);
   const { FOLLOWING } = ServerState;
   assert.deepEqual(told(votes, heard(2, 3, 0, 1, FOLLOWING)), []);

@@ -10,7 +10,7 @@ import { ElectionFixture, looking, settled } from './election-fixture.test-kit.t
 
 const { FOLLOWING } = ServerState;
 
-test('who could not lead proposes nobody, and votes for whoever has all that it has', () => {
+test('a member that cannot lead proposes nobody, and votes for any up-to-date candidate', () => {
   const host = new ElectionFixture(3);
   host.election.start(7, 1, false);
   const nobody = `LOOKING ${SID_NONE} 7 r1 e1`;
@@ -24,7 +24,7 @@ test('who could not lead proposes nobody, and votes for whoever has all that it 
   assert.deepEqual(host.decided, ['FOLLOWING 1 7 r1 e1']);
 });
 
-test('who could not lead votes at once for a candidate of an earlier round', () => {
+test('a member that cannot lead immediately votes for a candidate of an earlier round', () => {
   const host = new ElectionFixture(3);
   host.election.start(7, 1, false);
   host.election.start(7, 1, false);
@@ -34,7 +34,7 @@ test('who could not lead votes at once for a candidate of an earlier round', () 
   assert.equal(told.at(-1), '2 LOOKING 1 7 r2 e1');
 });
 
-test('who could not lead any more makes others forget that they voted for it', () => {
+test('a member that can no longer lead makes others withdraw their votes for it', () => {
   const host = new ElectionFixture(3);
   host.election.start(7, 1, false);
   host.sent = [];

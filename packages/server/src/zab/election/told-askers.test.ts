@@ -15,7 +15,7 @@ const { FOLLOWING } = ServerState;
 const asking = looking(SID_NONE, 0, 2, 0);
 const question = looking(SID_NONE, 7, 1, ZXID_MIN);
 
-test('an asker is told, but not the same again before it can have asked again', () => {
+test('a query is answered, but the same answer is not repeated before the next poll', () => {
   const bed = started(1);
   assert.equal(bed.hear(9, question).length, 1);
   assert.deepEqual(bed.hear(9, question), []);
@@ -26,19 +26,19 @@ test('an asker is told, but not the same again before it can have asked again', 
   assert.equal(bed.hear(9, question).length, 1, 'the next poll');
 });
 
-test('an asker is told at once when there is something else to tell', () => {
+test('a query is answered immediately if the answer has changed', () => {
   const bed = started(1);
   assert.match(bed.hear(9, question)[0] ?? '', /LOOKING/);
   bed.election.appoint(3, 5, 1);
   assert.deepEqual(bed.hear(9, question), ['9 FOLLOWING 3 5 r1 e1']);
 });
 
-test('who has found its leader asks nothing', () => {
+test('a message from a server that has found its leader is not a query', () => {
   const bed = started(1);
   assert.deepEqual(bed.hear(9, settled(FOLLOWING, 3, 1, 1)), []);
 });
 
-test('two servers do not answer each other for ever', () => {
+test('two servers do not answer each other forever', () => {
   const asker = new ElectionFixture(4);
   const other = new ElectionFixture(5);
   // To the one the other is a voter, behind by a round; to that one the first only asks.
@@ -57,7 +57,7 @@ test('two servers do not answer each other for ever', () => {
   assert.equal(messages, 2);
 });
 
-test('it remembers votes of a few askers, whatever comes with them', () => {
+test('the votes of only a limited number of querying servers are remembered', () => {
   const askers = new ToldAskers();
   const answer = settled(FOLLOWING, 3, 1, 1);
   const isNews = (sid: number): boolean => askers.isNews(sid, question, answer, 0);

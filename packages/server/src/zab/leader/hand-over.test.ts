@@ -49,7 +49,7 @@ function commit(rig: LeaderFixture, links: readonly ScriptLink[], zxid: number):
 }
 
 describe('a leader that hands over', () => {
-  it('prepares, drains, and tells all behind the last commit', () => {
+  it('prepares, drains, and notifies all learners after the last commit', () => {
     const { rig, two, three } = ensemble();
     const zxid = rig.propose();
     assert.equal(rig.leader.handOver(-1), null);
@@ -76,7 +76,7 @@ describe('a leader that hands over', () => {
     }
   });
 
-  it('chooses the largest sid of those that keep up, else who has acknowledged most', () => {
+  it('chooses the largest up-to-date sid, or else the one that acknowledged most', () => {
     const { rig, two, three } = ensemble();
     const observer = rig.join(4, 0, PacketType.OBSERVERINFO);
     rig.ack(observer, z(1, 0));
@@ -98,7 +98,7 @@ describe('a leader that hands over', () => {
     assert.match(ensemble().rig.leader.handOver(4) ?? '', /no follower/);
   });
 
-  it('hands over to whoever is asked for, and to itself', () => {
+  it('hands over to the requested member, which may be itself', () => {
     const { rig, two, three } = ensemble();
     rig.packet(two, OwnPacket.REQUEST_LEADERSHIP, 0);
     assert.deepEqual(told(two), [own(OwnPacket.PREPARE, z(1, 0))]);
@@ -114,7 +114,7 @@ describe('a leader that hands over', () => {
     assert.deepEqual(told(three), []);
   });
 
-  it('keeps what learners ask meanwhile, and orders it when it goes on', () => {
+  it('queues requests from learners meanwhile, and proposes them if it resumes', () => {
     const { rig, two, three } = ensemble();
     rig.leader.handOver(3);
     const zxid = rig.propose();
@@ -131,7 +131,7 @@ describe('a leader that hands over', () => {
     assert.deepEqual(rig.host.takeDeeds(), [`commit ${zxidToHex(zxid)}`]);
   });
 
-  it('keeps as much as its learners may have in process, and leads on when there is more', () => {
+  it('queues up to the in-flight limit of its learners, and keeps leading beyond that', () => {
     const { rig, two, three } = ensemble();
     rig.host.limits.queueBytesMax = 20 << 20;
     rig.leader.handOver(3);
@@ -147,7 +147,7 @@ describe('a leader that hands over', () => {
     assert.deepEqual(rig.host.takeDeeds(), ['leading on', ...requests]);
   });
 
-  it('leads on when the other is not ready, or the last commits do not come', () => {
+  it('keeps leading if the successor is not ready, or the last commits do not complete', () => {
     const { rig, three } = ensemble();
     rig.host.limits.syncLimitTicks = 100;
     rig.leader.handOver(3);
@@ -182,7 +182,7 @@ describe('a leader that hands over', () => {
     assert.deepEqual(told(again).slice(-1), [handOver(3, z(1, 0))]);
   });
 
-  it('does not begin where Apache follows, a reconfiguration runs, or nobody leads', () => {
+  it('does not start with an Apache follower, in a reconfiguration, or before leading', () => {
     const { rig } = ensemble();
     const java = rig.javaHello(4);
     rig.ackEpoch(java, 0, 0);
@@ -196,7 +196,7 @@ describe('a leader that hands over', () => {
     assert.equal(fresh.leader.drainAway(), false);
   });
 
-  it('drains and closes behind the last commit where Apache follows', () => {
+  it('drains and closes after the last commit if there is an Apache follower', () => {
     const { rig, two } = ensemble();
     const java = rig.javaHello(4);
     rig.ackEpoch(java, 0, 0);
@@ -215,7 +215,7 @@ describe('a leader that hands over', () => {
     assert.notEqual(java.finishedFor, null);
   });
 
-  it('tells nothing to an Apache member that came after it had begun', () => {
+  it('does not notify an Apache member that joined after the hand-over started', () => {
     const { rig, three } = ensemble();
     assert.equal(rig.leader.handOver(3), null);
     const java = rig.javaHello(4);
@@ -231,7 +231,7 @@ describe('a leader that hands over', () => {
     assert.notEqual(java.finishedFor, null);
   });
 
-  it('tells a server of our own kind which session has moved on, and Apache nothing', () => {
+  it('reports a moved session to a Zabra server, but not to an Apache server', () => {
     const { rig, two } = ensemble();
     const java = rig.javaHello(4);
     rig.ackEpoch(java, 0, 0);
@@ -247,7 +247,7 @@ describe('a leader that hands over', () => {
 });
 
 describe('a leader whose learner has kept clients', () => {
-  it('says of each whether another server has it now', () => {
+  it('reports for each session whether another server now owns it', () => {
     const { rig, two } = ensemble();
     for (const lo of ['8', '9']) {
       rig.packet(two, OwnPacket.KEPT_SESSION, ZXID_NONE, bytesOf(`000000070000000${lo}`));
@@ -285,7 +285,7 @@ const ends = (rig: LeaderFixture): string[] =>
   rig.host.takeDeeds().filter((deed) => !deed.startsWith('commit'));
 
 describe('an epoch that runs out of zxids', () => {
-  it('ends by a hand-over to itself while a quarter of them is left', () => {
+  it('ends with a hand-over to the same leader while a quarter of them is left', () => {
     const { rig, step } = brief(64, -1);
     for (let count = 1; count < 48; count++) step();
     assert.deepEqual(ends(rig), []);
@@ -298,7 +298,7 @@ describe('an epoch that runs out of zxids', () => {
     ]);
   });
 
-  it('drains at the very end where Apache follows', () => {
+  it('drains at the very end if there is an Apache follower', () => {
     const { rig, step } = brief(64, 3);
     for (let count = 1; count < 63; count++) step();
     assert.deepEqual(ends(rig), []);
@@ -307,7 +307,7 @@ describe('an epoch that runs out of zxids', () => {
     assert.deepEqual(ends(rig), ['draining', 'leave: all proposals are committed']);
   });
 
-  it('ends at the last one at any rate (S21)', () => {
+  it('always ends at the last zxid (S21)', () => {
     const { rig } = brief(64, -1);
     for (let count = 1; count < 64; count++) rig.propose();
     assert.deepEqual(ends(rig), []);
@@ -343,7 +343,7 @@ describe('a learner whose leader hands over', () => {
     assert.equal(rig.learner.phase, 'broadcast');
   });
 
-  it('leaves for the next leader', () => {
+  it('switches to the next leader', () => {
     const rig = learner();
     rig.hear(OwnPacket.HAND_OVER, z(2, 1), sidData(7));
     assert.deepEqual(rig.host.takeDeeds(), [
@@ -353,7 +353,7 @@ describe('a learner whose leader hands over', () => {
     assert.deepEqual(rig.host.warnings, []);
   });
 
-  it('does so also at the mark of an epoch in which nothing was proposed', () => {
+  it('also switches at the start of an epoch in which nothing was proposed', () => {
     const rig = new LearnerFixture();
     rig.serve();
     rig.hear(OwnPacket.HAND_OVER, z(2, 0), sidData(7));
@@ -363,7 +363,7 @@ describe('a learner whose leader hands over', () => {
     ]);
   });
 
-  it('does not believe one that leaves something open, lost something or says nothing', () => {
+  it('rejects a hand-over with outstanding proposals, missing commits or no successor', () => {
     const open = learner();
     open.hear(PacketType.PROPOSAL, z(2, 2), 'x');
     open.hear(OwnPacket.HAND_OVER, z(2, 2), sidData(7));
@@ -386,7 +386,7 @@ describe('a learner whose leader hands over', () => {
     }
   });
 
-  it('hears which session has moved on, and asks for the lead itself', () => {
+  it('learns which session has moved, and requests the leadership itself', () => {
     const rig = learner();
     rig.hear(OwnPacket.SESSION_MOVED, 0, bytesOf('0000000700000008'));
     assert.deepEqual(rig.host.takeDeeds(), ['moved 7.8']);
@@ -396,7 +396,7 @@ describe('a learner whose leader hands over', () => {
     assert.match(rig.host.takeDeeds().join(), /leave: .*SESSION_MOVED is too short/);
   });
 
-  it('gives up a leader that sends it what only learners send', () => {
+  it('disconnects from a leader that sends a packet that only learners may send', () => {
     const rig = learner();
     rig.hear(OwnPacket.READY, 0);
     assert.match(rig.host.takeDeeds().join(), /leave: .*only a leader accepts/);

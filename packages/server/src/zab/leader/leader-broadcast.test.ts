@@ -20,7 +20,7 @@ function requestOf(opcode: number, body: string): Uint8Array {
   return w.toBytes();
 }
 
-test('history goes out as PROPOSAL and COMMIT, then NEWLEADER', () => {
+test('history is sent as PROPOSAL and COMMIT, followed by NEWLEADER', () => {
   const rig = new LeaderFixture();
   rig.host.holds([z(1, 1), z(1, 2), z(1, 3)], 1);
   rig.establish();
@@ -37,7 +37,7 @@ test('history goes out as PROPOSAL and COMMIT, then NEWLEADER', () => {
   assert.deepEqual(cut.take().slice(1), ['TRUNC 100000003 x', 'NEWLEADER 200000000 cfg']);
 });
 
-test('the body of SNAP goes out as the network takes it, and everything else behind it', () => {
+test('the SNAP body is sent at the speed of the network, before all other packets', () => {
   const rig = new LeaderFixture();
   rig.host.limits.queueBytesMax = 1 << 22;
   rig.host.holds([z(1, 5)], 1);
@@ -59,7 +59,7 @@ test('the body of SNAP goes out as the network takes it, and everything else beh
   assert.deepEqual(link.take(), ['UPTODATE ffffffffffffffff', 'PROPOSAL 200000001 x']);
 });
 
-test('who acknowledges a snapshot that has not left yet is let go, and the leader leads on', () => {
+test('a learner that acknowledges an unsent snapshot is closed, and the leader continues', () => {
   const rig = new LeaderFixture();
   rig.host.holds([z(1, 5)], 1);
   rig.establish();
@@ -71,7 +71,7 @@ test('who acknowledges a snapshot that has not left yet is let go, and the leade
   assert.equal(rig.leader.established, true);
 });
 
-test('a snapshot that was given up costs the learner its connection', () => {
+test('an aborted snapshot closes the connection of the learner', () => {
   const rig = new LeaderFixture();
   rig.host.holds([z(1, 5)], 1);
   rig.establish();
@@ -105,7 +105,7 @@ test('a proposal is committed by a quorum, in order, whatever order the ACKs com
   assert.equal(rig.host.committedLog.maxZxid, z(1, 3));
 });
 
-test('ACKs that count nothing: of observers, of strangers, of e:0, of what is committed', () => {
+test('ACKs from observers or non-members, of e:0 or of committed zxids are not counted', () => {
   const rig = new LeaderFixture();
   const two = rig.establish();
   const observer = rig.join(4, z(1, 0), PacketType.OBSERVERINFO);
@@ -164,7 +164,7 @@ test('a proposal needs a quorum of the committed and of the proposed configurati
   assert.deepEqual(rig.host.takeDeeds(), ['commit 100000001']);
 });
 
-test('a follower that returns with an outstanding proposal keeps it, and its word counts', () => {
+test('a follower that rejoins with an outstanding proposal keeps it, and its ACK counts', () => {
   const rig = new LeaderFixture();
   const two = rig.establish();
   const zxids = [rig.propose('a'), rig.propose('b')];
@@ -184,7 +184,7 @@ test('a follower that returns with an outstanding proposal keeps it, and its wor
   assert.deepEqual(again.take(), ['UPTODATE ffffffffffffffff', 'COMMIT 100000001']);
 });
 
-test('the word of a follower that loses a proposal when it returns is void', () => {
+test('the ACK of a follower that loses a proposal when it rejoins no longer counts', () => {
   const rig = new LeaderFixture();
   rig.establish();
   const three = rig.javaHello(3);
@@ -207,7 +207,7 @@ test('the word of a follower that loses a proposal when it returns is void', () 
   assert.deepEqual(rig.host.takeDeeds(), ['commit 100000001']);
 });
 
-test('what a follower acknowledged counts no further than what it comes back with', () => {
+test('the ACKs of a follower count only up to the zxid with which it rejoins', () => {
   const rig = new LeaderFixture();
   const two = rig.establish();
   const first = rig.propose('a');
@@ -224,7 +224,7 @@ test('what a follower acknowledged counts no further than what it comes back wit
   assert.deepEqual(rig.host.takeDeeds(), ['commit 100000002']);
 });
 
-test('a second server of an id is refused while the first one, which is in step, answers', () => {
+test('a second server with the same id is refused while the first is synced and responds', () => {
   const rig = new LeaderFixture();
   const two = rig.establish();
   const { tickTimeMs } = rig.host.limits;
@@ -240,7 +240,7 @@ test('a second server of an id is refused while the first one, which is in step,
   assert.match(String(second.closedFor), /^\S+ also has the id 2 and is in sync/);
 });
 
-test('a connection that broke without a word gives way to the next one of its server', () => {
+test('a silently broken connection is replaced by the next one from the same server', () => {
   const rig = new LeaderFixture();
   const two = rig.establish();
   const second = rig.hello(2);
@@ -254,7 +254,7 @@ test('a connection that broke without a word gives way to the next one of its se
   );
 });
 
-test('syncs are answered behind what was proposed before them, in order', () => {
+test('syncs are answered in order, after all earlier proposals', () => {
   const rig = new LeaderFixture();
   const two = rig.establish();
   rig.packet(two, PacketType.REQUEST, -1, requestOf(OpCode.sync, ''));
@@ -274,7 +274,7 @@ test('syncs are answered behind what was proposed before them, in order', () => 
   assert.equal(own, 1);
 });
 
-test('a learner that does not take what it is sent is closed (T35)', () => {
+test('a learner that does not read its packets is closed (T35)', () => {
   const rig = new LeaderFixture();
   const two = rig.establish();
   const three = rig.join(3, z(1, 0));
@@ -285,7 +285,7 @@ test('a learner that does not take what it is sent is closed (T35)', () => {
   assert.equal(two.closedFor, null);
 });
 
-test('commits wait while more than memory allows waits for our own disk', () => {
+test('commits wait while the backlog of the local disk exceeds the memory limit', () => {
   const rig = new LeaderFixture();
   const two = rig.establish();
   rig.host.limits.queueRoomBytes = () => 1000;
@@ -300,7 +300,7 @@ test('commits wait while more than memory allows waits for our own disk', () => 
   assert.deepEqual(two.take(), [`COMMIT ${zxidToHex(zxid)}`]);
 });
 
-test('who stores a large state may have more waiting, and gets it piece by piece', () => {
+test('a learner storing a large state may have a longer queue, which is sent in pieces', () => {
   const rig = new LeaderFixture();
   const two = rig.establish();
   const commit = (text: string): void => {
@@ -340,7 +340,7 @@ test('who stores a large state may have more waiting, and gets it piece by piece
   assert.match(String(greedy.closedFor), /bytes are queued for it/);
 });
 
-test('what nobody has committed yet waits for all, and closes none', () => {
+test('uncommitted proposals stay queued for all learners, and close none of them', () => {
   const rig = new LeaderFixture();
   const two = rig.establish();
   const three = rig.join(3, z(1, 0));
@@ -361,7 +361,7 @@ test('what nobody has committed yet waits for all, and closes none', () => {
   );
 });
 
-test('a history larger than half the queue goes out as a snapshot', () => {
+test('a history larger than half the queue is sent as a snapshot', () => {
   const rig = new LeaderFixture();
   rig.establish();
   const two = [...rig.leader.handlers.values()][0];
@@ -378,7 +378,7 @@ test('a history larger than half the queue goes out as a snapshot', () => {
   assert.equal(small.take()[1], `DIFF 100000004 ${'y'.repeat(32)}`);
 });
 
-test('observers beyond ten snapshots at once are turned away, voters are not', () => {
+test('above ten concurrent snapshots, observers are refused but voters are not', () => {
   const rig = new LeaderFixture();
   rig.host.holds([z(1, 5)], 1);
   rig.establish();

@@ -71,7 +71,7 @@ test('a lone voter is its own quorum', () => {
   assert.deepEqual(rig.host.takeDeeds(), ['commit 100000001']);
 });
 
-test('the epoch is one more than any accepted by a member that was heard', () => {
+test('the new epoch is one more than the highest accepted epoch reported by a member', () => {
   const rig = new LeaderFixture();
   rig.hello(4, 9, PacketType.OBSERVERINFO);
   rig.hello(9, 50);
@@ -80,7 +80,7 @@ test('the epoch is one more than any accepted by a member that was heard', () =>
   assert.equal(rig.leader.epoch, 10, 'a member that observes raises it, a stranger does not');
 });
 
-test('what a learner says first decides whether it is let in', () => {
+test('the first packet of a learner decides whether it is admitted', () => {
   const rows: [string, (rig: LeaderFixture) => ScriptLink, RegExp | null][] = [
     ['a Zabra follower', (rig) => rig.hello(3), null],
     ['an Apache follower', (rig) => rig.javaHello(3), null],
@@ -102,14 +102,14 @@ test('what a learner says first decides whether it is let in', () => {
   assert.match(String(link.closedFor), /its first packet is ACK/);
 });
 
-test('a leader without an epoch left does not begin', () => {
+test('a leader does not start if no epoch number is left', () => {
   const rig = new LeaderFixture();
   rig.host.storage.acceptedEpoch = EPOCH_MAX;
   assert.equal(rig.leader.phase, 'over');
   assert.match(rig.host.takeDeeds().join(), /leave: the epoch has reached its maximum/);
 });
 
-test('a learner that is ahead is refused while the quorum is open, and led afterwards', () => {
+test('a learner that is ahead is refused until there is a quorum, and accepted afterwards', () => {
   const rows: [number, number, RegExp | null][] = [
     [3, z(3, 4), null],
     [2, z(9, 9), null],
@@ -136,7 +136,7 @@ test('a learner that is ahead is refused while the quorum is open, and led after
   assert.equal(late.take()[1], 'TRUNC 300000004 x');
 });
 
-test('a reign that only those could follow who are ahead of it ends at once', () => {
+test('a leader steps down immediately if too many members are ahead of it', () => {
   const rig = new LeaderFixture();
   const [two, three] = [rig.hello(2, 3), rig.hello(3, 3)];
   rig.stored();
@@ -147,7 +147,7 @@ test('a reign that only those could follow who are ahead of it ends at once', ()
   assert.match(rig.host.takeDeeds().join(), /leave: too many members are ahead of this server/);
 });
 
-test('requests, sessions and touches of learners reach the server whole', () => {
+test('requests, sessions and touches from learners reach the server intact', () => {
   const rig = new LeaderFixture();
   const two = rig.establish();
   const auth = [{ scheme: 'ip', id: '127.0.0.1' }];
@@ -181,7 +181,7 @@ test('requests, sessions and touches of learners reach the server whole', () => 
   assert.equal(two.closedFor, null, 'an unknown packet is passed over');
 });
 
-test('malformed packets cost the learner its connection', () => {
+test('a malformed packet closes the connection of the learner', () => {
   const short = new Uint8Array(11);
   const rows: [number, Uint8Array | null, RegExp][] = [
     [PacketType.PING, null, /session list/],
@@ -206,7 +206,7 @@ test('malformed packets cost the learner its connection', () => {
   assert.match(String(other.closedFor), /expected a complete ACKEPOCH/);
 });
 
-test('pings come every half tick, on every whole one the quorum is counted', () => {
+test('pings are sent every half tick, and the quorum is checked every tick', () => {
   const rig = new LeaderFixture();
   const two = rig.establish();
   rig.propose();
@@ -224,7 +224,7 @@ test('pings come every half tick, on every whole one the quorum is counted', () 
   assert.equal(rig.leader.phase, 'over');
 });
 
-test('a voter that only observes does not keep a leader in office', () => {
+test('a voter that joined as an observer does not count toward the quorum of the leader', () => {
   const rig = new LeaderFixture();
   const two = rig.establish();
   const three = rig.join(3, z(1, 0), PacketType.OBSERVERINFO);
@@ -283,7 +283,7 @@ test('learners that are late are closed', () => {
   assert.equal(rig.leader.phase, 'over');
 });
 
-test('each step towards broadcast has initLimit, and then the reign ends', () => {
+test('each phase before broadcast times out after initLimit, and the leader steps down', () => {
   const steps: [RegExp, (rig: LeaderFixture) => void][] = [
     [/too few followers sent FOLLOWERINFO/, () => {}],
     [/our disk is too slow/, (rig) => void rig.hello(2)],
@@ -331,7 +331,7 @@ test('stop closes every learner, and later inputs do nothing', () => {
   assert.equal(rig.connect().closedFor, 'the leader is stepping down');
 });
 
-test('an anonymous learner is led under a sid of its own', () => {
+test('an anonymous learner is assigned a unique sid', () => {
   const rig = new LeaderFixture();
   rig.establish();
   const silent = rig.connect();
@@ -347,7 +347,7 @@ test('an anonymous learner is led under a sid of its own', () => {
   assert.match(String(old.closedFor), /predates ZooKeeper 3\.4/);
 });
 
-test('a member that promised a later epoch is waited for, and then made room for', () => {
+test('a leader waits for a member that accepted a later epoch, and then hands over', () => {
   const rig = new LeaderFixture();
   const two = rig.establish();
   const outgrown = (sid: number): void => {
@@ -371,7 +371,7 @@ test('a member that promised a later epoch is waited for, and then made room for
   assert.match(rig.host.takeDeeds().join(), /outgrown by 2,.*hand over to 1 /);
 });
 
-test('a member with a history of a later epoch is of another ensemble, and ends no reign', () => {
+test('a member with a history of a later epoch is foreign, and the leader keeps leading', () => {
   const rig = new LeaderFixture();
   const two = rig.establish();
   rig.host.claimedEpochs.onVote(3, { ...VOTE, leader: 2, peerEpoch: 7 });

@@ -49,8 +49,8 @@ function onWire(link: ScriptLink): string {
     .join(', ');
 }
 
-describe('a learner that lacks more than memory holds', () => {
-  it('waits until the log was searched, and the others do not', () => {
+describe('a learner that needs more history than is in memory', () => {
+  it('waits for the log search without delaying other learners', () => {
     const { rig, link, history } = withLearnerBehind();
     rig.after(1);
     rig.propose('a');
@@ -63,7 +63,7 @@ describe('a learner that lacks more than memory holds', () => {
     assert.equal(link.closedFor, null);
   });
 
-  it('gets the log, then memory, then what came meanwhile, without gap or repetition', () => {
+  it('gets the log, then memory, then new transactions, without gaps or duplicates', () => {
     const { rig, link, history } = withLearnerBehind();
     history.state = 'found';
     history.read.push(z(1, 3));
@@ -80,7 +80,7 @@ describe('a learner that lacks more than memory holds', () => {
     assert.equal(onWire(link), 'UPTODATE ffffffffffffffff, PROPOSAL 2:01 new');
   });
 
-  it('gets what was in memory when it was decided, although memory has gone on', () => {
+  it('gets the in-memory history from the time of the sync decision, even if evicted', () => {
     const { rig, link, history } = withLearnerBehind();
     history.state = 'found';
     rig.after(1);
@@ -91,7 +91,7 @@ describe('a learner that lacks more than memory holds', () => {
     assert.match(found, /PROPOSAL 1:06 x, COMMIT 1:06, NEWLEADER/);
   });
 
-  it('is asked for no more than the network takes', () => {
+  it('causes no more log reads than the network can send', () => {
     const { rig, link, history } = withLearnerBehind();
     link.unsentBytes = UNSENT_BYTES_MAX;
     history.state = 'found';
@@ -104,7 +104,7 @@ describe('a learner that lacks more than memory holds', () => {
     assert.equal(history.read.length, 0);
   });
 
-  it('has its time while the log comes forward, and not when it stands still', () => {
+  it('does not time out while log reads make progress, but does when they stall', () => {
     const { link, history, pass } = withLearnerBehind();
     history.state = 'found';
     pass(10);
@@ -121,7 +121,7 @@ describe('a learner that lacks more than memory holds', () => {
     assert.equal(history.state, 'closed');
   });
 
-  it('gets the whole state when the log does not hold where it stands, or cannot be read', () => {
+  it('gets a snapshot if the log lacks its zxid or cannot be read', () => {
     for (const why of ['absent', 'failed', 'not synced', 'closed']) {
       const { rig, link, history } = withLearnerBehind();
       if (why === 'failed') history.fail('Cannot read on in "log.1": it is rotten');
@@ -140,7 +140,7 @@ describe('a learner that lacks more than memory holds', () => {
     }
   });
 
-  it('gets the whole state when the search takes long, while it still waits for a word', () => {
+  it('gets a snapshot if the search is slow, before it times out waiting for a packet', () => {
     const { link, history, pass } = withLearnerBehind();
     link.rawBytes = 18;
     pass(320);
@@ -151,7 +151,7 @@ describe('a learner that lacks more than memory holds', () => {
     assert.equal(link.closedFor, null);
   });
 
-  it('loses its connection when the log cannot be read on, or does not meet memory', () => {
+  it('is disconnected if a later log read fails, or the log ends before memory begins', () => {
     const rows: [(history: ScriptHistory) => void, string][] = [
       [(history) => history.fail('Cannot read on in "log.1": it is rotten'), 'it is rotten'],
       [(history) => history.close(), 'the log files are about to be changed'],
@@ -172,7 +172,7 @@ describe('a learner that lacks more than memory holds', () => {
     }
   });
 
-  it('is not waited for once it is gone', () => {
+  it('is not waited for once it has disconnected', () => {
     const { rig, link, history } = withLearnerBehind();
     rig.leader.onLearnerClosed(link);
     assert.equal(history.state, 'closed');
@@ -180,7 +180,7 @@ describe('a learner that lacks more than memory holds', () => {
     assert.equal(onWire(link), '');
   });
 
-  it('may not acknowledge before all of it has left', () => {
+  it('may not acknowledge before the whole history is sent', () => {
     const { rig, link, history } = withLearnerBehind();
     history.state = 'found';
     rig.after(1);
@@ -188,7 +188,7 @@ describe('a learner that lacks more than memory holds', () => {
     assert.equal(link.closedFor, 'it acknowledged a history that has not been sent yet');
   });
 
-  it('is served alike when it observes', () => {
+  it('is served the same way if it is an observer', () => {
     const { rig, link, history } = withLearnerBehind(PacketType.OBSERVERINFO);
     history.state = 'found';
     history.read.push(z(1, 3), z(1, 4), z(1, 5));

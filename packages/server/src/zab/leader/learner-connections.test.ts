@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { LeaderFixture } from './leader-fixture.test-kit.ts';
 
-test('connections that say nothing are few: the oldest gives way', () => {
+test('silent connections are limited by closing the oldest', () => {
   const rig = new LeaderFixture();
   const follower = rig.hello(2);
   const silent = Array.from({ length: 64 }, () => rig.connect());

@@ -83,8 +83,8 @@ class MasterRig {
 
 const idle = (lines: string[]): string[] => lines.filter((line) => !line.startsWith('PING'));
 
-describe('an observer that comes to a follower', () => {
-  it('is told the epoch, its missing history and NEWLEADER, and is up to date at its ACK', () => {
+describe('an observer that connects to a follower', () => {
+  it('receives the epoch, its missing history and NEWLEADER, and UPTODATE after its ACK', () => {
     const rig = new MasterRig();
     const link = rig.hello(1);
     assert.deepEqual(link.take(), [
@@ -105,13 +105,13 @@ describe('an observer that comes to a follower', () => {
     assert.equal(rig.master.syncedCount, 1);
   });
 
-  it('is not told that its master is of our kind where Apache leads', () => {
+  it('is not told that its master is a Zabra server if the leader is an Apache server', () => {
     const rig = new MasterRig();
     rig.host.leaderVersion = 0;
     assert.deepEqual(rig.hello().take(), ['LEADERINFO 200000000 00010000']);
   });
 
-  it('gets what is older out of the log files, and INFORM for what came meanwhile', () => {
+  it('gets older history from the log files, and INFORM for new transactions', () => {
     const rig = new MasterRig();
     const history = new ScriptHistory();
     rig.host.openHistory = () => history;
@@ -140,7 +140,7 @@ describe('an observer that comes to a follower', () => {
     assert.deepEqual(idle(link.take()), ['UPTODATE ffffffffffffffff', 'INFORM 200000005 x']);
   });
 
-  it('gets the whole state when it lacks more than is known', () => {
+  it('gets a snapshot if the history that it lacks is not available', () => {
     const rig = new MasterRig();
     const link = rig.hello();
     rig.ackEpoch(link, makeZxid(1, 1));
@@ -149,7 +149,7 @@ describe('an observer that comes to a follower', () => {
     assert.deepEqual([snap, newLeader], ['SNAP 200000003', 'NEWLEADER 200000000 cfg']);
   });
 
-  it('comes back by DIFF from what is retained beyond the ring', () => {
+  it('rejoins with a DIFF from transactions retained beyond the ring buffer', () => {
     const rig = new MasterRig();
     for (let counter = 4; counter <= 20; counter++)
       rig.master.onCommitted(txn(START + counter), -1);
@@ -164,7 +164,7 @@ describe('an observer that comes to a follower', () => {
     ]);
   });
 
-  it('that is ahead in this epoch waits until we are there as well', () => {
+  it('that is ahead in this epoch waits until the follower catches up', () => {
     const rig = new MasterRig();
     const link = rig.hello();
     rig.ackEpoch(link, START + 5);
@@ -175,7 +175,7 @@ describe('an observer that comes to a follower', () => {
     assert.deepEqual(link.take(), ['DIFF 200000005 x', 'NEWLEADER 200000000 cfg']);
   });
 
-  it('that is ahead for too long is sent away', () => {
+  it('that is ahead for too long is disconnected', () => {
     const rig = new MasterRig();
     const link = rig.hello();
     rig.ackEpoch(link, START + 5);
@@ -185,7 +185,7 @@ describe('an observer that comes to a follower', () => {
     assert.equal(link.closedFor, 'it is ahead of us');
   });
 
-  it('is refused when it is none, has another leader, or speaks out of turn', () => {
+  it('is refused if it is not an observer, has another leader, or sends out of order', () => {
     const rig = new MasterRig();
     const early = rig.hello();
     rig.packet(early, PacketType.PING, 0);
@@ -204,8 +204,8 @@ describe('an observer that comes to a follower', () => {
   });
 });
 
-describe('an observer in step', () => {
-  it('hears of commits by INFORM, and who leads from a reconfiguration on', () => {
+describe('a synchronized observer', () => {
+  it('receives commits by INFORM, and the new leader with a reconfiguration', () => {
     const rig = new MasterRig();
     const link = rig.join();
     rig.commit(START + 4);
@@ -216,7 +216,7 @@ describe('an observer in step', () => {
     ]);
   });
 
-  it('that is being synchronised hears of commits behind UPTODATE', () => {
+  it('that is still being synchronized receives commits after UPTODATE', () => {
     const rig = new MasterRig();
     const link = rig.hello();
     rig.ackEpoch(link, START + 3);
@@ -235,7 +235,7 @@ describe('an observer in step', () => {
     assert.equal(link.closedFor, 'it was silent for 501 ms (syncLimit)');
   });
 
-  it('has its touches, requests and revalidations passed on, and its syncs answered', () => {
+  it('has its touches, requests and revalidations forwarded, and its syncs answered', () => {
     const rig = new MasterRig();
     const link = rig.join();
     rig.host.takeDeeds();
@@ -275,7 +275,7 @@ describe('an observer in step', () => {
     assert.deepEqual(link.take(), ['SYNC 0']);
   });
 
-  it('may acknowledge UPTODATE, and no transaction', () => {
+  it('may acknowledge UPTODATE, but not a transaction', () => {
     const rig = new MasterRig();
     const link = rig.join();
     rig.packet(link, PacketType.ACK, START);
@@ -284,7 +284,7 @@ describe('an observer in step', () => {
     assert.equal(link.closedFor, 'it sent an unexpected ACK of 0x200000003');
   });
 
-  it('hears who leads next, behind the last commit, if it can say whom it has kept', () => {
+  it('learns the next leader after the last commit, if it can report its kept sessions', () => {
     const rig = new MasterRig();
     const links = [rig.join(), rig.join(START + 3, 5, Since.HAND_OVER)];
     const joining = rig.hello(EPOCH, PacketType.OBSERVERINFO, 9);
@@ -298,7 +298,7 @@ describe('an observer in step', () => {
     assert.deepEqual(heard, [[last, handOver], [last], []]);
   });
 
-  it('gives up an older connection by coming anew, and is let go when the role ends', () => {
+  it('closes its old connection by reconnecting, and is closed when the role ends', () => {
     const rig = new MasterRig();
     const [first, second] = [rig.join(), rig.join()];
     assert.equal(first.closedFor, 'it reconnected');

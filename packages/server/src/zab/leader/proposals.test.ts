@@ -45,7 +45,7 @@ test('a proposal is committed when a quorum has acknowledged it or a later one',
   );
 });
 
-test('a word that is taken back does not count', () => {
+test('a withdrawn ACK does not count', () => {
   const proposals = filled(2);
   proposals.onAck(2, start + 2);
   proposals.limitAcks(2, start + 1);
@@ -55,12 +55,12 @@ test('a word that is taken back does not count', () => {
   assert.deepEqual(takeAll(proposals), [], 'nothing is acknowledged by that');
 });
 
-test('proposals without a gap, or none', () => {
+test('proposals must have consecutive zxids', () => {
   assert.throws(() => filled(2).add(txn(start + 4)), /consecutive zxids/);
   assert.throws(() => filled(2).add(txn(start + 2)), /consecutive zxids/);
 });
 
-test('syncs are answered behind the proposals before them, and in order', () => {
+test('syncs are answered in order, after all earlier proposals', () => {
   const proposals = filled(0);
   const answered: string[] = [];
   proposals.sync(() => answered.push('idle'));

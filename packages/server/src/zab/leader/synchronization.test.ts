@@ -215,7 +215,7 @@ function show(zxid: number): string {
   return `${Math.floor(zxid / 2 ** 32)}:${zxid % 2 ** 32}`;
 }
 
-test('planSync decides by the table of quorum-protocol.md 7, and towards SNAP', () => {
+test('planSync follows the table in quorum-protocol.md 7, and prefers SNAP in doubt', () => {
   for (const { name, learner, processed, history, proposed, trusted, untrusted } of rows) {
     for (const [isTrusted, wanted] of [
       [true, trusted],

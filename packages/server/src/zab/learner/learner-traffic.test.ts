@@ -127,7 +127,7 @@ const misplaced: readonly Misplaced[] = [
   },
 ];
 
-test('packets out of place end the role', () => {
+test('unexpected packets end the role', () => {
   for (const { name, from, packets, wanted } of misplaced) {
     const rig = new LearnerFixture();
     rig[from]();
@@ -138,14 +138,14 @@ test('packets out of place end the role', () => {
   }
 });
 
-test('the end of the connection is the end of the role', () => {
+test('the role ends when the connection closes', () => {
   const rig = new LearnerFixture();
   rig.serve();
   rig.learner.onLinkClosed(rig.link, 'reset');
   assert.match(left(rig), /leader closed: reset/);
 });
 
-test('ACKs are one for each proposal, in order, when its log is on disk', () => {
+test('each proposal gets one ACK, in order, once it is on disk', () => {
   const rig = new LearnerFixture();
   rig.serve();
   for (let counter = 1; counter <= 5; counter++) rig.hear(PROPOSAL, z(2, counter), 'x');
@@ -157,7 +157,7 @@ test('ACKs are one for each proposal, in order, when its log is on disk', () => 
   assert.deepEqual(rig.link.take(), ['ACK 200000004', 'ACK 200000005']);
 });
 
-test('the connection lives with PINGs, which take the touch table along', () => {
+test('PINGs keep the connection alive and carry the touch table', () => {
   const rig = new LearnerFixture();
   rig.synchronise();
   rig.link.take();
@@ -169,7 +169,7 @@ test('the connection lives with PINGs, which take the touch table along', () => 
   assert.deepEqual(rig.link.take(), ['PING 200000007 000000010000000200001000']);
 });
 
-test('requests go to the leader whole, and answers find their way back', () => {
+test('requests reach the leader intact, and answers are routed back', () => {
   const rig = new LearnerFixture();
   rig.serve();
   const body = txn(1, 'body').buffer;
@@ -196,7 +196,7 @@ test('requests go to the leader whole, and answers find their way back', () => {
   ]);
 });
 
-test('an observer logs what is committed, acknowledges NEWLEADER and nothing else', () => {
+test('an observer logs committed transactions, and acknowledges only NEWLEADER', () => {
   const rig = new LearnerFixture();
   rig.host.isObserver = true;
   rig.discover();
@@ -218,7 +218,7 @@ test('an observer logs what is committed, acknowledges NEWLEADER and nothing els
   assert.match(left(rig), /INFORM of 200000003 does not follow 200000001/);
 });
 
-test('an activated configuration is applied and told with the leader that is to come', () => {
+test('an activated configuration is applied and reported with the designated leader', () => {
   const rig = new LearnerFixture();
   rig.serve();
   rig.hear(PROPOSAL, z(2, 1), 'x');
@@ -231,7 +231,7 @@ test('an activated configuration is applied and told with the leader that is to 
   assert.deepEqual(rig.host.takeDeeds(), ['commit 200000002', 'activate 200000002 2']);
 });
 
-test('unknown packets are passed over', () => {
+test('unknown packets are ignored', () => {
   const rig = new LearnerFixture();
   rig.serve();
   rig.hear(99, 0);

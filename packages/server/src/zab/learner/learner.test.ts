@@ -57,7 +57,7 @@ test('a fresh follower: every word waits for the disk that it speaks of', () => 
   assert.equal(learner.phase, 'broadcast');
 });
 
-test('an epoch that was promised before is answered with -1, a lower one with leaving', () => {
+test('an already accepted epoch is answered with -1, and a lower one ends the role', () => {
   const rig = new LearnerFixture();
   rig.host.holds([z(1, 1)], 5);
   rig.discover(5);
@@ -84,7 +84,7 @@ test('the leader is dialled 25 times, 20 ms apart, at all its addresses', () => 
   assert.match(left(rig), /no connection in 25 tries: refused/);
 });
 
-test('the first address that answers is kept, the others are hung up', () => {
+test('the first address that answers is kept, and the other connections are closed', () => {
   const rig = new LearnerFixture();
   rig.addresses.push({ host: 'other', port: 2889 });
   void rig.learner;
@@ -112,7 +112,7 @@ test('connecting takes initLimit at most, and needs an address', () => {
   assert.match(left(nowhere), /no known address/);
 });
 
-test('TRUNC waits for the cut, and goes on where our history then ends', () => {
+test('TRUNC waits for the truncation, and continues from the new end of the history', () => {
   const rig = new LearnerFixture();
   rig.host.holds([z(1, 1), z(1, 2), z(1, 3)], 1);
   rig.discover();
@@ -128,7 +128,7 @@ test('TRUNC waits for the cut, and goes on where our history then ends', () => {
   assert.equal(rig.learner.syncKind, 'TRUNC');
 });
 
-test('a cut at an epoch mark may end before it, any other must end at its zxid', () => {
+test('a truncation to the start of an epoch may end earlier, others must end at the zxid', () => {
   const rig = new LearnerFixture();
   rig.host.holds([z(1, 9), z(2, 1)], 2);
   rig.discover(3);
@@ -143,7 +143,7 @@ test('a cut at an epoch mark may end before it, any other must end at its zxid',
   assert.throws(() => wrong.learner.onTruncated(true), /TRUNC ended at another zxid/);
 });
 
-test('T31: what cannot be truncated is replaced: the learner claims to have nothing', () => {
+test('T31: a learner that cannot truncate reports an empty history to get a snapshot', () => {
   const rig = new LearnerFixture();
   rig.host.holds([z(1, 5)], 1);
   rig.discover();
@@ -160,7 +160,7 @@ test('T31: what cannot be truncated is replaced: the learner claims to have noth
   assert.match(left(rig), /DIFF although we have no usable history/);
 });
 
-test('an epoch that begins meanwhile is not promised by who claims to have nothing', () => {
+test('a learner that reports an empty history does not accept a newer epoch meanwhile', () => {
   const rig = new LearnerFixture();
   rig.host.holds([z(1, 5)], 1);
   rig.discover();
@@ -176,7 +176,7 @@ test('an epoch that begins meanwhile is not promised by who claims to have nothi
   assert.deepEqual(rig.link.take(), []);
 });
 
-test('what a leader declares behind its LEADERINFO tells whether it is one of our kind', () => {
+test('the declaration after LEADERINFO shows whether the leader is a Zabra server', () => {
   const rig = new LearnerFixture();
   rig.connect();
   rig.hear(PacketType.LEADERINFO, z(1, 0), Uint8Array.of(0, 1, 0, 0));
@@ -187,7 +187,7 @@ test('what a leader declares behind its LEADERINFO tells whether it is one of ou
   assert.equal(other.host.leaderVersion, ZABRA_VERSION);
 });
 
-test('a TRUNC to no zxid is not followed', () => {
+test('a TRUNC to an invalid zxid is refused', () => {
   const rig = new LearnerFixture();
   rig.host.holds([z(1, 5)], 1);
   rig.discover();
@@ -196,7 +196,7 @@ test('a TRUNC to no zxid is not followed', () => {
   assert.equal(rig.host.dials.length, 2);
 });
 
-test('SNAP is received, stored, and only then does the history go on', () => {
+test('a SNAP is received and stored before the history continues', () => {
   const rig = new LearnerFixture();
   rig.host.holds([z(1, 5)], 1);
   rig.discover();
@@ -224,7 +224,7 @@ test('SNAP is received, stored, and only then does the history go on', () => {
   assert.deepEqual(rig.host.takeDeeds(), ['commit 10000000a']);
 });
 
-test('a snapshot that stops coming, or is malformed, ends the role', () => {
+test('a stalled or malformed snapshot ends the role', () => {
   const rig = new LearnerFixture();
   rig.discover();
   rig.hear(SNAP, z(1, 9));
@@ -278,7 +278,7 @@ test('silence ends the role: initLimit until ACK of NEWLEADER, then syncLimit', 
   assert.match(left(rig), /the leader was silent for 501 ms/);
 });
 
-test('a disk that takes long is not taken for a silent leader', () => {
+test('a slow disk is not mistaken for a silent leader', () => {
   const rig = new LearnerFixture();
   rig.discover();
   rig.hear(DIFF, 0);
@@ -292,7 +292,7 @@ test('a disk that takes long is not taken for a silent leader', () => {
   assert.equal(left(rig), '');
 });
 
-test('a history that comes faster than our disk takes it is held back, not kept in memory', () => {
+test('a history that arrives faster than the disk writes is throttled, not buffered', () => {
   const rig = new LearnerFixture();
   rig.host.holds([z(1, 1)], 1);
   rig.discover();
@@ -314,7 +314,7 @@ test('a history that comes faster than our disk takes it is held back, not kept 
   assert.equal(left(rig), '');
 });
 
-test('an epoch that is current already is stored once more all the same', () => {
+test('an epoch that is already current is still stored again', () => {
   const rig = new LearnerFixture();
   rig.host.holds([z(2, 1)], 2);
   rig.synchronise(2);
@@ -322,7 +322,7 @@ test('an epoch that is current already is stored once more all the same', () => 
   assert.deepEqual(rig.link.take().slice(1), ['ACKEPOCH 200000001 ffffffff', 'ACK 200000000']);
 });
 
-test('stop hangs up, and later inputs do nothing', () => {
+test('stop disconnects, and later inputs do nothing', () => {
   const rig = new LearnerFixture();
   rig.discover();
   rig.hear(DIFF, 0);
