@@ -192,7 +192,7 @@ function packetsOf(bytes: Uint8Array): QuorumPacket[] {
   return seen;
 }
 
-test('the recorded LearnerInfo says sid 1, protocol 1.0 and configuration 0', () => {
+test('the recorded LearnerInfo has sid 1, protocol 1.0 and configuration 0', () => {
   const info = readLearnerInfo(reading(bytesOf(LEARNER)));
   const protocolVersion = LEARNER_PROTOCOL_VERSION;
   assert.deepEqual(info, { sid: 1, protocolVersion, configVersion: 0 });
@@ -232,7 +232,7 @@ test('the recorded create is a header, a CreateTxn and a digest', () => {
   assert.equal(hex, bytesToHex(bytesOf(CREATE_ENTRY)));
 });
 
-test('the recorded createSession and error transactions read as what they are', () => {
+test('the recorded createSession and error transactions are decoded correctly', () => {
   const session = reading(bytesOf(SESSION_ENTRY));
   assert.equal(readTxnHeader(session).type, -10);
   assert.deepEqual(readCreateSessionTxn(session), { timeoutMs: 8000 });
@@ -244,7 +244,7 @@ test('the recorded createSession and error transactions read as what they are', 
   assert.equal(error.remaining(), 0);
 });
 
-test('every packet type has a name, and an unknown one is its number', () => {
+test('every packet type has a name, and an unknown type is shown as a number', () => {
   assert.equal(packetName(PacketType.INFORMANDACTIVATE), 'INFORMANDACTIVATE');
   assert.equal(packetName(99), '99');
 });

@@ -142,7 +142,7 @@ for (const name of Object.keys(RECORD_TABLE).filter(isRecord)) {
   });
 }
 
-test('every field has a name of its own and a type that exists', () => {
+test('every field has a unique name and a known type', () => {
   for (const name of Object.keys(RECORD_TABLE).filter(isRecord)) {
     const names = wire.recordFields(name).map((field) => field.name);
     assert.equal(new Set(names).size, names.length, name);

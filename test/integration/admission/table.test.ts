@@ -56,7 +56,7 @@ test('each server admits and refuses someone on each port', () => {
   }
 });
 
-test('every row on which Zabra stands out has a documented reason', () => {
+test('every row in which Zabra differs has a documented reason', () => {
   const unexplained = ROWS.filter(standsOut).filter(({ suite, key }) => {
     return !suite.differences.some(({ rows }) => rows.test(key));
   });

@@ -1,6 +1,7 @@
 /**
- * Three and five real servers, side by side, under kills, pauses, partitions and disk damage.
- * ZABRA_CHAOS_SECONDS (120) is the duration; ZABRA_CHAOS_SEED chooses the faults, not their timing.
+ * Runs ensembles of three and five real servers concurrently under kills, pauses, partitions and
+ * disk damage. ZABRA_CHAOS_SECONDS (120) is the duration; ZABRA_CHAOS_SEED chooses the faults, not
+ * their timing.
  */
 
 import assert from 'node:assert/strict';

@@ -28,7 +28,7 @@ describe('docs/compatibility.md', () => {
     });
   }
 
-  it('gives every name once', () => {
+  it('lists every name once', () => {
     const names = SECTIONS.flatMap(([, table]) => table.map(({ name }) => name));
     assert.equal(new Set(names).size, names.length);
   });

@@ -181,7 +181,7 @@ function stepOf(calls: readonly Call[]): ConnectStep {
   };
 }
 
-describe('our server answers on purpose', { concurrency: 1 }, () => {
+describe('intentional differences in the replies of Zabra', { concurrency: 1 }, () => {
   let ensemble: TestEnsemble;
   before(async () => {
     ensemble = await TestEnsemble.create({ kinds: ['zabra'], extra: CONFIGURATION });

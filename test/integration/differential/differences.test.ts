@@ -277,7 +277,7 @@ describe('the comparer', () => {
     });
   }
 
-  it('tells where it looked and what it saw', () => {
+  it('reports the location and the values of a mismatch', () => {
     const done = { step: READ, real: [[], [GET]], ours: [[], []] };
     assert.deepEqual(compareStep(done, new HiddenPaths(), '3.9.5'), {
       slot: 1,

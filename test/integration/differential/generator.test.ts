@@ -35,19 +35,19 @@ function partsOfStep(step: Step): readonly { slot: number; requests: readonly Re
 }
 
 describe('the generator', () => {
-  it('makes the same program of the same seed, and another of another', () => {
+  it('generates the same program for the same seed, and differs between seeds', () => {
     for (const peer of APACHE_PEERS) {
       assert.deepEqual(programOf(7, peer), programOf(7, peer));
       assert.notDeepEqual(programOf(7, peer), programOf(8, peer));
     }
   });
 
-  it('makes as many operations as it is asked for, and hardly more', () => {
+  it('generates the requested number of operations, or slightly more', () => {
     const count = programOf(3, '3.9.5').reduce((sum, step) => sum + operationCount(step), 0);
     assert.ok(count >= OPERATIONS && count < OPERATIONS + 100, String(count));
   });
 
-  it('draws nothing that is barred', () => {
+  it('generates no excluded input', () => {
     forEachStep((step, peer, place) => {
       for (const { slot, requests } of partsOfStep(step)) {
         for (const request of requests) assert.ok(!isBarred(request, slot, peer), place);
@@ -55,7 +55,7 @@ describe('the generator', () => {
     });
   });
 
-  it('lets nothing stand beside or behind what must stand alone or last', () => {
+  it('respects requests that must be alone or last', () => {
     forEachStep((step, _peer, place) => {
       for (const { requests } of partsOfStep(step)) {
         requests.forEach((request, index) => {
@@ -66,7 +66,7 @@ describe('the generator', () => {
     });
   });
 
-  it('sends only reads behind a closeSession, before a handshake ends, from several slots', () => {
+  it('sends only reads after closeSession, during a handshake or from several slots', () => {
     forEachStep((step, _peer, place) => {
       const parts = partsOfStep(step);
       for (const { requests } of parts) {
@@ -79,7 +79,7 @@ describe('the generator', () => {
     });
   });
 
-  it('gives no request the xid of events, and what may overtake an xid of its own', () => {
+  it('never uses the event xid, and gives unique xids to requests that may overtake', () => {
     const seen = new Set<string>();
     forEachStep((step, _peer, place) => {
       for (const { requests } of partsOfStep(step)) {

@@ -20,13 +20,13 @@ async function compareWithOurs(realExtra: readonly string[]): Promise<CampaignRe
 }
 
 describe('the differential test', { concurrency: 1 }, () => {
-  it('finds no difference between two servers of one kind', async () => {
+  it('finds no difference between two identical servers', async () => {
     const { failure, operations } = await compareWithOurs([]);
     assert.equal(failure === null ? '' : renderFailure(failure), '');
     assert.ok(operations >= OPERATIONS_MAX);
   });
 
-  it('finds a server that checks no ACL, and shrinks the way there', async () => {
+  it('detects a server that checks no ACL, and shrinks the failing program', async () => {
     const { failure } = await compareWithOurs(['skipACL=yes']);
     assert.ok(failure !== null, 'Nothing was found');
     assert.equal(failure.isShrunk, true);

@@ -23,19 +23,19 @@ describe('shrinkList', () => {
     numbers(100),
   ];
   for (const needed of rows) {
-    it(`keeps ${needed.length} that are needed, from ${needed[0]} on`, async () => {
+    it(`keeps ${needed.length} required items, starting at ${needed[0]}`, async () => {
       const fails = async (items: readonly number[]): Promise<boolean> =>
         needed.every((item) => items.includes(item));
       assert.deepEqual(await shrinkList(numbers(100), fails, never), needed);
     });
   }
 
-  it('leaves a list alone when every part of it is needed for the order', async () => {
+  it('does not change a list if every item is required', async () => {
     const fails = async (items: readonly number[]): Promise<boolean> => items.length === 5;
     assert.deepEqual(await shrinkList(numbers(5), fails, never), numbers(5));
   });
 
-  it('returns the best so far when time is over', async () => {
+  it('returns the best result so far on timeout', async () => {
     let asked = 0;
     const fails = async (items: readonly number[]): Promise<boolean> => items.includes(0);
     const result = await shrinkList(numbers(64), fails, () => asked++ > 2);
@@ -50,7 +50,7 @@ function requestsOf(program: Program): readonly Request[] {
 }
 
 describe('shrinkProgram', () => {
-  it('leaves out single requests of a step, and empty parts and steps', async () => {
+  it('removes single requests from a step, and empty parts and steps', async () => {
     const program = new Generator(new Prng(5), '3.9.5').program(600);
     const creates = requestsOf(program).filter(({ opcode }) => opcode === OpCode.create);
     const wanted = [creates[3], creates[20]] as const;

@@ -14,7 +14,7 @@ import { zabra } from '../process/recover-command.ts';
 const KINDS = ['apache-3.10.0', 'apache-3.10.0', 'apache-3.10.0', 'zabra'] as const;
 
 describe('a backup of three servers of Apache', () => {
-  it('has what was committed, and a server of ours starts from it', async () => {
+  it('contains the committed data, and a Zabra server starts from it', async () => {
     await ChangingEnsemble.run(KINDS, async (ensemble) => {
       const lines = [1, 2, 3].map((sid) => ensemble.line(sid));
       for (const sid of [1, 2, 3]) ensemble.start(sid, lines);

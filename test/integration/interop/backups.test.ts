@@ -6,6 +6,6 @@
 import { it } from 'node:test';
 import { backupUnderLoad } from '../process/backup-under-load.ts';
 
-it('a backup of 3.10.0 starts three of its own', () => {
+it('three servers of 3.10.0 start from a backup of that version', () => {
   return backupUnderLoad('apache-3.10.0', 'apache-3.10.0');
 });

@@ -39,7 +39,7 @@ async function codeOf(promise: Promise<unknown>): Promise<string> {
 }
 
 describe("our client as Apache's ensemble changes", { concurrency: 1 }, () => {
-  it('reconfig changes the members step by step and as a whole', async () => {
+  it('reconfig changes the members incrementally and non-incrementally', async () => {
     await withBed(async (bed) => {
       await using nobody = await bed.connect();
       assert.equal(await codeOf(nobody.reconfig({ leaving: '3' })), 'NOAUTH');
@@ -72,7 +72,7 @@ describe("our client as Apache's ensemble changes", { concurrency: 1 }, () => {
     });
   });
 
-  it('readOnly accepts a server without a quorum until there is one again', async () => {
+  it('readOnly accepts a server without a quorum until the quorum returns', async () => {
     await withBed(
       async (bed) => {
         const [alone, ...others] = bed.ensemble.servers as [ServerProcess, ...ServerProcess[]];

@@ -1,6 +1,6 @@
 /**
- * Kerberos logins of the shell and the tools, against a real KDC and servers of both kinds. Cases
- * that do not depend on the server run only against ours, to save time.
+ * Tests Kerberos logins of the shell and the tools against a real KDC and against Zabra and Apache
+ * servers. To save time, cases that do not depend on the server run only against Zabra.
  */
 
 import assert from 'node:assert/strict';
@@ -247,7 +247,7 @@ describe('Kerberos in the shell and the tools', () => {
     it(name, () => shell(portOf('zabra'), environment(), 'whoami').ends(code, says));
   }
 
-  it('a silent KDC neither stops a login of java.env nor keeps the shell from ending', async () => {
+  it('a silent KDC blocks neither a login from java.env nor the exit of the shell', async () => {
     const silent = createServer((socket) => socket.on('error', () => {}).unref()).unref();
     const environment = sharedLogin(keytab(), kdcAt(await listen(silent)));
     const session = shell(portOf('zabra'), environment, '-timeout', '4000', 'ls', '/');

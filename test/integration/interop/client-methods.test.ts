@@ -1,4 +1,4 @@
-/** Every method of our client against three of Apache's servers. */
+/** Tests every method of our client against three Apache servers. */
 
 import { after, before, describe } from 'node:test';
 import { ClientFixture } from '../process/client-fixture.test-kit.ts';

@@ -28,13 +28,13 @@ const PEERS: readonly (readonly [ApachePeer, number])[] = [
 /** Digits of the commit id that make the seed: they fit a double exactly. */
 const SEED_DIGITS = 12;
 
-describe('clients of Apache ZooKeeper and of Zabra see the same', { concurrency: 1 }, () => {
+describe('clients see the same from Apache ZooKeeper and Zabra', { concurrency: 1 }, () => {
   const seed = seedOf(process.env['ZABRA_DIFF_SEED']);
   const count = Number(process.env['ZABRA_DIFF_COUNT'] ?? COUNT_DEFAULT);
   const only = process.env['ZABRA_DIFF_VERSION'];
   for (const [peer, share] of PEERS) {
     if (only !== undefined && only !== peer) continue;
-    it(`as ${peer} answers`, async (t) => {
+    it(`compared with ${peer}`, async (t) => {
       const wanted = Math.ceil(count / share);
       const { operations, coverage, failure } = await runCampaign(apachePair(peer), seed, wanted);
       t.diagnostic(`differential: seed ${seed}, ${operations} operations against ${peer}`);

@@ -42,8 +42,8 @@ async function apacheShell(port: number, ...command: string[]): Promise<ShellRes
   );
 }
 
-describe(`clients of others against three ${KIND} servers`, { concurrency: 1 }, () => {
-  it('kazoo works, and outlives the death of a leader', async () => {
+describe(`third-party clients against three ${KIND} servers`, { concurrency: 1 }, () => {
+  it('kazoo works, and survives a leader failure', async () => {
     await withEnsemble(3, async (ensemble) => {
       const kazoo = join(CACHE, 'kazoo-2.10.0');
       const { facts } = await runScript(
@@ -57,7 +57,7 @@ describe(`clients of others against three ${KIND} servers`, { concurrency: 1 }, 
     });
   });
 
-  it('node-zookeeper-client works, and outlives the death of a leader', async () => {
+  it('node-zookeeper-client works, and survives a leader failure', async () => {
     await withEnsemble(3, async (ensemble) => {
       const { facts } = await runScript(
         process.execPath,
@@ -70,7 +70,7 @@ describe(`clients of others against three ${KIND} servers`, { concurrency: 1 }, 
     });
   });
 
-  it("Apache's shell creates, reads and watches across the death of a leader", async () => {
+  it("the Apache shell creates, reads and watches across a leader failure", async () => {
     await withEnsemble(3, async (ensemble) => {
       const [first, second] = ensemble.servers.map((server) => server.clientPort);
       const before = Number(await figureOf((await ensemble.leader()).clientPort, 'Zxid'));
@@ -99,9 +99,9 @@ describe(`clients of others against three ${KIND} servers`, { concurrency: 1 }, 
   });
 });
 
-describe('data directories go from one kind of server to the other', { concurrency: 1 }, () => {
+describe('data directories move between Apache and Zabra', { concurrency: 1 }, () => {
   for (const apache of ['apache-3.9.5', 'apache-3.10.0'] as const) {
-    it(`what a ${apache} server wrote is served by ours, and the other way round`, async () => {
+    it(`Zabra serves the data that a ${apache} server wrote, and vice versa`, async () => {
       const ensemble = await TestEnsemble.create({
         kinds: [apache],
         extra: ['snapCount=40', 'preAllocSize=64'],

@@ -69,7 +69,7 @@ async function runClickHouse(ensemble: TestEnsemble): Promise<ReadonlyMap<string
 const ZABRA: readonly ServerKind[] = ['zabra', 'zabra', 'zabra'];
 
 describe('ClickHouse against three of our servers', { concurrency: 1 }, () => {
-  it('finds the extensions where they are on, uses them, and outlives a leader', async () => {
+  it('detects and uses enabled extensions, and survives a leader failure', async () => {
     await TestEnsemble.run({ kinds: ZABRA, extra: [ON] }, async (ensemble) => {
       await ensemble.start();
       const counts = await runClickHouse(ensemble);
@@ -79,7 +79,7 @@ describe('ClickHouse against three of our servers', { concurrency: 1 }, () => {
     });
   });
 
-  it('takes them for ZooKeeper where they are off, and does the same', async () => {
+  it('treats them as ZooKeeper if the extensions are off, with the same results', async () => {
     await TestEnsemble.run({ kinds: ZABRA, extra: [] }, async (ensemble) => {
       await ensemble.start();
       const counts = await runClickHouse(ensemble);
@@ -128,7 +128,7 @@ async function leaveTransactions(zk: ZooKeeperClient, base: string): Promise<voi
 }
 
 describe("Apache's servers", { concurrency: 1 }, () => {
-  it('follow a leader of ours that orders them, and hold the same, restarted too', async () => {
+  it('follow a Zabra leader that uses the extensions, and match it after a restart', async () => {
     await TestEnsemble.run({ kinds: [APACHE, 'zabra', APACHE], extra: [ON] }, async (ensemble) => {
       const [first, ours, third] = ensemble.servers as [
         ServerProcess,
@@ -156,7 +156,7 @@ describe("Apache's servers", { concurrency: 1 }, () => {
     });
   });
 
-  it('lead a server of ours that sends them none, and says so to its clients', async () => {
+  it('lead a Zabra server, which disables the extensions and tells its clients', async () => {
     await TestEnsemble.run({ kinds: ['zabra', APACHE, APACHE], extra: [ON] }, async (ensemble) => {
       const [ours, second, third] = ensemble.servers as [
         ServerProcess,
@@ -190,7 +190,7 @@ describe("Apache's servers", { concurrency: 1 }, () => {
     });
   });
 
-  it('read a data directory that they have left, and the other way round', async () => {
+  it('read a data directory written with the extensions, and vice versa', async () => {
     await TestEnsemble.run({ kinds: ['zabra'], extra: [ON] }, async (ensemble) => {
       const [ours] = ensemble.servers as [ServerProcess];
       const { configFile, logFile, clientPort } = ours;

@@ -85,7 +85,7 @@ describe('Kerberos', () => {
   }
 
   for (const kind of ['apache-3.9.5', 'zabra'] as const) {
-    it(`lets a client of Java in at ${kind}, and nobody else to its znodes`, async () => {
+    it(`admits a Java client at ${kind}, and denies others access to its znodes`, async () => {
       await withServer(kind, (port) => {
         const said = shell(port, 'Client', WORDS);
         assert.match(said, /state:SaslAuthenticated/);
@@ -160,7 +160,7 @@ describe('Kerberos', () => {
     ['apache-3.9.5', 'zabra', 'apache-3.9.5'],
     ['zabra', 'apache-3.9.5', 'zabra'],
   ] as const) {
-    it(`members prove themselves to each other: ${kinds.join(', ')}`, async () => {
+    it(`members authenticate each other: ${kinds.join(', ')}`, async () => {
       const hostsOf = (): string[] => ['localhost'];
       const options = { kinds, extra: MEMBERS, environment: environment(), hostsOf };
       await TestEnsemble.run(options, async (ensemble) => {

@@ -95,7 +95,7 @@ describe('a keystore', () => {
     ['openssl.p12', 'trust.p12'],
     ['openssl-legacy.p12', 'trust.p12'],
   ] as const) {
-    it(`${name} carries an ensemble and Java's client`, async () => {
+    it(`${name} works for an ensemble and the Java client`, async () => {
       const stores = [
         ['keyStore.location', at(name)],
         ['keyStore.passwordPath', at('password')],

@@ -1,6 +1,6 @@
 /**
- * Our logging against the real logback and reload4j, without servers: the same configuration, the
- * same events at the same simulated times, and the same restarts must leave the same files.
+ * Compares our logging with the real logback and reload4j, without servers. The same configuration,
+ * events, simulated times and restarts must produce the same files.
  */
 
 import assert from 'node:assert/strict';

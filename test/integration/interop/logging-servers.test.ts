@@ -1,6 +1,6 @@
 /**
- * Logging configurations in the styles that people deploy, on Zabra and on Apache ZooKeeper 3.9.5:
- * after the same operations, the same audit lines are in the same files.
+ * Runs typical logging configurations on Zabra and on Apache ZooKeeper 3.9.5. After the same
+ * operations, the same audit lines must be in the same files.
  */
 
 import assert from 'node:assert/strict';

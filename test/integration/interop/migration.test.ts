@@ -120,11 +120,11 @@ async function drill(apache: ServerKind, comesBack: boolean): Promise<void> {
 }
 
 describe('the migration drill', { concurrency: 1 }, () => {
-  it('three servers of 3.10.0 become ours and Apache again under load', async () => {
+  it('three servers of 3.10.0 migrate to Zabra and back under load', async () => {
     await drill('apache-3.10.0', true);
   });
 
-  it('three servers of 3.8.0 become ours under load', async () => {
+  it('three servers of 3.8.0 migrate to Zabra under load', async () => {
     await drill('apache-3.8.0', false);
   });
 });

@@ -21,7 +21,7 @@ const HOSTS = {
   'at two addresses each': ['127.0.0.1', '127.0.0.2'],
 } as const;
 
-describe('members of both kinds', { concurrency: 1 }, () => {
+describe('Zabra and Apache members', { concurrency: 1 }, () => {
   for (const [where, hosts] of Object.entries(HOSTS)) {
     for (const kinds of ENSEMBLES) {
       it(`${where}: ${kinds.join(', ')}`, async () => {

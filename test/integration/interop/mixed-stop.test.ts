@@ -34,9 +34,9 @@ const PAIRINGS: readonly (EnsembleOptions & { name: string; leader: number })[] 
   },
 ];
 
-describe('SIGTERM to a leader of ours', { concurrency: 1 }, () => {
+describe('SIGTERM to a Zabra leader', { concurrency: 1 }, () => {
   for (const { name, ...options } of PAIRINGS) {
-    it(`${name}, under writes, leaves nothing that the others have not`, async () => {
+    it(`${name}, under writes, leaves no entry that the others lack`, async () => {
       const extra = ['4lw.commands.whitelist=*, ydld'];
       await MixedEnsemble.run({ ...options, extra }, async (ensemble) => {
         const leader = await ensemble.leader();

@@ -85,7 +85,7 @@ describe('a member with a tail that was never committed', { concurrency: 1 }, ()
   }
 });
 
-describe('a member that was away', { concurrency: 1 }, () => {
+describe('a member that was offline', { concurrency: 1 }, () => {
   for (const [name, kinds, observers] of sampled([
     ['Zabra behind Apache', ['zabra', 'apache-3.10.0', 'apache-3.10.0'], []],
     ['Apache behind Zabra', ['apache-3.9.5', 'zabra', 'zabra'], []],
@@ -112,13 +112,13 @@ describe('a member that was away', { concurrency: 1 }, () => {
   }
 });
 
-describe('a member that was away for longer than memory remembers', { concurrency: 1 }, () => {
+describe('a member that is behind the in-memory history', { concurrency: 1 }, () => {
   for (const [name, kinds, observers] of sampled([
     ['3.9.5 behind Zabra', ['apache-3.9.5', 'zabra', 'zabra'], []],
     ['3.10.0 observing Zabra', ['apache-3.10.0', 'zabra', 'zabra'], [1]],
     ['Zabra behind 3.10.0', ['zabra', 'apache-3.10.0', 'apache-3.10.0'], []],
   ] as const satisfies readonly (readonly [string, readonly ServerKind[], readonly number[]])[])) {
-    it(`is brought back by DIFF out of the log files: ${name}`, async () => {
+    it(`is synchronized by DIFF from the log files: ${name}`, async () => {
       await MixedEnsemble.run(
         { kinds, observers, leader: 3, extra: LOG_FILES },
         async (ensemble) => {

@@ -100,7 +100,7 @@ async function joinEmpty(ensemble: MixedEnsemble, server: ServerProcess): Promis
   await ensemble.writeThrough(server);
 }
 
-describe('ensembles of ours and of Apache 3.9.5 and 3.10.0 under kills', { concurrency: 1 }, () => {
+describe('ensembles of Zabra and Apache 3.9.5 and 3.10.0 under kills', { concurrency: 1 }, () => {
   for (const { name, ...options } of sampled(PAIRINGS)) {
     it(name, async () => {
       await MixedEnsemble.run(options, async (ensemble) => {

@@ -1,4 +1,4 @@
-/** Generated rules of `security.auth_to_local`, evaluated by us and by Apache's own class. */
+/** Compares how Zabra and Apache's class evaluate generated `security.auth_to_local` rules. */
 
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';

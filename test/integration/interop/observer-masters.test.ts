@@ -142,7 +142,7 @@ async function runCase(
 }
 
 // Idle sessions take long and do nothing: they idle beside the drills.
-describe('observers at followers', { concurrency: 2 }, () => {
+describe('observers connected to followers', { concurrency: 2 }, () => {
   let ports: number[] = [];
   before(async () => {
     ports = await freePorts(2);
@@ -158,7 +158,7 @@ describe('observers at followers', { concurrency: 2 }, () => {
     }
   });
 
-  describe('are members like others', { concurrency: 1 }, () => {
+  describe('behave like other members', { concurrency: 1 }, () => {
     for (const drilled of sampled(CASES)) {
       const { name, observers } = drilled;
       it(name, async () => {

@@ -86,7 +86,7 @@ async function load(client: ZooKeeperClient, round: number): Promise<void> {
   await client.setData(path, `${round}`);
 }
 
-it('each expression gives data of three members', async () => {
+it('each expression returns data for three members', async () => {
   await TestEnsemble.run(
     { kinds: ['zabra', 'zabra', 'zabra'], withMetrics: true },
     async (ensemble) => {

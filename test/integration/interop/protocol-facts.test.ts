@@ -93,13 +93,13 @@ function respelled(facts: Facts): Facts {
 }
 
 describe('Apache ZooKeeper 3.9.5 has', () => {
-  it('the operations of the table, and no other', () => {
+  it('exactly the operations of the table', () => {
     const keeper = OPERATIONS.filter(({ opcode }) => isKeeperOp(opcode)).map(({ name }) => name);
     compare(numbers(OpCode), factsOf('operation'), { ours: keeper });
     assert.deepEqual(Object.keys(OPERATION_TABLE).toSorted(), Object.keys(OpCode).toSorted());
   });
 
-  it('the error codes of the table, but for those of the C client', () => {
+  it('the error codes of the table, except those of the C client', () => {
     const ofC = ['CLOSING', 'INVALIDSTATE', 'NOTHING', 'SSLCONNECTIONERROR'];
     compare(numbers(ErrorCode), factsOf('error'), { ours: ofC });
   });
@@ -111,7 +111,7 @@ describe('Apache ZooKeeper 3.9.5 has', () => {
     compare(numbers(WatcherType), respelled(factsOf('watcher')));
   });
 
-  it('the event types and states of the tables, and two states that are out of use', () => {
+  it('the event types and states of the tables, and two obsolete states', () => {
     compare(numbers(EventType), respelled(factsOf('event')));
     const unused = ['UNKNOWN', 'NO_SYNC_CONNECTED'];
     compare(numbers(KeeperState), respelled(factsOf('state')), { theirs: unused });

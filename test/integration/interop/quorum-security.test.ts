@@ -42,10 +42,10 @@ async function withEnsemble(
   await withSecured({ kinds }, lines, use);
 }
 
-describe('security between servers of both kinds', { concurrency: 1 }, () => {
+describe('security between Zabra and Apache servers', { concurrency: 1 }, () => {
   for (const [index, [name, lines]] of SECURITY.entries()) {
     for (const kinds of sampled(ENSEMBLES, index)) {
-      it(`${kinds.join(', ')} agree over ${name}`, async () => {
+      it(`${kinds.join(', ')} form a quorum over ${name}`, async () => {
         await withEnsemble(kinds, lines, async (ensemble) => await exercise(ensemble));
       });
     }
@@ -68,7 +68,7 @@ describe('security between servers of both kinds', { concurrency: 1 }, () => {
     });
   }
 
-  it('SASL is switched on one server after the other', async () => {
+  it('SASL is enabled by a rolling restart', async () => {
     await withEnsemble(
       [OLD, 'zabra', 'zabra'],
       () => [],
@@ -81,7 +81,7 @@ describe('security between servers of both kinds', { concurrency: 1 }, () => {
     );
   });
 
-  it('TLS is switched on one server after the other', async () => {
+  it('TLS is enabled by a rolling restart', async () => {
     await withEnsemble(
       [NEW, 'zabra', 'zabra'],
       () => [],
@@ -97,7 +97,7 @@ describe('security between servers of both kinds', { concurrency: 1 }, () => {
   for (const wrong of sampled([0, 2] as const)) {
     const kinds = [OLD, 'zabra', 'zabra'] as const;
     const who = `server ${wrong + 1} of ${kinds.join(', ')}`;
-    it(`${who} with a wrong password gets nowhere`, async () => {
+    it(`${who} with a wrong password is refused`, async () => {
       await withEnsemble(
         kinds,
         (keys) => keys.sasl(...EVERY_SASL),

@@ -1,6 +1,6 @@
 /**
- * Each class of Curator and kazoo that docs/client.md names works with the recipe and the option of
- * its row, in both directions. R2.
+ * R2: tests that each Curator and kazoo class in docs/client.md works, in both directions, with the
+ * recipe and the option that its table row names.
  */
 
 import assert from 'node:assert/strict';

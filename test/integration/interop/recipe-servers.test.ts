@@ -1,4 +1,4 @@
-/** The recipes whose requests differ between server versions, on Apache's servers. */
+/** Runs the recipes whose requests differ between server versions on Apache's servers. */
 
 import assert from 'node:assert/strict';
 import { it } from 'node:test';

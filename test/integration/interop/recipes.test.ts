@@ -189,7 +189,7 @@ async function trouble(ensemble: TestEnsemble, other: Other, ours: ZooKeeperClie
   await pause(2 * part);
 }
 
-describe('recipes beside those of others', { concurrency: 1 }, () => {
+describe('recipes together with those of other libraries', { concurrency: 1 }, () => {
   const classes = mkdtempSync(join(tmpdir(), 'zabra-recipes-'));
   before(() => {
     const source = join(ROOT, 'test/integration/interop/RecipesCurator.java');

@@ -50,7 +50,7 @@ async function answersOf(kind: ServerKind): Promise<string[]> {
   return answers;
 }
 
-it('is answered like that of an Apache server, whatever it is', async () => {
+it('every reconfig request gets the same reply as from an Apache server', async () => {
   const wanted = (await answersOf('apache-3.9.5')).map((line) => {
     const [name = '', answer = ''] = line.split(': ');
     const [apache, zabra] = DIFFERENT[name] ?? [answer, answer];

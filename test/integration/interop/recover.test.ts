@@ -25,7 +25,7 @@ async function withClient(port: number, use: (path: string) => string): Promise<
 }
 
 describe('a survivor of three Apache servers', () => {
-  it('is recovered, and an Apache server and one of ours go on from there in turn', async () => {
+  it('is recovered, and Apache and Zabra servers then run on its data in turn', async () => {
     const kind = 'apache-3.10.0';
     const ensemble = await TestEnsemble.create({ kinds: [kind, kind, kind] });
     const [survivor] = ensemble.servers as [ServerProcess];

@@ -84,7 +84,7 @@ async function drill(kind: ServerKind, extra: readonly string[]): Promise<void> 
 }
 
 describe('a member without the end of an epoch repairs itself before it serves', () => {
-  it('among members of ours', () => drill('zabra', []));
+  it('among Zabra members', () => drill('zabra', []));
   it('with digests off', () => drill('zabra', ['digest.enabled=false']));
   it("with Apache's files, from Apache's leader", () => drill('apache-3.9.5', []));
 });

@@ -12,7 +12,7 @@ import { freePorts } from '#server/host/free-ports.test-kit.js';
 import { QuorumKeys } from '../process/quorum-security.test-kit.ts';
 import { MixedEnsemble } from './mixed-ensemble.ts';
 
-describe('a client part for TLS', () => {
+describe('a client address for TLS', () => {
   const keys = new QuorumKeys();
 
   it('reaches a member of ours by a reconfiguration of 3.10.0', async (t) => {

@@ -1,4 +1,6 @@
-/** Every command on an ensemble with TLS only, required SASL and a separate dataLogDir (B13). */
+/**
+ * Runs every command on an ensemble with only TLS, required SASL and a separate dataLogDir (B13).
+ */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

@@ -14,7 +14,7 @@ const ROWS = [
   ["we observe at Apache's followers", [APACHE, APACHE, APACHE, 'zabra']],
 ] as const;
 
-describe('secured observers at followers', { concurrency: 1 }, () => {
+describe('secured observers connected to followers', { concurrency: 1 }, () => {
   for (const [index, [name, kinds]] of ROWS.entries()) {
     for (const [security, lines] of sampled(MASTER_SECURITY, index)) {
       it(`${name} over ${security}`, async () => {

@@ -183,7 +183,7 @@ async function scenario(name: string, body: () => Promise<void>): Promise<void> 
   });
 }
 
-describe(`clients that say who they are, against three ${KIND} servers`, { concurrency: 1 }, () => {
+describe(`authenticated clients against three ${KIND} servers`, { concurrency: 1 }, () => {
   void scenario("Apache's shell over TLS is its certificate, on every member", async () => {
     const [alice, bob, admin] = ['alice', 'bob', 'admin'].map(byCertificate) as [
       string[],

@@ -116,7 +116,7 @@ async function outcomesOf(kind: ServerKind): Promise<string[]> {
 }
 
 describe('a session that has moved', { concurrency: 1 }, () => {
-  it('is spoken for where it was as far as with Apache', async () => {
+  it('gets the same replies on its old connection as with Apache', async () => {
     const apache = await outcomesOf('apache-3.9.5');
     assert.deepEqual(await outcomesOf('zabra'), apache);
     assert.deepEqual(apache.slice(0, 2), [

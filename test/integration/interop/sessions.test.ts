@@ -17,7 +17,7 @@ const ENSEMBLES: readonly (readonly [ServerKind, ServerKind, ServerKind])[] = [
   ['zabra', 'zabra', APACHE],
 ];
 
-describe('sessions of servers of both kinds', { concurrency: 1 }, () => {
+describe('sessions on Zabra and Apache servers', { concurrency: 1 }, () => {
   for (const kinds of ENSEMBLES) {
     it(`${kinds.join(', ')}: local sessions`, () => drillLocalSessions(kinds));
     it(`${kinds.join(', ')}: read-only mode`, () => drillReadOnly(kinds));

@@ -120,7 +120,7 @@ describe('the shells', { concurrency: 1 }, () => {
     assert.equal(onOurServer.status, theirs.status);
   });
 
-  it('tell of the same events', () => {
+  it('report the same events', () => {
     const [theirs, ours, onOurServer] = outcomes.map(({ stdout }) => eventsIn(stdout));
     assert.ok((theirs?.length ?? 0) >= 10, String(theirs));
     assert.deepEqual(ours, theirs);

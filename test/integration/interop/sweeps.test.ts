@@ -125,7 +125,7 @@ async function storyOf(kind: ServerKind): Promise<string[]> {
 }
 
 describe('the sweep of containers and TTL znodes', { concurrency: 1 }, () => {
-  it('takes what Apache takes, tells the same, and uses up as many zxids', async () => {
+  it('deletes the same znodes as Apache, with the same events and zxid count', async () => {
     const apache = await storyOf(APACHE);
     assert.deepEqual(await storyOf('zabra'), apache);
     assert.ok(apache.includes('type 2 state 3 "$/nested"'), apache.join('\n'));

@@ -90,15 +90,15 @@ function withoutDigests(said: readonly string[]): readonly string[] {
   return said.map((text) => (text.startsWith('hash') ? text.replace(/: \d+\n/g, ': D\n') : text));
 }
 
-describe('four-letter words of servers of both kinds', { concurrency: 1 }, () => {
-  it('alone: say the same', async () => {
+describe('four-letter words of Zabra and Apache servers', { concurrency: 1 }, () => {
+  it('standalone: print the same output', async () => {
     const apache = withoutDigests(await saidBy(APACHE));
     assert.equal(apache.length, WORDS.length + 7);
     assert.match(apache.join(), /hash: 80: D\n/);
     assert.deepEqual(withoutDigests(await saidBy('zabra')), apache);
   });
 
-  it('in one ensemble: say the same of what all know', async () => {
+  it('in one ensemble: print the same for shared state', async () => {
     await TestEnsemble.run({ kinds: ['zabra', APACHE, APACHE] }, async (ensemble) => {
       await ensemble.start();
       const ports = ensemble.servers.map(({ clientPort }) => clientPort);

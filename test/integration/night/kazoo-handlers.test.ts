@@ -1,4 +1,4 @@
-/** kazoo's tests of its client over gevent and eventlet on our server. */
+/** Runs kazoo's own client tests with gevent and eventlet against our server. */
 
 import { describe, it } from 'node:test';
 import { KAZOO_HANDLERS } from '../third-party/kazoo-suite.ts';

@@ -32,7 +32,7 @@ async function assertWorks(ensemble: TestEnsemble): Promise<void> {
 }
 
 describe('members whose names appear later', { concurrency: 1 }, () => {
-  it('wait for each other, and find one that has moved', async () => {
+  it('wait for each other, and find a member whose address has changed', async () => {
     const hostsOf = (sid: number) => [`member-${sid}.test`];
     await TestEnsemble.run({ kinds: ZABRA, hostsOf }, async (ensemble) => {
       const { servers, directory } = ensemble;
@@ -70,8 +70,8 @@ describe('members whose names appear later', { concurrency: 1 }, () => {
   });
 });
 
-describe('a leader whose name the others do not know', { concurrency: 1 }, () => {
-  it('is found where its votes come from', async () => {
+describe('a leader whose name the others cannot resolve', { concurrency: 1 }, () => {
+  it('is reached at the source address of its votes', async () => {
     const hostsOf = (sid: number) => [`member-${sid}.test`];
     await TestEnsemble.run({ kinds: ZABRA, hostsOf }, async (ensemble) => {
       const known = { 'member-1.test': '127.0.0.1', 'member-2.test': '127.0.0.1' };
@@ -134,7 +134,7 @@ describe('members with IPv6 addresses', { concurrency: 1 }, () => {
 });
 
 describe('members with several addresses', { concurrency: 1 }, () => {
-  it('do with those that live', async () => {
+  it('use the addresses that are reachable', async () => {
     const hostsOf = (sid: number) => [`gone-${sid}.test`, '127.0.0.1'];
     await TestEnsemble.run({ kinds: ZABRA, hostsOf }, async (ensemble) => {
       for (const [index, server] of ensemble.servers.entries()) {

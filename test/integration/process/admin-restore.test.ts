@@ -30,7 +30,7 @@ it('snapshot and restore move the data to another server', async () => {
   });
 });
 
-it('restore ends the sessions, and lasts beyond the next start', async () => {
+it('restore closes the sessions, and survives a restart', async () => {
   const extra = ['admin.rateLimiterIntervalInMS=0'];
   await TestEnsemble.run({ kinds: ['zabra'], withAdmin: true, extra }, async (ensemble) => {
     await ensemble.start();

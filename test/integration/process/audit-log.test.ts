@@ -13,7 +13,7 @@ import { waitFor } from './wait-for.ts';
 const OPEN = [{ scheme: 'world', id: 'anyone', perms: 31 }];
 const EXTRA = ['audit.enable=true', 'extendedTypesEnabled=true'];
 
-it('the audit log has the lines of Apache', async () => {
+it('the audit log has the same lines as in Apache', async () => {
   const [wanted, ours] = await Promise.all([linesOf('apache-3.9.5'), linesOf('zabra')]);
   assert.deepEqual(ours, wanted);
 });

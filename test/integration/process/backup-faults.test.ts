@@ -32,7 +32,7 @@ function filesIn(directory: string, prefix: string): string[] {
   return names.sort((a, b) => zxidOf(a) - zxidOf(b)).map((name) => join(directory, name));
 }
 
-it('B1, B3, B4, B15: an archive outlasts an outage, and is read strictly', () =>
+it('B1, B3, B4, B15: an archive survives an outage, and is read strictly', () =>
   withServer(
     () => ['snapCount=1000', 'snapshotSizeFactor=-1'],
     async (ensemble, client) => {
@@ -252,7 +252,7 @@ it('B6: a schedule records large znodes, frees old files, and fails visibly', ()
     },
   ));
 
-it('a schedule starts anew when the ensemble is replaced by one with lower zxids', () =>
+it('a schedule starts over when the ensemble is replaced by one with lower zxids', () =>
   withServer(
     () => [],
     async (ensemble, client, home) => {
@@ -293,7 +293,7 @@ it('the directory of a schedule of 0.2.0 is read, and kept when it is continued'
     },
   ));
 
-it('B14: status at a follower whose members have no client ports says what it cannot see', () =>
+it('B14: status at a follower reports members that it cannot query without client ports', () =>
   ChangingEnsemble.run(['zabra', 'zabra', 'zabra'], async (ensemble) => {
     const lines = [1, 2, 3].map((sid) => ensemble.line(sid).replace(/;.*/, ''));
     const starting = [1, 2, 3].map((sid) => {

@@ -9,7 +9,7 @@ import { TestEnsemble } from './ensemble.ts';
 import { zabra } from './recover-command.ts';
 import { waitFor } from './wait-for.ts';
 
-it('tells a rebuilt ensemble from an old one whose zxid has grown by sessions', () =>
+it('distinguishes a rebuilt ensemble from an old one whose zxid grew by sessions', () =>
   withServer(
     () => [],
     async (old, oldClient, oldHome) => {
@@ -52,7 +52,7 @@ it('copies and restores refuse a snapshot that differs from its digest', () =>
     },
   ));
 
-it('takes no standalone server for the ensemble that it was restored from', () =>
+it('does not mistake a standalone server for the ensemble it was restored from', () =>
   withServer(
     () => [],
     async (_, __, home) => {
@@ -74,7 +74,7 @@ it('takes no standalone server for the ensemble that it was restored from', () =
     },
   ));
 
-it('mirrors no stored copy of a half-moved subtree, unless that is accepted', () =>
+it('does not mirror a stored copy of a half-moved subtree without confirmation', () =>
   withServer(
     () => [],
     async (ensemble, client, home) => {
@@ -94,7 +94,7 @@ it('mirrors no stored copy of a half-moved subtree, unless that is accepted', ()
     },
   ));
 
-it('goes on recording when its working directory is deleted', () =>
+it('keeps recording when its working directory is deleted', () =>
   withServer(
     () => [],
     async (ensemble, client) => {
@@ -110,7 +110,7 @@ it('goes on recording when its working directory is deleted', () =>
     },
   ));
 
-it('overlooks no emptied save, and replaces none by another history with its zxid', () =>
+it('detects an emptied backup, and never overwrites one with another history', () =>
   withServer(
     () => [],
     async (ensemble, client, home) => {

@@ -3,4 +3,4 @@
 import { it } from 'node:test';
 import { backupUnderLoad } from './backup-under-load.ts';
 
-it('a backup taken under load restores each moment', () => backupUnderLoad('zabra', 'zabra'));
+it('a backup under load restores each point in time', () => backupUnderLoad('zabra', 'zabra'));

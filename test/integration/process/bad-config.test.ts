@@ -75,9 +75,9 @@ function startForeground(file: string): { status: number | null; stderr: string 
   });
 }
 
-describe('a server under a bad configuration', () => {
+describe('a server with an invalid configuration', () => {
   for (const { name, lines, myid, logback, reason } of CASES) {
-    it(`ends with one clear line on ${name}`, () => {
+    it(`exits with a clear one-line error on ${name}`, () => {
       const directory = mkdtempSync(join(tmpdir(), 'zabra-test-'));
       try {
         if (myid !== null) writeFileSync(join(directory, 'myid'), myid);
@@ -95,7 +95,7 @@ describe('a server under a bad configuration', () => {
     });
   }
 
-  it('ends with a clear line when there is no such file', () => {
+  it('exits with a clear error if the file does not exist', () => {
     const { status, stderr } = startForeground('/nonexistent.cfg');
     assert.notEqual(status, 0);
     assert.match(stderr, /nonexistent\.cfg/);

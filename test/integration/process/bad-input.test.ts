@@ -76,9 +76,9 @@ before(async () => {
 });
 after(() => healthy.end());
 
-describe('frames that are none', { concurrency: 1 }, () => {
+describe('invalid frames', { concurrency: 1 }, () => {
   for (const [name, sent] of FIRST_FRAMES) {
-    it(`closes on ${name}, with a line and a count`, async () => {
+    it(`closes on ${name}, and logs and counts it`, async () => {
       await healthy.check(async (port) => {
         const count = await healthy.counter(MALFORMED);
         const client = await RawClient.open(port);
@@ -103,8 +103,8 @@ describe('frames that are none', { concurrency: 1 }, () => {
   }
 });
 
-describe('requests that cannot be', { concurrency: 1 }, () => {
-  it('answers a truncated record with MARSHALLINGERROR and goes on', async () => {
+describe('malformed requests', { concurrency: 1 }, () => {
+  it('answers a truncated record with MARSHALLINGERROR and continues', async () => {
     await healthy.check(async (port) => {
       const client = await RawClient.withSession(port);
       for (const opcode of [OpCode.create, OpCode.setData, OpCode.delete, OpCode.multi]) {
@@ -153,7 +153,7 @@ describe('requests that are refused', { concurrency: 1 }, () => {
     });
   });
 
-  it('bears a huge ACL list, and refuses one that is only announced', async () => {
+  it('handles a huge ACL list, and rejects one that is only announced', async () => {
     await healthy.check(async (port) => {
       const client = await RawClient.withSession(port);
       client.request(1, OpCode.create, create('/many-acls', 20_000));

@@ -94,8 +94,8 @@ before(async () => {
 });
 after(async () => await ensemble.end(failed));
 
-describe('a member that is none', { concurrency: 1 }, () => {
-  it('of a wrong id ends before it speaks to anybody', async () => {
+describe('a server that is not a member', { concurrency: 1 }, () => {
+  it('with a wrong ID exits before it contacts any server', async () => {
     await undisturbed(async () => {
       await withImpostor(
         ensemble,
@@ -109,7 +109,7 @@ describe('a member that is none', { concurrency: 1 }, () => {
     });
   });
 
-  it('that says it is whom it speaks to, or nobody, is refused', async () => {
+  it('that claims the ID of the receiver, or of no member, is refused', async () => {
     await undisturbed(async () => {
       for (const sid of [1, 2, LEADER]) {
         await converse(port(sid, 'election'), [initOf(sid)]);
@@ -123,7 +123,7 @@ describe('a member that is none', { concurrency: 1 }, () => {
     });
   });
 
-  it('of a duplicate id is named, and the one whose id it has keeps its clients', async () => {
+  it('with a duplicate ID is logged, and the real member keeps its clients', async () => {
     const zk = await connect(`127.0.0.1:${server(1).clientPort}`);
     const states: string[] = [];
     zk.onState((state) => states.push(state));
@@ -143,7 +143,7 @@ describe('a member that is none', { concurrency: 1 }, () => {
     await zk.close();
   });
 
-  it('that speaks garbage at either port is cut with a line', async () => {
+  it('that sends garbage to either port is disconnected and logged', async () => {
     await undisturbed(async () => {
       for (const sid of [1, 2, LEADER]) {
         for (const bytes of refusedBytes()) await converse(port(sid, 'election'), [bytes]);
@@ -159,7 +159,7 @@ describe('a member that is none', { concurrency: 1 }, () => {
 });
 
 describe('a member that claims to be ahead', { concurrency: 1 }, () => {
-  it('and is of another ensemble stays outside, and its history too', async () => {
+  it('but belongs to another ensemble is refused, and so is its history', async () => {
     await foreignData(5, async (data) => {
       await undisturbed(async () => {
         await server(1).end('SIGTERM');
@@ -191,7 +191,7 @@ describe('a member that claims to be ahead', { concurrency: 1 }, () => {
     await zk.close();
   });
 
-  it('and is empty is refused whatever epoch it claims', async () => {
+  it('but is empty is refused whatever epoch it claims', async () => {
     await undisturbed(async () => {
       const quorum = port(LEADER, 'quorum');
       await converse(quorum, [followerInfo(1, 0x7f_ffff)]);

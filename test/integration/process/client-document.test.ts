@@ -73,7 +73,7 @@ describe('the examples of docs/client.md', { concurrency: 1 }, () => {
     rmSync(directory, { recursive: true });
   });
 
-  it('are there', () => {
+  it('exist', () => {
     const headings = new Set(examples.map(({ heading }) => heading));
     for (const wanted of ['A first program', 'Who the client is', 'Operations', 'Watches']) {
       assert.ok(headings.has(wanted), `There is no example under "${wanted}"`);
@@ -81,7 +81,7 @@ describe('the examples of docs/client.md', { concurrency: 1 }, () => {
   });
 
   for (const [index, { heading, code, prints }] of examples.entries()) {
-    it(`${heading}, example ${index + 1}, prints what it says`, async () => {
+    it(`${heading}, example ${index + 1}, prints the documented output`, async () => {
       assert.ok(
         prints.length > 0 && !prints.includes(''),
         'a line that says nothing of its output',

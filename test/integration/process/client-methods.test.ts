@@ -1,4 +1,4 @@
-/** Every method of the client against three of our servers. */
+/** Tests every method of the client against three Zabra servers. */
 
 import { after, before, describe } from 'node:test';
 import { ClientFixture } from './client-fixture.test-kit.ts';

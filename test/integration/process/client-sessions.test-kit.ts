@@ -60,7 +60,7 @@ function chroots(bed: () => ClientFixture): void {
 }
 
 function handovers(bed: () => ClientFixture): void {
-  it('a session goes over to whoever has its id and password', async () => {
+  it('a session can be resumed by any client with its ID and password', async () => {
     const first = await bed().connect();
     await first.create('/handed-over', null, { ephemeral: true });
     const session = { id: first.sessionId, password: first.sessionPassword };
@@ -77,7 +77,7 @@ function handovers(bed: () => ClientFixture): void {
     assert.equal(await third.exists('/handed-over'), null);
   });
 
-  it('a session that is over, or a wrong password, is an expired session', async () => {
+  it('a closed session or a wrong password is reported as an expired session', async () => {
     const first = await bed().connect();
     const session = { id: first.sessionId, password: first.sessionPassword };
     const forged = { ...session, password: new Uint8Array(16) };
@@ -90,7 +90,7 @@ function handovers(bed: () => ClientFixture): void {
 }
 
 function identities(bed: () => ClientFixture): void {
-  it('SASL DIGEST-MD5 makes a session an identity, and keeps others off', async () => {
+  it('SASL DIGEST-MD5 gives a session an identity, and ACLs deny other clients', async () => {
     await using bob = await bed().connect({ sasl: SASL });
     const known = (await bob.whoAmI()).map(({ authScheme, user }) => `${authScheme} ${user}`);
     assert.deepEqual(known.toSorted(), ['ip 127.0.0.1', 'sasl bob']);
@@ -106,7 +106,7 @@ function identities(bed: () => ClientFixture): void {
     assert.deepEqual([error.code, error.outcome], ['AUTHFAILED', 'session-over']);
   });
 
-  it('a certificate makes a session an identity, over TLS', async () => {
+  it('a certificate gives a session an identity over TLS', async () => {
     await using alice = await bed().connect({ tls: bed().as('alice') });
     const known = (await alice.whoAmI()).map(({ authScheme, user }) => `${authScheme} ${user}`);
     assert.deepEqual(known.toSorted(), ['ip 127.0.0.1', 'x509 CN=alice']);
@@ -150,7 +150,7 @@ function servers(bed: () => ClientFixture): void {
 }
 
 function manyWatches(bed: () => ClientFixture): void {
-  it('more watches than one request may carry are all set again on another server', async () => {
+  it('watches that exceed one request are all restored on another server', async () => {
     const [first, second] = bed().ensemble.servers.map((one) => `127.0.0.1:${one.clientPort}`);
     await using zk = await bed().connect({}, '', first);
     await zk.create('/many');
@@ -172,7 +172,7 @@ function manyWatches(bed: () => ClientFixture): void {
 }
 
 function losses(bed: () => ClientFixture): void {
-  it('a server that dies takes no session, watch, identity or order with it', async () => {
+  it('a server failure preserves sessions, watches, identities and order', async () => {
     await using other = await bed().connect();
     await using zk = await bed().connect({ sasl: SASL });
     await zk.addAuth('digest', 'carl:secret');

@@ -48,7 +48,7 @@ export function watchMethods(bed: () => ClientFixture): void {
 type Clients = () => { zk: ZooKeeperClient; other: ZooKeeperClient };
 
 function oneShotWatches(clients: Clients): void {
-  it('a watch of a read hears of one change, with its zxid', async () => {
+  it('a watch set by a read reports one change, with its zxid', async () => {
     const { zk, other } = clients();
     const path = '/watches/one';
     await using stream = new WatchStream();
@@ -83,7 +83,7 @@ function oneShotWatches(clients: Clients): void {
     );
   });
 
-  it('an event comes before the answer that shows what it tells of', async () => {
+  it('an event arrives before any reply that shows its change', async () => {
     const { zk } = clients();
     await zk.create('/watches/order');
     const heard: string[] = [];
@@ -94,7 +94,7 @@ function oneShotWatches(clients: Clients): void {
 }
 
 function lastingWatches(clients: Clients): void {
-  it('addWatch tells of every change of the znode and of its children', async () => {
+  it('addWatch reports every change of the znode and of its children', async () => {
     const { zk, other } = clients();
     const path = '/watches/lasting';
     await using stream = await zk.addWatch(path);
@@ -113,7 +113,7 @@ function lastingWatches(clients: Clients): void {
     ]);
   });
 
-  it('addWatch that is recursive tells of the whole subtree', async () => {
+  it('a recursive addWatch reports changes in the whole subtree', async () => {
     const { zk, other } = clients();
     const path = '/watches/whole';
     await using stream = await zk.addWatch(path, { recursive: true });
@@ -139,7 +139,7 @@ const TYPES = ['children', 'data', 'persistent', 'persistent-recursive', 'any'] 
 
 function removals(clients: Clients): void {
   for (const type of TYPES) {
-    it(`checkWatches and removeWatches know watches of type ${type}`, async () => {
+    it(`checkWatches and removeWatches handle watches of type ${type}`, async () => {
       const { zk, other } = clients();
       const path = `/watches/removed-${type}`;
       await zk.create(path);

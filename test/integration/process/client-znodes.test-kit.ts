@@ -25,7 +25,7 @@ export function znodeMethods(bed: () => ClientFixture): void {
 }
 
 function createMethods(client: () => ZooKeeperClient): void {
-  it('create makes znodes of every kind', async () => {
+  it('create supports every kind of znode', async () => {
     const zk = client();
     await zk.create('/znodes/kinds');
     const at = (name: string): string => `/znodes/kinds/${name}`;
@@ -56,7 +56,7 @@ function createMethods(client: () => ZooKeeperClient): void {
     assert.equal(await zk.getAllChildrenNumber('/znodes/kinds'), 7);
   });
 
-  it('create2 gives the Stat of what it has made', async () => {
+  it('create2 returns the Stat of the new znode', async () => {
     const zk = client();
     const made = await zk.create2('/znodes/made', 'four', { acl: READ_ACL_UNSAFE });
     assert.equal(made.path, '/znodes/made');
@@ -99,7 +99,7 @@ function createMethods(client: () => ZooKeeperClient): void {
 }
 
 function dataMethods(client: () => ZooKeeperClient): void {
-  it('getData, setData and exists keep data, versions, and null apart from empty', async () => {
+  it('getData, setData and exists keep data and versions, and tell null from empty', async () => {
     const zk = client();
     await zk.create('/znodes/data');
     assert.equal(await zk.exists('/znodes/none'), null);
@@ -120,7 +120,7 @@ function dataMethods(client: () => ZooKeeperClient): void {
     assert.deepEqual((await zk.getData('/znodes/data')).data?.length, big.length);
   });
 
-  it('getChildren gives the names, with the Stat of that moment', async () => {
+  it('getChildren returns the names, with a consistent Stat', async () => {
     const zk = client();
     await zk.create('/znodes/parent');
     for (const name of ['b', 'a', 'ä']) await zk.create(`/znodes/parent/${name}`);
@@ -132,7 +132,7 @@ function dataMethods(client: () => ZooKeeperClient): void {
     assert.ok(isZooKeeperError(error) && error.code === 'NONODE');
   });
 
-  it('delete minds versions and children', async () => {
+  it('delete checks versions and children', async () => {
     const zk = client();
     await zk.create('/znodes/doomed');
     await zk.create('/znodes/doomed/a');
@@ -148,7 +148,7 @@ function dataMethods(client: () => ZooKeeperClient): void {
     assert.equal(gone.zxid, zk.lastZxid);
   });
 
-  it('sync resolves, and getConfig gives the members', async () => {
+  it('sync resolves, and getConfig returns the members', async () => {
     const zk = client();
     await zk.sync();
     await zk.sync('/znodes/none');
@@ -211,7 +211,7 @@ function dataMethods(client: () => ZooKeeperClient): void {
 }
 
 function permissionMethods(bed: () => ClientFixture, client: () => ZooKeeperClient): void {
-  it('getACL, setACL and addAuth keep others off', async () => {
+  it('getACL, setACL and addAuth control access', async () => {
     const zk = client();
     await using bob = await bed().connect({ auth: [{ scheme: 'digest', auth: 'bob:secret' }] });
     await bob.create('/znodes/bob', 'his', { acl: [{ scheme: 'auth', id: '', perms: Perms.ALL }] });
@@ -238,7 +238,7 @@ function permissionMethods(bed: () => ClientFixture, client: () => ZooKeeperClie
     assert.equal((await bob.whoAmI()).length, 3);
   });
 
-  it('addAuth by a scheme that does not exist ends the session', async () => {
+  it('addAuth with an unknown scheme closes the session', async () => {
     const eve = await bed().connect();
     const error = await rejection(eve.addAuth('nosuch', 'x'));
     assert.ok(isZooKeeperError(error) && error.code === 'AUTHFAILED');

@@ -82,8 +82,8 @@ describe('an ensemble of three processes', { concurrency: 1 }, () => {
   });
 });
 
-describe('three processes under writes of the largest kind', { concurrency: 1 }, () => {
-  it('takes more of them at once than may wait for one member, and nobody leaves', async () => {
+describe('three processes under maximum-size writes', { concurrency: 1 }, () => {
+  it('accept more at once than the queue for a member holds, and lose no member', async () => {
     const count = 90;
     await withEnsemble(
       async (ensemble) => {
@@ -149,7 +149,7 @@ describe('three processes without their leader', { concurrency: 1 }, () => {
 });
 
 describe('three processes without a quorum', { concurrency: 1 }, () => {
-  it('acknowledges nothing, lets its clients go, and resumes with the same sessions', async () => {
+  it('acknowledges nothing, disconnects clients, and resumes with the same sessions', async () => {
     const tickTimeMs = 500;
     const syncLimit = 4;
     await withEnsemble(
@@ -194,8 +194,8 @@ describe('three processes without a quorum', { concurrency: 1 }, () => {
   });
 });
 
-describe('a member that was away', { concurrency: 1 }, () => {
-  it('hands over to a killed member the history that it missed', async () => {
+describe('a member that was offline', { concurrency: 1 }, () => {
+  it('receives the history that it missed after it was killed', async () => {
     await withEnsemble(async (ensemble) => {
       const leader = await ensemble.leader();
       const follower = ensemble.servers.find((server) => server !== leader) as ServerProcess;

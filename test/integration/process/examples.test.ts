@@ -1,4 +1,4 @@
-/** The programs of examples/ do what its README says. */
+/** Checks that the programs in examples/ behave as their README describes. */
 
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
@@ -51,7 +51,7 @@ it('leader.mjs: the next candidate takes over', async () => {
   await second.exits('SIGINT');
 });
 
-it('jobs.mjs: the jobs of a killed worker go to the next', async () => {
+it('jobs.mjs: the jobs of a killed worker go to the next worker', async () => {
   await run('jobs.mjs', 'one', 'two').exits();
   const first = run('jobs.mjs');
   first.child.stdout.once('data', () => first.child.kill('SIGKILL'));

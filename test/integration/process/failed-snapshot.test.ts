@@ -1,4 +1,4 @@
-/** A standalone server loses nothing when a snapshot fails or its open log file is replaced. */
+/** Tests that a standalone server loses nothing if a snapshot fails or its open log is replaced. */
 
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';

@@ -35,7 +35,7 @@ describe('one server with data and two new ones', { concurrency: 1 }, () => {
     });
   }
 
-  it('keep its files aside where clients have written to the new ones before', async () => {
+  it('preserve the old files if clients have already written to the new servers', async () => {
     await TestEnsemble.run(OPTIONS, async (ensemble) => {
       const [old, ...others] = ensemble.servers as [ServerProcess, ServerProcess, ServerProcess];
       await writeAlone(old, '/old');
@@ -63,7 +63,7 @@ describe('one server with data and two new ones', { concurrency: 1 }, () => {
 });
 
 describe('volumes that come back empty', { concurrency: 1 }, () => {
-  it('are filled by the others; where most are lost, only zabra recover goes on', async () => {
+  it('are refilled by the others; if most are lost, zabra recover is required', async () => {
     await TestEnsemble.run(OPTIONS, async (ensemble) => {
       const { servers } = ensemble;
       const [first, second, third] = servers as [ServerProcess, ServerProcess, ServerProcess];

@@ -117,7 +117,7 @@ async function assertGuestStayed({ guest }: Scene, states: readonly string[]): P
 }
 
 describe('SIGTERM to the leader of three', { concurrency: 1 }, () => {
-  it('hands over first: nobody at a follower notices, and it ends with 143', async () => {
+  it('transfers leadership unnoticed by clients of followers, then exits with 143', async () => {
     await underLoad(async (scene) => {
       const { guest, leader, ensemble } = scene;
       const session = guest.sessionId;
@@ -178,7 +178,7 @@ const WAYS: readonly Way[] = [
   },
 ];
 
-describe('the leadership of three moves without an end of any', { concurrency: 1 }, () => {
+describe('leadership moves among three servers that keep running', { concurrency: 1 }, () => {
   for (const { name, act, isToFollower } of WAYS) {
     it(`by ${name}, and no client notices`, async () => {
       await underLoad(async (scene) => {
@@ -195,7 +195,7 @@ describe('the leadership of three moves without an end of any', { concurrency: 1
     });
   }
 
-  it('not where nobody asks for it by name: the command says what is missing', async () => {
+  it('not if the word is disabled: the command reports what is missing', async () => {
     await underLoad(
       async ({ ensemble, leader, guest }) => {
         const { code, text } = await zabra('hand-over', `127.0.0.1:${leader.clientPort}`);
@@ -213,7 +213,7 @@ describe('the leadership of three moves without an end of any', { concurrency: 1
 });
 
 describe('an epoch of three that runs out of zxids', { concurrency: 1 }, () => {
-  it('ends by a hand-over of the leader to itself, and no client notices', async () => {
+  it('ends when the leader transfers leadership to itself, and no client notices', async () => {
     await underLoad(
       async (scene) => {
         const { ensemble, leader, writers, guest } = scene;

@@ -47,7 +47,7 @@ async function readView(port: number): Promise<View> {
 }
 
 describe('the health port of a server', { concurrency: 1 }, () => {
-  it('says alive and not ready without a quorum, and names whom it does not reach', async () => {
+  it('reports live but not ready without a quorum, and lists unreachable members', async () => {
     const hostsOf = (sid: number) => [`member-${sid}.test`];
     await TestEnsemble.run({ kinds: ['zabra', 'zabra', 'zabra'], hostsOf }, async (ensemble) => {
       const names = join(ensemble.directory, 'names');
@@ -73,7 +73,7 @@ describe('the health port of a server', { concurrency: 1 }, () => {
     });
   });
 
-  it('leaves nothing in the log', async () => {
+  it('logs nothing', async () => {
     await TestEnsemble.run({ kinds: ['zabra'] }, async (ensemble) => {
       await ensemble.start();
       const [port] = ensemble.healthPorts;
@@ -90,7 +90,7 @@ describe('the health port of a server', { concurrency: 1 }, () => {
     });
   });
 
-  it('says alive and answers at once while the disk stands still', async () => {
+  it('reports live and answers immediately while the disk is stalled', async () => {
     await TestEnsemble.run({ kinds: ['zabra'] }, async (ensemble) => {
       const file = join(ensemble.directory, 'disk-stopped');
       const [server] = ensemble.servers;

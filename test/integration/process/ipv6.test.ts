@@ -101,8 +101,8 @@ class Ensemble {
   }
 }
 
-describe('an ensemble on IPv6 alone, with TLS between its members', () => {
-  it('serves, is reconfigured, and serves with every member from its first zoo.cfg', async () => {
+describe('an IPv6-only ensemble with TLS between its members', () => {
+  it('serves, is reconfigured, and serves after restarts from the original zoo.cfg', async () => {
     const ensemble = new Ensemble(await freePorts(SIDS.length * PORTS_PER_SERVER));
     let hasFailed = true;
     try {

@@ -47,7 +47,7 @@ describe('the toolkits of ZooKeeper', () => {
     }
   });
 
-  it('mend and cut a log alike', () => {
+  it('repair and truncate a log in the same way', () => {
     const [file = ''] = filesOf('derived-crc-mismatch', 'log.').toReversed();
     const args = ['-r', '-y', file];
     assertSame('persistence.TxnLogToolkit', 'zkTxnLogToolkit.sh', ['nothing']);
@@ -63,7 +63,7 @@ describe('the toolkits of ZooKeeper', () => {
     }
   });
 
-  it('count and compare alike', () => {
+  it('count and compare in the same way', () => {
     for (const history of HISTORIES) {
       const file = newest(history);
       for (const depth of ['0', '1']) {

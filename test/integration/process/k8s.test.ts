@@ -38,7 +38,7 @@ async function membersOf(servers: string): Promise<string[]> {
 }
 
 describe('zabra k8s', { concurrency: 1 }, () => {
-  it('joins pods one by one, and takes the highest out before there are fewer', async () => {
+  it('adds pods one by one, and removes the highest before scaling down', async () => {
     await ChangingEnsemble.run(FIVE, async (ensemble) => {
       await ensemble.startFirst();
       await ensemble.startJoiners([1], [2, 3, 4, 5]);
@@ -82,7 +82,7 @@ describe('zabra k8s', { concurrency: 1 }, () => {
     });
   });
 
-  it('backs up while writers write, and a server starts from it', async () => {
+  it('backs up during writes, and a server starts from the backup', async () => {
     await ChangingEnsemble.run([...FIVE.slice(2), 'zabra'], async (ensemble) => {
       await ensemble.startFirst();
       await ensemble.startJoiners([1], [2, 3]);
@@ -134,7 +134,7 @@ describe('zabra k8s', { concurrency: 1 }, () => {
     });
   });
 
-  it('gives up joining a pod that is not there, and refuses to leave no quorum', async () => {
+  it('gives up joining a missing pod, and refuses a leave that would lose quorum', async () => {
     await ChangingEnsemble.run(FIVE.slice(2), async (ensemble) => {
       await ensemble.startFirst();
       const first = ['--server', ensemble.connectString(1), '--timeout', '3'];

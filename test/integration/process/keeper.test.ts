@@ -77,7 +77,7 @@ async function work(zk: ZooKeeperClient): Promise<void> {
   assert.equal(await zk.exists('/k/part'), null);
 }
 
-it('three servers speak them on every member, and after the death of a leader', async () => {
+it('every member of three supports the extensions, also after a leader failure', async () => {
   await withEnsemble(3, ON, async (ensemble) => {
     for (const server of ensemble.servers) {
       await using zk = await to(server);
@@ -100,7 +100,7 @@ it('three servers speak them on every member, and after the death of a leader', 
   });
 });
 
-it('one that is not told to closes on them, and reads what one that was has logged', async () => {
+it('a server without the extensions closes on them, but reads a log that has them', async () => {
   await withEnsemble(1, ON, async (ensemble) => {
     const [server] = ensemble.servers as [ServerProcess];
     await using zk = await to(server);

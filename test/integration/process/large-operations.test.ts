@@ -1,4 +1,4 @@
-/** Operations that take seconds or tens of megabytes, on real servers. */
+/** Tests operations that take seconds or tens of megabytes, on real servers. */
 
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';

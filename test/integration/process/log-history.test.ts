@@ -83,8 +83,8 @@ async function assertSame(ensemble: TestEnsemble): Promise<void> {
   });
 }
 
-describe('a follower that was away for longer than memory remembers', { concurrency: 1 }, () => {
-  it('comes back by DIFF out of the log files, while clients write', async () => {
+describe('a follower that is behind the in-memory history', { concurrency: 1 }, () => {
+  it('catches up by DIFF from the log files, while clients write', async () => {
     await withOneBehind(LOG_FILES, async ({ ensemble, leader, leaderPort, away, zk }) => {
       const writer = new Writer(zk, '/n');
       writer.start(200);
@@ -106,7 +106,7 @@ describe('a follower that was away for longer than memory remembers', { concurre
     });
   });
 
-  it('gets the whole state when the log files are too long for it, as by default', async () => {
+  it('gets a snapshot if the log files exceed the limit, as they do by default', async () => {
     await withOneBehind(LOG_FILES.slice(1), async ({ ensemble, leaderPort, away }) => {
       const from = away.log().length;
       away.start();
@@ -116,7 +116,7 @@ describe('a follower that was away for longer than memory remembers', { concurre
     });
   });
 
-  it('gets the whole state after all when a log file is rotten', async () => {
+  it('falls back to a snapshot if a log file is corrupt', async () => {
     await withOneBehind(LOG_FILES, async ({ ensemble, leader, away }) => {
       rot(leader, '/n/1500');
       const from = away.log().length;

@@ -1,4 +1,4 @@
-/** `zabra recover --merge` on real servers, all of which are damaged. */
+/** Tests `zabra recover --merge` on real servers that are all damaged. */
 
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -61,11 +61,11 @@ async function mergeAfter(records: readonly number[], ...flags: string[]): Promi
 }
 
 describe('a merge of three damaged members', { concurrency: 2 }, () => {
-  it('loses nothing when each member has another damaged record', async () => {
+  it('loses nothing when each member has a different damaged record', async () => {
     assert.deepEqual(await mergeAfter([5, 10, 15]), [COUNT, COUNT, COUNT]);
   });
 
-  it('goes on before a record that all have lost, if that is accepted', async () => {
+  it('continues from before a record that all have lost, if the loss is accepted', async () => {
     assert.deepEqual(await mergeAfter([10, 10, 10], '--accept-loss'), [10, 10, 10]);
   });
 });

@@ -19,16 +19,16 @@ const DOUBLING_MS = 30_000;
 const PAUSE_MS_MAX = 3000;
 const WRITES = 50;
 
-describe('an observer at followers', { concurrency: 1 }, () => {
+describe('an observer connected to followers', { concurrency: 1 }, () => {
   for (const [name, lines] of MASTER_SECURITY) {
-    it(`finds one, and another when that is gone, over ${name}`, async () => {
+    it(`finds a master, and another when it fails, over ${name}`, async () => {
       await drillSecuredMasters(['zabra', 'zabra', 'zabra', 'zabra'], lines);
     });
   }
 
   for (const isMasterNext of [false, true]) {
     const next = isMasterNext ? 'its follower' : 'another follower';
-    it(`keeps its clients and their connections when ${next} is handed the lead`, async () => {
+    it(`keeps its client connections when leadership is transferred to ${next}`, async () => {
       const [port] = await freePorts(1);
       const options = {
         kinds: ['zabra', 'zabra', 'zabra', 'zabra'] as const,

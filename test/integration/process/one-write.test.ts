@@ -115,7 +115,7 @@ function stopsOf(entries: readonly Entry[], idle: readonly Entry[]): Entry[] {
   });
 }
 
-it('one write enters few files, in the order that ARCHITECTURE.md draws', async () => {
+it('one write passes through few files, in the order shown in ARCHITECTURE.md', async () => {
   const recorder = new URL('./stop-recorder.js', import.meta.url).href;
   const environment: Record<string, string> = { NODE_OPTIONS: `--import=${recorder}` };
   const options = { kinds: ['zabra', 'zabra', 'zabra'], extra: PATIENT, environment } as const;

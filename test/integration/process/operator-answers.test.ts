@@ -19,7 +19,7 @@ describe('answers to operators', () => {
   });
 
   for (const version of ['3.9.5', '3.10.0']) {
-    it(`are those of ${version}`, () => {
+    it(`match those of ${version}`, () => {
       const file = join(ROOT, `test/golden/operations/answers/apache-${version}.txt`);
       const theirs = readFileSync(file, 'utf8').trimEnd().split('\n');
       const different = [
@@ -36,7 +36,7 @@ describe('answers to operators', () => {
     });
   }
 
-  it('differ in each way that is named', () => {
+  it('show every listed difference', () => {
     assert.deepEqual([...unused], []);
   });
 });

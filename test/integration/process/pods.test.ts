@@ -66,7 +66,7 @@ function serversOf(pods: readonly Pod[]): string {
 }
 
 describe('one pod', { concurrency: 1 }, () => {
-  it('works on its volume, ends with 143, and takes up a new configuration', async () => {
+  it('uses its volume, exits with 143, and applies a new configuration', async () => {
     await withPods(1, async ([pod]) => {
       assert.ok(pod !== undefined);
       pod.start();
@@ -101,7 +101,7 @@ describe('one pod', { concurrency: 1 }, () => {
 });
 
 describe('three pods', { concurrency: 1 }, () => {
-  it('become an ensemble when all are there, and not before', async () => {
+  it('form an ensemble only when all have started', async () => {
     await withPods(3, async (pods) => {
       const [first, second, third] = pods;
       assert.ok(first !== undefined && second !== undefined && third !== undefined);
@@ -120,7 +120,7 @@ describe('three pods', { concurrency: 1 }, () => {
     });
   });
 
-  it('give their state to one that has lost its volume, even the one that led', async () => {
+  it('restore a pod that has lost its volume, even the former leader', async () => {
     await withPods(3, async (pods) => {
       for (const pod of pods) pod.start();
       for (const pod of pods) await pod.waitUntilReady();
@@ -135,7 +135,7 @@ describe('three pods', { concurrency: 1 }, () => {
     });
   });
 
-  it('come back with what they had when all have ended', async () => {
+  it('keep their data when all are restarted', async () => {
     await withPods(3, async (pods) => {
       for (const pod of pods) pod.start();
       for (const pod of pods) await pod.waitUntilReady();

@@ -42,7 +42,7 @@ function initOf(sid: number): Uint8Array {
 }
 
 describe('security between three servers', { concurrency: 1 }, () => {
-  it('TLS: they work as ever, and who speaks none is cut with one line', async () => {
+  it('TLS: they work normally, and a peer without TLS is disconnected and logged', async () => {
     await withEnsemble(
       (keys) => keys.tls('sslQuorum'),
       async (ensemble) => {
@@ -63,7 +63,7 @@ describe('security between three servers', { concurrency: 1 }, () => {
     );
   });
 
-  it('SASL: they work as ever, and who does not authenticate is cut with one line', async () => {
+  it('SASL: they work normally, and an unauthenticated peer is closed and logged', async () => {
     await withEnsemble(
       (keys) => keys.sasl(...EVERY_SASL),
       async (ensemble) => {
@@ -83,7 +83,7 @@ describe('security between three servers', { concurrency: 1 }, () => {
     );
   });
 
-  it('both, and a server that poses as a member with a wrong password gets nowhere', async () => {
+  it('TLS and SASL: a server that poses as a member with a wrong password is refused', async () => {
     await withEnsemble(
       (keys) => [...keys.tls('sslQuorum'), ...keys.sasl(...EVERY_SASL)],
       async (ensemble, keys) => {
@@ -112,7 +112,7 @@ describe('security between three servers', { concurrency: 1 }, () => {
     );
   });
 
-  it('a certificate that is renewed is taken without a restart', async () => {
+  it('a renewed certificate is loaded without a restart', async () => {
     await withEnsemble(
       (keys) => [...keys.tls('sslQuorum'), 'sslQuorumReloadCertFiles=true'],
       async (ensemble, keys) => {
@@ -137,7 +137,7 @@ describe('security between three servers', { concurrency: 1 }, () => {
     ['SASL', (keys) => [1, 2, 3].map((count) => keys.sasl(...EVERY_SASL.slice(0, count)))],
   ];
   for (const [name, stages] of changes) {
-    it(`${name} is switched on under load without a loss of quorum`, async () => {
+    it(`${name} is enabled under load without a loss of quorum`, async () => {
       await withEnsemble(
         () => [],
         async (ensemble, keys) => {

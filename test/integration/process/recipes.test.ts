@@ -48,7 +48,7 @@ describe('recipes', () => {
   const client = (index: number): ZooKeeperClient => clients[index] as ZooKeeperClient;
 
   for (const znodes of ['curator', 'kazoo'] as const) {
-    it(`${znodes}: one has the lock, with a growing token`, async () => {
+    it(`${znodes}: a lock has one holder, with an increasing token`, async () => {
       const order: string[] = [];
       const tokens: bigint[] = [];
       let inside = 0;
@@ -99,7 +99,7 @@ describe('recipes', () => {
       assert.ok(readersMax > 1);
     });
 
-    it(`${znodes}: at most so many have a lease`, async () => {
+    it(`${znodes}: the number of leases is limited`, async () => {
       let holders = 0;
       let most = 0;
       const work = async (): Promise<void> => {
@@ -116,7 +116,7 @@ describe('recipes', () => {
       assert.equal(most, 3);
     });
 
-    it(`${znodes}: a queue gives each thing once, in order`, async () => {
+    it(`${znodes}: a queue delivers each item once, in order`, async () => {
       const path = `/queue/${znodes}`;
       const first = take(client(1), path);
       for (const word of ['a', 'b', 'c']) await put(client(0), path, word, { znodes });
@@ -126,7 +126,7 @@ describe('recipes', () => {
     });
   }
 
-  it('who gives up waiting leaves the queue', async () => {
+  it('a client that stops waiting leaves the queue', async () => {
     await using held = await acquireLock(client(0), '/locks/busy');
     await assert.rejects(
       acquireLock(client(1), '/locks/busy', { signal: AbortSignal.timeout(50) }),
@@ -138,7 +138,7 @@ describe('recipes', () => {
     assert.equal(held.signal.aborted, false);
   });
 
-  it('who loses a lock hears of it', async () => {
+  it('a client that loses a lock is notified', async () => {
     const zk = await connect(ensemble.connectString);
     const lost = withLock(zk, '/locks/lost', async (signal) => {
       const [name] = (await client(0).getChildren('/locks/lost')).children;
@@ -200,7 +200,7 @@ describe('recipes', () => {
     assert.deepEqual(led.toSorted(), ['0', '1', '2']);
   });
 
-  it('a barrier holds up, and many begin together', async () => {
+  it('a barrier blocks clients, and a double barrier releases them together', async () => {
     await setBarrier(client(0), '/barrier');
     let hasPassed = false;
     const pass = async (): Promise<void> => {
@@ -223,7 +223,7 @@ describe('recipes', () => {
     assert.deepEqual(seen, [3, 3, 3]);
   });
 
-  it('a counter counts each', async () => {
+  it('a counter counts every increment', async () => {
     for (const form of ['long', 'int', 'text'] as const) {
       const path = `/count/${form}`;
       await Promise.all(
@@ -233,7 +233,7 @@ describe('recipes', () => {
     }
   });
 
-  it('a value comes at once and after each change', async () => {
+  it('a value is delivered immediately and after each change', async () => {
     const found: unknown[] = [];
     for await (const value of watchValue(client(0), '/limits', JSON.parse)) {
       found.push(value);
@@ -245,7 +245,7 @@ describe('recipes', () => {
     assert.deepEqual(found, [null, { a: 1 }, { a: 2 }, null]);
   });
 
-  it('a subtree comes at once and after each change', async () => {
+  it('a subtree is delivered immediately and after each change', async () => {
     const found: string[] = [];
     for await (const tree of watchTree(client(0), '/tree')) {
       found.push([...tree].map(([path, data]) => `${path}=${Buffer.from(data)}`).join());
@@ -259,7 +259,7 @@ describe('recipes', () => {
     assert.equal(await client(0).checkWatches('/tree'), false);
   });
 
-  it('members come and go, and services are found', async () => {
+  it('members join and leave, and services are discovered', async () => {
     const own = await join(client(0), '/workers', 'a', 'x');
     const found: string[] = [];
     for await (const all of members(client(1), '/workers')) {

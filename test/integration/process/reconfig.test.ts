@@ -133,7 +133,7 @@ describe('an ensemble that is reconfigured', { concurrency: 1 }, () => {
     });
   });
 
-  it('comes back in the configuration it was killed in', async () => {
+  it('restarts with the configuration that it had when it was killed', async () => {
     await run(3, async (ensemble) => {
       await ensemble.startFirst();
       const before = await withOperator(ensemble.connectString(1), async (operator) => {
@@ -158,7 +158,7 @@ describe('an ensemble that is reconfigured', { concurrency: 1 }, () => {
     });
   });
 
-  it('does not let a server come back that was removed', async () => {
+  it('does not let a removed server rejoin', async () => {
     await run(2, async (ensemble) => {
       await ensemble.startFirst();
       await withOperator(ensemble.connectString(1), async (operator) => {
@@ -175,7 +175,7 @@ describe('an ensemble that is reconfigured', { concurrency: 1 }, () => {
     });
   });
 
-  it('moves the client port of a server, but not the clients it has', async () => {
+  it('moves the client port of a server, and keeps its connected clients', async () => {
     await run(1, async (ensemble) => {
       await ensemble.startFirst();
       const old = ensemble.connectString(1);
@@ -215,7 +215,7 @@ describe('an ensemble that is reconfigured', { concurrency: 1 }, () => {
     });
   });
 
-  it('asks who wants it, and what for', async () => {
+  it('checks the permissions and the arguments of a request', async () => {
     await run(1, async (ensemble) => {
       await ensemble.startFirst();
       const anybody = await connect(ensemble.connectString(1));

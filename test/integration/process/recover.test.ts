@@ -66,8 +66,8 @@ function logSince(server: ServerProcess, length: number): string {
   return server.log().slice(length);
 }
 
-describe('a server whose two fellows are lost for good', { concurrency: 1 }, () => {
-  it('goes on alone, ends the sessions, and an old member serves nobody', async () => {
+describe('a server whose two peers are permanently lost', { concurrency: 1 }, () => {
+  it('continues alone, closes the sessions, and an old member serves no clients', async () => {
     await withThree(async (ensemble, [first, second, third]) => {
       const client = await connect(ensemble.connectString, {
         sessionTimeoutMs: SESSION_TIMEOUT_MS,
@@ -115,7 +115,7 @@ describe('a server whose two fellows are lost for good', { concurrency: 1 }, () 
     });
   });
 
-  it('leads empty members by a snapshot, and an old disk that comes back is replaced', async () => {
+  it('syncs empty members by snapshot, and replaces the data of a returning member', async () => {
     await withThree(async (ensemble, [first, second, third]) => {
       const lasting = await connect(ensemble.connectString, {
         sessionTimeoutMs: SESSION_TIMEOUT_MS,

@@ -51,7 +51,7 @@ async function isReady(port: number): Promise<boolean> {
 }
 
 describe('three pods that start', { concurrency: 1 }, () => {
-  it('answer ruok alone, and are ready together, within 3 s of an empty start', async () => {
+  it('answer ruok without a quorum, and are all ready within 3 s of an empty start', async () => {
     await assertSoon({}, async (ensemble) => {
       const [first, ...others] = ensemble.servers;
       assert.ok(first !== undefined);
@@ -95,7 +95,7 @@ describe('three pods that start', { concurrency: 1 }, () => {
   });
 });
 
-describe('an update that rolls through three pods', { concurrency: 1 }, () => {
+describe('a rolling update of three pods', { concurrency: 1 }, () => {
   for (const ordinal of [0, 1, 2]) {
     it(`changes the leader twice at most and keeps a session, zk-${ordinal} leading`, async () => {
       const extra = ['4lw.commands.whitelist=*,rqld', ...PATIENT];

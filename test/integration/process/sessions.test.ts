@@ -11,11 +11,11 @@ import { waitFor } from './wait-for.ts';
 const THREE = ['zabra', 'zabra', 'zabra'] as const;
 
 describe('three servers', { concurrency: 1 }, () => {
-  it('keep local sessions to themselves', () => drillLocalSessions(THREE));
+  it('do not replicate local sessions', () => drillLocalSessions(THREE));
 
-  it('serve reads when they are alone', () => drillReadOnly(THREE));
+  it('serve reads without a quorum', () => drillReadOnly(THREE));
 
-  it('keep a local session through the end of their leader, as Apache does not', async () => {
+  it('keep a local session when their leader stops, unlike Apache', async () => {
     const extra = ['localSessionsEnabled=true'];
     const ensemble = await TestEnsemble.create({ kinds: THREE, tickTimeMs: 1000, extra });
     let failed = true;

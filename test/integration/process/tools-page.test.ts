@@ -89,7 +89,7 @@ describe('the commands of docs/tools.md', { concurrency: 1 }, () => {
     }
   });
 
-  it('look into a tree', async () => {
+  it('inspect a tree', async () => {
     const said = await run('tree put');
     assert.equal(fs.readFileSync(`${home}/config.json`, 'utf8'), '{"limit": 100}\n');
     for (const wanted of [
@@ -107,13 +107,13 @@ describe('the commands of docs/tools.md', { concurrency: 1 }, () => {
     assert.doesNotMatch(said, /^[-+~] /m);
   });
 
-  it('write a tree as a text and read it', async () => {
+  it('export and import a tree', async () => {
     const said = await run('tree export');
     assert.match(said, /^2 znodes created/m);
     assert.match(fs.readFileSync(`${home}/app.yaml`, 'utf8'), /^\/config: \|/m);
   });
 
-  it('keep a log, and restore from it', async () => {
+  it('archive the log, and restore from it', async () => {
     const follow = here(backups.block('--schedule'));
     recorder = spawn('bash', ['-c', `exec ${follow}`], { cwd: home, env: environment });
     let log = '';
@@ -143,5 +143,5 @@ describe('the commands of docs/tools.md', { concurrency: 1 }, () => {
     assert.match(said, /syncs in [^]*^ {2}round trips: .*\n {2}writes: /m);
   });
 
-  it('are all of them', () => assert.deepEqual([...page.notTaken, ...backups.notTaken], []));
+  it('are all run', () => assert.deepEqual([...page.notTaken, ...backups.notTaken], []));
 });

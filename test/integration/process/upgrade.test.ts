@@ -29,7 +29,7 @@ const UNKNOWN_PACKET = /Ignored \d+ (?:of|from) the leader|sent \d+: ignored/;
 const SIGNALS = ['SIGTERM', 'SIGKILL'] as const;
 const CASES = RELEASES.flatMap((release) => SIGNALS.map((signal) => ({ release, signal })));
 
-describe('an ensemble that goes to this version and back', { concurrency: 1 }, () => {
+describe('an ensemble that upgrades to this version and back', { concurrency: 1 }, () => {
   for (const { release, signal } of CASES) {
     it(`from ${release}, by ${signal} for each server, keeps writes and sessions`, async () => {
       const kinds = SIDS.map(() => 'zabra' as const);

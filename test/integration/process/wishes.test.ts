@@ -188,7 +188,7 @@ const WISHES: readonly Wish[] = [
   },
 ];
 
-describe('wishes', { concurrency: 1 }, () => {
+describe('requested features', { concurrency: 1 }, () => {
   before(async () => {
     [servers, others] = await Promise.all([startServers({ count: 3 }), startServers()]);
     const bob = { scheme: 'digest', auth: 'bob:secret' };

@@ -1,7 +1,7 @@
 /**
- * The values of an earlier chart work with the current one, also as `helm upgrade --reuse-values`
- * gives them, without today's defaults: each value that had an effect has one, every object is
- * still rendered, and the fields that Kubernetes does not let an upgrade change are the same.
+ * Tests that the values of an earlier chart work with the current chart, even without the current
+ * defaults, as with `helm upgrade --reuse-values`. Each value that had an effect must still have
+ * one, every object must still be rendered, and immutable fields must not change.
  */
 
 import assert from 'node:assert/strict';

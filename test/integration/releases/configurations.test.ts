@@ -1,5 +1,5 @@
 /**
- * Earlier releases as the oracle for configuration files: a file that started then starts now. An
+ * Tests that a configuration file that started an earlier release still starts this one. An
  * optional port that cannot be opened as configured stays closed, with one warning.
  */
 

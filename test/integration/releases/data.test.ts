@@ -17,7 +17,7 @@ const NAMES: readonly (readonly [KeptName, string])[] = [
 for (const release of RELEASES) {
   describe(`the data of ${release}`, () => {
     for (const [name, who] of NAMES) {
-      it(`is read whole, and again after a rollback, for ${who}`, async () => {
+      it(`is read completely, and again after a rollback, for ${who}`, async () => {
         const home = await KeptHome.open(release, name);
         try {
           for (const kind of ['zabra', release] as const) {

@@ -19,7 +19,7 @@ const PAIRS: readonly (readonly [ServerKind, ServerKind])[] = RELEASES.flatMap(
 
 describe('a data directory', () => {
   for (const [first, second] of PAIRS) {
-    it(`of ${first} is refused by ${second}, and free when that was killed`, async () => {
+    it(`of ${first} is refused by ${second}, and is free after a kill`, async () => {
       const root = mkdtempSync(join(tmpdir(), 'zabra-one-'));
       const ports = await freePorts(2);
       const [holder, other] = [first, second].map((kind, index) => {

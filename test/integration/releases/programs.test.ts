@@ -1,4 +1,4 @@
-/** The exports, commands and flags of earlier releases are all still there. */
+/** Checks that the exports, commands and flags of earlier releases still exist. */
 
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
@@ -25,7 +25,7 @@ const WITHOUT_HELP = new Set([
 ]);
 
 for (const release of RELEASES) {
-  test(`every export of ${release} is there, with its methods and fields`, async () => {
+  test(`every export of ${release} still exists, with its methods and fields`, async () => {
     const [then, now] = [await exportsOf(release), new Set(await exportsOf('zabra'))];
     assert.ok(then.length > 500, `only ${then.length} names were found`);
     assert.deepEqual(
@@ -34,11 +34,11 @@ for (const release of RELEASES) {
     );
   });
 
-  test(`every command and flag of ${release} is there`, async () => {
+  test(`every command and flag of ${release} still exists`, async () => {
     assert.deepEqual(await missingWords(release, []), []);
   });
 
-  test(`every script in bin/ of ${release} is there`, () => {
+  test(`every script in bin/ of ${release} still exists`, () => {
     const scripts = readdirSync(join(rootOf(release), 'bin'));
     assert.deepEqual(
       scripts.filter((name) => !existsSync(join(ROOT, 'bin', name))),

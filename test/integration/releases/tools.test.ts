@@ -1,6 +1,6 @@
 /**
- * What the tools and recipes of 0.2.0 have stored is understood by the current ones, and the other
- * way round: backups, YAML exports, and the znodes of locks, queues, counters and registries.
+ * Tests that the current tools and recipes read the data stored by those of 0.2.0, and vice versa:
+ * backups, YAML exports, and the znodes of locks, queues, counters and registries.
  */
 
 import assert from 'node:assert/strict';

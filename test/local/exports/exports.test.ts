@@ -17,7 +17,7 @@ for (const [door, values] of Object.entries({ protocol, client, session })) {
   });
 }
 
-it('a package has no exports but its doors', async () => {
+it('a package exports only its entry points', async () => {
   const inside: string = 'zabra/dist/bin/zabra.js';
   await assert.rejects(import(inside), { code: 'ERR_PACKAGE_PATH_NOT_EXPORTED' });
 });

@@ -26,7 +26,7 @@ function run(kind: ServerKind, count: number): Promise<LaneResult> {
 describe('fuzzed servers', () => {
   const results: LaneResult[] = [];
   for (const kind of SERVER_KINDS) {
-    it(`bear everything, as "${kind.name}"`, async () => {
+    it(`survive all inputs, as "${kind.name}"`, async () => {
       const result = await run(kind, INPUTS);
       assert.equal(result.failure?.message, undefined);
       assert.ok(result.healthyAnswers > 0);
@@ -34,21 +34,21 @@ describe('fuzzed servers', () => {
     });
   }
 
-  it('met every state', () => {
+  it('reached every state', () => {
     const [first, ...others] = results.map(({ cells }) => cells);
     assert.ok(first !== undefined);
     for (const cells of others) first.merge(cells);
     assert.deepEqual(missing(first, SERVER_KINDS), []);
   });
 
-  it('bear it over sockets, too', async () => {
+  it('survive inputs over sockets too', async () => {
     const { inputs, changes } = await runSockets(SEED, SOCKET_INPUTS);
     assert.ok(inputs >= SOCKET_INPUTS && changes > 0);
   });
 });
 
 describe('fuzz runs', () => {
-  it('repeat themselves to the byte', async () => {
+  it('are reproducible byte for byte', async () => {
     const kind = serverKind('small');
     const twice = [await run(kind, INPUTS), await run(kind, INPUTS)].map((result) => ({
       cells: result.cells.toRows(),
@@ -58,13 +58,13 @@ describe('fuzz runs', () => {
     assert.deepEqual(twice[0], twice[1]);
   });
 
-  it('are kept as text without loss', () => {
+  it('are stored as text without loss', () => {
     const batches = [drawBatch(SEED, serverKind('plain'))];
     const regression = { server: 'plain', fault: 'none', times: 1, batches };
     assert.deepEqual(parseRegression(regressionText(regression)), regression);
   });
 
-  it('judge every operation of clients by its records', () => {
+  it('validate every client operation against its records', () => {
     for (const opcode of CLIENT_OPCODES) {
       assert.notEqual(judgeBody(opcode, new Uint8Array(0), 0, 0), 'unknown', String(opcode));
     }

@@ -75,9 +75,9 @@ const ROWS: readonly (readonly [name: string, sticks: boolean, make: () => Uint8
   ['syncs', true, () => requestFrame(1, OpCode.sync, (w) => w.string('/'))],
 ];
 
-describe('a connection that sends as much as is taken from it', () => {
+describe('a connection that sends as much as the server accepts', () => {
   for (const [name, sticks, make] of ROWS) {
-    it(`makes the server keep twice a frame at most: ${name}`, (t) => {
+    it(`makes the server hold at most twice the frame limit: ${name}`, (t) => {
       const bed = new Bed(KIND);
       const clients = Array.from({ length: CONNECTIONS }, () => open(bed));
       bed.run();

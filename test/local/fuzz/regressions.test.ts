@@ -14,13 +14,13 @@ import { serverKind } from './servers.ts';
 
 const FOLDER = join(ROOT, 'test/local/fuzz/regressions');
 
-describe('inputs that once did harm', () => {
+describe('inputs that once crashed or hung a server', () => {
   const names = readdirSync(FOLDER).filter((name) => name.endsWith('.json'));
   assert.ok(names.length > 0);
   for (const name of names.sort()) {
     const text = readFileSync(join(FOLDER, name), 'utf8');
     const { server, fault, times, batches } = parseRegression(text);
-    it(`do none now: ${fault}`, () => {
+    it(`are now harmless: ${fault}`, () => {
       const all = Array.from({ length: times }, () => batches).flat();
       assert.equal(failureOf(serverKind(server), all), null);
     });

@@ -19,7 +19,7 @@ describe('the images of containers', () => {
 });
 
 describe('the commands of containers', () => {
-  it('have options that there are', async () => {
+  it('use only options that exist', async () => {
     const seen = new Set<string>();
     for (const rendering of RENDERINGS) {
       const manifests = new ManifestSet(goldenFile(rendering));

@@ -11,7 +11,7 @@ import { ManifestSet, serverOf } from './manifest-set.ts';
 import { GOLDEN, goldenFile, head, RENDERINGS } from './renderings.ts';
 
 describe('golden renderings', () => {
-  it('are all there, and no others', () => {
+  it('all exist, and there are no others', () => {
     const wanted = RENDERINGS.map(({ name }) => `${name}.yaml`);
     const present = readdirSync(GOLDEN).filter((name) => name.endsWith('.yaml'));
     assert.deepEqual(present.sort(), wanted.sort());
@@ -31,7 +31,7 @@ describe('golden renderings', () => {
     return new ManifestSet(goldenFile(rendering));
   };
 
-  it('differ from the base by what their names say', () => {
+  it('differ from the base as their names indicate', () => {
     const base = of('production')
       .kinds()
       .filter((kind) => !kind.startsWith('ConfigMap/'));

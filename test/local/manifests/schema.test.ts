@@ -74,7 +74,7 @@ describe('manifests under the schemas of Kubernetes', () => {
     });
   }
 
-  it('are refused when they are not', () => {
+  it('are rejected if they are invalid', () => {
     const [first] = new ManifestSet(TUTORIAL).objects;
     assert.ok(first !== undefined);
     const misspelt = { ...first, spec: { clusterIp: 'None', ports: [{ port: '2888' }] } };

@@ -93,7 +93,7 @@ describe('the zoo.cfg of', () => {
 });
 
 describe('the alerts', () => {
-  it('ask for metrics that servers have', () => {
+  it('use only metrics that servers have', () => {
     const rendering = RENDERINGS.find(({ name }) => name === 'metrics');
     assert.ok(rendering !== undefined);
     const [rules] = new ManifestSet(goldenFile(rendering)).all<prometheus.IPrometheusRule>(

@@ -16,20 +16,20 @@ const NAMED = RENDERINGS.map((rendering) => [rendering.name, goldenFile(renderin
 for (const [name, file] of [['tutorial', TUTORIAL] as const, ...NAMED]) {
   const manifests = new ManifestSet(file);
   describe(`the objects of ${name}`, () => {
-    it('are there once each', () => {
+    it('are unique', () => {
       const kinds = manifests.kinds();
       assert.equal(new Set(kinds).size, kinds.length);
       assert.ok(manifests.statefulSets.length > 0);
     });
     it('select pods that exist', () => checkSelectors(manifests));
     it('name ports that exist', () => checkPorts(manifests));
-    it('bring a headless service and a budget for each set', () => checkCompany(manifests));
+    it('have a headless service and a budget for each set', () => checkCompany(manifests));
     it('mount volumes that exist', () => checkVolumes(manifests));
     if (name !== 'tutorial') {
-      it('keep to the restricted standard', () => checkRestricted(manifests));
+      it('meet the restricted standard', () => checkRestricted(manifests));
       it('run jobs by the same rules', () => checkJobs(manifests));
       it('are probed over HTTP', () => checkProbes(manifests));
-      it('give memory that is not shared out twice', () => checkMemory(manifests));
+      it('request their memory limit, and keep the heap within it', () => checkMemory(manifests));
     }
   });
 }

@@ -1,4 +1,4 @@
-/** The tutorial's manifest: its objects, names and flags, which the tutorial's steps rely on. */
+/** Checks the objects, names and flags of the tutorial's manifest that its steps rely on. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
@@ -30,7 +30,7 @@ describe('deploy/kubernetes/tutorial/zookeeper.yaml', () => {
     assert.deepEqual(command, ['sh', '-c', ['start-zookeeper', ...TUTORIAL_FLAGS].join(' ')]);
   });
 
-  it('starts one after another, and says ready without a quorum', () => {
+  it('starts pods in order, and reports ready without a quorum', () => {
     assert.equal(set.spec?.podManagementPolicy, 'OrderedReady');
     assert.equal(set.spec?.replicas, 3);
     for (const probe of [serverOf(set).readinessProbe, serverOf(set).livenessProbe]) {
@@ -42,7 +42,7 @@ describe('deploy/kubernetes/tutorial/zookeeper.yaml', () => {
     }
   });
 
-  it('has what the steps point at: one container, labels, user, claims', () => {
+  it('has what the steps refer to: one container, labels, user, claims', () => {
     assert.equal(podsOf(set).containers.length, 1);
     assert.equal(serverOf(set).name, 'kubernetes-zookeeper');
     assert.equal(serverOf(set).imagePullPolicy, 'Always');

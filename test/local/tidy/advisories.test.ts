@@ -1,6 +1,7 @@
 /**
- * Each of Apache ZooKeeper's security advisories in docs/security.md has a test whose name contains
- * its id, or a sentence on why it is not applicable; and no test names an advisory that is missing.
+ * Checks that each Apache ZooKeeper security advisory in docs/security.md has a test whose name
+ * contains its ID, or a sentence on why it does not apply. Also checks that every advisory that a
+ * test names is in that document.
  */
 
 import assert from 'node:assert/strict';

@@ -1,4 +1,6 @@
-/** docs/client-api.md has the declaration and the comment of every export of `@zabra/client`. */
+/**
+ * Checks that docs/client-api.md has the declaration and comment of every `@zabra/client` export.
+ */
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
@@ -28,7 +30,7 @@ function declarations(): Map<string, string> {
   return found;
 }
 
-it('the API reference is that of the types', () => {
+it('the API reference matches the types', () => {
   const found = declarations();
   const missing = Object.keys(client).filter((name) => !found.has(name));
   assert.deepEqual(missing, ['CREATOR_ALL_ACL', 'OPEN_ACL_UNSAFE', 'Perms', 'READ_ACL_UNSAFE']);

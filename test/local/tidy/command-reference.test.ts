@@ -1,4 +1,4 @@
-/** The help texts, the reference that is generated from them, and shell completion. */
+/** Tests the help texts, the reference that is generated from them, and shell completion. */
 
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';

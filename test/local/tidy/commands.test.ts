@@ -80,7 +80,7 @@ test('the Japanese tutorial has the commands of the English one', () => {
   assert.deepEqual(japanese, english);
 });
 
-test('what pages say of zabra in a sentence, the program has', async () => {
+test('every zabra command and option mentioned in prose exists', async () => {
   const uses = new Map<string, Set<string>>();
   for (const page of PAGES) {
     for (const [, words = ''] of read(page).matchAll(/`(?:bin\/)?zabra ([a-z][^`\n]*)`/g)) {
@@ -130,7 +130,7 @@ function medianPauses(event: string): string[] {
   return ['zabra', 'apache-3.9.5'].map((system) => `${Math.round(measured(event, system))} ms`);
 }
 
-test('the headline figures are those of docs/performance.md, and the version is ours', () => {
+test('the headline figures match docs/performance.md, and the version is current', () => {
   const readme = read('README.md');
   const [introduction = ''] = readme.split('\n## ');
   const throughput = [...readme.matchAll(/^\| (reads|writes) \| (\d+ x \d+) \| (.+) \|$/gm)];

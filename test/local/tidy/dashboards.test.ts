@@ -31,7 +31,7 @@ for (const [file, countMin] of [
   ['deploy/grafana/rules.yml', 6],
   ['deploy/kubernetes/production/components/metrics/rules.yaml', 6],
 ] as const) {
-  it(`${file} asks for metrics that there are`, () => {
+  it(`${file} uses only metrics that exist`, () => {
     const expressions = expressionsOf(file);
     assert.ok(expressions.length >= countMin);
     for (const expression of expressions) {

@@ -37,7 +37,7 @@ test("docs/migration.md has the table of the doctor's findings", () => {
   expectTable('docs/migration.md', 'findings', findingTable());
 });
 
-test('docs/compatibility.md names the answers to operators that differ', () => {
+test('docs/compatibility.md lists the replies to operator commands that differ', () => {
   const rows = OPERATOR_DIFFERENCES.map(({ what, why }) => `| ${what} | ${why} |`);
   const table = ['| answer | why |', '| --- | --- |', ...rows].join('\n');
   expectTable('docs/compatibility.md', 'answers to operators', table);

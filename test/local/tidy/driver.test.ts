@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { expectTable, ROOT } from './generated-table.ts';
 
-test('the driver in ARCHITECTURE.md runs, and the page has what it prints', () => {
+test('the driver in ARCHITECTURE.md runs, and prints the output on the page', () => {
   const code = /```js\n(.*?)\n```/s.exec(readFileSync(`${ROOT}ARCHITECTURE.md`, 'utf8'))?.[1];
   assert.ok(code !== undefined, 'ARCHITECTURE.md has no driver');
   const args = ['--input-type=module', '--eval', code];

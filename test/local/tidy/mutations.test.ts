@@ -1,4 +1,7 @@
-/** Mutations edit compiled text, and the suites that apply them run only in CI and at night. */
+/**
+ * Checks that every mutation still matches the compiled text that it edits, because the suites that
+ * apply mutations run only in CI and at night.
+ */
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';

@@ -21,7 +21,7 @@ function chaptersOf(page: string): ReadonlySet<string> {
   return new Set([...text.matchAll(/^#+ ([\d.]*\d)\.? /gm)].map(([, number = '']) => number));
 }
 
-test('each chapter of the specification that somebody cites is there', () => {
+test('every cited chapter of the specification exists', () => {
   const chapters = new Map(PAGES.map((page) => [page, chaptersOf(page)]));
   const missing: string[] = [];
   let count = 0;

@@ -1,4 +1,4 @@
-/** The commands list the suites that they run, so a new folder of tests must be added to one. */
+/** Checks that every test folder is listed by one of the commands that run the suites. */
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
@@ -26,7 +26,7 @@ function testFilesIn(folder: string): string[] {
   });
 }
 
-test('every file of tests is run by npm test, .ci/run or npm run night', () => {
+test('every test file is run by npm test, .ci/run or npm run night', () => {
   const scripts = COMMANDS.map((file) => readFileSync(ROOT + file, 'utf8').replace(/#\s.*/g, ''));
   const listed = scripts.join('\n').match(FOLDER) ?? [];
   const files = testFilesIn('');

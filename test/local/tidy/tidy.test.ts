@@ -158,7 +158,7 @@ rule('no loop runs over the keys of an object in an order of its own', moduleSou
   return matches(source, /\bfor \((?:const|let) \w+ in\b/g);
 });
 
-test('acknowledgements are spoken where the disk has answered', () => {
+test('acknowledgements are sent only after the disk write has completed', () => {
   const zab = moduleSources.filter(({ path }) => moduleOf(path) === 'server/zab' && !isTest(path));
   const found = zab.flatMap(acknowledgements);
   // ACKEPOCH, the ACK of NEWLEADER and that of a proposal: each is spoken, and each is entered.
@@ -220,7 +220,7 @@ test('decisions are numbered without gaps and have context, decision and consequ
 
 const tests = code.filter(({ path }) => path.endsWith('.test.ts')).flatMap(namedTests);
 
-test('every trap of the client protocol is a test named after it', () => {
+test('every trap of the client protocol has a test named after it', () => {
   const found = new Set(tests.map(trapOf).filter((trap) => trap !== 0));
   const wanted = CLIENT_TRAPS.map((_, index) => index + 1);
   assert.deepEqual(
@@ -230,12 +230,12 @@ test('every trap of the client protocol is a test named after it', () => {
   expectTable('docs/protocol.md', 'traps', trapRows(tests));
 });
 
-test('every scenario of the quorum protocol is a test named after it', () => {
+test('every scenario of the quorum protocol has a test named after it', () => {
   assert.deepEqual(scenarioFaults(tests), []);
   expectTable('docs/zab.md', 'scenarios', scenarioRows(tests));
 });
 
-test('every recommendation, and every change of 3.10, has a test that exists and its line', () => {
+test('every recommendation and every change in 3.10 has a test and a table row', () => {
   const missing = [...RECOMMENDATIONS, ...CHANGES_IN_3_10].filter(({ test: [path, name] }) => {
     return !tests.some((one) => one.path === path && one.name === name);
   });

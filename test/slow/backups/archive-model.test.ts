@@ -14,7 +14,7 @@ for (let seed = 1; seed <= SEED_COUNT; seed++) {
     new ArchiveModel(seed).run());
 }
 
-it('the seeds have met every outcome', (context) => {
+it('the seeds cover every outcome', (context) => {
   context.diagnostic(JSON.stringify(COUNTS));
   for (const [name, count] of Object.entries(COUNTS)) assert.ok(count > 0, name);
 });

@@ -1,4 +1,4 @@
-/** A schedule that starts under an older manifest destroys no archived byte. */
+/** Tests that a backup schedule that starts with an older manifest destroys no archived data. */
 
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';

@@ -1,6 +1,7 @@
 /**
- * Each kind of file by each kind of damage, in each situation, on a simulated ensemble. Every cell
- * must end in a repair without an operator. ZABRA_REWRITE=1 writes the table in docs/formats.md.
+ * Applies each kind of damage to each kind of file, in each situation, on a simulated ensemble.
+ * Every case must be repaired without an operator. ZABRA_REWRITE=1 writes the table in
+ * docs/formats.md.
  */
 
 import assert from 'node:assert/strict';

@@ -76,8 +76,8 @@ function hunt(root: string, server: string): string {
   });
 }
 
-describe('fuzzing a server with a rule broken on purpose', () => {
-  it('finds nothing as long as none is', () => {
+describe('fuzzing a server with an injected bug', () => {
+  it('finds nothing without a mutation', () => {
     const root = copyOfBuild();
     try {
       assert.equal(hunt(root, 'small'), '');
@@ -87,7 +87,7 @@ describe('fuzzing a server with a rule broken on purpose', () => {
   });
 
   for (const mutation of MUTATIONS) {
-    it(`notices that it is broken: ${mutation.rule}`, () => {
+    it(`detects the broken rule: ${mutation.rule}`, () => {
       const root = copyOfBuild();
       try {
         for (const edit of [mutation, ...(mutation.also ?? [])]) breakRule(root, edit);

@@ -57,9 +57,9 @@ function hunt(root: string, { seeds, firstSeed = 1, hasDamage }: Mutation): Foun
 const isNight = process.env['ZABRA_NIGHT'] === '1';
 const wanted = MUTATIONS.filter(({ seeds }) => isNight || seeds <= SEEDS_QUICK);
 
-describe('simulate, with a rule broken on purpose', () => {
+describe('simulate, with an injected bug', () => {
   for (const mutation of wanted) {
-    it(`notices that it is broken: ${mutation.rule}`, () => {
+    it(`detects the broken rule: ${mutation.rule}`, () => {
       const root = mutatedCopy(mutation);
       try {
         const found = hunt(root, mutation);

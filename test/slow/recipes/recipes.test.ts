@@ -13,7 +13,7 @@ const SEEDS_TO_FIND = 20;
 
 describe('recipes in simulated time', { concurrency: 1 }, () => {
   for (let seed = 1; seed <= SEEDS; seed++) {
-    it(`keep what they promise with seed ${seed}`, async () => {
+    it(`keep their guarantees with seed ${seed}`, async () => {
       await runRecipes(seed, exercisesFor(seed));
     });
   }
@@ -28,11 +28,11 @@ describe('recipes in simulated time', { concurrency: 1 }, () => {
     for (let seed = 1; seed <= SEEDS_TO_FIND; seed++) await runRecipes(seed, [make()]);
   }
 
-  it('finds a holder that does not hear of its loss', async () => {
+  it('detects a holder that is not notified when it loses the lock', async () => {
     await assert.rejects(search(deafLock), /have it at once|old token/);
   });
 
-  it('finds a place that nobody gives back', async () => {
+  it('detects a lock that is never released', async () => {
     await assert.rejects(search(forgetfulLock), /is stuck with forgetful lock/);
   });
 });

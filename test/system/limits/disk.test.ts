@@ -24,7 +24,7 @@ function onSmallDisk(server: ServerProcess): void {
   server.launcher = ['unshare', '--mount', 'sh', '-c', MOUNT, directory];
 }
 
-it('L2: a full disk refuses growth without logging it, and deleteall ends that', async () => {
+it('L2: a full disk refuses growth without logging it, until deleteall frees space', async () => {
   execFileSync('unshare', ['--mount', 'true']);
   const extra = [...PATIENT, PURGE];
   await TestEnsemble.run({ kinds: ['zabra', 'zabra', 'zabra'], extra }, async (ensemble) => {

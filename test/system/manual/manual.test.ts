@@ -49,7 +49,7 @@ describe('the commands of the manual', { concurrency: 1, timeout: 400_000 }, () 
     return first.run(`${PROGRAMS}zabra shell -server zk1:2181 ${command} 2>&1 || true`);
   };
 
-  it('make packages and install them', async () => {
+  it('build packages and install them', async () => {
     await first.run(installing.block('npm pack --workspaces'), { isOnline: true });
     for (const machine of machines.all.slice(1)) {
       cpSync(first.path('/tmp/zabra'), machine.path('/tmp/zabra'), { recursive: true });
@@ -60,7 +60,7 @@ describe('the commands of the manual', { concurrency: 1, timeout: 400_000 }, () 
     }
   });
 
-  it('make three machines an ensemble under systemd', async () => {
+  it('set up an ensemble of three machines under systemd', async () => {
     await onAll((index) => installing.block('useradd', { 'echo 1 ': `echo ${index + 1} ` }));
     for (const machine of machines.all) {
       writeFileSync(machine.path(ZOO_CFG), `${installing.block('zabra.healthPort=8080')}\n`);
@@ -78,7 +78,7 @@ describe('the commands of the manual', { concurrency: 1, timeout: 400_000 }, () 
     assert.match(await ask('get /hello'), /^world$/m);
   });
 
-  it('exchange the version of an ensemble', async () => {
+  it('upgrade an ensemble', async () => {
     const [next] =
       upgrading.block('zabra doctor /etc/zookeeper').match(/\/opt\/zabra-[\d.]+/) ?? [];
     await onAll(() => `cp -r /opt/zabra/ ${next}`);
@@ -96,7 +96,7 @@ describe('the commands of the manual', { concurrency: 1, timeout: 400_000 }, () 
     assert.match(await ask('get /hello'), /^world$/m);
   });
 
-  it('make a backup, look into it and restore it', async () => {
+  it('create, inspect and restore a backup', async () => {
     const backups = new ManualPage('docs/backups.md');
     await first.run(PROGRAMS + backups.block('zabra k8s backup'));
     const backup = `/backup/${(await first.run('ls /backup')).trim()}`;
@@ -116,7 +116,7 @@ describe('the commands of the manual', { concurrency: 1, timeout: 400_000 }, () 
     assert.match(await ask('get /later'), /Node does not exist: \/later/);
   });
 
-  it('make a super user, who changes the members', async () => {
+  it('create a super user, who changes the members', async () => {
     const typed = { input: 'a long password\n' };
     const line = await first.run(security.block('openssl dgst'), typed);
     const given = `PASSWORD='a long password'\n${security.block('node -p')}`;
@@ -138,7 +138,7 @@ describe('the commands of the manual', { concurrency: 1, timeout: 400_000 }, () 
     assert.doesNotMatch(members, /server\.2=/);
   });
 
-  it('say what could be saved of an ensemble', async () => {
+  it('show what can be recovered from an ensemble', async () => {
     await onAll(() => 'systemctl stop zookeeper');
     // The members have changed since.
     const there = { ' zoo.cfg': ` ${ZOO_CFG}`, '1,2,3': '1,3,4', 'server.4': 'server.5' };
@@ -146,7 +146,7 @@ describe('the commands of the manual', { concurrency: 1, timeout: 400_000 }, () 
     assert.equal([...plans.matchAll(/--yes \S+$/gm)].length, 3, plans);
   });
 
-  it('run servers by the scripts', async () => {
+  it('run servers with the scripts', async () => {
     const config = installing.block('server.1=127.0.0.1');
     for (const number of [1, 2, 3]) {
       const folder = `/tmp/zk${number}`;

@@ -185,7 +185,7 @@ const MISTAKES: readonly [method: string, args: unknown[], message: string][] = 
   ['reconfig', [{ leaving: [1.5] }], 'reconfigure: leaving[0] is 1.5, expected the id of a server'],
 ];
 
-test('what was mistaken is refused by its name, and nobody hears of it', {
+test('an invalid argument is rejected by name, and nothing is sent', {
   timeout: 30_000,
 }, async () => {
   await using server = await ScriptedServer.listen(answering);
@@ -233,7 +233,7 @@ const CONNECTS: readonly [args: unknown[], message: string][] = [
   ],
 ];
 
-test('connect and open tell of their mistakes before the first dial', async () => {
+test('connect and open report invalid arguments before they connect', async () => {
   for (const [args, message] of CONNECTS) {
     const isNamed = (error: unknown): boolean => {
       assert.ok(isZooKeeperError(error));
@@ -262,7 +262,7 @@ test('connect and open accept loosely typed options and fields of the applicatio
   }
 });
 
-test('clients and streams are made from nothing else', () => {
+test('the client and stream constructors reject invalid arguments', () => {
   const made = (Made: unknown, given: unknown) => () => Reflect.construct(Made as never, [given]);
   assert.throws(made(ZooKeeperClient, 'a:1'), {
     code: 'BADARGUMENTS',
@@ -297,7 +297,7 @@ const ACCEPTED: readonly [method: string, args: unknown[]][] = [
   ['reconfig', [{ leaving: [2n], version: '4294967296' }]],
 ];
 
-test('what makes sense is taken', async () => {
+test('valid arguments are accepted', async () => {
   for (const [method, args] of ACCEPTED) {
     const error = await refusalOf(closedClient(), method, args);
     assert.equal(error.code, 'CLOSING', `${method}: ${error.message}`);
@@ -332,7 +332,7 @@ function methodsOf(face: object): string[] {
   return names;
 }
 
-test('no method answers to whatever it is given with an error of another kind', async () => {
+test('methods throw only client errors, whatever their arguments', async () => {
   const client = closedClient();
   const faces: readonly [object, string[]][] = [
     [client, methodsOf(ZooKeeperClient.prototype)],

@@ -44,7 +44,7 @@ const LISTS: readonly [string, RegExp][] = [
   ['h:1/other', /its chroot is "\/other", but the client's is "\/app"$/],
 ];
 
-test('updateServerList refuses what is no list of servers', async () => {
+test('updateServerList rejects an invalid server list', async () => {
   await using server = await ScriptedServer.listen();
   await using client = await connect(`${server.address}/app`);
   for (const [list, message] of LISTS) {
@@ -53,7 +53,7 @@ test('updateServerList refuses what is no list of servers', async () => {
   assert.equal(client.server, server.address);
 });
 
-test('a client on a read-only server finds the one that takes writes', async () => {
+test('a client on a read-only server finds the writable server', async () => {
   await using one = await ScriptedServer.listen();
   await using other = await ScriptedServer.listen();
   one.isReadOnly = true;
@@ -68,7 +68,7 @@ test('a client on a read-only server finds the one that takes writes', async () 
   assert.equal(client.server, target.address);
 });
 
-test('connect says why the login failed, and does not go on without it', async () => {
+test('connect reports why the login failed, and does not continue without it', async () => {
   await using server = await ScriptedServer.listen(({ xid, connection }) =>
     connection.reply({ xid }, 0, ErrorCode.OK, (w) => w.bytes(null)),
   );

@@ -21,7 +21,7 @@ import {
 } from './scripted-server.test-kit.ts';
 import { WatchStream } from './watch-stream.ts';
 
-test('data of a type that there is not is refused, and costs others nothing', async () => {
+test('data of an unsupported type is rejected without affecting other calls', async () => {
   await using server = await ScriptedServer.listen(answering);
   await using client = await connect(server.address);
   const kept = client.getData('/a');
@@ -34,7 +34,7 @@ test('data of a type that there is not is refused, and costs others nothing', as
   await kept;
 });
 
-test('calls of one turn of the event loop leave in one write', async () => {
+test('calls from one event loop turn are sent in one write', async () => {
   await using server = await ScriptedServer.listen(answering);
   await using client = await connect(server.address);
   const [connection] = server.connections;
@@ -43,7 +43,7 @@ test('calls of one turn of the event loop leave in one write', async () => {
   assert.equal((connection?.chunkCount ?? 0) - before, 1);
 });
 
-test('a lost connection fails what was sent, keeps what waits, and is resumed', async () => {
+test('a lost connection fails sent calls, keeps queued calls, and reconnects', async () => {
   await using server = await ScriptedServer.listen();
   await using client = await connect(server.address);
   const states: string[] = [];
@@ -72,7 +72,7 @@ test('a lost connection fails what was sent, keeps what waits, and is resumed', 
   assert.equal(server.connects[1]?.sessionLo, 77);
 });
 
-test('a call that no server has seen is certainly not applied', async () => {
+test('a call that was never sent is reported as not applied', async () => {
   const server = await ScriptedServer.listen();
   const { address } = server;
   await server[Symbol.asyncDispose]();
@@ -85,7 +85,7 @@ test('a call that no server has seen is certainly not applied', async () => {
   await client.close();
 });
 
-test('an expired session fails every call, ends every stream and says so', async () => {
+test('session expiry fails every call, closes every stream and is reported', async () => {
   await using server = await ScriptedServer.listen(answering);
   const client = await connect(server.address);
   const stream = new WatchStream();
@@ -103,7 +103,7 @@ test('an expired session fails every call, ends every stream and says so', async
   await client.close();
 });
 
-test('a signal ends the wait for an answer and takes back what was not sent', async () => {
+test('an abort signal stops the wait for a reply and cancels an unsent call', async () => {
   await using server = await ScriptedServer.listen();
   await using client = await connect(server.address);
   const reached = new Promise<void>((resolve) => {
@@ -131,7 +131,7 @@ test('a signal ends the wait for an answer and takes back what was not sent', as
   assert.deepEqual(server.asked, [OpCode.setData, OpCode.getData]);
 });
 
-test('one signal serves any number of calls with one listener, and keeps none', async () => {
+test('calls that share a signal add one listener, and remove it afterwards', async () => {
   await using server = await ScriptedServer.listen(answering);
   await using client = await connect(server.address);
   const { signal } = new AbortController();
@@ -141,7 +141,7 @@ test('one signal serves any number of calls with one listener, and keeps none', 
   assert.equal(getEventListeners(signal, 'abort').length, 0);
 });
 
-test('a stream and a callback hear each event once, before the answer behind it', async () => {
+test('a stream and a callback get each event once, before the next reply', async () => {
   await using server = await ScriptedServer.listen(answering);
   await using client = await connect(server.address);
   await using stream = new WatchStream();
@@ -160,7 +160,7 @@ test('a stream and a callback hear each event once, before the answer behind it'
   assert.deepEqual(await stream.next(), { done: false, value: event });
 });
 
-test('addWatch gives a stream that takes its watch off when it is left', async () => {
+test('addWatch returns a stream that removes its watch when iteration stops', async () => {
   await using server = await ScriptedServer.listen(({ op, xid, connection }) => {
     connection.reply({ xid }, 5, ErrorCode.OK, (w) => w.int(0));
     if (op !== OpCode.addWatch) return;
@@ -199,7 +199,7 @@ async function askForWatch(
   return { late, giveUp };
 }
 
-test('addWatch that is given up takes off the watch that it may have set', async () => {
+test('an aborted addWatch removes the watch that it may have set', async () => {
   await using server = await ScriptedServer.listen();
   await using client = await connect(server.address);
   const { late, giveUp } = await askForWatch(server, client);
@@ -213,7 +213,7 @@ test('addWatch that is given up takes off the watch that it may have set', async
   assert.deepEqual(server.asked, [OpCode.addWatch, OpCode.removeWatches, OpCode.getData]);
 });
 
-test('addWatch that is given up costs no other stream of that path its watch', async () => {
+test('an aborted addWatch keeps the watch of other streams on that path', async () => {
   await using server = await ScriptedServer.listen();
   await using client = await connect(server.address);
   const armed = (asked: Asked): void =>
@@ -232,7 +232,7 @@ test('addWatch that is given up costs no other stream of that path its watch', a
   assert.deepEqual(server.asked, [OpCode.addWatch, OpCode.addWatch, OpCode.removeWatches]);
 });
 
-test('addAuth resolves when it is accepted; a refusal ends the session', async () => {
+test('addAuth resolves when it is accepted; a rejection closes the session', async () => {
   await using server = await ScriptedServer.listen(({ body, xid, connection }) => {
     body.int();
     const isKnown = body.string() === 'digest';
@@ -285,7 +285,7 @@ const REFUSALS: readonly [string, (client: ZooKeeperClient) => Promise<unknown>,
   ];
 
 for (const [op, call, code, message] of REFUSALS) {
-  test(`a refused ${op} says: ${message}`, async () => {
+  test(`a rejected ${op} reports: ${message}`, async () => {
     await using server = await ScriptedServer.listen(({ op: asked, xid, connection }) => {
       if (asked === OpCode.exists) connection.reply({ xid }, 9, 0, (w) => writeStat(w, stat));
       else connection.reply({ xid }, 9, code);
@@ -300,7 +300,7 @@ for (const [op, call, code, message] of REFUSALS) {
   });
 }
 
-test('a failed multi names the operation at fault', async () => {
+test('a failed multi names the operation that failed', async () => {
   await using server = await ScriptedServer.listen(({ xid, connection }) => {
     connection.reply({ xid }, 9, ErrorCode.OK, (w) => {
       for (const err of [ErrorCode.OK, ErrorCode.NOTEMPTY]) {
@@ -354,7 +354,7 @@ const UNSENDABLE: readonly [string, (client: ZooKeeperClient) => Promise<unknown
   ],
 ];
 
-test('what no server would accept is refused without asking one', async () => {
+test('a request that no server would accept is rejected locally', async () => {
   await using server = await ScriptedServer.listen();
   await using client = await connect(server.address, { requestBytesMax: 200 });
   for (const [message, call] of UNSENDABLE) {

@@ -9,7 +9,7 @@ import { connect } from './connect.ts';
 import { ConnectionLossError, isZooKeeperError } from './errors.ts';
 import { answering, rejection, ScriptedServer } from './scripted-server.test-kit.ts';
 
-test('connect resolves with a session whose numbers are bigints, and close ends it', async () => {
+test('connect resolves with a session that has bigint fields, and close closes it', async () => {
   await using server = await ScriptedServer.listen(answering);
   const client = await connect(server.address, { sessionTimeoutMs: 9000 });
   assert.equal(client.state, 'CONNECTED');
@@ -29,7 +29,7 @@ test('connect resolves with a session whose numbers are bigints, and close ends 
   assert.equal(error.message, 'Cannot read "/a": the client is closed');
 });
 
-test('connect takes a session over by its id and password', async () => {
+test('connect resumes a session by its ID and password', async () => {
   await using server = await ScriptedServer.listen();
   const session = { id: 77n, password: new Uint8Array(16).fill(9) };
   await using client = await connect(server.address, { session });
@@ -38,7 +38,7 @@ test('connect takes a session over by its id and password', async () => {
   assert.deepEqual(server.connects[0]?.password, session.password);
 });
 
-test('connect gives up after its timeout with the reason, and at once by its signal', async () => {
+test('connect fails with the reason on timeout, and immediately on abort', async () => {
   const server = await ScriptedServer.listen();
   const { address } = server;
   await server[Symbol.asyncDispose]();
@@ -55,7 +55,7 @@ test('connect gives up after its timeout with the reason, and at once by its sig
   assert.equal(((await attempt) as Error).message, 'enough');
 });
 
-test('connect that gives up leaves a session that it was to take over as it was', async () => {
+test('a failed connect does not affect the session that it tried to resume', async () => {
   await using server = await ScriptedServer.listen(answering);
   const first = await connect(server.address);
   const session = { id: first.sessionId, password: first.sessionPassword };
@@ -71,7 +71,7 @@ test('connect that gives up leaves a session that it was to take over as it was'
   assert.match((wrong as Error).message, /connectTimeoutMs is -1, expected more than 0/);
 });
 
-test('connect gives up in time a server that accepts and says nothing', async () => {
+test('connect times out on a server that accepts but never replies', async () => {
   const server = createServer(() => undefined).listen(0, '127.0.0.1');
   await once(server, 'listening');
   const { port } = server.address() as AddressInfo;

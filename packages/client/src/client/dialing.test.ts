@@ -37,7 +37,7 @@ function dialed(port: number, withinMs = 10_000): Promise<string | null> {
   });
 }
 
-test('a name that always resolves in one order leads to each of its servers', async (t) => {
+test('a name with a fixed address order reaches each of its servers', async (t) => {
   const server = createServer((socket) => socket.destroy()).listen(0, '0.0.0.0');
   t.after(() => server.close());
   await once(server, 'listening');
@@ -88,7 +88,7 @@ async function slowServer(
   return { port: listening, open };
 }
 
-test('a server that is slow to accept is reached, whichever address is its own', async (t) => {
+test('a server that is slow to accept is reached at any of the addresses', async (t) => {
   resolveAll(t, ADDRESSES);
   const { port, open } = await slowServer(t, '127.0.0.2', 0);
   await slowServer(t, '127.0.0.1', port);

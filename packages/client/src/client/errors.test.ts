@@ -1,4 +1,4 @@
-/** The table of error codes in docs/client.md is the one that the client uses. */
+/** Checks that the table of error codes in docs/client.md matches the client. */
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
@@ -16,14 +16,14 @@ test('docs/client.md lists every code with its number, outcome and meaning', () 
   assert.deepEqual(rows, wanted);
 });
 
-test('isZooKeeperError knows the errors of another copy of this package', () => {
+test('isZooKeeperError recognizes errors from another copy of this package', () => {
   const brand = { [Symbol.for('zabra.ZooKeeperError')]: true, code: 'NONODE' };
   assert.ok(isZooKeeperError(brand));
   assert.ok(!isZooKeeperError(new Error('NONODE')));
   assert.ok(!isZooKeeperError(null));
 });
 
-test('makeError makes the subclass whose recovery differs', () => {
+test('makeError creates a subclass for errors that need different recovery', () => {
   assert.ok(makeError('x', { code: 'CONNECTIONLOSS', op: 'sync' }) instanceof ConnectionLossError);
   const plain = makeError('x', { code: 'NONODE', op: 'getData', path: '/a' });
   assert.ok(plain instanceof ZooKeeperError && !(plain instanceof ConnectionLossError));

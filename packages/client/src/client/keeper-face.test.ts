@@ -83,7 +83,7 @@ async function rejection(promise: Promise<unknown>): Promise<ZooKeeperError> {
   return error;
 }
 
-test('each call sends its record with the chroot before the path, and takes it off', async () => {
+test('each call adds the chroot to request paths and strips it from results', async () => {
   const seen: Seen = [];
   await using server = await ScriptedServer.listen((asked) => answer(seen, asked));
   await using client = await connect(`${server.address}/app`);
@@ -119,7 +119,7 @@ test('each call sends its record with the chroot before the path, and takes it o
   ]);
 });
 
-test('a watch of a list is a child watch, whatever the list leaves out', async () => {
+test('a watch on a list is a child watch, whatever the list omits', async () => {
   await using server = await ScriptedServer.listen((asked) => answer([], asked));
   await using client = await connect(server.address);
   const events: WatchEvent[] = [];
@@ -137,7 +137,7 @@ test('a watch of a list is a child watch, whatever the list leaves out', async (
   );
 });
 
-test('transactions and lists of reads take them too, each with its own result', async () => {
+test('multi and multiRead accept Keeper operations, each with its own result', async () => {
   const asked: unknown[] = [];
   await using server = await ScriptedServer.listen(({ op, xid, body, connection }) => {
     asked.push(readMultiRequest(body, op)?.map(({ type }) => type));
@@ -186,7 +186,7 @@ test('transactions and lists of reads take them too, each with its own result', 
   ]);
 });
 
-test('a list whose Stats or data do not go with its names is no answer', async () => {
+test('a list reply is malformed if its Stats or data do not match its names', async () => {
   await using server = await ScriptedServer.listen(({ xid, connection }) => {
     connection.reply({ xid }, 9, ErrorCode.OK, (w) =>
       writeListWithDataResponse(w, { ...LIST, data: [] }),
@@ -241,7 +241,7 @@ test('errors say what was attempted and what was found', async () => {
   assert.deepEqual(await keeper.features(), new Set());
 });
 
-test('what no server would take is not sent', async () => {
+test('a request that no server would accept is not sent', async () => {
   await using server = await ScriptedServer.listen();
   await using client = await connect(server.address);
   const { keeper } = client;

@@ -27,7 +27,7 @@ function answering(results: readonly WireResult[], types: number[] = []): Promis
   });
 }
 
-test('multi gives each operation the result that is its own', async () => {
+test('multi returns the matching result for each operation', async () => {
   const types: number[] = [];
   const results: readonly WireResult[] = [
     { type: OpCode.create, path: '/app/a' },
@@ -67,7 +67,7 @@ test('multi gives each operation the result that is its own', async () => {
   assert.deepEqual([checked, deleted], [{ op: 'check' }, { op: 'delete' }]);
 });
 
-test('multiRead gives what each read has found, or why it has not', async () => {
+test('multiRead returns the result or the error of each read', async () => {
   const types: number[] = [];
   const results: readonly WireResult[] = [
     { type: OpCode.getData, data: Uint8Array.of(104, 105), stat },
@@ -99,7 +99,7 @@ const MISFITS: readonly [string, readonly WireResult[]][] = [
 ];
 
 for (const [name, results] of MISFITS) {
-  test(`multi takes ${name} for a malformed reply`, async () => {
+  test(`multi treats ${name} as a malformed reply`, async () => {
     await using server = await answering(results);
     await using client = await connect(server.address);
     const error = await client.multi([{ op: 'delete', path: '/a' }]).catch((e: unknown) => e);
@@ -109,7 +109,7 @@ for (const [name, results] of MISFITS) {
   });
 }
 
-test('no server is asked for a list of nothing, nor for one that it would refuse', async () => {
+test('an empty or invalid list of operations is not sent', async () => {
   await using server = await answering([]);
   await using client = await connect(server.address);
   assert.deepEqual(await client.multi([]), []);

@@ -1,4 +1,4 @@
-/** The option `saslMechanism` over sockets: one exchange per connection, each disposed of once. */
+/** Tests `saslMechanism` over sockets: each connection has one exchange, disposed of once. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -20,7 +20,7 @@ async function step(challenge: Uint8Array): Promise<SaslStepResult> {
   return { token: Uint8Array.of(isComplete ? 2 : 1), isComplete };
 }
 
-test('SaslRunner makes an exchange for each connection, and survives a failed one', async () => {
+test('SaslRunner creates an exchange for each connection, and survives a failed one', async () => {
   await using server = await ScriptedServer.listen(challenging);
   const log: string[] = [];
   const saslMechanism: SaslMechanism = ({ host, port, address }) => {
@@ -42,7 +42,7 @@ test('SaslRunner makes an exchange for each connection, and survives a failed on
   assert.equal(server.connects.length, 2);
 });
 
-test('SaslRunner aborts a step that hangs, and disposes of its exchange after it', async () => {
+test('SaslRunner aborts a step that hangs, and then disposes of its exchange', async () => {
   await using server = await ScriptedServer.listen(challenging);
   const log: string[] = [];
   let finish = (_: SaslStepResult): void => {};

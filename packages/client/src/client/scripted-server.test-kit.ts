@@ -1,6 +1,7 @@
 /**
- * A server on a loopback port that grants sessions and answers as a test tells it to: enough of
- * ZooKeeper to see what the client does with sockets, timers and promises. For tests only.
+ * A scripted server on a loopback port that grants sessions and sends the replies that a test
+ * specifies. It is used to test how the client handles sockets, timers and promises. For tests
+ * only.
  */
 
 import assert from 'node:assert/strict';

@@ -1,4 +1,4 @@
-/** Connect strings, chroots and the order in which servers are tried. */
+/** Tests connect strings, chroots and the order in which servers are tried. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -66,7 +66,7 @@ const CHROOTS: readonly [string, string, string][] = [
 ];
 
 for (const [prefix, path, serverPath] of CHROOTS) {
-  test(`Chroot "${prefix}" makes ${path} ${serverPath} and back`, () => {
+  test(`Chroot "${prefix}" maps ${path} to ${serverPath} and back`, () => {
     const chroot = new Chroot(prefix);
     assert.equal(chroot.toServer(path), serverPath);
     assert.equal(chroot.toClient(serverPath), path);
@@ -82,7 +82,7 @@ test('Chroot neither deletes itself nor has sequential siblings', () => {
   assert.equal(chroot.toServerCreated('/a', CreateMode.PERSISTENT_SEQUENTIAL), '/app/a');
 });
 
-test('Chroot leaves paths outside it alone', () => {
+test('Chroot does not change paths outside the chroot', () => {
   const chroot = new Chroot('/app');
   for (const path of ['/', '/zookeeper/config', '/apple', '/ap']) {
     assert.equal(chroot.toClient(path), path);
@@ -92,7 +92,7 @@ test('Chroot leaves paths outside it alone', () => {
 const servers = (count: number) =>
   Array.from({ length: count }, (_, index) => ({ host: `h${index}`, port: 1 }));
 
-test('ServerList tries every server once a pass, in the same order for the same seed', () => {
+test('ServerList tries every server once per pass, in the same order for the same seed', () => {
   fc.assert(
     fc.property(fc.integer({ min: 1, max: 7 }), fc.maxSafeNat(), (count, seed) => {
       const list = new ServerList(servers(count), new Prng(seed));
@@ -111,7 +111,7 @@ test('ServerList tries every server once a pass, in the same order for the same 
   );
 });
 
-test('ServerList pauses between passes only, longer each time up to a second', () => {
+test('ServerList pauses only between passes, with a backoff of up to one second', () => {
   const list = new ServerList(servers(3), new Prng(1));
   const longest = [50, 100, 200, 400, 800, 1000, 1000, 1000, 1000, 1000, 1000, 1000, 1000];
   for (const longestMs of longest) {

@@ -69,7 +69,7 @@ const REQUESTS: readonly [() => Request, string][] = [
 ];
 
 for (const chroot of ['', '/app']) {
-  test(`a request of a wrong type is refused by name under the chroot "${chroot}"`, () => {
+  test(`a request with a wrong type is rejected by field name under chroot "${chroot}"`, () => {
     const peer = new ScriptedPeer({ chroot });
     peer.establish();
     peer.take();
@@ -85,7 +85,7 @@ for (const chroot of ['', '/app']) {
   });
 }
 
-test('whatever a request is made of, the machine refuses it or sends a whole frame', () => {
+test('the machine either rejects an arbitrary request or sends a complete frame', () => {
   const peer = new ScriptedPeer();
   peer.establish();
   const values = fc.oneof(fc.anything(), fc.constantFrom('/a', 1, null, NaN, 0.5));
@@ -129,7 +129,7 @@ test('a session machine accepts fields of the application and numbers as text', 
   assert.match(peer.take().at(-1) ?? '', /^> delete /);
 });
 
-test('no session machine is made from bad options, and later inputs are judged too', () => {
+test('a session machine rejects invalid options, and validates later inputs too', () => {
   for (const [bad, message] of BAD_OPTIONS) {
     const options = { ...OPTIONS, ...bad };
     assert.throws(() => new SessionMachine(options, new Prng(1), 0), { message });

@@ -42,7 +42,7 @@ const USERS = [
 ] as const;
 
 for (const [user, password, name] of USERS) {
-  test(`SaslLogin proves that it is ${user}, and has the server prove itself`, () => {
+  test(`SaslLogin authenticates as ${user}, and verifies the server`, () => {
     const exchange = new SaslLogin(user, password, HASHES).begin();
     const token = textOf(exchange.onToken(utf8Encode(CHALLENGE)));
     const proof = responseOf(user, password, 'AUTHENTICATE');
@@ -67,7 +67,7 @@ const OPENINGS: readonly [string, string | null, RegExp][] = [
 ];
 
 for (const [name, challenge, reason] of OPENINGS) {
-  test(`SaslLogin gives up on a challenge of ${name}`, () => {
+  test(`SaslLogin fails on a challenge of ${name}`, () => {
     const exchange = new SaslLogin('bob', 'bobsecret', HASHES).begin();
     const step = exchange.onToken(challenge === null ? null : utf8Encode(challenge));
     assert.ok(step.kind === 'fault');
@@ -83,7 +83,7 @@ const ENDINGS: readonly [string, string | null, RegExp][] = [
 ];
 
 for (const [name, answer, reason] of ENDINGS) {
-  test(`SaslLogin does not believe a server that answers ${name}`, () => {
+  test(`SaslLogin rejects a server that answers ${name}`, () => {
     const exchange = new SaslLogin('bob', 'bobsecret', HASHES).begin();
     exchange.onToken(utf8Encode(`${CHALLENGE},qop="auth-int, auth"`));
     const step = exchange.onToken(answer === null ? null : utf8Encode(answer));
@@ -92,7 +92,7 @@ for (const [name, answer, reason] of ENDINGS) {
   });
 }
 
-test('SaslLogin shows its password to nobody', () => {
+test('SaslLogin never exposes its password', () => {
   const login = new SaslLogin('bob', 'planted', HASHES);
   const shown = inspect([login, login.begin()], { depth: 9, showHidden: true });
   assert.doesNotMatch(shown + JSON.stringify(login), /planted/);

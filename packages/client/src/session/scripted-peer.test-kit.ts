@@ -1,7 +1,7 @@
 /**
- * A session machine under test with a server that does what the script says: it reads the frames
- * that the machine writes, answers when told, and cuts its bytes anywhere. Everything that comes
- * out of the machine becomes a line of `log`, so that a test is a list of lines. For tests only.
+ * Connects a session machine to a scripted server, which reads the machine's frames, replies on
+ * request, and can split its bytes anywhere. Every output of the machine becomes a line of `log`,
+ * so a test can compare lists of lines. For tests only.
  */
 
 import assert from 'node:assert/strict';

@@ -50,7 +50,7 @@ const REPLACEMENTS: readonly [string, string, number][] = [
 ];
 
 for (const [before, after, share] of REPLACEMENTS) {
-  test(`ServerList spreads clients of ${before} over ${after} and moves few`, () => {
+  test(`ServerList spreads clients of ${before} over ${after} and moves few of them`, () => {
     const { counts, moved } = replaced(before, after);
     assert.deepEqual([...counts.keys()].toSorted(), [...after]);
     const fair = CLIENTS / after.length;
@@ -62,7 +62,7 @@ for (const [before, after, share] of REPLACEMENTS) {
   });
 }
 
-test('ServerList walks the whole list after it was replaced, whoever stayed or moved', () => {
+test('ServerList tries every server of a replaced list, whether or not it moved', () => {
   for (const [before, after] of [...REPLACEMENTS, ['ab', 'aab', 0], ['ab', 'cc', 1]] as const) {
     for (let seed = 0; seed < 50; seed++) {
       const list = new ServerList(listOf(before), new Prng(seed));
@@ -75,7 +75,7 @@ test('ServerList walks the whole list after it was replaced, whoever stayed or m
   }
 });
 
-test('ServerList that is replaced before its first dial takes the new servers', () => {
+test('ServerList uses the new servers if it is replaced before the first attempt', () => {
   for (let seed = 0; seed < 50; seed++) {
     const list = new ServerList(listOf('ab'), new Prng(seed));
     list.replace(listOf('cd'));

@@ -19,7 +19,7 @@ function established(): ScriptedPeer {
   return peer;
 }
 
-test('SessionMachine closes the session behind everything that is under way', () => {
+test('SessionMachine closes the session after all requests in flight', () => {
   const peer = established();
   peer.submit(new SyncRequest('/a'));
   peer.close();
@@ -36,7 +36,7 @@ test('SessionMachine closes the session behind everything that is under way', ()
   ]);
 });
 
-test('SessionMachine reconnects once more to close a session, and gives up after one pass', () => {
+test('SessionMachine reconnects to close a session, and gives up after one pass', () => {
   const peer = established();
   peer.cut();
   peer.close();
@@ -53,7 +53,7 @@ test('SessionMachine reconnects once more to close a session, and gives up after
   assert.equal(alone.take().at(-1), 'state CLOSED: closed, but ECONNREFUSED');
 });
 
-test('SessionMachine closes once more when a connection took the answer with it', () => {
+test('SessionMachine resends closeSession if the reply was lost with the connection', () => {
   for (const isGone of [false, true]) {
     const peer = established();
     peer.close();
@@ -77,7 +77,7 @@ test('SessionMachine closes once more when a connection took the answer with it'
   assert.equal(unlucky.take().at(-1), 'state CLOSED: closed by the client, but reset');
 });
 
-test('SessionMachine that never had a session closes at once', () => {
+test('SessionMachine closes immediately if it never had a session', () => {
   const peer = new ScriptedPeer();
   peer.take();
   peer.close();

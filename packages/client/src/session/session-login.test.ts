@@ -55,7 +55,7 @@ function logIn(peer: ScriptedPeer): void {
   peer.answer(0, ErrorCode.OK, token(proof));
 }
 
-test('SessionMachine logs in before it claims, watches or asks anything, each time', () => {
+test('SessionMachine always logs in before it sends identities, watches or requests', () => {
   const peer = new ScriptedPeer({ sasl });
   peer.addAuth('digest', 'a:b');
   peer.submit(new GetDataRequest('/a', new NamedWatcher('w')));
@@ -120,7 +120,7 @@ const REFUSALS: readonly [string, (peer: ScriptedPeer) => void, string][] = [
 ];
 
 for (const [name, refuse, reason] of REFUSALS) {
-  test(`SessionMachine asks nothing of a server that ${name}`, () => {
+  test(`SessionMachine sends no requests to a server that ${name}`, () => {
     const peer = new ScriptedPeer({ sasl });
     peer.submit(new SyncRequest('/a'));
     peer.accept();
@@ -135,7 +135,7 @@ for (const [name, refuse, reason] of REFUSALS) {
   });
 }
 
-test('SessionMachine begins anew when the connection breaks or stalls in the login', () => {
+test('SessionMachine restarts the login if the connection breaks or stalls', () => {
   const peer = new ScriptedPeer({ sasl });
   const request = new SyncRequest('/a');
   peer.submit(request);
@@ -162,7 +162,7 @@ test('SessionMachine begins anew when the connection breaks or stalls in the log
   assert.equal(peer.take().at(-1), 'state CONNECTED');
 });
 
-test('SessionMachine that is closed in the login ends its session behind it', () => {
+test('SessionMachine that is closed during the login closes the session afterwards', () => {
   const peer = new ScriptedPeer({ sasl });
   peer.accept();
   peer.grant(5);

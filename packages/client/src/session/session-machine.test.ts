@@ -1,7 +1,7 @@
 /**
- * The session machine against a scripted server: handshake, order of frames, replies, time,
- * reconnection, expiry, and bytes cut anywhere. Watches and identities, logins, moves and the end
- * of a session have files of their own.
+ * Tests the session machine against a scripted server: handshake, frame order, replies, timeouts,
+ * reconnection, expiry and split input. Separate files test watches and identities, logins, moves
+ * between servers, and closing.
  */
 
 import assert from 'node:assert/strict';
@@ -30,7 +30,7 @@ function established(options: Partial<SessionOptions> = {}): ScriptedPeer {
   return peer;
 }
 
-test('SessionMachine writes nothing behind the connect request until it is answered', () => {
+test('SessionMachine sends nothing after the connect request until it is answered', () => {
   const peer = new ScriptedPeer();
   peer.addAuth('digest', 'bob:bob');
   peer.submit(new SyncRequest('/a'));
@@ -44,7 +44,7 @@ test('SessionMachine writes nothing behind the connect request until it is answe
   assert.equal(peer.machine.session.lo, 5);
 });
 
-test('SessionMachine does not offer the id of a read-only server to the ensemble', () => {
+test('SessionMachine does not send a read-only session ID to the ensemble', () => {
   const peer = new ScriptedPeer({ readOnly: true });
   peer.accept();
   peer.grant(9, 3000, true);
@@ -63,7 +63,7 @@ test('SessionMachine does not offer the id of a read-only server to the ensemble
   ]);
 });
 
-test('SessionMachine matches replies in order and takes lastZxid from ordinary ones alone', () => {
+test('SessionMachine matches replies in order and takes lastZxid only from ordinary ones', () => {
   const peer = established();
   const exists = new ExistsRequest('/a');
   const removal = new DeleteRequest('/b', -1);
@@ -87,7 +87,7 @@ test('SessionMachine matches replies in order and takes lastZxid from ordinary o
   assert.equal(removal.reply, null);
 });
 
-test('SessionMachine decodes the same whatever way the bytes are cut', () => {
+test('SessionMachine decodes the same replies however the bytes are split', () => {
   for (const pieceBytes of [1, 2, 3, 5, 7, 16, 31]) {
     const peer = new ScriptedPeer();
     peer.pieceBytes = pieceBytes;
@@ -104,7 +104,7 @@ test('SessionMachine decodes the same whatever way the bytes are cut', () => {
   }
 });
 
-test('trap 14: a multi fails by the operation at fault, though its header says OK', () => {
+test('trap 14: a multi fails with the error of its operation, although its header is OK', () => {
   const peer = established({ chroot: '/app' });
   const multi = new MultiRequest([
     { type: OpCode.delete, request: { path: '/a', version: -1 } },
@@ -119,7 +119,7 @@ test('trap 14: a multi fails by the operation at fault, though its header says O
   assert.equal(multi.failedIndex, 1);
 });
 
-test('SessionMachine puts the chroot before paths and takes it off again', () => {
+test('SessionMachine adds the chroot to request paths and strips it from replies', () => {
   const peer = established({ chroot: '/app' });
   const create = new CreateRequest(OpCode.create, '/a', null, [], 0);
   const multi = new MultiRequest([
@@ -138,7 +138,7 @@ test('SessionMachine puts the chroot before paths and takes it off again', () =>
   assert.deepEqual(multi.reply, [{ type: OpCode.create, path: '/b' }]);
 });
 
-test('SessionMachine refuses a request that no server would read', () => {
+test('SessionMachine rejects a request that no server would read', () => {
   const peer = established({ requestBytesMax: 100 });
   const request = new CreateRequest(OpCode.create, '/a', new Uint8Array(90), [], 0);
   peer.submit(request, new SyncRequest('/b'));
@@ -170,7 +170,7 @@ const STRAY_REPLIES: readonly [string, (peer: ScriptedPeer) => void, RegExp][] =
   ['a huge length', (peer) => peer.sendRaw(new Uint8Array(4).fill(127)), /oversized/],
 ];
 
-test('SessionMachine says why there is a reply in place of a connect response', () => {
+test('SessionMachine explains a reply that arrives instead of a connect response', () => {
   const peer = new ScriptedPeer();
   peer.accept();
   peer.reply(0, 0, ErrorCode.NOTREADONLY);
@@ -195,7 +195,7 @@ for (const [name, misbehave, failure] of STRAY_REPLIES) {
   });
 }
 
-test('SessionMachine fails what was sent with a lost connection and resumes the session', () => {
+test('SessionMachine fails sent requests on connection loss and resumes the session', () => {
   const peer = established();
   const sent = new DeleteRequest('/a', -1);
   peer.submit(sent, new DeleteRequest('/b', -1));
@@ -222,7 +222,7 @@ test('SessionMachine fails what was sent with a lost connection and resumes the 
   assert.ok(sent.wasSent && waiting.wasSent);
 });
 
-test('SessionMachine lets what waits survive refusals until every server has refused', () => {
+test('SessionMachine keeps queued requests until every server has refused', () => {
   const peer = new ScriptedPeer({ servers: SERVERS });
   const request = new SyncRequest('/a');
   peer.submit(request);
@@ -245,7 +245,7 @@ test('SessionMachine lets what waits survive refusals until every server has ref
   ]);
 });
 
-test('SessionMachine takes back what no connection has seen', () => {
+test('SessionMachine cancels a request that has not been sent', () => {
   const peer = new ScriptedPeer();
   const withdrawn = new SyncRequest('/a');
   const kept = new SyncRequest('/b');
@@ -256,7 +256,7 @@ test('SessionMachine takes back what no connection has seen', () => {
   assert.equal(kept.withdraw(), false);
 });
 
-test('SessionMachine ends when the server does not know the session any more', () => {
+test('SessionMachine stops when the server no longer knows the session', () => {
   const peer = established();
   peer.cut();
   peer.submit(new SyncRequest('/a'));
@@ -276,7 +276,7 @@ test('SessionMachine ends when the server does not know the session any more', (
   assert.equal(peer.machine.deadlineMs, Number.POSITIVE_INFINITY);
 });
 
-test('SessionMachine asks for another session when it is told to, and keeps its watches', () => {
+test('SessionMachine requests a new session if configured to, and keeps its watches', () => {
   const peer = established({ renews: true });
   peer.cut();
   peer.submit(new SyncRequest('/a'));
@@ -296,7 +296,7 @@ test('SessionMachine asks for another session when it is told to, and keeps its 
   assert.ok(rest.includes('state CONNECTED'), rest.join());
 });
 
-test('SessionMachine takes an answer for another session as the end of its own', () => {
+test('SessionMachine treats a response for another session as the end of its session', () => {
   const peer = established();
   peer.cut();
   peer.pass(PAUSE_MS);
@@ -312,7 +312,7 @@ test('SessionMachine resumes the session that it was given', () => {
   assert.equal(peer.take().at(-1), '> connect session=5/7 zxid=0 timeout=3000 readOnly=false');
 });
 
-test('SessionMachine ignores news of connections that it has left', () => {
+test('SessionMachine ignores events from abandoned connections', () => {
   const peer = established();
   peer.cut();
   peer.pass(PAUSE_MS);
@@ -324,7 +324,7 @@ test('SessionMachine ignores news of connections that it has left', () => {
   assert.deepEqual(peer.take(), []);
 });
 
-test('SessionMachine pings when it is idle and not when it talks', () => {
+test('SessionMachine pings only when it is idle', () => {
   const peer = established();
   const pingAfter = pingAfterMs(3000);
   peer.pass(pingAfter - 1);
@@ -339,7 +339,7 @@ test('SessionMachine pings when it is idle and not when it talks', () => {
   assert.deepEqual(peer.take(), ['> ping xid=-2']);
 });
 
-test('SessionMachine hears what came while the program stood still', () => {
+test('SessionMachine processes data that arrived while the program was paused', () => {
   const peer = established();
   peer.submit(new SyncRequest('/a'));
   peer.take();
@@ -350,7 +350,7 @@ test('SessionMachine hears what came while the program stood still', () => {
   assert.deepEqual(peer.take(), ['> ping xid=-2']);
 });
 
-test('SessionMachine leaves a server that is silent for two thirds of the timeout', () => {
+test('SessionMachine disconnects after two thirds of the timeout without a reply', () => {
   const peer = established();
   peer.pass(readTimeoutMs(3000) - 1);
   assert.deepEqual(peer.take(), ['> ping xid=-2']);
@@ -361,7 +361,7 @@ test('SessionMachine leaves a server that is silent for two thirds of the timeou
   ]);
 });
 
-test('SessionMachine gives each server its share of the timeout, for dial and handshake', () => {
+test('SessionMachine gives each server a share of the timeout to connect and handshake', () => {
   const peer = new ScriptedPeer({ servers: SERVERS });
   peer.take();
   peer.pass(connectTimeoutMs(3000, 3) - 1);
@@ -378,7 +378,7 @@ test('SessionMachine gives each server its share of the timeout, for dial and ha
   assert.equal(peer.take()[0], 'hang up 2');
 });
 
-test('SessionMachine shares out what there is for the first session, and only for that', () => {
+test('SessionMachine divides connectTimeoutMs among servers for the first session only', () => {
   const peer = new ScriptedPeer({ servers: SERVERS, connectTimeoutMs: 600 });
   peer.take();
   peer.pass(200);
@@ -402,7 +402,7 @@ const TIMES: readonly [number, number, number, number][] = [
 ];
 
 for (const [timeoutMs, readMs, pingMs, connectMs] of TIMES) {
-  test(`A session of ${timeoutMs} ms reads for ${readMs}, pings after ${pingMs}`, () => {
+  test(`A session of ${timeoutMs} ms has read timeout ${readMs}, pings after ${pingMs}`, () => {
     assert.equal(readTimeoutMs(timeoutMs), readMs);
     assert.equal(pingAfterMs(timeoutMs), pingMs);
     assert.equal(connectTimeoutMs(timeoutMs, 3), connectMs);

@@ -27,7 +27,7 @@ function hostOf(peer: ScriptedPeer): string | undefined {
   return peer.machine.servers.current?.host;
 }
 
-test('SessionMachine stays where it is when its server stays', () => {
+test('SessionMachine stays connected if its server is still in the list', () => {
   const peer = onA();
   peer.replaceServers('a');
   peer.pass(100);
@@ -35,7 +35,7 @@ test('SessionMachine stays where it is when its server stays', () => {
   assert.equal(hostOf(peer), 'a');
 });
 
-test('SessionMachine leaves a server that has left the list, with its session and watches', () => {
+test('SessionMachine moves its session and watches off a server removed from the list', () => {
   const peer = onA();
   peer.replaceServers('b');
   assert.deepEqual(peer.take(), ['hang up 1', CHANGED]);
@@ -50,7 +50,7 @@ test('SessionMachine leaves a server that has left the list, with its session an
   assert.equal(hostOf(peer), 'b');
 });
 
-test('SessionMachine waits for what is due before it moves, and asks nothing new', () => {
+test('SessionMachine waits for pending replies before it moves, and sends nothing new', () => {
   const peer = onA();
   peer.submit(new SyncRequest('/1'), new SyncRequest('/2'));
   peer.replaceServers('b');
@@ -81,7 +81,7 @@ test('SessionMachine that is closed before it has moved does not move', () => {
   assert.equal(peer.take().at(-1), 'state CLOSED: closed by the client');
 });
 
-test('SessionMachine gives up an attempt at a server that has left the list', () => {
+test('SessionMachine cancels a connection attempt to a server removed from the list', () => {
   const peer = new ScriptedPeer();
   const request = new SyncRequest('/a');
   peer.submit(request);
@@ -105,7 +105,7 @@ function readOnly(hosts: readonly string[]): ScriptedPeer {
   return peer;
 }
 
-test('SessionMachine on a read-only server asks the others for one that takes writes', () => {
+test('SessionMachine on a read-only server probes the others for a writable one', () => {
   const peer = readOnly(['a', 'b', 'c']);
   const mine = peer.machine.servers.current?.host;
   const asked: [number, string][] = [];
@@ -140,7 +140,7 @@ test('SessionMachine on a read-only server asks the others for one that takes wr
   );
 });
 
-test('SessionMachine moves to a server that takes writes, and to that one', () => {
+test('SessionMachine moves to the writable server that it found', () => {
   for (const hosts of ['abc', 'bca', 'cab']) {
     const peer = readOnly([...hosts]);
     peer.pass(300);
@@ -162,7 +162,7 @@ test('SessionMachine moves to a server that takes writes, and to that one', () =
   }
 });
 
-test('SessionMachine asks nobody while there is nobody else, or no need', () => {
+test('SessionMachine does not probe if there is no other server, or no need', () => {
   const alone = readOnly(['a']);
   alone.pass(5000);
   const servers = ['a', 'b'].map((host) => ({ host, port: 1 }));

@@ -76,7 +76,7 @@ const EVENTS: readonly [number, string, string, string][] = [
 
 for (const [type, path, first, second] of EVENTS) {
   const heard = first === '' ? 'nobody' : second === '' ? `${first} once` : `${first} again`;
-  test(`SessionWatches tells an event of type ${type} at ${path} to ${heard}`, () => {
+  test(`SessionWatches delivers an event of type ${type} at ${path} to ${heard}`, () => {
     const peer = watching();
     peer.notify(type, path, 11);
     const lines = peer.take();
@@ -90,7 +90,7 @@ for (const [type, path, first, second] of EVENTS) {
   });
 }
 
-test('SessionWatches tells a watcher once of an event that several of its watches match', () => {
+test('SessionWatches notifies a watcher once if several of its watches match an event', () => {
   const peer = new ScriptedPeer();
   peer.establish();
   const watcher = new NamedWatcher('both');
@@ -114,7 +114,7 @@ test('SessionWatches tells a watcher once of an event that several of its watche
   ]);
 });
 
-test('SessionWatches arms a watch with its reply, so an event before that is not its own', () => {
+test('SessionWatches arms a watch on its reply, so earlier events do not trigger it', () => {
   const peer = new ScriptedPeer();
   peer.establish();
   peer.submit(new GetDataRequest('/a', new NamedWatcher('w')));
@@ -142,7 +142,7 @@ test('SessionWatches arms nothing for a read that failed', () => {
   assert.deepEqual(peer.machine.watches.registry.batches(), []);
 });
 
-test('SessionWatches asks a new connection for every watch, from the last zxid seen', () => {
+test('SessionWatches restores every watch on a new connection, from the last zxid seen', () => {
   const peer = watching();
   peer.submit(new ExistsRequest('/e2', new NamedWatcher('found')));
   peer.answer(20, ErrorCode.OK, statReply);
@@ -166,7 +166,7 @@ test('SessionWatches asks a new connection for every watch, from the last zxid s
   assert.deepEqual(peer.take(), ['event NODE_DELETED /d zxid=-1 to data']);
 });
 
-test('SessionWatches names server paths to the server and client paths to watchers', () => {
+test('SessionWatches sends server paths to the server and client paths to watchers', () => {
   const peer = watching({ chroot: '/app' });
   peer.cut();
   peer.pass(PAUSE_MS);
@@ -180,7 +180,7 @@ test('SessionWatches names server paths to the server and client paths to watche
   assert.deepEqual(peer.take(), ['event NODE_CREATED /r/x zxid=9 to recursive']);
 });
 
-test('SessionWatches uses the old request while there are one-shot watches alone', () => {
+test('SessionWatches uses the old request if there are only one-shot watches', () => {
   const peer = new ScriptedPeer();
   peer.establish();
   peer.submit(new GetDataRequest('/a', new NamedWatcher('w')));
@@ -194,7 +194,7 @@ test('SessionWatches uses the old request while there are one-shot watches alone
   assert.deepEqual(readSetWatches(frame.body).dataWatches, ['/a']);
 });
 
-test('SessionWatches splits what would not fit one request', () => {
+test('SessionWatches splits watches that do not fit in one request', () => {
   const peer = new ScriptedPeer();
   peer.establish();
   const long = 'x'.repeat(1000);
@@ -247,7 +247,7 @@ test('RemoveWatchesRequest asks the server only for the last watcher of its path
   ]);
 });
 
-test('RemoveWatchesRequest spares the watch that another watcher is about to share', () => {
+test('RemoveWatchesRequest keeps a watch that another watcher is about to share', () => {
   const data = WatcherType.DATA;
   const kinds: readonly [Request, number, boolean][] = [
     [new GetDataRequest('/a', new NamedWatcher('two')), data, true],
@@ -270,7 +270,7 @@ test('RemoveWatchesRequest spares the watch that another watcher is about to sha
   }
 });
 
-test('RemoveWatchesRequest tells a watcher once of watches that go by one name', () => {
+test('RemoveWatchesRequest notifies a watcher once for both kinds of persistent watch', () => {
   const peer = new ScriptedPeer();
   peer.establish();
   const watcher = new NamedWatcher('w');
@@ -289,7 +289,7 @@ test('RemoveWatchesRequest tells a watcher once of watches that go by one name',
   ]);
 });
 
-test('RemoveWatchesRequest that is local removes even when the connection is lost', () => {
+test('RemoveWatchesRequest with the local flag succeeds even if the connection is lost', () => {
   for (const [local, left] of [
     [true, 0],
     [false, 1],
@@ -306,7 +306,7 @@ test('RemoveWatchesRequest that is local removes even when the connection is los
   }
 });
 
-test('Identities are claimed on every connection before anything else, each once', () => {
+test('Identities are sent first on every connection, each once', () => {
   const peer = new ScriptedPeer();
   peer.addAuth('digest', 'a:a');
   peer.addAuth('digest', 'b:b');
@@ -336,7 +336,7 @@ test('Identities are claimed on every connection before anything else, each once
   ]);
 });
 
-test('A refused identity ends the session and everything with it', () => {
+test('A rejected identity closes the session and fails its requests', () => {
   const peer = new ScriptedPeer();
   peer.establish();
   peer.addAuth('nosuch', 'x');

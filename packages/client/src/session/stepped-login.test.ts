@@ -1,4 +1,6 @@
-/** A session that logs in with its owner's SASL mechanism, and is never connected without it. */
+/**
+ * Tests logins with an application's SASL mechanism. A session never connects without the login.
+ */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -62,7 +64,7 @@ test('SteppedLogin holds all requests back until the server accepts the last tok
   assert.equal(peer.machine.isLoggingIn, false);
 });
 
-test('SteppedLogin may end with a token of the server', () => {
+test('SteppedLogin may finish with a token from the server', () => {
   const peer = accepted();
   challenge(peer);
   peer.answerStep({ token: null, isComplete: true });
@@ -107,7 +109,7 @@ for (const [name, moves, reason] of FAILURES) {
   });
 }
 
-test('SteppedLogin makes no session when its very first step fails', () => {
+test('SteppedLogin creates no session if its first step fails', () => {
   const peer = accepted();
   peer.take();
   peer.answerStep('no ticket');

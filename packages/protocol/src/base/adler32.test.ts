@@ -32,7 +32,7 @@ function adler32Defined(bytes: Uint8Array, start: number, end: number, seed: num
   return b * 65536 + a;
 }
 
-test('adler32 has vectors on this runtime', () => {
+test('adler32 has a SIMD implementation on this runtime', () => {
   assert.notEqual(findSimdAdler32(), null);
 });
 
@@ -51,7 +51,7 @@ for (const [way, sumOf] of [
   ['adler32Portable', adler32Portable],
 ] as const) {
   for (const [name, text, expected] of VECTORS) {
-    test(`${way} of ${name} is the published one`, () => {
+    test(`${way} of ${name} matches the published value`, () => {
       const bytes = utf8Encode(text);
       assert.equal(sumOf(bytes, 0, bytes.length), expected);
     });
@@ -65,7 +65,7 @@ for (const [way, sumOf] of [
     }
   });
 
-  test(`${way} of a range equals its definition, however the range is cut into parts`, () => {
+  test(`${way} of a range matches the definition, however the range is split`, () => {
     const cuts = fc.array(fc.nat(9000), { maxLength: 4 });
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 9000 }), cuts, (bytes, drawn) => {
@@ -83,7 +83,7 @@ for (const [way, sumOf] of [
   });
 }
 
-test('adler32 of what exceeds the memory of the module equals its definition', () => {
+test('adler32 of input larger than the module memory matches the definition', () => {
   const bytes = Uint8Array.from({ length: 200_000 }, (_, index) => (index * 31) & 0xff);
   assert.equal(adler32(bytes, 3, 199_990), adler32Defined(bytes, 3, 199_990, 1));
 });

@@ -1,6 +1,4 @@
-/**
- * Byte ranges: what is copied is exactly the range, and a copy shares no memory with its source.
- */
+/** Tests byte ranges: a copy contains exactly the range, and shares no memory with its source. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -15,7 +13,7 @@ const ranged = fc
     return [bytes, start, start + (second % (bytes.length - start + 1))];
   });
 
-test('copyBytes gives the range as a plain Uint8Array with memory of its own', () => {
+test('copyBytes returns the range as a plain Uint8Array with its own memory', () => {
   fc.assert(
     fc.property(ranged, ([bytes, start, end]) => {
       const copy = copyBytes(Buffer.from(bytes), start, end);
@@ -26,7 +24,7 @@ test('copyBytes gives the range as a plain Uint8Array with memory of its own', (
   );
 });
 
-test('copyInto writes the range and nothing beside it', () => {
+test('copyInto writes only the range', () => {
   fc.assert(
     fc.property(ranged, fc.nat(5), ([bytes, start, end], position) => {
       const target = new Uint8Array(position + end - start + 5).fill(7);

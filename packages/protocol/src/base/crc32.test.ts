@@ -14,7 +14,7 @@ const VECTORS: readonly (readonly [string, string, number])[] = [
 ];
 
 for (const [name, text, expected] of VECTORS) {
-  test(`crc32 of ${name} is the published one`, () => {
+  test(`crc32 of ${name} matches the published value`, () => {
     const bytes = utf8Encode(text);
     assert.equal(crc32(bytes, 0, bytes.length), expected);
   });
@@ -34,7 +34,7 @@ test('crc32 of a range equals that of zlib, in one part and in two', () => {
   );
 });
 
-test('crc32 reads memory that threads share', () => {
+test('crc32 reads shared memory', () => {
   const shared = new Uint8Array(new SharedArrayBuffer(1024));
   for (let index = 0; index < shared.length; index++) shared[index] = index * 7;
   assert.equal(crc32(shared, 3, 1000), crc32Portable(shared, 3, 1000));

@@ -24,14 +24,14 @@ test('error messages are sentence case without a full stop', () => {
   for (const { message, name } of ERROR_TABLE) assert.match(message, /^[A-Z].*[^.]$/, name);
 });
 
-test('a code that nobody assigned proves nothing and is shown as a number', () => {
+test('an unassigned code has an unknown outcome and is shown as a number', () => {
   assert.equal(errorEntry(-9999), undefined);
   assert.equal(errorName(-9999), '-9999');
   assert.equal(errorMessage(-9999), 'Unknown error -9999');
   assert.equal(errorOutcome(-9999), 'unknown');
 });
 
-test('the outcome of the codes on which callers decide is what the protocol says', () => {
+test('the codes that callers depend on have the outcome that the protocol specifies', () => {
   assert.equal(errorOutcome(ErrorCode.OK), 'applied');
   assert.equal(errorOutcome(ErrorCode.NONODE), 'not-applied');
   assert.equal(errorOutcome(ErrorCode.CONNECTIONLOSS), 'unknown');

@@ -33,12 +33,12 @@ describe('canonicalHost', () => {
     ['12345::', '12345::'],
   ];
   for (const [wanted, ...spellings] of rows) {
-    it(`has ${wanted} for all of its spellings`, () => {
+    it(`returns ${wanted} for all of its spellings`, () => {
       for (const given of spellings) assert.equal(canonicalHost(given), wanted, given);
     });
   }
 
-  it('is the same for an address as Java prints it, and for itself', () => {
+  it('is idempotent, and accepts an address as Java prints it', () => {
     const groups = fc.array(fc.oneof(fc.constant(0), fc.nat(0xffff)), {
       minLength: 8,
       maxLength: 8,
@@ -55,8 +55,8 @@ describe('canonicalHost', () => {
   });
 });
 
-describe('places', () => {
-  it('are one where host and port are', () => {
+describe('host and port pairs', () => {
+  it('are equal if host and port are equal', () => {
     assert.ok(isSamePlace({ host: '::1', port: 1 }, { host: '0:0:0:0:0:0:0:1', port: 1 }));
     assert.ok(!isSamePlace({ host: '::1', port: 1 }, { host: '::1', port: 2 }));
     assert.ok(!isSamePlace({ host: 'a', port: 1 }, { host: 'b', port: 1 }));
@@ -91,7 +91,7 @@ describe('javaHost', () => {
   }
 });
 
-it('isIpv6 knows what is an address', () => {
+it('isIpv6 recognizes IPv6 addresses', () => {
   const rows: readonly (readonly [string, boolean])[] = [
     ['1:2:3:4:5:6:7:8', true],
     ['1::', true],
@@ -108,7 +108,7 @@ it('isIpv6 knows what is an address', () => {
   for (const [text, wanted] of rows) assert.equal(isIpv6(text), wanted, text);
 });
 
-it('isEveryHost and isSameHost go by what is meant', () => {
+it('isEveryHost and isSameHost compare addresses, not spellings', () => {
   for (const host of ['', '*', '0.0.0.0', '::', '[::]']) assert.ok(isEveryHost(host), host);
   for (const host of ['127.0.0.1', '::1', 'localhost']) assert.ok(!isEveryHost(host), host);
   assert.ok(isSameHost('[::]', '0.0.0.0'));

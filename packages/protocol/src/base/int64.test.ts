@@ -1,6 +1,4 @@
-/**
- * Pairs of int32 against BigInt, which is slow and certainly right.
- */
+/** Tests 64-bit integers, stored as pairs of int32, against BigInt. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -44,7 +42,7 @@ test('int64Hex prints the unsigned value, and int64FromHex reads it with and wit
   );
 });
 
-test('int64ToNumber gives back every safe integer of either sign', () => {
+test('int64ToNumber returns every positive and negative safe integer exactly', () => {
   fc.assert(
     fc.property(safeIntegers, (value) => {
       assert.equal(int64ToNumber(numberHi(value), numberLo(value)), value);

@@ -1,6 +1,4 @@
-/**
- * The path rule, row by row as client-protocol.md 7.2 states it, and the pieces of paths.
- */
+/** Tests path validation against each row of client-protocol.md 7.2, and the splitting of paths. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -58,7 +56,7 @@ for (const [path, reason] of BAD) {
   });
 }
 
-test('parentPath and baseName take apart what they join', () => {
+test('parentPath and baseName split a path into parent and name', () => {
   const names = fc.array(fc.stringMatching(/^[a-z]{1,5}$/), { minLength: 1, maxLength: 5 });
   fc.assert(
     fc.property(names, (parts) => {
@@ -70,7 +68,7 @@ test('parentPath and baseName take apart what they join', () => {
   );
 });
 
-test('parentPath of a text without a slash names nothing', () => {
+test('parentPath of a string without a slash is empty', () => {
   assert.equal(parentPath('a'), '');
   assert.equal(parentPath('/'), '/');
 });
@@ -91,7 +89,7 @@ for (const [counter, suffix] of SUFFIXES) {
   });
 }
 
-test('hasNul finds the character wherever it stands', () => {
+test('hasNul finds the character at any position', () => {
   assert.equal(hasNul('/a\0b'), true);
   assert.equal(hasNul('/a0b'), false);
 });

@@ -1,4 +1,4 @@
-/** Escaping and truncation of clients' text, with JSON's parser as the oracle for the escapes. */
+/** Tests the escaping and truncation of text from clients. The JSON parser checks the escapes. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -15,7 +15,7 @@ test('Prng gives the recorded sequence for a seed', () => {
   assert.deepEqual(draw(new Prng(-1), 4), [4218376638, 3611392708, 1768889995, 2742687149]);
 });
 
-test('Prng gives the same sequence for the same seed, and another for another', () => {
+test('Prng gives the same sequence for the same seed, and differs between seeds', () => {
   fc.assert(
     fc.property(fc.maxSafeInteger(), fc.maxSafeInteger(), (seed, other) => {
       assert.deepEqual(draw(new Prng(seed), 8), draw(new Prng(seed), 8));
@@ -43,20 +43,20 @@ test('below stays below its bound and reaches every value', () => {
   for (let draws = 0; draws < 100; draws++) assert.ok(prng.below(2 ** 32) < 2 ** 32);
 });
 
-test('below refuses bounds that it cannot serve', () => {
+test('below rejects unsupported bounds', () => {
   for (const bound of [0, -1, 1.5, 2 ** 32 + 1]) {
     assert.throws(() => new Prng(1).below(bound), /Invalid random bound/);
   }
 });
 
-test('below is as likely to draw each value, within five standard deviations', () => {
+test('below is uniform within five standard deviations', () => {
   const prng = new Prng(11);
   const counts = new Array<number>(10).fill(0);
   for (let draws = 0; draws < 100_000; draws++) (counts[prng.below(10)] as number)++;
   for (const count of counts) assert.ok(Math.abs(count - 10_000) < 5 * Math.sqrt(9000));
 });
 
-test('chance is never for 0 and always for the whole', () => {
+test('chance is never true for 0 and always true for the maximum', () => {
   const prng = new Prng(3);
   for (let draws = 0; draws < 100; draws++) {
     assert.equal(prng.chance(0, 10), false);
@@ -64,7 +64,7 @@ test('chance is never for 0 and always for the whole', () => {
   }
 });
 
-test('shuffle keeps the items and reaches every order of three', () => {
+test('shuffle keeps the items and produces every permutation of three', () => {
   const prng = new Prng(5);
   const seen = new Set<string>();
   for (let round = 0; round < 200; round++) {
@@ -81,7 +81,7 @@ test('pick refuses an empty list', () => {
   assert.equal(new Prng(1).pick(['only']), 'only');
 });
 
-test('fork makes a generator whose draws leave its parent alone', () => {
+test('fork creates a generator that does not affect its parent', () => {
   const parent = new Prng(9);
   const twin = new Prng(9);
   const child = parent.fork();

@@ -1,13 +1,11 @@
-/**
- * RingQueue against a plain array that shifts.
- */
+/** Tests RingQueue against a plain array. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { RingQueue } from './ring.ts';
 
-test('RingQueue behaves as an array does, whatever is pushed, shifted and cleared', () => {
+test('RingQueue behaves like an array for any sequence of push, shift and clear', () => {
   const step = fc.oneof(
     { weight: 6, arbitrary: fc.integer({ min: 0, max: 99 }) },
     { weight: 5, arbitrary: fc.constant('shift' as const) },
@@ -39,7 +37,7 @@ test('RingQueue behaves as an array does, whatever is pushed, shifted and cleare
   );
 });
 
-test('RingQueue gives storage back after it was large, and works on', () => {
+test('RingQueue releases storage after it was large, and keeps working', () => {
   const queue = new RingQueue<number>();
   for (let item = 0; item < 5000; item++) queue.push(item);
   assert.equal(queue.peek(4999), 4999);

@@ -1,6 +1,6 @@
 /**
- * Session passwords against values that a Java server computed, and against the generator's
- * definition with BigInt.
+ * Tests session passwords against values that a Java server computed, and against a BigInt
+ * implementation of the generator.
  */
 
 import assert from 'node:assert/strict';

@@ -1,6 +1,4 @@
-/**
- * UTF-8 against the WHATWG encoder and decoder, by the native path and by the portable one.
- */
+/** Tests the native and the portable UTF-8 code against the WHATWG encoder and decoder. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -63,7 +61,7 @@ function withoutSurrogates(bytes: Uint8Array): Uint8Array {
   return Uint8Array.from(left);
 }
 
-test('utf8Decode replaces ill-formed sequences as the standard decoder does, but for one', () => {
+test('utf8Decode replaces ill-formed input like the standard decoder, except surrogates', () => {
   const nearlyText = fc.oneof(
     fc.integer({ min: 0, max: 0xff }),
     fc.constantFrom(0xc2, 0xe0, 0xed, 0xef, 0xf0, 0xf4, 0x80, 0x9f, 0xa0, 0xbf),

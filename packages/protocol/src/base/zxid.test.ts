@@ -30,7 +30,7 @@ const zxids = fc.oneof(
   fc.tuple(epochs, counters).map(([epoch, counter]) => makeZxid(epoch, counter)),
 );
 
-test('makeZxid keeps epoch and counter apart', () => {
+test('makeZxid keeps epoch and counter separate', () => {
   fc.assert(
     fc.property(epochs, counters, (epoch, counter) => {
       const zxid = makeZxid(epoch, counter);
@@ -41,7 +41,7 @@ test('makeZxid keeps epoch and counter apart', () => {
   );
 });
 
-test('trap 9: zxidFrom gives back what the two halves came from, and hex does too', () => {
+test('trap 9: a zxid round-trips through its two halves and through hex', () => {
   fc.assert(
     fc.property(zxids, (zxid) => {
       assert.equal(zxidFrom(zxidHi(zxid), zxidLo(zxid)), zxid);
@@ -50,7 +50,7 @@ test('trap 9: zxidFrom gives back what the two halves came from, and hex does to
   );
 });
 
-test('zxids compare as the signed longs of the wire do', () => {
+test('zxids compare like signed longs on the wire', () => {
   fc.assert(
     fc.property(zxids, zxids, (a, b) => {
       const aLong = int64ToBigInt(zxidHi(a), zxidLo(a));
@@ -78,7 +78,7 @@ for (const [name, hi, lo, expected] of HALVES) {
   });
 }
 
-test('epochOf and counterOf see the named values as Java does', () => {
+test('epochOf and counterOf treat the named constants as Java does', () => {
   assert.equal(epochOf(ZXID_NONE), -1);
   assert.equal(counterOf(ZXID_NONE), 0xffffffff);
   assert.equal(epochOf(ZXID_MIN), -0x80000000);

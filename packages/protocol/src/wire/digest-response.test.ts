@@ -1,4 +1,4 @@
-/** The hashes of DIGEST-MD5: the vectors of its RFC, for IMAP and for ACAP. */
+/** Tests the DIGEST-MD5 hashes against the IMAP and ACAP test vectors of RFC 2831. */
 
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';

@@ -1,6 +1,6 @@
 /**
- * The messages of an election, sids and learner records: round trips, the older forms that peers
- * send, and bytes that are to be ignored or refused.
+ * Tests election messages, sids and learner records: round trips, the older forms that peers send,
+ * and input that must be ignored or rejected.
  */
 
 import assert from 'node:assert/strict';
@@ -133,7 +133,7 @@ checkRecord(
   'anywhere',
 );
 
-test('a LearnerInfo cut short says what it can: nothing, the sid, the version', () => {
+test('a truncated LearnerInfo yields its complete fields: none, the sid, the version', () => {
   const info = { sid: 7, protocolVersion: packets.LEARNER_PROTOCOL_VERSION, configVersion: 5 };
   const r = reading((w) => packets.writeLearnerInfo(w, info));
   const cut = (end: number) => packets.readLearnerInfo(r.reset(r.buffer, 0, end));

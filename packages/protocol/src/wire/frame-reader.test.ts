@@ -1,6 +1,6 @@
 /**
- * FrameReader: the frames are the same however the bytes are cut and wherever the sink pauses, what
- * was delivered is never written again, and a bad length ends the stream.
+ * Tests that FrameReader yields the same frames however the bytes are split and wherever the sink
+ * pauses, that it never overwrites a delivered frame, and that an invalid length ends the stream.
  */
 
 import assert from 'node:assert/strict';
@@ -53,7 +53,7 @@ function* pieces(bytes: Uint8Array, sizes: readonly number[]): Generator<[Uint8A
 const payloads = fc.array(fc.uint8Array({ maxLength: 700 }), { maxLength: 12 });
 const sizes = fc.array(fc.integer({ min: 1, max: 900 }), { minLength: 1, maxLength: 10 });
 
-test('frames are the same however the bytes are cut and wherever the sink pauses', () => {
+test('frames are the same however the bytes are split and wherever the sink pauses', () => {
   fc.assert(
     fc.property(payloads, sizes, fc.nat(4), (drawn, cuts, pauseEvery) => {
       const sink = new KeepingSink();
@@ -75,7 +75,7 @@ test('frames are the same however the bytes are cut and wherever the sink pauses
   );
 });
 
-test('frames come out as soon as their last byte is in, byte by byte', () => {
+test('frames that arrive byte by byte are delivered on their last byte', () => {
   const sink = new KeepingSink();
   const reader = new FrameReader(10, sink);
   const bytes = framed([Uint8Array.of(1, 2, 3), new Uint8Array(0), Uint8Array.of(4)]);
@@ -86,7 +86,7 @@ test('frames come out as soon as their last byte is in, byte by byte', () => {
   assert.deepEqual(counts, [0, 0, 0, 0, 0, 0, 1, 1, 1, 1, 2, 2, 2, 2, 2, 3]);
 });
 
-test('a frame within one chunk is handed on where it lies', () => {
+test('a frame within one chunk is delivered without a copy', () => {
   const sink = new KeepingSink();
   const reader = new FrameReader(10, sink);
   const chunk = framed([Uint8Array.of(1), Uint8Array.of(2, 3)]);
@@ -136,7 +136,7 @@ test('a payload of exactly the limit is accepted', () => {
   assert.deepEqual(sink.frames(), ['010203']);
 });
 
-test('an announced length reserves no memory: only what came is held', () => {
+test('an announced length reserves no memory: only received bytes are held', () => {
   const reader = new FrameReader(1 << 20, new KeepingSink());
   reader.push(Uint8Array.of(0, 0x0f, 0xff, 0xff, 1, 2), 0, 6);
   assert.equal(reader.bytesHeld, 6);

@@ -16,17 +16,17 @@ function fill(held: HeldBytes, total: number, bytesMax?: number): number {
   return largest;
 }
 
-test('HeldBytes doubles, so that a long stream is copied a few times only', () => {
+test('HeldBytes doubles its capacity, so a long stream is copied only a few times', () => {
   const largest = fill(new HeldBytes(), 100_000);
   assert.ok(largest >= 100_000 && largest < 200_000, `${largest} bytes of room`);
 });
 
-test('HeldBytes takes no more room than what it was told can come', () => {
+test('HeldBytes allocates no more than the expected size', () => {
   assert.equal(fill(new HeldBytes(), 100_001, 100_001), 100_001);
   assert.ok(fill(new HeldBytes(), 5000, 100_001) <= 8000, 'nor for what does not come');
 });
 
-test('HeldBytes holds what it must even beyond what it was told', () => {
+test('HeldBytes grows beyond the expected size if necessary', () => {
   const held = new HeldBytes();
   fill(held, 3000, 10);
   assert.equal(held.length, 3000);

@@ -23,7 +23,7 @@ const hosts = fc.oneof(
 );
 const address = record<HostPort>({ host: hosts, port: fc.integer({ min: 0, max: 65535 }) });
 
-test('INIT is read back once it is whole, and not before', () => {
+test('INIT is read only when it is complete', () => {
   const members = fc.integer({ min: 1, max: 255 });
   const addresses = fc.array(address, { minLength: 1, maxLength: 3 });
   fc.assert(
@@ -43,7 +43,7 @@ test('INIT is read back once it is whole, and not before', () => {
   );
 });
 
-test('INIT of a peer older than 3.5 is its sid alone', () => {
+test('INIT of a peer older than 3.5 contains only its sid', () => {
   const r = reading((w) => w.long(0, 3));
   assert.deepEqual(readInit(r), { version: 0, sid: 3, addresses: [] });
   assert.equal(r.remaining(), 0);

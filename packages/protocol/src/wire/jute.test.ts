@@ -1,5 +1,5 @@
 /**
- * The cursors: primitives in both directions, the limits of the reader, the growth of the writer.
+ * Tests the jute reader and writer: primitive types, the reader's limits and the writer's growth.
  */
 
 import assert from 'node:assert/strict';
@@ -86,7 +86,7 @@ for (const [name, bytes, bytesMax, accepted] of LENGTHS) {
   });
 }
 
-test('after a failure everything reads as nothing, until the reader is reset', () => {
+test('after a failure all reads return empty values until the reader is reset', () => {
   const r = reading('000000');
   assert.equal(r.int(), 0);
   assert.equal(r.failed, true);
@@ -102,7 +102,7 @@ test('after a failure everything reads as nothing, until the reader is reset', (
   assert.equal(r.byte(), 0);
 });
 
-test('count refuses what cannot be there and reads -1 as null, other negatives as empty', () => {
+test('count rejects impossible counts, and reads -1 as null and other negatives as empty', () => {
   assert.equal(reading('00000002 0000').count(1), 2);
   const tooMany = reading('00000003 0000');
   assert.equal(tooMany.count(1), 0);
@@ -111,7 +111,7 @@ test('count refuses what cannot be there and reads -1 as null, other negatives a
   assert.equal(reading('fffffffe').count(4), 0);
 });
 
-test('skip moves over what is there and fails beyond', () => {
+test('skip advances within the range and fails beyond it', () => {
   const r = reading('00112233');
   r.skip(4);
   assert.equal(r.failed, false);
@@ -119,7 +119,7 @@ test('skip moves over what is there and fails beyond', () => {
   assert.equal(r.failed, true);
 });
 
-test('a reader goes back and forth between buffers, views of larger memory among them', () => {
+test('a reader can switch between buffers, including views of larger memory', () => {
   const r = new JuteReader();
   const whole = hex('00000001 00000002 00000003');
   const view = whole.subarray(4);
@@ -137,7 +137,7 @@ test('a copy made by bytes shares no memory with the buffer', () => {
   assert.deepEqual([...copy], [1, 2]);
 });
 
-test('a writer that grows keeps what was written, and patches land in their place', () => {
+test('a writer keeps its contents when it grows, and patches the right offsets', () => {
   fc.assert(
     fc.property(fc.array(fc.uint8Array({ maxLength: 200 })), fc.nat(64), (chunks, initialBytes) => {
       const w = new JuteWriter(initialBytes);

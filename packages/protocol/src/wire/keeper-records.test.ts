@@ -1,5 +1,6 @@
 /**
- * ClickHouse Keeper's records by the common checks, and the order of its feature bits.
+ * Runs the checks of `record.test-kit.ts` on ClickHouse Keeper's records, and tests the order of
+ * its feature bits.
  */
 
 import assert from 'node:assert/strict';
@@ -52,7 +53,7 @@ function hexOf(write: (w: JuteWriter) => void): string {
   return bytesToHex(w.toBytes());
 }
 
-test('the records lie as Keeper lays them out', () => {
+test('the records have the same layout as in Keeper', () => {
   const request = { path: '/a', watch: true, listType: 2 };
   assert.equal(
     hexOf((w) => keeper.writeFilteredListRequest(w, request)),
@@ -100,7 +101,7 @@ for (const [name, features, hex] of FEATURES) {
   });
 }
 
-test('feature flags of other lengths are read as far as they go', () => {
+test('feature flags of other lengths are read up to their length', () => {
   assert.deepEqual(keeper.decodeKeeperFeatures(new Uint8Array(0)), []);
   const one = new Uint8Array([0xc0]);
   assert.deepEqual(keeper.decodeKeeperFeatures(one), ['FILTERED_LIST', 'MULTI_READ']);
@@ -108,7 +109,7 @@ test('feature flags of other lengths are read as far as they go', () => {
   assert.deepEqual(keeper.decodeKeeperFeatures(new Uint8Array(9).fill(0xff)), names);
 });
 
-test('the operations of Keeper are those from 500 on', () => {
+test('Keeper operations have opcodes from 500', () => {
   const ours = Object.entries(OpCode).filter(([, op]) => isKeeperOp(op));
   assert.deepEqual(ours, [
     ['filteredList', 500],

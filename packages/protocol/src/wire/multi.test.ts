@@ -1,6 +1,6 @@
 /**
- * multi and multiRead: lists of operations and results by the common checks, and the requests that
- * the reference cannot decode as a whole.
+ * Runs the checks of `record.test-kit.ts` on the operations and results of multi and multiRead.
+ * Also tests requests that Apache ZooKeeper cannot decode completely.
  */
 
 import assert from 'node:assert/strict';
@@ -117,7 +117,7 @@ for (const [name, op, write] of UNDECODABLE) {
   });
 }
 
-test('readMultiRequest refuses every type of operation that may not stand in a multi', () => {
+test('readMultiRequest rejects every operation type that a multi may not contain', () => {
   const allowed = new Set([1, 2, 4, 5, 8, 13, 15, 19, 21]);
   for (let type = -12; type <= 110; type++) {
     if (allowed.has(type)) continue;
@@ -131,7 +131,7 @@ test('readMultiRequest refuses every type of operation that may not stand in a m
   }
 });
 
-test('an empty multi is a list of nothing, and bytes behind its end are nobodyâ€™s error', () => {
+test('an empty multi has no operations, and trailing bytes are not an error', () => {
   const r = encoded((w) => {
     multi.writeMultiEnd(w);
     w.int(7);
@@ -140,7 +140,7 @@ test('an empty multi is a list of nothing, and bytes behind its end are nobodyâ€
   assert.equal(r.remaining(), 4);
 });
 
-test('a result that failed may keep the type of its operation, as those of Keeper do', () => {
+test('a failed result may keep the type of its operation, as in Keeper', () => {
   const r = encoded((w) => {
     multi.writeMultiHeader(w, { type: OpCode.getData, done: false, err: -101 });
     multi.writeMultiHeader(w, { type: OpCode.exists, done: false, err: -102 });

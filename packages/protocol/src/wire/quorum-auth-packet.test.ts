@@ -31,7 +31,7 @@ function read(hex: string, more = 0): ReturnType<typeof readQuorumAuthPacket> {
   return packet;
 }
 
-test('packets are written and read as on the wire of Apache', () => {
+test('packets are written and read in the wire format of Apache', () => {
   for (const [status, token, hex] of CAPTURED) {
     const w = new JuteWriter();
     writeQuorumAuthPacket(w, status, token);
@@ -42,7 +42,7 @@ test('packets are written and read as on the wire of Apache', () => {
   }
 });
 
-test('a null token is an empty one; whatever else is no packet is said to be none', () => {
+test('a null token reads as empty, and any invalid packet is rejected', () => {
   assert.deepEqual(read(`${MAGIC}00000000ffffffff`), { status: 0, token: new Uint8Array(0) });
   assert.equal(read('ffffffffffff000000000000000000020000000f'), 'malformed', 'INIT');
   assert.equal(read('0000000b000000000000000000000014'), 'malformed', 'FOLLOWERINFO');

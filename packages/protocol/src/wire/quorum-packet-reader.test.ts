@@ -1,6 +1,6 @@
 /**
- * QuorumPacketReader: packets and the raw body between them are the same however the bytes are cut,
- * scanning costs no more when they come one by one, and one wrong length loses the stream.
+ * Tests that QuorumPacketReader yields the same packets and raw bodies however the bytes are split,
+ * that input arriving byte by byte is not rescanned, and that an invalid length fails the stream.
  */
 
 import assert from 'node:assert/strict';
@@ -93,7 +93,7 @@ function write(w: JuteWriter, { type, zxid: value, data: bytes, auth }: QuorumPa
   writeQuorumPacket(w, type, value, bytes, auth);
 }
 
-test('packets and raw bodies are the same however the bytes are cut and wherever it pauses', () => {
+test('packets and raw bodies are the same however the input is split or paused', () => {
   const streams = fc.array(fc.oneof(packet, snap), { maxLength: 10 });
   fc.assert(
     fc.property(streams, sizes, fc.nat(3), (stream, cuts, pauseEvery) => {
@@ -137,7 +137,7 @@ const FAULTS: readonly (readonly [string, readonly number[], PacketFault, number
 ];
 
 for (const [name, ints, reason, found] of FAULTS) {
-  test(`${name} loses the stream, and what came before it is delivered`, () => {
+  test(`${name} fails the stream after earlier packets are delivered`, () => {
     fc.assert(
       fc.property(fc.array(packet, { maxLength: 3 }), sizes, (before, cuts) => {
         const w = new JuteWriter();
@@ -154,7 +154,7 @@ for (const [name, ints, reason, found] of FAULTS) {
   });
 }
 
-test('authinfo longer in total than the bound loses the stream before it is held', () => {
+test('authinfo that exceeds the total limit fails the stream before it is buffered', () => {
   const w = new JuteWriter();
   const sink: QuorumPacketSink & { fault: PacketFault | null } = {
     fault: null,
@@ -179,7 +179,7 @@ test('authinfo longer in total than the bound loses the stream before it is held
   assert.equal(reader.bytesHeld, 0);
 });
 
-test('any bytes in any pieces end in packets or a fault, never in an exception', () => {
+test('arbitrary chunks yield packets or an error result, never an exception', () => {
   const noise = fc.uint8Array({ maxLength: 400, size: 'max' });
   fc.assert(
     fc.property(noise, sizes, (bytes, cuts) => {
@@ -191,7 +191,7 @@ test('any bytes in any pieces end in packets or a fault, never in an exception',
   );
 });
 
-test('a packet of many identities that comes byte by byte is scanned once', () => {
+test('a packet with many identities that arrives byte by byte is scanned once', () => {
   const auth = Array.from({ length: 3000 }, () => ({ scheme: 'ip', id: '127.0.0.1' }));
   const w = new JuteWriter();
   writeQuorumPacket(w, PacketType.REQUEST, -1, null, auth);
@@ -201,7 +201,7 @@ test('a packet of many identities that comes byte by byte is scanned once', () =
   assert.equal(sink.packets()[0]?.auth?.length, 3000);
 });
 
-test('push from within the sink is a broken contract', () => {
+test('push from within the sink violates the contract', () => {
   const reader: QuorumPacketReader = new QuorumPacketReader(DATA_BYTES_MAX, {
     onPacket: (_type, _zxid, buffer) => reader.push(buffer, 0, 1),
     onRaw: () => 0,

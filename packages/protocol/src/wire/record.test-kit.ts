@@ -95,7 +95,7 @@ function checkCuts<T>(
   read: (r: JuteReader) => T | null,
   mayEndAt: (end: number, bytes: number) => boolean,
 ): void {
-  test(`${name} cut short does not read as whole`, () => {
+  test(`a truncated ${name} is not read as complete`, () => {
     fc.assert(
       fc.property(values, fc.nat(), (value, cut) => {
         const w = new JuteWriter(1);

@@ -1,6 +1,6 @@
 /**
- * Headers, identities, handshake, Stat and the other small records. Their exact bytes are tested in
- * `golden-client.test.ts`.
+ * Tests headers, identities, the handshake, Stat and the other small records. Their exact bytes are
+ * tested in `golden-client.test.ts`.
  */
 
 import assert from 'node:assert/strict';
@@ -83,7 +83,7 @@ checkRecord(
   stats.readStatPersisted,
 );
 
-test('a Stat and a StatPersisted take the lengths that limits.ts gives', () => {
+test('Stat and StatPersisted have the lengths in limits.ts', () => {
   const w = new JuteWriter();
   stats.writeStat(w, stats.makeStat());
   assert.equal(w.position, STAT_BYTES);
@@ -107,7 +107,7 @@ for (const [name, read, elementBytes] of VECTORS) {
     assert.deepEqual(read(vectorOf(0, 0)), []);
   });
 
-  test(`a vector of ${name} fails at once on a count that its bytes cannot hold`, () => {
+  test(`a vector of ${name} fails immediately if its count exceeds its bytes`, () => {
     for (const count of [3, 1000, 0x7fffffff]) {
       const r = vectorOf(count, 2 * elementBytes);
       assert.deepEqual(read(r), []);

@@ -1,6 +1,4 @@
-/**
- * Bodies of client requests, every record by the common checks.
- */
+/** Runs the checks of `record.test-kit.ts` on the body of every client request. */
 
 import * as kit from './record.test-kit.ts';
 import { checkRecord, int32, record, textOrNull, texts } from './record.test-kit.ts';

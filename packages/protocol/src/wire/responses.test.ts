@@ -1,5 +1,6 @@
 /**
- * Bodies of replies, every record by the common checks, and what a null from a server reads as.
+ * Runs the checks of `record.test-kit.ts` on the body of every reply, and tests how null values
+ * from a server are read.
  */
 
 import assert from 'node:assert/strict';
@@ -81,7 +82,7 @@ checkRecord(
   responses.readErrorResponse,
 );
 
-test('null paths and vectors of another server read as empty, null data as null', () => {
+test('null paths and vectors from a server read as empty, and null data as null', () => {
   const w = new JuteWriter();
   w.int(-1);
   w.reserve(STAT_BYTES);

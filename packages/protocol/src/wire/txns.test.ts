@@ -1,5 +1,6 @@
 /**
- * Transactions: every record by the common checks, and the older forms that logs still hold.
+ * Runs the checks of `record.test-kit.ts` on every transaction record, and tests the older forms
+ * that logs may still contain.
  */
 
 import assert from 'node:assert/strict';
@@ -83,7 +84,7 @@ const written = (write: (w: JuteWriter) => void): JuteReader => {
   return new JuteReader().reset(w.toBytes(), 0, w.position);
 };
 
-test('a TxnHeader takes the length that limits.ts gives', () => {
+test('a TxnHeader has the length in limits.ts', () => {
   const zero = { clientHi: 0, clientLo: 0, cxid: 0, zxid: 0, timeMs: 0, type: 0 };
   const r = written((w) => txns.writeTxnHeader(w, zero));
   assert.equal(r.end, TXN_HEADER_BYTES);
@@ -119,7 +120,7 @@ const CLOSE_SESSIONS: readonly (readonly [string, readonly string[] | null, bool
 ];
 
 for (const [name, paths, withDigest] of CLOSE_SESSIONS) {
-  test(`a closeSession ${name} reads as it was meant`, () => {
+  test(`a closeSession ${name} is decoded correctly`, () => {
     const sum = { version: txns.DIGEST_VERSION, digestHi: 1, digestLo: 2 };
     const r = written((w) => {
       txns.writeCloseSessionTxn(w, { paths });
@@ -131,7 +132,7 @@ for (const [name, paths, withDigest] of CLOSE_SESSIONS) {
   });
 }
 
-test('a digest that is not whole counts as absent and leaves the bytes alone', () => {
+test('an incomplete digest counts as absent and consumes no bytes', () => {
   const r = written((w) => w.long(0, 2));
   assert.equal(txns.readTxnDigest(r), null);
   assert.equal(r.position, 0);

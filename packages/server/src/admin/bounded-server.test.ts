@@ -1,6 +1,6 @@
 /**
- * The deadline for requests, on a server that gets its connections from another listener as the
- * AdminServer does, and what an exception in a handler does.
+ * Tests request deadlines and exceptions in handlers. Like the AdminServer, the server under test
+ * gets its connections from another listener.
  */
 
 import assert from 'node:assert/strict';

@@ -1,4 +1,4 @@
-/** The health port over HTTP: each check in each state, metrics, and bad requests. */
+/** Tests the health port over HTTP: each check in each state, metrics, and bad requests. */
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
@@ -119,7 +119,7 @@ describe('HealthServer', () => {
     });
   }
 
-  it('says in /quorum who leads, how far this server is and what is wrong', async () => {
+  it('reports the leader, the progress of this server and problems in /quorum', async () => {
     const read = async (status: PeerStatus) => {
       const response = await fetch(`${await start(status)}/quorum?verbose`);
       server?.close();
@@ -139,7 +139,7 @@ describe('HealthServer', () => {
     assert.match(String((await read(SYNCING))['reason']), /follower, synchronization/);
   });
 
-  it('names the members that are out of reach in /quorum', async () => {
+  it('lists unreachable members in /quorum', async () => {
     const one = 'server 2 at zk-1.zk-hs:3888: Cannot resolve "zk-1.zk-hs": ENOTFOUND';
     const base = await start({
       ...LOOKING,
@@ -166,7 +166,7 @@ describe('HealthServer', () => {
     assert.equal(await head.text(), '');
   });
 
-  it('rejects the start on a port that is taken', async () => {
+  it('fails to start on a port that is in use', async () => {
     const port = Number(new URL(await start(SERVING)).port);
     const source = { status: () => SERVING, metrics: () => [] };
     const second = new HealthServer(source, { host: '127.0.0.1', port, memoryBytes: 0, gate });
@@ -177,7 +177,7 @@ describe('HealthServer', () => {
 describe('HealthServer, connections without a request', () => {
   const PLACES = 256;
 
-  it('answers a probe beside as many as there are places, and lets the oldest go', async () => {
+  it('answers a probe at the connection limit by closing the oldest connection', async () => {
     const base = await start(SERVING);
     const port = Number(new URL(base).port);
     const silent: net.Socket[] = [];
@@ -198,7 +198,7 @@ describe('HealthServer, connections without a request', () => {
     for (const socket of silent) socket.destroy();
   });
 
-  it('closes one that has asked nothing within seconds', async () => {
+  it('closes a connection that sends no request within seconds', async () => {
     const port = Number(new URL(await start(SERVING)).port);
     const began = performance.now();
     const socket = net.connect(port, '127.0.0.1');
@@ -209,7 +209,7 @@ describe('HealthServer, connections without a request', () => {
 });
 
 describe('HealthServer, /metrics', () => {
-  it("gives the server's rows and the process' own in Prometheus' text form", async () => {
+  it("returns server and process metrics in the Prometheus text format", async () => {
     const response = await fetch(`${await start(SERVING)}/metrics`);
     assert.match(response.headers.get('content-type') ?? '', /^text\/plain; version=0\.0\.4/);
     const lines = (await response.text()).split('\n');
@@ -233,7 +233,7 @@ describe('HealthServer, /metrics', () => {
     assert.equal(new Set(names).size, names.length, 'wanted each family once');
   });
 
-  it('follows rows that come and go with the role', async () => {
+  it('adds and removes metrics when the role changes', async () => {
     const rows = [...ROWS];
     const base = await start(SERVING, rows);
     const scrape = async () => (await fetch(`${base}/metrics`)).text();

@@ -1,4 +1,4 @@
-/** `/metrics` for a namespace whose name means something in Prometheus' text format. */
+/** Tests `/metrics` with a namespace whose name contains Prometheus syntax characters. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -6,7 +6,7 @@ import { Summary } from '../peer/context/summary.ts';
 import type { MetricRow } from '../peer/view/metrics.ts';
 import { MetricsText } from './metrics-text.ts';
 
-test('a namespace forges no label and no sample', async () => {
+test('a namespace cannot inject a label or a sample', async () => {
   const row: MetricRow = {
     name: 'read_per_namespace',
     help: 'Bytes',

@@ -46,7 +46,7 @@ function left(): readonly string[] {
 }
 
 describe('zkCleanup.sh', () => {
-  it('removes what purging would, in the directories of zoo.cfg, and prints it', () => {
+  it('deletes and prints the files to purge in the directories of zoo.cfg', () => {
     fill(['1', '2', '3', '4', '5']);
     const { status, stdout, stderr } = cleanup('-n', '3');
     assert.deepEqual([status, stderr], [0, '']);
@@ -59,7 +59,7 @@ describe('zkCleanup.sh', () => {
     assert.match(lines[0] ?? '', new RegExp(`^Removing file: ${date}\t${file}$`));
   });
 
-  it('keeps the newest whole snapshot, and removes nothing if there is none', () => {
+  it('keeps the newest complete snapshot, and deletes nothing if there is none', () => {
     const damage = (zxid: string): void => {
       const file = path.join(root, 'data', 'version-2', `snapshot.${zxid}`);
       const bytes = fs.readFileSync(file);
@@ -86,7 +86,7 @@ describe('zkCleanup.sh', () => {
     assert.equal(left().length, 6);
   });
 
-  it('takes a directory whose name looks like an option', () => {
+  it('accepts a directory whose name looks like an option', () => {
     fill(['1', '2', '3', '4']);
     fs.renameSync(path.join(root, 'logs'), path.join(root, '-new'));
     assert.equal(cleanup('-new', 'data', '-n', '3').status, 0);
@@ -94,7 +94,7 @@ describe('zkCleanup.sh', () => {
     assert.equal(left().length, 6);
   });
 
-  it('refuses a count below 3, other words and directories that are not there', () => {
+  it('rejects a count below 3, unknown arguments and missing directories', () => {
     fill(['1', '2', '3', '4']);
     for (const args of [[], ['-n'], ['-n', '2'], ['-n', 'x'], ['a', 'b', 'c', '-n', '3']]) {
       const { status, stderr } = cleanup(...args);

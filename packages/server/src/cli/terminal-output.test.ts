@@ -1,4 +1,4 @@
-/** Escape sequences in znodes reach a pipe unchanged, and never reach a terminal. */
+/** Tests that escape sequences in znodes reach a pipe unchanged, and never reach a terminal. */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

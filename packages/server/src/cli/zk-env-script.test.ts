@@ -1,4 +1,6 @@
-/** `bin/zkEnv.sh`: the operator's files beside zoo.cfg, as people and their editors save them. */
+/**
+ * Tests how `bin/zkEnv.sh` reads the user's files next to zoo.cfg, as various editors save them.
+ */
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
@@ -59,14 +61,14 @@ describe('zkEnv.sh', () => {
     assert.equal(sourced('java.env', 'ZOOCFG=$ZOOCFGDIR/b.cfg', print).stdout, `${root}/b.cfg`);
   });
 
-  it('passes ZOO_LOG4J_PROP on if there is a log4j.properties', () => {
+  it('passes ZOO_LOG4J_PROP if there is a log4j.properties', () => {
     const value = () => propertiesWith('ZOO_LOG4J_PROP="WARN, F"').get('zookeeper.root.logger');
     assert.equal(value(), undefined);
     fs.writeFileSync(path.join(root, 'log4j.properties'), '');
     assert.equal(value(), 'WARN,F');
   });
 
-  it('passes logging paths with white space on, below all flags, and the doctor agrees', () => {
+  it('passes logging paths with spaces at lowest priority, and the doctor agrees', () => {
     const directory = path.join(root, 'my conf');
     fs.mkdirSync(directory);
     const text = `ZOOCFGDIR="${directory}"\nZOO_LOG_DIR="/my logs"\nZOO_LOG_FILE="a b.log"\n`;
@@ -99,7 +101,7 @@ describe('zkEnv.sh', () => {
     });
   }
 
-  it('starts nothing without the flags of a file that no shell can read', () => {
+  it('starts nothing if a shell cannot read the file of flags', () => {
     const { status, stdout, stderr } = sourced('java.env', Buffer.from('\ufeffA=1', 'utf16le'));
     assert.deepEqual([status, stdout], [1, '']);
     assert.match(
@@ -123,7 +125,7 @@ describe('ZK_SERVER_HEAP', () => {
     });
   }
 
-  it('is refused when it is no size, and gives way to -Xmx', () => {
+  it('is rejected if it is not a size, and is overridden by -Xmx', () => {
     assert.throws(() => serverFlags({ ZK_SERVER_HEAP: 'lots' }, []), /"ZK_SERVER_HEAP=lots"/);
     const variables = { ZK_SERVER_HEAP: '512', SERVER_JVMFLAGS: '-Xmx1g' };
     assert.deepEqual(serverFlags(variables, []), ['-Xmx512m', '-Xmx1g']);

@@ -1,4 +1,7 @@
-/** `bin/zkServer.sh`: commands, messages and exit codes of Apache's script (operations.md 5.2). */
+/**
+ * Tests that `bin/zkServer.sh` has the commands, messages and exit codes of Apache's script
+ * (operations.md 5.2).
+ */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -38,7 +41,7 @@ function writeFlags(directory: string, flags: string): void {
 }
 
 describe('zkServer.sh', () => {
-  it('starts, tells its status, refuses a second start, restarts and stops', async () => {
+  it('starts, reports its status, refuses a second start, restarts and stops', async () => {
     const config = path.join(root, 'zoo.cfg');
     const pidFile = path.join(root, 'data', 'zookeeper_server.pid');
     const found = `Client port found: ${port}. Client address: localhost. Client SSL: false.\n`;
@@ -90,7 +93,7 @@ describe('zkServer.sh', () => {
 });
 
 describe('zkServer.sh, with the process id of another program', () => {
-  it('leaves that program alone, and starts', async () => {
+  it('does not signal that program, and starts', async () => {
     const config = path.join(root, 'zoo.cfg');
     const pidFile = path.join(root, 'data', 'zookeeper_server.pid');
     const other = new Program(process.execPath, ['-e', 'setInterval(() => {}, 1e6)', 'zabra']);
@@ -110,7 +113,7 @@ describe('zkServer.sh, with the process id of another program', () => {
 });
 
 describe('zkServer.sh, without a server', () => {
-  it('explains itself with exit code 0, as Apache does', async () => {
+  it('prints its usage with exit code 0, as Apache does', async () => {
     for (const args of [[], ['upgrade']]) {
       const { code, out, err } = await run(...args);
       assert.equal(code, 0);
@@ -120,7 +123,7 @@ describe('zkServer.sh, without a server', () => {
     }
   });
 
-  it('finds a configuration by name in the directory of configurations', async () => {
+  it('finds a configuration by name in the configuration directory', async () => {
     fs.writeFileSync(path.join(root, 'other.cfg'), '');
     const { err } = await run('--config', root, 'print-cmd', 'other.cfg');
     assert.match(err, new RegExp(`Using config: ${path.join(root, 'other.cfg')}\n`));
@@ -135,7 +138,7 @@ describe('zkServer.sh, without a server', () => {
 });
 
 describe('zkServer.sh, with other configurations', () => {
-  it('takes the flags beside a configuration that is named by its path', async () => {
+  it('uses the flags next to a configuration that is given by path', async () => {
     writeFlags(root, '-Dzookeeper.4lw.commands.whitelist=ruok');
     const env = { ...process.env, ZOO_LOG_DIR: path.join(root, 'logs') };
     // A name in the present directory is a path as well.
@@ -170,7 +173,7 @@ describe('zkServer.sh, with other configurations', () => {
     assert.match(fs.readFileSync(path.join(home, 'logs', output), 'utf8'), /unheardOf/i);
   });
 
-  it('takes the flags of the directory that is said before those beside the path', async () => {
+  it('prefers the flags of an explicit directory to those next to the path', async () => {
     const said = path.join(root, 'said');
     fs.mkdirSync(said);
     fs.writeFileSync(path.join(root, 'java.env'), 'ZOO_LOG_FILE=beside.log\n');
@@ -184,7 +187,7 @@ describe('zkServer.sh, with other configurations', () => {
     assert.match(script.out, /\/said\.out"/);
   });
 
-  it('reports a start that failed, with why', async () => {
+  it('reports a failed start with the reason', async () => {
     fs.writeFileSync(path.join(root, 'bad.cfg'), `dataDir=${root}/data\nclientPort=x\n`);
     const { code, out, err } = await run('start', path.join(root, 'bad.cfg'));
     assert.equal(code, 1);
@@ -192,12 +195,12 @@ describe('zkServer.sh, with other configurations', () => {
     assert.match(err, /"clientPort=x": expected a decimal number/);
   });
 
-  it('passes the exit code of a server in the foreground on', async () => {
+  it('returns the exit code of a foreground server', async () => {
     const { code } = await run('start-foreground', path.join(root, 'absent.cfg'));
     assert.equal(code, 2);
   });
 
-  it('finds the client port in the own server line, here or in the dynamic file', async () => {
+  it('finds the client port in its server line, in zoo.cfg or the dynamic file', async () => {
     fs.mkdirSync(path.join(root, 'data'));
     fs.writeFileSync(path.join(root, 'data', 'myid'), '2\n');
     const lines = 'server.1=a:1:2;3\nserver.2=a:1:2;127.0.0.1:4444\n';
@@ -214,7 +217,7 @@ describe('zkServer.sh, with other configurations', () => {
     assert.match(none.out, /^Unable to find either secure or unsecure client port in any configs/m);
   });
 
-  it('does not start without its data directory when it may not make it', async () => {
+  it('does not start if the data directory is missing and may not be created', async () => {
     const env = { ...process.env, ZOO_DATADIR_AUTOCREATE_DISABLE: '1' };
     const script = new Program(SCRIPT, ['start', path.join(root, 'zoo.cfg')], { cwd: root, env });
     assert.equal((await script.ended).code, 1);

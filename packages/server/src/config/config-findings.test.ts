@@ -158,26 +158,26 @@ const USUAL: Readonly<Record<string, readonly string[]>> = {
 
 describe('configFindings', () => {
   for (const [name, lines] of Object.entries(USUAL)) {
-    it(`has nothing to say of ${name}`, () => assert.deepEqual(sentences(lines.join('\n')), []));
+    it(`reports nothing for ${name}`, () => assert.deepEqual(sentences(lines.join('\n')), []));
   }
 
   for (const [line, sentence] of ROWS) {
-    it(`tells of ${line}`, () => assert.deepEqual(sentences(line), [sentence]));
+    it(`reports ${line}`, () => assert.deepEqual(sentences(line), [sentence]));
   }
 
   for (const [flag, wanted] of FLAG_ROWS) {
-    it(`has ${wanted.length === 0 ? 'nothing' : 'something'} to say of ${flag}`, () => {
+    it(`has ${wanted.length === 0 ? 'nothing' : 'something'} to report for ${flag}`, () => {
       assert.deepEqual(sentences('', [flag]), wanted);
     });
   }
 
-  it('names the lines of a key that is there more than once', () => {
+  it('lists the lines of a duplicate key', () => {
     assert.deepEqual(sentences('tickTime=1\n# tickTime=2\ntickTime=3\n'), [
       'The file sets "tickTime" 2 times, on lines 1 and 3: the last value is used',
     ]);
   });
 
-  it('takes a path at its word that says where it begins', () => {
+  it('does not warn about an absolute or explicitly relative path', () => {
     for (const place of ['/data', './data', '/srv/my zookeeper/#1', "/srv/o'neil"]) {
       assert.deepEqual(sentences(`dataDir=${place}`), []);
     }
@@ -185,7 +185,7 @@ describe('configFindings', () => {
     assert.deepEqual(sentences('dataDir=/srv/a\\:b\\=c\\\\d\\u00e9'), []);
   });
 
-  it('says something or nothing of any text, and shows the whole path of a place', () => {
+  it('handles any value, and shows a directory as an absolute path', () => {
     fc.assert(
       fc.property(fc.array(fc.nat(0x2fff)), (codes) => {
         const value = String.fromCharCode(...codes);

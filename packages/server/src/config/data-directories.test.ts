@@ -25,7 +25,7 @@ function refused(run: () => void, says: RegExp): void {
 }
 
 describe('openDataDirectories', () => {
-  it('makes both directories', () => {
+  it('creates both directories', () => {
     const directories = dataDirectories(path.join(root, 'a/b'), path.join(root, 'c'));
     openDataDirectories(directories, true);
     openDataDirectories(directories, false);
@@ -34,7 +34,7 @@ describe('openDataDirectories', () => {
     assert.equal(hasHistory(directories), false);
   });
 
-  it('makes them with the group of the volume and the modes of the umask', () => {
+  it('creates them with the group of the volume and the modes of the umask', () => {
     // A group that is not this process's own, where that can be had.
     if (process.getuid?.() === 0) fs.chownSync(root, 0, 12_345);
     fs.chmodSync(root, 0o2775);
@@ -49,16 +49,16 @@ describe('openDataDirectories', () => {
     assert.equal(fs.statSync(root).mode & 0o7777, 0o2775, 'the volume itself stays as it was');
   });
 
-  it('comes to an end where nobody can make anything', () => {
+  it('fails instead of hanging where no directory can be created', () => {
     const nowhere = dataDirectories('/proc/data', '/proc/data');
     refused(() => openDataDirectories(nowhere, true), /cannot be created: ENOENT/);
   });
 
-  it('refuses missing ones when it may not make them', () => {
+  it('rejects missing directories if it may not create them', () => {
     refused(() => openDataDirectories(dataDirectories(root, root), false), /does not exist/);
   });
 
-  it('refuses what is no directory', () => {
+  it('rejects a path that is not a directory', () => {
     fs.writeFileSync(path.join(root, 'file'), '');
     const directories = dataDirectories(path.join(root, 'file'), path.join(root, 'file'));
     refused(() => openDataDirectories(directories, true), /cannot be created/);
@@ -72,7 +72,7 @@ describe('openDataDirectories', () => {
     ['snapshot.0', 'log', /for transaction logs but contains "snapshot.0"/],
     ['log.1', 'snap', /for snapshots but contains "log.1"/],
   ] as const) {
-    it(`refuses ${name} in the ${place} directory, unless both are one`, () => {
+    it(`rejects ${name} in the ${place} directory, unless both are the same`, () => {
       const apart = dataDirectories(path.join(root, 'snap'), path.join(root, 'log'));
       openDataDirectories(apart, true);
       fs.writeFileSync(path.join(apart[place], name), '');
@@ -84,7 +84,7 @@ describe('openDataDirectories', () => {
   }
 });
 
-describe('openDataDirectories, on files that are in the way', () => {
+describe('openDataDirectories, with conflicting files', () => {
   const names = ['acceptedEpoch', 'currentEpoch.tmp', 'zabra.watermark', 'log.1f', 'snapshot.0'];
   for (const name of names) {
     it(`refuses a directory in the place of ${name}`, () => {
@@ -97,7 +97,7 @@ describe('openDataDirectories, on files that are in the way', () => {
     });
   }
 
-  it('leaves other directories alone', () => {
+  it('ignores other directories', () => {
     const directories = dataDirectories(root, root);
     for (const name of ['log.old', 'snapshots', 'lost+found', 'zabra.later']) {
       fs.mkdirSync(path.join(directories.snap, name), { recursive: true });
@@ -126,7 +126,7 @@ describe('openDataDirectories, on files that are in the way', () => {
     });
   }
 
-  it('names the owner of what it cannot read, if that is somebody else', () => {
+  it('names the owner of an unreadable file that belongs to another user', () => {
     const directories = dataDirectories(root, root);
     openDataDirectories(directories, true);
     asOrdinaryUser(root, () => undefined);

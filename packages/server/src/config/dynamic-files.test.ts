@@ -40,7 +40,7 @@ const TWO = 'server.2=c:2888:3888:participant';
 const CONFIG = configOf(ONE, TWO, TEN, 'version=100000005');
 
 describe('names', () => {
-  it('stand beside zoo.cfg, with the version in hexadecimal digits', () => {
+  it('are next to zoo.cfg, with the version in hexadecimal', () => {
     assert.equal(dynamicPath('/c/zoo.cfg', CONFIG.version), '/c/zoo.cfg.dynamic.100000005');
     assert.equal(nextPath('/c/zoo.cfg'), '/c/zoo.cfg.dynamic.next');
     assert.equal(backupPath('/c/zoo.cfg'), '/c/zoo.cfg.bak');
@@ -48,11 +48,11 @@ describe('names', () => {
 });
 
 describe('dynamicText', () => {
-  it('has its lines in the order of their text, and no line end behind the last', () => {
+  it('has sorted lines and no trailing newline', () => {
     assert.equal(dynamicText(CONFIG, false), [TEN, ONE, TWO].join('\n'));
   });
 
-  it('has the version where the name does not say it', () => {
+  it('includes the version if the file name does not', () => {
     assert.equal(dynamicText(CONFIG, true), [TEN, ONE, TWO, 'version=100000005'].join('\n'));
   });
 });
@@ -77,7 +77,7 @@ describe('staticText', () => {
     '',
   ].join('\n');
 
-  it('loses the server list and the client port that its line has, and nothing else', () => {
+  it('drops only the server list, and the client port if the server line has one', () => {
     const wanted = [
       '# who we are',
       'dataDir=/d',
@@ -101,7 +101,7 @@ describe('staticText', () => {
     }
   });
 
-  it('loses the client port for TLS by the same rule', () => {
+  it('drops the TLS client port by the same rule', () => {
     const text = 'secureClientPort=2182\nsecureClientPortAddress=h';
     const secure = configOf('server.1=a:2888:3888;;2182', TWO);
     assert.equal(staticText(text, '/f', 1, secure), 'dynamicConfigFile=/f\n');
@@ -118,7 +118,7 @@ describe('a start with reconfigEnabled', () => {
   const lines = [...ENSEMBLE, 'reconfigEnabled=true'];
   const next = 'zoo.cfg.dynamic.next';
 
-  it('knows where to write, and that the list stands in zoo.cfg itself', () => {
+  it('knows where to write, and that the list is in zoo.cfg itself', () => {
     const { edge, peer } = load({ lines, myid: '1' });
     assert.equal(edge.configFile, path.join(directory(), 'zoo.cfg'));
     assert.equal(edge.backsUpConfig, true);
@@ -126,7 +126,7 @@ describe('a start with reconfigEnabled', () => {
     assert.equal(load({ lines: ENSEMBLE, myid: '1' }).edge.configFile, null);
   });
 
-  it('has nothing to back up where the list is in a file of its own', () => {
+  it('has nothing to back up if the list is in a separate file', () => {
     const file = 'zoo.cfg.dynamic.5';
     const given: Given = {
       lines: lines
@@ -139,30 +139,30 @@ describe('a start with reconfigEnabled', () => {
     assert.equal(load(given).peer.ensemble?.version, 5);
   });
 
-  it('remembers what was proposed when it was last up', () => {
+  it('loads the configuration that was proposed before the restart', () => {
     const files = { [next]: dynamicText(CONFIG, true) };
     assert.deepEqual(load({ lines, myid: '1', files }).peer.proposedEnsemble, CONFIG);
     assert.equal(load({ lines: ENSEMBLE, myid: '1', files }).peer.proposedEnsemble, null);
   });
 
-  it('is that of a member which only the proposed configuration lists', () => {
+  it('succeeds for a member that only the proposed configuration lists', () => {
     const { peer } = load({ lines, myid: '10', files: { [next]: dynamicText(CONFIG, true) } });
     assert.equal(peer.sid, 10);
     assert.equal(peer.clientAddress.port, 2181);
   });
 
-  it('is refused when what was proposed cannot be read', () => {
+  it('is refused if the proposed configuration cannot be read', () => {
     const { message, code } = refusal({ lines, myid: '1', files: { [next]: 'server.1=x' } });
     assert.match(message, /dynamic\.next", a proposed configuration: .*"server.1=x"/);
     assert.equal(code, 2);
   });
 
-  it('is refused to a server that is in no list, with what to do about it', () => {
+  it('is refused with advice if the server is in no list', () => {
     const { message } = refusal({ lines, myid: '9' });
     assert.match(message, /My id 9 is not in the server list: .* needs its own line there/);
   });
 
-  it('is refused where nothing can be written down', () => {
+  it('is refused if the configuration cannot be written', () => {
     const absent = path.join(directory(), 'absent', 'zoo.cfg');
     assert.throws(
       () => checkWritable(absent),

@@ -55,14 +55,14 @@ const REFUSED: readonly (readonly [string, Given, number, RegExp])[] = [
 ];
 
 describe('readEnsembleSection', () => {
-  it('runs alone without a server list, with sid 1 whatever myid says', () => {
+  it('runs standalone without a server list, with sid 1 regardless of myid', () => {
     const { peer, edge } = load({ lines: STANDALONE, myid: '7\n' });
     assert.equal(peer.ensemble, null);
     assert.equal(peer.sid, 1);
     assert.equal(edge.myid, '');
   });
 
-  it('runs alone with one server line, and says so', () => {
+  it('runs standalone with one server line, and reports it', () => {
     const given = { lines: [...STANDALONE, SERVERS[0] ?? ''], myid: '1' };
     assert.equal(load(given).peer.ensemble, null);
     assert.match(notes(given), /the server line is ignored/);
@@ -90,7 +90,7 @@ describe('readEnsembleSection', () => {
 });
 
 describe('readEnsembleSection, together with static keys', () => {
-  it('takes the client address of its server line, and none where neither has one', () => {
+  it('uses the client address of its server line, or none if neither has one', () => {
     const lines = ENSEMBLE.filter((line) => line !== 'clientPort=2181');
     const own = [...lines, 'server.1=a:2888:3888;127.0.0.1:2191'];
     assert.deepEqual(load({ lines: own, myid: '1' }).peer.clientAddress, {
@@ -115,7 +115,7 @@ describe('readEnsembleSection, together with static keys', () => {
     ['10.0.0.1', 'zk1:2181', /must be the same address as 10\.0\.0\.1/],
   ];
   for (const [fixed, own, says] of pairs) {
-    it(`takes clientPortAddress=${fixed} and ";${own}" for one${says ? ', and warns' : ''}`, () => {
+    it(`equates clientPortAddress=${fixed} and ";${own}"${says ? ', and warns' : ''}`, () => {
       const lines = [...ENSEMBLE, `clientPortAddress=${fixed}`, `server.1=a:2888:3888;${own}`];
       const said = notes({ lines, myid: '1' });
       if (says === null) assert.doesNotMatch(said, /warn.*same address/);
@@ -129,7 +129,7 @@ describe('readEnsembleSection, together with static keys', () => {
     ['localhost', '2181'],
     ['localhost', '127.0.0.1:2182'],
   ]) {
-    it(`refuses clientPortAddress=${fixed} beside ";${own}"`, () => {
+    it(`rejects clientPortAddress=${fixed} together with ";${own}"`, () => {
       const lines = [...ENSEMBLE, `clientPortAddress=${fixed}`, `server.1=a:2888:3888;${own}`];
       assert.match(refusal({ lines, myid: '1' }).message, /they must be equal/);
     });
@@ -175,7 +175,7 @@ describe('readEnsembleSection, dynamic files', () => {
     assert.equal(peer.ensemble?.version, 0x1a);
   });
 
-  it('has version 0 where the name says none', () => {
+  it('has version 0 if the file name has no version', () => {
     const lines = fixed.map((line) => line.replace('zoo.dyn.1a', 'zoo.cfg.dynamic'));
     const files = { 'zoo.cfg.dynamic': SERVERS.join('\n') };
     assert.equal(load({ lines, myid: '1', files }).peer.ensemble?.version, 0);

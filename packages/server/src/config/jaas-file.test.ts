@@ -85,7 +85,7 @@ describe('parseJaas', () => {
     ['=', /line 1: expected the name of a section/],
   ];
   for (const [text, says] of broken) {
-    it(`refuses ${JSON.stringify(text)} and shows nothing of it`, () => {
+    it(`rejects ${JSON.stringify(text)} without quoting its contents`, () => {
       assert.throws(
         () => parse(text),
         (error) => {

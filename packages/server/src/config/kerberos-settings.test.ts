@@ -1,4 +1,4 @@
-/** Kerberos settings: the default realm and where it comes from, logins, and members. */
+/** Tests Kerberos settings: the source of the default realm, logins, and member principals. */
 
 import assert from 'node:assert/strict';
 import path from 'node:path';

@@ -6,7 +6,7 @@ import { ACCEPTED_PREFIXES, ALL_KEYS } from './accepted-keys.ts';
 import { KEYS } from './server-keys.ts';
 
 describe('the registry of keys', () => {
-  it('has each spelling once', () => {
+  it('has no duplicate spellings', () => {
     for (const of of ['key', 'property'] as const) {
       const names = ALL_KEYS.map((row) => row[of]).filter((name) => name !== null);
       assert.deepEqual(
@@ -16,7 +16,7 @@ describe('the registry of keys', () => {
     }
   });
 
-  it('reads each default that is written out as text back to itself', () => {
+  it('parses the text of each default back to the same value', () => {
     for (const { key, property, rule } of ALL_KEYS) {
       if (rule.code === 'y' || rule.fallback === null) continue;
       const text = String(rule.fallback);
@@ -28,7 +28,7 @@ describe('the registry of keys', () => {
     }
   });
 
-  it('has no key of its own without the prefix, and no prefix that hides a key', () => {
+  it('prefixes every Zabra key, and has no prefix that hides a key', () => {
     for (const prefix of ACCEPTED_PREFIXES) {
       const hidden = Object.values(KEYS).filter(({ key }) => key?.startsWith(prefix));
       assert.deepEqual(hidden, []);

@@ -1,4 +1,4 @@
-/** Seeded properties of the small languages in logging configurations. */
+/** Seeded property tests of the parsers for variables and patterns in logging configurations. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
@@ -26,7 +26,7 @@ const soup = (pieces: string) => {
 const plain = fc.string().filter((text) => !/[${}]|:-/.test(text));
 
 describe('substitute', () => {
-  it('takes a value where there is one, else the default, at any depth', () => {
+  it('uses the value if it is defined, otherwise the default, at any depth', () => {
     const property = fc.property(
       plain,
       plain,
@@ -44,7 +44,7 @@ describe('substitute', () => {
     fc.assert(property, SEEDED);
   });
 
-  it('ends on any definitions, with a text or a reason', () => {
+  it('terminates on any definitions, with a result or an error', () => {
     const text = soup('${ } :- a b ${a} ${b} $ {');
     const property = fc.property(text, text, text, (start, a, b) => {
       try {
@@ -65,7 +65,7 @@ describe('substitute', () => {
 describe('parsePattern', () => {
   const context = { zone: '', property: () => '', warn: () => {} };
 
-  it('gives a pattern for any text, and only dates that can be written', () => {
+  it('returns a pattern for any text, with only dates that can be formatted', () => {
     const text = soup('% %d %m %c %X %replace( %red( %( ) { } , \' " \\ - . 5 yyyy Q UTC [ n');
     const property = fc.property(text, library, (pattern, one) => {
       for (const { conversion } of parsePattern(pattern, { ...context, library: one })) {

@@ -48,9 +48,9 @@ const DYNAMIC: readonly (readonly [name: string, text: string | null, says: RegE
   ],
 ];
 
-describe('a server that would start alone', () => {
+describe('a server that would start standalone', () => {
   for (const [name, lines, says] of MISTAKES) {
-    it(`is refused where ${name}`, () => {
+    it(`is refused if ${name}`, () => {
       const refused = refusal({ lines: [...STANDALONE, ...LIMITS, ...lines], myid: '1' });
       assert.match(refused.message, says);
       assert.equal(refused.code, 2);
@@ -58,20 +58,20 @@ describe('a server that would start alone', () => {
   }
 
   for (const [name, text, says] of DYNAMIC) {
-    it(`is refused where its dynamic file ${name}`, () => {
+    it(`is refused if its dynamic file ${name}`, () => {
       const files = text === null ? {} : { dyn: text };
       const lines = [...STANDALONE, ...LIMITS, 'dynamicConfigFile=DIR/dyn'];
       assert.match(refusal({ lines, myid: '1', files }).message, says);
     });
   }
 
-  it('is refused where its dynamic file is a directory', () => {
+  it('is refused if its dynamic file is a directory', () => {
     fs.mkdirSync(path.join(directory(), 'dyn'));
     const lines = [...STANDALONE, ...LIMITS, 'dynamicConfigFile=DIR/dyn'];
     assert.match(refusal({ lines, myid: '1' }).message, /Cannot read .*dyn": EISDIR/);
   });
 
-  it('starts where a script has written its only line again and again', () => {
+  it('starts if a script has written its only server line repeatedly', () => {
     const given = { lines: [...STANDALONE, FIRST, FIRST, FIRST], myid: '1' };
     assert.equal(load(given).peer.ensemble, null);
     assert.match(notes(given), /warn The file sets "server\.1" 3 times, on lines 3, 4 and 5/);
@@ -79,7 +79,7 @@ describe('a server that would start alone', () => {
 });
 
 describe('mayGoOnAlone', () => {
-  it('is for who has no id of a member, or says so', () => {
+  it('is true without a myid, or with zabra.alone=true', () => {
     const may = (lines: readonly string[], myid?: string): boolean =>
       load({ lines: [...STANDALONE, ...lines], ...(myid === undefined ? {} : { myid }) }).peer
         .mayGoOnAlone;
@@ -90,7 +90,7 @@ describe('mayGoOnAlone', () => {
 });
 
 describe('a member of an ensemble', () => {
-  it('starts with a mistake in its list that leaves it others, and tells of it', () => {
+  it('starts and reports a mistake in its list if other members remain', () => {
     const lines = [...ENSEMBLE, 'sever.4=d:2888:3888', SECOND.replace('=b', '=e')];
     const given = { lines, myid: '1' };
     assert.equal(load(given).peer.ensemble?.members.length, 3);

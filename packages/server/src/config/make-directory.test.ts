@@ -9,7 +9,7 @@ import { makeDurably } from './make-directory.ts';
 import { asOrdinaryUser } from './ordinary-user.test-kit.ts';
 
 describe('makeDurably', () => {
-  it('makes directories where the one above cannot be read', () => {
+  it('creates directories under an unreadable parent', () => {
     const root = fs.mkdtempSync(path.join(os.tmpdir(), 'zabra-make-'));
     fs.chmodSync(root, 0o300);
     const made = path.join(root, 'a/b');

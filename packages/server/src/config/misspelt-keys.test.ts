@@ -1,4 +1,4 @@
-/** Misspelt keys of zoo.cfg that are read as the keys that they stand for. */
+/** Tests the misspelled zoo.cfg keys that are accepted as aliases of the correct keys. */
 
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
@@ -6,7 +6,7 @@ import { load, notes, STANDALONE, useDirectory } from './zoo-cfg.test-kit.ts';
 
 useDirectory();
 
-it("loadSettings reads the tutorial's misspelt key of the purge interval, and says so", () => {
+it("loadSettings reads the misspelled purge interval key of the tutorial, and reports it", () => {
   const lines = [...STANDALONE, 'autopurge.purgeInteval=12'];
   assert.equal(load({ lines }).peer.autopurgeIntervalMs, 12 * 3_600_000);
   assert.match(notes({ lines }), /"autopurge\.purgeInteval" as "autopurge\.purgeInt/);

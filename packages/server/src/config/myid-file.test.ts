@@ -46,7 +46,7 @@ describe('readMyid', () => {
     });
   }
 
-  it('knows of no id without a file, and a directory is none', () => {
+  it('finds no ID without a file, and does not accept a directory', () => {
     assert.equal(readMyid(directory()), null);
     assert.match(missingMyid(directory()), /myid" is missing/);
     fs.mkdirSync(path.join(directory(), 'myid'));

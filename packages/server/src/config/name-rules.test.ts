@@ -1,4 +1,4 @@
-/** `security.auth_to_local`. The interoperation tests compare many more rules with Apache's. */
+/** Tests `security.auth_to_local`. The interop tests compare many more rules with Apache's. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';

@@ -23,7 +23,7 @@ for (const file of ['envi-leader.txt', 'envi-leader-3.8.txt']) {
   });
 }
 
-test('the environment does not speak of a Java that is not there', () => {
+test('the environment does not claim that Java is installed', () => {
   const environment = new Map(processSurroundings(512 * MIB).environment());
   assert.equal(environment.get('java.version'), '<NA>');
   assert.equal(environment.get('node.version'), process.version);

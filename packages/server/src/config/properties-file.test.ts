@@ -49,12 +49,12 @@ describe('parseProperties', () => {
     assert.throws(() => parseProperties('a=\\u12g4'), ConfigError);
   });
 
-  it('refuses a file of two bytes a character by name', () => {
+  it('rejects a UTF-16 file with a specific error', () => {
     const bytes = Buffer.from('\ufeffdataDir=/data\n', 'utf16le');
     assert.throws(() => decodeProperties(bytes), /it is UTF-16, expected plain text \(UTF-8 /);
   });
 
-  it('keeps every line with its number and what was typed', () => {
+  it('keeps every line with its number and its raw text', () => {
     assert.deepEqual(readProperties('a=1\n#b=1\n\n c : C:\\\\z\\\n  k\r\na=\\u0033 '), [
       { key: 'a', value: '1', untrimmed: '1', raw: '1', line: 1 },
       { key: 'c', value: 'C:\\zk', untrimmed: 'C:\\zk', raw: 'C:\\\\zk', line: 4 },
@@ -72,7 +72,7 @@ describe('parseProperties', () => {
     );
   });
 
-  it('gives back every key and value that was escaped', () => {
+  it('round-trips every escaped key and value', () => {
     const word = fc
       .string({ minLength: 1 })
       .map((text) => text.trim())
@@ -95,11 +95,11 @@ describe('decodeProperties', () => {
     assert.equal(decodeProperties(Uint8Array.from([0x61, 0xe9, 0xff])), 'a\u00e9\u00ff');
   });
 
-  it('passes a byte-order mark over', () => {
+  it('skips a byte-order mark', () => {
     assert.equal(decodeProperties(Buffer.from('\ufeffa=1')), 'a=1');
   });
 
-  it('refuses what a crash has filled with zeros', () => {
+  it('rejects a file that a crash has filled with zeros', () => {
     assert.throws(() => decodeProperties(Buffer.from('a=1\n\0\0\0')), /it contains NUL bytes/);
   });
 });

@@ -75,14 +75,14 @@ describe('loadSettings, bad values', () => {
     });
   }
 
-  it('warns of what it does not do', () => {
+  it('warns of unsupported settings', () => {
     const lines = [...STANDALONE, 'emulate353TTLNodes=TRUE', 'maxCnxns=-3'];
     const text = notes({ lines });
     assert.match(text, /warn Ignoring "emulate353TTLNodes=TRUE"/);
     assert.match(text, /warn Cannot use "maxCnxns=-3"/);
   });
 
-  it('refuses a file that is not there', () => {
+  it('rejects a missing file', () => {
     assert.throws(
       () => loadSettings([path.join(directory(), 'absent.cfg')], {}, ''),
       (error) =>
@@ -107,7 +107,7 @@ describe('loadSettings, cross checks in order', () => {
     [(lines) => [...lines, 'syncLimit=5'], /myid" is missing/],
   ];
 
-  it('finds the first thing wrong, whatever else is', () => {
+  it('reports the first error, regardless of later ones', () => {
     let lines = [
       'quorum.auth.learnerRequireSasl=true',
       'clientPortAddress=10.0.0.1',

@@ -21,7 +21,7 @@ describe('loadSettings, limits', () => {
     assert.deepEqual([juteMaxBufferBytes, juteExtraBytes], [1_048_575, 1_048_575]);
   });
 
-  it('reads every key of throttling from zoo.cfg', () => {
+  it('reads every throttling key from zoo.cfg', () => {
     const { throttle } = peerOf([
       'largeRequestThreshold=1000',
       'largeRequestMaxBytes=5000',
@@ -67,7 +67,7 @@ describe('loadSettings, limits', () => {
     });
   });
 
-  it('takes what has no prefix from properties only', () => {
+  it('reads keys without a prefix only from properties', () => {
     const lines = ['jute.maxbuffer=1000', 'znode.container.checkIntervalMs=5'];
     const { juteMaxBufferBytes, reaper } = peerOf(lines);
     assert.deepEqual([juteMaxBufferBytes, reaper], [1_048_575, REAPER_DEFAULTS]);
@@ -86,14 +86,14 @@ describe('loadSettings, limits', () => {
     });
   });
 
-  it('keeps the extra room of transactions at 1024 or more', () => {
+  it('keeps jute.maxbuffer.extrasize at 1024 or more', () => {
     const extra = (value: string): number =>
       peerOf([`jute.maxbuffer.extrasize=${value}`]).juteExtraBytes;
     const given = ['5000', '10', '0', '-1', 'much'];
     assert.deepEqual(given.map(extra), [5000, 1024, 1024, 1024, 1_048_575]);
   });
 
-  it('makes of values that mean nothing what is nearest', () => {
+  it('replaces out-of-range values with the nearest valid ones', () => {
     const flags = ['-Dznode.container.checkIntervalMs=0', '-Dznode.container.maxPerMinute=-5'];
     const { throttle, reaper } = peerOf(
       [

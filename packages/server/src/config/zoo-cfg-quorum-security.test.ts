@@ -44,7 +44,7 @@ function ticketsFor(section: string): string {
 }
 
 describe('TLS between servers', () => {
-  it('is off unless it is asked for, and on a server that stands alone', () => {
+  it('is off by default, and on a standalone server', () => {
     assert.equal(load(member(...STORES)).edge.quorumTls, null);
     const alone = [...STANDALONE, ...STORES, 'sslQuorum=true', 'portUnification=true'];
     assert.equal(load({ lines: alone }).edge.quorumTls, null);
@@ -100,7 +100,7 @@ describe('TLS between servers', () => {
     });
   }
 
-  it('dials plain while it only learns to understand TLS', () => {
+  it('connects without TLS if only portUnification is set', () => {
     const { quorumTls } = load(member(...STORES, 'portUnification=true')).edge;
     assert.deepEqual([quorumTls?.dialsTls, quorumTls?.takesPlain], [false, true]);
   });
@@ -139,13 +139,13 @@ describe('TLS between servers', () => {
 });
 
 describe('SASL between servers', () => {
-  it('is off unless it is asked for, whatever sections there are', () => {
+  it('is off by default, regardless of the JAAS sections', () => {
     assert.equal(load(withJaas(SERVER + LEARNER)).peer.quorumAuth, null);
     const standing = { ...withJaas(SERVER + LEARNER), lines: [...STANDALONE, SASL[0] ?? ''] };
     assert.equal(load(standing).peer.quorumAuth, null);
   });
 
-  it('is switched on step by step', () => {
+  it('can be enabled step by step', () => {
     for (const count of [1, 2, 3]) {
       const auth = load(withJaas(SERVER + LEARNER, ...SASL.slice(0, count))).peer.quorumAuth;
       assert.deepEqual(
@@ -158,14 +158,14 @@ describe('SASL between servers', () => {
     }
   });
 
-  it('takes Kerberos in both sections', () => {
+  it('accepts Kerberos in both sections', () => {
     const sections = ['QuorumServer', 'QuorumLearner'].map(ticketsFor);
     const { peer, edge } = load(withJaas(sections.join(''), ...SASL));
     assert.match(peer.quorumAuth?.servicePrincipal ?? '', /^zkquorum\/localhost@/);
     assert.deepEqual(edge.kerberos?.members?.dialing, { principal: 'zk@A', keytab: '/k' });
   });
 
-  it('takes sections of other names', () => {
+  it('accepts custom section names', () => {
     const given = withJaas(
       (SERVER + LEARNER).replace('QuorumServer', 'In').replace('QuorumLearner', 'Out'),
       ...SASL,
@@ -175,7 +175,7 @@ describe('SASL between servers', () => {
     assert.equal(load(given).peer.quorumAuth?.users.count, 2);
   });
 
-  it('keeps the passwords to itself', () => {
+  it('does not expose the passwords', () => {
     const given = withJaas(SERVER + LEARNER, ...SASL);
     const dump = inspect(load(given), { depth: null, showHidden: true });
     assert.doesNotMatch(dump + JSON.stringify(load(given)) + notes(given), /planted/);

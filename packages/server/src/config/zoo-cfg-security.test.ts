@@ -41,7 +41,7 @@ function withJaas(lines: readonly string[], jaas = JAAS): Given {
 }
 
 describe('TLS for clients', () => {
-  it('is off unless a port asks for it, whatever keys of TLS are set', () => {
+  it('is off unless a port uses it, regardless of the TLS keys', () => {
     const { peer, edge } = load({ lines: [...STANDALONE, ...STORES] });
     assert.equal(edge.tls, null);
     assert.equal(peer.secureClientAddress, null);
@@ -71,7 +71,7 @@ describe('TLS for clients', () => {
     });
   });
 
-  it('has the port that the server line names, which secureClientPort must agree with', () => {
+  it('uses the port of the server line, which secureClientPort must match', () => {
     const members = [...ENSEMBLE, ...STORES, 'server.1=a:2888:3888;2181;10.0.0.1:2281'];
     const { peer } = load({ lines: members, myid: '1' });
     assert.deepEqual(peer.secureClientAddress, { host: '10.0.0.1', port: 2281 });
@@ -82,7 +82,7 @@ describe('TLS for clients', () => {
     );
   });
 
-  it('needs no plain port, and no second one where the plain port takes both', () => {
+  it('needs no plain port, and no second port if the plain port accepts both', () => {
     const alone = ['dataDir=DIR', 'secureClientPort=2281', 'secureClientPortAddress=10.0.0.1'];
     const { peer } = load({ lines: [...alone, ...STORES] });
     assert.equal(peer.clientAddress.port, -1);
@@ -124,7 +124,7 @@ describe('TLS for clients', () => {
     });
   }
 
-  it('takes hostnameVerification for the one that switches the other off', () => {
+  it('disables clientHostnameVerification if hostnameVerification is false', () => {
     const lines = ['ssl.clientHostnameVerification=true', 'ssl.hostnameVerification=false'];
     assert.equal(tlsOf(lines).checksClientAddress, false);
   });
@@ -160,7 +160,7 @@ describe('TLS for clients', () => {
     });
   }
 
-  it('warns of versions that are not safe any more, and of keys that nobody knows', () => {
+  it('warns of insecure protocol versions and of unknown keys', () => {
     const lines = [...SECURE, 'ssl.enabledProtocols=TLSv1.3,TLSv1.1', 'ssl.keystore.type=PEM'];
     const text = notes({ lines });
     assert.match(text, /warn Ignoring "TLSv1.1" in ssl.enabledProtocols/);
@@ -185,7 +185,7 @@ describe('cipherName', () => {
     ['', null],
   ];
   for (const [suite, expected] of rows) {
-    it(`calls "${suite}" ${expected}`, () => assert.equal(cipherName(suite), expected));
+    it(`maps "${suite}" to ${expected}`, () => assert.equal(cipherName(suite), expected));
   }
 });
 
@@ -203,7 +203,7 @@ describe('authentication of clients', () => {
     assert.equal(load({ lines: STANDALONE }).peer.authentication.saslUsers, null);
   });
 
-  it('finds another section by name, and takes the super password in place of one', () => {
+  it('finds a section by a custom name, and accepts the super password instead', () => {
     const lines = ['sasl.serverconfig=Mine', 'SASLAuthenticationProvider.superPassword=planted3'];
     const given = withJaas(lines, JAAS.replace('Server', 'Mine'));
     assert.equal(load(given).peer.authentication.saslUsers?.passwordOf('super'), 'planted3');
@@ -211,14 +211,14 @@ describe('authentication of clients', () => {
     assert.equal(load(without).peer.authentication.saslUsers?.passwordOf('super'), null);
   });
 
-  it('says when ACLs cannot name SASL users, as in Apache', () => {
+  it('warns when ACLs cannot name SASL users, as in Apache', () => {
     const given = withJaas([]);
     assert.equal(load(given).peer.authentication.schemes.sasl, false);
     assert.match(notes(given), /warn ACLs cannot name SASL users/);
     assert.doesNotMatch(notes(withJaas([`authProvider.sasl=${SASL_CLASS}`])), /warn/);
   });
 
-  it('says when a JAAS file has no section for it, and when its quotes are none', () => {
+  it('warns of a JAAS file without the server section, or with curly quotes', () => {
     const lines = [`authProvider.sasl=${SASL_CLASS}`];
     const other = notes(withJaas(lines, JAAS.replace('Server', 'Sever')));
     assert.match(other, /warn No client can log in by SASL: ".*" has no section "Server"/);
@@ -230,7 +230,7 @@ describe('authentication of clients', () => {
     );
   });
 
-  it('knows who is super, and the id that means everybody', () => {
+  it('reads the super user, and the ID that matches everyone', () => {
     const lines = ['superUser=bob', 'superUser.2=eve', 'superUser.x=', 'letAnySaslUserDoX=any'];
     const { schemes } = load({
       lines: [...STANDALONE, ...lines, 'X509AuthenticationProvider.superUser=CN=a'],
@@ -240,7 +240,7 @@ describe('authentication of clients', () => {
     assert.equal(schemes.x509SuperUser, 'CN=a');
   });
 
-  it('makes clients authenticate by the schemes that exist', () => {
+  it('requires clients to authenticate with known schemes', () => {
     const required = (given: Given) => load(given).peer.authentication.requiredSchemes;
     assert.deepEqual(required({ lines: STANDALONE }), []);
     const enforced = ['enforce.auth.enabled=true', 'enforce.auth.schemes=digest, ip'];
@@ -254,7 +254,7 @@ describe('authentication of clients', () => {
     assert.deepEqual(required({ lines: [...STANDALONE, 'enforce.auth.schemes=digest'] }), []);
   });
 
-  it('knows the hash of digests by its Java name, and whether there are any', () => {
+  it('reads the digest hash by its Java name, and whether digests are enabled', () => {
     const schemesOf = (...lines: string[]) =>
       load({ lines: [...STANDALONE, ...lines] }).peer.authentication.schemes;
     const key = 'DigestAuthenticationProvider';
@@ -273,7 +273,7 @@ describe('authentication of clients', () => {
     assert.equal(schemesOf(`${key}.enabled=false`, named).digest, true);
   });
 
-  it('has the scheme ensemble where its class is named, and the names that it answers to', () => {
+  it('enables the ensemble scheme if its class is named, with the accepted names', () => {
     const named = 'authProvider.1=org.apache.zookeeper.server.auth.EnsembleAuthenticationProvider';
     const schemesOf = (...lines: string[]) =>
       load({ lines: [...STANDALONE, ...lines] }).peer.authentication.schemes;
@@ -357,14 +357,14 @@ describe('authentication of clients', () => {
     });
   }
 
-  it('warns of schemes that it does not have', () => {
+  it('warns of unsupported schemes', () => {
     const lines = [...STANDALONE, 'authProvider.1=a.Mine'];
     assert.match(notes({ lines }), /warn Ignoring the "authProvider".*"a.Mine"/);
   });
 });
 
 describe('secrets', () => {
-  it('are in no dump of the settings and in no note', () => {
+  it('appear in no settings dump and in no message', () => {
     const given = withJaas([
       ...STORES,
       'secureClientPort=2281',

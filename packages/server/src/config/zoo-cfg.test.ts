@@ -120,7 +120,7 @@ describe('loadSettings, key by key', () => {
   });
 
   for (const [line, wanted] of ROWS) {
-    it(`makes ${JSON.stringify(wanted)} of ${line}`, () => {
+    it(`produces ${JSON.stringify(wanted)} from ${line}`, () => {
       const { peer } = load({ lines: [...STANDALONE, line] });
       for (const [name, value] of Object.entries(wanted)) {
         assert.deepEqual(peer[name as keyof PeerConfig], value, name);
@@ -130,14 +130,14 @@ describe('loadSettings, key by key', () => {
 });
 
 describe('loadSettings, beyond single values', () => {
-  it('keeps directories absolute and apart', () => {
+  it('keeps directories absolute and separate', () => {
     const { peer, edge } = load({ lines: [...STANDALONE, 'dataLogDir=DIR/logs'] });
     assert.equal(peer.dataDir, path.join(directory(), 'version-2'));
     assert.equal(peer.dataLogDir, path.join(directory(), 'logs', 'version-2'));
     assert.deepEqual(edge.directories, { snap: peer.dataDir, log: peer.dataLogDir });
   });
 
-  it('sees an initialize file beside the log directory only', () => {
+  it('detects an initialize file only next to the log directory', () => {
     const lines = [...STANDALONE, 'dataLogDir=DIR/logs'];
     fs.mkdirSync(path.join(directory(), 'logs'));
     fs.writeFileSync(path.join(directory(), 'initialize'), '');
@@ -156,7 +156,7 @@ describe('loadSettings, beyond single values', () => {
     assert.equal(load({ lines: ENSEMBLE, myid: '1' }).peer.globalOutstandingLimit, 500);
   });
 
-  it('has an edge of its own: health, log, memory, backlog', () => {
+  it('reads the process settings: health, log, memory, backlog', () => {
     const lines = [
       ...STANDALONE,
       'clientPortListenBacklog=50',
@@ -178,7 +178,7 @@ describe('loadSettings, beyond single values', () => {
 });
 
 describe('loadSettings, properties', () => {
-  it('takes -D from SERVER_JVMFLAGS, JVMFLAGS and arguments, the later over the earlier', () => {
+  it('reads -D from SERVER_JVMFLAGS, JVMFLAGS and arguments, and the last wins', () => {
     const environment = { SERVER_JVMFLAGS: '-Dzookeeper.snapCount=10 -Xms1g', JVMFLAGS: '' };
     const snapCount = (given: Partial<Given>) =>
       load({ lines: STANDALONE, environment, ...given }).peer.snapCount;
@@ -196,12 +196,12 @@ describe('loadSettings, properties', () => {
     assert.equal(peer.snapCount, 40);
   });
 
-  it('takes what has no prefix from properties alone', () => {
+  it('reads keys without a prefix only from properties', () => {
     const { peer } = load({ lines: STANDALONE, flags: ['-Djute.maxbuffer=4096'] });
     assert.equal(peer.juteMaxBufferBytes, 4096);
   });
 
-  it('takes our own keys by the same name from both', () => {
+  it('reads Zabra keys under the same name from both sources', () => {
     const { edge } = load({ lines: STANDALONE, flags: ['-Dzabra.healthPort=0'] });
     assert.equal(edge.health?.port, 0);
   });
@@ -211,13 +211,13 @@ describe('loadSettings, properties', () => {
     assert.equal(peer.tickTimeMs, 3000);
   });
 
-  it('tells of each key that nobody knows, and starts', () => {
+  it('reports each unknown key, and starts', () => {
     const text = notes({ lines: [...STANDALONE, 'no.such.key=1', 'zabra.helthPort=1'] });
     assert.match(text, /^warn Unknown key "no\.such\.key"$/m);
     assert.match(text, /^warn Unknown key "zabra.helthPort": the key is "zabra.healthPort"$/m);
   });
 
-  it('says with a refusal what else it has noticed', () => {
+  it('includes its warnings when it rejects a configuration', () => {
     const file = path.join(directory(), 'zoo.cfg');
     fs.writeFileSync(file, 'datadir=/data\nclientPort=2181\n');
     assert.throws(
@@ -245,7 +245,7 @@ describe('loadSettings, short form', () => {
   });
 
   for (const args of [[], ['1', '2', '3', '4', '5']]) {
-    it(`explains itself when given ${args.length} words`, () => {
+    it(`prints its usage when given ${args.length} arguments`, () => {
       assert.throws(() => loadSettings(args, {}, ''), /^ConfigError: Usage: /);
     });
   }

@@ -48,8 +48,8 @@ function snapshotCount(): number {
   return names.filter((name) => name.startsWith('snapshot.')).length;
 }
 
-describe('zabra server, under limits of the process', () => {
-  it('starts and writes in 4 GB of addresses', async () => {
+describe('zabra server, under process limits', () => {
+  it('starts and writes with 4 GB of address space', async () => {
     const server = startUnder('-v 4194304');
     await waitForWord(port, 'srvr', /^Mode: standalone$/m);
     const client = await connect(`127.0.0.1:${port}`);
@@ -58,7 +58,7 @@ describe('zabra server, under limits of the process', () => {
     await end(server);
   });
 
-  it('has descriptors for snapshots and logs, however many connections come', async () => {
+  it('keeps descriptors for snapshots and logs, however many clients connect', async () => {
     const server = startUnder('-n 120');
     await waitForWord(port, 'srvr', /^Mode: standalone$/m);
     const client = await connect(`127.0.0.1:${port}`);

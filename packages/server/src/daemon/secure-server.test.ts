@@ -83,7 +83,7 @@ after(async () => {
 });
 
 describe('connect, over TLS', () => {
-  it('is known by its certificate, and ACLs hold others off', async () => {
+  it('is identified by its certificate, and ACLs deny other clients', async () => {
     await using first = await connect(secured(), { tls: as(alice) });
     const known = await first.whoAmI();
     assert.deepEqual(
@@ -100,7 +100,7 @@ describe('connect, over TLS', () => {
     assert.equal(String((await first.getData('/own')).data), '120');
   });
 
-  it('gives up where the server is not who it should be', async () => {
+  it('fails if the server has the wrong identity', async () => {
     const refusals: readonly (readonly [string, TlsOptions, RegExp])[] = [
       [secured(), { ...as(alice), ca: new Authority().pem }, /certificate/],
       [`127.0.0.1:${ports.secure}`, as(alice), /IP: 127.0.0.1 is not in the cert's list/],
@@ -115,7 +115,7 @@ describe('connect, over TLS', () => {
     assert.equal((await client.whoAmI()).length, 2);
   });
 
-  it('says at once which key cannot be used', async () => {
+  it('reports an unusable key immediately', async () => {
     await assert.rejects(connect(secured(), { tls: { key: 'x', cert: 'y' } }), {
       code: 'BADARGUMENTS',
     });
@@ -150,7 +150,7 @@ describe('the shell and words, over TLS', () => {
     assert.match(word.out, /^Mode: standalone$/m);
   });
 
-  it('logs in by SASL as a JAAS file says', async () => {
+  it('logs in by SASL with a JAAS file', async () => {
     const login = (name: string, password: string) => {
       const module = 'org.apache.zookeeper.server.auth.DigestLoginModule';
       const options = `username="bob" password="${password}"`;
@@ -189,7 +189,7 @@ describe('the shell and words, over TLS', () => {
     await only.ended;
   });
 
-  it('ends with exit code 2 when the configuration cannot be read', async () => {
+  it('exits with code 2 when the configuration cannot be read', async () => {
     const shell = new Program(path.join(SCRIPTS, 'zkCli.sh'), [
       '-client-configuration',
       '/nowhere/client.cfg',
@@ -209,7 +209,7 @@ describe('secrets of a server', () => {
     others = [];
   });
 
-  it('are in no log, no word, no metric', async () => {
+  it('appear in no log, four-letter word or metric', async () => {
     await using client = await connect(`localhost:${ports.plain}`);
     await client.addAuth('digest', 'eve:planted5');
     await client.create('/secret', 'planted6');
@@ -224,7 +224,7 @@ describe('secrets of a server', () => {
     assert.doesNotMatch(server.out + server.err, /planted/);
   });
 
-  it('are in no complaint about a configuration that does not work', async () => {
+  it('appear in no configuration error', async () => {
     const broken: readonly (readonly [readonly string[], number, RegExp])[] = [
       [['ssl.keyStore.password=planted7'], 1, /the password of the key is wrong or missing/],
       [['ssl.keyStore.passwordPath=/nowhere/planted'], 1, /ssl.keyStore.passwordPath/],

@@ -1,4 +1,4 @@
-/** ServerLog in a process of its own: the thread that writes the files, and the exit. */
+/** Tests ServerLog in a separate process: the thread that writes the files, and process exit. */
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
@@ -54,7 +54,7 @@ it('writes and compresses 30,000 audit lines of 1 kB, in order, before the proce
   assert.ok(lines.every((line, index) => Number(line) === index));
 });
 
-it('prints warnings that no appender takes, and lines that no file takes', () => {
+it('prints warnings that no appender accepts, and lines that cannot go to a file', () => {
   const appender = 'FileAppender"><file>logback.xml/${user.name}</file>';
   const { status, stderr } = run(appender, '<turboFilter/>', 'say("kept");');
   assert.equal(status, 0);
@@ -71,7 +71,7 @@ it('diverts lines through the console, which counts what it loses', () => {
   assert.match(run(appender, '', statements).stderr, /\nthrough the console\n$/);
 });
 
-it('leaves the files of a running server alone when it exits before it owns the data', () => {
+it('does not touch the files of a running server if it exits before it owns the data', () => {
   const appender = 'FileAppender"><file>a.log</file><append>false</append>';
   const statements = '(await import("node:fs")).writeFileSync("a.log", "live"); say("refused");';
   const { stderr, read } = run(appender, '', statements, false);

@@ -36,7 +36,7 @@ describe('zabra server', () => {
     ['SIGTERM', 143],
     ['SIGINT', 130],
   ] as const) {
-    it(`serves, and ends gracefully on ${signal} with exit code ${code}`, async () => {
+    it(`serves, and exits gracefully on ${signal} with exit code ${code}`, async () => {
       const [port, health] = [await freePort(), await freePort()];
       const file = config(
         `clientPort=${port}`,
@@ -66,14 +66,14 @@ describe('zabra server', () => {
   }
 });
 
-describe('zabra server, its share of the processor', () => {
+describe('zabra server, CPU priority', () => {
   /** What a process of ours has that asks for it: root may, others stay at 0. */
   const asked = (): number => {
     const script = 'try { os.setPriority(-8) } catch {} console.log(os.getPriority())';
     return Number(execFileSync(process.execPath, ['-e', script], { encoding: 'utf8' }));
   };
 
-  it('is asked for where it may, and left as it is where somebody has chosen', async () => {
+  it('is raised if permitted, and unchanged if the user has set it', async () => {
     const port = await freePort();
     const args = [process.execPath, ZABRA, 'server', config(`clientPort=${port}`)];
     for (const [niceness, wanted] of [
@@ -90,7 +90,7 @@ describe('zabra server, its share of the processor', () => {
 });
 
 describe('zabra server, on signals that a JVM survives', () => {
-  it('says how it is on SIGQUIT, ignores SIGUSR1 and SIGUSR2, and goes on', async () => {
+  it('prints its status on SIGQUIT, ignores SIGUSR1 and SIGUSR2, and keeps running', async () => {
     const port = await freePort();
     const server = runZabra('server', config(`clientPort=${port}`));
     await waitForWord(port, 'srvr', /^Mode: standalone$/m);
@@ -107,7 +107,7 @@ describe('zabra server, on signals that a JVM survives', () => {
     assert.equal((await server.ended).code, 143);
   });
 
-  it('ends gracefully on SIGHUP, but goes on when nohup has started it', async () => {
+  it('exits gracefully on SIGHUP, but keeps running under nohup', async () => {
     const port = await freePort();
     const file = config(`clientPort=${port}`);
     const zabra = path.join(SCRIPTS, 'zabra');
@@ -139,7 +139,7 @@ describe('zabra server, with other arguments', () => {
     }
   });
 
-  it('takes any free port for clientPort=0 and says which', async () => {
+  it('uses any free port for clientPort=0 and reports it', async () => {
     const server = runZabra('server', config('clientPort=0', 'clientPortAddress=127.0.0.1'));
     const said = /Listening for client connections on 127\.0\.0\.1:([1-9][0-9]*)/;
     await server.until(said);
@@ -148,7 +148,7 @@ describe('zabra server, with other arguments', () => {
     await server.ended;
   });
 
-  it('tells of a history that is not what its proposers had computed', async () => {
+  it('reports digest mismatches in the history', async () => {
     const port = await freePort();
     // The logs of a server whose snapshots are gone, and with them the first transactions.
     fs.cpSync(path.join(GOLDEN, 'derived-no-snapshot'), `${root}/data`, { recursive: true });
@@ -198,7 +198,7 @@ describe('zabra server, refusing to start', () => {
     ],
   ];
   for (const [name, args, code, says] of rows) {
-    it(`ends with one line and exit code ${code} for ${name}`, async () => {
+    it(`exits with a one-line error and code ${code} for ${name}`, async () => {
       const server = runZabra('server', ...args());
       assert.equal((await server.ended).code, code);
       assert.match(server.err, says);
@@ -206,7 +206,7 @@ describe('zabra server, refusing to start', () => {
     });
   }
 
-  it('ends with exit code 3 where another process works, and that one goes on', async () => {
+  it('exits with code 3 if another process uses the data, which keeps running', async () => {
     const port = await freePort();
     const first = runZabra('server', config(`clientPort=${port}`));
     await waitForWord(port, 'srvr', /Mode/);
@@ -223,7 +223,7 @@ describe('zabra server, refusing to start', () => {
     );
   });
 
-  it('ends with exit code 3 when a process elsewhere has taken its directory', async () => {
+  it('exits with code 3 when a remote process has taken over its directory', async () => {
     const port = await freePort();
     const server = runZabra('server', config(`clientPort=${port}`));
     await waitForWord(port, 'srvr', /Mode/);
@@ -246,7 +246,7 @@ describe('zabra server, refusing to start', () => {
     ['client', 'clientPort', 1, /EADDRINUSE/],
     ['health', 'zabra.healthPort', 4, /^Unable to start the health server, .*EADDRINUSE/],
   ] as const) {
-    it(`ends with exit code ${code} when the ${name} port is taken`, async () => {
+    it(`exits with code ${code} when the ${name} port is in use`, async () => {
       const holder = net.createServer().listen(0);
       await new Promise((resolve) => holder.once('listening', resolve));
       const { port } = holder.address() as net.AddressInfo;

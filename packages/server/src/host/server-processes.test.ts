@@ -36,7 +36,7 @@ describe('serverArguments', () => {
 });
 
 describe('serverOfPidFile', () => {
-  it('is a server with that data, and no other program or server', async () => {
+  it('finds only a server that uses that data directory', async () => {
     const [data, file] = [path.join(root, 'data'), path.join(root, 'pid')];
     assert.equal(serverOfPidFile(file, data), null);
     for (const text of ['', 'x', '0', '-1', String(process.pid), '4194305']) {

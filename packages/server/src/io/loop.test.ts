@@ -13,7 +13,7 @@ import type { Preface } from './net/net.ts';
 afterEach(endWorlds);
 
 describe('Loop', () => {
-  it('makes a turn by itself about every 20 ms, and one at once when wanted', async () => {
+  it('runs a turn about every 20 ms, and immediately on request', async () => {
     const world = await makeWorld().listen();
     await world.machine.until(() => true);
     const wantedTurns = world.machine.turnCount + 15;
@@ -35,7 +35,7 @@ describe('Loop', () => {
     assert.equal(wanted, 1000);
   });
 
-  it('takes the inputs of one turn together', async () => {
+  it('processes the inputs of one turn together', async () => {
     const world = await makeWorld().listen();
     await world.machine.until(() => true);
     const before = world.machine.turnCount;
@@ -65,7 +65,7 @@ describe('Loop', () => {
     assert.deepEqual(world.events, ['event 1', 'event 2']);
   });
 
-  it('gives the disk its next request at a completion and before the turn ends', async () => {
+  it('submits the next disk request on completion, before the turn ends', async () => {
     const world = await makeWorld().listen();
     const { machine } = world;
     await machine.until(() => true);
@@ -86,8 +86,8 @@ describe('Loop', () => {
   });
 });
 
-describe('Loop, at its borders', () => {
-  it('reports a port that is taken, closes a listener and opens it again', async () => {
+describe('Loop, listeners', () => {
+  it('reports a port that is in use, closes a listener and reopens it', async () => {
     const world = await makeWorld().listen();
     const { machine, port } = world;
     const listen = (kind: ListenKind, open: boolean) =>
@@ -117,8 +117,8 @@ describe('Loop, at its borders', () => {
   });
 });
 
-describe('Loop, at its end and before its beginning', () => {
-  it('lets written output leave before it exits, and exits once', async () => {
+describe('Loop, shutdown and connection setup', () => {
+  it('flushes written output before it exits, and exits once', async () => {
     const world = await makeWorld().listen();
     const socket = await world.connect();
     const text = readToEnd(socket);
@@ -134,7 +134,7 @@ describe('Loop, at its end and before its beginning', () => {
     assert.deepEqual(world.exits, ['over']);
   });
 
-  it('lets a preface take the first bytes of accepted and dialed sockets', async () => {
+  it('lets a preface consume the first bytes of incoming and outgoing sockets', async () => {
     const preface: Preface = (_kind, direction, socket, onReady) => {
       if (direction === 'dialed') {
         socket.write('PRE!');

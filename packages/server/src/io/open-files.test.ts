@@ -14,7 +14,7 @@ async function first(root?: string): Promise<readonly number[]> {
 }
 
 describe('watchOpenFiles', () => {
-  it('counts those that are open, and knows the limit', async () => {
+  it('counts open files, and reports the limit', async () => {
     const [before = 0, countMax = 0] = await first();
     const files = Array.from({ length: 50 }, () => fs.openSync('/dev/null', 'r'));
     const [after = 0] = await first();
@@ -23,7 +23,7 @@ describe('watchOpenFiles', () => {
     assert.ok(countMax >= after, `at most ${countMax}`);
   });
 
-  it('says -1 where the system does not say', async () => {
+  it('reports -1 if the system provides no value', async () => {
     assert.deepEqual(await first('/nowhere'), [-1, -1]);
   });
 });

@@ -10,7 +10,7 @@ import { UNFENCED } from '../io/disk/file-disk.ts';
 import { RECEIVED_SNAPSHOT } from '../log/file-names.ts';
 import { anyOptions, OfflineStore, RealDisk } from './offline-store.ts';
 
-it('OfflineStore reports a snapshot that the disk does not take', async (context) => {
+it('OfflineStore reports a snapshot that cannot be written', async (context) => {
   const directory = makeDirectory();
   context.after(() => fs.rmSync(directory, { recursive: true }));
   const disk = new RealDisk({ log: directory, snap: directory }, UNFENCED);

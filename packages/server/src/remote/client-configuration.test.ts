@@ -34,7 +34,7 @@ function fromFile(...lines: readonly string[]): ReturnType<typeof clientSecurity
 
 const SECURE = 'zookeeper.client.secure=true';
 
-test('clientSecurity has no TLS unless the client is to be secure', () => {
+test('clientSecurity uses no TLS unless the client is configured as secure', () => {
   assert.deepEqual(clientSecurity('', {}), { tls: null, sasl: null });
   assert.equal(fromFile('zookeeper.ssl.keyStore.location=/nowhere.pem'), null);
   assert.equal(fromFile('zookeeper.client.secure=yes'), null);
@@ -42,7 +42,7 @@ test('clientSecurity has no TLS unless the client is to be secure', () => {
   assert.equal(clientSecurity('', flags).tls, null);
 });
 
-test('clientSecurity reads the PEM files that it is told of', () => {
+test('clientSecurity reads the configured PEM files', () => {
   const key = write('key.pem', 'the key');
   const ca = write('ca.pem', AUTHORITIES);
   const password = write('password', 'sesame\n');
@@ -68,11 +68,11 @@ test('clientSecurity reads the PEM files that it is told of', () => {
   });
 });
 
-test('clientSecurity refuses to look for revoked certificates, which the shell does not', () => {
+test('clientSecurity rejects revocation checks, which the shell does not support', () => {
   assert.throws(() => fromFile(SECURE, 'zookeeper.ssl.crl=true'), /certificate revocation/);
 });
 
-test("clientSecurity reads a truststore of Java's", () => {
+test("clientSecurity reads a Java truststore", () => {
   const lines = [SECURE, `zookeeper.ssl.trustStore.location=${TRUST}`];
   const tls = fromFile(...lines, 'zookeeper.ssl.trustStore.password=secret1');
   assert.equal(Object(tls).ca, AUTHORITIES);
@@ -82,7 +82,7 @@ test("clientSecurity reads a truststore of Java's", () => {
   });
 });
 
-test('clientSecurity takes flags of the JVM as well, and the file over them', () => {
+test('clientSecurity also reads JVM flags, and the file overrides them', () => {
   const flags = '-Dzookeeper.client.secure=true -Dzookeeper.ssl.protocol=TLSv1.2 -Xmx256m';
   const defaults = { minVersion: 'TLSv1.2', maxVersion: 'TLSv1.2', verifyHostname: true };
   assert.deepEqual(clientSecurity('', { CLIENT_JVMFLAGS: flags }).tls, defaults);
@@ -91,7 +91,7 @@ test('clientSecurity takes flags of the JVM as well, and the file over them', ()
   assert.deepEqual(tls, { ...defaults, minVersion: 'TLSv1.3', maxVersion: 'TLSv1.3' });
 });
 
-test('clientSecurity refuses what it cannot use, with exit code 2', () => {
+test('clientSecurity rejects unusable settings with exit code 2', () => {
   const rows: readonly (readonly [readonly string[], RegExp])[] = [
     [
       [SECURE, 'zookeeper.ssl.keyStore.location=/nowhere/k.pem'],
@@ -119,7 +119,7 @@ function saslOf(flags: string): ReturnType<typeof clientSecurity>['sasl'] {
   return clientSecurity('', { CLIENT_JVMFLAGS: flags }).sasl;
 }
 
-test('clientSecurity logs in as the JAAS file says, unless it is told not to', () => {
+test('clientSecurity logs in with the JAAS file, unless that is disabled', () => {
   const file = jaas(`
     Client { ${MODULE} required username="bob" password="bob secret"; };
     Other { ${MODULE} required username=eve password=planted; };
@@ -133,7 +133,7 @@ test('clientSecurity logs in as the JAAS file says, unless it is told not to', (
   assert.equal(saslOf(jaas(`Server { ${MODULE} required user_bob="bobsecret"; };`)), null);
 });
 
-test('an unusable JAAS file is only a warning if java.env alone names it', () => {
+test('an unusable JAAS file is only a warning if only java.env names it', () => {
   const JVMFLAGS = jaas('Client { com.sun.security.auth.module.Krb5LoginModule required; };');
   const warnings: string[] = [];
   const { sasl } = clientSecurity('', { JVMFLAGS, ZABRA_CALLER_JVMFLAGS: ' ' }, (warning) =>
@@ -147,7 +147,7 @@ test('an unusable JAAS file is only a warning if java.env alone names it', () =>
   );
 });
 
-test('clientSecurity refuses a login that it cannot make, and shows no password', () => {
+test('clientSecurity rejects an unusable login, and shows no password', () => {
   const file = jaas(`
     Client { ${MODULE} required password="planted"; };
     Kerberos { com.sun.security.auth.module.Krb5LoginModule required; };`);

@@ -1,4 +1,4 @@
-/** Asking a four-letter word, and reading what `srvr` says of each role. */
+/** Tests sending a four-letter word, and parsing the `srvr` output of each role. */
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
@@ -21,7 +21,7 @@ function portOf(server: net.Server): number {
 }
 
 describe('askWord', () => {
-  it('gives everything that comes until the end of the stream', async () => {
+  it('returns all data until the end of the stream', async () => {
     const server = await serve((socket, word) => {
       socket.write(`${word}: `);
       setTimeout(() => socket.end('y'.repeat(200_000)), 20);
@@ -42,7 +42,7 @@ describe('askWord', () => {
 });
 
 describe('parseSrvr', () => {
-  it('reads role, zxid and clients without the one that asks', () => {
+  it('reads role, zxid and clients, excluding its own connection', () => {
     const text =
       'Zookeeper version: 3.9.5-x, built on 2026-07-17 18:55 UTC\nLatency min/avg/max: 0/5.4/19\n' +
       'Received: 22\nSent: 23\nConnections: 3\nOutstanding: 0\nZxid: 0x100000020\n' +

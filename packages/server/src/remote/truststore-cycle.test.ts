@@ -1,4 +1,4 @@
-/** The tools and the client with trusted CAs that have signed each other, on which Node loops. */
+/** Tests the tools and the client with CAs that have signed each other, which make Node loop. */
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
@@ -25,7 +25,7 @@ async function listen(test: TestContext): Promise<[tls.Server, number]> {
   return [server, (server.address() as AddressInfo).port];
 }
 
-it('asks a four-letter word, and still checks the host name', async (test) => {
+it('sends a four-letter word, and still checks the host name', async (test) => {
   const [, port] = await listen(test);
   const ask = (servername: string) =>
     askWord('127.0.0.1', port, 'ruok', 10_000, { ...trust, servername });

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { connect } from '@zabra/client';
 import { startServers } from './index.ts';
 
-it('one server serves, and is gone with its files', async () => {
+it('a single server serves, and deletes its files when it stops', async () => {
   const sinceMs = performance.now();
   const servers = await startServers();
   const tookMs = performance.now() - sinceMs;
@@ -18,7 +18,7 @@ it('one server serves, and is gone with its files', async () => {
   await assert.rejects(connect(servers.connectString, { connectTimeoutMs: 200 }));
 });
 
-it('an ensemble outlives its leader', async () => {
+it('an ensemble survives the loss of its leader', async () => {
   await using servers = await startServers({ count: 3 });
   const zk = await connect(servers.connectString);
   await zk.create('/a', 'x');
@@ -31,7 +31,7 @@ it('an ensemble outlives its leader', async () => {
   await zk.close();
 });
 
-it('a member that is cut off serves nobody until it is back', async () => {
+it('a partitioned member serves no clients until it is reconnected', async () => {
   await using servers = await startServers({ count: 3 });
   const { leader } = servers;
   const members = servers.connectString.split(',');
@@ -63,7 +63,7 @@ it('R16: members start one after another when all were killed', async () => {
   await zk.close();
 });
 
-it('R16: start neither waits for a cut member nor counts it for the quorum', async () => {
+it('R16: start neither waits for a partitioned member nor counts it for the quorum', async () => {
   await using servers = await startServers({ count: 3 });
   servers.cut(0);
   await servers.kill(1);
@@ -78,7 +78,7 @@ it('R16: start neither waits for a cut member nor counts it for the quorum', asy
   await servers.ready();
 });
 
-it('sessions expire when they are told to, or when time goes by', async () => {
+it('sessions expire on request, or when time is advanced', async () => {
   await using servers = await startServers();
   const [first, second] = [
     await connect(servers.connectString),
@@ -98,7 +98,7 @@ it('sessions expire when they are told to, or when time goes by', async () => {
   await secondOver;
 });
 
-it('they begin with a snapshot', async () => {
+it('test servers can start from a snapshot', async () => {
   const golden = '../../../../test/golden/apache-3.8.0/extended/version-2/snapshot.c';
   const snapshot = fileURLToPath(new URL(golden, import.meta.url));
   await using servers = await startServers({ count: 3, snapshot });

@@ -1,4 +1,4 @@
-/** Whatever a configuration says, the doctor answers with findings and never throws. */
+/** Tests that the doctor returns findings for any configuration and never throws. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -1,4 +1,4 @@
-/** The doctor fails on damage and divergence, and says what it could not check. */
+/** Tests that the doctor fails on damage and divergence, and reports what it could not check. */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -42,7 +42,7 @@ function withoutLastLogOfEpoch(...lines: string[]): kit.Member {
 describe('the doctor and damage', () => {
   it('finds nothing in intact files', () => expectFindings(copy(), []));
 
-  it('finds a lost log file by its link, and says who repairs it', async () => {
+  it('detects a missing log file by its link, and reports who repairs it', async () => {
     await expectFindings(
       withoutLastLogOfEpoch(),
       ['FILE-DAMAGED', 'HISTORY-REFUSED'],
@@ -52,7 +52,7 @@ describe('the doctor and damage', () => {
     await expectFindings(manual, ['FILE-DAMAGED', 'HISTORY-REFUSED'], /would not repair itself/);
   });
 
-  it('finds it by digests, or says that it cannot', async () => {
+  it('detects a missing log file by digests, or reports that it cannot', async () => {
     const [checked, blind] = [
       withoutLastLogOfEpoch(),
       withoutLastLogOfEpoch('digest.enabled=false'),
@@ -63,13 +63,13 @@ describe('the doctor and damage', () => {
     await expectFindings(blind, ['HISTORY-UNCHECKED']);
   });
 
-  it('finds the mark of divergence', async () => {
+  it('finds the divergence marker', async () => {
     const member = copy();
     fs.writeFileSync(path.join(member.snap, 'zabra.diverged'), 'outvoted\n');
     await expectFindings(member, ['HISTORY-REFUSED'], /diverged: outvoted/);
   });
 
-  it('fails on digest mismatches only if they last', async () => {
+  it('fails on digest mismatches only if they persist', async () => {
     const wrong = { ...txn(1), bytes: Buffer.from(txn(1).bytes).fill(1, txn(1).bytes.length - 8) };
     const [lasting, ended] = [kit.configure(`${root}/a`, 1), kit.configure(`${root}/b`, 1)];
     await kit.writeMember(lasting, [txn(0), wrong]);
@@ -96,7 +96,7 @@ describe('the doctor and damage', () => {
     });
   }
 
-  it("tells damage in Apache's old logs from a torn end", async () => {
+  it("distinguishes damage in old Apache logs from a torn tail", async () => {
     const [torn, damaged] = [copy(), copy()];
     const endOfFirst = 16 + 12 + txn(0).bytes.length;
     for (const member of [torn, damaged]) kit.makeApache(member);
@@ -106,7 +106,7 @@ describe('the doctor and damage', () => {
     await expectFindings(damaged, ['FILE-DAMAGED']);
   });
 
-  it('says which file it could not read', async () => {
+  it('reports which file it could not read', async () => {
     const member = copy();
     const file = path.join(member.log, 'log.100000001');
     fs.rmSync(file);

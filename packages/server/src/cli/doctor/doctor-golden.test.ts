@@ -67,13 +67,13 @@ function expectedOf(set: string): Expected {
   return JSON.parse(text) as Expected;
 }
 
-describe('the doctor over directories of Apache servers', () => {
+describe('the doctor on directories of Apache servers', () => {
   const sets = fs
     .readdirSync(GOLDEN, { withFileTypes: true })
     .filter((entry) => entry.isDirectory())
     .map(({ name }) => name);
 
-  it('knows them all', () => {
+  it('has expected findings for every directory', () => {
     assert.deepEqual([...sets].sort(), Object.keys(FOUND).sort());
   });
 

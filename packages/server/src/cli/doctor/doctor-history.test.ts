@@ -23,7 +23,7 @@ beforeEach(() => {
 });
 afterEach(() => patient.dispose());
 
-describe('the doctor and a history that no client can make', () => {
+describe('the doctor on synthetic histories', () => {
   it('finds schemes without a provider, and ephemerals without a session', async () => {
     const acl: Acl[] = [{ perms: Perms.ALL, scheme: 'our-own', id: 'bob' }];
     await writeHistory(patient.versionDir, [
@@ -53,7 +53,7 @@ describe('the doctor and a history that no client can make', () => {
     assert.match(sentenceOf(report, 'CHILDREN-NEAR-LIMIT'), /"\/" takes 800114 bytes, jute/);
   });
 
-  it('finds a snapshot that is not what its writer had', async () => {
+  it('finds a snapshot that does not match its digest', async () => {
     const snapshotDigest = { hi: 1, lo: 2 };
     const history = [{ zxid: 1, path: '/a' }];
     await writeHistory(patient.versionDir, history, { takesSnapshot: true, snapshotDigest });
@@ -64,7 +64,7 @@ describe('the doctor and a history that no client can make', () => {
     assert.deepEqual(codesOf(await patient.examine()), ['SNAPSHOT-DIGEST']);
   });
 
-  it('finds that another server has written since, and a change that was interrupted', async () => {
+  it('finds later writes by another server, and an interrupted change', async () => {
     const history = [{ zxid: 0x3_0000_0001, path: '/a' }];
     await writeHistory(patient.versionDir, history, { isEnsemble: true, acceptedEpoch: 3 });
     patient.configure(...MEMBER);

@@ -33,8 +33,8 @@ async function withListener(says: string, use: (port: number) => Promise<void>):
   }
 }
 
-describe('the doctor and a server that runs', () => {
-  it('tells of one that holds the directories, and wants it gone when told so', async () => {
+describe('the doctor with a running server', () => {
+  it('reports a server that locks the directories, and optionally fails on it', async () => {
     await writeHistory(patient.versionDir, []);
     patient.configure('clientPort=0');
     const outcome = await DirectoryLock.take(patient.versionDir, QUIET);
@@ -76,7 +76,7 @@ describe('the doctor and a server that runs', () => {
     }
   });
 
-  it('knows one by its answer at the client port, and how old it is', async () => {
+  it('detects a server, and an old version, from its reply on the client port', async () => {
     await writeHistory(patient.versionDir, []);
     const says =
       'Zookeeper version: 3.4.14-4c25d480e66aadd371de8bd2fd8da255ac140bcf\nMode: follower\n';
@@ -88,7 +88,7 @@ describe('the doctor and a server that runs', () => {
     });
   });
 
-  it('tells a port that somebody else has from one that cannot be had', async () => {
+  it('distinguishes a port in use from one that cannot be bound', async () => {
     await writeHistory(patient.versionDir, []);
     await withListener('', async (port) => {
       patient.configure(`clientPort=${port}`, 'clientPortAddress=127.0.0.1');
@@ -103,7 +103,7 @@ describe('the doctor and a server that runs', () => {
 });
 
 describe('the doctor and the names of members', () => {
-  it('tells of each without an address, and waits for no resolver that says nothing', async () => {
+  it('reports each unresolvable name, and does not wait for a silent resolver', async () => {
     const lines = ['10.0.0.1', 'silent', 'gone', 'there'].map(
       (host, index) => `server.${index + 1}=${host}:2888:3888;2181\n`,
     );
@@ -130,7 +130,7 @@ describe('the doctor and the names of members', () => {
 });
 
 describe('the doctor and the files of a server', () => {
-  it('finds files that this user may not use, and files of several users', async () => {
+  it('finds files that this user cannot access, and files with different owners', async () => {
     await writeHistory(patient.versionDir, []);
     const findings = new Findings();
     const directories = { snap: patient.versionDir, log: patient.versionDir };
@@ -147,7 +147,7 @@ describe('the doctor and the files of a server', () => {
     assert.deepEqual(codes, ['DATA-PERMISSION', 'DATA-OWNERS']);
   });
 
-  it('finds that there is too little space', () => {
+  it('finds insufficient disk space', () => {
     const findings = new Findings();
     const directories = { snap: patient.root, log: patient.root };
     examineDiskSpace(directories, Number.MAX_SAFE_INTEGER, 1, findings);

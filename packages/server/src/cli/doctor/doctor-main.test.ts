@@ -18,7 +18,7 @@ async function doctor(...args: readonly string[]): Promise<{ code: number | null
 }
 
 describe('zabra doctor', () => {
-  it('is content with a directory of Apache, and says what it found there', async () => {
+  it('accepts an Apache directory, and reports its contents', async () => {
     patient.configure('clientPort=0');
     const { code, out } = await doctor(patient.configFile);
     assert.equal(code, 0, out);
@@ -27,7 +27,7 @@ describe('zabra doctor', () => {
     assert.match(out, /^Ready: 0 blockers, 0 warnings, 0 notes$/m);
   });
 
-  it('ends with 1 for warnings and 2 for blockers, the worst first', async () => {
+  it('exits with 1 for warnings and 2 for blockers, and lists the worst first', async () => {
     patient.configure('clientPort=0', 'foo=bar');
     const warned = await doctor(patient.configFile);
     assert.equal(warned.code, 1);
@@ -42,7 +42,7 @@ describe('zabra doctor', () => {
     assert.match(blocked.out, /^Not ready: 1 blocker, 1 warning, 0 notes$/m);
   });
 
-  it('takes the flags of a JVM, and says it all in JSON', async () => {
+  it('accepts JVM flags, and prints the full report as JSON', async () => {
     patient.configure('clientPort=0');
     const flags = ['-Xmx2g', '-Dzookeeper.snapCount=5'];
     const { code, out } = await doctor('--json', '--stopped', ...flags, patient.configFile);
@@ -83,7 +83,7 @@ describe('zabra doctor', () => {
     }
   });
 
-  it('wants one configuration', async () => {
+  it('requires exactly one configuration', async () => {
     const { code, out } = await doctor('one.cfg', 'two.cfg');
     assert.equal(code, 2);
     assert.match(out, /^Usage: zabra doctor/);

@@ -1,4 +1,4 @@
-/** What the doctor finds in certificates, keytabs and the settings of the AdminServer. */
+/** Tests the doctor's findings for certificates, keytabs and AdminServer settings. */
 
 import { describe, it } from 'node:test';
 import {

@@ -1,4 +1,4 @@
-/** A configuration and data directories of its own for each test of the doctor. */
+/** Creates a separate configuration and data directories for each test of the doctor. */
 
 import { createHash } from 'node:crypto';
 import fs from 'node:fs';

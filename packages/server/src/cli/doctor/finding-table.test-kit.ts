@@ -1,4 +1,4 @@
-/** The table of findings as docs/migration.md has it. */
+/** Generates the table of findings in docs/migration.md. */
 
 import { FINDING_KINDS } from './findings.ts';
 

@@ -10,7 +10,7 @@ const ROOT = path.resolve(import.meta.dirname, '../../../../..');
 const TESTS = path.join(ROOT, 'packages/server/src/cli/doctor');
 
 describe('the table of findings', () => {
-  it('has no finding that no test meets', () => {
+  it('has a test for every finding', () => {
     const tests = fs
       .readdirSync(TESTS)
       .filter((name) => name.startsWith('doctor-') && name.endsWith('.test.ts'))

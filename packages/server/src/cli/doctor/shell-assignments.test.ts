@@ -35,7 +35,7 @@ describe('readAssignments', () => {
     });
   }
 
-  it('goes on from what is known', () => {
+  it('expands variables that are already set', () => {
     assert.equal(read('JVMFLAGS="$JVMFLAGS b"', [['JVMFLAGS', 'a']]), 'a b');
   });
 });

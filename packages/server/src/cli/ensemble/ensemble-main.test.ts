@@ -27,7 +27,7 @@ function start(basePort: number, ...more: readonly string[]): Program {
 }
 
 describe('zabra ensemble', () => {
-  it('serves, heals a killed leader, keeps epochs between runs, and ends on SIGINT', async () => {
+  it('serves, restarts a killed leader, keeps epochs between runs, exits on SIGINT', async () => {
     const basePort = await freeBasePort();
     const first = start(basePort);
     await first.until(/all servers serve/);
@@ -54,7 +54,7 @@ describe('zabra ensemble', () => {
     assert.equal((await second.ended).code, 0);
   });
 
-  it('ends its servers when it is killed itself', async () => {
+  it('stops its servers when it is killed', async () => {
     const basePort = await freeBasePort();
     const ensemble = start(basePort);
     await ensemble.until(/all servers serve/);
@@ -67,7 +67,7 @@ describe('zabra ensemble', () => {
 });
 
 describe('zabra ensemble, refusing to start', () => {
-  it('names a port that is taken', async () => {
+  it('names a port that is in use', async () => {
     const basePort = await freeBasePort();
     const holder = net.createServer().listen(basePort + 1, '127.0.0.1');
     await new Promise((resolve) => holder.once('listening', resolve));
@@ -86,7 +86,7 @@ describe('zabra ensemble, refusing to start', () => {
     ['server-1/zoo.cfg/file', '', 2, /^Cannot use the data directory .*EISDIR.*\n$/],
     ['server-1/server.log/file', '', 1, /^Cannot open the log of server 1: EISDIR.*\n$/],
   ] as const) {
-    it(`says in one line that it cannot write, with "${obstacle}" in the way`, async () => {
+    it(`reports in one line that it cannot write if "${obstacle}" blocks it`, async () => {
       fs.mkdirSync(path.dirname(path.join(root, obstacle)), { recursive: true });
       fs.writeFileSync(path.join(root, obstacle), '');
       const ensemble = start(

@@ -1,4 +1,4 @@
-/** The plan of a local ensemble: ports, configurations that our own parser accepts, directories. */
+/** Tests the plan of a local ensemble: its ports, configuration files and directories. */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -23,7 +23,7 @@ beforeEach(() => {
 afterEach(() => fs.rmSync(root, { recursive: true }));
 
 describe('makePlan', () => {
-  it('gives every server ports of its own, below 65536 for every base port', () => {
+  it('gives every server unique ports below 65536 for every base port', () => {
     for (const basePort of [1, 2181, BASE_PORT_MAX]) {
       const ports = makePlan(root, basePort, 9).servers.flatMap((server) =>
         namedPorts(server).map(([, port]) => port),
@@ -42,7 +42,7 @@ describe('makePlan', () => {
 });
 
 describe('prepare', () => {
-  it('writes configurations that a server accepts, whatever the path is called', () => {
+  it('writes configurations that a server accepts, for any path name', () => {
     const plan = makePlan(root, 2181, 3);
     assert.equal(prepare(plan), null);
     for (const server of plan.servers) {
@@ -57,14 +57,14 @@ describe('prepare', () => {
     }
   });
 
-  it('makes one server a server that stands alone', () => {
+  it('configures a single server as standalone', () => {
     const plan = makePlan(root, 2181, 1);
     assert.equal(prepare(plan), null);
     const { peer } = loadSettings([plan.servers[0]?.configFile ?? ''], {}, '');
     assert.equal(peer.ensemble, null);
   });
 
-  it('leaves no initialize file where there is data already', () => {
+  it('writes no initialize file if data already exists', () => {
     const plan = makePlan(root, 2181, 3);
     prepare(plan);
     const directory = plan.servers[1]?.directory ?? '';
@@ -74,14 +74,14 @@ describe('prepare', () => {
     assert.equal(fs.existsSync(path.join(directory, 'initialize')), false);
   });
 
-  it('refuses data of another number of servers', () => {
+  it('rejects data from an ensemble of a different size', () => {
     prepare(makePlan(root, 2181, 3));
     assert.match(prepare(makePlan(root, 2181, 5)) ?? '', /belongs to 3 servers, not 5/);
   });
 });
 
 describe('findTakenPort', () => {
-  it('names the port that is taken and what it is for', async () => {
+  it('names the port that is in use and its purpose', async () => {
     const holder = net.createServer().listen(0, '127.0.0.1');
     await new Promise((resolve) => holder.once('listening', resolve));
     const { port } = holder.address() as net.AddressInfo;

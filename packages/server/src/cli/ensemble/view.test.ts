@@ -13,7 +13,7 @@ const STATES: readonly ServerState[] = [
 ];
 
 describe('screen', () => {
-  it('shows who leads, zxids, clients, processes and what to type next', () => {
+  it('shows the leader, zxids, clients, processes and suggested commands', () => {
     const lines = screen(PLAN, STATES, ['a', 'b', 'c', 'd', 'e']).split('\n');
     for (const line of [
       '  1       127.0.0.1:2181  follower  0x100000002  4        11',
@@ -31,7 +31,7 @@ describe('screen', () => {
 });
 
 describe('changes', () => {
-  it('tells of roles that changed and of nothing else', () => {
+  it('reports only role changes', () => {
     const busier = STATES.map((state) => ({ ...state, zxid: '0x2', clientCount: 9 }));
     assert.deepEqual(changes(STATES, busier), []);
     const [first = busier[0], second, third] = STATES;
@@ -44,7 +44,7 @@ describe('changes', () => {
 });
 
 describe('isServing', () => {
-  it('is true of roles that clients can use', () => {
+  it('is true for roles that serve clients', () => {
     const serving = ['leader', 'follower', 'observer', 'standalone', 'looking', 'starting', 'down']
       .map((role) => ({ ...(STATES[0] as ServerState), role }))
       .filter(isServing);

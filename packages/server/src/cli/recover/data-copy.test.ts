@@ -9,7 +9,7 @@ import { makeDirectory } from '../../host/program.test-kit.ts';
 import { copyData } from './data-copy.ts';
 
 describe('copyData', () => {
-  it('works below a directory that may be entered and not read', () => {
+  it('works below a directory with execute but no read permission', () => {
     const root = makeDirectory();
     const data = path.join(root, 'above/data');
     const version = path.join(data, 'version-2');

@@ -10,7 +10,7 @@ import test from 'node:test';
 import { keptName } from '../../log/file-names.ts';
 import { copyKeptHistories } from './data-copy.ts';
 
-test('copyKeptHistories gives each replaced history a directory of its own', () => {
+test('copyKeptHistories copies each replaced history to a separate directory', () => {
   const home = fs.mkdtempSync(path.join(os.tmpdir(), 'zabra-kept-'));
   try {
     const [snap, log, to] = ['snap', 'log', 'to'].map((name) => path.join(home, name)) as [

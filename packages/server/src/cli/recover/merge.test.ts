@@ -1,4 +1,4 @@
-/** Merges of damaged directories, against a model. ZABRA_MERGE_SEEDS sets the number of seeds. */
+/** Tests merges of damaged directories against a model. ZABRA_MERGE_SEEDS is the seed count. */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -136,7 +136,7 @@ async function checkSeed(seed: number): Promise<void> {
 
 describe('a merge of randomly damaged members', () => {
   for (let seed = 0; seed < SEEDS; seed++) {
-    it(`gives the model or refuses, seed ${seed}`, () => checkSeed(seed));
+    it(`matches the model or refuses, seed ${seed}`, () => checkSeed(seed));
   }
 });
 
@@ -150,7 +150,7 @@ describe('a merge', () => {
     return made;
   }
 
-  it('needs the known ends of a quorum, and can be repeated', async () => {
+  it('needs to know where the logs of a quorum end, and can be repeated', async () => {
     const [one, two, erased] = [await member(1), await member(2), kit.configure(root, 3)];
     const copy = kit.configure(path.join(root, 'copy'), 1);
     fs.cpSync(one.snap, copy.snap, { recursive: true });
@@ -243,7 +243,7 @@ describe('a merge', () => {
     await assert.rejects(run([observer, await member(1)], true), /server 4: it does not vote/);
   });
 
-  it('refuses another history, by its id or by its transactions', async () => {
+  it('rejects a different history, detected by its ID or its transactions', async () => {
     const one = await member(1);
     await assert.rejects(run([one, await member(2, txns, 8)], true), /their ids differ/);
     const other = await member(3, kit.extend([], 1, 2, 99), 0);

@@ -32,7 +32,7 @@ function plan(wish: Partial<Wish>, change: Partial<Survivor> = {}): RecoveryPlan
 }
 
 describe('makePlan', () => {
-  it('lets the survivor go on alone, in an epoch far above all that it knows', () => {
+  it('keeps only the survivor, in an epoch far above any that it knows', () => {
     const made = plan({});
     assert.equal(made.epoch, 6 + 1024);
     assert.equal(made.zxid, makeZxid(6 + 1024, 0));
@@ -59,12 +59,12 @@ describe('makePlan', () => {
     assert.equal(made.confirmation, '1,2,4,9@0x500000011');
   });
 
-  it('makes a voter of an observer that is all that is left', () => {
+  it('promotes an observer to voter if it is the only survivor', () => {
     const [member] = plan({}, { sid: 7 }).ensemble.members;
     assert.deepEqual([member?.sid, member?.role], [7, 'participant']);
   });
 
-  it('takes the epoch that it is given', () => {
+  it('uses the given epoch', () => {
     assert.equal(plan({ epoch: 7 }).zxid, makeZxid(7, 0));
   });
 
@@ -83,7 +83,7 @@ describe('makePlan', () => {
     });
   }
 
-  it('knows the highest epoch, wherever it stands', () => {
+  it('uses the highest epoch from any source', () => {
     assert.equal(plan({}, { acceptedEpoch: 9, currentEpoch: 9 }).epoch, 9 + 1024);
     assert.equal(plan({}, { lastZxid: makeZxid(11, 1) }).epoch, 11 + 1024);
   });

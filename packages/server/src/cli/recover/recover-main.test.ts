@@ -99,7 +99,7 @@ describe('zabra recover', () => {
     assert.deepEqual([before?.zxid, after?.zxid, givenUp], [LAST, '0x40300000000', [2, 3]]);
   });
 
-  it('begins again wherever it was interrupted', async () => {
+  it('can be repeated after an interruption at any point', async () => {
     const version = path.join(root, 'data/version-2');
     // After the epochs, before the history.
     fs.writeFileSync(path.join(version, 'acceptedEpoch'), '1027');
@@ -119,8 +119,8 @@ describe('zabra recover', () => {
   });
 });
 
-describe('zabra recover, on what it must not touch', () => {
-  it('keeps its hands off when the copy cannot be made', async () => {
+describe('zabra recover, with unsafe requests', () => {
+  it('changes nothing if the copy fails', async () => {
     const backup = path.join(root, 'copy');
     fs.mkdirSync(backup);
     const before = fingerprint();
@@ -175,7 +175,7 @@ describe('zabra recover, on what it must not touch', () => {
     });
   }
 
-  it('wants numbers where numbers are wanted, and one configuration', async () => {
+  it('requires valid numbers and exactly one configuration', async () => {
     for (const args of [['--keep', 'one'], ['--epoch', 'x'], ['other.cfg']]) {
       const { code, text } = await recover(...args);
       assert.equal(code, 2);

@@ -1,4 +1,4 @@
-/** `bin/zkCli.sh`: how the shell is found from wherever it is called. */
+/** Tests that `bin/zkCli.sh` finds the shell from any location. */
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 
-test('zkCli.sh finds the compiled shell through a symbolic link, and passes java.env on', () => {
+test('zkCli.sh finds the compiled shell through a symbolic link, and applies java.env', () => {
   const launcher = fileURLToPath(new URL('../../../../../bin/zkCli.sh', import.meta.url));
   const root = mkdtempSync(join(tmpdir(), 'zabra-launcher-'));
   try {

@@ -1,4 +1,4 @@
-/** The shell as the Kubernetes tutorial shows it: ZK_CLI_COMPAT=3.4. */
+/** Tests the shell's output with ZK_CLI_COMPAT=3.4, which the Kubernetes tutorial shows. */
 
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, test } from 'node:test';
@@ -52,13 +52,13 @@ test('stat, set and setAcl print a stat, create does not', async () => {
   assert.deepEqual(created, { stdout: CONNECTED, stderr: 'Created /new\n', exitCode: 0 });
 });
 
-test('failures keep their lines and end with a code', async () => {
+test('failures print the same messages and set an exit code', async () => {
   const outcome = await replay(worldOf(), ['get', '/nope']);
   assert.equal(outcome.stderr, 'Node does not exist: /nope\n');
   assert.equal(outcome.exitCode, 1);
 });
 
-test('a one-shot waits as long as its session would for a server that serves', async () => {
+test('a single command waits up to the session timeout for a serving server', async () => {
   const server = worldOf();
   server.isReachable = false;
   const started = Date.now();

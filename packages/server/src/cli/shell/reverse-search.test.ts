@@ -1,4 +1,4 @@
-/** Ctrl-R in the shell: what the line editor gets for what is typed, and what is shown. */
+/** Tests Ctrl-R in the shell: the input that reaches the line editor, and the display. */
 
 import assert from 'node:assert/strict';
 import { PassThrough } from 'node:stream';
@@ -26,23 +26,23 @@ async function type(keys: string): Promise<{ typed: string; shown: string }> {
 
 const RUN = '\x05\x15';
 
-test('what is typed without Ctrl-R passes', async () => {
+test('input without Ctrl-R is passed through', async () => {
   assert.deepEqual(await type('ls /é\r'), { typed: 'ls /é\r', shown: '' });
 });
 
-test('Enter runs what was found, newest first', async () => {
+test('Enter runs the newest match', async () => {
   assert.deepEqual(await type('\x12app\r'), { typed: `${RUN}get /app\r`, shown: '' });
   assert.equal((await type('\x12app\x12\r')).typed, `${RUN}create /app x\r`);
   assert.equal((await type('\x12app\x12\x12\x12\r')).typed, `${RUN}create /app x\r`);
 });
 
-test('the line shows what is looked for, and what was found', async () => {
+test('the line shows the search text and the match', async () => {
   assert.equal((await type('\x12cre')).shown, "(reverse-i-search)`cre': create /app x");
   assert.equal((await type('\x12crex')).shown, "(reverse-i-search)`crex': ");
   assert.equal((await type('\x12crex\x7f')).shown, "(reverse-i-search)`cre': create /app x");
 });
 
-test('Escape leaves it to be edited, Ctrl-G forgets it', async () => {
+test('Escape keeps the match for editing, and Ctrl-G discards it', async () => {
   assert.equal((await type('\x12ls\x1b -R')).typed, `${RUN}ls / -R`);
   assert.deepEqual(await type('\x12ls\x07'), { typed: '', shown: 'redrawn' });
 });

@@ -107,7 +107,7 @@ for (const [file, makeServer] of FILES) {
     const command = recording.args.slice(recording.args.indexOf('-waitforconnection') + 1);
     const words = command.join(' ');
     if (LEFT_OUT.test(words)) continue;
-    test(`zkCli.sh ${words} prints what ${file} has recorded`, async () => {
+    test(`zkCli.sh ${words} prints the output recorded in ${file}`, async () => {
       if (words === 'set -s /cli/a v3') {
         server.zxid = 0x68n;
         server.nowMs = at(19, 36, 11);
@@ -119,7 +119,7 @@ for (const [file, makeServer] of FILES) {
   }
 }
 
-test('zkCli.sh that is fed by a pipe prints what interactive-piped.txt has recorded', async () => {
+test('zkCli.sh with piped input prints the output recorded in interactive-piped.txt', async () => {
   const server = new FakeServer();
   for (const path of ['/a', '/cli', '/q']) server.put(path, 'hello');
   const lines = [
@@ -151,7 +151,7 @@ test('zkCli.sh that is fed by a pipe prints what interactive-piped.txt has recor
   assert.equal(outcome.exitCode, 0);
 });
 
-test('zkCli.sh without a server prints what connect-fail.txt has recorded', async () => {
+test('zkCli.sh without a server prints the output recorded in connect-fail.txt', async () => {
   const server = new FakeServer();
   server.isReachable = false;
   const [recording] = recorded('connect-fail.txt');
@@ -160,7 +160,7 @@ test('zkCli.sh without a server prints what connect-fail.txt has recorded', asyn
   assert.deepEqual(await replay(server, recording.args), { stdout, stderr, exitCode });
 });
 
-test('a one-shot closes its session, unless it created an ephemeral', async () => {
+test('a single command closes its session, unless it created an ephemeral', async () => {
   const server = new FakeServer();
   await replay(server, ['create', '/a']);
   await replay(server, ['get', '/nope']);
@@ -195,7 +195,7 @@ test('ls -? prints its options, and the usage when there is no path', async () =
   assert.equal(exitCode, 0);
 });
 
-test('a watch is printed before the result of the command that set it off', async () => {
+test('a watch event is printed before the result of the command that triggered it', async () => {
   const server = new FakeServer();
   server.put('/a', 'x');
   const { stdout } = await replay(server, [], 'get -w /a\nset -s /a y\n');

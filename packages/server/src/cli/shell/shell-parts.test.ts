@@ -22,7 +22,7 @@ const LINES: readonly [string, string[]][] = [
 ];
 
 for (const [line, words] of LINES) {
-  test(`splitLine makes ${words.length} words of <${line}>`, () => {
+  test(`splitLine finds ${words.length} words in <${line}>`, () => {
     assert.deepEqual(splitLine(line), words);
   });
 }
@@ -128,13 +128,13 @@ const PATHS: readonly [string, string | null][] = [
 ];
 
 for (const [path, wanted] of PATHS) {
-  test(`checkPath says ${JSON.stringify(wanted)} of ${JSON.stringify(path)}`, () => {
+  test(`checkPath reports ${JSON.stringify(wanted)} for ${JSON.stringify(path)}`, () => {
     if (wanted === null) assert.doesNotThrow(() => checkPath(path));
     else assert.throws(() => checkPath(path), { message: wanted });
   });
 }
 
-test('checkNewPath lets a sequential path end where its number begins', () => {
+test('checkNewPath accepts a trailing slash only in a sequential path', () => {
   assert.doesNotThrow(() => checkNewPath('/a/', true));
   assert.throws(() => checkNewPath('/a/', false));
 });
@@ -159,7 +159,7 @@ for (const [zone, text] of ZONES) {
   });
 }
 
-test('hexTable has sixteen bytes a row and dots for what is no letter', () => {
+test('hexTable has sixteen bytes per row and dots for unprintable bytes', () => {
   const table = hexTable(Buffer.from(Array.from({ length: 17 }, (_, index) => 0x7b + index)));
   const rows = table.split('\n').slice(3, 5);
   assert.deepEqual(rows, [

@@ -1,4 +1,4 @@
-/** The client port of every zoo.cfg that a server accepts, as `zkServer.sh status` finds it. */
+/** Tests that `zkServer.sh status` finds the client port in every valid zoo.cfg. */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -84,7 +84,7 @@ const ROWS: readonly Row[] = [
 
 describe('findClients', () => {
   for (const { name, text, found, says = [] } of ROWS) {
-    it(`knows ${name}`, () => {
+    it(`handles ${name}`, () => {
       fs.writeFileSync(path.join(root, 'myid'), '1\n');
       fs.writeFileSync(path.join(root, 'dyn'), SERVERS);
       const file = path.join(root, 'zoo.cfg');

@@ -32,7 +32,7 @@ function member(sid: number, facts: Partial<MemberState> = {}): MemberState {
 const intact = { isDamaged: false, isDiverged: false, scrubState: 1, scrubPassCount: 1 };
 const down: Partial<MemberState> = { role: null, reason: 'refused', digests: new Map() };
 
-describe('judge', () => {
+describe('evaluate', () => {
   const rows: readonly (readonly [name: string, states: MemberState[], faults: RegExp[]])[] = [
     ['nothing of members in step', [member(1), member(2), member(3)], []],
     ['nothing of one server alone', [member(1, { role: 'standalone' })], []],
@@ -82,7 +82,7 @@ describe('judge', () => {
     ],
   ];
   for (const [name, states, wanted] of rows) {
-    it(`tells ${name}`, () => {
+    it(`reports ${name}`, () => {
       const { faults } = evaluate(states);
       assert.equal(faults.length, wanted.length, faults.join('\n'));
       for (const [index, pattern] of wanted.entries()) assert.match(faults[index] ?? '', pattern);
@@ -90,7 +90,7 @@ describe('judge', () => {
   }
 });
 
-it('statusTable has a row for each, and how far behind it is', () => {
+it('statusTable has a row for each member, with its lag', () => {
   const states = [member(1, { zxid: 0x1000000f0 }), member(2), member(3, { zxid: 0x99 })];
   const lines = statusTable(states, evaluate(states)).split('\n');
   assert.match(
@@ -105,7 +105,7 @@ it('statusTable has a row for each, and how far behind it is', () => {
   assert.match(lines[3] ?? '', / an epoch /);
 });
 
-it('says what it could not check', () => {
+it('reports what it could not check', () => {
   const states = [
     member(1),
     member(2, { integrity: intact }),
@@ -122,7 +122,7 @@ it('says what it could not check', () => {
   assert.match(statusTable(states, evaluation), /^Not checked: damage on zk1:2181/m);
 });
 
-it('statusJson says the same to programs', () => {
+it('statusJson reports the same as JSON', () => {
   const states = [member(1, down), member(2), member(3)];
   const said = JSON.parse(statusJson(states, evaluate(states)));
   assert.equal(said.ok, false);
@@ -148,7 +148,7 @@ describe('limits', () => {
     member(3, { limits: { quota, sequence, childList } }),
   ];
 
-  it('that are near are warnings, which leave the status ok', () => {
+  it('cause warnings when they are near, and the status stays ok', () => {
     assert.deepEqual(evaluate(near(0.89, 0.74, 0.74)).warnings, []);
     const states = near(0.9, 0.75, 1.2);
     const evaluation = evaluate(states);
@@ -165,7 +165,7 @@ describe('limits', () => {
   });
 });
 
-it('says when the scrub has not completed a pass, and when memory or disk is scarce', () => {
+it('reports an incomplete first scrub pass, and low memory or disk space', () => {
   const room = { memory: 1, disk: 2, isRefusing: true, isSnapshotFailing: true };
   const integrity = { ...intact, scrubPassCount: 0 };
   const { faults, warnings, unchecked } = evaluate([

@@ -1,4 +1,4 @@
-/** Counts, durations, sizes and times, at the extremes. */
+/** Tests the parsing of counts, durations, sizes and times with extreme values. */
 
 import assert from 'node:assert/strict';
 import process from 'node:process';

@@ -1,4 +1,4 @@
-/** The toolkits accept the forms of options that Apache's accept. */
+/** Tests that the toolkits accept the same option syntax as Apache's. */
 
 import assert from 'node:assert/strict';
 import { it } from 'node:test';

@@ -1,4 +1,4 @@
-/** `zabra top` against members that answer as each kind of server does. */
+/** Tests `zabra top` against members that imitate each kind of server. */
 
 import assert from 'node:assert/strict';
 import net from 'node:net';
@@ -37,7 +37,7 @@ async function ask(test: TestContext, answers: Record<string, string>): Promise<
   return await askActivity({ sid: 1, host: '127.0.0.1', port }, null);
 }
 
-it('says why a member has no report', async (test) => {
+it('explains why a member has no report', async (test) => {
   const rows: readonly (readonly [Record<string, string>, RegExp])[] = [
     [{ srvr: srvr('3.9.5-293c895') }, /^it is Apache ZooKeeper 3\.9\.5, which does not report/],
     [{ srvr: OURS }, /^it runs an older release of Zabra/],
@@ -55,7 +55,7 @@ it('says why a member has no report', async (test) => {
   }
 });
 
-it('takes the report without paths where they are not enabled', async (test) => {
+it('uses the report without paths if they are not enabled', async (test) => {
   const topc = JSON.stringify(report(null, 5));
   const hidden = await ask(test, { srvr: OURS, topp: refused('topp'), topc });
   assert.deepEqual(hidden.report, report(null, 5));

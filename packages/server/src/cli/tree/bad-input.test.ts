@@ -91,10 +91,10 @@ describe('zabra tree', () => {
     ],
   ];
   for (const [name, args, says] of rows) {
-    it(`tells ${name} in one line`, async () => assert.equal(await run(...args), says));
+    it(`reports ${name} in one line`, async () => assert.equal(await run(...args), says));
   }
 
-  it('changes nothing for a text that was edited into nonsense', async () => {
+  it('changes nothing if the export file is invalid', async () => {
     const file = path.join(home, 'nonsense.yaml');
     fs.writeFileSync(file, '/: x\n/a: x\n/b: "x\n/c: x\n');
     const said = await run('import', file, 'HERE/imported');
@@ -102,7 +102,7 @@ describe('zabra tree', () => {
     assert.equal(await client.exists('/imported'), null);
   });
 
-  it('finishes a move, and reports a difference, when nobody reads its output', async () => {
+  it('finishes a move, and reports a difference, when its output is closed', async () => {
     const unread = (...args: readonly string[]) => {
       const program = runZabra(
         'tree',
@@ -117,7 +117,7 @@ describe('zabra tree', () => {
     assert.equal(await client.exists('/piped'), null);
   });
 
-  it('says that the disk is full', () => {
+  it('reports a full disk', () => {
     const text = path.join(home, 'whole.yaml');
     fs.writeFileSync(text, '/: x\n');
     const full = fs.openSync('/dev/full', 'w');
@@ -130,7 +130,7 @@ describe('zabra tree', () => {
   });
 });
 
-it('a path that vanishes under the copy is left out, and a second run ends the same', async () => {
+it('a path deleted during the copy is skipped, and a second run gives the same', async () => {
   class Vanishing extends PlainTree {
     override async read(paths: readonly string[]): Promise<readonly (Znode | null)[]> {
       const found = await super.read(paths);

@@ -1,4 +1,4 @@
-/** Export then import is the identity, and the fast reader agrees with the YAML library. */
+/** Tests that exports round-trip, and that the fast reader agrees with the YAML library. */
 
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
@@ -81,7 +81,7 @@ it('B10, B11: whitespace, commas in an ACL, and a child named zookeeper survive'
     await expectIdentity({ '/zookeeper': { data: Buffer.from(text), acl } }, 7);
 });
 
-it('a tree larger than the parts and than the memory of the spool is the identity too', () => {
+it('a tree larger than the parts and the spool memory also round-trips', () => {
   const znodes = Array.from({ length: 20_000 }, (_, n) => {
     const data = Buffer.alloc(n === 77 ? 5 << 20 : n % 600, n % 3 === 0 ? 0xff : 'a\nb');
     return [`/p${n % 7}/n${n}`, { data }] as const;
@@ -89,7 +89,7 @@ it('a tree larger than the parts and than the memory of the spool is the identit
   return expectIdentity(Object.fromEntries(znodes), 100_000);
 });
 
-it('whatever the fast reader accepts, also after an edit, YAML reads the same', async () => {
+it('the YAML library agrees on any input that the fast reader accepts, even edited', async () => {
   const edit = fc.tuple(
     fc.nat(),
     fc.nat(2),

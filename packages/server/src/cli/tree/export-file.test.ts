@@ -1,4 +1,4 @@
-/** Exports as editors save them, and the messages for those that cannot be read. */
+/** Tests reading export files that editors have saved, and the errors for invalid files. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
@@ -30,7 +30,7 @@ describe('readExport', () => {
     assert.equal(lines, '~ /a  ACL\n');
   });
 
-  it('takes what editors make of the file', async () => {
+  it('accepts the file as editors save it', async () => {
     const text = '# remark\n/: ~\n/a: |\n  one\n  two\n/b: 8080\n';
     const wanted = await contentsOf({ tree: await read(text), root: '/' });
     const utf16 = Buffer.from(`\ufeff${text}`, 'utf16le');
@@ -71,24 +71,24 @@ describe('readExport', () => {
     ['/a: x\n\t/b: y\n', /line 1: Tabs /],
   ];
   for (const [text, message] of WRONG) {
-    it(`refuses ${JSON.stringify(text)} by its line`, async () => {
+    it(`rejects ${JSON.stringify(text)} with its line number`, async () => {
       await assert.rejects(read(text), { message });
     });
   }
 
-  it('names the line of a fault far into a long file', async () => {
+  it('reports the line of an error far into a long file', async () => {
     const lines = Array.from({ length: 20_000 }, (_, n) => `/n${n}: value ${n}`);
     lines[15_000] = '/n15000: "open';
     await assert.rejects(read(lines.join('\n')), { message: /line 1500[12]: / });
   });
 
   for (const text of ['', '\n', '# all that a broken export has left\n']) {
-    it(`refuses ${JSON.stringify(text)}, which a mirror would delete everything for`, async () => {
+    it(`rejects ${JSON.stringify(text)}, which would make a mirror delete everything`, async () => {
       await assert.rejects(read(text), { message: 'Cannot use "x.yaml": there is no znode in it' });
     });
   }
 
-  it('refuses an export that was cut off anywhere', async () => {
+  it('rejects an export that is truncated at any point', async () => {
     const text = await textOf(new PlainTree({ '/a': { data: Buffer.from([0, 1, 2]) }, '/b': {} }));
     for (let length = text.indexOf('\n') + 1; length < text.trimEnd().length; length++) {
       await assert.rejects(read(`# ticket 12\n${text.slice(0, length)}`), {
@@ -97,7 +97,7 @@ describe('readExport', () => {
     }
   });
 
-  it('refuses bytes that are no text', async () => {
+  it('rejects bytes that are not text', async () => {
     await assert.rejects(readExport([Buffer.from([0x2f, 0xff, 0xfe, 0x80])], 'x.yaml'), {
       message: 'Cannot read "x.yaml": it is not UTF-8 text',
     });

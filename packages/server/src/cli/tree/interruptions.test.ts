@@ -1,4 +1,7 @@
-/** `cp`, `mv`, `import` and a live restore, killed at any request and repeated, lose nothing. */
+/**
+ * Tests that `cp`, `mv`, `import` and a live restore lose nothing if they are killed at any request
+ * and then repeated.
+ */
 
 import assert from 'node:assert/strict';
 import { Readable } from 'node:stream';
@@ -170,7 +173,7 @@ const WRITE = fc.record({ step: fc.nat(120), name: fc.constantFrom(...NAMES, 'a/
 const RUN = fc.record({ killedAt: fc.nat(120), writes: fc.array(WRITE, { maxLength: 4 }) });
 
 for (const command of ['cp', 'mv', 'mv --mirror'] as const) {
-  it(`${command} loses no write, whenever it is killed and whoever writes meanwhile`, async () => {
+  it(`${command} loses no write when it is killed at any point during writes`, async () => {
     const property = fc.asyncProperty(fc.array(RUN, { maxLength: 3 }), async (runs) => {
       const [from, to] = [`/from${++count}`, `/to${count}`];
       const expected = await fill(from, NAMES);
@@ -230,7 +233,7 @@ for (const command of ['cp', 'mv', 'mv --mirror'] as const) {
   });
 }
 
-it('import and a live restore end as their source, beside a client with ephemerals', async () => {
+it('import and a live restore match their source while a client has ephemerals', async () => {
   const text = `/: ~\n${NAMES.map((name) => `/${name}: new\n`).join('')}`;
   const from = { tree: await readExport([Buffer.from(text)], 'x.yaml'), root: '/' };
   const property = fc.asyncProperty(
@@ -263,7 +266,7 @@ it('import and a live restore end as their source, beside a client with ephemera
   await fc.assert(property, RUNS);
 });
 
-it('B7: a mirror skips what has an ephemeral below it, and says so in a dry run too', async () => {
+it('B7: a mirror skips ancestors of ephemerals, and reports them in a dry run too', async () => {
   await fill('/b7', ['newer', 'z']);
   await other.create('/b7/newer/lock', '', { ephemeral: true });
   await client.sync();
@@ -336,7 +339,7 @@ it('B9: a repeated mv --mirror keeps what the interrupted one has moved', async 
   );
 });
 
-it('a resumed move spares its copies, and its marker stops other commands', async () => {
+it('a resumed move keeps its copies, and its marker blocks other commands', async () => {
   await client.create('/up');
   await fill('/up/half', ['zabra-moving']);
   await fill('/half-new', ['a', 'b']);

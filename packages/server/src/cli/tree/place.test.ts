@@ -31,14 +31,14 @@ for (const [text, servers, file, path] of ROWS) {
 }
 
 for (const text of ['', 'zk1:2181/a//b', 'zk1:2181/a/../b', 'http://zk1:8080/']) {
-  it(`"${text}" is refused by its name`, () => {
+  it(`"${text}" is rejected, and the error names it`, () => {
     assert.throws(() => parsePlace(text), {
       message: new RegExp(`^Cannot use the location "${text}": `),
     });
   });
 }
 
-it('no file stands in for servers, and none of another kind is overwritten', (t) => {
+it('a file is not accepted instead of servers, and other files are not overwritten', (t) => {
   const [before, directory] = [process.cwd(), fs.mkdtempSync(`${os.tmpdir()}/zabra-`)];
   t.after(() => {
     process.chdir(before);

@@ -1,4 +1,4 @@
-/** A move that is suspended at any request, while another one runs, loses nothing. */
+/** Tests that a move loses nothing if it is suspended at any request while another move runs. */
 
 import assert from 'node:assert/strict';
 import { after, before, it } from 'node:test';
@@ -76,7 +76,7 @@ it('a move back, after the marker was deleted', () =>
     return 'v1';
   }));
 
-it('a move that has not reported success spares its target from a recreated source', async () => {
+it('an unfinished move protects its target from a recreated source', async () => {
   for (let step = 0, said = ''; !said.includes('Moved'); step++) {
     const [from, to] = [`/from${++count}`, `/to${count}`];
     for (const name of ['', ...NAMES]) await client.create(from + name, 'old');

@@ -50,7 +50,7 @@ class BrittleWriter extends TreeWriter {
 }
 
 describe('TreeCopy', () => {
-  it('makes the same tree, also when it was interrupted twice', async () => {
+  it('produces the same tree, even after two interruptions', async () => {
     await fc.assert(
       fc.asyncProperty(TREES, fc.nat(30), fc.nat(30), async (znodes, first, second) => {
         const from = { tree: new PlainTree(znodes), root: '/' };
@@ -103,7 +103,7 @@ describe('TreeCopy', () => {
     assert.equal(next, `${to}/job-0000000004`);
   });
 
-  it('refuses to copy a znode into itself, and an ephemeral to where it would be one', async () => {
+  it('refuses to copy a znode into itself or over an ephemeral', async () => {
     const from = fresh();
     await client.create(from);
     const tree = new LiveTree(client);
@@ -117,7 +117,7 @@ describe('TreeCopy', () => {
   });
 });
 
-it('a text that says nothing of an ACL leaves it alone', async () => {
+it('keeps an ACL that the export file does not specify', async () => {
   const to = { tree: new LiveTree(client), root: fresh() };
   const acl = [{ scheme: 'ip', id: '127.0.0.1', perms: 31 }];
   const kept = { '/s': { data: Buffer.from('one'), acl } };
@@ -130,7 +130,7 @@ it('a text that says nothing of an ACL leaves it alone', async () => {
 });
 
 describe('move', () => {
-  it('leaves nothing behind, and moves nothing that belongs to a session', async () => {
+  it('empties the source, and moves no ephemeral znodes', async () => {
     const [from, to] = [fresh(), fresh()];
     const tree = new LiveTree(client);
     const source = {

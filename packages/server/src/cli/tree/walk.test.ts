@@ -7,7 +7,7 @@ import { PlainTree, TREES } from './trees.test-kit.ts';
 import { Ancestors, everyChild, walk } from './walk.ts';
 
 describe('walk', () => {
-  it('comes to each znode of either tree once, behind its parent, by name', async () => {
+  it('visits each znode of either tree once, after its parent, in name order', async () => {
     await fc.assert(
       fc.asyncProperty(TREES, TREES, async (one, other) => {
         const trees = [new PlainTree(one), new PlainTree(other)];
@@ -31,7 +31,7 @@ describe('walk', () => {
     );
   });
 
-  it('reads a thousand parents with a child each in a few trips', async () => {
+  it('reads a thousand parents with one child each in a few round trips', async () => {
     const names = Array.from({ length: 1000 }, (_, n) => [`/p${n}/child`, {}] as const);
     const tree = new PlainTree(Object.fromEntries(names));
     const paths = new Set<string>();
@@ -42,7 +42,7 @@ describe('walk', () => {
 });
 
 describe('Ancestors', () => {
-  it('tells whom the walk has left, the lowest first', () => {
+  it('reports the ancestors that the walk has left, deepest first', () => {
     const above = new Ancestors<{ readonly path: string }>();
     const left = (path: string | null): readonly string[] =>
       [...above.left(path)].map((one) => one.path);

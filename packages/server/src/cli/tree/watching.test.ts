@@ -6,7 +6,7 @@ import { connect } from '@zabra/client';
 import { runZabra } from '../../host/program.test-kit.ts';
 import { startServers } from '../../testing/index.ts';
 
-it('tells what was created, written and deleted, in order', async () => {
+it('prints creations, writes and deletions in order', async () => {
   await using servers = await startServers();
   const client = await connect(servers.connectString);
   await client.create('/app');

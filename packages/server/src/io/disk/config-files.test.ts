@@ -61,7 +61,7 @@ describe('ConfigFiles', () => {
     assert.equal(fs.readFileSync(file, 'latin1'), `${SECRET}\ndynamicConfigFile=${dynamic}\n`);
   });
 
-  it('keeps what is proposed beyond what is committed, and forgets what is withdrawn', async () => {
+  it('keeps a proposal newer than the commit, and deletes a withdrawn one', async () => {
     const [older, newer] = [versionOf('1'), versionOf('2')];
     await store(
       { kind: 'proposed', config: newer, isSettled: false },
@@ -72,7 +72,7 @@ describe('ConfigFiles', () => {
     assert.deepEqual(names(), ['zoo.cfg', 'zoo.cfg.dynamic.1']);
   });
 
-  it('shows a password in zoo.cfg to nobody who could not see it before', async () => {
+  it('does not expose a password in zoo.cfg to additional users', async () => {
     await new ConfigFiles(file, 1, () => {}).backUp();
     await store({ kind: 'committed', config: versionOf('1'), isSettled: true });
     for (const name of ['zoo.cfg', 'zoo.cfg.bak']) {
@@ -81,7 +81,7 @@ describe('ConfigFiles', () => {
     assert.match(fs.readFileSync(`${file}.bak`, 'latin1'), /^clientPort=2181\n.*\nserver.1=/);
   });
 
-  it('does what an operator wrote meanwhile no harm', async () => {
+  it('preserves concurrent edits by an operator', async () => {
     await store({ kind: 'committed', config: versionOf('1'), isSettled: true });
     fs.appendFileSync(file, '# mine\nautopurge.purgeInterval=1\n');
     await store({ kind: 'committed', config: versionOf('2'), isSettled: true });
@@ -90,7 +90,7 @@ describe('ConfigFiles', () => {
     assert.equal(fs.readFileSync(file, 'latin1'), text);
   });
 
-  it('reports what failed and goes on', async () => {
+  it('reports a failure and continues', async () => {
     const config = versionOf('1');
     fs.mkdirSync(path.join(root, 'zoo.cfg.dynamic.next'));
     const [failed, done] = await store(

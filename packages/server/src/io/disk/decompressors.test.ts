@@ -50,7 +50,7 @@ function samples(): [string, Uint8Array][] {
   ];
 }
 
-test('GzipDecompressor gives what Node compressed, at every level, however it is cut', () => {
+test('GzipDecompressor decodes what Node compressed, at every level, however it is split', () => {
   for (const [name, plain] of samples()) {
     for (const level of [0, 1, 6, 9]) {
       for (const strategy of [zlib.constants.Z_DEFAULT_STRATEGY, zlib.constants.Z_FIXED]) {
@@ -88,7 +88,7 @@ test('GzipDecompressor reads a header with every optional part', () => {
   }
 });
 
-test('GzipDecompressor notices every cut, and every flipped bit that changes anything', () => {
+test('GzipDecompressor detects every truncation, and every bit flip that has an effect', () => {
   const plain = Buffer.from('some words, some more words, and some words again '.repeat(9));
   const compressed = zlib.gzipSync(plain);
   for (let position = 0; position < compressed.length; position++) {
@@ -127,7 +127,7 @@ test('SnappyDecompressor reads literals and copies of every kind', () => {
   }
 });
 
-test('SnappyDecompressor reads chunk after chunk, cut anywhere, and knows where it may end', () => {
+test('SnappyDecompressor reads chunks that are split anywhere, and knows where it may end', () => {
   const chunks = [0, 0, 0, 5, 3, 2 << 2, 1, 2, 3, 0, 0, 0, 3, 1, 0, 7];
   const stream = Uint8Array.from([...SNAPPY_HEADER, ...chunks]);
   for (const cut of [1, 3, 100]) {
@@ -142,7 +142,7 @@ test('SnappyDecompressor reads chunk after chunk, cut anywhere, and knows where 
   assert.notEqual(decompress(decompressors.snappy(), bad, 100, 2).error, null);
 });
 
-test('SnappyDecompressor survives any block, and gives only as many bytes as it declares', () => {
+test('SnappyDecompressor survives any block, and returns only as many bytes as it declares', () => {
   const prng = new Prng(5);
   for (let round = 0; round < 2000; round++) {
     const block = Array.from({ length: 2 + prng.below(12) }, () => {

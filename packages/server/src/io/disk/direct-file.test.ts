@@ -44,7 +44,7 @@ beforeEach(() => {
 afterEach(() => fs.rmSync(root, { recursive: true }));
 
 describe('DirectFile', () => {
-  it('opens exactly where the file system takes such writes and there is room', async () => {
+  it('opens only if the file system supports direct writes and the file has space', async () => {
     fs.writeFileSync(name, new Uint8Array(2 * BLOCK_BYTES));
     const file = await open(10);
     assert.equal(file !== null, isSupported());
@@ -53,7 +53,7 @@ describe('DirectFile', () => {
     assert.equal(await open(3 * BLOCK_BYTES), null);
   });
 
-  it('leaves what any write would leave, wherever it is cut', async () => {
+  it('produces the same bytes as buffered writes, however they are split', async () => {
     const prng = new Prng(SEED);
     const head = randomBytes(prng, 5000);
     const sizeBytes = 8 << 20;
@@ -86,7 +86,7 @@ describe('DirectFile', () => {
     assert.ok(Buffer.from(wanted).equals(fs.readFileSync(name)), `seed ${SEED}`);
   });
 
-  it('takes only what continues and fits with its padding, until the file has grown', async () => {
+  it('accepts only contiguous writes that fit with padding, until the file grows', async () => {
     fs.writeFileSync(name, new Uint8Array(2 * BLOCK_BYTES));
     const file = await open(100);
     assert.equal(file !== null, isSupported());

@@ -1,4 +1,4 @@
-/** What differs between systems: the unit of disk space, and which writes are durable. */
+/** Tests platform differences: the unit of disk space, and which writes are durable. */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

@@ -49,7 +49,7 @@ beforeEach(() => {
 afterEach(() => fs.rmSync(root, { recursive: true }));
 
 describe('FileDisk, after a failure', () => {
-  it('completes a failed request with its reason and carries out nothing after it', async () => {
+  it('completes a failed request with its error and runs no later request', async () => {
     fs.symlinkSync('/dev/full', path.join(root, 'log.1'));
     fs.writeFileSync(path.join(root, 'log.2'), 'old');
     const [first, second] = await carryOut(write(1, 'log.1', 'x'), write(2, 'log.2', 'new'));
@@ -70,14 +70,14 @@ describe('FileDisk, after a failure', () => {
     assert.equal(fs.readFileSync(path.join(root, 'e'), 'utf8'), '7');
   });
 
-  it('removes what a process left that ended while it created a file', () => {
+  it('removes the leftovers of a process that exited while creating a file', () => {
     fs.writeFileSync(path.join(root, 'creating.log.5'), '');
     fs.writeFileSync(path.join(root, 'log.4'), 'kept');
     openDisk();
     assert.deepEqual(fs.readdirSync(root), ['log.4']);
   });
 
-  it('leaves the old file when creating over it fails', async () => {
+  it('keeps the old file if replacing it fails', async () => {
     fs.writeFileSync(path.join(root, 'log.1'), 'old');
     completions = [];
     const disk = openDisk();
@@ -91,7 +91,7 @@ describe('FileDisk, after a failure', () => {
   });
 });
 
-describe('FileDisk, behind a fence', () => {
+describe('FileDisk, with a fence', () => {
   /** Ours for so many questions, and somebody else's from then on. */
   async function behindFence(ownCount: number): Promise<(string | null)[]> {
     completions = [];
@@ -111,7 +111,7 @@ describe('FileDisk, behind a fence', () => {
     ['before it writes: nothing changes', 0, 'old'],
     ['behind it: nothing is reported as done', 1, 'new'],
   ] as const) {
-    it(`asks ${when}`, async () => {
+    it(`checks the fence ${when}`, async () => {
       fs.writeFileSync(path.join(root, 'log.1'), 'old');
       const [error] = await behindFence(ownCount);
       assert.match(error ?? '', /^Cannot write "log\.1" in ".*": zk-1 has it$/);
@@ -119,7 +119,7 @@ describe('FileDisk, behind a fence', () => {
     });
   }
 
-  it('writes as ever while the directory is ours', async () => {
+  it('writes normally while it owns the directory', async () => {
     fs.writeFileSync(path.join(root, 'log.1'), 'old');
     assert.deepEqual(await behindFence(2), [null]);
   });
@@ -138,7 +138,7 @@ describe('FileDisk, without a failure', () => {
     assert.deepEqual(logWrites, ['log.1 true', 'log.1 true']);
   });
 
-  it('goes on past the page cache where a preallocated file has room, and grows it', async () => {
+  it('bypasses the page cache while a preallocated file has space, and grows it', async () => {
     fs.writeFileSync(path.join(root, 'log.1'), 'head' + '\0'.repeat(8188));
     const long = 'x'.repeat(6000);
     const errors = await carryOut(
@@ -155,7 +155,7 @@ describe('FileDisk, without a failure', () => {
     assert.equal(text.replaceAll('\0', ''), `headaa${long}${long}bbccdd`);
   });
 
-  it('writes more pieces than the system takes at once', async () => {
+  it('writes more buffers than one system call accepts', async () => {
     fs.writeFileSync(path.join(root, 'log.1'), '');
     const pieces = Array.from({ length: 5000 }, (_, n) => Buffer.from(String(n % 10)));
     const errors = await carryOut({ ...write(1, 'log.1', ''), pieces });
@@ -163,7 +163,7 @@ describe('FileDisk, without a failure', () => {
     assert.equal(fs.readFileSync(path.join(root, 'log.1'), 'utf8'), '0123456789'.repeat(500));
   });
 
-  it('reads the new file after a name was given to another one', async () => {
+  it('reads the new file after another file was renamed over it', async () => {
     fs.writeFileSync(path.join(root, 'e'), 'old');
     const disk = openDisk();
     const target = new Uint8Array(3);

@@ -21,7 +21,7 @@ function write(name: string, ...parts: readonly (string | number)[]): void {
   fs.writeFileSync(path.join(root, name), Buffer.concat(pieces.map((piece) => Buffer.from(piece))));
 }
 
-it('sees neither later files nor what is appended, in front of the zeros or behind', () => {
+it('sees neither later files nor appended bytes, before or after the zeros', () => {
   write('log.1', 'abc', 3_000_000);
   write('log.2', 5);
   write('snapshot.1', 'state', 3);
@@ -42,7 +42,7 @@ it('sees neither later files nor what is appended, in front of the zeros or behi
   base.close();
 });
 
-it('sees the watermark as it was, though it is written in its place', () => {
+it('sees the old watermark, although it is overwritten in place', () => {
   write('log.1', 'abc');
   write('zabra.watermark', 'up to 3');
   const base = new FileReader({ log: root, snap: root });

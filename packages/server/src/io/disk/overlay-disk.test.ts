@@ -29,7 +29,7 @@ function text(directory: 'log' | 'snap', name: string): string {
 }
 
 describe('OverlayDisk over real files', () => {
-  it('shows a cut, a new name and a removal without touching any of them', () => {
+  it('shows a truncation, a rename and a deletion without changing the files', () => {
     disk.submit({ kind: 'truncate', token: 1, directory: 'log', name: 'log.1', bytes: 3 });
     const finish = { kind: 'finish', name: 'zabra.received', to: 'snapshot.5' } as const;
     disk.submit({ ...finish, token: 2, directory: 'snap' });
@@ -50,7 +50,7 @@ describe('OverlayDisk over real files', () => {
     assert.equal(fs.readFileSync(path.join(root, 'log.1'), 'utf8'), 'abcdefgh');
   });
 
-  it('writes down what would change, and nothing else', () => {
+  it('records only what would change', () => {
     disk.submit({ kind: 'sync', token: 1, directory: 'log', name: 'log.1' });
     disk.submit({ kind: 'remove', token: 2, directory: 'log', names: ['absent'] });
     disk.submit({ kind: 'truncate', token: 3, directory: 'log', name: 'log.1', bytes: 3 });

@@ -1,4 +1,4 @@
-/** Selecting the keys of one principal from a keytab. */
+/** Tests selecting the keys of one principal from a keytab. */
 
 import assert from 'node:assert/strict';
 import { it } from 'node:test';

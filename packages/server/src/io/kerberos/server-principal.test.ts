@@ -1,4 +1,4 @@
-/** The principal that a client expects of a server, for each setting. */
+/** Tests which principal a client expects of a server, for each setting. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -89,7 +89,7 @@ function hideSocket(): void {
 }
 
 describe('DirectoryLock, on one machine', () => {
-  it('is had once, and again when it was released', async () => {
+  it('can be acquired once, and again after it is released', async () => {
     const first = await take();
     assert.equal(await attempt(), OWN);
     assert.equal(await lockHolder(root), `${process.pid}`);
@@ -101,7 +101,7 @@ describe('DirectoryLock, on one machine', () => {
     assert.deepEqual([lost, logged], [[], []]);
   });
 
-  it('names the process that holds it, and is free at once when that was killed', async () => {
+  it('names the process that holds it, and is free as soon as that is killed', async () => {
     const other = await holder(root);
     try {
       assert.equal(await attempt(), `process ${other.pid}`);
@@ -114,7 +114,7 @@ describe('DirectoryLock, on one machine', () => {
     assert.equal(mark(), FREE);
   });
 
-  it('is free at once in a copy of a directory that is in use', async () => {
+  it('is free immediately in a copy of a directory that is in use', async () => {
     const first = await take();
     const copy = path.join(root, 'copy');
     fs.cpSync(path.join(root, HOLDER_DIRECTORY), path.join(copy, HOLDER_DIRECTORY), {
@@ -132,33 +132,33 @@ describe('DirectoryLock, on one machine', () => {
     assert.match(await attempt({ times: ALIVE }, deep), new RegExp(`^${OWN}`));
   });
 
-  it('counts as held by whoever listens and says nothing', async () => {
+  it('counts as held if a process listens but does not reply', async () => {
     const server = net.createServer((socket) => socket.end());
     await new Promise<void>((resolve) => server.listen(path.join(root, LOCK_FILE), resolve));
     assert.equal(await attempt(), 'another process');
     await new Promise((resolve) => server.close(resolve));
   });
 
-  it('names a holder of another version that says more', async () => {
+  it('names a holder of another version that sends extra fields', async () => {
     const server = net.createServer((socket) => socket.end('4711\nformat 9\n'));
     await new Promise<void>((resolve) => server.listen(path.join(root, LOCK_FILE), resolve));
     assert.equal(await attempt(), 'process 4711');
     await new Promise((resolve) => server.close(resolve));
   });
 
-  it('is had where rubbish stands in the place of its socket: nobody listens there', async () => {
+  it('is acquired if a stale file is in the place of its socket', async () => {
     fs.writeFileSync(path.join(root, LOCK_FILE), 'Lorem ipsum dolor sit amet');
     await (await take()).release();
     assert.deepEqual(fs.readdirSync(root), []);
   });
 
-  it('rejects where there can be none', async () => {
+  it('rejects if the lock cannot be created', async () => {
     await assert.rejects(attempt({}, path.join(root, 'absent')), /ENOENT/);
   });
 });
 
 describe('DirectoryLock, across machines', () => {
-  it('is held as long as the mark moves', async () => {
+  it('is held as long as the mark keeps changing', async () => {
     const first = await take({ machine: 'a', times: ALIVE });
     hideSocket();
     assert.equal(await attempt({ machine: 'b', times: ALIVE }), `${OWN} on ${os.hostname()}`);
@@ -169,7 +169,7 @@ describe('DirectoryLock, across machines', () => {
     await (await take({ machine: 'b' })).release();
   });
 
-  it('is had as soon as the other one gives it up', async () => {
+  it('is acquired as soon as the other holder releases it', async () => {
     const first = await take({ machine: 'a', times: SILENT });
     hideSocket();
     const second = take({ machine: 'b', times: ALIVE });
@@ -178,7 +178,7 @@ describe('DirectoryLock, across machines', () => {
     await (await second).release();
   });
 
-  it('is taken from one that stands still, which then may not write on', async () => {
+  it('is taken from a stalled holder, which then may no longer write', async () => {
     const first = await take({ machine: 'a', times: SILENT });
     hideSocket();
     const second = await take({ machine: 'b', times: SILENT });
@@ -192,7 +192,7 @@ describe('DirectoryLock, across machines', () => {
     await second.release();
   });
 
-  it('goes on with one that was held up, where nobody else wanted it', async () => {
+  it('stays with a delayed holder if no other process has claimed it', async () => {
     const first = await take({ times: SILENT });
     const before = mark();
     while (first.fence.check() === null) await new Promise((resolve) => setTimeout(resolve, 10));
@@ -202,7 +202,7 @@ describe('DirectoryLock, across machines', () => {
     await first.release();
   });
 
-  it('is laid down anew when somebody has removed the mark', async () => {
+  it('recreates the mark if it was deleted', async () => {
     const first = await take({ times: SILENT });
     fs.rmSync(path.join(root, HOLDER_DIRECTORY), { recursive: true });
     while (first.fence.check() === null) await new Promise((resolve) => setTimeout(resolve, 10));
@@ -212,7 +212,7 @@ describe('DirectoryLock, across machines', () => {
     assert.deepEqual(lost, []);
   });
 
-  it('leaves the one that was cut off files of its own to write to', async () => {
+  it('keeps late writes of a disconnected holder out of the current files', async () => {
     const [older, newest] = [path.join(root, 'log.1'), path.join(root, 'log.f')];
     for (const file of [older, newest]) fs.writeFileSync(file, 'whole');
     const first = await take({ machine: 'a', times: SILENT });

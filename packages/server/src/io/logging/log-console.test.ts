@@ -1,4 +1,4 @@
-/** LogConsole in a process of its own, with a reader that is late, stalled or gone. */
+/** Tests LogConsole in a separate process, with a reader that is slow, stalled or closed. */
 
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
@@ -64,14 +64,14 @@ describe('LogConsole', { concurrency: true, timeout: 60_000 }, () => {
     assert.equal(countOf(await text(child.stdout)), 5000);
   });
 
-  it('drops what exceeds its queue, and says how much', async (t) => {
+  it('drops output that exceeds its queue, and reports how much', async (t) => {
     const child = await logging(t, OVERFLOW_COUNT, 'stdout.write(line)');
     const [output, errors] = await Promise.all([text(child.stdout), text(child.stderr)]);
     const [, dropped] = /^.*dropping log lines\n.*dropped (\d+) log lines\n$/.exec(errors) ?? [];
     assert.equal(countOf(output) + Number(dropped), OVERFLOW_COUNT);
   });
 
-  it('gives up on a stalled reader, and says how much is lost', async (t) => {
+  it('gives up on a stalled reader, and reports how much is lost', async (t) => {
     const child = await logging(t, 5000, 'stdout.write(line)');
     const [, lost] = /exiting without (\d+) log lines\n$/.exec(await text(child.stderr)) ?? [];
     assert.equal(countOf(await text(child.stdout)) + Number(lost), 5000);

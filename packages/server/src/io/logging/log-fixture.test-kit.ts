@@ -1,6 +1,6 @@
 /**
- * LogRig: the server's logging from the configuration file to the log files, without a server and
- * with time as an argument. The console is kept in memory.
+ * A fixture that runs the server's logging, from the configuration file to the log files, without a
+ * server. Tests supply the time, and console output is kept in memory.
  */
 
 import fs from 'node:fs';

@@ -1,4 +1,4 @@
-/** What clients send stays text in the log: one bounded line without control characters. */
+/** Tests that text from clients is logged as one bounded line without control characters. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
@@ -47,7 +47,7 @@ for (const format of ['log4j', 'json'] as const) {
       fc.assert(property, { seed: 24, examples: [[all, all]] });
     });
 
-    it('has a message of 16,384 characters whole, and truncates a longer one once', () => {
+    it('keeps a message of 16,384 characters, and truncates a longer one once', () => {
       const long = 'é'.repeat(16_384);
       assert.doesNotMatch(lineOf(format, event(long)), /truncated/);
       for (const message of [`${long}x`, `${long}...[truncated]`]) {

@@ -32,7 +32,7 @@ function overfilled(t: TestContext, report?: (text: string) => void): LogRedirec
 }
 
 describe('LogRedirection', () => {
-  it('ends the cut line and reports the loss before the next line', (t) => {
+  it('terminates a partial line and reports the loss before the next line', (t) => {
     const output = overfilled(t);
     for (const line of ['five\n', 'six\n']) output.write(line);
     assert.equal(read(), `one\ntw\n${DROPPED}five\nsix\n`);
@@ -52,7 +52,7 @@ describe('LogRedirection', () => {
     assert.equal(read(), 'one\ntw\nfive\n');
   });
 
-  it('ends the cut line of an earlier run, and no other', (t) => {
+  it('terminates only a partial line from an earlier run', (t) => {
     fs.writeFileSync('out', 'on');
     for (const line of ['two\n', 'three\n']) open(t).write(line);
     assert.equal(read(), 'on\ntwo\nthree\n');

@@ -1,7 +1,7 @@
 /**
- * From a configuration file to lines: what is ignored with a warning, and where this server differs
- * from logback and log4j on purpose. test/integration/interop compares everything else with the
- * libraries.
+ * Tests how a configuration file determines the log output: which settings are ignored with a
+ * warning, and where this server intentionally differs from logback and log4j.
+ * test/integration/interop compares everything else with those libraries.
  */
 
 import assert from 'node:assert/strict';
@@ -199,7 +199,7 @@ describe('the audit log', () => {
     assert.equal((await outputOf(rig, [audit('x')]))['a'], 'Log4jAuditLogger x\n');
   });
 
-  it('is written through an asynchronous appender to a place from the environment', async () => {
+  it('is written through an asynchronous appender to a path from the environment', async () => {
     process.env['ZABRA_TEST_LOGS'] = 'volume';
     const queue = `<appender name="Q" class="ch.qos.logback.classic.AsyncAppender">
       <appender-ref ref="F"/></appender>`;
@@ -291,14 +291,14 @@ describe('a configuration file', () => {
     assert.equal((await outputOf(rig, [event('x')]))['a'], 'x!');
   });
 
-  it('that hides a system property says so', async () => {
+  it('that hides a system property causes a warning', async () => {
     const hiding = auditFile('${dir}/a', '<property name="dir" value="own"/>');
     const rig = rigOf(hiding, { dir: 'flag' });
     assert.match(rig.plan.warnings.join(), /system property "dir" is ignored/);
     assert.equal((await outputOf(rig, [audit('x')]))['own/a'], 'x\n');
   });
 
-  it('of log4j counts only if logback.xml has no appender', async () => {
+  it('of log4j is used only if logback.xml has no appender', async () => {
     const other = { 'log4j.configuration': configurationFile(log4j('FileAppender', 'File=a')) };
     assert.match(rigOf(onConsole(''), other).plan.warnings.join(), /takes precedence/);
     assert.equal((await outputOf(rigOf('<configuration/>', other), [event('x')]))['a'], 'x\n');

@@ -1,4 +1,4 @@
-/** LogWriter with a file that takes nothing: a named pipe that nobody reads yet. */
+/** Tests LogWriter with a file that blocks writes: a named pipe that has no reader yet. */
 
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
@@ -30,7 +30,7 @@ it('LogWriter does not wait for a stalled file, and diverts what exceeds its bac
   assert.match(diverted, /^The disk of the log files is too slow.*\none\ntwo\n$/);
 });
 
-it('LogWriter diverts the lines that it gives up at exit, and no others', async () => {
+it('LogWriter diverts only the lines that it abandons at exit', async () => {
   execFileSync('mkfifo', ['pipe']);
   const healthy = { path: path.resolve('a'), appends: true, rolling: null };
   const stalled = { ...healthy, path: path.resolve('pipe') };

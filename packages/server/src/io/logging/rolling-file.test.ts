@@ -1,4 +1,4 @@
-/** Log files lose nothing that the configuration keeps, also when the file system fails. */
+/** Tests that rolling loses no log line that should be kept, even when the file system fails. */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -139,7 +139,7 @@ describe('rolling by time', () => {
     assert.deepEqual(Object.keys(files), [...kept, 'a.2031-05-20.0', 'a.log'].toSorted());
   });
 
-  it('does not take a kept archive for an expired one of the same name', async () => {
+  it('does not mistake a kept archive for an expired one of the same name', async () => {
     seed({ 'a.log': 'before\n' });
     const rig = rigOf(rolling('TimeBased', 'a.%d{EEE}', '<maxHistory>3</maxHistory>'));
     assert.deepEqual(await log(rig, '1', DAY_MS), { 'a.Tue': 'before\n', 'a.log': '1\n' });
@@ -167,7 +167,7 @@ describe('a long history', () => {
 });
 
 describe('after a failure', () => {
-  it('of an earlier run, its cut line is ended', async () => {
+  it('of an earlier run, its partial line is terminated', async () => {
     seed({ 'a.log': 'one\ntw' });
     assert.deepEqual(await log(rigOf(PLAIN), 'three'), { 'a.log': 'one\ntw\nthree\n' });
   });
@@ -182,7 +182,7 @@ describe('after a failure', () => {
     assert.match(rig.console.stderr, /^Cannot write.*EISDIR.*\n1\n2\nThe log file.*again\n$/);
   });
 
-  it('of a full disk, the cut line and the rest go to standard error', async (t) => {
+  it('of a full disk, the partial line and the rest go to standard error', async (t) => {
     const rig = rigOf(PLAIN);
     const { writeSync } = fs;
     const full = t.mock.method(fs, 'writeSync', (fd: number, bytes: Buffer, offset: number) => {

@@ -46,28 +46,28 @@ async function reached(host: string, resolver = new NameResolver()): Promise<str
 
 describe('listenAt', () => {
   for (const host of ['', '*', '0.0.0.0', '::', '[::]', '0:0:0:0:0:0:0:0']) {
-    it(`takes both families at "${host}"`, async () => {
+    it(`listens on both address families at "${host}"`, async () => {
       assert.deepEqual(await reached(host), ['127.0.0.1', '::1']);
     });
   }
 
-  it('takes one address where one is named', async () => {
+  it('listens on one address if one is given', async () => {
     assert.deepEqual(await reached('127.0.0.1'), ['127.0.0.1']);
     assert.deepEqual(await reached('[::1]'), ['::1']);
     assert.deepEqual(await reached('zk1', new ToldNames('127.0.0.1', '::1')), ['127.0.0.1']);
   });
 
-  it('passes over addresses of a name that are not of this machine', async () => {
+  it('skips the addresses of a name that are not local', async () => {
     assert.deepEqual(await reached('zk1', new ToldNames(ELSEWHERE, '::1')), ['::1']);
   });
 
-  it('says why it cannot', async () => {
+  it('reports why it cannot listen', async () => {
     await assert.rejects(reached(ELSEWHERE), /EADDRNOTAVAIL/);
     await assert.rejects(reached('zk1', new ToldNames(ELSEWHERE)), /EADDRNOTAVAIL/);
     await assert.rejects(reached('zk1', new ToldNames()), /ENOTFOUND/);
   });
 
-  it('leaves a port alone that nobody wants any more', async () => {
+  it('does not open a port that is no longer needed', async () => {
     const server = net.createServer();
     const place = { host: 'zk1', port: 0 };
     const names = new ToldNames('127.0.0.1');
@@ -79,13 +79,13 @@ describe('listenAt', () => {
   });
 });
 
-it('localHost is where a server is reached on its own machine', () => {
+it('localHost returns the address for reaching a server on the same machine', () => {
   assert.equal(localHost('[::]'), '127.0.0.1');
   assert.equal(localHost('[::1]'), '::1');
   assert.equal(localHost('zk1'), 'zk1');
 });
 
-it('isHiddenByLoopback knows the name that an installer gave to the loopback address', () => {
+it('isHiddenByLoopback detects a host name that an installer mapped to loopback', () => {
   assert.ok(isHiddenByLoopback('zk1', '127.0.1.1'));
   assert.ok(isHiddenByLoopback('zk1.example', '::1'));
   assert.ok(!isHiddenByLoopback('zk1', '10.0.0.1'));

@@ -1,4 +1,7 @@
-/** Names are looked up each time, once at a time; without an answer, the last one is used. */
+/**
+ * Tests that names are resolved on every use, with one lookup at a time, and that the last address
+ * is used if a lookup fails.
+ */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
@@ -10,7 +13,7 @@ describe('NameResolver', () => {
     ['::1', '::1'],
     ['[::1]', '::1'],
   ] as const) {
-    it(`gives the literal ${host} back`, async () => {
+    it(`returns the literal ${host} unchanged`, async () => {
       assert.deepEqual(await new NameResolver().resolve(host), [wanted]);
     });
   }
@@ -19,7 +22,7 @@ describe('NameResolver', () => {
     assert.equal((await new NameResolver().resolve('localhost'))[0], '127.0.0.1');
   });
 
-  it('gives a reason for a name that nobody knows', async () => {
+  it('returns a reason for an unknown name', async () => {
     await assert.rejects(new NameResolver().resolve('no-such-host.invalid'), /no-such-host/);
   });
 });
@@ -44,7 +47,7 @@ async function knownName() {
 }
 
 describe('NameResolver without DNS', () => {
-  it('uses the last address, warns once, and takes a new one with the first answer', async () => {
+  it('uses the last address, warns once, and updates it with the first answer', async () => {
     const { resolver, answered, warnings } = await knownName();
     for (let round = 0; round < 2; round++) {
       assert.equal(await answered(resolver.resolve('zk'), 'EAI_AGAIN'), '10.0.0.1');

@@ -35,7 +35,7 @@ describe('Network, listening on every address', () => {
     ['at once', {}],
     ['behind a preface', { client: passing }],
   ] as const) {
-    it(`trap 11: hands over a client ${how} by the address that an ACL can name`, async () => {
+    it(`trap 11: reports a client ${how} by the address that an ACL can name`, async () => {
       const world = await makeWorld({ ...BARE, prefaces }).listen('client', '');
       const sockets = [await world.connect('127.0.0.1'), await world.connect('::1')];
       const opened = () => world.machine.heard.filter(({ what }) => what === 'client open');
@@ -62,7 +62,7 @@ function clients(network: NetworkOptions): void {
     assert.ok((await world.machine.find('client closed')).text.length > 0);
   });
 
-  it('writes all that a turn produced in one piece, in order', async () => {
+  it('writes the output of a turn in one write, in order', async () => {
     const world = await makeWorld(network).listen();
     const socket = await world.connect();
     const { id } = await world.machine.find('client open');
@@ -78,7 +78,7 @@ function clients(network: NetworkOptions): void {
 }
 
 function pressure(network: NetworkOptions): void {
-  it('delivers a long stream whole, whatever the reader does, and counts what waits', async () => {
+  it('delivers a long stream intact to any reader, and counts queued bytes', async () => {
     const world = await makeWorld(network).listen();
     const socket = await world.connect();
     socket.pause();
@@ -108,7 +108,7 @@ function pressure(network: NetworkOptions): void {
     socket.destroy();
   });
 
-  it('stops reading while the machine wants it to, and loses nothing', async () => {
+  it('pauses reading when the machine requests it, and loses nothing', async () => {
     const world = await makeWorld(network).listen();
     const socket = await world.connect();
     const output = world.machine.outputs.get(
@@ -133,7 +133,7 @@ function pressure(network: NetworkOptions): void {
     socket.destroy();
   });
 
-  it('takes one read and no more from a full socket when the machine has enough', async () => {
+  it('reads only once from a full socket when the machine pauses reading', async () => {
     const world = await makeWorld(network).listen();
     const { machine } = world;
     let reads = 0;
@@ -155,7 +155,7 @@ function pressure(network: NetworkOptions): void {
 }
 
 function gentleEnds(network: NetworkOptions): void {
-  it('closes after the last byte has left, even for a client that sent FIN', async () => {
+  it('closes after the last byte is sent, even for a client that sent FIN', async () => {
     const world = await makeWorld(network).listen();
     world.machine.onInput = (heard, output) => {
       if (heard.what !== 'client bytes' || output === undefined) return;
@@ -170,7 +170,7 @@ function gentleEnds(network: NetworkOptions): void {
     assert.equal((await world.machine.find('client closed')).text, 'closed by this server');
   });
 
-  it('discards what comes behind a reply that closes', async () => {
+  it('discards input after a reply that closes the connection', async () => {
     const world = await makeWorld(network).listen();
     world.machine.onInput = (heard, output) => {
       if (heard.what !== 'client bytes' || output === undefined) return;
@@ -192,7 +192,7 @@ function gentleEnds(network: NetworkOptions): void {
 }
 
 function hardEnds(network: NetworkOptions): void {
-  it('destroys at once and drops what waits', async () => {
+  it('destroys a connection immediately and drops queued output', async () => {
     const world = await makeWorld(network).listen();
     const socket = await world.connect();
     socket.on('error', () => {});
@@ -214,7 +214,7 @@ function hardEnds(network: NetworkOptions): void {
     assert.equal(closings.length, 1);
   });
 
-  it('reports the end of a client that closes without a word', async () => {
+  it('reports a client that closes without sending anything', async () => {
     const world = await makeWorld(network).listen();
     const socket = await world.connect();
     socket.end();
@@ -222,7 +222,7 @@ function hardEnds(network: NetworkOptions): void {
     assert.equal((await world.machine.find('client closed')).text, 'closed by the peer');
   });
 
-  it('lets a client have its answer to the end, though it says no more itself', async () => {
+  it('sends the complete reply to a client that has half-closed', async () => {
     const world = await makeWorld(network).listen();
     world.machine.onInput = (heard, output) => {
       if (heard.what !== 'client bytes' || output === undefined) return;
@@ -242,7 +242,7 @@ function hardEnds(network: NetworkOptions): void {
     assert.equal(await readToEnd(socket), 'first, last');
   });
 
-  it('reports the reset of a client as its reason', async () => {
+  it('reports a reset by the client as the reason for closing', async () => {
     const world = await makeWorld(network).listen();
     const socket = await world.connect();
     await world.machine.find('client open');
@@ -252,7 +252,7 @@ function hardEnds(network: NetworkOptions): void {
 }
 
 function dials(network: NetworkOptions): void {
-  it('dials by name, sends what was written before, and hears the answer', async () => {
+  it('connects by name, sends queued output, and receives the reply', async () => {
     const world = await makeWorld(network).listen('election');
     world.machine.onInput = (heard, output) => {
       const isServerSide = world.machine.heard.some(
@@ -281,7 +281,7 @@ function failingDials(network: NetworkOptions): void {
     { name: 'a name that does not exist', host: 'no-such-host.invalid', reason: /Cannot resolve/ },
   ];
   for (const { name, host, reason } of failures) {
-    it(`reports once that a dial of ${name} failed`, async () => {
+    it(`reports once that connecting to ${name} failed`, async () => {
       const world = await makeWorld(network).listen();
       const probe = net.createServer().listen(0, '127.0.0.1');
       await once(probe, 'listening');
@@ -298,7 +298,7 @@ function failingDials(network: NetworkOptions): void {
   }
 
   for (const host of ['127.0.0.1', 'localhost']) {
-    it(`gives up a dial of ${host} under way that the machine destroys`, async () => {
+    it(`cancels a connection attempt to ${host} that the machine destroys`, async () => {
       const world = await makeWorld(network).listen('quorum');
       await world.machine.until(() => {
         const output = world.machine.dial('quorum', host, world.port);

@@ -36,7 +36,7 @@ describe('SocketGate', () => {
     });
   }
 
-  it('tells of a flood once', () => {
+  it('reports a flood once', () => {
     const events: LogEvent[] = [];
     const gate = new SocketGate(100, (more) => events.push(...more));
     for (let fd = 90; fd < 100; fd++) gate.admits(socketOf(fd).socket, 'client');

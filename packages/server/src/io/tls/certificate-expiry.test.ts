@@ -1,5 +1,6 @@
 /**
- * Which certificate decides when TLS stops working, and how often a running server warns of it.
+ * Tests which certificate determines when TLS stops working, and how often a running server warns
+ * of its expiry.
  */
 
 import assert from 'node:assert/strict';
@@ -42,7 +43,7 @@ describe('the expiry warning', () => {
     });
   }
 
-  it('comes once a day while the server runs, and ends with a renewal', (test) => {
+  it('is logged once a day while the server runs, and stops after a renewal', (test) => {
     const expiry = firstExpiry({ cert: own(31.5, root) });
     const renewed = firstExpiry({ cert: own(400, root) });
     test.mock.timers.enable({ apis: ['setInterval', 'Date'], now: Date.now() });

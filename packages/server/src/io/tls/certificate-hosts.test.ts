@@ -20,7 +20,7 @@ const HOSTS: Readonly<Record<string, readonly string[]>> = {
   'zk1.test': ['10.0.0.1', '2001:db8::1', 'fe80::1%eth0'],
 };
 
-describe('a certificate of whom we dialed', () => {
+describe('the certificate of an outgoing connection', () => {
   const rows: readonly (readonly [string, X509Certificate, string, string, boolean])[] = [
     ['the common name, where there is no other', cn, 'zk1.test', '10.0.0.9', true],
     ['an address as common name', cnAddress, 'zk9.test', '10.0.0.1', true],
@@ -40,7 +40,7 @@ describe('a certificate of whom we dialed', () => {
   }
 });
 
-describe('a certificate of who connects', () => {
+describe('the certificate of an incoming connection', () => {
   const rows: readonly (readonly [string, X509Certificate, string, boolean])[] = [
     ['its address', addresses, '10.0.0.1', true],
     ['a name at its IPv4 address', names, '10.0.0.1', true],

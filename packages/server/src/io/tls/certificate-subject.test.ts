@@ -1,4 +1,4 @@
-/** Subjects as Java prints them; the texts were taken from `X500Principal.getName` of Java 17. */
+/** Tests subject formatting against the output of `X500Principal.getName` in Java 17. */
 
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
@@ -44,7 +44,7 @@ describe('distinguishedName', () => {
     }
   });
 
-  it('takes all kinds of text for UTF-8, and writes other values as bytes', () => {
+  it('decodes all string types as UTF-8, and writes other values as bytes', () => {
     const rows: readonly (readonly [number, Uint8Array | string, string])[] = [
       [UTF8, 'ab', 'CN=ab'],
       [PRINTABLE, 'ab', 'CN=ab'],
@@ -89,7 +89,7 @@ describe('distinguishedName', () => {
     }
   });
 
-  it('puts the last RDN first, and leaves the order within one', () => {
+  it('puts the last RDN first, and keeps the order within an RDN', () => {
     const name = nameOf(
       [pair('2.5.4.6', PRINTABLE, 'DE')],
       [pair('2.5.4.10', UTF8, 'Acme, Inc.')],
@@ -99,7 +99,7 @@ describe('distinguishedName', () => {
     assert.equal(distinguishedName(nameOf()), '');
   });
 
-  it('reads long values, and makes nothing of what is no name', () => {
+  it('reads long values, and returns nothing for an invalid name', () => {
     const long = 'x'.repeat(300);
     assert.equal(distinguishedName(derName([[CN, long]])), `CN=${long}`);
     const name = derName([[CN, 'a']]);
@@ -130,7 +130,7 @@ describe('certificateSubject', () => {
     assert.equal(certificateSubject(raw), 'CN=alice,O=Zabra');
   });
 
-  it('makes nothing of other bytes', () => {
+  it('returns nothing for other bytes', () => {
     const pem = new Authority().issue({ subject: [[CN, 'a']] });
     const { raw } = new X509Certificate(pem);
     for (let length = 0; length < 120; length += 7) {
@@ -139,7 +139,7 @@ describe('certificateSubject', () => {
     assert.equal(certificateSubject(der(0x30, der(0x30), der(0x30))), null);
   });
 
-  it('outlives whatever is damaged in one', () => {
+  it('tolerates any damage to a certificate', () => {
     const { raw } = new X509Certificate(new Authority().issue({ subject: [[CN, 'a']] }));
     const damage = fc.array(fc.tuple(fc.nat(raw.length - 1), fc.nat(255)), { maxLength: 4 });
     fc.assert(

@@ -1,5 +1,6 @@
 /**
- * Java's keystores, each of the kinds that its tools write: whole, locked, and damaged anywhere.
+ * Tests each kind of keystore that Java's tools write: intact, with a wrong password, and damaged
+ * at any position.
  */
 
 import assert from 'node:assert/strict';
@@ -30,16 +31,16 @@ describe('a Java keystore', () => {
       createSecureContext(typeof found === 'string' ? { ca: found } : found);
     });
 
-    it(`does not take the entry of ${name} for the other kind`, () => {
+    it(`does not mistake the entry of ${name} for the other kind`, () => {
       assert.throws(() => other(bytes, PASSWORD), /no private key|no trusted certificate entry/);
     });
 
-    it(`names a wrong password of ${name}`, () => {
+    it(`reports a wrong password for ${name}`, () => {
       assert.throws(() => read(bytes, 'secret2'), /^Error: the password is wrong/);
     });
   }
 
-  it('refuses a damaged store at once, and shows nothing of it', () => {
+  it('rejects a damaged store immediately, without showing its contents', () => {
     const prng = new Prng(1);
     for (const name of ['EC.jks', 'EC-openssl.p12', 'EC-trust.jks']) {
       const whole = fs.readFileSync(new URL(name, STORES));

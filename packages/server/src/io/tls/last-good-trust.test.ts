@@ -1,4 +1,4 @@
-/** The truststore for x509 logins at the AdminServer, while its file changes. */
+/** Tests the truststore for x509 logins at the AdminServer while its file changes. */
 
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

@@ -1,4 +1,4 @@
-/** Keys and certificates from files: passwords, what cannot be used, and files that change. */
+/** Tests loading keys and certificates: passwords, unusable files, and files that change. */
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
@@ -31,7 +31,7 @@ function given(text: string, file = ''): StorePassword {
 }
 
 describe('PemFiles', () => {
-  it('takes an encrypted key with its password, given or in a file', async () => {
+  it('reads an encrypted key with its password, given directly or in a file', async () => {
     const file = writePem(directory, 'locked.pem', ours.issue(SERVER, 'open sesame'));
     const seat = await open({ keyFile: file, keyPassword: given('open sesame') });
     assert.equal(await hello(seat, alice), '<hello>');
@@ -74,7 +74,7 @@ describe('PemFiles', () => {
     ['no suite that fits the version', { ciphers: 'NONE' }, /no cipher match/i],
   ];
   for (const [name, changes, says] of unusable) {
-    it(`does not start with ${name}, and shows nothing of it`, () => {
+    it(`does not start with ${name}, and does not show its contents`, () => {
       assert.throws(
         () => new TlsFront({ ...SETTINGS, ...changes }, () => {}),
         (error: Error) => {
@@ -168,7 +168,7 @@ describe('PemFiles', () => {
     }
   });
 
-  it('reads changed files for new connections, and keeps the old when they are bad', async () => {
+  it('reloads changed files for new connections, and keeps the old if they are bad', async () => {
     const file = writePem(directory, 'changing.pem', ours.issue(SERVER));
     const trust = writePem(directory, 'changing-ca.pem', ours.pem);
     const seat = await open({ keyFile: file, trustFile: trust, reloadsFiles: true });
@@ -209,7 +209,7 @@ describe('PemFiles', () => {
     old.destroy();
   });
 
-  it('reloads a truststore beside an expired certificate, and waits for an early one', async () => {
+  it('reloads a truststore despite an expired certificate, and defers a future one', async () => {
     const keyFile = writePem(directory, 'late.pem', ours.issue({ ...SERVER, days: [-3, -1] }));
     const trust = writePem(directory, 'late-ca.pem', ours.pem);
     const seat = await open({ keyFile, trustFile: trust, reloadsFiles: true });
@@ -224,7 +224,7 @@ describe('PemFiles', () => {
     assert.equal(await hello(seat, stranger), '<hello>');
   });
 
-  it('starts with a certificate that is not good at this time, and warns of it', async () => {
+  it('starts with a certificate outside its validity period, and warns of it', async () => {
     for (const [days, says] of [
       [[-3, -1], /^warn Peers that verify .*: the certificate of "CN=server" expired on /],
       [[1, 3], /^warn Peers that verify .*: the certificate of "CN=server" is not valid before /],

@@ -1,4 +1,7 @@
-/** Reading a peer's chain: without Node's leaking call, and with the same admissions. */
+/**
+ * Tests that a peer's chain is read without the Node call that leaks memory, and that the same
+ * peers are admitted.
+ */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
@@ -47,7 +50,7 @@ describe('presentedChain', () => {
     });
   }
 
-  it('does not lend the chain of one peer to another', async () => {
+  it('does not use the chain of one peer for another', async () => {
     const seat = await open();
     assert.equal(await hello(seat, chainOf(lower, [upper, lower])), '<hello>');
     assert.notEqual(await hello(seat, chainOf(lower, [strictUpper, lower])), '<hello>');

@@ -143,7 +143,7 @@ describe('QuorumTls', () => {
     ['a certificate of one side only', {}, { clientAuth: 'none' }],
   ];
   for (const [name, dialer, accepter, host] of through) {
-    it(`lets through ${name}`, async () => {
+    it(`accepts ${name}`, async () => {
       const [from, to] = [await server(dialer), await server(accepter)];
       assert.equal(await talk(from, to, host), '<hello>');
       assert.deepEqual([warnings(from), warnings(to)], [[], []]);
@@ -223,7 +223,7 @@ describe('QuorumTls', () => {
     ],
   ];
   for (const [name, dialer, accepter, who, says] of cut) {
-    it(`cuts ${name}, with one line`, async () => {
+    it(`disconnects ${name}, and logs one line`, async () => {
       const [from, to] = [await server(dialer), await server(accepter)];
       assert.notEqual(await talk(from, to), '<hello>');
       const told = who === 'from' ? from : to;
@@ -245,7 +245,7 @@ describe('QuorumTls', () => {
     }
   });
 
-  it('knows an IPv6 address however it is spelled', async () => {
+  it('matches an IPv6 address however it is spelled', async () => {
     const [from, to] = [
       await server({ keyFile: files.six }),
       await server({ keyFile: files.six }, '::1'),
@@ -254,7 +254,7 @@ describe('QuorumTls', () => {
     assert.deepEqual([warnings(from), warnings(to)], [[], []]);
   });
 
-  it('tells once of a server that it cannot reach, and again when it could meanwhile', async () => {
+  it('warns once of an unreachable server, and again if it recovered in between', async () => {
     const from = await server();
     const file = pem('changing', ours.issue({ subject: [[CN, 'member']], ...ELSEWHERE }));
     const to = await server({ keyFile: file, reloadsFiles: true });
@@ -270,7 +270,7 @@ describe('QuorumTls', () => {
     assert.equal(warnings(from).length, 2);
   });
 
-  it('dials with changed files as well, and keeps open connections', async () => {
+  it('uses changed files for outgoing connections too, and keeps open ones', async () => {
     const file = pem('renewed', ours.issue({ subject: [[CN, 'member']], ...HERE }));
     const from = await server({ keyFile: file, reloadsFiles: true });
     const to = await server();
@@ -285,7 +285,7 @@ describe('QuorumTls', () => {
     );
   });
 
-  it('cuts who connects and is silent', async () => {
+  it('disconnects a peer that connects and sends nothing', async () => {
     const to = await server({ silenceMs: 300, takesPlain: true });
     const silent = await to.world.connect();
     assert.equal(await readToEnd(silent), '');
@@ -305,7 +305,7 @@ describe('QuorumTls', () => {
     await once(half, 'close');
   });
 
-  it('closes behind the last byte, whoever closes', async () => {
+  it('closes after the last byte, whichever side closes', async () => {
     const [from, to] = [await server(), await server()];
     const total = 1 << 20;
     to.world.machine.onInput = (heard, output) => {
@@ -319,7 +319,7 @@ describe('QuorumTls', () => {
     assert.equal(machine.bytesReceived, total);
   });
 
-  it('does not resume sessions: each connection is judged by the authorities of now', async () => {
+  it('does not resume sessions: each connection is checked against the current CAs', async () => {
     const to = await server({ acceptedHostCheck: 'none' });
     const own = ours.issue({ subject: [[CN, 'member']], ...HERE });
     const options = { port: to.world.port, host: '127.0.0.1', ca: ours.pem, key: own, cert: own };

@@ -1,6 +1,6 @@
 /**
- * Revocation checks: the verdict and the reason for each kind of CRL and OCSP response, large and
- * damaged lists, and chains that try to mislead the check.
+ * Tests revocation checks: the verdict and the reason for each kind of CRL and OCSP response, large
+ * and damaged lists, and chains that try to mislead the check.
  */
 
 import assert from 'node:assert/strict';

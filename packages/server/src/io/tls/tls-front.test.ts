@@ -28,7 +28,7 @@ import { TlsServer } from './tls-server.ts';
 useSeats();
 
 describe('TlsFront, a secure port', () => {
-  it('carries bytes both ways and names the client by its certificate', async () => {
+  it('carries bytes both ways and identifies the client by its certificate', async () => {
     const seat = await open();
     assert.equal(await hello(seat, alice), '<hello>');
     assert.deepEqual(openings(seat), ['client over TLS x509 CN=alice,O=Acme\\, Inc.']);
@@ -36,7 +36,7 @@ describe('TlsFront, a secure port', () => {
     assert.equal(seat.log.length, 1);
   });
 
-  it('carries long streams, and closes behind the last byte', async () => {
+  it('carries long streams, and closes after the last byte', async () => {
     const seat = await open();
     const { machine } = seat.world;
     const total = 5 << 20;
@@ -56,7 +56,7 @@ describe('TlsFront, a secure port', () => {
     assert.ok(text.endsWith('end'));
   });
 
-  it('does not resume sessions: each client is judged by the authorities of now', async () => {
+  it('does not resume sessions: each client is checked against the current CAs', async () => {
     const seat = await open();
     const first = connect(seat, alice, { maxVersion: 'TLSv1.2' });
     await once(first, 'secureConnect');
@@ -124,7 +124,7 @@ describe('TlsFront, a secure port', () => {
     });
   }
 
-  it('names who speaks no TLS, once, and closes it', async () => {
+  it('logs a client that does not use TLS once, and disconnects it', async () => {
     const seat = await open();
     for (const said of ['a connect request of a plain client', 'ruok', 'GET / HTTP/1.1\r\n\r\n']) {
       const socket = await seat.world.connect();
@@ -138,7 +138,7 @@ describe('TlsFront, a secure port', () => {
     assert.deepEqual(more, []);
   });
 
-  it('lets in whoever has no certificate where none is needed, as nobody', async () => {
+  it('admits a client without a certificate anonymously if none is required', async () => {
     for (const clientAuth of ['want', 'none'] as const) {
       const seat = await open({ clientAuth });
       assert.equal(await hello(seat, null), '<hello>');
@@ -152,12 +152,12 @@ describe('TlsFront, a secure port', () => {
     assert.deepEqual(openings(unasked), ['client over TLS']);
   });
 
-  it('lets in a certificate that names the address where that is wanted', async () => {
+  it('admits a certificate that names the address if that is required', async () => {
     const seat = await open({ checksClientAddress: true });
     assert.equal(await hello(seat, ours.issue({ subject: ALICE, ips: ['127.0.0.1'] })), '<hello>');
   });
 
-  it('bounds handshakes under way, and forgets those that fail', async () => {
+  it('limits handshakes in progress, and forgets those that fail', async () => {
     const seat = await open({ handshakesMax: 2 });
     for (let count = 0; count < 6; count++) {
       assert.notEqual(await hello(seat, null), '<hello>');
@@ -183,7 +183,7 @@ describe('TlsFront, a secure port', () => {
 });
 
 describe('TlsFront, a port between servers', () => {
-  it('lets the newest in when too many say nothing, and the oldest go', async () => {
+  it('closes the oldest of too many silent connections to admit the newest', async () => {
     const seat = await open({ handshakesMax: 2, closesOldest: true }, 'client');
     const silent = [await seat.world.connect(), await seat.world.connect()];
     const [first, second] = silent.map((socket) => once(socket, 'close'));
@@ -196,7 +196,7 @@ describe('TlsFront, a port between servers', () => {
 });
 
 describe('TlsFront, a unified port', () => {
-  it('takes plain connections and TLS, told apart by the first byte', async () => {
+  it('accepts plain and TLS connections, distinguished by the first byte', async () => {
     const seat = await open({}, 'client');
     assert.equal(await hello(seat, alice), '<hello>');
     const plain = await seat.world.connect();
@@ -206,7 +206,7 @@ describe('TlsFront, a unified port', () => {
     assert.deepEqual(openings(seat), ['client over TLS x509 CN=alice,O=Acme\\, Inc.', 'client']);
   });
 
-  it('takes them byte by byte', async () => {
+  it('accepts both when they arrive byte by byte', async () => {
     const seat = await open({}, 'client');
     const plain = await seat.world.connect();
     plain.setNoDelay(true);
@@ -229,7 +229,7 @@ describe('TlsFront, a unified port', () => {
     relay.close();
   });
 
-  it('judges certificates as a secure port does, and forgets who leaves in silence', async () => {
+  it('validates certificates like a secure port, and forgets silent disconnects', async () => {
     const seat = await open({ handshakesMax: 2 }, 'client');
     assert.notEqual(await hello(seat, null), '<hello>');
     for (let count = 0; count < 5; count++) {

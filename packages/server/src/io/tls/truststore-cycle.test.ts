@@ -1,4 +1,6 @@
-/** CAs that have signed each other. In a file of its own, because the process remembers them. */
+/**
+ * Tests CAs that have signed each other. This is a separate file because the process caches them.
+ */
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';

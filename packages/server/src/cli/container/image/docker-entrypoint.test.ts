@@ -25,7 +25,7 @@ function variables(more: NodeJS.ProcessEnv = {}): NodeJS.ProcessEnv {
 }
 
 describe('docker-entrypoint.sh', () => {
-  it('writes the configuration, becomes the server and ends with its code', async () => {
+  it('writes the configuration, execs the server and exits with its code', async () => {
     const given = variables({ ZOO_4LW_COMMANDS_WHITELIST: 'ruok' });
     // By its path: the one named in the path of an image is another word for it.
     const script = new URL('../../../../../../bin/zkServer.sh', import.meta.url).pathname;
@@ -39,7 +39,7 @@ describe('docker-entrypoint.sh', () => {
     assert.ok(bed.text('conf/zoo.cfg').endsWith(line));
   });
 
-  it('leaves zoo.cfg and myid that are there, and adds the lines of a directory else', async () => {
+  it('keeps an existing zoo.cfg and myid, and otherwise appends zoo.cfg.d', async () => {
     fs.mkdirSync(bed.at('conf/zoo.cfg.d'));
     fs.writeFileSync(bed.at('conf/zoo.cfg.d/10-more.cfg'), 'snapCount=7');
     fs.writeFileSync(bed.at('conf/zoo.cfg.d/notes.txt'), 'nothing');
@@ -55,7 +55,7 @@ describe('docker-entrypoint.sh', () => {
     assert.equal(bed.text('conf/zoo.cfg'), '# mine\n');
   });
 
-  it('keeps passwords to the user of the server', async () => {
+  it('makes passwords readable only by the server user', async () => {
     const login = { ZOO_ENABLE_AUTH: 'yes', ZOO_SERVER_USERS: 'u', ZOO_SERVER_PASSWORDS: 'p' };
     const [code] = await bed.outcome('docker-entrypoint.sh', ['true'], variables(login));
     assert.equal(code, 0);
@@ -63,7 +63,7 @@ describe('docker-entrypoint.sh', () => {
     assert.match(bed.text('conf/zoo_jaas.conf'), /user_u="p";/);
   });
 
-  it('does not start what cannot be, with one line', async () => {
+  it('rejects an invalid configuration with a one-line error', async () => {
     const refused = { ZOO_SERVERS: 'nonsense', JMXPORT: '1' };
     const [code, out, err] = await bed.outcome(
       'docker-entrypoint.sh',
@@ -75,7 +75,7 @@ describe('docker-entrypoint.sh', () => {
     assert.deepEqual(fs.readdirSync(bed.at('conf')), []);
   });
 
-  it('says in one line which variables mean nothing', async () => {
+  it('lists ignored variables in one line', async () => {
     const [code, , err] = await bed.outcome('docker-entrypoint.sh', ['true'], {
       ...variables(),
       JMXPORT: '1',

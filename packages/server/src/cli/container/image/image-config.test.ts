@@ -130,12 +130,12 @@ const ROWS: readonly [variables: Variables, changed: readonly string[]][] = [
 
 describe('zoo.cfg from variables', () => {
   for (const [variables, changed] of ROWS) {
-    it(`changes as ${JSON.stringify(variables)} says`, () => {
+    it(`reflects ${JSON.stringify(variables)}`, () => {
       assert.deepEqual(changes(variables), changed);
     });
   }
 
-  it("is docker-library's, byte by byte, without any", () => {
+  it("matches docker-library byte for byte if no variable is set", () => {
     assert.equal(configOf({}).zooCfg, DEFAULT);
   });
 });
@@ -160,7 +160,7 @@ describe('the id from variables', () => {
     });
   }
 
-  it('comes with the names of the others where replicas are counted', () => {
+  it('comes with the names of all members if ZOO_REPLICAS is set', () => {
     const { zooCfg } = configOf({ ZOO_REPLICAS: '2' }, { short: 'zk-1', domain: 'zk.ns.svc' });
     assert.match(zooCfg, /^server\.1=zk-0\.zk\.ns\.svc:2888:3888;2181$/m);
     assert.match(zooCfg, /^server\.2=zk-1\.zk\.ns\.svc:2888:3888;2181$/m);
@@ -182,7 +182,7 @@ describe('flags from variables', () => {
     });
   }
 
-  it('fit into the memory of the container, and name what means nothing', () => {
+  it('fit the memory limit of the container, and ignored variables are listed', () => {
     assert.deepEqual(imageConfig({}, HOST, GIB / 2).flags, ['-Xmx384M']);
     const { ignored } = configOf({ JMXPORT: '1', JMXDISABLE: '', KAFKA_JMX_OPTS: '-x' });
     assert.deepEqual(ignored, ['JMXPORT', 'KAFKA_JMX_OPTS']);
@@ -198,7 +198,7 @@ describe('logins from variables', () => {
     ZOO_CLIENT_PASSWORD: 'b0b',
   };
 
-  it('are a JAAS file, and lines that ask for a login', () => {
+  it('produce a JAAS file and settings that require a login', () => {
     const { jaas, zooCfg, flags } = configOf(login);
     const module = 'org.apache.zookeeper.server.auth.DigestLoginModule required';
     assert.equal(
@@ -269,7 +269,7 @@ const REFUSALS: readonly [variables: Variables, message: RegExp][] = [
   ],
 ];
 
-describe('variables that cannot be', () => {
+describe('invalid variables', () => {
   for (const [variables, message] of REFUSALS) {
     it(`are refused: ${JSON.stringify(variables)}`, () => {
       assert.throws(() => configOf(variables), { message, exitCode: 1 });

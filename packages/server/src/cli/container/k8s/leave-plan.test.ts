@@ -92,7 +92,7 @@ describe('checkLeaving', () => {
 });
 
 describe('haveCaughtUp', () => {
-  it('wants a quorum of those that stay at the highest zxid', () => {
+  it('requires a quorum of the remaining members at the highest zxid', () => {
     const config = configOf([1, 2, 3, 4]);
     const behind = statesOf({ 1: 7, 2: 9, 3: 8, 4: 9 });
     assert.equal(highestZxid(behind), 9);

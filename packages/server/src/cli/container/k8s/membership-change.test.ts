@@ -1,4 +1,4 @@
-/** Joining and leaving against an ensemble that refuses, answers late, or not at all. */
+/** Tests joining and leaving when the ensemble refuses, replies late or does not reply. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
@@ -62,7 +62,7 @@ async function run(
 }
 
 describe('join', () => {
-  it('ends at its deadline where the pod cannot get in step, and says so in one line', async () => {
+  it('fails at its deadline with a one-line error if the pod cannot sync', async () => {
     const ensemble = new FakeEnsemble('NEWCONFIGNOQUORUM');
     const { said, error, tookMs } = await run(600, (deadline, say) =>
       join(ensemble, { deadline, say, dryRun: false, line: LINE }),
@@ -77,7 +77,7 @@ describe('join', () => {
     assert.ok(ensemble.attemptCount <= 5, `it asked ${ensemble.attemptCount} times`);
   });
 
-  it('asks again after a refusal that passes, and not after another', async () => {
+  it('retries after a transient error, but not after a permanent one', async () => {
     const passing = new FakeEnsemble('RECONFIGINPROGRESS', 'CONNECTIONLOSS', 'BADVERSION');
     const { error } = await run(60_000, async (deadline, say) => {
       const joined = join(passing, { deadline, say, dryRun: false, line: LINE });
@@ -96,7 +96,7 @@ describe('join', () => {
 });
 
 describe('leave', () => {
-  it('ends at its deadline where those that stay do not catch up', async () => {
+  it('fails at its deadline if the remaining members do not catch up', async () => {
     const ensemble = new FakeEnsemble();
     ensemble.committed = configOf('server.1=zk-0:2888:3888:participant;2181', LINE);
     const { error } = await run(300, (deadline, say) =>

@@ -81,13 +81,13 @@ describe('podZooCfg', () => {
     });
   }
 
-  it('refuses members in the part of all pods', () => {
+  it('rejects member settings in the configuration that all pods share', () => {
     for (const line of ['server.1=a:1:2;3', 'clientPort=2181', 'dynamicConfigFile=/x']) {
       assert.throws(() => podZooCfg(`${BASE}${line}\n`, PLAN, null), /members and the client port/);
     }
   });
 
-  it('says who the pod is, or what is wrong with its name', () => {
+  it('derives the pod identity from its name, or explains an invalid name', () => {
     assert.deepEqual(podIdentity({ ...PLAN, name: 'my-zk-12' }), {
       set: 'my-zk',
       ordinal: 12,
@@ -118,7 +118,7 @@ describe('preparePod', () => {
     return preparePod({ plan, ...files, environment, memoryLimitBytes: 512 * 1024 ** 2 });
   };
 
-  it('writes myid and zoo.cfg, and makes the password a digest', () => {
+  it('writes myid and zoo.cfg, and stores the password as a digest', () => {
     const args = prepare();
     const [property, file = ''] = args;
     assert.equal(
@@ -171,7 +171,7 @@ describe('preparePod', () => {
     ['', { JVMFLAGS: '-Dzookeeper.DigestAuthenticationProvider.digestAlg=SHA-256' }, SHA_256],
   ] as const;
   for (const [more, environment, wanted] of digests) {
-    it(`makes the digest of "pässword" as the server compares it: ${wanted}`, () => {
+    it(`computes the digest of "pässword" as the server does: ${wanted}`, () => {
       fs.writeFileSync(at('admin'), 'pässword\n');
       const [property] = prepare({}, environment, more, 'admin');
       assert.equal(property?.replace(/^.*superDigest=/, ''), `super:${wanted}`);
@@ -179,14 +179,14 @@ describe('preparePod', () => {
     });
   }
 
-  it('takes an empty password for none', () => {
+  it('treats an empty password as unset', () => {
     fs.writeFileSync(at('admin'), '\n');
     assert.deepEqual(prepare({}, {}, '', 'admin'), [at('conf/zoo.cfg')]);
     assert.equal(adminLogin(at('admin')), null);
     assert.equal(adminLogin(at('none')), null);
   });
 
-  it('refuses more memory than there may be, and writes nothing', () => {
+  it('rejects a memory setting above the limit, and writes nothing', () => {
     const limit = /: the memory limit is 512M$/;
     assert.throws(() => prepare({}, { JVMFLAGS: '-Xmx1g' }), limit);
     assert.throws(() => prepare({}, { SERVER_JVMFLAGS: '-Xmx1g -Xmx513m' }), limit);
@@ -197,7 +197,7 @@ describe('preparePod', () => {
     prepare({}, { SERVER_JVMFLAGS: '-Xmx512m' }, 'zabra.memory=512m\n');
   });
 
-  it('takes a new configuration and keeps the list of the ensemble', () => {
+  it('applies a new configuration and keeps the member list', () => {
     prepare();
     const list = at('conf/zoo.cfg.dynamic.100000007');
     fs.writeFileSync(list, lineOf(1) + lineOf(2));
@@ -209,7 +209,7 @@ describe('preparePod', () => {
     );
   });
 
-  it('refuses a list of the ensemble that names nobody', () => {
+  it('rejects an empty member list', () => {
     prepare();
     const list = at('conf/zoo.cfg.dynamic.100000007');
     fs.writeFileSync(at('conf/zoo.cfg'), `dataDir=old\ndynamicConfigFile=${list}\n`);
@@ -224,7 +224,7 @@ describe('preparePod', () => {
     assert.match(written, /^server\.1=a:2888:3888\nserver\.2=b:2888:3888\nserver\.3=zk-2/m);
   });
 
-  it('puts the parts of a directory together, in the order of their names', () => {
+  it('concatenates the files of a directory in name order', () => {
     fs.mkdirSync(at('parts'));
     fs.mkdirSync(at('parts/..data'));
     fs.writeFileSync(at('parts/zoo.cfg'), 'dataDir=/data');
@@ -235,7 +235,7 @@ describe('preparePod', () => {
     assert.throws(() => readBase(at('none')), /Cannot read/);
   });
 
-  it('never takes the volume of another pod', () => {
+  it('never uses the volume of another pod', () => {
     prepare();
     assert.throws(() => prepare({ name: 'zk-1' }), /Cannot start server 2: .*to server 1\. Give/);
     assert.equal(fs.readFileSync(at('data/myid'), 'latin1'), '1\n');

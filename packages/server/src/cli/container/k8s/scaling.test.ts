@@ -1,4 +1,4 @@
-/** `zabra k8s scale` against a model of an ensemble and its pods. */
+/** Tests `zabra k8s scale` against a model of an ensemble and its pods. */
 
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
@@ -93,7 +93,7 @@ it('K4: the voters follow the size, whichever call fails', async () => {
   }
 });
 
-it('adds no voter until all new pods follow', async () => {
+it('adds no voter until all new pods are following', async () => {
   for (const mode of [undefined, 'leader', 'standalone']) {
     const model = new Model(1, 2);
     if (mode !== undefined) model.pods.set(3, mode);

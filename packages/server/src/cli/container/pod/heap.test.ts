@@ -1,4 +1,4 @@
-/** The heap of a pod against the memory limit of its container. */
+/** Tests how a pod's heap size is checked against the memory limit of its container. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
@@ -13,7 +13,7 @@ describe('heapBytes', () => {
     ['1024K', 1024 ** 2],
     ['77', 77],
   ] as const) {
-    it(`makes ${bytes} of ${text}`, () => assert.equal(heapBytes(text), bytes));
+    it(`parses ${bytes} from ${text}`, () => assert.equal(heapBytes(text), bytes));
   }
 });
 
@@ -30,7 +30,7 @@ describe('fitHeap', () => {
     assert.equal(fitHeap('768M', true, GIB, '--heap').warning, null);
   });
 
-  it('makes the default fit, without a word', () => {
+  it('lowers the default silently', () => {
     const heap = fitHeap('2G', false, GIB, '--heap');
     assert.deepEqual(heap, { text: '768M', bytes: 768 * 1024 ** 2, warning: null });
     assert.equal(fitHeap('2G', false, 4 * GIB, '--heap').text, '2G');
@@ -55,7 +55,7 @@ describe('checkHeapVariables', () => {
     });
   }
 
-  it('lets pass what fits, and what a later flag takes back', () => {
+  it('accepts a heap that fits, or that a later flag overrides', () => {
     checkHeapVariables({ JVMFLAGS: '-Xmx1g', ZK_SERVER_HEAP: '1000' }, GIB);
     checkHeapVariables({ SERVER_JVMFLAGS: '-Xmx2g -Dx=y -Xmx512m' }, GIB);
     checkHeapVariables({}, GIB);

@@ -15,7 +15,7 @@ beforeEach(async () => {
 afterEach(() => bed.close());
 
 describe('zookeeper-ready', () => {
-  it('finds a server alive, serving and in a quorum, and gives its metrics', async () => {
+  it('checks liveness, serving and quorum, and prints the metrics', async () => {
     bed.run('start-zookeeper', bed.flags());
     await waitForWord(bed.port, 'srvr', /Mode: standalone/);
     const port = String(bed.port);
@@ -33,7 +33,7 @@ describe('zookeeper-ready', () => {
     }
   });
 
-  it('is content with a member without a quorum, unless asked for more', async () => {
+  it('accepts a member without a quorum, unless an option requires more', async () => {
     bed.run('start-zookeeper', bed.flags('--servers=3'));
     await waitForWord(bed.port, 'ruok', /^imok$/);
     const port = String(bed.port);
@@ -45,7 +45,7 @@ describe('zookeeper-ready', () => {
     }
   });
 
-  it('says in one line why it fails', async () => {
+  it('reports a failure in one line', async () => {
     const port = String(bed.port);
     const none = `zookeeper-ready: no answer to ruok on port ${port}\n`;
     assert.deepEqual(await bed.outcome('zookeeper-ready', [port]), [1, none, '']);
@@ -55,7 +55,7 @@ describe('zookeeper-ready', () => {
     assert.deepEqual([code, out.split(' ', 1)[0]], [1, 'Usage:']);
   });
 
-  it('does not take another answer for imok, nor wait for ever', async () => {
+  it('accepts only imok, and does not wait forever', async () => {
     let answer = 'imok\n';
     const server = net.createServer((socket) => {
       if (answer !== '') socket.end(answer);
@@ -82,8 +82,8 @@ const STOPPED = `require('node:net').createServer().listen(
   () => process.stdout.write('listening', () => process.kill(process.pid, 'SIGSTOP')),
 )`;
 
-describe('zookeeper-ready, at a server that stands still', () => {
-  it('gives up after 3 s, also where the connection itself waits', async () => {
+describe('zookeeper-ready, with a suspended server', () => {
+  it('times out after 3 s, even if connecting blocks', async () => {
     const server = spawn(process.execPath, ['-e', STOPPED, String(bed.port)]);
     const sockets: net.Socket[] = [];
     try {
@@ -118,7 +118,7 @@ describe('zkGenConfig.sh', () => {
     ZK_HEAP_SIZE: '128M',
   });
 
-  it('writes what the variables say and prints it', async () => {
+  it('writes and prints the configuration from the variables', async () => {
     bed.callMachine('zk-2');
     const more = { ...variables(), ZK_REPLICAS: '3', ZK_TICK_TIME: '1000', ZK_PURGE_INTERVAL: '1' };
     const [code, out, err] = await bed.outcome('zkGenConfig.sh', [], more);
@@ -145,7 +145,7 @@ describe('zkGenConfig.sh', () => {
     assert.equal(bed.text('data/myid'), '2\n');
   });
 
-  it('wants to know how many servers there are', async () => {
+  it('requires the number of servers', async () => {
     const wanted = 'Cannot configure: ZK_REPLICAS is not set, expected the number of servers\n';
     assert.deepEqual(await bed.outcome('zkGenConfig.sh', [], variables()), [1, '', wanted]);
   });

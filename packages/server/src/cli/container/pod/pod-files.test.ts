@@ -1,4 +1,4 @@
-/** The files of a pod against the tutorial's listings: for its flags, and for each flag alone. */
+/** Compares a pod's files with the tutorial's listings, and tests the effect of each flag. */
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
@@ -73,7 +73,7 @@ const FLAGS: readonly [flag: string, changes: readonly string[]][] = [
 ];
 
 describe('the files of a pod', () => {
-  it("are the tutorial's, byte by byte, for the tutorial's flags", () => {
+  it("match the tutorial byte for byte for its flags", () => {
     const settings = settingsOf(TUTORIAL_FLAGS);
     const golden = (name: string) => readFileSync(fileURLToPath(new URL(name, GOLDEN)), 'utf8');
     const files = podFiles(settings, podIdentity(HOST, 3, 0), settings.heap);
@@ -88,12 +88,12 @@ describe('the files of a pod', () => {
     });
   }
 
-  it('name the ports between servers in their lines', () => {
+  it('have the quorum and election ports in the server lines', () => {
     const lines = written(['--servers=2', '--server_port=1', '--election_port=2']);
     assert.match(lines, /^server\.2=zk-1\.zk-hs\.default\.svc\.cluster\.local:1:2$/m);
   });
 
-  it('are tried with every flag there is', () => {
+  it('are tested with every flag', () => {
     const flags = Object.values(POD_OPTIONS).map(({ flag }) => flag);
     const tried = FLAGS.map(([flag]) => flag.slice(2).split('=', 1)[0]);
     assert.deepEqual(tried.toSorted(), flags.toSorted());
@@ -123,12 +123,12 @@ const REFUSALS: readonly [flags: string, message: RegExp][] = [
 
 describe('podFlags and readOptions', () => {
   for (const [flag, message] of REFUSALS) {
-    it(`refuse ${JSON.stringify(flag)} with one line`, () => {
+    it(`reject ${JSON.stringify(flag)} with a one-line error`, () => {
       assert.throws(() => settingsOf([flag]), { message, exitCode: 1 });
     });
   }
 
-  it('take the last of equal flags, and the usage before anything else', () => {
+  it('use the last of repeated flags, and give priority to the help flag', () => {
     assert.equal(settingsOf(['--servers=3', '--servers=5']).servers, 5);
     assert.equal(podFlags(['--servers=3', '-h']), null);
     assert.equal(podFlags(['--help', '--unknown', '--servers']), null);

@@ -5,7 +5,7 @@ import { describe, it } from 'node:test';
 import { firstOrdinal, listedIdentity, podIdentity } from './pod-identity.ts';
 
 describe('podIdentity', () => {
-  it('counts ids from 1 and takes the domain from the machine', () => {
+  it('numbers IDs from 1 and takes the domain from the host', () => {
     const name = { short: 'my-zk-10', domain: 'zk.ns.svc.example.org' };
     const { id, hosts } = podIdentity(name, 11, 0);
     assert.equal(id, 11);
@@ -26,7 +26,7 @@ describe('podIdentity', () => {
     });
   }
 
-  it('refuses a pod beyond the servers, but for servers that stand alone', () => {
+  it('rejects an ordinal beyond the server count, except in standalone mode', () => {
     const name = { short: 'zk-3', domain: 'd' };
     const message = /^Cannot start "zk-3": the 3 servers are "zk-0" to "zk-2"; .* replica count$/;
     assert.throws(() => podIdentity(name, 3, 0), { message });
@@ -34,21 +34,21 @@ describe('podIdentity', () => {
   });
 });
 
-describe('podIdentity, of a set that begins with another ordinal', () => {
+describe('podIdentity, with a different start ordinal', () => {
   const name = (ordinal: number) => ({ short: `zk-${ordinal}`, domain: '' });
 
-  it('counts names and ids from there', () => {
+  it('numbers names and IDs from the start ordinal', () => {
     const hosts = ['zk-1', 'zk-2', 'zk-3'];
     assert.deepEqual(podIdentity(name(3), 3, 1), { id: 4, hosts, firstId: 2 });
   });
 
-  it('refuses pods before and behind', () => {
+  it('rejects pods below and above the range', () => {
     const message = /: the 3 servers are "zk-1" to "zk-3"; /;
     for (const ordinal of [0, 4])
       assert.throws(() => podIdentity(name(ordinal), 3, 1), { message });
   });
 
-  it('is told by a variable', () => {
+  it('reads the start ordinal from a variable', () => {
     assert.deepEqual([undefined, '', '0', '7'].map(firstOrdinal), [0, 0, 0, 7]);
     const message = /^Cannot read "ZABRA_FIRST_ORDINAL=one": expected \.spec\.ordinals\.start of/;
     assert.throws(() => firstOrdinal('one'), { message, exitCode: 1 });

@@ -21,7 +21,7 @@ const LINE = new RegExp(
 );
 
 describe('start-zookeeper', () => {
-  it('runs a server under the name of a JVM, logs each probe, ends with 143', async () => {
+  it('runs a server under the name of a JVM, logs each probe, exits with 143', async () => {
     const program = bed.run('start-zookeeper', bed.flags());
     await waitForWord(bed.port, 'ruok', /^imok$/);
     assert.equal(childOf(program.process.pid).name, 'java');
@@ -35,7 +35,7 @@ describe('start-zookeeper', () => {
     assert.equal(fs.existsSync(bed.at('data/myid')), false, 'a server alone has no id');
   });
 
-  it('passes SIGINT on, and how a server ends that something else has ended', async () => {
+  it('forwards SIGINT, and returns the exit code of a killed server', async () => {
     const endings = [
       ['SIGINT', false, 130],
       ['SIGTERM', true, 143],
@@ -50,7 +50,7 @@ describe('start-zookeeper', () => {
     }
   });
 
-  it('stays while its server is stopped and goes on', async () => {
+  it('keeps running while its server is suspended and resumed', async () => {
     const program = bed.run('start-zookeeper', bed.flags());
     await waitForWord(bed.port, 'ruok', /^imok$/);
     const { pid } = childOf(program.process.pid);
@@ -64,7 +64,7 @@ describe('start-zookeeper', () => {
     assert.equal((await program.ended).code, 143);
   });
 
-  it('ends with 143 when it is ended before its server runs', async () => {
+  it('exits with 143 if it is terminated before its server starts', async () => {
     const program = bed.run('start-zookeeper', bed.flags('--servers=3'));
     await new Promise((resolve) => program.process.once('spawn', resolve));
     while (childOf(program.process.pid).name === '') assert.equal(program.process.exitCode, null);
@@ -72,7 +72,7 @@ describe('start-zookeeper', () => {
     assert.equal((await program.ended).code, 143);
   });
 
-  it('takes level and form of the log from its flags', async () => {
+  it('takes the log level and format from its flags', async () => {
     const quiet = bed.run('start-zookeeper', bed.flags('--log_level=ERROR'));
     await waitForWord(bed.port, 'srvr', /Mode/);
     quiet.process.kill('SIGTERM');
@@ -87,7 +87,7 @@ describe('start-zookeeper', () => {
     }
   });
 
-  it('writes the id of a member once, and everything else at each start', async () => {
+  it('writes myid once, and all other files at each start', async () => {
     bed.callMachine('zk-1');
     const start = async (...flags: string[]) => {
       const program = bed.run('start-zookeeper', bed.flags('--servers=3', ...flags));
@@ -174,7 +174,7 @@ const REFUSALS: readonly Refusal[] = [
 
 describe('start-zookeeper refuses', () => {
   for (const { why, flags = [], variables = {}, hostName = 'zk-0', prepare, message } of REFUSALS) {
-    it(`${why}, with one line, and leaves everything as it was`, async () => {
+    it(`${why}, with a one-line error, and changes nothing`, async () => {
       bed.callMachine(hostName);
       fs.mkdirSync(bed.at('logs'));
       for (const name of ['zoo.cfg', 'java.env', 'log4j.properties']) {

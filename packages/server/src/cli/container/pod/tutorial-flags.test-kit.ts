@@ -1,4 +1,4 @@
-/** What the tutorial's manifest gives `start-zookeeper`, flag by flag. */
+/** The flags that the tutorial's manifest passes to `start-zookeeper`. */
 
 export const TUTORIAL_FLAGS: readonly string[] = [
   '--servers=3',
