@@ -70,7 +70,7 @@ describe(`third-party clients against three ${KIND} servers`, { concurrency: 1 }
     });
   });
 
-  it("the Apache shell creates, reads and watches across a leader failure", async () => {
+  it('the Apache shell creates, reads and watches across a leader failure', async () => {
     await withEnsemble(3, async (ensemble) => {
       const [first, second] = ensemble.servers.map((server) => server.clientPort);
       const before = Number(await figureOf((await ensemble.leader()).clientPort, 'Zxid'));

@@ -20,7 +20,7 @@ function publicMethods(): Set<string> {
   return new Set([...listing.matchAll(/(\w+)\(/g)].map(([, name = '']) => name));
 }
 
-test("docs/client.md lists every method of the Java client", () => {
+test('docs/client.md lists every method of the Java client', () => {
   const text = readFileSync(join(ROOT, 'docs/client.md'), 'utf8');
   const table = /<!-- table: java -->\n([^]*?)<!-- end of table -->/.exec(text)?.[1] ?? '';
   const firstCells = table.split('\n').map((row) => /^\| ([^|]*) \|/.exec(row)?.[1] ?? '');

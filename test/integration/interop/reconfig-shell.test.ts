@@ -84,7 +84,7 @@ async function printedBy(kind: ServerKind, extra: readonly string[]): Promise<st
   return found;
 }
 
-describe("reconfiguration by the Java admin client", { concurrency: 1 }, () => {
+describe('reconfiguration by the Java admin client', { concurrency: 1 }, () => {
   for (const [name, extra, lines] of [
     ['is answered as by Apache, done or refused', [], 25],
     ['is refused as by Apache where it is disabled', ['reconfigEnabled=false'], 5],

@@ -209,7 +209,7 @@ describe('HealthServer, connections without a request', () => {
 });
 
 describe('HealthServer, /metrics', () => {
-  it("returns server and process metrics in the Prometheus text format", async () => {
+  it('returns server and process metrics in the Prometheus text format', async () => {
     const response = await fetch(`${await start(SERVING)}/metrics`);
     assert.match(response.headers.get('content-type') ?? '', /^text\/plain; version=0\.0\.4/);
     const lines = (await response.text()).split('\n');

@@ -205,8 +205,8 @@ function addRepairs(program: Command): void {
     .addOption(
       repeated(
         '--merge [location]',
-        "Rebuild this server's data from its own intact files and from those at the location, " +
-          "such as another member's data directory. Repeat the option to add more locations",
+        "Rebuild this server's data from its own intact files. If you give a location, such as " +
+          "another member's data directory, its files are used too. May be repeated",
       ).preset(''),
     )
     .option('--accept-loss', 'With --merge, continue even if transactions may be lost')

@@ -6,7 +6,7 @@ import { load, notes, STANDALONE, useDirectory } from './zoo-cfg.test-kit.ts';
 
 useDirectory();
 
-it("loadSettings reads the misspelled purge interval key of the tutorial, and reports it", () => {
+it('loadSettings reads the misspelled purge interval key of the tutorial, and reports it', () => {
   const lines = [...STANDALONE, 'autopurge.purgeInteval=12'];
   assert.equal(load({ lines }).peer.autopurgeIntervalMs, 12 * 3_600_000);
   assert.match(notes({ lines }), /"autopurge\.purgeInteval" as "autopurge\.purgeInt/);

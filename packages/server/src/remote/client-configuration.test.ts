@@ -72,7 +72,7 @@ test('clientSecurity rejects revocation checks, which the shell does not support
   assert.throws(() => fromFile(SECURE, 'zookeeper.ssl.crl=true'), /certificate revocation/);
 });
 
-test("clientSecurity reads a Java truststore", () => {
+test('clientSecurity reads a Java truststore', () => {
   const lines = [SECURE, `zookeeper.ssl.trustStore.location=${TRUST}`];
   const tls = fromFile(...lines, 'zookeeper.ssl.trustStore.password=secret1');
   assert.equal(Object(tls).ca, AUTHORITIES);

@@ -183,7 +183,7 @@ export const MUTATIONS: readonly Mutation[] = [
   {
     rule: 'A member resynchronizes only from one that the evidence shows to be right',
     file: 'zab/leader/disputes.js',
-    find: 'claim === null ? null : this.#judge(claim);',
+    find: 'claim === null ? null : this.#evaluate(claim);',
     replace: "claim === null ? null : 'follower';",
     property: /^An intact member never gives up its data|^Servers at one zxid/,
     seeds: SEEDS_QUICK,

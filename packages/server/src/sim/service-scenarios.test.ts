@@ -175,7 +175,7 @@ describe('the ports of a member', () => {
     drill.settle();
     assert.ok(drill.clock.nowUs < 2_000_000, 'nobody waits for server 3');
     for (const sid of [1, 2, 3]) assert.equal(drill.countOf(sid, /Leaving/), 0);
-    assert.equal(drill.countOf(3, /EADDRINUSE.*avoids leadership/), 1);
+    assert.equal(drill.countOf(3, /EADDRINUSE.*avoids becoming the leader/), 1);
     drill.net.stopListening(hostOf(3), QUORUM_PORT);
     drill.server(2).kill();
     drill.waitFor('server 3 to lead', () => drill.leader() === 3);
@@ -192,7 +192,7 @@ describe('the ports of a member', () => {
     drill.start(2, 3);
     drill.run(10_000);
     assert.equal(drill.leader(), -1);
-    assert.equal(drill.countOf(3, /EADDRINUSE.*avoids leadership/), 1, 'it is told once');
+    assert.equal(drill.countOf(3, /EADDRINUSE.*avoids becoming the leader/), 1, 'it is told once');
     drill.net.stopListening(hostOf(3), QUORUM_PORT);
     drill.waitFor('server 3 to lead', () => drill.leader() === 3);
     drill.start(1);

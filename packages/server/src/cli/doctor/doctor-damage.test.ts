@@ -46,10 +46,10 @@ describe('the doctor and damage', () => {
     await expectFindings(
       withoutLastLogOfEpoch(),
       ['FILE-DAMAGED', 'HISTORY-REFUSED'],
-      /would repair itself/,
+      /will repair the damage/,
     );
     const manual = withoutLastLogOfEpoch('zabra.autoRepair=false');
-    await expectFindings(manual, ['FILE-DAMAGED', 'HISTORY-REFUSED'], /would not repair itself/);
+    await expectFindings(manual, ['FILE-DAMAGED', 'HISTORY-REFUSED'], /will not repair the damage/);
   });
 
   it('detects a missing log file by digests, or reports that it cannot', async () => {
@@ -96,7 +96,7 @@ describe('the doctor and damage', () => {
     });
   }
 
-  it("distinguishes damage in old Apache logs from a torn tail", async () => {
+  it('distinguishes damage in old Apache logs from a torn tail', async () => {
     const [torn, damaged] = [copy(), copy()];
     const endOfFirst = 16 + 12 + txn(0).bytes.length;
     for (const member of [torn, damaged]) kit.makeApache(member);

@@ -19,7 +19,7 @@ test('copyKeptHistories copies each replaced history to a separate directory', (
       string,
     ];
     for (const directory of [snap, log]) fs.mkdirSync(directory);
-    assert.throws(() => copyKeptHistories({ snap, log }, to), /No replaced history is kept/);
+    assert.throws(() => copyKeptHistories({ snap, log }, to), /There is no old data to export/);
     fs.writeFileSync(path.join(snap, 'snapshot.0'), 'present');
     fs.writeFileSync(path.join(snap, keptName(0x1f, 'snapshot.0')), 'old');
     fs.writeFileSync(path.join(log, keptName(0x1f, 'log.1')), 'log');

@@ -115,7 +115,7 @@ async function checkSeed(seed: number): Promise<void> {
   else if (hasDigests) assert.equal(refusal, null);
   // Without digests, damage around a change of epoch can destroy all evidence of the order.
   else if (refusal !== null)
-    assert.match(refusal, /too damaged to tell|nothing shows|no snapshot of/);
+    assert.match(refusal, /too damaged to tell|commit status is unknown|no snapshot of/);
   assert.deepEqual(members.slice(1).map(contents), before.slice(1));
   if (refusal === null) {
     assert.deepEqual(await stored(own), {
@@ -245,7 +245,7 @@ describe('a merge', () => {
 
   it('rejects a different history, detected by its ID or its transactions', async () => {
     const one = await member(1);
-    await assert.rejects(run([one, await member(2, txns, 8)], true), /their ids differ/);
+    await assert.rejects(run([one, await member(2, txns, 8)], true), /their history IDs differ/);
     const other = await member(3, kit.extend([], 1, 2, 99), 0);
     await assert.rejects(run([one, other], true), /they differ at 0x100000001/);
   });

@@ -90,7 +90,7 @@ it('an unfinished move protects its target from a recreated source', async () =>
     await client.create(from);
     await client.create(`${from}/b`, 'new');
     const repeat = () => move(at(from), at(to), { mirror: true }, progress, silent);
-    await assert.rejects(repeat(), /Both are kept/);
+    await assert.rejects(repeat(), /Both znodes are kept/);
     await client.delete(`${from}/b`);
     await repeat();
     for (const name of NAMES) assert.equal(await getText(client, to + name), 'old');

@@ -94,7 +94,7 @@ export abstract class RoleHost implements CommitSink {
   serveClients(order: WriteSequencer, epoch: number): void {
     const { kept } = this.parts.clients;
     const isNext = epoch === kept.keptEpoch + 1;
-    if (kept.isKeeping && !isNext) this.closeKept('this server skipped a leader's term');
+    if (kept.isKeeping && !isNext) this.closeKept('this server skipped an epoch');
     kept.serve(order);
   }
 

@@ -135,7 +135,7 @@ describe('zoo.cfg from variables', () => {
     });
   }
 
-  it("matches docker-library byte for byte if no variable is set", () => {
+  it('matches docker-library byte for byte if no variable is set', () => {
     assert.equal(configOf({}).zooCfg, DEFAULT);
   });
 });

@@ -93,7 +93,9 @@ function section(name: string, options: readonly string[]): string {
 
 function option(name: string, value: string): string {
   if (/["\\$\s]/.test(name) || /["\\\r\n]|\$\{/.test(value)) {
-    const reason = `the name or password contains a backslash, a double quote or "$\{"`;
+    const reason =
+      'a name may not contain a backslash, a double quote, "$" or white space, and a password ' +
+      `may not contain a backslash, a double quote, "$\{" or a line break`;
     throw refusal(`Cannot write the login "${name}": ${reason}`);
   }
   return `${name}="${value}"`;

@@ -73,7 +73,7 @@ const FLAGS: readonly [flag: string, changes: readonly string[]][] = [
 ];
 
 describe('the files of a pod', () => {
-  it("match the tutorial byte for byte for its flags", () => {
+  it('match the tutorial byte for byte for its flags', () => {
     const settings = settingsOf(TUTORIAL_FLAGS);
     const golden = (name: string) => readFileSync(fileURLToPath(new URL(name, GOLDEN)), 'utf8');
     const files = podFiles(settings, podIdentity(HOST, 3, 0), settings.heap);
