@@ -12,6 +12,8 @@ podSecurityContext:
   runAsUser: 1001
   runAsGroup: 1001
   fsGroup: 1001
+serviceAccount:
+  create: true
 containerPorts:
   tls: 3181
   metrics: 9141

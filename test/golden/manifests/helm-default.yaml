@@ -1,4 +1,4 @@
-# helm template my deploy/helm/zookeeper --kube-version 1.30.0 # sources a3bc87bc0b051df4
+# helm template my deploy/helm/zookeeper --kube-version 1.30.0 # sources 1babb13ddf8fd4ab
 ---
 # Source: zookeeper/templates/disruption-budget.yaml
 apiVersion: policy/v1

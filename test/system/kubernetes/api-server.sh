@@ -145,7 +145,17 @@ for _ in 1 2; do helm upgrade s $CHART --set replicaCount=0 >/dev/null; done
 said 'an empty pod of a stopped ensemble has no members' 0 members
 says 'a stopped ensemble does not start smaller' 'stopped with 3 pods' 'upgrade s' \
   '--set replicaCount=1'
-says 'it starts with its size' 'pre-upgrade hooks failed' 'upgrade s' '--set replicaCount=3'
+said 'a rollback is told the size before the stop' 3 \
+  kubectl get configmap s-zookeeper --output 'jsonpath={.data.replicas}'
+says 'a size of null is refused' 'replicaCount is null' 'upgrade s' '--set replicaCount=null'
+says 'it starts with its size' 'post-upgrade hooks failed' 'upgrade s' '--set replicaCount=3'
+kubectl create namespace b >/dev/null
+helm -n b install my test/system/kubernetes/bitnami/chart --set reference=none >/dev/null
+for upgrade in 'a takeover' 'the next upgrade'; do
+  check "$upgrade of Bitnami's release" helm -n b upgrade my $CHART -f $CHART/values-bitnami.yaml \
+    --set replicaCount=3 --no-hooks
+done
+check 'both keep what the old pods need' kubectl -n b get cm/my-zookeeper-scripts sa/my-zookeeper
 claim data-old-zookeeper-1
 says 'a claim from a larger size stops a takeover' 'could start a second ensemble' 'install old' \
   "-f $CHART/values-bitnami.yaml"

@@ -11,6 +11,9 @@
 
 {{- define "zookeeper.checkValues" -}}
 {{- $values := .Values -}}
+{{- if kindIs "invalid" $values.replicaCount -}}
+{{- fail "replicaCount is null. Set it to the number of servers, or to 0 to stop them" -}}
+{{- end -}}
 {{- $users := "enabled serverUsers serverPasswords existingSecret" -}}
 {{- range list
   (list "auth" $values.auth "existingSecret client quorum")

@@ -13,3 +13,12 @@
 {{- end -}}
 {{- toYaml $found -}}
 {{- end -}}
+
+{{- /* If these values stop a release, the number of pods that it had when it last ran. */ -}}
+{{- define "zookeeper.stoppedSize" -}}
+{{- $live := include "zookeeper.liveSet" . | fromYaml -}}
+{{- if and $live (not (int .Values.replicaCount)) -}}
+{{- $former := $live.metadata.annotations | default dict -}}
+{{- coalesce (int (get $former "zabra/stopped-replicas")) (int (get $former "zabra/replicas")) (int $live.spec.replicas) | int -}}
+{{- end -}}
+{{- end -}}

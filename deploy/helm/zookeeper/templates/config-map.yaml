@@ -12,5 +12,6 @@ data:
   {{- /* How many pods one with an empty volume waits for; at 0 it does not start. It is not an
   argument, because a change would restart all pods. */}}
   members: {{ toString $members | quote }}
-  {{- /* The scaling hook reads the size before a change from here. */}}
-  replicas: {{ int .Values.replicaCount | toString | quote }}
+  {{- /* The scaling hook reads the size before a change from here. A stopped ensemble keeps its
+  size, so that a rollback cannot start it with fewer pods. */}}
+  replicas: {{ include "zookeeper.stoppedSize" . | default (toString (int .Values.replicaCount)) | quote }}

@@ -29,11 +29,14 @@
 {{- if and $live (not (hasKey ($live.metadata.annotations | default dict) "zabra/replicas")) }}
 {{- $shrink = append $shrink (printf "--former-replicas=%d" (int $live.spec.replicas)) }}
 {{- end }}
+{{- /* checkUpgrade decides whether an upgrade may start a stopped ensemble with fewer pods. */}}
+{{- $isStopped := and $live (not (int $live.spec.replicas)) (get ($live.metadata.annotations | default dict) "zabra/stopped-replicas") }}
+{{- $shrinkEvents := ternary (without $before "pre-upgrade") $before (not (empty $isStopped)) }}
 {{- /* With one name, the first job ends one that an interrupted upgrade has left running. Tools that
 render without a cluster need two names; for them, even a list is empty. */}}
 {{- $isOffline := empty (lookup "v1" "ConfigMap" .Release.Namespace "") }}
 {{- range list
-  (dict "suffix" ($isOffline | ternary "-shrink" "-scale") "events" $before "args" (concat $args $shrink))
+  (dict "suffix" ($isOffline | ternary "-shrink" "-scale") "events" $shrinkEvents "args" (concat $args $shrink))
   (dict "suffix" "-scale" "events" $after "args" $args) }}
 {{- $notes := dict "helm.sh/hook" (join "," .events) "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" "helm.sh/hook-output-log-policy" "hook-failed" }}
 ---

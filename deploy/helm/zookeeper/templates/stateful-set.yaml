@@ -19,11 +19,8 @@
 {{- $flags := .Values.jvmFlags | default "" }}
 {{- with .Values.heapSize }}{{ $flags = printf "-Xmx%dm %s" (int64 .) $flags | trim }}{{ end }}
 {{- $notes := dict "zabra/replicas" (toString (int .Values.replicaCount)) "zabra/layout" (include "zookeeper.layout" .) }}
-{{- $live := include "zookeeper.liveSet" . | fromYaml }}
-{{- if and $live (not (int .Values.replicaCount)) }}
-{{- $former := $live.metadata.annotations | default dict }}
-{{- $size := coalesce (int (get $former "zabra/stopped-replicas")) (int (get $former "zabra/replicas")) (int $live.spec.replicas) }}
-{{- $_ := set $notes "zabra/stopped-replicas" (toString (int $size)) }}
+{{- with include "zookeeper.stoppedSize" . }}
+{{- $_ := set $notes "zabra/stopped-replicas" . }}
 {{- end -}}
 apiVersion: apps/v1
 kind: StatefulSet

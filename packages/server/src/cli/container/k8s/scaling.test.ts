@@ -102,6 +102,12 @@ it('adds no voter until all new pods are following', async () => {
   }
 });
 
+it('fails if a voter leads an ensemble of its own', async () => {
+  const model = new Model(3, 3);
+  model.pods.set(3, 'leader');
+  await assert.rejects(run(model, 3, false, 100), /Servers 1 and 3 lead separate ensembles/);
+});
+
 it('without a quorum, blocks only an upgrade that removes running pods', async () => {
   const model = new Model(5, 0);
   await run(model, 3, true);

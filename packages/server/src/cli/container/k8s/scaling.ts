@@ -5,6 +5,7 @@
  */
 
 import type { EnsembleView } from '../../../remote/ensemble-view.ts';
+import type { EnsembleConfig } from '../../../zab/ensemble-config.ts';
 import { parseEnsembleText } from '../../../zab/ensemble-text.ts';
 import { leavingMembers } from './leave-plan.ts';
 import { type ChangeOptions, join, removeSurplus } from './membership-change.ts';
@@ -14,7 +15,7 @@ export interface ScaleOptions extends Omit<ChangeOptions, 'dryRun'>, SetPlan {
   readonly set: string;
   readonly replicas: number;
   readonly shrinkOnly?: boolean;
-  /** The size of the set before the change; 0 if it is stopped or unknown. */
+  /** The size of the set before the change; 0 if it is unknown. */
   readonly formerReplicas: number;
 }
 
@@ -66,7 +67,10 @@ async function attempt(cluster: Cluster, options: ScaleOptions): Promise<string>
   try {
     const change = { ...options, firstId: 1, dryRun: false };
     if (leavingMembers(await view.config(), change).length > 0) await removeSurplus(view, change);
-    if (!shrinkOnly) await addMissing(view, options);
+    if (!shrinkOnly) {
+      await addMissing(view, options);
+      await refuseSplit(view, options);
+    }
     const voters = (await view.config()).members.filter(({ role }) => role === 'participant');
     return `The voters are servers ${voters.map(({ sid }) => sid).join(', ')}`;
   } finally {
@@ -82,11 +86,26 @@ async function addMissing(view: View, options: ScaleOptions): Promise<void> {
     .filter((index) => members.every(({ sid }) => sid !== firstOrdinal + index + 1))
     .map((index) => voterLine(options, set, index));
   if (lines.length === 0) return;
-  const { config: joiners, error } = parseEnsembleText(lines.join('\n'));
-  if (joiners === null) throw new Error(`Cannot build the new server lines: ${error}`);
-  for (const [sid, { mode, reason }] of await view.states(joiners)) {
+  for (const [sid, { mode, reason }] of await view.states(configOf(lines))) {
     if (mode === 'follower') continue;
     throw new Error(`Server ${sid} does not follow: ${reason || `its mode is ${mode}`}`);
   }
   for (const line of lines) await join(view, { ...options, dryRun: false, line });
+}
+
+/** The configuration alone does not show a listed pod that leads an ensemble of its own. */
+async function refuseSplit(view: View, options: ScaleOptions): Promise<void> {
+  const { set, replicas } = options;
+  const lines = Array.from({ length: replicas }, (_, index) => voterLine(options, set, index));
+  const states = [...(await view.states(configOf(lines)))];
+  const leaders = states.filter(([, { mode }]) => mode === 'leader' || mode === 'standalone');
+  if (leaders.length <= 1) return;
+  const sids = leaders.map(([sid]) => sid).join(' and ');
+  throw new Error(`Servers ${sids} lead separate ensembles. Stop the one with the wrong data`);
+}
+
+function configOf(lines: readonly string[]): EnsembleConfig {
+  const { config, error } = parseEnsembleText(lines.join('\n'));
+  if (config === null) throw new Error(`Cannot build the new server lines: ${error}`);
+  return config;
 }

@@ -19,6 +19,13 @@ apiVersion: v1
 kind: ServiceAccount
 metadata: {name: my-zookeeper}
 ---
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: my-zookeeper-scripts}
+data:
+  setup.sh: |
+    ZOO_SERVER_ID=$((${HOSTNAME##*-} + 1)) exec /entrypoint.sh /run.sh
+---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata: {name: my-zookeeper}
@@ -37,7 +44,7 @@ spec:
       containers:
       - name: zookeeper
         image: {{ .Values.reference }}
-        command: [bash, -c, 'ZOO_SERVER_ID=$((${HOSTNAME##*-} + 1)) exec /entrypoint.sh /run.sh']
+        command: [bash, /scripts/setup.sh]
         securityContext:
           runAsUser: 1001
           runAsGroup: 1001
@@ -71,11 +78,13 @@ spec:
             command: [/bin/bash, -ec, ZOO_HC_TIMEOUT=2 /opt/bitnami/scripts/zookeeper/healthcheck.sh]
         {{- end }}
         volumeMounts:
+        - {name: scripts, mountPath: /scripts}
         - {name: data, mountPath: /bitnami/zookeeper}
         - {name: empty-dir, mountPath: /tmp, subPath: tmp}
         - {name: empty-dir, mountPath: /opt/bitnami/zookeeper/conf, subPath: conf}
         - {name: empty-dir, mountPath: /opt/bitnami/zookeeper/logs, subPath: logs}
       volumes:
+      - {name: scripts, configMap: {name: my-zookeeper-scripts}}
       - {name: empty-dir, emptyDir: {}}
   volumeClaimTemplates:
   - apiVersion: v1
