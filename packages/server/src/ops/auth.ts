@@ -9,6 +9,7 @@
 
 import { ErrorCode, type Id } from '@zabra/protocol';
 import type { AuthProvider } from './auth-provider.ts';
+import { DecisionCache } from './decision-cache.ts';
 import { DigestProvider, SUPER_SCHEME } from './digest-provider.ts';
 import { EnsembleProvider } from './ensemble-provider.ts';
 import { IpProvider } from './ip-provider.ts';
@@ -50,6 +51,7 @@ const FAILED: AuthOutcome = { code: ErrorCode.AUTHFAILED, add: [] };
 const ELSEWHERE: AuthOutcome = { code: ErrorCode.CONNECTIONLOSS, add: [] };
 
 export class AuthProviders {
+  readonly decisions = new DecisionCache();
   readonly #byScheme = new Map<string, AuthProvider>();
   readonly #schemes: SchemeOptions;
 

@@ -70,6 +70,22 @@ describe('BulkWork', () => {
     assert.equal(bed.read(OpCode.getChildren, list('/')).err, 'OK');
   });
 
+  for (const [name, run] of Object.entries<(bed: StateFixture) => unknown>({
+    'small writes': (bed) => Array.from({ length: 20 }, (_, n) => bed.create(`/p/${n}`)),
+    'one multi': (bed) => bed.prepare(OpCode.multi, checks),
+  })) {
+    it(`announces a turn that the clock shows to be slow, once: ${name}`, () => {
+      const bed = new StateFixture();
+      bed.create('/p');
+      const { bulk } = bed.state.database;
+      let count = 0;
+      bulk.onLongTurn = () => count++;
+      bulk.isTurnSlow = () => true;
+      run(bed);
+      assert.equal(count, 1);
+    });
+  }
+
   for (const [name, prepare] of Object.entries(OPERATIONS)) {
     it(`announces a long turn once, before the tree changes: ${name}`, () => {
       const bed = keeperFixture();

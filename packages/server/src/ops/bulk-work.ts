@@ -13,14 +13,26 @@ const VISITS_PER_UNIT = 16;
 const BYTES_PER_UNIT = 1024;
 /** A transaction up to this size is ordinary. */
 const ORDINARY_BYTES_MAX = 1 << 20;
+/** The clock is read once for this many operations. */
+const OPERATIONS_PER_CHECK = 8;
 
 export class BulkWork {
   /** Called at most once per turn, in the middle of an operation. It must not access the state. */
   onLongTurn: () => void = () => undefined;
+  /** Whether the turn has already lasted long. It detects work that nothing has counted. */
+  isTurnSlow: () => boolean = () => false;
   #work = 0;
+  #operationCount = 0;
 
   onTurn(): void {
     this.#work = 0;
+    this.#operationCount = 0;
+  }
+
+  /** Call before each part of a multi; `beforeBytes` calls it for requests and transactions. */
+  beforeOperation(): void {
+    if (++this.#operationCount % OPERATIONS_PER_CHECK !== 0) return;
+    if (this.#work < LONG_TURN_WORK && this.isTurnSlow()) this.beforeChanges(LONG_TURN_WORK);
   }
 
   beforeChanges(count: number): void {
@@ -35,6 +47,7 @@ export class BulkWork {
 
   /** Call before processing a request or transaction of this size. */
   beforeBytes(bytes: number): void {
+    this.beforeOperation();
     if (bytes > ORDINARY_BYTES_MAX) this.beforeChanges(Math.floor(bytes / BYTES_PER_UNIT));
   }
 }

@@ -83,6 +83,7 @@ export class Multi {
     while (this.#next(r) && !this.#done) {
       count++;
       p.database.bulk.beforeChanges(1);
+      p.database.bulk.beforeOperation();
       const op = this.find(this.#type);
       if (op === null) continue;
       if (refusal === ErrorCode.OK) {
@@ -131,6 +132,7 @@ export class Multi {
       const type = r.int();
       r.range();
       const next = r.rangeEnd;
+      a.database.bulk.beforeOperation();
       if (refusal !== ErrorCode.OK) this.#recordRefused(a, type);
       else this.#applySub(a, type);
       r.reset(r.buffer, next, end);

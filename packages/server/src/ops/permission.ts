@@ -7,8 +7,27 @@
 import type { Acl, Id } from '@zabra/protocol';
 import { ANYONE, type AuthProviders, SUPER_SCHEME, WORLD_SCHEME } from './auth.ts';
 
+/** Checking a shorter list is faster than a lookup in the cache. */
+const CACHED_ENTRIES_MIN = 16;
+
 /** `wanted` may have several bits of `Perms`: any of them suffices. */
 export function isPermitted(
+  acl: readonly Acl[],
+  wanted: number,
+  identities: readonly Id[],
+  providers: AuthProviders,
+): boolean {
+  if (acl.length < CACHED_ENTRIES_MIN) return decide(acl, wanted, identities, providers);
+  return decideOnce(acl, wanted, identities, providers);
+}
+
+const decideOnce: typeof isPermitted = (acl, wanted, identities, providers) => {
+  return providers.decisions.get(acl, wanted, identities, () => {
+    return decide(acl, wanted, identities, providers);
+  });
+};
+
+function decide(
   acl: readonly Acl[],
   wanted: number,
   identities: readonly Id[],

@@ -28,6 +28,8 @@ export class QuotaUsage implements QuotaIndex {
   readonly #holder: QuotaHolder;
   /** Paths that have a limits znode; never the root. */
   readonly #paths = new Set<string>();
+  /** The lengths that `#paths` has had; hashing every ancestor of a deep path is quadratic. */
+  readonly #lengths = new Set<number>();
   /** Null until a quota has been set, so that other servers pay nothing for it. */
   #sizes: SubtreeSizes | null = null;
   readonly #scratch = new JuteWriter(64);
@@ -89,9 +91,14 @@ export class QuotaUsage implements QuotaIndex {
       if (isLimitsPath(path) && quotedPath(path) !== '') limits.push(path);
     });
     for (const path of limits.sort()) {
-      this.#paths.add(quotedPath(path));
+      this.#track(quotedPath(path));
       this.#recount(quotedPath(path));
     }
+  }
+
+  #track(quoted: string): void {
+    this.#paths.add(quoted);
+    this.#lengths.add(quoted.length);
   }
 
   #onQuotaNodeCreated(path: string): void {
@@ -99,7 +106,7 @@ export class QuotaUsage implements QuotaIndex {
     if (quoted === '') return;
     const name = baseName(path);
     if (name === LIMITS_NAME) {
-      this.#paths.add(quoted);
+      this.#track(quoted);
       this.generation++;
     }
     if (name === STATS_NAME) this.#recount(quoted);
@@ -110,7 +117,7 @@ export class QuotaUsage implements QuotaIndex {
     if (this.isIdle) return '';
     let candidate = path;
     while (candidate.length > 1) {
-      if (this.#paths.has(candidate)) return candidate;
+      if (this.#lengths.has(candidate.length) && this.#paths.has(candidate)) return candidate;
       candidate = parentPath(candidate);
     }
     return '';

@@ -17,6 +17,8 @@ interface Size {
 
 export class SubtreeSizes {
   readonly #kept = new Map<string, Size>();
+  /** The lengths that its paths have had; hashing every ancestor of a deep path is quadratic. */
+  readonly #lengths = new Set<number>();
 
   get isEmpty(): boolean {
     return this.#kept.size === 0;
@@ -33,7 +35,9 @@ export class SubtreeSizes {
       if (++size.count % KEPT_COUNT_MIN === 0) onVisits(KEPT_COUNT_MIN);
       size.bytes += Math.max(nodes.dataBytes(ref), 0);
     });
-    if (size.count >= KEPT_COUNT_MIN) this.#kept.set(path, size);
+    if (size.count < KEPT_COUNT_MIN) return size;
+    this.#kept.set(path, size);
+    this.#lengths.add(path.length);
     return size;
   }
 
@@ -41,7 +45,7 @@ export class SubtreeSizes {
   onChanged(path: string, bytesMore: number, countMore: number): void {
     if (this.isEmpty) return;
     for (let at = path; at.length > 1; at = parentPath(at)) {
-      const size = this.#kept.get(at);
+      const size = this.#lengths.has(at.length) ? this.#kept.get(at) : undefined;
       if (size === undefined) continue;
       size.count += countMore;
       size.bytes += bytesMore;

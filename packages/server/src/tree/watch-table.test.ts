@@ -8,6 +8,7 @@ import { test } from 'node:test';
 import { EventType, WatcherType } from '@zabra/protocol';
 import fc from 'fast-check';
 import { WatchMode } from './watch-mode.ts';
+import { WatchRecords } from './watch-records.ts';
 import { WatchTable } from './watch-table.ts';
 
 const { NODE_CREATED, NODE_DELETED, NODE_DATA_CHANGED, NODE_CHILDREN_CHANGED } = EventType;
@@ -300,4 +301,15 @@ test('WatchTable equals the two naive tables after any operations', () => {
     }),
     { numRuns: 500 },
   );
+});
+
+test('an event deep in the tree hashes only ancestors that may have a recursive watch', (context) => {
+  const table = new WatchTable();
+  table.add('/cfg', 1, WatchMode.RECURSIVE);
+  table.add('/d/d/d', 2, WatchMode.RECURSIVE);
+  const find = context.mock.method(WatchRecords.prototype, 'find');
+  const told: number[] = [];
+  table.trigger(EventType.NODE_DATA_CHANGED, '/d'.repeat(1000), (id) => told.push(id), 100);
+  assert.deepEqual(told, [2]);
+  assert.ok(find.mock.callCount() <= 5, `${find.mock.callCount()} lookups`);
 });

@@ -42,6 +42,11 @@ export class WatchTable {
   #dataWatchCount = 0;
   #childWatchCount = 0;
   #recursiveCount = 0;
+  /**
+   * The lengths of the paths that had a recursive watch since there last was none. Only ancestors
+   * of such a length are looked up, because hashing every ancestor of a deep path is quadratic.
+   */
+  readonly #recursiveLengths = new Set<number>();
   #firing = 0;
   #told: number[] = [];
 
@@ -95,6 +100,10 @@ export class WatchTable {
     const entry = this.#entries.get(watcherId) ?? this.#addEntry(watcherId);
     const path = this.#records.findOrAdd(buffer, start, end);
     const edge = entry.edges.find(path);
+    if ((mode & WatchMode.RECURSIVE) !== 0) {
+      if (this.#recursiveCount === 0) this.#recursiveLengths.clear();
+      this.#recursiveLengths.add(end - start);
+    }
     if (edge === 0) {
       entry.edges.add(this.#records.addEdge(path, entry.slot, mode));
       this.#count(0, mode);
@@ -266,12 +275,18 @@ export class WatchTable {
     }
   }
 
-  /** Length of the parent of the encoded path's first `pathBytes` bytes; 0 if there is none. */
+  /**
+   * The length of the nearest ancestor of the encoded path's first `pathBytes` bytes that may have
+   * a recursive watch; 0 if there is none.
+   */
   #endAbove(pathBytes: number): number {
-    if (pathBytes <= 1) return 0;
-    const slash = this.#encoded.lastSlash(pathBytes);
-    // The root is the only path that ends with a slash.
-    return slash < 0 ? 0 : Math.max(slash, 1);
+    for (let end = pathBytes; end > 1; ) {
+      const slash = this.#encoded.lastSlash(end);
+      // The root is the only path that ends with a slash.
+      end = slash < 0 ? 0 : Math.max(slash, 1);
+      if (this.#recursiveLengths.has(end)) return end;
+    }
+    return 0;
   }
 
   /** Counts the watches on the path and on the encoded path's ancestors, stopping above `max`. */

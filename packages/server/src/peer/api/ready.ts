@@ -136,6 +136,8 @@ export class Ready {
    * links immediately instead of after the turn. It does not call the machine.
    */
   flushLinks: () => void = () => undefined;
+  /** Set by drivers that run in real time: whether the current turn has already lasted long. */
+  isTurnSlow: () => boolean = () => false;
 
   /** Marks an output as having something for the driver to do this turn. */
   touch(output: Output): void {

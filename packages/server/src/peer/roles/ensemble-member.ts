@@ -74,7 +74,9 @@ export class EnsembleMember implements LinksOwner, LinkAuthenticatorOwner {
     this.ports = new MemberPorts(this.#parts, this.campaign.mesh);
     this.#parts.reconfiguration.owner = this.ports;
     this.gate = new LinkAuthenticator(server, this.links, this.campaign.mesh, this);
-    server.state.database.bulk.onLongTurn = () => announceLongTurn(server, this);
+    const { bulk } = server.state.database;
+    bulk.onLongTurn = () => announceLongTurn(server, this);
+    bulk.isTurnSlow = () => server.ready.isTurnSlow();
   }
 
   get membership(): Membership {
