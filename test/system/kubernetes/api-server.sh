@@ -123,6 +123,9 @@ says 'data outside the volumes is refused' 'not on a volume' 'install t' \
   '--set extraConfig=dataLogDir=/var/lib/zookeeper-log'
 says 'a mounted zoo.cfg of Bitnami is refused' 'would have no effect' 'install t' \
   '--set extraVolumeMounts[0].name=c,extraVolumeMounts[0].mountPath=/opt/bitnami/zookeeper/conf'
+matches 'a restore writes to the dataDir of extraConfig' '/var/lib/zookeeper/snap' \
+  helm template r $CHART --show-only templates/restore.yaml \
+  --set replicaCount=0,restore.backup=latest,extraConfig=dataDir=/var/lib/zookeeper/snap
 check 'data on the volume is accepted' rendered --set extraConfig=dataLogDir=/var/lib/zookeeper/l
 jobs_of() { helm get hooks "$1" | grep -oE "$1-zookeeper-(scale|shrink)" | sort -u; }
 helm install first $CHART >/dev/null
@@ -151,9 +154,13 @@ says 'a size of null is refused' 'replicaCount is null' 'upgrade s' '--set repli
 says 'it starts with its size' 'post-upgrade hooks failed' 'upgrade s' '--set replicaCount=3'
 kubectl create namespace b >/dev/null
 helm -n b install my test/system/kubernetes/bitnami/chart --set reference=none >/dev/null
+kubectl -n b set env statefulset/my-zookeeper ZOO_DATA_LOG_DIR=/bitnami/zookeeper/txlog >/dev/null
+takeover="-f $CHART/values-bitnami.yaml --set replicaCount=3 --no-hooks --force-conflicts"
+says 'a takeover without their log is refused' 'add dataLogDir=/var/lib/zookeeper/txlog' \
+  '-n b upgrade my' "$takeover"
+takeover+=' --set extraConfig=dataLogDir=/var/lib/zookeeper/txlog'
 for upgrade in 'a takeover' 'the next upgrade'; do
-  check "$upgrade of Bitnami's release" helm -n b upgrade my $CHART -f $CHART/values-bitnami.yaml \
-    --set replicaCount=3 --no-hooks
+  check "$upgrade of Bitnami's release" sh -c "helm -n b upgrade my $CHART $takeover"
 done
 check 'both keep what the old pods need' kubectl -n b get cm/my-zookeeper-scripts sa/my-zookeeper
 claim data-old-zookeeper-1

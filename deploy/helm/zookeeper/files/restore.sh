@@ -1,6 +1,6 @@
-# The restore job. Arguments: the name of a backup or "latest", and the id of the server.
+# The restore job. Arguments: the name of a backup or "latest", the server ID, and dataDir.
 set -euo pipefail
-data=/var/lib/zookeeper/data
+data=$3
 backup=/backup/$1
 # Backup names sort by time, so the last match is the newest.
 if [ "$1" = latest ]; then for backup in /backup/zookeeper-*; do :; done; fi

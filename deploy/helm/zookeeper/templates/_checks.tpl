@@ -56,8 +56,7 @@
 {{- end -}}
 {{- $mounts := list "/var/lib/zookeeper" ($values.dataLogDir | default "/var/lib/zookeeper") -}}
 {{- range $values.extraVolumeMounts }}{{ $mounts = append $mounts .mountPath }}{{ end -}}
-{{- range $line := regexFindAll `(?m)^\s*data(Log)?Dir[\s=:]+\S+` (toString $values.extraConfig) -1 -}}
-{{- $path := regexReplaceAll `^\s*\w+[\s=:]+` $line "" | clean -}}
+{{- range $path := include "zookeeper.directories" . | fromYaml -}}
 {{- $isMounted := not $values.persistence.enabled -}}
 {{- range $mounts }}{{ $isMounted = or $isMounted (hasPrefix (print (clean .) "/") (print $path "/")) }}{{ end -}}
 {{- if not $isMounted }}{{ fail (printf "extraConfig puts data into %s, which is not on a volume. Use the value dataLogDir, or mount a volume there" $path) }}{{ end -}}
@@ -99,6 +98,23 @@
 {{- $isOn := (get (get $.Values (first $parts)) (last $parts) | default dict).enabled -}}
 {{- if and $isTheirs (has (get $variables $variable) (list "yes" "true")) (not $isOn) -}}
 {{- fail (printf "The running servers have %s.enabled, and these values do not. Add your own values with -f" $value) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{- /* Bitnami's pods mount the data volume at another path, and variables can move their files. */ -}}
+{{- define "zookeeper.checkDirectories" -}}
+{{- $variables := include "zookeeper.liveVariables" . | fromYaml -}}
+{{- if hasKey $variables "ZOO_SERVERS" -}}
+{{- $data := coalesce $variables.ZOO_CFG_dataDir $variables.ZOO_DATA_DIR "/bitnami/zookeeper/data" -}}
+{{- $log := coalesce $variables.ZOO_CFG_dataLogDir $variables.ZOO_DATA_LOG_DIR $data -}}
+{{- $ours := include "zookeeper.directories" . | fromYaml -}}
+{{- range $key, $path := dict "dataDir" (clean $data) "dataLogDir" (clean $log) -}}
+{{- $isOwnVolume := eq $path (clean ($.Values.dataLogDir | default "")) -}}
+{{- $same := ternary $path (regexReplaceAll "^/bitnami/zookeeper(/|$)" $path "/var/lib/zookeeper$1") $isOwnVolume -}}
+{{- if ne $same (get $ours $key) -}}
+{{- fail (printf "The running servers have %s=%s, and these values would start without its files. If the release has the value dataLogDir, keep it. Otherwise remove the variable that sets the directory, and add %s=%s to extraConfig" $key $path $key $same) -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}

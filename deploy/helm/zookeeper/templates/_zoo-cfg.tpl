@@ -54,3 +54,12 @@ ssl.quorum.clientHostnameVerification=false
 {{ . }}
 {{- end }}
 {{- end -}}
+
+{{- /* The effective dataDir and dataLogDir, as a map. extraConfig may override them. */ -}}
+{{- define "zookeeper.directories" -}}
+{{- $found := dict -}}
+{{- range regexFindAll `(?m)^\s*data(Log)?Dir[\s=:]+\S+` (include "zookeeper.zooCfg" .) -1 -}}
+{{- $_ := set $found (regexFind `\w+` .) (regexReplaceAll `^\s*\w+[\s=:]+` . "" | clean) -}}
+{{- end -}}
+{{- merge $found (dict "dataLogDir" $found.dataDir) | toYaml -}}
+{{- end -}}

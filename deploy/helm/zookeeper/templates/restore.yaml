@@ -4,6 +4,10 @@
 {{- if or (int $.Values.replicaCount) (not $persistence.enabled) }}
 {{- fail "restore.backup needs replicaCount=0 and persistence. After the restore, empty it and set replicaCount" }}
 {{- end }}
+{{- $data := (include "zookeeper.directories" $ | fromYaml).dataDir }}
+{{- if not (hasPrefix "/var/lib/zookeeper/" (print $data "/")) }}
+{{- fail (printf "The restore job mounts only the data volume, and dataDir is %s. Restore by hand; see docs/kubernetes.md" $data) }}
+{{- end }}
 {{- $set := include "zookeeper.fullname" $ }}
 {{- $first := include "zookeeper.firstOrdinal" $ }}
 {{- $claim := $persistence.existingClaim | default (printf "data-%s-%s" $set $first) }}
@@ -28,5 +32,5 @@ kind: Job
 metadata: {{- include "zookeeper.metadata" (dict "root" $ "suffix" "-restore" "component" "restore" "annotations" $notes) | nindent 2 }}
 spec:
   backoffLimit: 0
-  template: {{- include "zookeeper.jobPod" (dict "root" $ "component" "restore" "resources" $.Values.resources "claims" $claims "command" $command "args" (list . (add1 $first | toString))) | nindent 4 }}
+  template: {{- include "zookeeper.jobPod" (dict "root" $ "component" "restore" "resources" $.Values.resources "claims" $claims "command" $command "args" (list . (add1 $first | toString) $data)) | nindent 4 }}
 {{- end }}

@@ -1,6 +1,7 @@
 {{- include "zookeeper.checkValues" . }}
 {{- include "zookeeper.checkName" . }}
 {{- include "zookeeper.checkUpgrade" . }}
+{{- include "zookeeper.checkDirectories" . }}
 {{- include "zookeeper.checkLeftClaims" . }}
 {{- include "zookeeper.checkExisting" . }}
 {{- /* Then a pod must become ready without a quorum, or the next one is never created. */}}

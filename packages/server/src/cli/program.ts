@@ -216,8 +216,8 @@ function addRepairs(program: Command): void {
     .option('--backup <directory>', 'Copy the current files here before changing them')
     .option(
       '--kept <directory>',
-      'Export old data to this directory instead of recovering. A server keeps its old data ' +
-        'when a leader overwrites it with a different history',
+      'Do not recover; export to this directory the data that the server set aside when a ' +
+        'leader replaced its history',
     )
     .option(
       '--yes <confirmation>',

@@ -34,6 +34,20 @@ describe('openDataDirectories', () => {
     assert.equal(hasHistory(directories), false);
   });
 
+  it('refuses a standalone server whose dataLogDir was removed, until the log is moved', () => {
+    const directories = dataDirectories(root, '');
+    const open = () => openDataDirectories(directories, true);
+    const at = (name: string) => path.join(directories.snap, name);
+    open();
+    for (const name of ['snapshot.0', 'zabra.log-elsewhere']) fs.writeFileSync(at(name), '1\n');
+    refused(open, /last ran with a separate dataLogDir/);
+    for (const name of ['log.1', 'zabra.watermark', 'zabra.newest-log']) {
+      fs.writeFileSync(at(name), '');
+      open();
+      fs.rmSync(at(name));
+    }
+  });
+
   it('creates them with the group of the volume and the modes of the umask', () => {
     // A group that is not this process's own, where that can be had.
     if (process.getuid?.() === 0) fs.chownSync(root, 0, 12_345);

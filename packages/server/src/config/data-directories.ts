@@ -67,10 +67,28 @@ export function misplacedHistory({ snap, log }: DataDirectories): string | null 
   return null;
 }
 
+/**
+ * A message if `dataLogDir` was removed from the configuration of a standalone server, and the log
+ * was not moved; else null. An ensemble member notices the missing log itself, and repairs it.
+ */
+export function forgottenLogDirectory({ snap, log }: DataDirectories): string | null {
+  if (snap !== log || !fs.existsSync(path.join(snap, LOG_MARK))) return null;
+  const showsLog = (name: string): boolean =>
+    isSegmentName(name) || name === WATERMARK_FILE || name === NEWEST_LOG_MARK;
+  if (fs.readdirSync(snap).some(showsLog)) return null;
+  return (
+    `"${snap}" has no transaction log, because the server last ran with a separate dataLogDir. ` +
+    `Set dataLogDir again, or move its files here. If the log is lost, remove "${LOG_MARK}" to ` +
+    'start from the last snapshot'
+  );
+}
+
 export function openDataDirectories(directories: DataDirectories, autocreate: boolean): void {
   openOne(directories.log, autocreate);
   openOne(directories.snap, autocreate);
   for (const directory of new Set([directories.log, directories.snap])) checkFiles(directory);
+  const forgotten = forgottenLogDirectory(directories);
+  if (forgotten !== null) refuse(forgotten);
   if (directories.log === directories.snap) return;
   refuseFiles(directories.log, 'snapshot.', 'transaction logs');
   refuseFiles(directories.snap, 'log.', 'snapshots');

@@ -19,7 +19,7 @@ it('equal identities are matched against a long ACL only once', (context) => {
   assert.equal(matches.mock.callCount(), 20);
 });
 
-it('results stay right across lists, permissions and identities, and when the cache is full', () => {
+it('results are right for all lists, permissions and identities, also in a full cache', () => {
   const { providers } = new StateFixture().state.database;
   const prng = new Prng(26);
   const acls = Array.from({ length: 30 }, (_, n) => aclFor(n + 1, n));

@@ -303,7 +303,7 @@ test('WatchTable equals the two naive tables after any operations', () => {
   );
 });
 
-test('an event deep in the tree hashes only ancestors that may have a recursive watch', (context) => {
+test('a deep event hashes only ancestors that may have a recursive watch', (context) => {
   const table = new WatchTable();
   table.add('/cfg', 1, WatchMode.RECURSIVE);
   table.add('/d/d/d', 2, WatchMode.RECURSIVE);

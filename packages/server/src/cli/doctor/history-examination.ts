@@ -5,7 +5,11 @@
  */
 
 import { counterOf, EPOCH_MAX, epochOf, int64Hex, ZXID_MAX, zxidToHex } from '@zabra/protocol';
-import { type DataDirectories, misplacedHistory } from '../../config/data-directories.ts';
+import {
+  type DataDirectories,
+  forgottenLogDirectory,
+  misplacedHistory,
+} from '../../config/data-directories.ts';
 import { whyMergeUnfinished } from '../../host/merge-mark.ts';
 import type { DiskReader, DiskRequest } from '../../log/disk.ts';
 import { compressionOfName } from '../../log/file-names.ts';
@@ -62,7 +66,7 @@ export async function examineHistory(
   examineNames(survey, findings);
   const wrong = storeOptions.storage.isLogDirectorySeparate
     ? wrongDirectories(disk.reader, survey)
-    : null;
+    : forgottenLogDirectory(directories);
   if (wrong !== null) {
     findings.add('DATA-MIXED', wrong);
     return { facts, state: null, voters: null };

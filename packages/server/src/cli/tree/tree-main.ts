@@ -190,7 +190,10 @@ function addWriting(program: Command): void {
 }
 
 function toAuthOption(): Option {
-  return repeated('--to-auth <scheme:id>', 'Use this instead of --auth for the second location');
+  return repeated(
+    '--to-auth <scheme:id>',
+    'Credentials for the target, if they differ from --auth',
+  );
 }
 
 function withCopying(command: Command): Command {

@@ -1,5 +1,5 @@
 /**
- * LogRedirection writes to standard output or standard error when the stream is redirected to a
+ * LogRedirection writes log lines to a standard output or error stream that is redirected to a
  * file. Lines that cannot be written have nowhere else to go, so they are dropped and counted. The
  * count is reported once the file can be written again.
  */

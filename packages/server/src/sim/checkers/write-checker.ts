@@ -1,8 +1,8 @@
 /**
- * Checks that writes are linearizable. From the state just before a write's position in the
- * transaction order, the checker computes the expected result code and, on success, the expected
- * operations. The leader validates against its pending changes instead, and must reach the same
- * result. Session moves are not modeled, so any write may be refused because its session has moved.
+ * Checks that writes are linearizable. For each write, the checker takes the state after all
+ * earlier transactions, and computes the expected result code and changes. The leader must reach
+ * the same result, although it works from its pending changes. Session moves are not modeled, so
+ * any write may be refused because its session has moved.
  * From client-protocol.md 8 and 9.
  */
 

@@ -409,8 +409,7 @@ export class Learner {
   }
 
   #onDiverged(zxid: number): void {
-    const where = `at zxid 0x${zxidToHex(zxid)}`;
-    const reason = `the other members found that this server's data diverged ${where}`;
+    const reason = `the other members found that its data diverged at zxid 0x${zxidToHex(zxid)}`;
     this.#host.onDiverged(reason);
     this.#leave(reason);
   }

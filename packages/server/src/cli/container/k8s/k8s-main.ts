@@ -65,8 +65,8 @@ function addMembershipCommands(program: Command): void {
     .requiredOption('--replicas <count>', 'Number of pods that will remain', count)
     .option(
       '--set <name>',
-      'StatefulSet name for the "kubectl scale" command that is suggested when the members ' +
-        'have been removed (default: taken from their host names)',
+      'Name of the StatefulSet; used only in the "kubectl scale" hint at the end ' +
+        "(default: from the members' host names)",
     )
     .option('--first-id <id>', 'Server ID of the pod with ordinal 0', count, 1)
     .action(async (flags: LeaveFlags) => (await import('./change-main.ts')).runLeave(flags));

@@ -8,6 +8,8 @@ import { findMembers, type MemberPlace } from '../../../remote/members.ts';
 import { ADMIN_PORT_DEFAULT, reportMembers } from '../../status/status-main.ts';
 import { useLogins } from './pod-logins.ts';
 
+const REPAIR = '"helm upgrade --set scaling.always=true"';
+
 const podOf = (address: string): string => address.trim().replace(/[.:].*/s, '');
 
 export async function runPodStatus(servers: string): Promise<void> {
@@ -29,5 +31,5 @@ export function membershipFaults(servers: string, members: readonly MemberPlace[
   }
   return pods
     .filter((pod) => !members.some(({ host }) => podOf(host) === pod))
-    .map((pod) => `The pod ${pod} is not a member. Upgrade with scaling.always=true`);
+    .map((pod) => `The pod ${pod} is not a member. To add it, run ${REPAIR}`);
 }

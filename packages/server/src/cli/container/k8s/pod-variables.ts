@@ -22,7 +22,7 @@ export function withVariableLines(base: string, environment: Variables): string 
     if (before.get(key) === after.get(key)) continue;
     throw refusal(
       `Cannot start: a ZOO_CFG_ variable changes ${key}, which may move data off the volume. ` +
-        "Remove it, and set the directory in zoo.cfg or with the chart's values",
+        "Replace it with the same setting in zoo.cfg or in the chart's extraConfig",
     );
   }
   return text;
