@@ -34,6 +34,8 @@ export const Demand = {
   RESERVE: 8,
   /** Deletes of existing znodes, which are rejected only if the log write would fail. */
   DELETION: 16,
+  /** A multi that adds data and frees as much. The gaps that it leaves may enlarge the process. */
+  EXCHANGE: 32,
 } as const;
 
 /** The maximum size of a small request. */
@@ -90,7 +92,8 @@ export function demandOf(
   }
   if (tally.growthBytes < 0 && tally.isDeletion) return Demand.DELETION;
   // Whether other parts offset a growing one is an estimate. The reserve bounds its error.
-  return (isSmall ? Demand.NEUTRAL : Demand.BULKY) | (tally.hasGrowingPart ? Demand.RESERVE : 0);
+  const ofParts = tally.hasGrowingPart ? Demand.RESERVE | Demand.EXCHANGE : 0;
+  return (isSmall ? Demand.NEUTRAL : Demand.BULKY) | ofParts;
 }
 
 /** The number of operations in a multi; 0 for any other request. */

@@ -324,6 +324,18 @@ describe('full memory', () => {
     );
   });
 
+  it('refuses a multi that exchanges data once the full process nears its limit', () => {
+    const headroom = new MemoryHeadroom(() => undefined);
+    const refusesAt = (residentMib: number): boolean => {
+      const residentBytes = residentMib * MIB;
+      headroom.onSample({ limitBytes: 1000 * MIB, source: '', residentBytes, allocatedBytes: 0 });
+      headroom.measure(headroom.capacityBytes, 0);
+      assert.equal(headroom.refusals & (Demand.RESERVE | Demand.BULKY | Demand.DELETION), 0);
+      return (headroom.refusals & Demand.EXCHANGE) !== 0;
+    };
+    assert.deepEqual([800, 890, 800].map(refusesAt), [false, true, false]);
+  });
+
   it('does not let cycles of deletes and creates grow the process to its limit', () => {
     const headroom = new MemoryHeadroom(() => undefined);
     let residentBytes = 890 * MIB;

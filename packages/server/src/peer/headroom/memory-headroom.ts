@@ -79,7 +79,9 @@ export class MemoryHeadroom extends ResourceHeadroom {
 
   get refusals(): number {
     if (this.level !== Level.FULL) return 0;
-    return this.hasReserve ? Demand.GROWING : Demand.GROWING | Demand.RESERVE;
+    const isLarge = (this.#sample?.residentBytes ?? 0) > this.limitBytes * RELIEVED_PART;
+    const ofProcess = isLarge ? Demand.EXCHANGE : 0;
+    return Demand.GROWING | ofProcess | (this.hasReserve ? 0 : Demand.RESERVE);
   }
 
   get slackBytes(): number {
