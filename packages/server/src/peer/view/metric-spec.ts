@@ -129,8 +129,8 @@ export function detailedSet(...parts: Parameters<typeof summarySet>): MetricSpec
   return { ...summarySet(...parts), isDetailed: true };
 }
 
-export function only(when: When, spec: MetricSpec): MetricSpec {
-  return { ...spec, when };
+export function only(when: When, ...specs: readonly MetricSpec[]): MetricSpec[] {
+  return specs.map((spec) => ({ ...spec, when }));
 }
 
 /** A summary of `count` events that each took no measurable time. */

@@ -63,23 +63,20 @@ const OWN_METRICS: readonly MetricSpec[] = [
   gauge('max_file_descriptor_count', 'Limit on open files', (v) => v.stats.openFileCountMax),
   gauge('global_sessions', 'Number of global sessions', (v) => v.globalSessionCount),
   gauge('local_sessions', 'Local sessions on this server', (v) => v.localSessionCount),
-  only(
+  ...only(
     'ensemble',
     gauge('quorum_size', 'Number of voting members', (v) => v.quorumSize),
   ),
-  only(
+  ...only(
     'leader',
     gauge('learners', 'Connected learners', (v) => v.learnerCount),
-  ),
-  only(
-    'leader',
     gauge(
       'synced_followers',
       'Followers that are in sync with the leader',
       (v) => v.syncedFollowerCount,
     ),
   ),
-  only(
+  ...only(
     'observers',
     gauge(
       'synced_observers',
@@ -87,42 +84,27 @@ const OWN_METRICS: readonly MetricSpec[] = [
       (v) => v.syncedObserverCount,
     ),
   ),
-  only(
+  ...only(
     'leader',
     gauge(
       'synced_non_voting_followers',
       'Non-voting followers that are in sync with the leader',
       (v) => v.syncedNonVotingCount,
     ),
-  ),
-  only(
-    'leader',
     gauge('pending_syncs', 'Pending sync requests', (v) => v.pendingSyncCount),
-  ),
-  only(
-    'leader',
     gauge(
       'leader_uptime',
       'Time since this server became the leader, in ms',
       (v) => v.leaderUptimeMs,
     ),
-  ),
-  only(
-    'leader',
     gauge(
       'last_proposal_size',
       'Size of the last proposal, in bytes',
       (v) => v.stats.proposalBytes.last,
     ),
-  ),
-  only(
-    'leader',
     gauge('max_proposal_size', 'Size of the largest proposal, in bytes', (v) =>
       orNone(v.stats.proposalBytes, v.stats.proposalBytes.max),
     ),
-  ),
-  only(
-    'leader',
     gauge('min_proposal_size', 'Size of the smallest proposal, in bytes', (v) =>
       orNone(v.stats.proposalBytes, v.stats.proposalBytes.min),
     ),
@@ -257,35 +239,26 @@ const OWN_METRICS: readonly MetricSpec[] = [
     'Earliest expiry of the loaded TLS certificates, as Unix time; 0 without TLS',
     ({ stats: { expiries } }) => (expiries.size === 0 ? 0 : Math.min(...expiries.values()) / 1000),
   ),
-  only(
+  ...only(
     'ensemble',
     gauge(
       'zabra_zxids_left',
       'Number of zxids that remain in the current epoch',
       (v) => v.zxidsLeft,
     ),
-  ),
-  only(
-    'ensemble',
     counter('zabra_hand_overs', 'Leadership transfers', (s) => s.handOverCount),
-  ),
-  only(
-    'ensemble',
     summary(
       'zabra_client_pause_ms',
       'Time that clients waited during a leadership transfer, in ms',
       (s) => s.clientPauseMs,
     ),
-  ),
-  only(
-    'ensemble',
     gauge(
       'zabra_silent_members',
       'Connections to other members that were closed by fast failure detection',
       (v) => v.silenceCount,
     ),
   ),
-  only(
+  ...only(
     'leader',
     gauge(
       'zabra_unjoined_followers',
@@ -293,7 +266,7 @@ const OWN_METRICS: readonly MetricSpec[] = [
       (v) => v.unjoinedCount,
     ),
   ),
-  only(
+  ...only(
     'ensemble',
     gauge(
       'zabra_detection_floor_ms',
