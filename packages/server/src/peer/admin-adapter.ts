@@ -1,8 +1,10 @@
 /**
- * Gives the AdminServer access to a running server (operations.md 2). It answers commands, takes
- * and restores snapshots, closes client connections to shed load, and checks whether a caller has
- * all permissions on the root znode. Its methods are called between event loop iterations. The
- * callbacks passed to them run during an iteration, so they must do nothing but store their
+ * Gives the AdminServer access to a running server (operations.md 2). The adapter answers commands,
+ * takes and restores snapshots, and closes client connections to shed load. It also checks whether
+ * a caller has all permissions on the root znode.
+ *
+ * The adapter's methods are called between event loop iterations. However, the callbacks that these
+ * methods receive run during an iteration. A callback must therefore do nothing but store its
  * arguments.
  */
 

@@ -1,7 +1,7 @@
 /**
- * ForeignAddress: builds a hint for the error message when a server cannot listen on the address in
- * its server line. `myid` selects the line, so a server that was given another server's ID tries to
- * bind an address that its machine does not have.
+ * Builds a hint for the error message when a server cannot listen on its configured address. The
+ * server takes the address from the `server.N` line whose N equals `myid`. If `myid` contains
+ * another server's ID, the server tries to bind an address that its machine does not have.
  */
 
 import { isSameHost } from '@zabra/protocol';

@@ -1,8 +1,8 @@
 /**
  * Stops a server in steps, so that clients lose as few requests as possible. A leader first
  * transfers leadership to an up-to-date follower. The server then stops reading from clients and
- * answers their pending requests, after which `Peer` leaves the ensemble and syncs the log. Each
- * step has a timeout, so that shutdown cannot hang.
+ * answers their pending requests. Finally, `Peer` leaves the ensemble and syncs the transaction
+ * log. Each step has a timeout, so that shutdown cannot hang.
  */
 
 import type { Clients } from './clients/clients.ts';

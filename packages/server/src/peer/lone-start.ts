@@ -1,13 +1,13 @@
 /**
- * Decides whether a server may start standalone with data that was written by an ensemble. If the
- * server list is missing from the configuration by mistake, the server's data would diverge from
- * that of the other members. The rules are:
+ * Decides whether a server may start standalone with data that was written by an ensemble. A member
+ * starts standalone if the server list is missing from its configuration by mistake. Its data would
+ * then diverge from the data of the other members. The rules are:
  *
- * - If the data directory records that it belongs to an ensemble, the server refuses to start
- * unless `zabra.alone` is true.
- * - Data directories of Apache ZooKeeper and of older releases have no such record. If their
- * /zookeeper/config lists several servers, the server only warns, because it may have been
- * standalone for a long time.
+ * - A data directory can contain a record that it belongs to an ensemble. With such a record, the
+ * server starts standalone only if `zabra.alone` is true.
+ * - Data directories of Apache ZooKeeper and of older Zabra releases have no such record. In this
+ * case, the server warns if /zookeeper/config lists several servers. The server still starts,
+ * because it may have been standalone for a long time.
  */
 
 import { zxidToHex } from '@zabra/protocol';

@@ -1,11 +1,11 @@
 /**
- * Implements a whole server as one state machine, by combining storage (`log`), the replicated
- * state (`ops`), consensus (`zab`) and the client port. It loads the data at startup, runs
- * standalone or as an ensemble member, and shuts down.
+ * Implements a whole server as one state machine. The class combines storage (`log`), the
+ * replicated state (`ops`), consensus (`zab`) and the client port. It loads the data at startup,
+ * runs standalone or as an ensemble member, and shuts down.
  *
- * The class uses no sockets, files, clocks or threads, so the real event loop (`io/loop.ts`) and
- * the simulator can run the same code. Its inputs are method calls, and its outputs are the queues
- * in `ready`. `api/ready.ts` describes the order of the calls.
+ * The class uses no sockets, files, clocks or threads. The real event loop (`io/loop.ts`) and the
+ * simulator can therefore run the same code. The inputs of the class are method calls, and its
+ * outputs are the queues in `ready`. `api/ready.ts` describes the order of the calls.
  */
 
 import { formatHostPort, type Id } from '@zabra/protocol';

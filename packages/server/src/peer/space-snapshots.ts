@@ -1,7 +1,7 @@
 /**
- * Schedules extra snapshots to free disk space when space is low and autopurge is on (ADR 33). A
- * purge keeps a fixed number of snapshots, so it can delete the old snapshots and logs only after
- * that many newer snapshots have been written.
+ * Schedules extra snapshots when disk space is low and autopurge is on (ADR 33). A purge always
+ * keeps the newest N snapshots, where N is fixed. Writing N new snapshots therefore lets a purge
+ * delete the old snapshots and their logs, which frees disk space.
  */
 
 import { surveyDirectories } from '../log/survey.ts';

@@ -1,8 +1,8 @@
 /**
  * Keeps the most recently committed transactions in memory, so that a leader can send them to a
- * learner in a DIFF (quorum-protocol.md 7). Their number and total size are limited. If a new
- * transaction does not directly follow the previous one, the older ones are discarded, so that a
- * learner is never sent a history with a gap.
+ * learner in a DIFF (quorum-protocol.md 7). The number and total size of these transactions are
+ * limited. A learner must never receive a history with a gap. If a new transaction does not
+ * directly follow the last stored transaction, all stored transactions are therefore discarded.
  */
 
 import { assert, counterOf, epochOf } from '@zabra/protocol';

@@ -1,27 +1,29 @@
 /**
- * Encodes and decodes the version marker (called the declaration) by which Zabra servers recognize
- * each other. It is appended to FOLLOWERINFO, OBSERVERINFO, LEADERINFO and election notifications,
- * where Apache servers ignore it. A server that sends no marker is treated as an Apache server.
+ * Encodes and decodes the version marker by which Zabra servers recognize each other. The code
+ * calls this marker the declaration. The marker is appended to FOLLOWERINFO, OBSERVERINFO,
+ * LEADERINFO and election notifications. Apache servers ignore it there. A server that sends no
+ * marker is treated as an Apache server.
  *
  *   declaration = int magic "ZABR", int version
  *
  * Two servers use the lower of their versions, and skip trailing bytes that they do not know (ADR
- * 19). Each version adds the following:
+ * 19). The versions are:
  *
- * 1. The marker itself. A leader may synchronize by TRUNC, and its snapshots match their zxid
- * exactly.
- * 2. The packets for leadership transfer (`own-packets.ts`), timeouts in PINGs (`heartbeat.ts`),
- * and the marker in notifications.
+ * 1. The marker is introduced. A leader may synchronize learners by TRUNC. The leader's snapshots
+ * match their zxid exactly.
+ * 2. The packets for leadership transfer are added (`own-packets.ts`). PINGs carry timeouts
+ * (`heartbeat.ts`), and notifications carry the marker.
  * 3. Notifications end with `string proposed`, the text of an uncommitted configuration
  * (`peer/member/pending-config.ts`). Learners report which sessions stayed connected during a
- * leadership transfer, so that observers that are connected to a follower keep their clients too.
+ * leadership transfer. This lets an observer keep its clients even if the observer is connected to
+ * a follower.
  * 4. Notifications add `zxid since, long id`, which identify the sender's history
- * (`other-histories.ts`), and LEADERINFO adds that ID. DIFF and TRUNC identify the last transaction
- * that the leader and the learner share (`match-point.ts`).
+ * (`other-histories.ts`). LEADERINFO adds the same `id`. DIFF and TRUNC identify the last
+ * transaction that the leader and the learner share (`match-point.ts`).
  * 5. Notifications add `zxid gap`. The sender may lack transactions that precede this zxid
  * (`peer/member/candidacy.ts`). The packets DIGEST and DIVERGED are added, and SNAP carries the
  * leader's tree digest (`testimony.ts`).
- * 6. The packets HEADROOM and REFUSALS, which report a lack of memory or disk space.
+ * 6. The packets HEADROOM and REFUSALS are added. They report a lack of memory or disk space.
  */
 
 import type { JuteReader, JuteWriter } from '@zabra/protocol';

@@ -1,8 +1,8 @@
 /**
- * Measures how long a learner was paused, so that the leader can extend the sessions of that
- * learner's clients by the same time. A learner reports client activity in its replies to PINGs, so
- * the pause is measured as the delay of these replies. Pauses of the leader itself are not counted
- * (`MemberPace.lostMs`).
+ * Measures how long a learner was paused. The leader extends the sessions of that learner's clients
+ * by the same time. A learner reports client activity in its replies to PINGs, so late replies mean
+ * late activity reports. The leader therefore takes the delay of these replies as the length of the
+ * pause. Pauses of the leader itself are not counted (`MemberPace.lostMs`).
  */
 
 /**

@@ -1,16 +1,17 @@
 /**
- * Detects a failed leader or learner sooner than syncLimit would, from silence on the connection
- * between two Zabra servers. Both servers must opt in, by adding a field to the PING and to its
- * reply. Apache servers never add the field and keep the usual timeouts.
+ * Detects the failure of a leader or learner before syncLimit expires. A Zabra server considers
+ * another Zabra server failed when their connection is silent for too long. Both servers must opt
+ * in: the leader adds a field to its PING, and the learner adds the field to its reply. Apache
+ * servers never add the field and keep the usual timeouts.
  *
  *   data of a PING    = int floorMs          (null from Apache servers)
  *   data of its reply = list of active sessions, int floorMs
  *
- * - `floorMs` is the shortest timeout that the receiver may apply to the sender. It is twice as
- * long as the pauses that the sender expects to have (`MemberPace.floorMs`).
+ * - `floorMs` is the shortest timeout that the receiver may apply to the sender. The sender sets it
+ * to twice the expected length of the sender's own pauses (`MemberPace.floorMs`).
  * - The receiver's own pauses do not count as silence, because packets may be waiting to be read.
- * - Before a server blocks its event loop for a long time, it sends an extra PING with `floorMs`
- * set to syncLimit (ADR 34).
+ * - Before a server blocks its event loop for a long time, it sends an extra PING. In this PING,
+ * `floorMs` is set to syncLimit (ADR 34).
  */
 
 import type { MemberPace } from './member-pace.ts';

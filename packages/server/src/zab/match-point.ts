@@ -1,8 +1,9 @@
 /**
- * Identifies the last transaction that a learner shares with its leader, so that the learner can
- * verify that both have the same history. Between Zabra servers, DIFF and TRUNC carry the header of
- * this transaction. The zxid alone is not enough, because an ensemble that lost its disks restarts
- * at epoch 1 and reuses zxids that a surviving member may still have.
+ * Identifies the last transaction that a learner shares with its leader. The learner uses this
+ * transaction to verify that both servers have the same history. The zxid alone is not enough. An
+ * ensemble that lost its disks restarts at epoch 1 and reuses zxids. A surviving member may still
+ * have different transactions with those zxids. Between Zabra servers, DIFF and TRUNC therefore
+ * carry the header of the last shared transaction:
  *
  *   header = long session, int cxid, zxid, long time, int type
  */

@@ -1,9 +1,11 @@
 /**
- * Tracks which other members have data written by clients, based on the information in their
- * election votes. New servers and servers that lost their disks can form a majority, but must not
- * start an empty ensemble while another member has data. If these servers have already started an
- * empty ensemble and no client has written to it, they abandon that ensemble and copy the other
- * member's data (ADR 25).
+ * Tracks which other members have data that clients wrote (ADR 25). The members report this in
+ * their election votes.
+ *
+ * New servers and servers that lost their disks have no data, but they can form a majority. They
+ * must not start an empty ensemble while another member has data. They may discover such a member
+ * only after they have started an empty ensemble. If no client has written to the new ensemble yet,
+ * they abandon it and copy that member's data.
  */
 
 import { epochOf, ServerState, SID_NONE, ZXID_NONE } from '@zabra/protocol';

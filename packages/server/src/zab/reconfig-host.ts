@@ -1,15 +1,15 @@
 /**
  * Defines the interface through which the leader and learner read and change the ensemble
- * configuration (quorum-protocol.md 15.4 and 15.5). The implementation,
- * `peer/member/role-reconfig.ts`, recognizes reconfig transactions and stores the proposed and
- * committed configurations. The rules are:
+ * configuration (quorum-protocol.md 15.4 and 15.5). `peer/member/role-reconfig.ts` implements the
+ * interface. That file recognizes reconfig transactions and stores the proposed and committed
+ * configurations. The rules are:
  *
  * - `ZabHost.verifiers` and `ensemble` reflect a change immediately.
- * - After `onProposed`, `onNewLeader` and `onEpoch`, calls to `onStored` and `onSynced` are delayed
- * until the new configuration is on disk. A member therefore never acknowledges a reconfiguration
- * that it could forget, which elections rely on.
- * - If a method returns a string, the server must stop leading or following, because the new
- * configuration changes its role or its leader. The string is the reason.
+ * - Elections require that a member never forgets a reconfiguration that it has acknowledged. After
+ * `onProposed`, `onNewLeader` or `onEpoch`, the server therefore delays calls to `onStored` and
+ * `onSynced`. The delay ends when the new configuration is on disk.
+ * - A method returns a string if the new configuration changes this server's role or its leader.
+ * The server must then stop leading or following. The string describes the reason.
  */
 
 import type { EnsembleConfig } from './ensemble-config.ts';

@@ -1,7 +1,7 @@
 /**
- * Decides which Kerberos principals may connect to the quorum and election ports. A ticket alone is
- * not enough: it proves only that the KDC knows its holder, which is true of every user and service
- * in all trusted realms.
+ * Decides which Kerberos principals may connect to the quorum and election ports. A valid ticket is
+ * not enough, because it proves only that the KDC knows the ticket's holder. The KDC knows every
+ * user and service in all trusted realms.
  */
 
 import { type Principal, parsePrincipal } from '../../ops/sasl-names.ts';

@@ -1,11 +1,11 @@
 /**
- * Limits how many client requests the server processes at once, so that clients cannot overload it
- * (client-protocol.md 17; ZooKeeper's `RequestThrottler`). It stops reading from connections,
- * delays requests or rejects them. It also maintains the request counters, because every queued
- * request passes through it.
+ * Limits how many client requests the server processes at once, so that clients cannot overload the
+ * server (client-protocol.md 17; ZooKeeper's `RequestThrottler`). To enforce the limit, the server
+ * stops reading from connections, delays requests or rejects requests. Every queued request passes
+ * through this file, so the request counters are also maintained here.
  *
- * The input of one connection uses at most twice `jute.maxbuffer` of memory: about half for queued
- * requests, and the rest for the next request.
+ * The input of one connection uses at most twice `jute.maxbuffer` of memory. About half of that
+ * memory is for queued requests, and the rest is for the next request.
  */
 
 import { OpCode, RingQueue } from '@zabra/protocol';

@@ -1,8 +1,8 @@
 /**
- * AuditLog: logs one line for each change requested by a client of this server (operations.md 6.3;
- * ZooKeeper's `AuditHelper`). Keys, their order and the tab separators match ZooKeeper's, because
- * tools parse them. Values are escaped and truncated, so that a client cannot forge a field or a
- * line.
+ * Logs one line for each change requested by a client of this server (operations.md 6.3;
+ * ZooKeeper's `AuditHelper`). Tools parse these lines, so the keys, their order and the tab
+ * separators match ZooKeeper's. Values are escaped and truncated, so that a client cannot forge a
+ * field or a line.
  */
 
 import {

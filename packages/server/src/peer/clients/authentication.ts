@@ -1,7 +1,7 @@
 /**
- * Authentication: establishes a client connection's identities from TLS, `auth` requests
- * (client-protocol.md 13.5) and SASL, and decides whether these identities are sufficient for the
- * connection to be served (client-protocol.md 13.6). `requests.ts` sends the replies.
+ * Establishes the identities of a client connection from TLS, SASL and `auth` requests
+ * (client-protocol.md 13.5). This file also decides whether the server may serve a connection with
+ * these identities (client-protocol.md 13.6). `requests.ts` sends the replies.
  */
 
 import {

@@ -1,8 +1,8 @@
 /**
  * Represents one client connection, with its session and its queue of unanswered requests
- * (client-protocol.md 6). The connection splits its input into length-prefixed frames and passes
- * them to `Clients` and `Requests`, which interpret them. It collects replies and watch events in a
- * buffer, which is sent in one write at the end of each event loop iteration.
+ * (client-protocol.md 6). The connection splits its input into length-prefixed frames. `Clients`
+ * and `Requests` interpret these frames. The connection collects replies and watch events in a
+ * buffer. The buffer is sent in one write at the end of each event loop iteration.
  */
 
 import type { FrameFault, FrameSink, Id } from '@zabra/protocol';

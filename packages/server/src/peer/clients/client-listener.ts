@@ -1,8 +1,10 @@
 /**
- * Opens the client ports, and moves the plaintext port when a reconfiguration changes this server's
- * client address (ZooKeeper's `ServerCnxnFactory.reconfigure`). Existing connections stay open
- * during the move. If the new port cannot be opened, the server keeps running and retries, because
- * it can still vote and the operator may free the port.
+ * Opens the client ports. If a reconfiguration changes this server's client address, the server
+ * moves its plaintext port (ZooKeeper's `ServerCnxnFactory.reconfigure`). Existing connections stay
+ * open during the move.
+ *
+ * If the server cannot open the new port, it keeps running, because it can still vote. It also
+ * keeps trying to open the port, because an administrator may free the port.
  */
 
 import { formatHostPort, isSamePlace } from '@zabra/protocol';

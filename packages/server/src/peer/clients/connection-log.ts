@@ -1,8 +1,7 @@
 /**
- * Logs client connections and four-letter words in the format of ZooKeeper 3.4, so that the log
- * matches the one in the Kubernetes ZooKeeper tutorial. This logging is off by default, because
- * frequent health probes would fill the log. When it is off, four-letter words are logged at DEBUG
- * level.
+ * Logs client connections and four-letter words in the format of ZooKeeper 3.4. The Kubernetes
+ * ZooKeeper tutorial shows a log in that format. This logging is off by default, because frequent
+ * health probes would fill the log. When it is off, four-letter words are logged at DEBUG level.
  */
 
 import type { ServerContext } from '../context/server-context.ts';

@@ -1,9 +1,9 @@
 /**
- * ConnectionThrottle: limits the rate at which sessions connect, with a token bucket and optional
- * random drops. The drop probability follows BLUE (Feng, Kandlur, Saha, Shin: "Stochastic Fair
- * Blue", 2001): the probability rises while the bucket is empty and falls while the bucket is
- * nearly full. It changes at most once per interval, called the freeze time (client-protocol.md 17;
- * upstream `BlueThrottle`).
+ * Limits the rate at which sessions connect (client-protocol.md 17; ZooKeeper's `BlueThrottle`).
+ * The throttle uses a token bucket, and can also drop connections at random. The drop probability
+ * rises while the bucket is empty, and falls while the bucket is nearly full. The probability
+ * changes at most once per interval, and this interval is called the freeze time. This is the BLUE
+ * algorithm (Feng, Kandlur, Saha, Shin: "Stochastic Fair Blue", 2001).
  *
  * Invariant: 0 <= tokens <= tokensMax and 0 <= dropProbability <= 1.
  */

@@ -1,15 +1,17 @@
 /**
  * Decides which client connection is served next, so that a client with expensive requests cannot
- * starve the others (ADR 34). The algorithm is start-time fair queuing:
+ * starve other clients (ADR 34). The algorithm is start-time fair queuing:
  *
  * - Work is measured in bytes. Visiting a znode or an ACL entry counts as a fixed number of bytes.
- * - A share is the amount of work that a connection may cause in one event loop turn without
- * waiting.
- * - Each connection has a counter of its work (`workMark`). A virtual clock advances by at most one
- * share per turn.
- * - A connection whose counter is at most one share ahead of the clock is served immediately.
- * - The other connections are served at the end of a turn, lowest counter first, until the budget
- * of that turn is used up. At least one of them is served in every turn.
+ * - In one event loop turn, a connection may cause a certain amount of work without waiting. This
+ * amount is called a share.
+ * - Each connection has a counter of its work (`workMark`). The server compares these counters with
+ * a virtual clock, which advances by at most one share per turn.
+ * - If a connection's counter is at most one share ahead of the clock, the connection is served
+ * immediately.
+ * - The other connections wait until the end of a turn, and are then served lowest counter first.
+ * Each turn has a work budget that limits how many are served. At least one waiting connection is
+ * served in every turn.
  */
 
 /** Work that one connection may cause in a turn without waiting; about a millisecond. */

@@ -1,8 +1,8 @@
 /**
- * Answers a client's ConnectRequest by creating a session or resuming an existing one
- * (client-protocol.md 2). A new global session requires a transaction, and the leader must confirm
- * a resumed global session. The server reads nothing more from the connection until it knows the
- * result.
+ * Answers a client's ConnectRequest by creating a new session or resuming an existing session
+ * (client-protocol.md 2). Creating a global session requires a transaction. Resuming a global
+ * session requires the leader's confirmation. While the server waits for the transaction or the
+ * confirmation, it reads nothing more from the connection.
  */
 
 import type { ConnectRequest } from '@zabra/protocol';

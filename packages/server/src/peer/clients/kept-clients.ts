@@ -1,15 +1,18 @@
 /**
- * Keeps client connections open during a planned leadership transfer, whereas ZooKeeper closes them
- * whenever the leader changes (quorum-protocol.md 19). The server stops reading from its clients.
- * Requests that have no zxid yet are submitted again once the new leader is established. A
- * connection is closed if its session may have moved to another server, because the new leader
- * would not know about the move.
+ * Keeps client connections open during a planned leadership transfer (quorum-protocol.md 19).
+ * ZooKeeper, in contrast, closes them whenever the leader changes.
  *
- * The connections go through these states:
+ * During the transfer, the server stops reading from its clients. Once the new leader is
+ * established, the server resubmits the requests that have no zxid yet. The new leader does not
+ * know which sessions have moved between servers. This server therefore closes a connection if its
+ * session may have moved to another server.
  *
- * - `begin` pauses them. If the transfer is cancelled, `goOn` resumes them.
- * - `keep` leaves them open and paused when this server stops leading or following.
- * - `serve` resumes them under the new leader. If the transfer fails, they are closed.
+ * These methods change the state of the connections:
+ *
+ * - `begin` pauses the connections. If the transfer is cancelled, `goOn` resumes them.
+ * - `keep` leaves the connections open and paused when this server stops leading or following.
+ * - `serve` resumes the connections under the new leader. If the transfer fails, the connections
+ * are closed instead.
  */
 
 import type { ServerContext } from '../context/server-context.ts';

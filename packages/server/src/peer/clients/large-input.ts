@@ -1,7 +1,7 @@
 /**
- * LargeInput: bounds the total memory of large requests, from their first bytes until their reply
- * (ADR 33). The server continues to read a large request only after memory for its whole frame has
- * been reserved.
+ * Limits the total memory that large requests use (ADR 33). A request counts from the arrival of
+ * its first bytes until its reply. The server reserves memory for the whole frame of a large
+ * request before it reads the rest of that request.
  */
 
 import type { ClientConnection } from './client-connection.ts';

@@ -1,11 +1,11 @@
 /**
  * Serves read-only clients while this server has no leader (`readonlymode.enabled`;
  * client-protocol.md 16; ZooKeeper's `ReadOnlyZooKeeperServer`). Read-only mode starts after a
- * grace period and ends with the election. It does not change the last zxid, the log or the session
- * table.
+ * grace period, and ends when the election ends. This mode does not change the last zxid, the
+ * transaction log or the session table.
  *
- * Reads may return data that is later rolled back, because during an election the tree contains
- * every logged transaction, including uncommitted ones.
+ * During an election, the tree contains every transaction in the log, including uncommitted
+ * transactions. A read may therefore return data that is later rolled back.
  */
 
 import type { ServerContext } from '../context/server-context.ts';

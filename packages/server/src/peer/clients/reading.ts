@@ -1,11 +1,13 @@
 /**
- * Decides when the server pauses and resumes reading from a client connection. It also closes a
- * connection whose unsent output exceeds the limit. A connection is paused while any of these is
- * true:
+ * Decides when the server pauses and resumes reading from a client connection. This file also
+ * closes a connection that has too much unsent output. A connection is paused while any of these
+ * conditions is true:
  *
- * - The client is not reading its output fast enough (`isChoked`). Its queued requests wait too.
- * - The connection has more pending watch events than can be sent in this event loop turn. Replies
- * must follow those events, and sending the events of many clients at once would block the server.
+ * - The client is not reading the server's output fast enough (`isChoked`). The client's queued
+ * requests wait too.
+ * - The connection has more pending watch events than the server sends in this event loop turn.
+ * Replies must wait until those events have been sent. The events are spread over several turns,
+ * because sending to many clients at once would block the server.
  * - The connection has used up its share of the server's time in this turn (`fair-shares.ts`).
  * - A leadership transfer is in progress (`isHeld`).
  * - Too many requests are in progress (`admission.ts`).

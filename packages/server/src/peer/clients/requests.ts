@@ -1,8 +1,9 @@
 /**
- * Handles the requests that a client sends after the handshake. Each connection has a queue, which
- * keeps its replies in request order (client-protocol.md 6). A read runs immediately if that queue
- * is empty, and is queued otherwise. A write is proposed (on a leader) or forwarded (on a learner)
- * through `WriteSequencer`, and is answered when its transaction is applied.
+ * Handles the requests that a client sends after the handshake. Each connection has a request
+ * queue, so that replies are sent in request order (client-protocol.md 6). A read request runs
+ * immediately if that queue is empty, and is queued otherwise. A write request goes to
+ * `WriteSequencer`: a leader proposes the write, and a learner forwards it. The server answers the
+ * write request when its transaction is applied.
  */
 
 import {

@@ -1,15 +1,15 @@
 /**
  * Tracks when each session expires and which server its client is connected to (quorum-protocol.md
  * 11.1, client-protocol.md 12; ZooKeeper's `SessionTrackerImpl`). The leader or standalone server
- * has one tracker for global sessions, and every server has one for its local sessions.
+ * has a tracker for global sessions. Every server also has a tracker for its local sessions.
  *
  * Sessions are grouped by deadline into buckets of one tick. To keep requests cheap, client
  * activity only updates the session's deadline. The session is moved to a later bucket when its
  * current bucket expires.
  *
  * Invariant: a session expires between `timeout` and `timeout + tick` after the client's last
- * activity. Time during which a server was paused and could not hear the client is added, up to
- * three times the timeout.
+ * activity. A paused server cannot hear its clients, so the length of such pauses is added to the
+ * deadline. This extension is at most three times the timeout.
  */
 
 import { ErrorCode } from '@zabra/protocol';

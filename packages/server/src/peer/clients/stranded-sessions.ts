@@ -1,12 +1,14 @@
 /**
- * Decides when a standalone server expires the session of a client that has seen a later zxid than
- * the server has. This happens when the server's data was lost. In an ensemble, such a client is
- * disconnected and tries another server, but here it would retry forever. The rules are:
+ * Decides when a standalone server expires the session of a client that is ahead of the server. A
+ * client is ahead if it has seen a zxid later than the server's last zxid. This happens when the
+ * server's data was lost. In an ensemble, such a client is disconnected and tries another server.
+ * With a standalone server, the client would retry forever. The rules are:
  *
- * - If the client's last zxid is in epoch 0, which only standalone servers use, the session expires
- * immediately.
- * - Otherwise the session expires after the client has retried for its whole session timeout. This
- * delay protects the clients of an ensemble when one member is started standalone by mistake.
+ * - Only standalone servers use epoch 0. If the client's last zxid is in that epoch, the session
+ * expires immediately.
+ * - If the zxid is in a later epoch, the session expires after the client has retried for its whole
+ * session timeout. This delay protects the clients of an ensemble when one member is started
+ * standalone by mistake.
  */
 
 import { epochOf } from '@zabra/protocol';

@@ -1,8 +1,8 @@
 /**
- * WaitingClients: holds the connections whose ConnectRequest arrived just after this server stopped
- * leading or following. The next role usually starts quickly, so a short wait is better for the
- * client than a disconnect followed by the client's reconnect delay. Apache ZooKeeper closes such
- * connections immediately; Zabra closes them when the wait times out.
+ * Holds the connections whose ConnectRequest arrived just after this server stopped leading or
+ * following. The server usually leads or follows again soon. A disconnected client would pause
+ * before it reconnects, so a short wait is better for the client. Zabra closes a waiting connection
+ * after a timeout. Apache ZooKeeper closes such connections immediately.
  */
 
 import { type ConnectRequest, copyBytes } from '@zabra/protocol';

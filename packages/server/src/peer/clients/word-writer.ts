@@ -1,8 +1,8 @@
 /**
- * WordWriter: sends the responses to four-letter words. A response that is a single string is
- * written at once. A streamed response is written over several event loop turns, no faster than the
- * network accepts it, so that listing a million watches neither blocks the server nor fills its
- * memory. The connection then closes.
+ * Sends the responses to four-letter words, and then closes the connection. A response that is a
+ * single string is written at once. A streamed response is written over several event loop turns,
+ * no faster than the network accepts it. As a result, listing a million watches neither blocks the
+ * server nor fills its memory.
  */
 
 import { utf8Encode } from '@zabra/protocol';

@@ -1,8 +1,8 @@
 /**
  * Defines the interfaces between the code that serves clients and the code that orders writes.
- * Writes are submitted to a `WriteSequencer`, which assigns their zxids (on a leader or standalone
- * server) or forwards them to the leader (on a learner). The results are reported to an
- * `OrderClient` in zxid order.
+ * Write requests are submitted to a `WriteSequencer`. On a leader or standalone server, the
+ * sequencer assigns their zxids. On a learner, the sequencer forwards the requests to the leader.
+ * The results are reported to an `OrderClient` in zxid order.
  */
 
 import type { ApplyResult } from '../../ops/apply-result.ts';

@@ -1,9 +1,11 @@
 /**
- * Limits the number of writes in flight, so that clients that pipeline many writes do not delay a
- * client that sends one write at a time (ADR 34). The limit applies only while such a client is
- * writing, and only pipelining connections have to wait. The limit is the number of writes that
- * this server commits in a few round trips. As in TCP's BBR algorithm, that keeps the disks and the
- * network busy without building a long queue.
+ * Limits the number of write requests in flight (ADR 34). Without a limit, clients that pipeline
+ * many writes would delay clients that send one write at a time. The limit applies only while a
+ * non-pipelining client is writing. Only pipelining connections have to wait.
+ *
+ * The limit is the number of writes that this server commits in a few round trips. A limit of this
+ * size keeps the disks and the network busy without building a long queue. TCP's BBR algorithm uses
+ * the same idea.
  */
 
 /** A connection with this many unanswered requests counts as pipelining for this long. */

@@ -1,12 +1,13 @@
 /**
- * Picks random samples from a stream of events, and weights them so that the sum of the weights
- * estimates the number of events without bias. The number of samples grows only logarithmically
- * with the length of the stream.
+ * Picks random samples from a stream of events, and gives each sample a weight. The sum of the
+ * weights is an unbiased estimate of the number of events. The number of samples grows only
+ * logarithmically with the length of the stream.
  *
- * Each event has a size (`units`). The stream is divided into blocks, and the event at one random
- * position in each block is sampled. Large events are therefore sampled more often, and a periodic
- * workload cannot escape sampling. The block size starts at one unit, so the first events are all
- * sampled. It doubles after every SAMPLES_PER_SIZE samples.
+ * Each event has a size (`units`), and occupies that many positions in the stream. The sampler
+ * divides the stream into blocks, and samples the event at one random position in each block. A
+ * large event occupies more positions, so it is sampled more often. The position is random, so a
+ * periodic workload cannot escape sampling. The block size starts at one unit, so the first events
+ * are all sampled. The block size doubles after every SAMPLES_PER_SIZE samples.
  */
 
 import { Prng } from '@zabra/protocol';

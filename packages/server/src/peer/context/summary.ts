@@ -1,8 +1,8 @@
 /**
- * Summary: computes the average, minimum, maximum, count, sum and quantiles of non-negative
- * integers (times, sizes, counts), with a cheap `add` for the hot path. Values go into a histogram
- * that is exact below 64 and has 32 buckets per power of two for larger values, so quantiles are
- * accurate to 3%.
+ * Computes the average, minimum, maximum, count, sum and quantiles of non-negative integers (times,
+ * sizes, counts). The method `add` is cheap enough for the hot path. Values are counted in a
+ * histogram. Each value below 64 has its own bucket, and larger values share 32 buckets per power
+ * of two. Quantiles are therefore accurate to 3%.
  */
 
 const EXACT = 64;

@@ -1,7 +1,8 @@
 /**
- * DiskHeadroom: computes how much this server may still write to disk. A failed write to the log
- * ends the process, so the server keeps a reserve of free space, plus space for snapshots. As the
- * reserve is used up, more classes of writes are refused (ADR 33).
+ * Computes how much this server may still write to disk (ADR 33). The process exits if it cannot
+ * write to the transaction log. The server therefore keeps a reserve of free space, plus space for
+ * snapshots. The less of the reserve remains, the more classes of write requests the server
+ * refuses.
  */
 
 import { Demand } from '../../ops/demand.ts';

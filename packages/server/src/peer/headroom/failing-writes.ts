@@ -1,7 +1,10 @@
 /**
- * FailingWrites: rate-limits writes that keep failing while the disk is so full that its reserved
- * space is in use. Even a failed delete is logged, and a failed multi is logged with an error for
- * each of its operations, so retries could fill the disk (ADR 33).
+ * Rate-limits clients whose write requests keep failing (ADR 33). The limit applies only while the
+ * disk is so full that the server is using its reserve of free space.
+ *
+ * A failed request still goes into the transaction log, even if it is a delete. For a failed multi,
+ * the log stores an error for each operation. Without the limit, clients could therefore fill the
+ * disk by retrying failed requests.
  */
 
 import { SMALL_BYTES_MAX } from '../../ops/demand.ts';

@@ -1,11 +1,11 @@
 /**
- * Headroom: the one place that decides which writes and watches are refused because memory or disk
- * is scarce (ADR 33). Each member measures its own headroom (remaining capacity), and the leader
- * decides for the ensemble.
+ * Decides which write requests and watches are refused because memory or disk space is scarce (ADR
+ * 33). No other file makes this decision. Each member measures its own headroom (remaining
+ * capacity), and the leader decides for the ensemble.
  *
- * Growth is tracked as a running cost, which estimates the bytes that transactions add. The
- * headroom is measured at regular intervals, and sooner if the cost has risen by a certain fraction
- * of the headroom.
+ * A member measures its headroom at regular intervals. It also keeps a running estimate of the
+ * bytes that transactions add, called the cost. If the cost rises by a certain fraction of the
+ * headroom, the member measures again early.
  */
 
 import { ErrorCode, OpCode } from '@zabra/protocol';

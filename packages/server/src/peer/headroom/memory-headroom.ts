@@ -1,8 +1,8 @@
 /**
- * MemoryHeadroom: computes how much more data and how many more watches this server can hold in
- * memory (ADR 33). Data and watches are counted against a capacity, which is the memory limit minus
- * the memory needed for the runtime, buffers and snapshots. The size of the process is checked as
- * well, to cover memory that is not counted.
+ * Computes how much more data and how many more watches this server can hold in memory (ADR 33).
+ * Data and watches are counted against a capacity. The capacity is the memory limit minus the
+ * memory needed for the runtime, buffers and snapshots. This count misses some memory, so the
+ * server also checks the size of its process.
  */
 
 import { Demand } from '../../ops/demand.ts';

@@ -1,8 +1,8 @@
 /**
- * QuorumHeadroom: decides, on the leader, which classes of writes (see `Demand`) the ensemble
- * refuses for lack of memory or disk space (ADR 33). A class is refused if the leader lacks the
- * capacity for it, or if the members that have the capacity do not form a quorum. Members that do
- * not report their capacity, such as Apache servers, are assumed to have enough.
+ * Decides which classes of write requests (see `Demand`) the ensemble refuses for lack of memory or
+ * disk space (ADR 33). This code runs on the leader. A class is accepted only if both the leader
+ * and a quorum of members have the capacity for it. Some members, such as Apache servers, do not
+ * report their capacity. The leader assumes that these members have enough.
  */
 
 import { Demand } from '../../ops/demand.ts';

@@ -1,9 +1,14 @@
 /**
- * Remembers the global sessions that were closed during this leader's term. When local sessions are
- * enabled, the leader assumes that a request of an unknown session comes from a local session on a
- * learner, and accepts it. Without this record, the leader would also accept a delayed request of a
- * closed session, as ZooKeeper's `LeaderSessionTracker` does. Only the latest 100,000 sessions are
- * kept, because a delayed request arrives long before that many other sessions have closed.
+ * Remembers the global sessions that were closed during this leader's term, so that the leader can
+ * reject their delayed requests.
+ *
+ * When local sessions are enabled, the leader accepts requests from unknown sessions. It assumes
+ * that an unknown session is a local session on a learner. However, a closed session is also
+ * unknown. Without this record, the leader would therefore accept a delayed request from a closed
+ * session. ZooKeeper's `LeaderSessionTracker` does accept such requests.
+ *
+ * Only the latest 100,000 sessions are kept. A delayed request arrives long before that many other
+ * sessions have closed.
  */
 
 /** Covers over a minute at a thousand closed sessions per second; about 10 MB at most. */

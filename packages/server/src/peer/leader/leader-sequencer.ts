@@ -1,8 +1,9 @@
 /**
- * Orders writes on a leader or a standalone server, and tracks and expires sessions. Each write is
- * validated against the state after all earlier writes, gets the next zxid, and is logged and
- * proposed. These steps run without interruption, so they cannot interleave with those of another
- * write (quorum-protocol.md 9, rule B1). Once the write is committed, it is applied and answered.
+ * Orders write requests on a leader or a standalone server, and tracks and expires sessions. The
+ * sequencer validates each write against the state that results from all earlier writes. It then
+ * assigns the next zxid, appends the transaction to the log and proposes it. These steps run
+ * without interruption, so the steps of two writes cannot interleave (quorum-protocol.md 9, rule
+ * B1). Once the write is committed, the server applies it and answers the client.
  *
  * Invariant: `#origins` has one entry for each uncommitted proposal of this leader, in zxid order.
  */

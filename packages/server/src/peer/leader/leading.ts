@@ -1,7 +1,7 @@
 /**
- * Connects the Zab leader (`zab/leader`) to the rest of the server while this server leads. It
- * gives the Zab leader access to the disk and the replicated state, and passes the requests that
- * learners forward to `LeaderSequencer`, which turns them into proposals.
+ * Connects the Zab leader (`zab/leader`) to the rest of the server while this server leads. This
+ * class gives the Zab leader access to the disk and the replicated state. It also passes forwarded
+ * requests from learners to `LeaderSequencer`, which turns them into proposals.
  */
 
 import { assert, ErrorCode, makeZxid } from '@zabra/protocol';

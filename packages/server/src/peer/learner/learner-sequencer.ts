@@ -1,9 +1,9 @@
 /**
- * Forwards the writes of a follower or observer to the leader, and matches the committed
- * transactions to the waiting client requests. A queue is enough for this, because the leader
- * handles a learner's requests in the order in which they were sent (quorum-protocol.md 10, rule
- * C6). Sync requests are matched through a second queue. The leader's replies to session
- * revalidations are matched by session ID.
+ * Forwards the write requests of a follower or observer to the leader, and matches committed
+ * transactions to waiting requests. The leader handles a learner's requests in the order in which
+ * they were sent (quorum-protocol.md 10, rule C6). The learner therefore needs only a queue to find
+ * the request for each transaction. Sync requests wait in a second queue. The leader's replies to
+ * session revalidations are matched by session ID.
  */
 
 import { JuteWriter, OpCode, RingQueue } from '@zabra/protocol';

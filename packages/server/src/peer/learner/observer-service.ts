@@ -1,7 +1,8 @@
 /**
- * Lets observers connect to this follower instead of the leader (`observerMasterPort`). It opens
- * that port, forwards the observers' requests to the leader and relays the answers. It starts once
- * the follower is in sync with the leader, and stops when the server stops following.
+ * Lets observers connect to this follower instead of the leader. The service listens on
+ * `observerMasterPort`, forwards the observers' requests to the leader and relays the answers. The
+ * service starts once the follower is in sync with the leader. It stops when the server stops
+ * following.
  */
 
 import { distinctHosts, OpCode } from '@zabra/protocol';

@@ -1,10 +1,15 @@
 /**
- * Lets a follower that serves observers track which observer each client session is connected to
- * (quorum-protocol.md 11.3). The leader sees all these sessions as the follower's, so it cannot
- * tell when a client moves between the follower and its observers. The follower therefore blocks
- * delayed requests from the client's previous observer, which Apache ZooKeeper does not do. The
- * follower also tells the previous observer that the session has moved. Otherwise two servers could
- * each keep a connection of that session open during a leadership transfer.
+ * Tracks which observer each client session is connected to (quorum-protocol.md 11.3). This code
+ * runs on a follower that serves observers.
+ *
+ * The leader believes that all sessions on these observers are connected to the follower. It cannot
+ * tell when a client moves between the follower and its observers. The follower must therefore
+ * handle such a move itself, in two ways:
+ *
+ * - The follower blocks delayed requests from the client's previous observer. Apache ZooKeeper does
+ * not block them.
+ * - The follower tells the previous observer that the session has moved. Without this message, two
+ * servers could each keep a connection for the same session during a leadership transfer.
  */
 
 import type { LearnerHandler } from '../../zab/leader/learner-handler.ts';

@@ -1,8 +1,8 @@
 /**
- * Receives the snapshot that a leader sends after a SNAP packet, in chunks of any size
- * (quorum-protocol.md 5.4). The snapshot is loaded into a separate tree, which is installed only
- * after the signature that ends the snapshot has arrived. An incomplete snapshot is therefore never
- * installed.
+ * Receives the snapshot that a leader sends after a SNAP packet (quorum-protocol.md 5.4). The data
+ * may arrive in chunks of any size, and is loaded into a separate tree. A snapshot ends with a
+ * signature. The learner installs the new tree only after that signature has arrived, so it never
+ * installs an incomplete snapshot.
  */
 
 import { ZXID_MAX } from '@zabra/protocol';

@@ -1,7 +1,7 @@
 /**
- * Decides whether this server may become the leader. It must not lead if its data is damaged or may
- * be incomplete (ADR 31 and 32). A server that may not lead still votes, but only for candidates
- * that have every transaction that this server might have acknowledged.
+ * Decides whether this server may become the leader. A server must not lead if its data is damaged
+ * or may be incomplete (ADR 31 and 32). Such a server still votes. However, it supports a candidate
+ * only if the candidate has every transaction that this server might have acknowledged.
  */
 
 import { COUNTER_MAX, makeZxid, zxidToHex } from '@zabra/protocol';

@@ -1,11 +1,12 @@
 /**
  * Records the election addresses of each member, to recognize servers that belong to a different
- * ensemble. Votes carry a configuration that the receiver may adopt, so a foreign server that
- * connects by mistake could pull this server into its ensemble. A server ID alone does not reveal
- * this, because most ensembles number their servers from 1.
+ * ensemble. A server from another ensemble may connect by mistake. Its votes carry its
+ * configuration, and the receiver of a vote may adopt that configuration. This server could thus
+ * end up in the wrong ensemble. The server ID is not enough to recognize a foreign server, because
+ * most ensembles number their servers from 1.
  *
- * Addresses from earlier configurations are kept, because a member that missed a reconfiguration
- * still uses and announces them.
+ * Addresses from earlier configurations are kept. A member that missed a reconfiguration still uses
+ * and announces its old addresses.
  */
 
 import { type HostPort, isEveryHost, isSameHost, isSamePlace } from '@zabra/protocol';

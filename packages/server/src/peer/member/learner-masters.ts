@@ -1,8 +1,9 @@
 /**
  * Chooses the server that a learner connects to (quorum-protocol.md 13; ZooKeeper's
- * `QuorumPeer.findLearnerMaster`). This is normally the leader. If `observerMasterPort` is set, an
- * observer instead tries the followers in a random order, which spreads the load. After losing a
- * working connection, the observer tries the same follower once more before it tries the next one.
+ * `QuorumPeer.findLearnerMaster`). A learner normally connects to the leader. If
+ * `observerMasterPort` is set, an observer instead tries the followers in a random order, to spread
+ * the load. If the observer loses a working connection, it tries the same follower once more. It
+ * then tries the next follower.
  */
 
 import { distinctHosts, type HostPort, type Prng } from '@zabra/protocol';

@@ -1,9 +1,9 @@
 /**
- * Authenticates connections between servers by SASL, if it is enabled, before any votes or quorum
- * packets are exchanged (quorum-protocol.md 16). On the election port, authentication follows the
- * initial message that identifies the connecting server (INIT). On the quorum port, authentication
- * comes first. Unauthenticated connections are limited in number and time, and never block other
- * connections.
+ * Authenticates connections between servers if SASL is enabled (quorum-protocol.md 16).
+ * Authentication happens before any votes or quorum packets are exchanged. On the election port,
+ * the connecting server first identifies itself in a message (INIT), and then authenticates. On the
+ * quorum port, authentication comes first. The server limits how many unauthenticated connections
+ * exist and how long they stay open. These connections never block other connections.
  */
 
 import {

@@ -1,7 +1,8 @@
 /**
- * Opens the election port and applies address changes after a reconfiguration. It moves the
- * election and client ports, and updates the list of servers to which votes are sent. If the quorum
- * port has changed, it closes that port, and `quorum-listener.ts` later opens the new one.
+ * Opens the election port, and applies address changes after a reconfiguration. This class moves
+ * the election and client ports, and updates the list of servers that receive this server's votes.
+ * If the quorum port has changed, this class closes the old port. `quorum-listener.ts` opens the
+ * new port later.
  */
 
 import { type HostPort, isSamePlace, placeKey } from '@zabra/protocol';

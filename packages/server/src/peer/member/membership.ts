@@ -1,10 +1,10 @@
 /**
- * Membership: holds a member's committed configuration and, if there is one, the proposed
- * configuration that follows it. While both exist, an election, a new epoch and a commit need a
- * quorum in each (quorum-protocol.md 15.2, invariant I19). The membership is kept across role
- * changes. `reconfiguration.ts` applies changes to ports, connections and files.
+ * Holds a member's committed configuration. During a reconfiguration, this class also holds the
+ * proposed configuration. Elections, new epochs and commits then need a quorum in both
+ * configurations (quorum-protocol.md 15.2, invariant I19). The configurations are kept when the
+ * server changes its role. `reconfiguration.ts` applies changes to ports, connections and files.
  *
- * Invariant: the proposed configuration has a higher version than the committed one.
+ * Invariant: the proposed configuration has a higher version than the committed configuration.
  */
 
 import { canonicalHost, type HostPort, isSameHost } from '@zabra/protocol';

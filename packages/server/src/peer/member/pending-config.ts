@@ -1,16 +1,18 @@
 /**
  * Lets an election finish when the previous leader failed before it committed a reconfiguration.
- * The best candidate may be a voter only in the uncommitted configuration. Members that never
- * received that configuration would ignore the candidate forever. The rules are:
+ * The best candidate may be a server that only the uncommitted configuration lists as a voter.
+ * Members that never received that configuration would ignore the candidate forever. Votes
+ * therefore carry the uncommitted configuration, by these rules:
  *
- * - If a member has the uncommitted configuration in its log, it attaches the configuration to its
- * votes. It does so only while it can reach a quorum of that configuration.
- * - A member with an older log uses the received configuration for this election. It drops the
- * configuration when the votes of other members no longer include it.
- * - A member that knows the configuration only from votes never leads under it and never passes it
- * on.
- * - If such a member cannot join the elected leader, the configuration may have added an
- * unreachable server. The member therefore ignores the configuration in the next election.
+ * - A member that has the configuration in its log attaches the configuration to its votes. The
+ * member does so only while it can contact a quorum of that configuration.
+ * - If the receiver's log is older than the sender's log, the receiver uses the configuration for
+ * this election. The receiver drops the configuration when the votes of other members no longer
+ * include it.
+ * - A receiver that knows the configuration only from votes never leads under that configuration.
+ * It also never passes the configuration on.
+ * - If such a receiver cannot join the elected leader, it ignores the configuration in the next
+ * election. The reason is that the configuration may have added an unreachable server.
  */
 
 import type { EnsembleConfig } from '../../zab/ensemble-config.ts';

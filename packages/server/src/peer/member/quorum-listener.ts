@@ -1,9 +1,10 @@
 /**
- * Opens this server's quorum port and keeps learners waiting if they connect before this server has
- * become the leader. The port is open during elections, while the server prepares to take over
- * leadership, and while it leads. A learner may know the election result just before the leader
- * does, and refusing its connection would delay the failover. Apache servers open the port only
- * once they lead.
+ * Opens this server's quorum port. The port is open during elections, while the server prepares to
+ * take over leadership, and while it leads. Apache servers open the port only once they lead.
+ *
+ * A learner may know the election result just before the elected server does. The learner then
+ * connects before this server has become the leader. Refusing that connection would delay the
+ * failover, so this server keeps the learner waiting.
  */
 
 import { type HostPort, isSamePlace, placeKey } from '@zabra/protocol';

@@ -1,12 +1,12 @@
 /**
  * Updates this server when an ensemble configuration is proposed, committed or withdrawn
- * (quorum-protocol.md 15; ZooKeeper's `processReconfig`). It changes the member list, the
- * configuration files and /zookeeper/config, and tells `MemberPorts` to apply new addresses.
+ * (quorum-protocol.md 15; ZooKeeper's `processReconfig`). This class changes the member list, the
+ * configuration files and /zookeeper/config. It also tells `MemberPorts` to apply new addresses.
  *
- * While a configuration file is being written, the server acknowledges nothing (see `hold`), so
- * that it cannot forget a configuration that it has acknowledged. The server exits if it cannot
- * store a proposed configuration. If it cannot store a committed one, it only logs an error,
- * because any other member can send that configuration again.
+ * A server must never forget a configuration that it has acknowledged. It therefore acknowledges
+ * nothing while a configuration file is being written (see `hold`). If the server cannot store a
+ * proposed configuration, it exits. If it cannot store a committed configuration, it only logs an
+ * error. Any other member can send a committed configuration again.
  */
 
 import { utf8Encode } from '@zabra/protocol';

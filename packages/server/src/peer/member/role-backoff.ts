@@ -1,7 +1,7 @@
 /**
  * Computes how long a server waits before the next election after it failed to lead or follow.
- * There is normally no delay. The delay grows when several attempts in a row fail quickly, so that
- * the server does not retry in a tight loop when the leader refuses it.
+ * There is normally no delay. The delay grows when several attempts in a row fail quickly. This
+ * prevents a tight retry loop when the leader refuses this server.
  */
 
 /** A role that ends sooner than this without serving counts as a failure. */

@@ -1,9 +1,14 @@
 /**
- * Runs the main loop of an ensemble member: it takes part in an election, leads or follows, and
- * then starts the next election (quorum-protocol.md 4.1 and 8.3; ZooKeeper's `QuorumPeer`). Its
- * vote must describe exactly what is on its disk. Before voting, it therefore stops handling quorum
- * packets and client requests, syncs the log, and brings the in-memory state in line with the log,
- * in that order.
+ * Runs the main loop of an ensemble member (quorum-protocol.md 4.1 and 8.3; ZooKeeper's
+ * `QuorumPeer`). The member takes part in an election, leads or follows, and then starts the next
+ * election.
+ *
+ * The member's vote must describe exactly the data on its disk. Before voting, the member therefore
+ * takes these steps in order:
+ *
+ * 1. It stops handling quorum packets and client requests.
+ * 2. It syncs the transaction log.
+ * 3. It makes the in-memory state match the log.
  */
 
 import { epochOf, ServerState, SID_NONE } from '@zabra/protocol';

@@ -1,8 +1,8 @@
 /**
- * Warns the other members before this server blocks its event loop for a long time, so that they do
- * not consider it dead (ADR 34). The warning is a PING that asks the receiver to tolerate silence
- * for up to syncLimit (see `zab/heartbeat.ts`). Apache servers get no warning, because they always
- * wait that long.
+ * Warns the other members before this server blocks its event loop for a long time (ADR 34).
+ * Without the warning, they could consider this server dead. The warning is a PING that asks the
+ * receiver to tolerate silence for up to syncLimit (see `zab/heartbeat.ts`). Apache servers get no
+ * warning, because they always wait for syncLimit.
  */
 
 import type { ServerContext } from '../context/server-context.ts';

@@ -1,7 +1,8 @@
 /**
- * Implements the four-letter words that transfer leadership: `ydld` yields it and `rqld` requests
- * it. The words and their responses are ClickHouse Keeper's; Apache has no equivalent. Because they
- * change state, `*` in `4lw.commands.whitelist` does not enable them; they must be listed by name.
+ * Implements the four-letter words that transfer leadership: `ydld` yields leadership, and `rqld`
+ * requests it. The words and their responses come from ClickHouse Keeper. Apache ZooKeeper has no
+ * equivalent. These words change the server's state, so `4lw.commands.whitelist` must list them by
+ * name. A `*` does not enable them.
  */
 
 export interface LeadershipView {

@@ -1,8 +1,8 @@
 /**
- * LimitLog: logs rate-limited warnings when limits are reached. A client can reach a limit with
- * every request and at any number of paths. Each subject (such as a path) is therefore logged only
- * once per interval, and the number of subjects logged for each kind of warning is capped. The next
- * warning of the same kind says how many warnings were suppressed.
+ * Logs rate-limited warnings when clients reach limits. A client could cause a warning with every
+ * request, and for any number of paths. The server therefore warns about each subject (such as a
+ * path) only once per interval. It also caps the number of subjects for each kind of warning. After
+ * warnings were suppressed, the next warning of the same kind reports their number.
  */
 
 const SUBJECTS_MAX = 10;

@@ -1,8 +1,9 @@
 /**
- * Tracks how close the data is to its limits, such as quotas and sequence counters, for the log and
- * the metrics. The leader logs a warning when a write reaches a limit. Every server also checks
- * sequence counters and the sizes of child lists periodically, so that it reports them even after a
- * restart or under an Apache leader.
+ * Tracks how close the data is to its limits, such as quotas and the maximum of sequence counters.
+ * The results appear in the server log and the metrics. The leader logs a warning when a write
+ * request reaches a limit. In addition, every server periodically checks sequence counters and the
+ * sizes of child lists. A server thus reports these two limits even after a restart, or when the
+ * leader is an Apache server.
  */
 
 import type { ServerContext } from '../context/server-context.ts';

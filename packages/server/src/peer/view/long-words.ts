@@ -1,9 +1,11 @@
 /**
- * Implements the four-letter words that go through all connections, sessions or watches: `stat`,
+ * Implements the four-letter words that iterate over all connections, sessions or watches: `stat`,
  * `cons`, `dump`, `wchs`, `wchc` and `wchp` (operations.md 1.4). Responses match ZooKeeper's byte
- * for byte. They are generated in small pieces, so that the server can serve clients in between.
- * Long work that prints nothing yields empty pieces for the same reason. An item that changes in
- * the meantime appears in either its old or its new state.
+ * for byte.
+ *
+ * A response is generated in small pieces, so that the server can serve clients between two pieces.
+ * A long computation without output yields empty pieces for the same reason. If an item changes
+ * while the response is generated, the response shows either its old or its new state.
  */
 
 import { int64Hex, printable, zxidToHex } from '@zabra/protocol';

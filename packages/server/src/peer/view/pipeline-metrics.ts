@@ -1,8 +1,9 @@
 /**
- * Defines Zabra's equivalents of the metrics of ZooKeeper's request processor pipeline. In Zabra
- * one thread handles a request from receipt to reply and waits only for the disk and the other
- * members, so each metric measures the corresponding part of that path. Metrics without a
- * counterpart are always 0, and their help text says so.
+ * Defines Zabra's equivalents of the metrics of ZooKeeper's request processor pipeline. Zabra has
+ * no such pipeline: one thread handles a request from receipt to reply. The request waits only for
+ * the disk and for the other members. Each metric measures the part of this handling that
+ * corresponds to ZooKeeper's pipeline stage. Metrics without a counterpart in Zabra are always 0,
+ * and their help text says so.
  */
 
 import { EventType } from '@zabra/protocol';

@@ -1,7 +1,8 @@
 /**
- * Records the epoch that each server reported when it last voted for itself. The leader uses it to
- * detect a server or disk that comes from another ensemble (quorum-protocol.md 3.1). Once a leader
- * has a quorum, no member of the same ensemble can have data from an epoch later than the leader's.
+ * Records the epoch that each server reported when it last voted for itself (quorum-protocol.md
+ * 3.1). Once a leader has a quorum, no member of its ensemble can have data from a later epoch than
+ * the leader. If a server reported a later epoch, the leader thus knows that the server or its disk
+ * comes from another ensemble.
  */
 
 import { ServerState } from '@zabra/protocol';

@@ -4,10 +4,10 @@
  * the votes. The rules are:
  *
  * - A connection starts with a message (INIT) that gives the sender's server ID and address.
- * - Only a connection opened by the server with the larger ID is kept.
- * - The server with the smaller ID requests a connection by connecting, sending INIT and
- * disconnecting. The other server then connects back. It tries the address in INIT, the configured
- * address and the source address of the request.
+ * - Two servers keep a connection only if the server with the larger ID opened it.
+ * - The server with the smaller ID can only request a connection: it connects, sends INIT and
+ * disconnects. The server with the larger ID then connects back. It tries the address in INIT, the
+ * configured address and the source address of the request.
  * - Servers outside the configuration may connect and get replies, but their votes never count
  * towards a quorum.
  */

@@ -1,7 +1,8 @@
 /**
- * Holds the state of the election connection to one other server: the connection itself, the latest
- * vote to send, and the time of the next connection attempt. Only the latest vote matters, so it
- * replaces any unsent vote and is sent again on each new connection (quorum-protocol.md 2.3).
+ * Holds the state of the election connection to one other server (quorum-protocol.md 2.3). The
+ * state consists of the connection, the latest vote to send, and the time of the next connection
+ * attempt. Only the latest vote matters, so a new vote replaces any unsent vote. The latest vote is
+ * sent again on each new connection.
  *
  * Invariant: at most one of `link` (the established connection) and `dialing` (a connection
  * attempt) is set.

@@ -3,15 +3,20 @@
  * `FastLeaderElection`). `election-mesh.ts` carries the votes. An election ends in one of two ways:
  *
  * - A quorum of LOOKING voters agrees on a candidate, and no better vote arrives within
- * FINALIZE_WAIT_MS. This wait is skipped if all voters agree. It is also skipped if all connected
- * voters run Zabra and agree, unless there is a disconnected voter from which this server has never
- * received a vote.
+ * FINALIZE_WAIT_MS.
  * - A quorum replies that it already follows a leader, and that leader confirms that it is leading.
  * This is how a server joins a running ensemble.
  *
- * Between `stop` and `start`, the server is syncing its log and sends no votes, because an outdated
- * vote would mislead the other members. Votes that arrive in that time are kept briefly, so that
- * the election need not wait for their senders to repeat them.
+ * The server skips the wait for a better vote if all voters agree. It also skips the wait if both
+ * of these conditions hold:
+ *
+ * - All connected voters run Zabra and agree.
+ * - Every disconnected voter has sent this server a vote at some earlier time.
+ *
+ * Between `stop` and `start`, the server is syncing its transaction log. It sends no votes in that
+ * period, because an outdated vote would mislead the other members. It briefly keeps the votes that
+ * arrive in that period. The next election then need not wait for the senders to repeat these
+ * votes.
  */
 
 import { ServerState, SID_NONE, ZXID_MIN, ZXID_NONE, zxidToHex } from '@zabra/protocol';

@@ -1,9 +1,11 @@
 /**
- * Keeps a voter with an empty disk from deciding an election before it has heard from all other
- * voters (ADR 11). The voter may have lost committed transactions together with its previous disk.
- * If the only other server with these transactions is down, the voter could help to elect a leader
- * that lacks them. This class therefore holds back incoming votes until every voter has voted in
- * the same round. Votes that name an existing leader are not held back.
+ * Prevents a voter with an empty disk from deciding an election before it has heard from all other
+ * voters (ADR 11). Such a voter may have lost committed transactions together with its previous
+ * disk. Only one other server may still have these transactions, and that server may be down. The
+ * voter could then help to elect a leader that lacks the transactions.
+ *
+ * To prevent this, the voter counts incoming votes only after every voter has voted in the same
+ * round. As an exception, a vote that names an existing leader is counted immediately.
  */
 
 import { type Notification, ServerState, SID_NONE } from '@zabra/protocol';

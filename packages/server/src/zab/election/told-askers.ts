@@ -1,7 +1,8 @@
 /**
  * Limits how often this server repeats the same reply to an election notification from a non-voter.
- * Every such notification normally gets a reply. Two servers with different configurations may each
- * regard the other as a non-voter, and would then reply to each other in an endless loop.
+ * Every such notification normally gets a reply, and the reply is itself a notification. Two
+ * servers with different configurations may each regard the other server as a non-voter. Without
+ * the limit, they would reply to each other in an endless loop.
  */
 
 import { sameLookingVote, type Vote } from '../vote.ts';

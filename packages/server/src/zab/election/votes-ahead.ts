@@ -1,8 +1,8 @@
 /**
  * Buffers the votes that arrive just before this server starts an election. When the leader fails,
- * another member may notice first and vote early, and waiting for it to repeat that vote would
- * delay the election. Only the latest vote of each server is kept, and only briefly, because the
- * sender may since have found a leader.
+ * another member may notice the failure first and vote early. Without the buffer, this server would
+ * have to wait for that member to repeat its vote. Only the latest vote of each server is kept. A
+ * vote is kept only briefly, because its sender may find a leader in the meantime.
  */
 
 import { ServerState } from '@zabra/protocol';

@@ -1,8 +1,8 @@
 /**
  * Chooses the leader after a reconfiguration, without an election (quorum-protocol.md 15.5). The
- * current leader stays if it is still a voter with the same quorum addresses. Otherwise the voter
- * of the new configuration that has acknowledged the most proposals is chosen, so that as few
- * proposals as possible are lost.
+ * current leader stays if it is still a voter with the same quorum addresses. If it cannot stay,
+ * the successor is chosen from the voters of the new configuration. The voter that has acknowledged
+ * the most proposals wins, so that as few proposals as possible are lost.
  */
 
 import { placeKey } from '@zabra/protocol';

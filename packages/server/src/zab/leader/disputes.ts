@@ -1,14 +1,15 @@
 /**
  * Decides whether the leader or a follower has the wrong data when their tree digests differ (ADR
- * 32). The follower acknowledges nothing until the decision, so a leader can serve only if a quorum
- * agrees with its data. The rules are:
+ * 32). The follower acknowledges nothing until the decision is made. A leader can therefore serve
+ * only if a quorum agrees with its data. The rules are:
  *
  * 1. If a quorum computed the same digest independently, that digest is correct.
- * 2. If all voters have replied without such a quorum, earlier digest comparisons decide
- * (`standing`). A tree that has matched another server's digests ranks highest. A tree that was
- * never compared ranks next, and a tree that had a mismatch ranks lowest. If neither tree has
- * matched and they rank equally, the leader's tree is used.
- * 3. Otherwise neither tree is overwritten, and the follower keeps waiting.
+ * 2. If all voters have replied and no digest has a quorum, the tree with the higher rank is used.
+ * The rank (`standing`) comes from earlier digest comparisons. A tree that has matched another
+ * server's digests ranks highest. A tree that was never compared ranks next, and a tree that had a
+ * mismatch ranks lowest. If both trees have the same rank and that rank is not the highest, the
+ * leader's tree is used.
+ * 3. If these rules give no decision, neither tree is overwritten, and the follower keeps waiting.
  */
 
 import { zxidToHex } from '@zabra/protocol';

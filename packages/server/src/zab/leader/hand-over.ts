@@ -1,20 +1,22 @@
 /**
- * Transfers leadership to another Zabra server without an election, without losing requests and
- * without disconnecting clients. The new leader still starts a new epoch and synchronizes its
- * learners as usual. The transfer has three steps:
+ * Transfers leadership to another Zabra server (the successor). The transfer needs no election,
+ * loses no requests and disconnects no clients. The successor still starts a new epoch and
+ * synchronizes its learners as usual. The transfer has three steps:
  *
  * 1. Preparing: the successor opens its quorum port and sends READY. The leader also waits briefly
- * for learners that are still synchronizing, because they may be holding client connections from a
- * previous transfer.
+ * for learners that are still synchronizing. These learners may be holding client connections from
+ * a previous transfer.
  * 2. Draining: the leader queues new requests instead of proposing them. It waits until all
- * proposals are committed and the successor has acknowledged them. It can still cancel the transfer
- * and propose the queued requests.
- * 3. The leader sends HAND_OVER to every learner after the last COMMIT. A forwarded request that is
- * not committed by then was never proposed, so the learner sends it to the new leader.
+ * proposals are committed and the successor has acknowledged them. During this step, the leader can
+ * still cancel the transfer and propose the queued requests.
+ * 3. The leader sends HAND_OVER to every learner after the last COMMIT. If a forwarded request is
+ * still uncommitted at that point, the leader never proposed it. The learner sends such a request
+ * again, to the successor.
  *
- * A leader that is running out of zxids transfers leadership to itself. Apache followers do not
- * support transfers. If there are any, the leader only commits its outstanding proposals and closes
- * the connections.
+ * A leader that is running out of zxids transfers leadership to itself.
+ *
+ * Apache followers do not support transfers. A leader with an Apache follower only commits its
+ * outstanding proposals and closes the connections.
  */
 
 import { copyBytes } from '@zabra/protocol';

@@ -1,12 +1,14 @@
 /**
  * Implements the leader's side of synchronization and broadcast, which are phases 2 and 3 of Zab
- * (quorum-protocol.md 6.3, 7 and 9). It decides which packets each learner is sent and when a
- * proposal is committed. It corresponds to `LeaderSyncFollower`, `LeaderBroadcastTxn` and
+ * (quorum-protocol.md 6.3, 7 and 9). This file decides which packets each learner receives and when
+ * a proposal is committed. It corresponds to `LeaderSyncFollower`, `LeaderBroadcastTxn` and
  * `LeaderProcessACK` in Zab.tla.
  *
- * The leader queues a learner's missing transactions and subscribes the learner to new proposals in
- * one uninterrupted step. It also assigns a zxid and queues the proposal in one step. A learner
- * therefore cannot miss a transaction.
+ * A learner cannot miss a transaction, because each of these two operations runs without
+ * interruption:
+ *
+ * - The leader queues a learner's missing transactions and subscribes the learner to new proposals.
+ * - The leader assigns a zxid to a proposal and queues the proposal.
  */
 
 import { counterOf, epochOf, JuteWriter, makeZxid, PacketType, utf8Encode } from '@zabra/protocol';

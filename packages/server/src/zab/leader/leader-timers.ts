@@ -1,9 +1,12 @@
 /**
- * LeaderTimers: performs the time-driven work of a leader (quorum-protocol.md 9, 18 and 19). It
- * sends PINGs and disconnects learners that time out. It ends the leader's term in these cases: a
- * quorum does not form or stops responding, a reconfiguration or a leadership transfer has
- * completed, a member cannot accept the epoch, or zxids run out. There is one object per term, and
- * it is polled once per event loop turn.
+ * Performs the time-driven work of a leader (quorum-protocol.md 9, 18 and 19). Each leadership term
+ * has one `LeaderTimers` object, which is polled once per event loop turn. The object sends PINGs
+ * and disconnects learners that time out. It ends the term in these cases:
+ *
+ * - A quorum does not form, or stops responding.
+ * - A reconfiguration or a leadership transfer has completed.
+ * - A member cannot accept the leader's epoch.
+ * - The epoch runs out of zxids.
  */
 
 import type { LeaderHost } from '../zab-host.ts';

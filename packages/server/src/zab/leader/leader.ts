@@ -1,13 +1,16 @@
 /**
- * Implements the leader of one epoch (upstream `Leader` and `LearnerHandler`; quorum-protocol.md 6,
- * 9 and 19). There is one object per term, so no state carries over. This file handles connections,
- * phases and the expected order of packets. `leader-discovery.ts` chooses the epoch,
- * `leader-broadcast.ts` sends and commits proposals, and `leader-timers.ts` handles timeouts.
+ * Implements the leader of one epoch (ZooKeeper's `Leader` and `LearnerHandler`; quorum-protocol.md
+ * 6, 9 and 19). Each leadership term has a new object, so no state carries over between terms. This
+ * file handles connections, phases and the expected order of packets. `leader-discovery.ts` chooses
+ * the epoch, `leader-broadcast.ts` sends and commits proposals, and `leader-timers.ts` handles
+ * timeouts.
  *
- * State is persisted before packets are sent. LEADERINFO is sent only after acceptedEpoch is
- * stored. The leader's own ACK of NEWLEADER counts only after the log and currentEpoch are stored.
- * Its own ACK of a proposal counts only after the log is synced. All of this happens in the
- * completion handlers `onStored` and `onSynced`.
+ * The leader persists state before it sends packets. The disk completion handlers `onStored` and
+ * `onSynced` implement these rules:
+ *
+ * - The leader sends LEADERINFO only after acceptedEpoch is stored.
+ * - The leader's own ACK of NEWLEADER counts only after the log and currentEpoch are stored.
+ * - The leader's own ACK of a proposal counts only after the log is synced.
  */
 
 import {

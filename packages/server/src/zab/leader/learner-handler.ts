@@ -1,11 +1,12 @@
 /**
  * Holds the leader's state for one learner, and sends packets to that learner in the right order
- * (quorum-protocol.md 6.2; ZooKeeper's `LearnerHandler`). The order is: DIFF, TRUNC or SNAP; the
- * missing data; outstanding proposals; NEWLEADER; UPTODATE.
+ * (quorum-protocol.md 6.2; ZooKeeper's `LearnerHandler`). The leader first sends DIFF, TRUNC or
+ * SNAP, followed by the data that the learner lacks. It then sends the outstanding proposals,
+ * NEWLEADER and finally UPTODATE.
  *
  * While a snapshot or a long DIFF is being sent, later packets are queued. Proposals and commits
- * are also queued between NEWLEADER and UPTODATE, because Apache learners lose a COMMIT that
- * arrives in that interval (quorum-protocol.md 22, scenario S7).
+ * are also queued between NEWLEADER and UPTODATE. The reason is that Apache learners lose a COMMIT
+ * that arrives in that interval (quorum-protocol.md 22, scenario S7).
  */
 
 import { assert, JuteWriter, PacketType, ZXID_NONE } from '@zabra/protocol';

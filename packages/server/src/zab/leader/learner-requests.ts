@@ -1,8 +1,8 @@
 /**
- * Handles the packets, other than ACKs, that learners send to an established leader or observer
- * master (quorum-protocol.md 9, 11 and 13). These are client requests, syncs, session moves
- * (REVALIDATE), and replies to PINGs, which list the active sessions (the touch table). This file
- * decodes and encodes the data of these packets.
+ * Handles the packets that learners send to an established leader or observer master
+ * (quorum-protocol.md 9, 11 and 13). These packets are client requests, syncs, session moves
+ * (REVALIDATE) and replies to PINGs. A reply to a PING lists the active sessions (the touch table).
+ * This file decodes and encodes the data of these packets. It does not handle ACKs.
  */
 
 import {

@@ -1,12 +1,12 @@
 /**
  * Lets a follower serve observers in place of the leader (quorum-protocol.md 13; ZooKeeper's
- * `ObserverMaster`). An observer gets the same packets as from a leader: the handshake, the data
- * that it lacks, and INFORM for every later commit.
+ * `ObserverMaster`). The follower sends the same packets as a leader: the handshake, the observer's
+ * missing data, and INFORM for every later commit.
  *
- * An observer that was connected to a faster server may have committed transactions that this
- * follower has not received yet. The follower then waits until it has caught up before it
- * synchronizes the observer. Apache ZooKeeper truncates the observer's log instead, so the
- * observer's clients see older data again.
+ * An observer may be ahead of this follower, if it was previously connected to a faster server. The
+ * observer then has committed transactions that the follower has not received yet. In this case,
+ * the follower first catches up, and then synchronizes the observer. Apache ZooKeeper truncates the
+ * observer's log instead, so the observer's clients see older data again.
  */
 
 import {

@@ -1,8 +1,9 @@
 /**
  * Tracks the proposals that are waiting for a quorum, and decides when to commit them
- * (quorum-protocol.md 9: B1 to B4, B9). Commits happen in zxid order. After each commit the next
- * proposal is checked again, regardless of the order in which the acknowledgements arrived. A sync
- * request waits here until the proposals that were outstanding on its arrival have been committed.
+ * (quorum-protocol.md 9: B1 to B4, B9). Proposals are committed in zxid order, regardless of the
+ * order in which their acknowledgements arrive. After each commit, the leader checks whether the
+ * next proposal already has a quorum. Sync requests also wait here. A sync request completes once
+ * all proposals that preceded it have been committed.
  */
 
 import { assert, RingQueue } from '@zabra/protocol';

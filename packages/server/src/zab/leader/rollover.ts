@@ -1,9 +1,11 @@
 /**
- * Starts a new epoch before the 32-bit counter in the zxid overflows. Well before the limit, the
- * leader transfers leadership to itself, which needs no election and disconnects no clients. If
- * that is impossible, for example because there are Apache followers, the leader commits its
- * outstanding proposals and steps down just before the limit. An Apache leader always steps down,
- * which causes an election.
+ * Starts a new epoch before the 32-bit counter in the zxid overflows. Well before the overflow, the
+ * leader transfers leadership to itself. This transfer needs no election and disconnects no
+ * clients.
+ *
+ * A transfer may be impossible, for example because there are Apache followers. In that case, the
+ * leader continues until just before the overflow. It then commits its outstanding proposals and
+ * steps down. An Apache leader always steps down, which causes an election.
  */
 
 import { counterOf } from '@zabra/protocol';

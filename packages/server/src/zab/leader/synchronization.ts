@@ -1,16 +1,17 @@
 /**
- * Chooses whether a leader synchronizes a learner by DIFF, TRUNC or SNAP, based on the learner's
- * last zxid and the leader's recent transactions. It follows the table in quorum-protocol.md 7,
- * with these additions:
+ * Chooses whether a leader synchronizes a learner by DIFF, TRUNC or SNAP. The choice depends on the
+ * learner's last zxid and the leader's recent transactions. It follows the table in
+ * quorum-protocol.md 7, with these additions:
  *
- * - SNAP may replace any other choice, because it is always correct.
+ * - SNAP is always correct, so it may replace any other choice.
  * - TRUNC is used only for Zabra learners, which verify the result.
- * - TRUNC never crosses an epoch. A learner whose extra transactions are from another epoch gets
- * SNAP, because nothing proves that it has the transaction to truncate to.
- * - A Zabra learner that reconnects keeps its uncommitted proposals of the current epoch, because
- * the leader may already have counted its ACKs.
- * - If the learner needs transactions that are no longer in memory, the result is LOG. The caller
- * then checks whether the log files contain them.
+ * - TRUNC never crosses an epoch boundary. Across epochs, nothing proves that the learner has the
+ * transaction at which the truncated log should end. A learner with extra transactions from another
+ * epoch therefore gets SNAP.
+ * - A Zabra learner that reconnects keeps its uncommitted proposals of the current epoch. The
+ * leader may already have counted the learner's ACKs of these proposals.
+ * - If the learner needs transactions that are no longer in the leader's memory, this code returns
+ * `LOG`. The caller then checks whether the log files contain these transactions.
  */
 
 import { counterOf, epochOf } from '@zabra/protocol';

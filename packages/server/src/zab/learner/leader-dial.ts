@@ -1,8 +1,9 @@
 /**
- * LeaderDial: connects a learner to its leader's quorum port (quorum-protocol.md 2.4 and 6;
- * upstream `Learner.connectToLeader`). The leader may bind the port only after its election, so a
- * refused connection is retried for half a second. This matches Apache, which makes five attempts
- * 100 ms apart. All addresses of the leader are tried at once, and the first connection is kept.
+ * Connects a learner to its leader's quorum port (quorum-protocol.md 2.4 and 6; ZooKeeper's
+ * `Learner.connectToLeader`). The leader might not open the port until it has been elected. The
+ * learner therefore retries a refused connection for half a second. This matches Apache ZooKeeper,
+ * which makes five attempts 100 ms apart. The learner tries all addresses of the leader at once,
+ * and keeps the first connection that succeeds.
  */
 
 import type { HostPort } from '@zabra/protocol';

@@ -1,8 +1,11 @@
 /**
  * Handles the learner's side of Zabra's protocol extensions for leadership transfer and resource
- * limits (`own-packets.ts`). With these packets, the leader asks the learner to prepare to lead,
- * names the next leader, reports that a session has moved, or reports which writes it refuses for
- * lack of memory or disk space.
+ * limits (`own-packets.ts`). The leader uses these packets for four purposes:
+ *
+ * - It asks the learner to prepare to lead.
+ * - It names the next leader.
+ * - It reports that a session has moved to another server.
+ * - It reports which write requests it refuses for lack of memory or disk space.
  */
 
 import {

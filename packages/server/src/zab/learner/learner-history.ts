@@ -1,11 +1,12 @@
 /**
- * Logs and applies the transactions that a learner receives, and checks their order
- * (quorum-protocol.md 8.1 and 9). Proposals must have consecutive zxids, and each COMMIT must match
- * the oldest uncommitted proposal.
+ * Appends the transactions that a learner receives to the transaction log, applies them, and checks
+ * their order (quorum-protocol.md 8.1 and 9). Proposals must have consecutive zxids, and each
+ * COMMIT must match the oldest uncommitted proposal.
  *
- * During synchronization, a proposal stays in memory and is logged only when it is committed. After
- * the learner has acknowledged NEWLEADER, every proposal is logged on arrival and acknowledged once
- * it is on disk. An observer only ever logs committed transactions.
+ * During synchronization, the learner keeps a proposal in memory, and appends it to the log only
+ * when it is committed. After the learner has acknowledged NEWLEADER, it appends every proposal on
+ * arrival. It acknowledges the proposal once the proposal is on disk. An observer's log only ever
+ * receives committed transactions.
  *
  * Invariant: `#pending` holds the received but uncommitted transactions, in zxid order.
  */

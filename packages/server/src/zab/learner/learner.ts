@@ -1,15 +1,19 @@
 /**
- * Implements a follower or observer of one leader (upstream `Learner`, `Follower`, `Observer`;
- * quorum-protocol.md 6, 8 and 9; Zab.tla actions `Follower*`). There is one object per role. The
- * learner connects, accepts the new epoch, synchronizes, and then follows the leader. This file
- * defines which packets are valid in each step and which state must be on disk before each reply.
- * `learner-traffic.ts` handles the later traffic.
+ * Implements a follower or observer of one leader (ZooKeeper's `Learner`, `Follower`, `Observer`;
+ * quorum-protocol.md 6, 8 and 9; Zab.tla actions `Follower*`). The server creates a new object each
+ * time it joins a leader. The learner connects, accepts the new epoch, synchronizes, and then
+ * follows the leader. This file defines which packets are valid in each step. It also defines which
+ * state must be on disk before each reply. `learner-traffic.ts` handles the packets that follow
+ * DIFF, TRUNC or SNAP.
  *
- * State is persisted before packets are sent. ACKEPOCH is sent after acceptedEpoch is stored. The
- * ACK of NEWLEADER (zxid e:0) is sent after the whole history and then currentEpoch are stored. The
- * ACK of a proposal is sent after the log is synced. The completion handlers send these packets.
- * The connection is paused while the learner waits for its disk, so no packet is processed before
- * the write completes (scenario S7).
+ * The learner persists state before it replies, so disk completion handlers send these packets:
+ * - ACKEPOCH is sent after acceptedEpoch is stored.
+ * - The ACK of NEWLEADER (zxid e:0) is sent after two writes: first the whole history, then
+ * currentEpoch.
+ * - The ACK of a proposal is sent after the log is synced.
+ *
+ * The learner pauses the connection while it waits for its disk. It therefore processes no packet
+ * before the write completes (scenario S7).
  */
 
 import {
