@@ -1,9 +1,10 @@
 /**
  * Loop connects the server's state machine to real I/O. On the first input in a turn of Node's
- * event loop, Loop reads the clocks and schedules the end of the turn. After all socket events and
- * completions of the turn are delivered, the state machine ends its turn and the loop flushes its
- * output, with one write per connection regardless of the number of requests. This follows Redis'
- * `beforesleep` (`ae.c`). A timer triggers a turn when there is no input.
+ * event loop, Loop reads the clocks and schedules the end of the turn. Loop then delivers all
+ * socket events and completions of that turn to the state machine. At the end of the turn, Loop
+ * flushes the state machine's output. Each connection gets one write, regardless of the number of
+ * requests. This follows Redis' `beforesleep` (`ae.c`). A timer triggers a turn when there is no
+ * input.
  *
  * The loop makes no decisions and does not interpret the bytes.
  */

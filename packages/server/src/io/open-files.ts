@@ -1,8 +1,8 @@
 /**
  * Reports how many files and sockets this process has open, and the limit on that number. The count
- * is polled every few seconds instead of read on demand, for two reasons. The code that reports the
- * count does no I/O, and on older kernels counting requires listing a directory with one entry per
- * descriptor.
+ * is polled every few seconds instead of read on demand, for two reasons. First, the code that
+ * reports the count does no I/O. Second, on older kernels, counting requires listing a directory
+ * that has one entry per descriptor.
  */
 
 import { readFileSync } from 'node:fs';

@@ -1,9 +1,11 @@
 /**
  * BaseLoader: loads the snapshot from which recovery starts (the base). This is the newest snapshot
  * that loads completely with valid checksums. Each attempt starts from a fresh state, so nothing
- * from a damaged file remains. If the loaded tree does not match the digest stored in the snapshot,
- * a snapshot written by Zabra is rejected. For a snapshot written by Apache the mismatch is only
- * logged, because Apache's snapshots may be fuzzy.
+ * from a damaged file remains.
+ *
+ * The loaded tree is compared with the digest that the snapshot stores. If Zabra wrote the
+ * snapshot, a mismatch causes the snapshot to be rejected. If Apache wrote the snapshot, a mismatch
+ * is only reported in the server log, because Apache's snapshots may be fuzzy.
  */
 
 import { DIGEST_VERSION, int64Equal, int64Hex, ZXID_MAX } from '@zabra/protocol';

@@ -1,12 +1,13 @@
 /**
- * Checks that a transaction history has no gap. The same check is used by recovery, by a leader
- * that sends a DIFF from its log files, by the background file check (`scrub`) and by the offline
- * tools (ADR 31).
+ * Checks that a transaction history has no gap. Recovery, the background file check (`scrub`) and
+ * the offline tools all use this check (ADR 31). A leader also uses it when sending a DIFF from the
+ * log files.
  *
- * Within an epoch, zxids reveal every gap. Between epochs they do not: if 5:1 comes after 4:7, the
- * history may be complete, or 4:8 to 4:20 may be missing. A log file that begins an epoch therefore
- * carries a link, which is the zxid of the preceding transaction (`log-format`). Files written by
- * Apache or by releases before 0.3.0 have no link.
+ * Within an epoch, zxids reveal every gap. Between epochs, zxids can hide a gap. Suppose that 5:1
+ * (epoch:counter) comes after 4:7. The history may be complete, or 4:8 to 4:20 may be missing. To
+ * reveal such a gap, a log file that begins an epoch stores the zxid of the preceding transaction.
+ * This stored zxid is called a link (`log-format`). Files written by Apache or by releases before
+ * 0.3.0 have no link.
  */
 
 import { counterOf, ZXID_NONE, zxidToHex } from '@zabra/protocol';

@@ -1,12 +1,16 @@
 /**
- * DiskPort: submits this module's disk requests and dispatches their completions. It numbers the
- * requests and remembers the callback of each. After the first failure it sends no request and
- * ignores all completions, because later results cannot be trusted. There are two exceptions, which
- * are reported only to the caller: a failed read, and a failed write to a file that nothing relies
- * on yet.
+ * DiskPort: submits the disk requests of the `log` module. It numbers each request, and calls the
+ * request's callback on completion.
  *
- * Requests for one directory are executed in call order. A caller that needs ordering across the
- * log and snapshot directories must wait for the first completion.
+ * After a request fails, later results cannot be trusted. DiskPort then stops sending requests and
+ * ignores all completions. Two kinds of failure do not stop DiskPort, and are only reported to the
+ * caller:
+ * - A read fails.
+ * - Writing or removing an unfinished snapshot fails. Nothing relies on that file yet.
+ *
+ * Requests for one directory are executed in call order. The log directory and the snapshot
+ * directory are independent. To order two requests across these directories, the caller must wait
+ * for the first request to complete.
  */
 
 import type { DiskDirectory, DiskReader, DiskRequest, ReadFile } from './disk.ts';

@@ -1,19 +1,21 @@
 /**
- * Defines the interface through which the state machine accesses the disk. It consists of
+ * Defines the interface through which the server's state machine accesses the disk. It consists of
  * asynchronous requests, their completions, and bounded synchronous reads for recovery.
  * `io/disk/file-disk` and `sim/world/sim-disk` implement the interface and pass the same contract
  * suite (`test/local/contracts/disk-contract`).
  *
  * The log directory and the snapshot directory each have an independent queue, called a channel.
- * Requests on one channel are executed and completed in submission order. Except for a write
- * without `sync`, a request completes only when all of its effects are on stable storage, including
- * directory entries. A failed request is never retried: the completion carries the error and the
- * process exits (ADR 6). The exception is a request with `mayFail`: nothing relies on its file yet,
- * so the caller removes the file and continues.
+ * Requests on one channel are executed and completed in submission order. A request completes only
+ * when all of its effects are on stable storage, including directory entries. The only exception is
+ * a write without `sync`.
  *
- * While the server is serving clients, it also reads through asynchronous requests. Reads are
- * independent of the channels: they neither block writes nor wait for them, and a failed read
- * implies nothing about writes.
+ * A failed request is never retried. Its completion carries the error, and the process exits
+ * (ADR 6). However, a request may set `mayFail` if nothing relies on its file yet. If such a
+ * request fails, the caller removes the file and continues.
+ *
+ * While the server is serving clients, it also reads through asynchronous requests. Reads do not
+ * use the channels, so they neither block writes nor wait for writes. A failed read implies nothing
+ * about writes.
  */
 
 import type { Decompressors } from './decompressor.ts';

@@ -1,15 +1,17 @@
 /**
- * Reads acceptedEpoch and currentEpoch, and determines their values at startup (quorum-protocol.md
- * 4.3, storage-and-config.md 12.2). Each file contains only a decimal number. If a file is missing,
- * or the history shows that its epoch is out of date, it is recreated if a safe value is known.
- * The rules for a safe value are:
+ * Reads acceptedEpoch and currentEpoch, and determines their values at startup
+ * (quorum-protocol.md 4.3, storage-and-config.md 12.2). Each file contains only a decimal number.
+ *
+ * A file must be recreated if it is missing, or if the transaction history shows that its epoch is
+ * out of date. The server recreates the file only if a safe value is known. The rules for a safe
+ * value are:
  *
  *   accepted  A promise not to follow a leader of a lower epoch. A value that is too high only
  *             wastes an epoch. A value that is too low lets two leaders share an epoch. The new
  *             value is the upper bound stored in `watermark`, or else EPOCH_LEAP epochs ahead.
  *   current   The epoch of this server's history. In an election, a value that is too high, or at
  *             least two epochs too low, would rank this server wrongly. If only two consecutive
- *             epochs are possible, the lower one is safe. The reason is that a server with the
+ *             epochs are possible, the lower epoch is safe. The reason is that a server with the
  *             higher epoch has all of this server's transactions.
  */
 

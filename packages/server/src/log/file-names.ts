@@ -1,8 +1,8 @@
 /**
  * Builds and parses the names of the files in `version-2` (storage-and-config.md 2 and 5.4). Apache
- * treats any name with the right prefix as a data file, even `snapshot.4b.tmp` or `log.4C.fixed`,
- * and so do Zabra's recovery and purge. The names of Zabra's own additional files therefore start
- * with neither `snapshot` nor `log`.
+ * treats any name that starts with `snapshot` or `log` as a data file, even `snapshot.4b.tmp` or
+ * `log.4C.fixed`. Zabra's recovery and purge do the same. Zabra's own additional files must not be
+ * mistaken for data files, so their names avoid both prefixes.
  */
 
 import { ZXID_MAX, ZXID_NONE, zxidFromHex, zxidToHex } from '@zabra/protocol';

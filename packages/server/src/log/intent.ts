@@ -1,8 +1,9 @@
 /**
- * Reads and writes the intent, a record that announces a truncation of the log or the installation
- * of a snapshot received from the leader. The record makes the operation atomic. It is written to
- * `zabra.intent` before any other file changes. From then on the operation is always completed,
- * either by the running server or, after a crash, at the next startup (`roll-forward`).
+ * Reads and writes the intent, a record that announces an operation on the data files. The
+ * operation either truncates the log or installs a snapshot received from the leader. The record
+ * makes the operation atomic. It is written to `zabra.intent` before any other file changes. Once
+ * the record is written, the server always completes the operation. After a crash, the server
+ * completes it at the next startup (`roll-forward`).
  *
  *   zabra.intent = a side record (`side-record`) with
  *     int  kind            1 truncate, 2 install
@@ -16,8 +17,9 @@
  *                          kept; ZXID_NONE if they are removed (version 2)
  *     int  repairNumber    install: if above 0, they are set aside under this number (version 3)
  *
- * The two lists name the files that existed when the intent was written (ADR 8). If any other log
- * file or snapshot exists, another server has since used the directory, and the intent is invalid.
+ * The two lists name the files that existed when the intent was written (ADR 8). Any other log file
+ * or snapshot shows that another server has used the directory since then. In that case, the intent
+ * is invalid.
  */
 
 import { type JuteReader, type JuteWriter, ZXID_NONE } from '@zabra/protocol';

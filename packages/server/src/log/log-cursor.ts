@@ -1,16 +1,18 @@
 /**
  * LogCursor: reads the transactions after a given zxid from the local log files, oldest first,
- * while the server keeps running. It serves learners that need more history than memory holds. It
- * reads asynchronously, one chunk at a time and only on demand, so it holds at most one chunk or
- * entry and never blocks the server.
+ * while the server keeps running. A leader uses the cursor when a learner needs transactions that
+ * are no longer in memory. The cursor reads asynchronously and on demand, one chunk at a time. It
+ * holds at most one chunk or entry, and never blocks the server.
  *
- * The cursor first searches for the given zxid, to confirm that the entries after it are exactly
- * those that the learner lacks. An entry is accepted if it is intact and follows the previous
- * entry; anything else stops the cursor.
+ * The cursor first searches for the given zxid. Finding that zxid confirms that the learner lacks
+ * exactly the entries after it. Each entry must be intact and must follow the previous entry
+ * without a gap. The cursor stops at the first entry that fails these checks.
  *
- * A log file written by Zabra is complete once the next file exists, and the newest file is
- * complete up to the synced position. A read may overlap a write, so the cursor reports an end of
- * file or damage only in a part of the file that was known to be complete before the read began.
+ * The server may be writing a file while the cursor reads it. An unfinished write can look like
+ * damage or like the end of the file. The cursor therefore reports these two conditions only for
+ * complete parts of a file. The part must be known to be complete before the read begins. A log
+ * file written by Zabra is complete once the next file exists. The newest file is complete up to
+ * the synced position.
  */
 
 import { counterOf, epochOf, TXN_HEADER_BYTES, ZXID_NONE, zxidToHex } from '@zabra/protocol';

@@ -3,12 +3,14 @@
  * whether the files may be used, and tracks readers so that a file is not removed while it is being
  * read.
  *
- * Reading may start in a file only when all of these are true: Zabra wrote the file, no
- * transactions are missing between that file and the end of the log (see `watermark`), and sending
- * the log is cheaper than sending a snapshot. The log counts as cheaper if the size of the later
- * log files, including padding, is at most `snapshotSizeFactor` times the size of the newest
- * snapshot. Apache uses the same rule (quorum-protocol.md 7,
- * `ZKDatabase.calculateTxnLogSizeLimit`).
+ * Reading may start in a file only when all of these are true:
+ * - Zabra wrote the file.
+ * - No transactions are missing between that file and the end of the log (see `watermark`).
+ * - Sending the log to a learner is cheaper than sending a snapshot.
+ *
+ * For the last condition, the sizes of all later log files are added up, including padding. The sum
+ * must not exceed `snapshotSizeFactor` times the size of the newest snapshot. Apache uses the same
+ * rule (quorum-protocol.md 7, `ZKDatabase.calculateTxnLogSizeLimit`).
  */
 
 import { ZXID_MAX, ZXID_NONE } from '@zabra/protocol';

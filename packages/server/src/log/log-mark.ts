@@ -1,7 +1,7 @@
 /**
  * Reads and writes small marker files that record facts about the log. The markers are in the
  * snapshot directory, so they survive the loss of the log directory. Without the markers, a server
- * that has lost its log would take its last snapshot for the latest state.
+ * that has lost its log would mistake its last snapshot for the latest state.
  *
  *   zabra.newest-log     In an ensemble: the zxid of the newest log file (format: `side-record`).
  *   zabra.log-elsewhere  With a separate log directory: the sequence number that `zabra.watermark`

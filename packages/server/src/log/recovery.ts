@@ -9,13 +9,16 @@
  *   5 Repair the disk: truncate a partly written end of the log, remove leftover files, sync the
  *     files that were read, and update `zabra.watermark` and the epoch files.
  *
- * A damaged history is a fatal error, unless the server can wait for a leader to send it a new
- * copy. In that case, recovery leaves the history on disk unchanged and ends with an empty state.
- * It also reports the highest zxid that the history may have reached (`damage-survey`).
+ * If the history is damaged, the outcome depends on whether the server can wait for a leader to
+ * send a new copy. If the server cannot wait, the damage is a fatal error. If the server can wait,
+ * recovery leaves the history on disk unchanged and ends with an empty state. Recovery then also
+ * reports the highest zxid that the history may have contained (`damage-survey`).
  *
- * The server must not advertise its history until the changes of step 5 are on stable storage,
- * because a vote is a promise that the server has that history. Based on storage-and-config.md 8
- * and quorum-protocol.md 4.3. In cases where Apache guesses at the history, Zabra refuses to start.
+ * A vote in an election is a promise that the server has the history that it advertises. The server
+ * must therefore not advertise its history until the changes of step 5 are on stable storage.
+ *
+ * Based on storage-and-config.md 8 and quorum-protocol.md 4.3. In cases where Apache guesses at the
+ * history, Zabra refuses to start.
  */
 
 import { ZXID_MAX, ZXID_NONE, zxidToHex } from '@zabra/protocol';

@@ -1,8 +1,9 @@
 /**
  * Repairs: makes the disk changes that recovery needs once the history is known. It truncates a
  * partly written end of the log and removes leftover files. It also syncs the files and directory
- * entries that recovery has read, because a crashed process may have left its last writes in the
- * page cache. Afterwards the log durably ends at the same zxid as the in-memory state.
+ * entries that recovery has read. This sync is needed because a crashed process may have left its
+ * last writes in the page cache. Afterwards the log durably ends at the same zxid as the in-memory
+ * state.
  */
 
 import { ZXID_MAX, ZXID_NONE } from '@zabra/protocol';

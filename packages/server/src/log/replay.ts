@@ -1,19 +1,22 @@
 /**
- * Replay: passes the logged transactions after a given zxid to a consumer (the sink), and decides
- * how to handle damage (storage-and-config.md 8.1 and 8.4, ADR 8). The delivered history has no gap
- * (`continuity`). Where Apache would continue past a gap or a doubtful end of file, replay fails,
- * because guessing loses writes.
+ * Replay: passes the logged transactions after a given zxid to a consumer (the sink). It also
+ * decides how to handle damaged log files (storage-and-config.md 8.1 and 8.4, ADR 8). The delivered
+ * history has no gap (`continuity`). Apache continues past some gaps and doubtful ends of files.
+ * Replay fails in those cases, because a wrong guess loses transactions.
  *
- * The handling of damage at the end of the newest file depends on `zabra.watermark`, the file that
- * records the last synced zxid:
- * - If that file is valid and no acknowledged transaction is missing, the damaged end is truncated.
- * However, replay fails if an intact entry follows the damage and a torn write cannot have caused
- * the damage.
- * - If that file is invalid, replay truncates only damage that Apache treats as the end of the log.
- * Any other damage makes replay fail.
+ * Damage at the end of the newest log file may come from a torn write, which is a write that a
+ * crash interrupted. The file `zabra.watermark` records the last synced zxid. If that file is
+ * valid, replay applies the first rule that matches:
+ * - If an acknowledged transaction is missing, replay fails.
+ * - If no intact entry follows the damage, the damaged end is truncated.
+ * - If a torn write explains the damage, the damaged end is truncated.
+ * - In all other cases, replay fails.
  *
- * An older file may end in a partly written entry only if Apache wrote the file, because Zabra
- * syncs each file before starting the next.
+ * If `zabra.watermark` is invalid, replay truncates only damage that Apache treats as the end of
+ * the log. Any other damage makes replay fail.
+ *
+ * Zabra syncs each log file before it starts the next file. An older file may therefore end in a
+ * partly written entry only if Apache wrote that file.
  */
 
 import { counterOf, int64Hex, ZXID_NONE, zxidToHex } from '@zabra/protocol';

@@ -1,8 +1,9 @@
 /**
- * Retention: selects the files that autopurge removes, by Apache's rules (storage-and-config.md
- * 10.2). It keeps the newest snapshots that pass Apache's quick validity check (`passesQuickTest`),
- * and the log files needed to replay from the oldest of these snapshots. A file whose name has the
- * right prefix but no zxid counts as the oldest and is removed. Files with other names are ignored.
+ * Retention: selects the files that autopurge removes, by Apache's rules
+ * (storage-and-config.md 10.2). It keeps the newest snapshots that pass Apache's quick validity
+ * check (`passesQuickTest`). It also keeps the log files that are needed to replay from the oldest
+ * of these snapshots. A file whose name starts with `log` or `snapshot` but has no zxid counts as
+ * the oldest, and is removed. Files with other names are ignored.
  */
 
 import { ZXID_MAX } from '@zabra/protocol';

@@ -1,8 +1,9 @@
 /**
  * Selects the files to set aside (rename) after the background file check (`scrub`) has found
- * damage. The remaining history must have no gap. Otherwise, after a rollback to Apache ZooKeeper,
- * Apache would silently skip the missing transactions. A damaged log file is therefore set aside
- * together with all older log files, and with the snapshots that need those files.
+ * damage. The remaining history must have no gap. If it had a gap and the operator returned to
+ * Apache ZooKeeper, Apache would silently skip the missing transactions. Setting aside one log file
+ * in the middle of the history would leave such a gap. A damaged log file is therefore set aside
+ * together with all older log files. The snapshots that need those log files are set aside too.
  */
 
 import { ZXID_NONE } from '@zabra/protocol';

@@ -1,13 +1,14 @@
 /**
- * Scrub: checks the files of a running server in the background, so that damage is found before a
- * restart needs the files, and repairs the damage from the in-memory state (ADR 31). This class
- * schedules the passes over the files and limits their rate.
+ * Scrub: checks the files of a running server in the background (ADR 31). The goal is to find
+ * damage before a restart needs the files. Damaged files are repaired from the in-memory state.
+ * This class schedules the passes over the files and limits their rate.
  *
- * A repair starts by saving the in-memory state in a snapshot. The snapshot comes first because the
- * server survives a failed snapshot, whereas any other failed write stops it. The repair then
- * restores the small metadata files and starts a new log file. If the first snapshot does not cover
- * all earlier log files, a second snapshot is written. The damaged files are set aside last, so a
- * crash during the repair leaves the evidence of the damage in place.
+ * A repair starts by saving the in-memory state in a snapshot. This step comes first because the
+ * server keeps running if a snapshot cannot be written. Any other failed disk write stops the
+ * server. The repair then restores the small metadata files and starts a new log file. If the first
+ * snapshot does not cover all earlier log files, a second snapshot is written. The damaged files
+ * are set aside (renamed) last. If the server crashes during the repair, the evidence of the damage
+ * is still in place.
  */
 
 import { ZXID_MAX, ZXID_NONE } from '@zabra/protocol';

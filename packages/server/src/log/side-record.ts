@@ -6,9 +6,10 @@
  *   record = int magic, int version, int oldest version whose reader may use it,
  *            int length, payload of that length, int CRC-32 of all before it
  *
- * A later version may only append fields to the payload, unless it raises the third field. A reader
- * uses the fields that it knows and never guesses: `whyUnread` reports whether an unreadable record
- * is damaged or too new, and the caller decides what to do (ADR 19).
+ * A later version may append fields to the payload. For any other change, it must raise the third
+ * field, the oldest version that may read the record. A reader uses only the fields that it knows,
+ * and never guesses. If a record is unreadable, `whyUnread` reports whether the record is damaged
+ * or too new. The caller then decides what to do (ADR 19).
  */
 
 import { crc32, JuteReader, JuteWriter } from '@zabra/protocol';

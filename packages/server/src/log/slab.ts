@@ -1,8 +1,8 @@
 /**
  * SlabWriter: encodes each transaction once, in log format, into append-only buffers called slabs.
  * The same bytes are written to the log file, sent to learners, and kept in memory for a DIFF,
- * without being copied. Written bytes are never changed or reused, so the garbage collector frees
- * slabs and no reference counting is needed.
+ * without being copied. Written bytes are never changed, and slabs are never reused. The garbage
+ * collector frees the slabs, so no reference counting is needed.
  *
  * A payload is encoded in place: `begin` returns the writer and `end` completes the entry. If a
  * payload exceeds its estimated size, the slab's current content is copied into a larger slab.

@@ -1,9 +1,9 @@
 /**
  * SnapshotJob: writes one snapshot and gives it its final name. A regular snapshot is stored
  * alongside the existing log. A snapshot received from a leader replaces the whole history
- * (quorum-protocol.md 22, scenario S9). To make the replacement atomic, it is first recorded in the
- * file `zabra.intent`. Once that file is on stable storage, the replacement is always completed,
- * even after a crash.
+ * (quorum-protocol.md 22, scenario S9). To make the replacement atomic, the server first records
+ * the planned replacement in the file `zabra.intent`. Once that file is on stable storage, the
+ * replacement is always completed, even after a crash.
  */
 
 import { ZXID_NONE, zxidToHex } from '@zabra/protocol';

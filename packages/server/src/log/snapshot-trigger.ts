@@ -1,8 +1,8 @@
 /**
  * SnapshotTrigger: decides when to roll the log and take a snapshot (storage-and-config.md 4.4).
  * The threshold is between 50% and 100% of `snapCount` entries, or between 50% and 100% of a byte
- * limit. It is chosen at random each time, so that the members of an ensemble do not all write
- * snapshots at once.
+ * limit. The threshold is chosen at random each time, so that the members of an ensemble do not all
+ * write snapshots at once.
  */
 
 import type { Prng } from '@zabra/protocol';

@@ -1,8 +1,9 @@
 /**
  * SnapshotWriter: incrementally writes the serialized state to a temporary snapshot file, in the
- * layout that `snapshot-format` defines. It fills one of two buffers while the other is written, so
- * a slow disk throttles the stream instead of increasing memory use. It syncs every few megabytes,
- * so that one large final sync does not delay log syncs.
+ * layout that `snapshot-format` defines. The writer fills one of two buffers while the other buffer
+ * goes to disk. A slow disk therefore slows down serialization instead of increasing memory use.
+ * The writer syncs the file every few megabytes, because one large sync at the end would delay the
+ * syncs of the transaction log.
  *
  * The writer finishes when everything is written. The caller then renames the file.
  */

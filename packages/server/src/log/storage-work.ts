@@ -1,8 +1,8 @@
 /**
  * StorageWork: runs the background work of `Storage`. Snapshots, installations of received
  * snapshots and truncations run one at a time; a purge may run concurrently with a snapshot. This
- * class also decides when a snapshot is due and when log writes must wait for one, and it stops all
- * work when the server's role as leader or learner ends.
+ * class also decides when a snapshot is due and when log writes must wait for a snapshot. It stops
+ * all work when the server's role as leader or learner ends.
  */
 
 import { ZXID_NONE, zxidToHex } from '@zabra/protocol';

@@ -1,16 +1,17 @@
 /**
- * Storage: the state machine for all durable state of one server, and the peer's only interface to
- * the disk.
+ * Storage: manages all durable state of one server, as a state machine. The rest of the server
+ * (`peer`) accesses the disk only through this class.
  *
  * Usage: call `recover`, then `step` until it returns `done`. If `step` returns `more`, call it
  * again in the next event loop turn. If it returns `wait`, call it again after the next disk
- * completion. If `wantsSnapshot` is set after recovery, call `startSnapshot`: an empty directory
- * has no snapshot, and nothing may be acknowledged until a snapshot exists.
+ * completion. If `wantsSnapshot` is set after recovery, call `startSnapshot`. This is needed
+ * because an empty directory has no snapshot, and the server may acknowledge nothing until a
+ * snapshot exists.
  *
  * Call `append` for each transaction, `stepWork` in each turn, and `flush` at the end of each turn.
  * Pass every completion to `onDisk`, and check `failure` after each call of `onDisk` or `step`.
- * When a role ends, call `settle`. Once that operation has completed, call `recover` again if the
- * in-memory state must be rebuilt.
+ * When the server's role as leader or learner ends, call `settle`. Once `settle` has completed,
+ * call `recover` again if the in-memory state must be rebuilt.
  *
  * The caller starts snapshots, because only the caller knows that the state has no uncommitted
  * changes. The files are handled by `recovery`, `txn-log`, `snapshot-job`, `truncation`,

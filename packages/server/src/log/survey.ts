@@ -1,7 +1,8 @@
 /**
- * Survey: lists and sorts the contents of the log and snapshot directories at startup, and checks
- * that `zabra.watermark`, Zabra's record of how far the log was synced, belongs to the log files
- * that are present (ADR 8). It reads only names and a few bytes, and changes nothing.
+ * Survey: lists and sorts the contents of the log and snapshot directories at startup. It also
+ * checks that `zabra.watermark` belongs to the log files that are present (ADR 8). That file
+ * records how far the log was synced. The survey reads only file names and a few bytes, and changes
+ * nothing.
  */
 
 import { ZXID_NONE } from '@zabra/protocol';

@@ -1,7 +1,11 @@
 /**
- * TailScan: examines the bytes after the last intact entry of a log file. It determines whether any
- * of these bytes are nonzero, whether an intact entry follows, and whether a torn write explains
- * the damage (ADR 8). The scan is incremental, because the preallocated remainder may be 64 MiB.
+ * TailScan: examines the bytes after the last intact entry of a log file. It answers three
+ * questions (ADR 8):
+ * - Are any of these bytes nonzero?
+ * - Does an intact entry follow?
+ * - Can a torn (interrupted) write explain the damage?
+ *
+ * The scan is incremental, because the preallocated rest of the file may be 64 MiB long.
  */
 
 import { adler32, EPOCH_MAX, epochOf, TXN_HEADER_BYTES, ZXID_NONE } from '@zabra/protocol';

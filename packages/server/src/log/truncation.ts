@@ -1,9 +1,10 @@
 /**
- * Truncation: executes a leader's TRUNC. It first verifies, without writing, that the history up to
- * the zxid can be recovered from the files that will remain. This requires an older snapshot with
- * valid checksums, and a log without gaps after that snapshot. Only then is the truncation recorded
- * on disk (`intent`) and executed, so nothing changes unless success is certain. Snapshots that
- * contain truncated transactions are removed too (scenario S2).
+ * Truncation: executes a leader's TRUNC. It first verifies that the history up to the requested
+ * zxid can be recovered from the files that will remain. This check writes nothing. Recovery
+ * requires an older snapshot with valid checksums, and a log without gaps after that snapshot. If
+ * the check passes, the truncation is recorded on disk (`intent`) and then executed. No file
+ * changes unless the truncation is certain to succeed. Snapshots that contain truncated
+ * transactions are removed too (scenario S2).
  */
 
 import { counterOf, ZXID_NONE } from '@zabra/protocol';

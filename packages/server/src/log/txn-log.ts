@@ -1,12 +1,12 @@
 /**
  * TxnLog: appends transactions to log files with group commit. One sync is in flight at a time.
- * Entries that arrive meanwhile accumulate in a buffer (`slab`) and form the next write, as one
- * contiguous range. There is no delay or batch size to tune.
+ * Entries that arrive during a sync accumulate in a buffer (`slab`). The next write stores all of
+ * these entries as one contiguous range. There is no delay or batch size to tune.
  *
- * No file is open after recovery or a roll. The next entry creates `log.<its zxid>`, with the
- * header and first entries in one request; existing files are never appended to (Apache's rules,
- * storage-and-config.md 4.2). Each new file is recorded in `zabra.watermark` before the file is
- * created.
+ * No file is open after recovery or a roll. The next entry creates the file `log.<zxid of that
+ * entry>`. One disk request writes the header and the first entries. A file that was closed is
+ * never appended to. These are Apache's rules (storage-and-config.md 4.2). Each new file is
+ * recorded in `zabra.watermark` before the file is created.
  *
  * Invariant: syncedZxid <= lastLoggedZxid; entries are handed to the disk in the order of `append`.
  */

@@ -1,9 +1,9 @@
 /**
  * Maintains `zabra.watermark`, a small file next to the log. The file records a zxid up to which
- * the log is known to be synced and acknowledged; the log may extend further. Recovery uses it to
- * distinguish a partly written end of the log from corruption (ADR 8). Damage after this zxid
- * affects no transaction that is known to be acknowledged, so the log is truncated there. Damage at
- * or before this zxid causes the log to be rejected.
+ * the log is known to be synced and acknowledged; the log may extend further. Recovery uses this
+ * zxid to distinguish a partly written end of the log from corruption (ADR 8). Damage after this
+ * zxid affects no transaction that is known to be acknowledged. Recovery truncates the log at such
+ * damage. Damage at or before this zxid causes the log to be rejected.
  *
  *   zabra.watermark = slot at 0, slot at 4096, each a side record (`side-record`) with
  *     long   sequence        of two valid slots, the one with the higher sequence is used
@@ -23,17 +23,22 @@
  *     zxid   checkpoint      a committed transaction, -1: none (version 4)
  *     long   digest          this server's tree digest after that transaction (version 4)
  *
- * The fields from segment to acceptedEpoch form a signature that identifies the log that the
- * watermark describes (ADR 8). Apache appends only to new files and raises acceptedEpoch before it
- * truncates. After Apache has run, therefore, the signature no longer matches and the watermark is
- * invalid. The field wholeSince covers a gap that zxids cannot reveal (ADR 20). That gap arises if
- * one log file ends before the zxid of the newest snapshot, and the next log file begins a new
- * epoch.
+ * The fields from segment to acceptedEpoch form a signature, which identifies the log that the
+ * watermark describes (ADR 8). Apache does not update the watermark. However, Apache appends only
+ * to new log files, and raises acceptedEpoch before it truncates a log. Either action changes a
+ * value that the signature records. After Apache has run, the signature no longer matches, and the
+ * watermark is invalid.
  *
- * The watermark is written through the same disk queue as the log, after the log writes and usually
- * without a sync of its own. If the log is idle, the watermark is written after each completed log
- * sync. Otherwise it is written every few log syncs. The slot that is known to be on stable storage
- * is never overwritten, so a torn write loses only the latest update.
+ * The field wholeSince guards against a gap that zxids cannot reveal (ADR 20). Such a gap arises
+ * when both of these are true:
+ * - One log file ends before the zxid of the newest snapshot.
+ * - The next log file begins a new epoch.
+ *
+ * The watermark uses the same disk queue as the log, and is written after the log entries. It
+ * usually has no sync of its own. If the log is idle, the watermark is written after each completed
+ * log sync. If the log is busy, the watermark is written every few log syncs. Of the two slots, the
+ * slot that is known to be on stable storage is never overwritten. A torn write therefore loses
+ * only the latest update.
  */
 
 import { EMPTY_BYTES, type JuteReader, ZXID_MAX, ZXID_NONE } from '@zabra/protocol';

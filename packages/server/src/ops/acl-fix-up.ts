@@ -1,8 +1,8 @@
 /**
- * Normalizes the ACL in a create or setACL request: removes duplicates, validates each entry, and
- * expands entries of scheme `auth` into one entry per authenticated identity of the writer. Based
- * on client-protocol.md 13.2 (ZooKeeper's `fixupACL`). Duplicates are not removed again after the
- * expansion, and perms are never validated.
+ * Normalizes the ACL in a create or setACL request. It removes duplicates and validates each entry.
+ * It expands each entry of scheme `auth` into one entry per authenticated identity of the client.
+ * Based on client-protocol.md 13.2 (ZooKeeper's `fixupACL`). Duplicates are not removed again after
+ * the expansion, and perms are never validated.
  */
 
 import { type Acl, ErrorCode, type Id } from '@zabra/protocol';

@@ -1,8 +1,8 @@
 /**
- * Decodes ACLs and caches the most recent one, because nearly all creates from a client carry the
- * same ACL. If the input starts with the cached bytes, the cached list is returned without
- * decoding. This is safe because no encoded ACL is a prefix of another. The returned lists are
- * shared and must not be modified.
+ * Decodes ACLs and caches the most recently decoded ACL, because nearly all creates from a client
+ * carry the same ACL. If the input starts with the cached bytes, the cached list is returned
+ * without decoding. This is safe because no encoded ACL is a prefix of another. The returned lists
+ * are shared and must not be modified.
  */
 
 import {

@@ -1,8 +1,9 @@
 /**
  * BulkWork: counts the work of a potentially large operation before the operation runs. Such an
- * operation is atomic and cannot be spread over several event loop turns, so the server first warns
- * the other members that it will not respond for a while (ADR 34). One unit of work is the deletion
- * of one znode, which takes a few microseconds. Ordinary requests are not counted.
+ * operation is atomic and cannot be spread over several event loop turns. The server does not
+ * respond while the operation runs, so it warns the other members beforehand (ADR 34). One unit of
+ * work is the deletion of one znode, which takes a few microseconds. Ordinary requests are not
+ * counted.
  */
 
 /** The amount of work that makes a turn long: some tens of milliseconds on an idle CPU. */

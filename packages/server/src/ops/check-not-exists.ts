@@ -1,7 +1,8 @@
 /**
- * checkNotExists (501) from ClickHouse Keeper: asserts that a znode does not exist, or does not
- * exist with the given version. In a multi it is logged as a check, which changes nothing. Outside
- * a multi it is a read.
+ * checkNotExists (501) from ClickHouse Keeper: asserts that a znode does not exist. If the request
+ * gives a version other than -1, the znode may exist, but must have a different version. In a
+ * multi, the operation goes into the transaction log as a check, which changes nothing. Outside a
+ * multi, the operation is a read.
  *
  *   request  path, version
  *   txn      path, version       as type check

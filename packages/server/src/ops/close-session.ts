@@ -1,10 +1,11 @@
 /**
  * closeSession (-11): closes a session and deletes its ephemeral znodes (client-protocol.md 8.7).
- * The client requests it, or the leader does when the session expires.
+ * Either the client requests this operation, or the leader issues it when the session expires.
  *
  * The transaction lists the ephemerals that the session owns after all earlier writes. The list is
- * truncated if the transaction would be too long for an Apache server to read. This is safe because
- * applying the transaction also deletes unlisted ephemerals (storage-and-config.md 9).
+ * truncated if the transaction would be too long for an Apache server to read. Truncating the list
+ * is safe because applying the transaction also deletes unlisted ephemerals
+ * (storage-and-config.md 9).
  *
  *   request  ignored
  *   txn      paths          empty when `closeSessionTxn` is off

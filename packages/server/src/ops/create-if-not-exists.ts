@@ -1,7 +1,8 @@
 /**
  * createIfNotExists (502) from ClickHouse Keeper: creates a znode, and also succeeds if the znode
- * already exists. The request must be valid and permitted as a create even if nothing is created.
- * Sequential znodes are not supported. The reply does not show whether the znode was created.
+ * already exists. Even if the znode exists, the request must pass the same validation and
+ * permission checks as a create. Sequential znodes are not supported. The reply does not show
+ * whether the znode was created.
  *
  *   request  path, data, acl, flags
  *   reply    path

@@ -1,9 +1,11 @@
 /**
- * Demand: classifies a write by the memory and disk space that it needs. A server that is short of
- * memory or disk space can then reject the costly classes of writes and serve the rest (ADR 33).
- * The server that the client is connected to classifies the write against the committed tree. The
- * leader classifies it again, taking the writes in flight into account. Neither classification
- * checks whether the write is valid.
+ * Demand: classifies a client's write request by the memory and disk space that it needs. A server
+ * that is short of memory or disk space can then reject the costly classes of writes and serve the
+ * rest (ADR 33).
+ *
+ * Each write is classified twice. First, the server that receives the write from the client
+ * classifies it against the committed tree. Then the leader classifies the write again, taking the
+ * writes in flight into account. Neither classification checks whether the write is valid.
  */
 
 import {

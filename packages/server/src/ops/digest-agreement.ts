@@ -1,7 +1,8 @@
 /**
  * Records whether this server's tree digest matches the digests that the leader puts in
  * transactions (ADR 32). A mismatch does not show whether this server or the leader has the wrong
- * data. This class therefore only records the results, and `zab/leader/disputes.ts` decides.
+ * data. This class therefore only records the results. `zab/leader/disputes.ts` decides which
+ * server is wrong.
  */
 
 import { epochOf, ZXID_NONE } from '@zabra/protocol';

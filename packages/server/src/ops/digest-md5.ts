@@ -1,8 +1,8 @@
 /**
- * DigestMd5: implements the server side of one DIGEST-MD5 exchange (RFC 2831) as ZooKeeper clients
- * use it: realm and server name `zk-sasl-md5`, service `zookeeper`, quality of protection `auth`
- * (client-protocol.md 13.6). Servers use the same exchange with each other, with different names
- * (quorum-protocol.md 16).
+ * DigestMd5: implements the server side of one DIGEST-MD5 exchange (RFC 2831). ZooKeeper clients
+ * use the realm and server name `zk-sasl-md5`, the service `zookeeper`, and the quality of
+ * protection `auth` (client-protocol.md 13.6). Servers use the same exchange with each other, with
+ * different names (quorum-protocol.md 16).
  *
  *   client  anything (usually empty)
  *   server  realm="zk-sasl-md5",nonce="...",charset=utf-8,algorithm=md5-sess
@@ -10,11 +10,13 @@
  *           digest-uri="zookeeper/zk-sasl-md5",response=...,qop=auth
  *   server  rspauth=...
  *
- * Only one attempt is allowed: a failure is final, and any token sent after the exchange has ended
- * causes a failure. When a client authenticates, its authorization id is included in the hashes and
- * otherwise ignored, so the identity is always the authenticated user. When another server
- * authenticates, its authorization id must equal the user. Both rules match Apache ZooKeeper. This
- * class does not deal with requests or identities.
+ * Each exchange allows only one attempt, so a failure is final. Any token that arrives after the
+ * end of the exchange causes a failure.
+ *
+ * When a client authenticates, its authorization id is used only to compute the hashes. The
+ * client's identity is always the authenticated user. When another server authenticates, its
+ * authorization id must equal the user. Both rules for the authorization id match Apache ZooKeeper.
+ * This class does not deal with requests or identities.
  */
 
 import {

@@ -1,8 +1,9 @@
 /**
  * Scheme `ensemble`: checks the ensemble's name instead of authenticating. The client sends the
- * name that it expects. A server of another ensemble closes the connection without a reply, so that
- * the client tries the next address instead of giving up (client-protocol.md 13.3, upstream
- * `EnsembleAuthenticationProvider`). The scheme adds no identity and cannot be used in ACLs.
+ * name that it expects. If the server's ensemble has a different name, the server closes the
+ * connection without a reply. The client then tries the next address instead of giving up
+ * (client-protocol.md 13.3, upstream `EnsembleAuthenticationProvider`). The scheme adds no identity
+ * and cannot be used in ACLs.
  */
 
 import { type Id, utf8Decode } from '@zabra/protocol';

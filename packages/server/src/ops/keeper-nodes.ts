@@ -2,8 +2,8 @@
  * Provides the virtual znodes below /keeper, from which ClickHouse clients learn which Keeper
  * features a server supports. These znodes are not stored in the tree or the log, and exist only if
  * Keeper's extensions are enabled. If a real znode has the same path, reads return the virtual
- * znode, but writes change the real one. Keeper's write features are advertised only while the
- * leader supports them, which an Apache leader does not.
+ * znode, but writes change the real znode. Keeper's write features are advertised only while the
+ * leader supports them. An Apache leader does not support them.
  */
 
 import {

@@ -1,9 +1,11 @@
 /**
- * Answers reads of ClickHouse Keeper's virtual znodes below /keeper (`keeper-nodes.ts`), by
- * wrapping each read operation in a check of the path. Anyone may read these znodes. Their Stats
- * contain only the data length and the number of children, and watches on them never fire. A client
- * that reads one is treated as a Keeper client from then on, because all Keeper clients start by
- * reading the feature flags there.
+ * Answers reads of ClickHouse Keeper's virtual znodes below /keeper (`keeper-nodes.ts`). Each read
+ * operation is wrapped in a function that first checks for such a path. Anyone may read these
+ * znodes. Their Stats contain only the data length and the number of children, and watches on them
+ * never fire.
+ *
+ * All Keeper clients start by reading the feature flags below /keeper. Once a client has read a
+ * virtual znode, the server therefore treats it as a Keeper client.
  */
 
 import {

@@ -1,8 +1,8 @@
 /**
- * Contains the code shared by ClickHouse Keeper's write operations. These writes are logged with
- * Apache ZooKeeper's transaction types, so that Apache servers can read the log and follow a Zabra
- * leader. A write that changes nothing is logged as a `check` operation inside a multi, which has
- * no effect when applied.
+ * Contains the code shared by ClickHouse Keeper's write operations. In the transaction log, these
+ * operations use Apache ZooKeeper's transaction types. Apache servers can therefore read the log
+ * and follow a Zabra leader. An operation that changes nothing becomes a `check` inside a multi.
+ * That transaction has no effect when it is applied.
  */
 
 import { ErrorCode, OpCode } from '@zabra/protocol';

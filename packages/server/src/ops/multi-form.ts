@@ -1,8 +1,9 @@
 /**
  * Checks whether a multi request can be decoded. For a malformed multi, it also decides whether an
- * error transaction is logged (client-protocol.md 9). As in Apache ZooKeeper 3.9.5, a malformed
- * multi is normally logged, unlike other malformed writes. However, no transaction is logged if the
- * first malformed operation is a create with a null ACL.
+ * error transaction goes into the transaction log (client-protocol.md 9). Other malformed write
+ * requests produce no transaction. A malformed multi normally produces an error transaction, as in
+ * Apache ZooKeeper 3.9.5. There is one exception. If the first malformed operation is a create with
+ * a null ACL, the multi produces no transaction.
  */
 
 import { isCreateMode, isTtlMode, type JuteReader, OpCode } from '@zabra/protocol';

@@ -1,17 +1,22 @@
 /**
  * multi (14): runs several operations as one atomic transaction (client-protocol.md 9). Each
- * operation is validated against the state after the preceding ones, and the first failure rolls
- * back all of them. A failed multi is also logged as a transaction. That transaction contains the
- * bodies of the operations before the failure, an error entry with the failure's code, and an error
- * entry with code -2 for each later operation (storage-and-config.md 3.5).
+ * operation is validated against the state after the preceding operations. The first failure rolls
+ * back all operations.
+ *
+ * A failed multi also goes into the transaction log (storage-and-config.md 3.5). Its transaction
+ * contains:
+ * - the body of each operation before the failure;
+ * - an error entry with the code of the failure;
+ * - an error entry with code -2 for each later operation.
  *
  *   request  { MultiHeader, request }..., MultiHeader(done)
  *   txn      vector of { type, body as buffer }
  *   reply    { MultiHeader, body }..., MultiHeader(done)
  *
- * A create2 is logged as a create, because old Apache servers drop a multi that contains create2.
- * ClickHouse Keeper's operations are logged as Apache operations. The result types are therefore
- * taken from the request.
+ * The transaction stores a create2 as a create, because old Apache servers drop a multi that
+ * contains create2. It also stores ClickHouse Keeper's operations as Apache operations. The types
+ * in the transaction can thus differ from the requested types. The reply therefore takes its result
+ * types from the request.
  */
 
 import { ErrorCode, type JuteReader, OpCode } from '@zabra/protocol';

@@ -1,8 +1,13 @@
 /**
- * Defines the interfaces that read and write operations implement. A write has functions that skip
- * over its request (`skip`), validate it and encode its transaction (`prepare`), change the state
- * (`apply`) and encode the reply (`reply`). A read has the single function `read`. These functions
- * take reusable context objects to avoid allocations, and `table.ts` maps opcodes to operations.
+ * Defines the interfaces that read and write operations implement. A write operation has four
+ * functions:
+ * - `skip` skips over the request.
+ * - `prepare` validates the request and encodes the transaction.
+ * - `apply` changes the state.
+ * - `reply` encodes the reply.
+ *
+ * A read operation has the single function `read`. These functions take reusable context objects to
+ * avoid allocations. `table.ts` maps opcodes to operations.
  */
 
 import type { JuteReader, JuteWriter } from '@zabra/protocol';

@@ -1,8 +1,9 @@
 /**
- * Validates the paths of writes. Some writes validate the full path at once. Other writes check
- * only that the path contains a slash and no NUL character. For these writes, either the name is
- * not final yet, or an invalid path fails later because no such znode exists (client-protocol.md
- * 7.2).
+ * Validates the paths in write requests (client-protocol.md 7.2). Some operations validate the full
+ * path at once. Other operations check only that the path contains a slash and no NUL character.
+ * The shorter check is used in two cases:
+ * - The znode's name is not final yet. A create validates the full path later.
+ * - The znode must already exist. An invalid path then fails later, because no znode has that path.
  */
 
 import {

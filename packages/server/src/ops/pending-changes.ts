@@ -1,7 +1,7 @@
 /**
- * Holds the changes of writes that are proposed but not yet applied, so that each new write is
+ * Holds the changes of writes that are proposed but not yet applied. Each new write can then be
  * validated against the state after all earlier writes (client-protocol.md 6; ZooKeeper's
- * `outstandingChanges`). A map has one record for each changed znode, and a queue in zxid order
+ * `outstandingChanges`). A map has one record for each changed znode. A queue in zxid order
  * determines when each record can be dropped. The class also computes the digest that the tree will
  * have after each transaction, because the transaction carries that digest.
  *

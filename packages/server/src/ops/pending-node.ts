@@ -2,7 +2,7 @@
  * Represents a znode as it will be once all proposed writes are applied, for validating further
  * writes. Instead of the znode's data, it holds only the data's length (for quotas) and a CRC of
  * the path and data (for the tree digest). A znode's digest is a CRC of its path, data and Stat in
- * that order, so it can be recomputed from the stored CRC when the Stat changes
+ * that order. The digest can therefore be recomputed from the stored CRC when the Stat changes
  * (storage-and-config.md 7).
  */
 

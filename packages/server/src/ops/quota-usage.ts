@@ -1,9 +1,9 @@
 /**
  * Tracks which subtrees have a quota and how much of it they use (client-protocol.md 14,
  * storage-and-config.md 6.4). The usage is stored as text in the quota's `zookeeper_stats` znode,
- * and is updated by every write in the subtree. These updates are not logged and do not change that
- * znode's Stat, so the usage is recomputed after a snapshot is loaded. If quotas are nested, only
- * the innermost one applies.
+ * and is updated by every write in the subtree. These updates do not go into the transaction log,
+ * and do not change that znode's Stat. The usage is recomputed after a snapshot is loaded. If
+ * quotas are nested, only the innermost quota applies.
  */
 
 import { baseName, JuteWriter, parentPath, QUOTA_PATH, utf8Encode } from '@zabra/protocol';

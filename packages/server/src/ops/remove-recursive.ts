@@ -1,8 +1,9 @@
 /**
- * removeRecursive (503) from ClickHouse Keeper: atomically deletes a znode and its descendants. It
- * is logged as a multi of ordinary deletes, children first, and requires permission for each
- * delete. It returns NOTEMPTY if the number of znodes exceeds the limit in the request, or if the
- * deletes do not fit in one transaction. It succeeds if the znode does not exist.
+ * removeRecursive (503) from ClickHouse Keeper: atomically deletes a znode and its descendants. The
+ * transaction is a multi of ordinary deletes, children first. The client needs permission for each
+ * delete. The operation returns NOTEMPTY if the number of znodes exceeds the limit in the request.
+ * It also returns NOTEMPTY if the deletes do not fit in one transaction. It succeeds if the znode
+ * does not exist.
  *
  *   request  path, int maximum number of znodes
  */

@@ -1,6 +1,6 @@
 /**
  * Counts the znodes and bytes in a subtree when a quota is set on it. The counts of large subtrees
- * are cached and kept up to date, because a single multi could otherwise force thousands of
+ * are cached and kept up to date. Without the cache, a single multi could force thousands of
  * recounts by setting the same quota repeatedly.
  */
 

@@ -1,6 +1,6 @@
 /**
  * Lets a learner check whether the leader's snapshot comes from the same history as the learner's
- * own tree, even after the learner has discarded that tree to free memory. Before the tree is
+ * own tree. The learner may have to discard its tree first, to free memory. So before the tree is
  * discarded, this code stores an 8-byte summary of each znode's creation zxid and creation time.
  */
 

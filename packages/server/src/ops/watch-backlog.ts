@@ -1,6 +1,6 @@
 /**
  * Delivers watch events in small batches, because notifying all watchers of a popular znode at once
- * would block the server. Tree changes are queued, and in each event loop turn a few connections
+ * would block the server. Tree changes are queued. In each event loop turn a few connections
  * receive all their pending events. The delay does not change the order that clients see. A
  * connection always gets its pending events (`catchUp`) before it gets a reply, and before its
  * watches or identities change.
@@ -8,9 +8,9 @@
  * The queued changes are numbered, and each connection has its own position in the queue. The
  * watches that a change triggers are looked up only on delivery.
  *
- * Invariant: while changes are queued for a connection, nothing but the delivery of these changes
- * modifies the connection's watches. References from a queued change into the watch table therefore
- * remain valid.
+ * Invariant: while changes are queued for a connection, only their delivery modifies the
+ * connection's watches. A queued change may refer to entries of the watch table, and this invariant
+ * keeps those references valid.
  */
 
 import type { Acl } from '@zabra/protocol';

@@ -1,10 +1,10 @@
 /**
  * Sends watch events to client connections when the tree changes. An event is sent only if the
- * client has READ permission on the znode, but a one-time watch is removed either way
+ * client has READ permission on the znode. A one-time watch is removed even if no event is sent
  * (client-protocol.md 11.3 and 11.4).
  *
  * A change with few watchers is delivered immediately. A change with many watchers is queued in
- * `WatchBacklog`, and so are later changes until that queue is empty.
+ * `WatchBacklog`. Until that queue is empty, all later changes are queued too.
  */
 
 import { type Acl, assert, EventType, type Id, parentPath } from '@zabra/protocol';

@@ -1,8 +1,8 @@
 /**
- * Generates the reconfigurations that clients request during a simulation run. Members, including
- * the leader, join, leave, change role or move ports, incrementally or by a full list. Each change
- * is generated from the last committed configuration; the servers decide whether the change is
- * currently possible.
+ * Generates the reconfigurations that clients request during a simulation run. A reconfiguration
+ * adds members, removes members, or changes their roles or ports. It may affect the leader, and is
+ * either incremental or a full list of members. Each change is generated from the last committed
+ * configuration; the servers decide whether the change is currently possible.
  */
 
 import { ReconfigRequest } from '@zabra/client/session';

@@ -2,8 +2,8 @@
  * Nemesis: injects faults into random servers and connections at random times during a simulation
  * run. The plan of the simulation run determines which faults are allowed. Every fault heals after
  * a while: a crashed server restarts, a partition ends. The timing does not depend on what the
- * servers are doing, with one exception: some crashes are timed to occur while a server creates,
- * renames, truncates or removes a file.
+ * servers are doing. There is one exception: some crashes are timed to occur while a server
+ * creates, renames, truncates or removes a file.
  */
 
 import type { Prng } from '@zabra/protocol';

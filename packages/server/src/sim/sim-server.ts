@@ -1,8 +1,9 @@
 /**
  * Simulates a server host. The host has a persistent disk and runs one server process after
- * another, each with a new state machine. There are two kinds of crash. Killing the process keeps
- * the data that the process has passed to the operating system. A power failure loses unsynced
- * bytes and sends peers no notification. The host's clocks drift, and its wall clock may jump.
+ * another, each with a new state machine. There are two kinds of crash. Killing the process
+ * preserves the data that the process has passed to the operating system. A power failure loses
+ * unsynced bytes and sends peers no notification. The host's clocks drift, and its wall clock may
+ * jump.
  */
 
 import { assert, type Prng } from '@zabra/protocol';

@@ -1,9 +1,11 @@
 /**
  * Runs the simulation for one seed and reports whether it passed. The first phase tests safety:
  * clients work while faults are injected and the checkers observe. The second phase tests liveness:
- * all faults heal, a quorum is restarted, and the ensemble must converge. Every running server must
- * then have the same zxid and digest, every request must be answered, and the sessions and
- * ephemerals of dead clients must be gone.
+ * all faults heal, a quorum is restarted, and the ensemble must converge. After that, all of these
+ * must be true:
+ * - Every running server has the same zxid and digest.
+ * - Every request has been answered.
+ * - The sessions and ephemerals of dead clients are gone.
  */
 
 import { Prng, zxidToHex } from '@zabra/protocol';

@@ -1,9 +1,10 @@
 /**
- * AclTable: stores each distinct ACL once, under a small id that znode records refer to. Two lists
- * are equal if they have the same entries in the same order (storage-and-config.md T22). Each list
- * has a count of the records that refer to it, including the old versions of records that are
- * retained for snapshot readers. An id is freed when its count reaches zero. Ids are local to one
- * server, so the snapshot loader assigns new ones. Based on ZooKeeper's `ReferenceCountedACLCache`.
+ * AclTable: stores each distinct ACL once, under a small id that znode records refer to. Two ACLs
+ * are equal if they have the same entries in the same order (storage-and-config.md T22). Each ACL
+ * has a count of the records that refer to it. The count includes old versions of records that are
+ * retained for snapshots in progress. An id is freed when its count reaches zero. Ids are local to
+ * one server, so the snapshot loader assigns new ids. Based on ZooKeeper's
+ * `ReferenceCountedACLCache`.
  *
  * Invariant: each entry in `#ids` maps to exactly one ACL that is in use. No ACL has the id 0.
  */

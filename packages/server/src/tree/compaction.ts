@@ -1,8 +1,8 @@
 /**
- * Compaction: makes one pass that moves znodes out of mostly empty memory chunks (`slabs`), so that
- * the memory of deleted znodes can be used for znodes of any size (ADR 33). A moved znode gets a
- * new address (ref) and is otherwise unchanged. The pass pauses while a snapshot or another reader
- * is using a past state of the tree.
+ * Compaction: makes one pass that moves znodes out of mostly empty memory chunks (`slabs`). A chunk
+ * holds records of only one size. Once a chunk is empty, its memory can be used for znodes of any
+ * size (ADR 33). A moved znode gets a new address (ref) and is otherwise unchanged. The pass pauses
+ * while a snapshot or another reader is using a past state of the tree.
  */
 
 import type { PathHash } from './path-hash.ts';

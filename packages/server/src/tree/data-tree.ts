@@ -1,9 +1,11 @@
 /**
  * DataTree: holds the replicated tree of znodes and applies committed transactions to it
  * (client-protocol.md 7.4, storage-and-config.md 9; ZooKeeper's `DataTree`). It returns protocol
- * error codes but does not validate requests: versions, permissions and the absence of children
- * were checked when the transaction was prepared. Every method tolerates a change that has already
- * been applied, because the log is replayed over snapshots that may already contain later changes.
+ * error codes, but does not validate requests. Versions, permissions and the absence of children
+ * were checked when the transaction was prepared.
+ *
+ * Recovery replays the log over a snapshot, and the snapshot may already contain some of the
+ * replayed changes. Every method therefore tolerates a change that has already been applied.
  *
  * This file does not depend on sessions, watches or quotas.
  */

@@ -1,9 +1,11 @@
 /**
  * Computes the digests of znodes and of the tree (storage-and-config.md 7). A znode's digest is a
- * CRC-32 over its path (the root's path counts as empty), its data and 60 bytes of its stat in a
- * special field order. The tree digest is the sum, modulo 2^64, of the digests of all znodes,
- * except for the system znodes that may differ between servers. The CRC of path and data is cached
- * in each znode, so a stat change hashes only 60 bytes, regardless of the data size.
+ * CRC-32 over its path, its data and 60 bytes of its stat. The stat fields are hashed in a special
+ * order, and the root's path counts as empty. Each znode caches the CRC of its path and data. A
+ * stat change therefore hashes only 60 bytes, regardless of the data size.
+ *
+ * The tree digest is the sum of the znode digests, modulo 2^64. The sum omits the system znodes
+ * that may differ between servers.
  */
 
 import { crc32, utf8Encode } from '@zabra/protocol';

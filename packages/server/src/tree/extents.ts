@@ -1,10 +1,13 @@
 /**
  * Extents: stores byte strings that are too long for a block of the `slabs` allocator. Each such
  * string, called an extent, has a buffer of exactly its size and an id that fits in a znode record.
- * Extents are reference-counted, because a znode record may share an extent with its older
- * versions, which are kept for snapshots in progress. The buffers are not SharedArrayBuffers,
- * because extents are allocated and freed often, and V8 ignores shared buffers when it schedules
- * garbage collection.
+ *
+ * Older versions of a znode record are kept for snapshots in progress. Several versions may share
+ * one extent, so extents are reference-counted.
+ *
+ * The buffers are not SharedArrayBuffers, because V8 ignores shared buffers when it schedules
+ * garbage collection. Extents are allocated and freed often, so unused shared buffers would
+ * accumulate.
  *
  * Invariant: id 0 is never used; `#counts` is positive exactly for the ids in use.
  */

@@ -1,8 +1,8 @@
 /**
- * LargeParents: tracks the znodes whose child list is long or whose sequence counter is high, so
- * that the server can warn that a limit is near without walking the tree. Znode records have no
- * field for the size of a child list. The size is therefore measured once, when the list may have
- * become long, and is updated incrementally after that.
+ * LargeParents: tracks the znodes whose child list is long or whose sequence counter is high. The
+ * server can then warn that a limit is near, without walking the tree. Znode records have no field
+ * for the size of a child list. This class therefore measures a list once, as soon as the list may
+ * be long. After that, it updates the size whenever a child is added or removed.
  */
 
 /**

@@ -2,10 +2,13 @@
  * PathHash: the hash function of the path index. Its seed is secret, so clients cannot choose
  * colliding paths that would make lookups linear.
  *
- * Each step consumes two bytes rather than four. With four bytes, flipping the highest input bit
- * would change the product in the same way for every seed. The next four bytes could then cancel
- * that change and produce a collision. Using two bytes costs 5 ns for a 30-byte path, out of at
- * least 250 ns for a lookup among a million znodes.
+ * Each step of the hash consumes two bytes of the path and performs a multiplication. Four bytes
+ * per step would be unsafe. Flipping the highest of the 32 input bits would change the product in
+ * the same way for every seed. A client could choose the next four bytes to cancel that change, and
+ * so produce a collision.
+ *
+ * Using two bytes costs 5 ns for a 30-byte path. For comparison, a lookup among a million znodes
+ * takes at least 250 ns.
  */
 
 import type { Prng } from '@zabra/protocol';

@@ -6,8 +6,9 @@
  * back, so there are no tombstones. The index stores no paths: the caller supplies the hashes, and
  * `PathHolder` compares a path with a record.
  *
- * A segment's capacity need not be a power of two: an entry's home slot is its hash scaled to the
- * capacity. Growing by a quarter keeps the load factor between 0.6 and 0.75.
+ * An entry's home slot is the slot where probing starts. The home slot is the entry's hash scaled
+ * to the segment's capacity, so the capacity need not be a power of two. A segment grows by a
+ * quarter at a time, which keeps the load factor between 0.6 and 0.75.
  *
  * Invariant: no slot between an entry's home slot and its actual slot is empty.
  */

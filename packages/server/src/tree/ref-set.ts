@@ -4,8 +4,8 @@
  * sets of znodes, one per owner, and some are large. With typed arrays, the garbage collector does
  * not have to scan their members. Iteration follows slot order and is deterministic.
  *
- * Invariant: at least a quarter of the slots are empty (0), and no slot between a member's home
- * slot and its actual slot is empty.
+ * Invariant: at least a quarter of the slots are empty (0), and no slot between the slot that a
+ * member hashes to and the member's actual slot is empty.
  */
 
 const SLOTS_MIN = 4;

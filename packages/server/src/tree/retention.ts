@@ -1,24 +1,26 @@
 /**
- * Retention: uses copy-on-write to preserve past states of the tree for readers, such as a snapshot
- * in progress, while the tree changes (ADR 5). Time is counted in epochs, which are unrelated to
- * Zab epochs. Opening a reader starts a new epoch, and each record stores the epoch of its last
- * change. If an open reader still needs the old version of a record, the record is copied before
- * its first change in the current epoch. The record then links to the copy (`older`). A deleted
- * record stays in its sibling list as a "ghost". This scheme supports any number of readers, and
- * costs one comparison per change when no reader is open.
+ * Retention: preserves past states of the tree by copy-on-write, while the tree keeps changing
+ * (ADR 5). A reader, such as a snapshot in progress, sees one of these past states.
+ *
+ * Time is counted in epochs, which are unrelated to Zab epochs. Opening a reader starts a new
+ * epoch, and each record stores the epoch of its last change. Before the first change to a record
+ * in the current epoch, Retention checks whether an open reader still needs the old version. If so,
+ * the old version is copied, and the record links to the copy (`older`). A deleted record stays in
+ * its sibling list as a "ghost". This scheme supports any number of readers, and costs one
+ * comparison per change when no reader is open.
  *
  * Copies and ghosts are called retired records. A retired record is freed once no open reader is
  * older than the epoch in which it was retired. Records are freed in epoch order, a few per change.
- * The memory retained for the oldest reader is limited, and that reader fails if the limit is
- * exceeded.
+ * The memory that is retained for the oldest reader has a limit. If the limit is exceeded, that
+ * reader fails.
  *
  * A reader of epoch S sees the newest version of a record that has an epoch of at most S. If there
  * is no such version, the record and its descendants did not exist for that reader.
  *
  * Invariants:
  * - A retired record stores its retirement epoch in place of the content checksum.
- * - Each retired record appears once in the queue of records to free, which is sorted by that
- * epoch.
+ * - Each retired record appears once in the queue of records to free, which is sorted by retirement
+ *   epoch.
  * - A ghost is unlinked only after all its children.
  * - No reader's cursor points to a freed record.
  */

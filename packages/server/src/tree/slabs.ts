@@ -1,19 +1,22 @@
 /**
  * Slabs: an allocator for many small records outside the JavaScript heap, so that the garbage
- * collector never scans znodes. Block sizes are multiples of a 16-byte unit: every size up to 16
- * units, then four sizes per doubling. A slab is a buffer of up to 256 KiB that holds blocks of one
- * size. Empty slabs are released, so that their memory can be reused for anything else (ADR 33).
+ * collector never scans znodes. Block sizes are multiples of a 16-byte unit. Up to 16 units, every
+ * multiple is a block size. Above that, there are four block sizes per doubling. A slab is a buffer
+ * of up to 256 KiB that holds blocks of one size. Empty slabs are released, so that their memory
+ * can be reused for anything else (ADR 33).
  *
- * A ref identifies a block: `slab * 2^14 + offset / 16`, 0 for none, so 32 bits address 64 GiB. The
- * contents of blocks are opaque to this file.
+ * A ref is a 32-bit number that identifies a block: `slab * 2^14 + offset / 16`. The ref 0 means no
+ * block. Refs can address 64 GiB. The contents of blocks are opaque to this file.
  *
  * The first slabs of each size are small, because most trees are small. Each slab keeps one
- * DataView for its lifetime, because access through resizable buffers or through a view per record
- * costs ten times as much.
+ * DataView for its lifetime. Access through resizable buffers, or through one view per record,
+ * would take ten times as long.
  *
- * Invariants: the first word of a free block is the ref of the next free block in the same slab, or
- * 0 for the last. A slab that has a free block is in one of three states: it is the `current` slab
- * for its block size, it is in the `partial` list for that size, or it has `isDraining` set.
+ * Invariants:
+ * - The first word of a free block is the ref of the next free block in the same slab. In the last
+ *   free block, that word is 0.
+ * - A slab that has a free block is in one of three states. It is the `current` slab for its block
+ *   size, or it is in the `partial` list for that size, or it has `isDraining` set.
  */
 
 import { assert, EMPTY_BYTES } from '@zabra/protocol';

@@ -7,9 +7,10 @@
  *   acl     = long id, vector of ACL
  *   node    = ustring path, buffer data, long aclId, StatPersisted
  *
- * A partial record is buffered until the rest arrives; its length fields bound its size. The file's
- * ACL ids are only valid within the file and are replaced by local ones. An id that the file does
- * not define is kept as an unknown ACL. Bytes after the body are not consumed.
+ * A partial record is buffered until the rest arrives. The record's length fields limit how much is
+ * buffered. The ACL ids in a snapshot are valid only within that file, so the loader replaces them
+ * with this server's ids. If a znode refers to an id that the file does not define, the znode's ACL
+ * is stored as unknown. Bytes after the body are not consumed.
  */
 
 import { copyInto, EMPTY_BYTES, JuteReader, readAclVector, utf8Decode } from '@zabra/protocol';

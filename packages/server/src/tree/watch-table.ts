@@ -2,12 +2,11 @@
  * WatchTable: records which watcher watches which path in which mode (client-protocol.md 11; it
  * combines ZooKeeper's two `WatchManager`s). A path is any string, whether or not the znode exists,
  * and "" differs from "/". A watcher is a connection number, and its watches are removed with the
- * connection. Triggering only selects the watchers to notify; the event's encoding and the
- * permission check are handled elsewhere.
+ * connection. When a change triggers watches, this class only selects the watchers to notify. Other
+ * code encodes the event and checks permissions.
  *
- * There can be as many watches as znodes times clients, so they are stored in a compact form (ADR
- * 4). The first watch on a path takes about 39 bytes plus the path, and each further watch takes
- * about 25 bytes.
+ * Every client may watch every znode, so watches are stored in a compact form (ADR 4). The first
+ * watch on a path takes about 39 bytes plus the path, and each further watch takes about 25 bytes.
  *
  * Invariant: each (path, watcher) pair, called an edge, is recorded both for the path and for the
  * watcher, or for neither.

@@ -5,12 +5,13 @@
  * quarter. Paths are stored elsewhere, so a watch costs one word here plus the table's free slots.
  *
  * Each table has its own hash salt, so that tables order the same paths differently. Without the
- * salt, a new watcher that reuses the freed paths of a removed watcher could insert them in slot
- * order. The entries would then form one long cluster, and insertion would take quadratic time.
- * Rust's hash maps once had this problem.
+ * salt, all tables would have the same slot order. Removing a watcher frees its paths in that
+ * order. A new watcher that reuses the freed paths could then insert them in slot order too. The
+ * entries would then form one long cluster, and insertion would take quadratic time. Rust's hash
+ * maps once had this problem.
  *
- * Invariants: no slot between an edge's home slot and its actual slot is empty (0). The path
- * determines the home slot. At least a quarter of the slots are empty.
+ * Invariants: an edge's path determines its home slot, where probing starts. No slot between the
+ * home slot and the edge's actual slot is empty (0). At least a quarter of the slots are empty.
  */
 
 import type { WatchRecords } from './watch-records.ts';

@@ -1,8 +1,8 @@
 /**
- * ConfigFiles stores the ensemble configurations that the state machine submits. It handles one
- * request at a time, by writing a temporary file, syncing it and renaming it.
- * `config/dynamic-files` defines the contents. A failed request does not stop later requests,
- * because the state machine decides which failures it can tolerate.
+ * ConfigFiles stores the ensemble configurations that the server's state machine asks to save. It
+ * handles one request at a time, by writing a temporary file, syncing it and renaming it.
+ * `config/dynamic-files` defines the contents. A failed request does not stop later requests. The
+ * state machine decides which failures the server can tolerate.
  */
 
 import fs from 'node:fs/promises';

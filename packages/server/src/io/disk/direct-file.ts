@@ -1,15 +1,21 @@
 /**
  * DirectFile performs synced writes to one log file, bypassing the page cache (O_DIRECT with
  * O_DSYNC). A log is written once, and read only in recovery or for a learner that lags far behind.
- * Caching the log costs a copy of each byte and, in a container, scarce memory. A direct write also
- * reports its failure to the writer, whereas the page cache may drop a page that it could not
- * write.
+ * Caching the log would require copying each byte. The cache would also use memory, which is scarce
+ * in a container. In addition, a failed direct write returns an error, whereas the page cache may
+ * silently drop a page that it could not write.
  *
  * O_DIRECT requires block-aligned lengths, offsets and addresses, so bytes pass through an aligned
- * staging buffer. A partial block from an earlier write is rewritten with the same bytes, as the
- * page cache would do. The last block is padded with zeros, which a preallocated file contains
- * anyway. If the padding would extend past the end of the file, or the file system does not support
- * direct I/O, `open` and `write` report that and the caller uses a buffered write.
+ * staging buffer. If an earlier write ended within a block, the next write repeats the earlier
+ * bytes of that block. The page cache would do the same. The last block is padded with zeros, which
+ * a preallocated file contains anyway.
+ *
+ * A direct write is impossible in two cases:
+ * - The padding would extend past the end of the file.
+ * - The file system does not support direct I/O.
+ *
+ * The results of `open`, `takes` and `write` indicate these cases. The caller must then write
+ * through the page cache.
  *
  * Invariant: `#tail` begins with the bytes of the partial block that ends at `#end`.
  */

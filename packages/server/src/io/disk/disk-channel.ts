@@ -1,14 +1,16 @@
 /**
  * DiskChannel executes the requests for one directory on real files, in order. Synced writes use a
- * descriptor opened with O_DSYNC. That takes one trip to the thread pool instead of two, and avoids
- * waiting for a busy event loop between the write and its sync (`docs/performance.md`). Synced
- * writes to a preallocated file bypass the page cache; see `direct-file`. If unsynced bytes are
- * outstanding, or the system has no durable O_DSYNC (macOS), a write is followed by fdatasync
- * instead.
+ * descriptor opened with O_DSYNC. A separate write and sync would take two trips to the thread pool
+ * instead of one. A busy event loop would also delay the second trip (`docs/performance.md`).
+ * Synced writes to a preallocated file bypass the page cache; see `direct-file`.
  *
- * After the first failure, all later requests complete with the same error, because requests must
- * take effect in order and a disk that failed once cannot be trusted. The failure of a request with
- * `mayFail` does not affect later requests.
+ * In two cases, a write is followed by fdatasync instead:
+ * - The file has earlier bytes that are not yet synced.
+ * - O_DSYNC is not durable on this system (macOS).
+ *
+ * After the first failure, all later requests complete with the same error. There are two reasons:
+ * requests must take effect in order, and a disk that has failed once cannot be trusted. The
+ * failure of a request with `mayFail` does not affect later requests.
  */
 
 import fs from 'node:fs';

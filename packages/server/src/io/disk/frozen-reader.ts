@@ -5,10 +5,14 @@
  * backwards from the end of the file. The server may append entries during the search, but it never
  * changes the bytes before the position that was found.
  *
- * Files that the server overwrites in place are copied into memory. The log marker files
- * (`log/log-mark`) and the epoch files are copied first. Next is `zabra.watermark`, which records
- * how much of the log was synced. The end of the log is located last. In this order, the copied
- * metadata never refers to log entries that the view lacks.
+ * Files that the server overwrites in place are copied into memory. The reader proceeds in this
+ * order:
+ * - It copies the log marker files (`log/log-mark`) and the epoch files.
+ * - It copies `zabra.watermark`, which records how much of the log was synced.
+ * - It locates the end of the log.
+ *
+ * Because the end of the log is located last, the view contains every log entry that the copied
+ * files refer to.
  *
  * Reading a file that the server has purged in the meantime fails with a system error.
  */

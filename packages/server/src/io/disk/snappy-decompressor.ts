@@ -5,8 +5,8 @@
  *   stream = 82 53 4E 41 50 50 59 00, int version, int compatible version, chunk*
  *   chunk  = int length, raw snappy block of that length
  *
- * The stream has no terminator and no checksum. It ends with the file, and the snapshot's own
- * checksums are in the uncompressed bytes.
+ * The stream has no terminator and no checksum. The stream ends where the file ends. The
+ * uncompressed bytes contain the snapshot's own checksums.
  */
 
 import { type Decompressor, SNAPPY_START } from '../../log/decompressor.ts';

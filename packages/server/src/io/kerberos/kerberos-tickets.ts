@@ -3,8 +3,9 @@
  * background. If renewal were left to the GSSAPI library, it would happen during a login, and an
  * election could have to wait for the KDC.
  *
- * Each ticket has its own credentials and cache, for two reasons. The library locks credentials
- * while it waits for the KDC, and a failed renewal must leave the old ticket in place.
+ * Each ticket has its own credentials and cache, for two reasons. First, the library locks
+ * credentials while it waits for the KDC. Second, a failed renewal must leave the old ticket in
+ * place.
  */
 
 import { randomUUID } from 'node:crypto';

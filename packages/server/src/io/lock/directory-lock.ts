@@ -1,12 +1,13 @@
 /**
  * DirectoryLock ensures that only one process at a time uses a data directory. On one machine, a
- * Unix socket identifies the lock holder (`lock-socket`). Between machines that share a disk, the
- * holder is identified by a marker file, which it renames periodically as a heartbeat
+ * Unix socket identifies the lock holder (`lock-socket`). Between machines that share a disk, a
+ * marker file identifies the holder. The holder renames that file periodically as a heartbeat
  * (`holder-mark`, `lease`). See ADR 26 for the reasons.
  *
- * If the previous holder ran on this machine and no longer listens on its socket, a new process
- * takes over the lock immediately. Otherwise the new process first watches the marker file for
- * heartbeats.
+ * A new process normally watches the marker file for heartbeats before it takes over the lock. It
+ * skips this wait when both of these are true:
+ * - The previous holder ran on this machine.
+ * - The previous holder no longer listens on its socket.
  */
 
 import { randomUUID } from 'node:crypto';

@@ -5,10 +5,11 @@
  *   free
  *   1~<beat>~<token>~<place>~<socket>~<home>~<process id>~<host>      see `Holder`
  *
- * A process acquires, renews or releases the directory by renaming that file. Only one of several
- * concurrent renames succeeds, even on a network file system and regardless of caches and clocks.
- * So only one competitor gets the directory, and a holder that has lost it finds out at its next
- * heartbeat.
+ * A process acquires, renews or releases the directory by renaming that file. If several processes
+ * rename the file at once, only one rename succeeds. This holds even on a network file system,
+ * regardless of caches and clocks. Only one of the processes therefore gets the directory. The
+ * holder also renames the file periodically, as a heartbeat. If another process has taken the
+ * directory, that rename fails, and the old holder learns of the loss.
  */
 
 import { randomUUID } from 'node:crypto';

@@ -1,12 +1,13 @@
 /**
  * Lease keeps the lock on a data directory while the directory is in use. Each heartbeat renames
- * the lock's marker file. A competing process watches that file for longer than the lease lasts,
- * and takes the lock if the name has not changed.
+ * the lock's marker file. The lease is valid for a fixed time after each heartbeat. A competing
+ * process watches the marker file for longer than that time. If the file's name has not changed,
+ * the competing process takes the lock.
  *
- * A holder that was stalled or cut off from the disk may therefore have lost the lock, and must
- * renew its lease before it writes again. To enforce this, `check` is called before and after every
- * change to the directory. Clocks are never compared between machines; each side only measures
- * elapsed time.
+ * A holder that is stalled or cut off from the disk misses heartbeats, so it may lose the lock.
+ * Such a holder must renew its lease before it writes again. To enforce this, `check` is called
+ * before and after every change to the directory. Clocks are never compared between machines; each
+ * side only measures elapsed time.
  */
 
 import { performance } from 'node:perf_hooks';

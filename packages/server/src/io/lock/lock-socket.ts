@@ -4,8 +4,9 @@
  * whether a process is listening, so killing the holder releases the lock. This also works across
  * containers that share a volume.
  *
- * A process on another machine cannot connect and would consider the holder dead, so
- * `directory-lock` makes further checks first. Not every file system supports sockets.
+ * A process on another machine cannot connect to the socket, even if the holder is alive.
+ * `directory-lock` therefore makes further checks before it treats a holder as dead. Not every file
+ * system supports sockets.
  */
 
 import fs from 'node:fs';

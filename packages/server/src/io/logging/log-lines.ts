@@ -1,8 +1,8 @@
 /**
- * Sanitizes the text of log events. A message may contain input from a client, so this module
- * limits its length, keeps it on one line, and ensures that it has no terminal control characters.
- * No other module does this. Only the frames of a stack trace, which no client controls, are
- * printed on separate lines.
+ * Sanitizes the text of log events. A message may contain input from a client. This module
+ * therefore limits the length of each message, keeps the message on one line, and keeps terminal
+ * control characters out of it. No other module sanitizes messages. Only the frames of a stack
+ * trace are printed on separate lines. No client controls those frames.
  */
 
 import { printable, truncated } from '@zabra/protocol';

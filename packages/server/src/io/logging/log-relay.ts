@@ -1,11 +1,11 @@
 /**
- * LogRelay passes log output through a buffer in shared memory to a thread, which copies it to a
- * pipe, a socket or a terminal. The main thread must not write there itself, because the write
- * could block. Setting O_NONBLOCK is not enough: other processes may share the open file
- * description and clear the flag, as Node.js does when it exits.
+ * LogRelay writes log output to a pipe, a socket or a terminal. Such a write could block, so the
+ * main thread must not perform it. The main thread puts the output into a buffer in shared memory,
+ * and a second thread writes the output. Setting O_NONBLOCK is not enough, because other processes
+ * may share the open file description and clear the flag. Node.js clears the flag when it exits.
  *
- * A thread costs about 10 MiB. Where possible, the relay avoids the thread by reopening the pipe,
- * which gives this process its own non-blocking file description.
+ * A thread costs about 10 MiB. Where possible, the relay avoids the thread by reopening the pipe.
+ * Reopening gives this process its own non-blocking file description.
  */
 
 import fs from 'node:fs';

@@ -1,8 +1,8 @@
 /**
  * RollingFile manages one log file and its archives, and rolls the file over by size, by time or by
  * both. Its disk operations block, so the server uses it only in the thread of `LogWriter`. A file
- * is replaced or deleted only when the configured retention requires it. After any failure, the
- * current log file keeps growing instead.
+ * is replaced or deleted only when the configured retention requires it. If any step of a rollover
+ * fails, the current log file keeps growing instead.
  */
 
 import fs from 'node:fs';

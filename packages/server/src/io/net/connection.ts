@@ -1,11 +1,11 @@
 /**
- * Connection pairs one socket with the `Output` object in which the state machine queues data for
- * that socket. It sends the output in one write per turn, applies the output's flags, and reports
- * received bytes, drain events and close events. It does not interpret the bytes, and knows nothing
- * about listening or dialing.
+ * Connection pairs one socket with the `Output` object in which the server's state machine queues
+ * data for that socket. Connection sends the queued data in one write per event loop turn, and
+ * applies the flags of the `Output`. It reports received bytes, drain events and close events. It
+ * does not interpret the bytes, and knows nothing about listening or dialing.
  *
- * A plain TCP socket reads into one buffer shared by all connections (`onread`), which halves the
- * CPU time of a small request. Other streams emit their own chunks.
+ * A plain TCP socket reads into one buffer shared by all connections (`onread`). Sharing the buffer
+ * halves the CPU time of a small request. Other kinds of streams allocate their own buffers.
  */
 
 import type net from 'node:net';

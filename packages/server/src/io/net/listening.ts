@@ -2,7 +2,8 @@
  * Binds the server's listening ports. With any form of wildcard address, a port listens on both
  * IPv4 and IPv6 if the machine supports them. A host name may resolve to several addresses. The
  * port binds to the first address that belongs to this machine, and IPv4 addresses are tried first.
- * Other members use the same order when they connect, and so does Java when it binds a port.
+ * Other members try the addresses in the same order when they connect. Java also uses this order
+ * when it binds a port.
  */
 
 import net from 'node:net';

@@ -1,13 +1,13 @@
 /**
  * Resolves host names on every connection attempt, because a member's address changes when the
- * member moves. The system's resolver blocks a thread in the pool that also performs disk I/O, so
- * concurrent attempts to reach one name share a single lookup. IPv4 addresses come first, as in
- * Java.
+ * member moves. Each lookup blocks a thread in the pool that also performs disk I/O. To occupy
+ * fewer threads, concurrent attempts to connect to one name share a single lookup. IPv4 addresses
+ * come first, as in Java.
  *
  * An election must not depend on DNS, so the last known addresses are used when a lookup fails or
- * is slow. If a slow lookup completes later, the next caller uses the result. However, the old
- * addresses are not used if DNS reports that the name does not exist, because they may now belong
- * to another host.
+ * is slow. If a slow lookup completes later, the next caller uses the result. If DNS reports that
+ * the name does not exist, the last known addresses are not used. They may now belong to another
+ * host.
  */
 
 import dns from 'node:dns/promises';

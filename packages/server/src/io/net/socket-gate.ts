@@ -3,9 +3,9 @@
  * still open files. A server that cannot open a snapshot or the next log file must exit, whereas a
  * refused client can try another server.
  *
- * Each new descriptor gets the lowest free number (POSIX `open`), so a new socket's number is a
- * lower bound on how many descriptors are in use. Sockets may use numbers only up to a limit, and
- * the higher numbers stay free for files.
+ * Each new descriptor gets the lowest free number (POSIX `open`). If a new socket gets the number
+ * N, at least N descriptors are therefore in use. SocketGate closes a new socket if its number is
+ * too high. The highest numbers thus stay free for files.
  */
 
 import type net from 'node:net';

@@ -1,6 +1,7 @@
 /**
  * Tracks when the loaded certificates expire. Established connections keep working after a
- * certificate expires, so the expiry would otherwise be noticed only at the next election.
+ * certificate expires. Without this tracking, the operator would notice the expiry only at the next
+ * election.
  */
 
 import type { X509Certificate } from 'node:crypto';

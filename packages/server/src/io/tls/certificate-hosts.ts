@@ -2,9 +2,10 @@
  * Verifies that a certificate belongs to the host at the other end of a connection
  * (quorum-protocol.md 17). On an outgoing connection, the certificate must name the target host or
  * its resolved address. On an incoming connection, the certificate must name the remote address, or
- * a host that resolves to that address. Reverse lookups are never used, because whoever owns an
- * address can make it resolve to any name. The subject's common name is used only if there are no
- * alternative names.
+ * a host that resolves to that address.
+ *
+ * Reverse lookups are never used, because whoever owns an address can make it resolve to any name.
+ * The subject's common name is used only if there are no alternative names.
  */
 
 import type { X509Certificate } from 'node:crypto';

@@ -1,7 +1,7 @@
 /**
- * Selects the trust anchors that are currently valid. OpenSSL prefers a certificate in the
- * truststore to one that the peer sends. If the truststore still had an expired copy of a renewed
- * intermediate CA, that copy would block a valid path to the root.
+ * Selects the trust anchors that are currently valid. Suppose that the truststore has an expired
+ * copy of an intermediate CA certificate, and a peer sends the renewed certificate. OpenSSL prefers
+ * the copy in the truststore, so it would reject the peer's valid path to the root.
  */
 
 import { certificatesIn, isInValidity, pemBlocks } from './certificate-path.ts';

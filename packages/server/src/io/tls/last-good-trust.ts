@@ -1,8 +1,10 @@
 /**
- * LastGoodTrust provides the current contents of a truststore, and falls back to the last intact
- * copy while the file is unusable or damaged. The file is read on each use. It is also read
- * whenever it changes. Otherwise the fallback copy could still trust a CA that the operator has
- * removed from the file.
+ * LastGoodTrust provides the current contents of a truststore. While the file is unusable or
+ * damaged, LastGoodTrust falls back to the last intact copy.
+ *
+ * The file is read on each use, and also whenever it changes. If it were read only on use, the
+ * fallback copy could miss a change between two uses. The copy could then still contain a CA that
+ * the operator has removed.
  */
 
 import fs from 'node:fs';

@@ -1,7 +1,7 @@
 /**
- * Checks the constraints in CA certificates that OpenSSL did not validate during the TLS handshake.
- * Only the common constraints are evaluated. A path with any other constraint, such as a name
- * constraint, is rejected.
+ * Checks the constraints in CA certificates. This check applies to the certificates that OpenSSL
+ * did not validate during the TLS handshake. Only the common constraints are evaluated. A path with
+ * any other constraint, such as a name constraint, is rejected.
  */
 
 import type { X509Certificate } from 'node:crypto';

@@ -1,7 +1,7 @@
 /**
  * PemFiles: reads this server's private key, certificates and CAs from PEM files or Java keystores,
- * and reports when they change. Files are polled by name, following symbolic links, so replacing a
- * whole directory (as Kubernetes does for secrets) counts as a change.
+ * and reports when they change. Files are polled by name, following symbolic links. Replacing a
+ * whole directory (as Kubernetes does for secrets) therefore counts as a change.
  */
 
 import { X509Certificate } from 'node:crypto';

@@ -4,9 +4,9 @@
  * certificate's OCSP responder if OCSP is enabled, or else from its revocation lists. Without
  * proof, the peer is refused.
  *
- * OpenSSL can use only revocation lists that were loaded before the handshake, but their URLs are
- * not known until the peer sends its certificates. The check therefore runs after the handshake,
- * before any request is read.
+ * OpenSSL can use only revocation lists that were loaded before the handshake. However, the URLs of
+ * the lists are in the peer's certificates, which arrive during the handshake. The check therefore
+ * runs after the handshake, before any request is read.
  */
 
 import type { X509Certificate } from 'node:crypto';

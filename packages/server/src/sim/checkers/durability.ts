@@ -1,8 +1,10 @@
 /**
- * Checks that nothing acknowledged is lost, using the durable contents of every disk. A committed
- * transaction is on the disks of a quorum by the time the first server applies it. An established
- * leader's history and epoch are on the disks of a quorum. An epoch has one leader. A disk keeps
- * any committed history that it once held.
+ * Checks that nothing acknowledged is lost, using the durable contents of every disk. The checked
+ * properties are:
+ * - A committed transaction is on the disks of a quorum before any server applies it.
+ * - An established leader's history and epoch are on the disks of a quorum.
+ * - Each epoch has only one leader.
+ * - A disk keeps any committed history that it once held.
  *
  * These are invariants I1 to I3 and I9 to I11 of quorum-protocol.md 21.
  */

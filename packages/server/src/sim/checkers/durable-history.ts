@@ -1,10 +1,12 @@
 /**
- * Computes the history that a server would find on its disk if it lost power now: the transactions
- * in its log files, the zxid of its newest snapshot, and its two epochs. An independent parser
- * reads the durable bytes, incrementally as requests complete and fully after each crash. The
- * formats are in storage-and-config.md 3, 5 and 12.2. A truncation or a snapshot installation
- * counts as done as soon as it is recorded in `zabra.intent`, because the server would complete it
- * at the next start.
+ * Computes the history that a server would find on its disk if it lost power now. This history
+ * consists of the logged transactions, the zxid of the newest snapshot, and the two epochs. A
+ * parser that is independent of the server reads the durable bytes. The parser reads incrementally
+ * as disk requests complete, and reads everything again after each crash. The formats are in
+ * storage-and-config.md 3, 5 and 12.2.
+ *
+ * A truncation or a snapshot installation counts as done as soon as it is recorded in
+ * `zabra.intent`. The reason is that the server would complete the operation at its next start.
  */
 
 import { adler32, utf8Decode, zxidFromHex } from '@zabra/protocol';

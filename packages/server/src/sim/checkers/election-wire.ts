@@ -1,7 +1,7 @@
 /**
- * Checks that when a simulated member votes for itself, the epoch and zxid in the vote match its
- * disk. A vote may be stale, because the last message is resent on a new connection. The vote
- * therefore only has to match some state that the disk has had since the process started.
+ * Checks that when a simulated member votes for itself, the epoch and zxid in the vote match the
+ * member's disk. A vote may be stale, because a member resends its last vote on a new connection.
+ * The vote therefore only has to match some state that the disk has had since the process started.
  *
  * This is invariant I13 of quorum-protocol.md 21. Sections 2.2 and 2.3 of that document define the
  * frames.

@@ -1,11 +1,15 @@
 /**
  * The ledger records every transaction seen on a disk or on the network. It infers the commit order
- * from the transactions that servers have applied while serving clients. It checks the properties
- * of the sequence itself: each zxid identifies only one transaction, there are no gaps or
- * duplicates, and the digests match on all servers. It also feeds the tree model and validates each
+ * from the transactions that servers have applied while serving clients. It checks these properties
+ * of the transaction sequence:
+ * - Each zxid identifies only one transaction.
+ * - The sequence has no gaps or duplicates.
+ * - The digests match on all servers.
+ *
+ * The ledger also passes the transactions to the reference model (`tree-model`), and validates each
  * write.
  *
- * These properties are Zab.tla's Integrity, Agreement, TotalOrder, LocalPrimaryOrder and
+ * The checked properties are Zab.tla's Integrity, Agreement, TotalOrder, LocalPrimaryOrder and
  * GlobalPrimaryOrder, and invariants I4 to I8 of quorum-protocol.md 21.
  */
 

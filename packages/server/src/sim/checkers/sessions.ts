@@ -1,8 +1,12 @@
 /**
- * Checks what each client observes: zxids never decrease, a read returns the state at its reply's
- * zxid, and a write's result matches its transaction. It follows that reads are sequentially
- * consistent per session, a client reads its own writes, and no acknowledged write is missing.
- * Based on client-protocol.md 6 and invariant I21 of quorum-protocol.md 21.
+ * Checks what each client observes:
+ * - The zxids in replies never decrease.
+ * - A read returns the state at the zxid of its reply.
+ * - The result of a write matches the write's transaction.
+ *
+ * These checks imply that reads are sequentially consistent within a session. They also imply that
+ * a client reads its own writes, and that no acknowledged write is missing. Based on
+ * client-protocol.md 6 and invariant I21 of quorum-protocol.md 21.
  */
 
 import {

@@ -1,7 +1,7 @@
 /**
  * Generates the plan of a simulation run from its seed: the sizes, limits, workload and kinds of
- * faults. Each run enables only some kinds of faults ("swarm testing"), because a run with all of
- * them makes little progress and never reaches many states.
+ * faults. Each run enables only some kinds of faults ("swarm testing"). A run with all kinds of
+ * faults would make little progress, and many states would never occur in it.
  */
 
 import type { Prng } from '@zabra/protocol';

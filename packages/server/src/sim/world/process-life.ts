@@ -1,9 +1,10 @@
 /**
  * Simulates one server process from start to end. It drives the server's state machine as `io/loop`
  * does in production. Input waits in an inbox until the next event loop turn. A turn takes
- * simulated time, during which more input can arrive. After the turn, the outputs queued in `ready`
- * are executed. Once the process has ended, the state machine receives no input and its output is
- * discarded. This driver does not depend on the behavior of the state machine.
+ * simulated time, during which more input can arrive. After the turn, this driver executes the
+ * outputs that the state machine has queued in `ready`. Once the process has ended, the state
+ * machine receives no input and its output is discarded. This driver does not depend on the
+ * behavior of the state machine.
  */
 
 import type { Prng } from '@zabra/protocol';

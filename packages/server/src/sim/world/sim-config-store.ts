@@ -1,8 +1,8 @@
 /**
  * Simulates the storage of the configurations that a server keeps next to its zoo.cfg. Each request
  * takes some time and is then atomic and durable, like a file that is written, synced and renamed.
- * In a crash or power failure, zero or more of the oldest pending requests take effect, and the
- * others are lost.
+ * A crash or power failure cuts the queue of pending requests at some point. The requests before
+ * that point take effect, and the later requests are lost.
  */
 
 import type { Prng } from '@zabra/protocol';

@@ -2,20 +2,21 @@
  * Simulates the disk of a server. It executes the requests of `log/disk` in steps, as an operating
  * system would. Its guarantees and faults are:
  *
- * - The effects of a completed durable request survive crashes. This covers the bytes of a `write`
- * with sync and of `create`, `replace`, `finish`, `sync` and `truncate`, and the file names that
- * these requests created or removed.
- * - The process is killed (`kill`): everything passed to the operating system stays, synced or not.
- * In each directory, the request in progress has completed some of its steps (the last one possibly
- * only in part), and later requests never begin.
- * - The power fails (`cutPower`): as above, and then each unsynced sector is kept, lost or torn,
- * and each unsynced name change is kept or undone (`disk-file`, `disk-names`).
- * - A sync fails: the request completes with an error and skips its remaining steps. Unsynced data
- * in that directory is affected as by a power failure, and later reads see the result. Later
- * requests never complete, and the process must exit. A request that is allowed to fail loses only
- * its remaining steps.
- * - A read fails, with no other effect.
- * - Files are damaged from outside (`file-damage`).
+ * - The effects of a completed durable request survive crashes. The durable requests are `create`,
+ *   `replace`, `finish`, `sync`, `truncate`, and `write` with sync. The guarantee covers their
+ *   bytes, and the file names that they created or removed.
+ * - If the process is killed (`kill`), everything that it passed to the operating system is
+ *   preserved, synced or not. In each directory, the request in progress has completed some of its
+ *   steps. The last of these steps may be incomplete. Later requests never begin.
+ * - A power failure (`cutPower`) first has the same effects as killing the process. Then each
+ *   unsynced sector is kept, lost or torn. Each unsynced name change is kept or undone
+ *   (`disk-file`, `disk-names`).
+ * - If a sync fails, the request completes with an error and skips its remaining steps. Unsynced
+ *   data in that directory is affected as by a power failure, and later reads see the result. Later
+ *   requests never complete, and the process must exit. However, if the request has `mayFail`, it
+ *   only skips its remaining steps.
+ * - A read may fail, with no other effect.
+ * - Files may be damaged from outside (`file-damage`).
  * - Requests take time and occasionally stall.
  *
  * Each directory has its own queue, and read requests run independently. Reads see only the effects
